@@ -10,6 +10,7 @@
 export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // The pure parts: values in, values out.
   'node/src/paxos': [],
+  'node/src/lua': [],
   'node/src/kv': [],
   'node/src/codec': ['node/src/paxos/', 'node/src/errors.ts', 'node:zlib'],
   'node/src/snapshot/format': [
@@ -232,6 +233,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 export const PURE_FOLDERS: readonly string[] = [
   'node/src/paxos',
   'node/src/kv',
+  'node/src/lua',
   'node/src/codec',
   'node/src/snapshot/format',
   'operator/src/resource',

@@ -1,0 +1,225 @@
+/** The values of Lua. `nil` is `undefined`, and a string has one character for each byte. */
+import { spendBytes, spendScan, spendSteps } from './budget.ts';
+
+export type LuaValue = undefined | boolean | number | string | LuaTable | LuaFunction | LuaOpaque;
+
+/** What a function returns: one value, or an array of any number, which nobody may change. */
+export type Results = LuaValue | readonly LuaValue[];
+
+export const NO_RESULTS: readonly LuaValue[] = [];
+
+/** The array of arguments belongs to the function that is called. */
+export type FunctionBody = (args: LuaValue[], self: LuaFunction) => Results;
+
+/** What a function of the host takes of the native stack, with the calls that lead to it. */
+const HOST_FRAME_BYTES = 1536;
+
+export class LuaFunction {
+  readonly body: FunctionBody;
+  /** Its global variables. Functions of the host have none. */
+  environment: LuaTable | undefined;
+  readonly frameBytes: number;
+
+  constructor(body: FunctionBody, environment?: LuaTable, frameBytes: number = HOST_FRAME_BYTES) {
+    this.body = body;
+    this.environment = environment;
+    this.frameBytes = frameBytes;
+  }
+}
+
+/** A value that a script can only pass around: a coroutine, a proxy or `cjson.null`. */
+export class LuaOpaque {
+  readonly type: 'userdata' | 'thread';
+  metatable: LuaTable | undefined = undefined;
+
+  constructor(type: 'userdata' | 'thread') {
+    this.type = type;
+  }
+}
+
+const TABLE_BYTES = 128;
+/** With room to grow, and for a number that V8 keeps in a box. */
+export const ELEMENT_BYTES = 24;
+const FIELD_BYTES = 80;
+/** Up to here a search through the keys is faster than a map. */
+const UNINDEXED_FIELDS_MAX = 8;
+/** V8 hashes longer strings by their length alone, so a lookup may compare all of them. */
+const HASHED_LENGTH_MAX = 16_383;
+const INDEXED_INSERT_STEPS = 16;
+/** Lookups in a map of more fields miss the caches of the processor. */
+const CACHED_FIELDS_MAX = 4096;
+const UNCACHED_LOOKUP_STEPS = 8;
+const NO_FIELDS: LuaValue[] = [];
+
+/** Its order is fixed: the elements from 1 on, then the fields as they were added. No method looks at the metatable. */
+export class LuaTable {
+  /** The values of the keys from 1 on, of which any may be nil. The key behind the last one is never a field. */
+  readonly elements: LuaValue[];
+  metatable: LuaTable | undefined = undefined;
+  /** Binds scripts, not the host. */
+  isReadOnly = false;
+  /** Keys and values in turn. A removed field keeps its key, so that a traversal can go on from it. */
+  #fields: LuaValue[] = NO_FIELDS;
+  #index: Map<LuaValue, number> | undefined = undefined;
+  #removedCount = 0;
+
+  /** Keeps the array. */
+  constructor(elements: LuaValue[] = []) {
+    spendBytes(TABLE_BYTES + ELEMENT_BYTES * elements.length);
+    this.elements = elements;
+  }
+
+  get(key: LuaValue): LuaValue {
+    if (this.#isElement(key)) return this.elements[(key as number) - 1];
+    const place = this.#find(key);
+    return place < 0 ? undefined : this.#fields[place + 1];
+  }
+
+  /** The key is neither nil nor NaN. */
+  set(key: LuaValue, value: LuaValue): void {
+    if (this.#isElement(key)) {
+      this.elements[(key as number) - 1] = value;
+    } else if (typeof key === 'number' && key === this.elements.length + 1) {
+      if (value !== undefined) this.#append(value);
+    } else {
+      const place = this.#find(key);
+      if (place >= 0) this.#replace(place, value);
+      else if (value !== undefined) this.#add(key, value);
+    }
+  }
+
+  /** The operator `#`: a key that has a value while the next has none, or 0. */
+  length(): number {
+    const elements = this.elements;
+    let high = elements.length;
+    if (high === 0 || elements[high - 1] !== undefined) return high;
+    let low = 0;
+    spendSteps((32 - Math.clz32(high)) >> 1);
+    while (high - low > 1) {
+      const middle = (low + high) >>> 1;
+      if (elements[middle - 1] === undefined) high = middle;
+      else low = middle;
+    }
+    return low;
+  }
+
+  /** The first position from `start` on that has a value, or -1. Positions count from 0 in the table's order. */
+  seek(start: number): number {
+    const end = this.elements.length + (this.#fields.length >> 1);
+    let position = start;
+    while (position < end && this.valueAt(position) === undefined) position++;
+    spendSteps(1 + ((position - start) >> 1));
+    return position < end ? position : -1;
+  }
+
+  /** -1 for a key that the table does not know. */
+  positionOf(key: LuaValue): number {
+    if (this.#isElement(key)) return (key as number) - 1;
+    const place = this.#find(key);
+    return place < 0 ? -1 : this.elements.length + (place >> 1);
+  }
+
+  keyAt(position: number): LuaValue {
+    const field = position - this.elements.length;
+    return field < 0 ? position + 1 : this.#fields[2 * field];
+  }
+
+  valueAt(position: number): LuaValue {
+    const field = position - this.elements.length;
+    return field < 0 ? this.elements[position] : this.#fields[2 * field + 1];
+  }
+
+  forEach(visit: (value: LuaValue, key: LuaValue) => void): void {
+    for (let at = this.seek(0); at >= 0; at = this.seek(at + 1)) visit(this.valueAt(at), this.keyAt(at));
+  }
+
+  #isElement(key: LuaValue): boolean {
+    return typeof key === 'number' && (key | 0) === key && key > 0 && key <= this.elements.length;
+  }
+
+  #find(key: LuaValue): number {
+    const fields = this.#fields;
+    if (typeof key === 'string' && key.length > 64) this.#spendOnLongKey(key.length);
+    if (this.#index !== undefined) {
+      if (fields.length > 2 * CACHED_FIELDS_MAX) spendSteps(UNCACHED_LOOKUP_STEPS);
+      return this.#index.get(key) ?? -1;
+    }
+    for (let place = 0; place < fields.length; place += 2) if (fields[place] === key) return place;
+    return -1;
+  }
+
+  #spendOnLongKey(length: number): void {
+    const comparisons = length > HASHED_LENGTH_MAX ? this.#fields.length >> 3 : 0;
+    for (let count = 0; count <= comparisons; count++) spendScan(length);
+  }
+
+  #append(value: LuaValue): void {
+    for (let next = value; next !== undefined;) {
+      spendBytes(ELEMENT_BYTES);
+      this.elements.push(next);
+      const place = this.#find(this.elements.length + 1);
+      if (place < 0) return;
+      next = this.#fields[place + 1];
+      this.#replace(place, undefined);
+    }
+  }
+
+  #replace(place: number, value: LuaValue): void {
+    if (this.#fields[place + 1] === undefined) this.#removedCount--;
+    if (value === undefined) this.#removedCount++;
+    this.#fields[place + 1] = value;
+  }
+
+  #add(key: LuaValue, value: LuaValue): void {
+    spendBytes(FIELD_BYTES);
+    if (this.#fields === NO_FIELDS) {
+      this.#fields = [key, value];
+      return;
+    }
+    if (4 * this.#removedCount > this.#fields.length) this.#dropRemoved();
+    const fields = this.#fields;
+    fields.push(key, value);
+    if (fields.length <= 2 * UNINDEXED_FIELDS_MAX) return;
+    const index = (this.#index ??= new Map<LuaValue, number>());
+    for (let place = 2 * index.size; place < fields.length; place += 2) {
+      const added = fields[place];
+      spendSteps(INDEXED_INSERT_STEPS);
+      if (typeof added === 'string') this.#spendOnLongKey(added.length);
+      index.set(added, place);
+    }
+  }
+
+  #dropRemoved(): void {
+    this.#fields = this.#fields.filter((_, place, fields) => fields[place | 1] !== undefined);
+    this.#index = undefined;
+    this.#removedCount = 0;
+  }
+}
+
+/** A table of named values, in which bodies become functions. */
+export function tableOf(fields: Readonly<Record<string, LuaValue | FunctionBody>>): LuaTable {
+  const table = new LuaTable();
+  for (const [name, value] of Object.entries(fields)) {
+    table.set(name, typeof value === 'function' ? new LuaFunction(value) : value);
+  }
+  return table;
+}
+
+export function firstResult(results: Results): LuaValue {
+  if (!Array.isArray(results)) return results as LuaValue;
+  return results.length > 0 ? (results[0] as LuaValue) : undefined;
+}
+
+export function allResults(results: Results): readonly LuaValue[] {
+  return Array.isArray(results) ? (results as LuaValue[]) : [results as LuaValue];
+}
+
+export function isTruthy(value: LuaValue): boolean {
+  return value !== undefined && value !== false;
+}
+
+export function typeName(value: LuaValue): string {
+  if (typeof value !== 'object') return value === undefined ? 'nil' : typeof value;
+  if (value instanceof LuaTable) return 'table';
+  return value instanceof LuaFunction ? 'function' : value.type;
+}
