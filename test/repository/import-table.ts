@@ -17,6 +17,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/paxos/',
     'type node/src/kv/',
     'node/src/kv/collections/',
+    'node/src/kv/definitions.ts',
     'node/src/kv/value-type.ts',
     'node/src/codec/',
     'node/src/errors.ts',

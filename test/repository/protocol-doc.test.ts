@@ -196,6 +196,7 @@ test('docs/protocol.md lists every kind of chunk with its number', () => {
   const context = { nowMs: STAMP_MS, random: 0 };
   store.execute(codeOf('RPUSH'), ['list', 'x'.repeat(2_000)], context);
   store.execute(INTERNAL.beginWait, ['process', '1', '0', String(codeOf('BLPOP')), 'queue', '0'], context);
+  store.definitions.set('setting', 'name', 'text');
   const kinds = snapshotChunks(store).map((chunk) => String(chunk[8]));
   assert.deepEqual(
     tableOf('chunks').map(([number]) => number),

@@ -50,6 +50,7 @@ export function withRevisions(view: ViewContent, { certain, next }: Revisions): 
     header: { ...view.header, revision: next },
     deletions: view.deletions,
     sessions: view.sessions,
+    definitions: view.definitions,
     // Whose clients waited is gone with the old cluster.
     waits: [],
     next(): RecordImage | undefined {

@@ -13,6 +13,16 @@ export interface Context {
   nowMs: number;
   /** In [0, 1): from the log for what is in the log. */
   random: number;
+  /** Of the user who sent the command; undefined for one who may do everything. */
+  readonly permissions?: Permissions | undefined;
+}
+
+/** For what a command does beyond its arguments, which a server can't check before. */
+export interface Permissions {
+  /** The error if a script of this user may not call the command. `args` are without its name. */
+  refuseCall(target: Command, args: readonly string[]): ErrorReply | undefined;
+  /** The same without a trace in `ACL LOG`. */
+  mayCall(target: Command, args: readonly string[]): boolean;
 }
 
 export type Execute = (store: Store, args: readonly string[], context: Context) => Reply;

@@ -7,6 +7,7 @@
 import assert from 'node:assert/strict';
 import { textsIn } from './collections/entry-text.ts';
 import { childPages, type SequenceRoot } from './collections/sequence.ts';
+import type { DefinitionImage } from './definitions.ts';
 import type { DeletionsImage } from './deletion-history.ts';
 import type { DigestState } from './digest.ts';
 import type { GrowthBounds } from './space-limits.ts';
@@ -39,7 +40,7 @@ const COPY_SHARDS = 256;
 /** What is read from a view. */
 export type ViewContent = Pick<
   StoreView,
-  'header' | 'deletions' | 'sessions' | 'waits' | 'next' | 'entriesOf'
+  'header' | 'deletions' | 'sessions' | 'waits' | 'definitions' | 'next' | 'entriesOf'
 >;
 
 export class StoreView {
@@ -47,6 +48,7 @@ export class StoreView {
   readonly deletions: DeletionsImage;
   readonly sessions: readonly SessionImage[];
   readonly waits: readonly WaitImage[];
+  readonly definitions: readonly DefinitionImage[];
   readonly #records: Records;
   readonly #reader: OrderReader;
   readonly #onClose: (view: StoreView) => void;
@@ -61,7 +63,12 @@ export class StoreView {
 
   constructor(
     header: StoreHeader,
-    { deletions, sessions, waits }: Pick<StoreView, 'deletions' | 'sessions' | 'waits'>,
+    {
+      deletions,
+      sessions,
+      waits,
+      definitions,
+    }: Pick<StoreView, 'deletions' | 'sessions' | 'waits' | 'definitions'>,
     records: Records,
     onClose: (view: StoreView) => void,
   ) {
@@ -69,6 +76,7 @@ export class StoreView {
     this.deletions = deletions;
     this.sessions = sessions;
     this.waits = waits;
+    this.definitions = definitions;
     this.#records = records;
     this.#reader = records.byKey.open('');
     this.#onClose = onClose;

@@ -21,6 +21,7 @@ import { hashDeadlines, VALUE_HEAD_BYTES, type HashDeadlines } from './collectio
 import { Pages } from './collections/pages.ts';
 import { Sequence, type SequenceRoot } from './collections/sequence.ts';
 import { growsData, knownCommand } from './commands.ts';
+import { Definitions } from './definitions.ts';
 import { DeletionHistory } from './deletion-history.ts';
 import { Digest } from './digest.ts';
 import type { DigestHistory } from './digest-history.ts';
@@ -60,6 +61,7 @@ export class Store {
   #pages: Pages;
   #deletions = new DeletionHistory();
   #digest = new Digest();
+  readonly definitions = new Definitions(this.#digest);
   #views: StoreView[] = [];
   /** What they have kept is given back in parts. */
   readonly #closedViews: StoreView[] = [];
@@ -128,7 +130,7 @@ export class Store {
   get bytes(): number {
     const recordBytes =
       this.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE ? OLDER_RECORD_BYTES : RECORD_BYTES;
-    return this.#records.contentBytes + this.#records.size * recordBytes;
+    return this.#records.contentBytes + this.#records.size * recordBytes + this.definitions.bytes;
   }
 
   /** What the cluster has agreed on about growth. */
@@ -303,6 +305,7 @@ export class Store {
       deletions: this.#deletions.image(),
       sessions: sessions.image(),
       waits: this.waits.image(),
+      definitions: this.definitions.image(),
     };
     const view = new StoreView(header, shared, this.#records, (closed) => {
       this.#views.splice(this.#views.indexOf(closed), 1);

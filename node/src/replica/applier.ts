@@ -103,12 +103,14 @@ export class Applier {
    */
   takeOver(state: ApplierState, store: Store): void {
     assert(state.applied > this.#applied, 'ApplyInOrder: a snapshot is taken over only to go forward');
+    const previous = this.#store;
     this.#store = store;
     this.#applied = state.applied;
     this.#epoch = state.epoch;
     this.#batchNumber = state.batchNumber;
     this.#stampMs = state.stampMs;
     store.timeMs = state.stampMs;
+    store.definitions.replace(previous.definitions);
   }
 
   /** The digest of what is applied, as this replica reports it. */

@@ -3,6 +3,7 @@
  * Nothing here is asynchronous in the language's sense: an answer is a call, in the turn in which
  * it is known, so that a server can gather a connection's answers into one write.
  */
+import type { ReadonlyDefinitions } from '../kv/definitions.ts';
 import type { Reply } from '../kv/reply.ts';
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
@@ -60,6 +61,8 @@ export interface ReplicaApi {
   readStale(code: number, args: readonly string[]): Outcome;
   /** How old what `readStale` reads may be. */
   readonly staleness: Staleness;
+  /** As far as this replica has applied the log. A snapshot replaces them: ask anew each time. */
+  readonly definitions: ReadonlyDefinitions;
   /** True when the queues are full: a server stops reading its sockets, `whenRelieved` wakes it once. */
   readonly congested: boolean;
   whenRelieved(wake: () => void): void;

@@ -14,6 +14,7 @@ import { decodeMessage, type PeerMessage } from '../codec/message.ts';
 import type { SnapshotHeader } from '../snapshot/format/header.ts';
 import { isSnapshotMessage } from '../codec/snapshot-message.ts';
 import { Corruption } from '../errors.ts';
+import type { ReadonlyDefinitions } from '../kv/definitions.ts';
 import type { Store } from '../kv/store.ts';
 import { commandByCode } from '../kv/commands.ts';
 import { isAgreedOn } from '../kv/feature-versions.ts';
@@ -274,6 +275,10 @@ export class Replica implements ReplicaApi {
 
   get staleness(): Staleness {
     return this.#staleReads.staleness;
+  }
+
+  get definitions(): ReadonlyDefinitions {
+    return this.#applier.store.definitions;
   }
 
   get congested(): boolean {

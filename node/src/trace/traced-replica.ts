@@ -4,6 +4,7 @@
  * got how far. So the driver knows nothing of traces, and requests that are not sampled cost one draw.
  */
 import { commandByCode } from '../kv/commands.ts';
+import type { ReadonlyDefinitions } from '../kv/definitions.ts';
 import { ErrorReply } from '../kv/reply.ts';
 import type { Paxos } from '../paxos/paxos.ts';
 import {
@@ -199,6 +200,10 @@ class TracedReplica implements ReplicaApi {
 
   get staleness(): Staleness {
     return this.#replica.staleness;
+  }
+
+  get definitions(): ReadonlyDefinitions {
+    return this.#replica.definitions;
   }
 
   get congested(): boolean {

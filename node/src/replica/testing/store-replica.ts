@@ -20,6 +20,7 @@ export function member(id: number, clusterPort: number): PeerStatus {
 
 export class StoreReplica implements ReplicaApi {
   readonly store = new Store();
+  readonly definitions = this.store.definitions;
   /** If set, commands get this outcome and are not executed. */
   failure: Outcome | undefined;
   statusChanges: Partial<ReplicaStatus> = {};

@@ -14,6 +14,7 @@ export interface Call {
 export class ScriptedReplica implements ReplicaApi {
   readonly calls: Call[] = [];
   readonly congested = false;
+  readonly definitions = new StoreReplica().definitions;
   #changed: () => void = () => undefined;
 
   write(code: number, args: readonly string[], sink: ReplySink, token: number): void {

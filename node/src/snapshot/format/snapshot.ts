@@ -2,7 +2,7 @@
  * Everything that applying depends on, at one slot, as bytes: the same on every replica that has applied the slot. The
  * same bytes serve a restart, a replica that lags too far behind, and a backup.
  *
- *     header · records … · deletions … · sessions … · elements … · waits … · end        each a chunk or several: `chunk.ts`
+ *     header · records … · deletions … · sessions … · elements … · waits … · definitions … · end        each a chunk or several: `chunk.ts`
  *
  * The kinds of chunks ascend. The end counts what came before it: chunks 6 · bytes 6 · items of all sections 6. Its
  * checksum is the checksum of the whole snapshot.
@@ -27,7 +27,7 @@ import { decodeHeader, encodeHeader, KIND_HEADER, type SnapshotHeader } from './
 import { ElementsWriter, KIND_ELEMENTS, readElements } from './elements-section.ts';
 import { KIND_RECORDS, type LargeCollection, readRecords, RecordsWriter } from './records-section.ts';
 import { KIND_SESSIONS, readSessions, SessionsWriter } from './sessions-section.ts';
-import { KIND_WAITS, readWaits, WaitsWriter } from './waits-section.ts';
+import { KIND_DEFINITIONS, KIND_WAITS, readDefinitions, readWaits, TextsWriter } from './texts-sections.ts';
 import { countOf, type SectionReader, type SectionWriter } from './section.ts';
 
 const KIND_END = 9;
@@ -42,7 +42,8 @@ function sectionsOf(view: ViewContent): SectionWriter[] {
     new DeletionsWriter(view.deletions),
     new SessionsWriter(view.sessions),
     new ElementsWriter(view, large),
-    new WaitsWriter(view.waits),
+    new TextsWriter(KIND_WAITS, view.waits),
+    new TextsWriter(KIND_DEFINITIONS, view.definitions),
   ];
 }
 
@@ -52,6 +53,7 @@ const SECTION_READERS: ReadonlyMap<number, SectionReader> = new Map([
   [KIND_SESSIONS, readSessions],
   [KIND_ELEMENTS, readElements],
   [KIND_WAITS, readWaits],
+  [KIND_DEFINITIONS, readDefinitions],
 ]);
 
 /** Yields a snapshot one chunk at a time. The view stays the caller's to close. */

@@ -1,0 +1,131 @@
+/**
+ * What a cluster knows beside its keys: scripts, function libraries, users and settings, each a text under a name. Only commands
+ * of the log change them. They take no revision, and FLUSHALL leaves them.
+ */
+import type { Digest } from './digest.ts';
+
+/** Written in snapshots: never renamed. */
+export const DEFINITION_KINDS = ['script', 'library', 'user', 'setting'] as const;
+
+export type DefinitionKind = (typeof DEFINITION_KINDS)[number];
+
+export type DefinitionImage = readonly [kind: DefinitionKind, name: string, text: string];
+
+/** What servers may do with them. */
+export type ReadonlyDefinitions = Pick<Definitions, 'get' | 'all' | 'derived' | 'onChange'>;
+
+/** Computes something from all definitions of one kind, and from nothing else. */
+export type Derive<Value> = (texts: ReadonlyMap<string, string>) => Value;
+
+/** What an entry of a map and the headers of its two strings take, about. */
+const ENTRY_BYTES = 96;
+
+class Table {
+  readonly texts = new Map<string, string>();
+  readonly derived = new Map<Derive<unknown>, unknown>();
+  listeners = new Set<() => void>();
+
+  changed(): void {
+    this.derived.clear();
+    for (const listener of this.listeners) listener();
+  }
+}
+
+export class Definitions {
+  readonly #tables: Readonly<Record<DefinitionKind, Table>> = {
+    script: new Table(),
+    library: new Table(),
+    user: new Table(),
+    setting: new Table(),
+  };
+  readonly #digest: Digest;
+  #bytes = 0;
+
+  constructor(digest: Digest) {
+    this.#digest = digest;
+  }
+
+  /** About how much memory they take; the same on every replica. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  get(kind: DefinitionKind, name: string): string | undefined {
+    return this.#tables[kind].texts.get(name);
+  }
+
+  /** In the order in which the names were added, which is the same on every replica. */
+  all(kind: DefinitionKind): ReadonlyMap<string, string> {
+    return this.#tables[kind].texts;
+  }
+
+  /** Name and text are latin1, and at most 8 MiB each. The same text again is no change. */
+  set(kind: DefinitionKind, name: string, text: string): void {
+    if (this.get(kind, name) === text) return;
+    this.restore([kind, name, text]);
+    this.#digest.mixString(text);
+    this.#tables[kind].changed();
+  }
+
+  /** False if there is none of that name. */
+  delete(kind: DefinitionKind, name: string): boolean {
+    if (this.get(kind, name) === undefined) return false;
+    this.#remove(kind, name);
+    this.#tables[kind].changed();
+    return true;
+  }
+
+  clear(kind: DefinitionKind): void {
+    if (this.all(kind).size === 0) return;
+    for (const name of this.all(kind).keys()) this.#remove(kind, name);
+    this.#tables[kind].changed();
+  }
+
+  /** The result of `derive`, which is called again only after a change of that kind. Pass the same function each time. */
+  derived<Value>(kind: DefinitionKind, derive: Derive<Value>): Value {
+    const { derived, texts } = this.#tables[kind];
+    if (!derived.has(derive)) derived.set(derive, derive(texts));
+    return derived.get(derive) as Value;
+  }
+
+  /**
+   * Calls the listener after each change of that kind, and when a snapshot has replaced the store. It runs in the middle of a command, so it
+   * must not execute another. Returns what removes the listener.
+   */
+  onChange(kind: DefinitionKind, listener: () => void): () => void {
+    const { listeners } = this.#tables[kind];
+    listeners.add(listener);
+    return () => listeners.delete(listener);
+  }
+
+  /** These have come from a snapshot, and take the place and the listeners of the others. */
+  replace(previous: Definitions): void {
+    for (const kind of DEFINITION_KINDS) {
+      this.#tables[kind].listeners = previous.#tables[kind].listeners;
+      this.#tables[kind].changed();
+    }
+  }
+
+  image(): DefinitionImage[] {
+    return DEFINITION_KINDS.flatMap((kind) =>
+      Array.from(this.all(kind), ([name, text]): DefinitionImage => [kind, name, text]),
+    );
+  }
+
+  /** In the order of `image`. */
+  restore([kind, name, text]: DefinitionImage): void {
+    this.#bytes += bytesOf(name, text) - bytesOf(name, this.get(kind, name));
+    this.#tables[kind].texts.set(name, text);
+    this.#tables[kind].derived.clear();
+  }
+
+  #remove(kind: DefinitionKind, name: string): void {
+    this.#bytes -= bytesOf(name, this.get(kind, name));
+    this.#tables[kind].texts.delete(name);
+    this.#digest.mixString(name);
+  }
+}
+
+function bytesOf(name: string, text: string | undefined): number {
+  return text === undefined ? 0 : ENTRY_BYTES + name.length + text.length;
+}

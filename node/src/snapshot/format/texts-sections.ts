@@ -1,0 +1,79 @@
+/**
+ * The sections whose items are lists of texts: clients that wait for an element, and definitions, each in the order in which they were added.
+ * Since version 3.
+ *
+ *     length 4 · texts of `WaitImage` or `DefinitionImage`, each with its length in front
+ */
+import { Corruption } from '../../errors.ts';
+import { textsIn, withLength } from '../../kv/collections/entry-text.ts';
+import type { Store } from '../../kv/store.ts';
+import { DEFINITION_KINDS } from '../../kv/definitions.ts';
+import { readUint32, writeUint32 } from '../../codec/bytes.ts';
+import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
+import type { SnapshotHeader } from './header.ts';
+import { beginSectionChunk, COUNT_BYTES, countOf, ITEMS_OFFSET, type SectionWriter } from './section.ts';
+
+export const KIND_WAITS = 6;
+export const KIND_DEFINITIONS = 7;
+/** In front of the texts of each. */
+const LENGTH_BYTES = 4;
+
+type Texts = readonly string[];
+
+export class TextsWriter implements SectionWriter {
+  readonly #kind: number;
+  readonly #items: readonly Texts[];
+  #next = 0;
+
+  constructor(kind: number, items: readonly Texts[]) {
+    this.#kind = kind;
+    this.#items = items;
+  }
+
+  next(buffer: ChunkBuffer): Buffer | undefined {
+    const items: string[] = [];
+    let bytes = 0;
+    for (; this.#next < this.#items.length && bytes < CHUNK_FIELDS_BYTES; this.#next += 1) {
+      const item = (this.#items[this.#next] as Texts).map(withLength).join('');
+      items.push(item);
+      bytes += LENGTH_BYTES + item.length;
+    }
+    if (items.length === 0) return undefined;
+    const chunk = beginSectionChunk(buffer, this.#kind, items.length, bytes);
+    let offset = ITEMS_OFFSET;
+    for (const item of items) {
+      writeUint32(chunk, offset, item.length);
+      offset += LENGTH_BYTES;
+      offset += chunk.latin1Write(item, offset);
+    }
+    return chunk;
+  }
+}
+
+export function readWaits(fields: Buffer, _header: SnapshotHeader, store: Store): void {
+  store.restoreWaits(itemsOf(fields));
+}
+
+export function readDefinitions(fields: Buffer, _header: SnapshotHeader, store: Store): void {
+  for (const [written, name, text] of itemsOf(fields)) {
+    const kind = DEFINITION_KINDS.find((each) => each === written);
+    if (kind === undefined) throw new Corruption(`a definition of the unknown kind ${written}`);
+    if (name === undefined || text === undefined) throw new Corruption('a definition lacks its text');
+    store.definitions.restore([kind, name, text]);
+  }
+}
+
+function itemsOf(fields: Buffer): Texts[] {
+  const count = countOf(fields);
+  const items: Texts[] = [];
+  let offset = COUNT_BYTES;
+  for (let index = 0; index < count; index += 1) {
+    const start = offset + LENGTH_BYTES;
+    if (start > fields.length) throw new Corruption(`item ${index} of a chunk does not end in it`);
+    offset = start + readUint32(fields, offset);
+    if (offset > fields.length) throw new Corruption(`item ${index} of a chunk does not end in it`);
+    items.push(textsIn(fields.latin1Slice(start, offset)));
+  }
+  if (offset !== fields.length) throw new Corruption('a chunk holds more than its items');
+  return items;
+}
