@@ -47,6 +47,7 @@ import { Sessions } from './sessions.ts';
 import { StoreView } from './store-view.ts';
 import type { StoreHeader } from './store-view.ts';
 import { DEADLINES_AND_MORE_KEYS_SINCE } from './feature-versions.ts';
+import { UndoJournal } from './undo-journal.ts';
 import type { ValueType } from './value-type.ts';
 import { type WaitImage, type WaitPlan, Waits } from './waits.ts';
 
@@ -81,6 +82,7 @@ export class Store {
   /** What was done before `countWork`. */
   #workBefore = 0;
   #listener: ChangeListener | undefined;
+  #journal: UndoJournal | undefined;
   /** While a snapshot is restored: elements of collections that are still to come. */
   #elementsMissing = 0;
 
@@ -219,6 +221,43 @@ export class Store {
     return refuseArguments(command, args.length, this.agreedVersion) ?? this.#perform(command, args, context);
   }
 
+  /**
+   * Runs a part of the present command. If it returns undefined, all that it has changed is undone, and listeners hear nothing of it. Meanwhile
+   * `workCounted` is its own work alone.
+   */
+  attempt<Result>(part: () => Result | undefined): Result | undefined {
+    assert(this.#journal === undefined, 'undo-is-whole: attempts do not nest');
+    const records = this.#records;
+    const { contentBytes } = records;
+    const revision = this.#revision;
+    const createSequence = this.#createSequence;
+    const listener = this.#listener;
+    const work = this.#work;
+    const journal = new UndoJournal(revision, listener);
+    this.#journal = this.#pages.journal = journal;
+    if (listener !== undefined) this.#listener = journal;
+    this.#work = 0;
+    const result = part();
+    this.#work += work;
+    this.#listener = listener;
+    this.#journal = this.#pages.journal = undefined;
+    if (result === undefined) {
+      journal.undo();
+      records.addElementBytes(contentBytes - records.contentBytes);
+      this.#records = records;
+      this.#pages = this.#pagesOf(records);
+      this.#revision = revision;
+      this.#createSequence = createSequence;
+    } else journal.commit();
+    return result;
+  }
+
+  /** For what can't be undone, such as a message: done now, or when the present `attempt` has succeeded. */
+  afterCommit(action: () => void): void {
+    if (this.#journal === undefined) action();
+    else this.#journal.afterCommit(action);
+  }
+
   #perform(command: Command, args: readonly string[], context: Context): Reply {
     try {
       return command.execute(this, args, context);
@@ -343,8 +382,7 @@ export class Store {
 
   /** Elements of a large collection; without a root a new sequence. */
   sequence(root?: SequenceRoot): Sequence {
-    const records = this.#records;
-    return new Sequence(this.#pages, (page, height) => records.abandon(page, height), root);
+    return new Sequence(this.#pages, (page, height) => this.#abandon(page, height), root);
   }
 
   find(key: string): KeyRecord | undefined {
@@ -446,6 +484,7 @@ export class Store {
     }
     const revision = this.#takeRevision();
     this.#createSequence += 1;
+    this.#journal?.keyCreated(this.#records, key);
     this.#records.create(key, type, value, revision, revision, 1, expiresAtMs, this.#createSequence);
     if (this.#listener !== undefined)
       this.#listener.put(key, textFor(type, value), undefined, revision, revision, 1, expiresAtMs, type);
@@ -532,7 +571,8 @@ export class Store {
   clear(): void {
     if (this.size === 0) return;
     this.#work += 20;
-    this.#deletions.addAll(this.#takeRevision());
+    const revision = this.#takeRevision();
+    this.afterCommit(() => this.#deletions.addAll(revision));
     // Open views go on reading the others.
     this.#records = new Records(this.#hashSeed);
     this.#pages = this.#pagesOf(this.#records);
@@ -615,6 +655,7 @@ export class Store {
       () => this.#revisionOfChange,
       (page) => {
         for (const view of this.#views) view.keepPage(records, page);
+        this.#pages.journal?.keepPage(records.heap, page);
       },
     );
   }
@@ -624,7 +665,18 @@ export class Store {
     const places = record.type === 'string' ? undefined : elementPlaces(record.value);
     if (places === undefined) return;
     this.#records.addElementBytes(-places.bytes);
-    for (const { page, height } of places.roots) this.#records.abandon(page, height);
+    for (const { page, height } of places.roots) this.#abandon(page, height);
+  }
+
+  #abandon(page: number, height: number): void {
+    const records = this.#records;
+    this.afterCommit(() => records.abandon(page, height));
+  }
+
+  /** Before a record changes or goes. */
+  #keepForUndo(record: KeyRecord): void {
+    if (this.#journal !== undefined)
+      this.#work += this.#journal.keepRecord(this.#records, record) / COPIED_BYTES;
   }
 
   #remove(record: KeyRecord, expired: boolean, elements?: 'keeps elements'): void {
@@ -632,7 +684,10 @@ export class Store {
     const revision = this.#takeRevision();
     // Who watched an absent key wants to know whether it has been there since: from its creation on, and not when it had ended already.
     const isOlder = this.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE;
-    this.#deletions.add(keyHash(record.key), isOlder ? revision : record.createRevision);
+    this.afterCommit(() =>
+      this.#deletions.add(keyHash(record.key), isOlder ? revision : record.createRevision),
+    );
+    this.#keepForUndo(record);
     const { key, type } = record;
     if (this.#listener !== undefined) {
       const text = textFor(type, record.value);
@@ -667,7 +722,9 @@ export class Store {
     this.#listener.put(key, now, before, this.#revision, createRevision, version + 1, expiresAtMs, type);
   }
 
-  #touch({ id }: KeyRecord): void {
+  #touch(record: KeyRecord): void {
+    const { id } = record;
+    this.#keepForUndo(record);
     for (let index = 0; index < this.#views.length; index += 1) {
       (this.#views[index] as StoreView).keep(this.#records, id);
     }

@@ -3,8 +3,11 @@
  * views get a copy before a page changes or goes.
  */
 import type { RecordHeap } from '../record-heap.ts';
+import type { UndoJournal } from '../undo-journal.ts';
 
 export class Pages {
+  /** While changes may be undone. */
+  journal: UndoJournal | undefined;
   readonly #heap: RecordHeap;
   /** Called before a page changes or goes. */
   readonly #beforeChange: (id: number) => void;
@@ -37,7 +40,9 @@ export class Pages {
 
   create(bytes: string): number {
     const revision = this.#revision();
-    return this.#heap.add('', bytes, 0, revision, revision, 1, 0, 0);
+    const id = this.#heap.add('', bytes, 0, revision, revision, 1, 0, 0);
+    this.journal?.pageCreated(this.#heap, id);
+    return id;
   }
 
   /** Puts `inserted` in the place of `removed` bytes. */
@@ -49,6 +54,7 @@ export class Pages {
 
   remove(id: number): void {
     this.#beforeChange(id);
-    this.#heap.remove(id);
+    if (this.journal === undefined) this.#heap.remove(id);
+    else this.journal.afterCommit(() => this.#heap.remove(id));
   }
 }

@@ -1,0 +1,85 @@
+/**
+ * Makes a series of changes of the store revocable, for a script that may run out of its budget. The store changes in place, as ever. The
+ * journal keeps each record and page as it was before, and holds back what can't be taken back: giving back pages, and telling listeners.
+ *
+ * It lives within one command of the log, so no view is opened or read meanwhile.
+ */
+import type { ChangeListener } from './change-listener.ts';
+import { imageOf, type KeyRecord } from './key-record.ts';
+import type { RecordHeap } from './record-heap.ts';
+import type { Records } from './records.ts';
+
+type Action = () => void;
+
+export class UndoJournal implements ChangeListener {
+  readonly #listener: ChangeListener | undefined;
+  /** The store's revision at the beginning: what has a higher one is in the journal already. */
+  readonly #revision: number;
+  readonly #onUndo: Action[] = [];
+  readonly #onCommit: Action[] = [];
+
+  constructor(revision: number, listener: ChangeListener | undefined) {
+    this.#revision = revision;
+    this.#listener = listener;
+  }
+
+  commit(): void {
+    for (const action of this.#onCommit) action();
+  }
+
+  undo(): void {
+    for (const action of this.#onUndo.toReversed()) action();
+  }
+
+  afterCommit(action: Action): void {
+    this.#onCommit.push(action);
+  }
+
+  keyCreated(records: Records, key: string): void {
+    this.#onUndo.push(() => removeKey(records, key));
+  }
+
+  /** Before a record changes or goes. Returns how many bytes were copied. */
+  keepRecord(records: Records, record: KeyRecord): number {
+    if (records.heap.modifyRevisionOf(record.id) > this.#revision) return 0;
+    const image = imageOf(records.heap.read(record.id, record.key));
+    this.#onUndo.push(() => {
+      // It comes back under another id. Open views keep the old one, as after any deletion.
+      removeKey(records, image.key);
+      records.add(image);
+    });
+    return image.value.length;
+  }
+
+  pageCreated(heap: RecordHeap, page: number): void {
+    this.#onUndo.push(() => heap.remove(page));
+  }
+
+  /** Before a page changes. */
+  keepPage(heap: RecordHeap, page: number): void {
+    const revision = heap.modifyRevisionOf(page);
+    if (revision > this.#revision) return;
+    const bytes = heap.valueOf(page);
+    this.#onUndo.push(() => {
+      heap.setValue(page, bytes);
+      heap.touch(page, revision);
+    });
+  }
+
+  put(...change: Parameters<ChangeListener['put']>): void {
+    this.afterCommit(() => this.#listener?.put(...change));
+  }
+
+  removed(...change: Parameters<ChangeListener['removed']>): void {
+    this.afterCommit(() => this.#listener?.removed(...change));
+  }
+
+  cleared(revision: number): void {
+    this.afterCommit(() => this.#listener?.cleared(revision));
+  }
+}
+
+function removeKey(records: Records, key: string): void {
+  const id = records.idOf(key);
+  if (id >= 0) records.remove(id, key);
+}
