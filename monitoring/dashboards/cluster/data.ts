@@ -73,13 +73,29 @@ export const data: PanelRow = {
       width: 6,
     }),
     graph({
+      title: 'Keys by type',
+      shows:
+        'Number of keys of each type in each cluster. Bitmaps and HyperLogLogs are strings, geo indexes are sorted sets (zset).',
+      normal: 'Follows what the applications store.',
+      ifNot:
+        'One type grows without end: its keys may lack a deadline. `redis-cli --bigkeys` finds the largest of each type.',
+      queries: [
+        {
+          expression: max(ofClusters('paxoskv_keys_by_type'), `${PER_CLUSTER}, type`),
+          legend: `{{type}} {{${CLUSTER_LABEL}}}`,
+        },
+      ],
+      unit: units.count,
+      width: 8,
+    }),
+    graph({
       title: 'Watch history',
       shows: 'Size of the changes that each selected pod keeps, so that watches can resume.',
       normal: 'It grows to its limit and stays there.',
       ifNot: 'Watches often end as compacted: changes are large, so the history holds fewer of them.',
       queries: [{ expression: ofPods('paxoskv_watch_history_bytes'), legend: '{{pod}}' }],
       unit: units.bytes,
-      width: 12,
+      width: 8,
     }),
     graph({
       title: 'Members',
@@ -94,7 +110,7 @@ export const data: PanelRow = {
         },
       ],
       unit: units.count,
-      width: 12,
+      width: 8,
     }),
   ],
 };

@@ -14,3 +14,10 @@ export function setBytes(record: Record<string, unknown>, name: string, latin1: 
   record[name] = bytes.toString('base64');
   record[`${name}Encoding`] = 'base64';
 }
+
+/** An object with these members, each as `setBytes` sets it. */
+export function bytesInJson(members: Readonly<Record<string, string>>): Record<string, unknown> {
+  const record: Record<string, unknown> = {};
+  for (const [name, latin1] of Object.entries(members)) setBytes(record, name, latin1);
+  return record;
+}

@@ -9,16 +9,24 @@ import { INTERNAL } from '../kv/internal-codes.ts';
 import { replyOf } from './responses.ts';
 import type { BodyReader } from './body.ts';
 import type { RequestQueue } from './request-queue.ts';
+import { answerElements } from './collection-page.ts';
 import { read } from './consistency.ts';
 import { conditionalPutUntil, deadlineParameter, putUntil, replyOfPutUntil } from './dated-put.ts';
-import { type FoundKey, wrongType } from './found-key.ts';
+import { type FoundKey, noSuchKey, wrongType } from './found-key.ts';
 import { IdempotentWrite } from './idempotent-write.ts';
 import { keyMissing, keyProblem } from './key.ts';
 import { answerListing, isListing } from './listing.ts';
 import { percentDecode } from './percent-encoding.ts';
 import { conditionOf, entityTag, judge, parsePreconditions, type Preconditions } from './preconditions.ts';
-import { methodNotAllowed, notFound, preconditionFailed, sendProblem } from './problem.ts';
-import { parseQuery, splitKey, splitTarget, staleParameter, ttlParameter } from './query.ts';
+import { methodNotAllowed, preconditionFailed, sendProblem } from './problem.ts';
+import {
+  booleanParameter,
+  parseQuery,
+  splitKey,
+  splitTarget,
+  staleParameter,
+  ttlParameter,
+} from './query.ts';
 
 /** A write of one key: a command that takes a condition, and what to say when it was carried out. */
 interface Change {
@@ -85,7 +93,16 @@ export class KvRoutes {
   }
 
   #get(key: string, query: string, request: Request, response: Response): void {
-    const stale = staleParameter(parseQuery(query, ['consistency']));
+    const parameters = parseQuery(query, ['consistency', 'elements', 'limit', 'cursor']);
+    if (booleanParameter(parameters, 'elements')) {
+      answerElements(this.#calls, key, parameters, response);
+      return;
+    }
+    for (const name of ['limit', 'cursor']) {
+      if (parameters.has(name))
+        throw new InvalidInput(name, parameters.get(name), 'must come with elements=true');
+    }
+    const stale = staleParameter(parameters);
     const preconditions = preconditionsOf(request);
     read(this.#calls, stale, response, INTERNAL.get, [key], (outcome) => {
       const reply = replyOf(outcome, response);
@@ -218,8 +235,4 @@ function answerRejected(change: Change, revision: number): void {
 function setRevision(response: Response, revision: number): void {
   response.setHeader('ETag', entityTag(revision));
   response.setHeader('PaxosKV-Revision', String(revision));
-}
-
-function noSuchKey() {
-  return notFound('there is no such key');
 }

@@ -30,6 +30,11 @@ export function isListing(query: string): boolean {
   return OWN_PARAMETER.test(query);
 }
 
+/** How many keys, or elements of a collection, a page is to have. */
+export function limitParameter(parameters: ReadonlyMap<string, string>): number {
+  return integerParameter(parameters, 'limit', 1, PAGE_KEYS_MAX, PAGE_KEYS_DEFAULT);
+}
+
 interface Listing {
   readonly prefix: string;
   readonly limit: number;
@@ -44,7 +49,7 @@ export function answerListing(calls: RequestQueue, query: string, response: Serv
   const parameters = parseQuery(query, ['prefix', 'after', 'limit', 'values', 'deadlines', 'consistency']);
   const listing: Listing = {
     prefix: parameters.get('prefix') ?? '',
-    limit: integerParameter(parameters, 'limit', 1, PAGE_KEYS_MAX, PAGE_KEYS_DEFAULT),
+    limit: limitParameter(parameters),
     values: booleanParameter(parameters, 'values'),
     deadlines: booleanParameter(parameters, 'deadlines'),
     stale: staleParameter(parameters),

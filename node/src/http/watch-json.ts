@@ -49,7 +49,7 @@ function eventText(event: ChangeEvent, previous: boolean): string {
       : `,"value":null,"valueType":"${event.valueType}"`;
     text += `,"createRevision":${event.createRevision},"version":${event.version}`;
     if (event.expiresAtMs !== 0) text += `,"expiresAt":${event.expiresAtMs}`;
-  }
+  } else if (event.valueType !== 'string') text += `,"valueType":"${event.valueType}"`;
   if (previous)
     text += event.previous === undefined ? ',"previous":null' : `,${bytesText('previous', event.previous)}`;
   return `${text}}`;

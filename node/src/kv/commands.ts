@@ -4,6 +4,7 @@ import type { Command } from './command.ts';
 import { BITFIELD_COMMANDS } from './commands/bitfields.ts';
 import { BITMAP_COMMANDS } from './commands/bitmaps.ts';
 import { COUNTER_COMMANDS } from './commands/counters.ts';
+import { ELEMENT_PAGE_COMMANDS } from './commands/element-pages.ts';
 import { EXPIRY_COMMANDS } from './commands/expiry.ts';
 import { GEO_SEARCH_COMMANDS } from './commands/geo-search.ts';
 import { GEO_COMMANDS } from './commands/geo.ts';
@@ -67,6 +68,7 @@ const BY_NAME = new Map(COMMANDS.map((command) => [command.name, command]));
 const BY_CODE = indexByCode([
   ...COMMANDS,
   ...INTERNAL_COMMANDS,
+  ...ELEMENT_PAGE_COMMANDS,
   ...SESSION_COMMANDS,
   ...TXN_COMMANDS,
   ...WAIT_COMMANDS,

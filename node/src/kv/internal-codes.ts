@@ -5,6 +5,7 @@ export const INTERNAL = {
   delete: 202,
   get: 203,
   list: 204,
+  elements: 672,
   nop: 205,
   watch: 206,
   openSession: 210,

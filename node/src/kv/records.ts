@@ -32,6 +32,8 @@ export class Records {
   /** Hashes are in it, too, that have no deadline of their own, while their fields do. */
   #expiring = 0;
   #contentBytes = 0;
+  /** How many of each type. The other keys are strings, which need no counting. */
+  readonly #collections = { list: 0, set: 0, zset: 0, hash: 0, stream: 0 };
   /** Parts of sequences that are not in use any more, each with its height. */
   readonly #abandoned: (readonly [page: number, height: number])[] = [];
 
@@ -42,6 +44,11 @@ export class Records {
 
   get size(): number {
     return this.#index.size;
+  }
+
+  get sizeByType(): Record<ValueType, number> {
+    const collections = Object.values(this.#collections).reduce((sum, count) => sum + count);
+    return { string: this.size - collections, ...this.#collections };
   }
 
   /** How many have a deadline. */
@@ -131,7 +138,7 @@ export class Records {
       expiresAtMs,
       createSequence,
     );
-    if (type !== 'string') this.heap.setType(id, type);
+    if (type !== 'string') this.setType(id, type);
     this.byKey.add(key, id);
     this.byCreation.add(createSequence, id);
     this.#index.add(id, hash);
@@ -142,6 +149,7 @@ export class Records {
   }
 
   remove(id: number, key: string): void {
+    this.#count(this.heap.typeOf(id), -1);
     this.#contentBytes -= key.length + this.heap.valueBytesOf(id);
     this.#index.remove(id, this.heap.hashOf(id));
     if (this.heap.expiresAtMsOf(id) !== 0) this.#expiring -= 1;
@@ -150,6 +158,16 @@ export class Records {
     // The last one: it gives the id back.
     this.byKey.remove(key, id);
     this.byKey.forgetSome(FORGOTTEN_PER_CHANGE);
+  }
+
+  setType(id: number, type: ValueType): void {
+    this.#count(this.heap.typeOf(id), -1);
+    this.#count(type, 1);
+    this.heap.setType(id, type);
+  }
+
+  #count(type: ValueType, change: number): void {
+    if (type !== 'string') this.#collections[type] += change;
   }
 
   setValue(id: number, value: string): void {

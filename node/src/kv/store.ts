@@ -119,6 +119,10 @@ export class Store {
     return this.#records.expiring;
   }
 
+  get keysByType(): Record<ValueType, number> {
+    return this.#records.sizeByType;
+  }
+
   get meanDeadlineMs(): number {
     return this.#records.meanDeadlineMs;
   }
@@ -700,7 +704,7 @@ export class Store {
     const previous = this.#listener === undefined ? undefined : record.value;
     this.#touch(record);
     this.#records.setValue(record.id, value);
-    if (record.type !== type) this.#records.heap.setType(record.id, type);
+    if (record.type !== type) this.#records.setType(record.id, type);
     if (record.expiresAtMs !== expiresAtMs || record.type === 'hash' || type === 'hash') {
       this.#records.setDeadline(record.id, expiresAtMs, hashDeadlines(type, value)?.firstMs ?? 0);
     }

@@ -2,3 +2,5 @@
 export const VALUE_TYPES = ['string', 'list', 'set', 'zset', 'hash', 'stream'] as const;
 
 export type ValueType = (typeof VALUE_TYPES)[number];
+
+export type CollectionType = Exclude<ValueType, 'string'>;

@@ -58,6 +58,7 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
 export class StatusGauges {
   readonly #evicted: Counter;
   readonly #plain: readonly (readonly [Gauge, (status: ReplicaStatus) => number])[];
+  readonly #keysByType: Gauge;
   readonly #members: Gauge;
   readonly #memberInfo: Gauge;
   readonly #connected: Gauge;
@@ -71,6 +72,12 @@ export class StatusGauges {
       registers,
     });
     this.#plain = PLAIN.map(([name, help, numberOf]) => [new Gauge({ name, help, registers }), numberOf]);
+    this.#keysByType = new Gauge({
+      name: 'paxoskv_keys_by_type',
+      help: 'Keys in the store, by type (string, list, set, zset, hash, stream)',
+      labelNames: ['type'],
+      registers,
+    });
     this.#members = new Gauge({
       name: 'paxoskv_members',
       help: 'Members of the cluster, by role (voter, learner)',
@@ -99,6 +106,7 @@ export class StatusGauges {
 
   collect(status: ReplicaStatus): void {
     for (const [gauge, numberOf] of this.#plain) gauge.set(numberOf(status));
+    for (const [type, keys] of Object.entries(status.keysByType)) this.#keysByType.set({ type }, keys);
     this.#evicted.reset();
     this.#evicted.inc(status.sessions.evicted);
     const voters = status.members.filter((member) => member.voter).length;

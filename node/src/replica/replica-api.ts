@@ -120,6 +120,7 @@ export interface ReplicaStatus {
   readonly changeUnderWay: boolean | undefined;
   readonly revision: number;
   readonly keys: number;
+  readonly keysByType: Readonly<Record<string, number>>;
   /** Those of them that have a deadline. */
   readonly expiringKeys: number;
   /** Of their deadlines, estimated when it is asked for; 0 without any. */

@@ -34,6 +34,7 @@ export function statusOf(sources: StatusSources): ReplicaStatus {
     changeUnderWay: core.leadership?.changeUnderWay,
     revision: store.revision,
     keys: store.size,
+    keysByType: store.keysByType,
     expiringKeys: store.expiring,
     meanDeadlineMs: () => store.meanDeadlineMs,
     data: { bytes: store.bytes, ...store.growth },

@@ -89,6 +89,7 @@ export class StoreReplica implements ReplicaApi {
       changeUnderWay: false,
       revision: this.store.revision,
       keys: this.store.size,
+      keysByType: this.store.keysByType,
       expiringKeys: this.store.expiring,
       meanDeadlineMs: () => this.store.meanDeadlineMs,
       data: { bytes: this.store.bytes, ...this.store.growth },
