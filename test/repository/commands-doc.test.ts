@@ -22,6 +22,7 @@ const HEADINGS: Readonly<Record<CommandGroup, string>> = {
   stream: 'Streams',
   bitmap: 'Bitmaps',
   hyperloglog: 'HyperLogLog',
+  pubsub: 'Messages',
   geo: 'Places',
 };
 

@@ -17,6 +17,7 @@ import { BLOCKING_LIST_COMMANDS } from './commands/blocking-lists.ts';
 import { BLOCKING_SORTED_SET_COMMANDS } from './commands/blocking-sorted-sets.ts';
 import { LIST_COMMANDS } from './commands/lists.ts';
 import { OBJECT_COMMANDS } from './commands/object.ts';
+import { PUBLISH_COMMANDS } from './commands/publish.ts';
 import { SUBSTRING_COMMANDS } from './commands/substrings.ts';
 import { SCAN_COMMANDS } from './commands/scan.ts';
 import { SORT_COMMANDS } from './commands/sort.ts';
@@ -56,6 +57,7 @@ export const COMMANDS: readonly Command[] = [
   ...BLOCKING_SORTED_SET_COMMANDS,
   ...SORTED_SET_RANGE_COMMANDS,
   ...SORTED_SET_AGGREGATE_COMMANDS,
+  ...PUBLISH_COMMANDS,
   ...GEO_COMMANDS,
   ...GEO_SEARCH_COMMANDS,
   ...STREAM_COMMANDS,

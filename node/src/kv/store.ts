@@ -25,6 +25,7 @@ import { Definitions } from './definitions.ts';
 import { DeletionHistory } from './deletion-history.ts';
 import { Digest } from './digest.ts';
 import type { DigestHistory } from './digest-history.ts';
+import { Effects } from './effects.ts';
 import { NO_BOUNDS } from './space-limits.ts';
 import type { GrowthBounds } from './space-limits.ts';
 import { INTERNAL } from './internal-codes.ts';
@@ -55,6 +56,7 @@ import { type WaitImage, type WaitPlan, Waits } from './waits.ts';
 const KEYS_PER_FIELD = 3;
 
 export class Store {
+  readonly effects = new Effects();
   readonly sessions: Sessions;
   readonly waits = new Waits();
   readonly #hashSeed: number;
@@ -194,6 +196,8 @@ export class Store {
   execute(code: number, args: readonly string[], context: Context): Reply {
     const command = knownCommand(code);
     this.#work += 1;
+    // What a read before it has left.
+    if (this.effects.recordsKeys) this.effects.dropFrom(0);
     const refusal = refuseArguments(command, args.length, this.agreedVersion);
     if (refusal !== undefined) return refusal;
     if (command.access === 'read') return this.#perform(command, args, context);
@@ -264,7 +268,9 @@ export class Store {
 
   #perform(command: Command, args: readonly string[], context: Context): Reply {
     try {
-      return command.execute(this, args, context);
+      const reply = command.execute(this, args, context);
+      if (this.effects.recordsKeys) this.effects.add({ kind: 'command', command, args, reply });
+      return reply;
     } catch (error) {
       if (error instanceof RefusedCommand) return error.reply;
       throw error;
@@ -490,6 +496,7 @@ export class Store {
     this.#createSequence += 1;
     this.#journal?.keyCreated(this.#records, key);
     this.#records.create(key, type, value, revision, revision, 1, expiresAtMs, this.#createSequence);
+    if (this.effects.recordsKeys) this.effects.add({ kind: 'created', key, type });
     if (this.#listener !== undefined)
       this.#listener.put(key, textFor(type, value), undefined, revision, revision, 1, expiresAtMs, type);
   }
@@ -573,6 +580,7 @@ export class Store {
 
   /** Deletes every key; no change when there is none. */
   clear(): void {
+    if (this.effects.recordsKeys) this.effects.add({ kind: 'cleared' });
     if (this.size === 0) return;
     this.#work += 20;
     const revision = this.#takeRevision();
@@ -693,6 +701,7 @@ export class Store {
     );
     this.#keepForUndo(record);
     const { key, type } = record;
+    if (this.effects.recordsKeys) this.effects.add({ kind: expired ? 'expired' : 'removed', key, type });
     if (this.#listener !== undefined) {
       const text = textFor(type, record.value);
       this.#listener.removed(key, text, this.#revision, expired, type);
@@ -720,6 +729,7 @@ export class Store {
     expiresAtMs: number,
   ): void {
     const { key, createRevision, version } = record;
+    if (this.effects.recordsKeys) this.effects.add({ kind: 'changed', key, type });
     if (this.#listener === undefined) return;
     const before = record.type === 'string' ? previous : undefined;
     const now = textFor(type, value);

@@ -140,6 +140,7 @@ export class Applier {
     this.#store.mixBatch(slot, batchChecksum(bytes));
     this.#store.timeMs = this.#stampMs;
     if (batch.header.expire) this.#store.expireDue(this.#stampMs, this.#expireKeysMax);
+    this.#store.effects.release();
     let commands = 0;
     while (batch.nextBundle()) commands += this.#applyBundle(slot, batch);
     return { commands, opened: order > 0 };
@@ -164,6 +165,7 @@ export class Applier {
         context.random = chance(slot, index);
         const reply = this.#store.execute(batch.code, batch.args, context);
         pending?.settle(index, reply);
+        this.#store.effects.release();
       }
       index += 1;
     }

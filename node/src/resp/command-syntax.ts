@@ -11,6 +11,7 @@ export type CommandGroup =
   | 'stream'
   | 'bitmap'
   | 'hyperloglog'
+  | 'pubsub'
   | 'geo';
 
 const RANGE_OPTIONS = '[WITHSCORES] [LIMIT offset count]';
@@ -210,6 +211,7 @@ export const COMMAND_SYNTAX: Readonly<Record<CommandGroup, Readonly<Record<strin
     PFDEBUG: 'subcommand key',
     PFSELFTEST: '',
   },
+  pubsub: { PUBLISH: 'channel message', SPUBLISH: 'channel message' },
   geo: {
     GEOADD: 'key [NX or XX] [CH] longitude latitude member …',
     GEOPOS: 'key member …',

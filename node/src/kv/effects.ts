@@ -1,0 +1,69 @@
+/**
+ * What a command means for clients other than its own: messages, keyspace notifications and invalidations are made of it. It is no part of
+ * the state. Effects gather until the outermost command has ended and has been answered, so those of a script that is undone can be dropped.
+ */
+import type { Command } from './command.ts';
+import type { Reply } from './reply.ts';
+import type { ValueType } from './value-type.ts';
+
+export interface ChannelMessage {
+  /** Of `SPUBLISH`: shard channels have names of their own. */
+  readonly isSharded: boolean;
+  readonly channel: string;
+  readonly payload: string;
+}
+
+export interface KeyChange {
+  readonly kind: 'created' | 'changed' | 'removed' | 'expired';
+  readonly key: string;
+  readonly type: ValueType;
+}
+
+/** It follows the changes that the command has made. */
+export interface ExecutedCommand {
+  readonly kind: 'command';
+  readonly command: Command;
+  readonly args: readonly string[];
+  readonly reply: Reply;
+}
+
+export type Effect =
+  | KeyChange
+  | ExecutedCommand
+  | { readonly kind: 'cleared' }
+  | { readonly kind: 'message'; readonly message: ChannelMessage };
+
+export class Effects {
+  /** Undefined while the log is replayed at a start: nothing is kept then. */
+  listener: ((effects: readonly Effect[]) => void) | undefined;
+  /** Whether the store adds commands and changes of keys. Only while a client of this replica needs them. */
+  recordsKeys = false;
+  #gathered: Effect[] = [];
+
+  /** Of the present command, so far. */
+  get gathered(): readonly Effect[] {
+    return this.#gathered;
+  }
+
+  add(effect: Effect): void {
+    if (this.listener !== undefined) this.#gathered.push(effect);
+  }
+
+  /** For `dropFrom`. */
+  mark(): number {
+    return this.#gathered.length;
+  }
+
+  /** What was done since the mark has been undone. */
+  dropFrom(mark: number): void {
+    this.#gathered.length = mark;
+  }
+
+  /** A command of the log has ended, and its client has the reply. */
+  release(): void {
+    if (this.#gathered.length === 0) return;
+    const effects = this.#gathered;
+    this.#gathered = [];
+    this.listener?.(effects);
+  }
+}
