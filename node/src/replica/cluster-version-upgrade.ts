@@ -27,6 +27,12 @@ export class ClusterVersionUpgrade {
   /** The newest version that the peer's program supports; 0 while it is unknown. */
   readonly supports = (peer: ReplicaId): number => this.#known.get(peer) ?? 0;
 
+  /** Whether a member has said that it runs an older release. */
+  get hasOlderMember(): boolean {
+    const members = this.#core.configurations.latest?.members ?? [];
+    return members.some(({ id }) => (this.#known.get(id) ?? VERSION) < VERSION);
+  }
+
   /** A peer's hello says what its program knows. */
   note(peer: ReplicaId, supports: number): void {
     this.#known.set(peer, supports);

@@ -17,9 +17,7 @@ import { Corruption } from '../errors.ts';
 import type { ReadonlyDefinitions } from '../kv/definitions.ts';
 import type { Store } from '../kv/store.ts';
 import { commandByCode } from '../kv/commands.ts';
-import { isAgreedOn } from '../kv/feature-versions.ts';
 import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../paxos/ballot.ts';
-import { OLDER_RELEASE } from '../paxos/cluster-version.ts';
 import type { Configuration } from '../paxos/configuration.ts';
 import type { Envelope, Event, Step } from '../paxos/message.ts';
 import { Paxos } from '../paxos/paxos.ts';
@@ -55,6 +53,7 @@ import { TimeKeeper } from './time-keeper.ts';
 import { WaitingClients } from './waiting-clients.ts';
 import { WaitingReads } from './waiting-reads.ts';
 import { outdatedBy, ClusterVersionUpgrade } from './cluster-version-upgrade.ts';
+import { VersionGate } from './version-gate.ts';
 
 export class Replica implements ReplicaApi {
   readonly #options: ReplicaOptions;
@@ -93,6 +92,12 @@ export class Replica implements ReplicaApi {
   readonly #disk: DiskMonitor;
   readonly #waitingClients: WaitingClients;
   readonly #waitingReads: WaitingReads;
+  readonly #versionGate = new VersionGate({
+    version: () => this.#core.configurations.version,
+    hasOlderMember: () => this.versionUpgrade.hasOlderMember,
+    nowMs: () => this.#options.clock.nowMs(),
+    write: (code, args, sink, token) => this.#writeAgreed(code, args, sink, token),
+  });
   /** As observers know them. */
   #leader: ReplicaId | undefined;
   #ballot: Ballot;
@@ -241,9 +246,10 @@ export class Replica implements ReplicaApi {
   write(code: number, args: readonly string[], sink: ReplySink, token: number): void {
     if (this.#closed || this.drain.refusesRequests)
       return sink.settle(token, new Failure('notDone', this.#refusalReason));
-    if (!isAgreedOn(code, args, this.#core.configurations.version)) {
-      return sink.settle(token, new Failure('notDone', OLDER_RELEASE));
-    }
+    this.#versionGate.write(code, args, sink, token);
+  }
+
+  #writeAgreed(code: number, args: readonly string[], sink: ReplySink, token: number): void {
     const waiting = commandByCode(code)?.waiting;
     if (waiting === undefined)
       return this.#writeToLog(code, args, this.#waitingReads.around(code, args, sink), token);
@@ -383,6 +389,7 @@ export class Replica implements ReplicaApi {
     this.peerRegistry.review();
     this.admin.review();
     this.versionUpgrade.review(this.#step);
+    this.#versionGate.review();
     this.#reviewTimes();
     this.#proposer.submit(this.#disk, this.#step);
     if (this.#pendingReads.hasGathered && this.#core.leader !== undefined) {
@@ -463,6 +470,7 @@ export class Replica implements ReplicaApi {
   }
 
   #refuseWaiting(): void {
+    this.#versionGate.refuseAll(this.#refusalReason);
     this.#waitingClients.refuseAll(this.#refusalReason);
     this.#waitingReads.refuseAll(this.#refusalReason);
   }
