@@ -1,0 +1,79 @@
+/** Runs one unit of Redis's suite against one server, and reads what it prints. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { text } from 'node:stream/consumers';
+import { freePort } from '../../node/src/testing/free-port.ts';
+import { DENIED_TAGS, ISOLATED_UNITS } from './units.ts';
+
+export interface UnitRun {
+  readonly sources: string;
+  readonly unit: string;
+  readonly port: number;
+  readonly skips: readonly string[];
+  /** Names of the only tests to run; all if it is empty. */
+  readonly only: readonly string[];
+  /** For one test. */
+  readonly timeoutSeconds: number;
+}
+
+export interface UnitResult {
+  readonly passed: number;
+  readonly skipped: number;
+  /** What the suite says about each. */
+  readonly failures: readonly string[];
+}
+
+/** The suite wants a free port for itself, and another one so far above it. */
+const BUS_PORT_OFFSET = 10_000;
+/** Behind the name of a test and its error comes Tcl's stack. */
+const FAILURE_LINES_MAX = 5;
+const FAILURE_CHARACTERS_MAX = 700;
+
+export async function runUnit(run: UnitRun): Promise<UnitResult> {
+  // The suite writes into its own directory.
+  const cwd = mkdtempSync(path.join(tmpdir(), 'paxoskv-redis-suite-'));
+  try {
+    cpSync(path.join(run.sources, 'tests'), path.join(cwd, 'tests'), { recursive: true });
+    if (ISOLATED_UNITS.includes(run.unit)) {
+      const file = path.join(cwd, `tests/unit/${run.unit}.tcl`);
+      writeFileSync(file, readFileSync(file, 'latin1').replace(' external:skip', ''), 'latin1');
+    }
+    const suite = spawn('tclsh', argumentsOf(run, (await freePort()) - BUS_PORT_OFFSET), {
+      cwd,
+      env: { ...process.env, TERM: 'dumb' },
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
+    const [output] = await Promise.all([text(suite.stdout), once(suite, 'exit')]);
+    return resultOf(output, suite.exitCode === 0);
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
+function argumentsOf({ unit, port, skips, only, timeoutSeconds }: UnitRun, basePort: number): string[] {
+  return [
+    `tests/test_helper.tcl --host 127.0.0.1 --port ${port} --baseport ${basePort} --single unit/${unit}`.split(
+      ' ',
+    ),
+    `--singledb --ignore-encoding --ignore-digest --durable --timeout ${timeoutSeconds}`.split(' '),
+    ...DENIED_TAGS.map((tag) => ['--tags', `-${tag}`]),
+    ...skips.map((name) => ['--skiptest', name]),
+    ...only.map((name) => ['--only', name]),
+  ].flat();
+}
+
+function resultOf(output: string, hasSucceeded: boolean): UnitResult {
+  const reports = output.split(/^(?=\[[\w/ ]+\]: )/m);
+  const failures = reports
+    .filter((report) => /^\[(?:err|exception|TIMEOUT)\]/.test(report))
+    .map((report) =>
+      report.trim().split('\n', FAILURE_LINES_MAX).join('\n').slice(0, FAILURE_CHARACTERS_MAX),
+    );
+  if (!hasSucceeded && failures.length === 0) failures.push(output.slice(-FAILURE_CHARACTERS_MAX));
+  const count = (status: string): number =>
+    reports.filter((report) => report.startsWith(`[${status}]`)).length;
+  return { passed: count('ok'), skipped: count('skip'), failures };
+}
