@@ -32,6 +32,7 @@ import { type Started, startReplica } from './replica/start.ts';
 import { BackgroundThrottle } from './background-throttle.ts';
 import { ClientMemory } from './resp/client-memory.ts';
 import { CLIENTS_MAX } from './resp/limits.ts';
+import { Diagnostics } from './resp/diagnostics/diagnostics.ts';
 import { RespServer } from './resp/server.ts';
 import { PAXOSKV_VERSION } from './resp/release.ts';
 import { Shutdown } from './shutdown.ts';
@@ -64,6 +65,7 @@ let replica: Replica | undefined;
 let links: WebSocketLinks | undefined;
 let bootstrap: Bootstrap | undefined;
 let memberAddresses: MemberAddresses | undefined;
+let diagnostics: Diagnostics | undefined;
 let log: WriteAheadLog | undefined;
 const writes = new WriteTimer(() => performance.now());
 const hub = new WatchHub({ defer: setImmediate, limits: WATCH_LIMITS });
@@ -89,6 +91,7 @@ const observe = (event: ReplicaEvent): void => {
   metrics.observe(event);
   writeLine(event);
   recentEvents.observe(event);
+  diagnostics?.observe(event);
   if (event.kind === 'retired') leave(EXIT_RETIRED[event.why]);
 };
 /** Replaced by an orderly shutdown once the replica runs. */
@@ -357,7 +360,14 @@ function makeClientServers(served: ReplicaApi): (RespServer | HttpApiServer)[] {
   const { listenHost, listenPorts } = options;
   const places = placesFor(descriptors.clients);
   const shared = { replica: served, listenHost, observer: observe, tls: access.tls, places };
-  const redis = { ...shared, passwords: access.passwords, memory: new ClientMemory(), clock: Date.now };
+  diagnostics = new Diagnostics(served, Date.now);
+  const redis = {
+    ...shared,
+    diagnostics,
+    passwords: access.passwords,
+    memory: new ClientMemory(),
+    clock: Date.now,
+  };
   return [
     new RespServer({ ...redis, mode: 'plain', listenPort: listenPorts.redisPort }),
     new RespServer({ ...redis, mode: 'cluster', listenPort: listenPorts.clusterPort }),

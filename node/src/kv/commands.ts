@@ -21,6 +21,7 @@ import { PUBLISH_COMMANDS } from './commands/publish.ts';
 import { SUBSTRING_COMMANDS } from './commands/substrings.ts';
 import { SCAN_COMMANDS } from './commands/scan.ts';
 import { SORT_COMMANDS } from './commands/sort.ts';
+import { SERVER_COMMANDS } from './commands/server.ts';
 import { SESSION_COMMANDS } from './commands/sessions.ts';
 import { SORTED_SET_AGGREGATE_COMMANDS } from './commands/sorted-set-aggregates.ts';
 import { SORTED_SET_RANGE_COMMANDS } from './commands/sorted-set-ranges.ts';
@@ -72,6 +73,7 @@ const BY_CODE = indexByCode([
   ...INTERNAL_COMMANDS,
   ...ELEMENT_PAGE_COMMANDS,
   ...SESSION_COMMANDS,
+  ...SERVER_COMMANDS,
   ...TXN_COMMANDS,
   ...WAIT_COMMANDS,
 ]);

@@ -34,8 +34,11 @@ export interface ReplySink {
   readonly sinceMs?: (token: number) => number;
   /** When the request arrived at the server, as `performance.now()` says; only called for traced requests. */
   readonly originMs?: (token: number) => number;
-  /** The request has begun to wait for an element, such as `BLPOP`. When its client is gone the server calls `leave`, and there is no outcome. */
-  readonly beginWait?: (token: number, leave: () => void) => void;
+  /**
+   * The request has begun to wait for an element, such as `BLPOP`. When its client is gone the server calls `leave`, and there is no outcome.
+   * While `isTaking`, an element may be on its way to the client.
+   */
+  readonly beginWait?: (token: number, leave: () => void, isTaking?: () => boolean) => void;
   /** The trace that the request is part of, as its client sent it. */
   readonly traceparent?: (token: number) => string | undefined;
 }

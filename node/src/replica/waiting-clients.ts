@@ -133,7 +133,12 @@ export class WaitingClients implements WaitListener {
     if (client !== undefined) {
       const isNew = client.ticket === 0;
       client.ticket = wait.ticket;
-      if (isNew) client.sink.beginWait?.(client.token, () => this.#leave(client));
+      if (isNew)
+        client.sink.beginWait?.(
+          client.token,
+          () => this.#leave(client),
+          () => isTaking(client),
+        );
     } else if (wait.process === this.#process) this.#end(wait.number);
     else if (wait.process.startsWith(`${this.#options.self}-`)) this.#endAllOf(wait.process);
   }

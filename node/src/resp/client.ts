@@ -1,6 +1,7 @@
 /** What the server knows about one client: its name, its addresses, and the modes that it has switched on. */
 import type { Secret } from '../auth/secret.ts';
 import type { CutReason } from '../events/replica-events.ts';
+import type { Reply } from '../kv/reply.ts';
 import type { Protocol } from './client-reply.ts';
 
 /** `skipNext` silences the command after `CLIENT REPLY SKIP`; that command itself has no reply anyway. */
@@ -55,9 +56,24 @@ export class Client {
   }
 }
 
+/** What CLIENT LIST shows of a connection's buffers, in bytes. */
+export interface ConnectionUsage {
+  readonly isWaiting: boolean;
+  /** Of the present or the last request. */
+  readonly request: number;
+  readonly input: number;
+  readonly transaction: number;
+  readonly output: number;
+  /** A count: those that are not sent yet. */
+  readonly replies: number;
+}
+
 /** A connection as the rest of the server sees it: it can be listed and closed. */
 export interface ClientHandle {
   readonly client: Client;
+  usage(): ConnectionUsage;
+  /** Ends a wait for an element with this reply. False if the client does not wait, or an element may be on its way to it. */
+  unblock(reply: Reply): boolean;
   /** Closes the connection at once. */
   kill(): void;
   /** Closes it at once for a limit of the server; `why` goes to the log. */

@@ -20,6 +20,8 @@ export interface CommandEntry {
   readonly data: Command | undefined;
   /** The connection answers it at once. */
   readonly run: Run | undefined;
+  /** Hands some of its requests to the replica instead. */
+  readonly delegate: ConnectionCommand['delegate'];
   /** The error for a wrong subcommand, so that MULTI can refuse it before it is queued. */
   readonly refuse: ConnectionCommand['refuse'] | undefined;
   /** It begins, ends or guards a transaction. */

@@ -12,6 +12,7 @@ import { commandCommand } from './connection-commands/command-command.ts';
 import { CONFIG_COMMAND } from './connection-commands/config-command.ts';
 import { HANDSHAKE_COMMANDS } from './connection-commands/handshake-commands.ts';
 import { INFO_COMMAND } from './connection-commands/info-command.ts';
+import { LATENCY_COMMANDS } from './connection-commands/latency-commands.ts';
 import { SERVER_COMMANDS } from './connection-commands/server-commands.ts';
 import { SESSION_SUBCOMMANDS, submitOnce, submitSession } from './session-commands.ts';
 
@@ -33,6 +34,7 @@ const CONNECTION_COMMANDS = [
   INFO_COMMAND,
   ...CLUSTER_COMMANDS,
   ...SERVER_COMMANDS,
+  ...LATENCY_COMMANDS,
 ];
 
 /** Commands of `CONNECTION_COMMANDS` that MULTI does not queue. */
@@ -43,7 +45,7 @@ for (const command of COMMANDS) {
   add({ name: name.toLowerCase(), arity, flags, keys, data: command });
 }
 
-for (const { name, arity, flags, subcommands, refuse, run } of CONNECTION_COMMANDS) {
+for (const { name, arity, flags, subcommands, refuse, run, delegate } of CONNECTION_COMMANDS) {
   const open = flags.includes('no_auth');
   add({
     name: name.toLowerCase(),
@@ -52,6 +54,7 @@ for (const { name, arity, flags, subcommands, refuse, run } of CONNECTION_COMMAN
     subcommands,
     refuse,
     run,
+    delegate,
     unqueued: UNQUEUED.has(name),
     open,
   });
@@ -100,6 +103,7 @@ function add(command: Partial<CommandEntry> & Pick<CommandEntry, 'name' | 'arity
     subcommands: command.subcommands ?? [],
     data: command.data,
     run: command.run,
+    delegate: command.delegate,
     refuse: command.refuse,
     transaction: command.transaction,
     submit: command.submit,

@@ -8,9 +8,10 @@
  */
 import type { Socket } from 'node:net';
 import type { CutReason } from '../events/replica-events.ts';
+import type { Reply } from '../kv/reply.ts';
 import { readWithSharedBuffer } from '../shared-read-buffer.ts';
 import { Backpressure } from './backpressure.ts';
-import type { Client } from './client.ts';
+import type { Client, ConnectionUsage } from './client.ts';
 import { Dispatcher, type DispatcherOwner } from './dispatcher.ts';
 import { endSocket, Linger } from './linger.ts';
 import { OutputBuffer } from './output-buffer.ts';
@@ -71,6 +72,21 @@ export class Connection implements DispatcherOwner {
       this.#backpressure.end();
       this.#dispatcher.leave();
     });
+  }
+
+  usage(): ConnectionUsage {
+    return {
+      isWaiting: this.#dispatcher.isWaiting,
+      request: this.#parser.bytes,
+      input: this.#parser.heldBytes,
+      transaction: this.#dispatcher.heldBytes,
+      output: this.#output.heldBytes,
+      replies: this.#replies.length,
+    };
+  }
+
+  unblock(reply: Reply): boolean {
+    return this.#dispatcher.unblock(reply);
   }
 
   kill(): void {

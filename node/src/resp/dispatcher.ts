@@ -4,6 +4,7 @@
  */
 import type { Secret } from '../auth/secret.ts';
 import type { Command } from '../kv/command.ts';
+import { keysOfCommand } from '../kv/command-keys.ts';
 import { INTERNAL } from '../kv/internal-codes.ts';
 import { ErrorReply, OK, Status } from '../kv/reply.ts';
 import type { Outcome, ReplySink } from '../replica/replica-api.ts';
@@ -13,7 +14,7 @@ import { type ClientReply, NO_REPLY } from './client-reply.ts';
 import type { CommandEntry, Submit } from './command-entry.ts';
 import { isHttp, refusalOf, refusalOfTooLarge, unknownCommand } from './command-refusal.ts';
 import { commandEntry } from './command-table.ts';
-import type { Caller, Run } from './connection-commands/connection-command.ts';
+import { type Caller, fullName, type Run } from './connection-commands/connection-command.ts';
 import type { RequestParser } from './parser.ts';
 import { mustWaitForEarlier } from './program-order.ts';
 import type { PendingReply, ReplyQueue, Route } from './reply-queue.ts';
@@ -43,8 +44,10 @@ export class Dispatcher implements ReplySink, Caller {
   readonly #transaction: Transaction;
   /** The connection's own commands in an EXEC run when its outcome is known: later requests must wait for them. */
   #awaitsOutcome = false;
-  /** While the client waits for an element: ends that. */
-  #leave: (() => void) | undefined;
+  /** While the client waits for an element: see `ReplySink.beginWait`. */
+  #wait: { token: number; leave: () => void; isTaking: (() => boolean) | undefined } | undefined;
+  /** The time that a client has waited for an element makes no command slow. */
+  #waitEndedMs = 0;
   #hasLeft = false;
 
   constructor(
@@ -96,14 +99,17 @@ export class Dispatcher implements ReplySink, Caller {
     if (refusal !== undefined) return this.#refuseCommand(entry, refusal);
     if (mustWaitForEarlier(entry, this.#replies, this.#transaction)) return false;
     this.server.statistics.commandsProcessed += 1;
-    this.client.lastCommand = entry.name;
-    if (this.server.mode === 'cluster' && entry.keys.first > 0) {
+    this.client.lastCommand = fullName(entry, args);
+    if (this.server.mode === 'cluster') {
       const redirection = this.#redirectionOf(entry, args);
       if (redirection !== undefined) return this.#refuse(entry.name, redirection);
     }
     if (entry.submit !== undefined) return this.#submit(entry.name, entry.submit, args);
-    if (this.#transaction.open && !entry.unqueued) return this.#queue(entry, args);
-    if (entry.data !== undefined) this.#execute(entry.name, entry.data, args);
+    const data = entry.data ?? entry.delegate?.(this, args);
+    if (this.#transaction.open && !entry.unqueued) {
+      return this.#queue(data === entry.data ? entry : { ...entry, data }, args);
+    }
+    if (data !== undefined) this.#execute(entry.name, data, args);
     else if (entry.run === undefined) this.#transact(entry, args);
     else this.#run(entry.name, entry.run, args);
     return true;
@@ -119,12 +125,12 @@ export class Dispatcher implements ReplySink, Caller {
 
   /** The parser can't make sense of the client's bytes. */
   refuseStream(): void {
-    this.#reply('', new ErrorReply(`ERR Protocol error: ${this.#parser.error}`));
+    this.#replyUnexecuted('', new ErrorReply(`ERR Protocol error: ${this.#parser.error}`));
   }
 
   /** The replica has begun to wait for an element for the client. */
-  beginWait(_token: number, leave: () => void): void {
-    this.#leave = leave;
+  beginWait(token: number, leave: () => void, isTaking?: () => boolean): void {
+    this.#wait = { token, leave, isTaking };
     this.server.statistics.blockedClients += 1;
     if (this.#hasLeft) this.leave();
   }
@@ -132,20 +138,30 @@ export class Dispatcher implements ReplySink, Caller {
   /** The client has closed the connection, or its side of it: it waits no longer. */
   leave(): void {
     this.#hasLeft = true;
-    const leave = this.#leave;
+    const leave = this.#wait?.leave;
     if (leave === undefined) return;
     this.#endWait();
     leave();
     this.#connection.kill();
   }
 
+  /** See `ClientHandle`. */
+  unblock(reply: Outcome): boolean {
+    const wait = this.#wait;
+    if (wait === undefined || wait.isTaking?.() === true) return false;
+    wait.leave();
+    this.settle(wait.token, reply);
+    return true;
+  }
+
   get isWaiting(): boolean {
-    return this.#leave !== undefined;
+    return this.#wait !== undefined;
   }
 
   #endWait(): void {
-    if (this.#leave === undefined) return;
-    this.#leave = undefined;
+    if (this.#wait === undefined) return;
+    this.#wait = undefined;
+    this.#waitEndedMs = performance.now();
     this.server.statistics.blockedClients -= 1;
   }
 
@@ -154,7 +170,8 @@ export class Dispatcher implements ReplySink, Caller {
     this.#endWait();
     const reply = this.#replies.at(token);
     this.#backpressure.replied();
-    this.#replies.settle(reply, reply.finish === undefined ? outcome : reply.finish(outcome));
+    if (reply.route !== 'write') this.server.diagnostics.countRead(outcome);
+    this.#settleExecuted(reply, reply.finish === undefined ? outcome : reply.finish(outcome));
     this.#connection.replied();
   }
 
@@ -231,7 +248,7 @@ export class Dispatcher implements ReplySink, Caller {
     const refusal = entry.refuse?.(args) ?? this.#transaction.queue(entry, args, this.#parser.bytes);
     if (refusal !== undefined) return this.#refuse(entry.name, refusal);
     this.#backpressure.queued();
-    this.#reply(entry.name, QUEUED);
+    this.#replyUnexecuted(entry.name, QUEUED);
     return true;
   }
 
@@ -267,7 +284,7 @@ export class Dispatcher implements ReplySink, Caller {
     if (execution.args === undefined) {
       // Opened first: a command in it may change how replies are sent.
       const reply = this.#open('exec', 'server');
-      return this.#replies.settle(reply, execution.finish([]));
+      return this.#settleExecuted(reply, execution.finish([]));
     }
     this.#awaitsOutcome = execution.local;
     const reply = this.#open('exec', 'write');
@@ -277,7 +294,10 @@ export class Dispatcher implements ReplySink, Caller {
 
   /** The error that sends a client of the cluster port to the leader; undefined if the request may be served here. */
   #redirectionOf(entry: CommandEntry, args: readonly string[]): ErrorReply | undefined {
-    const key = args[entry.keys.first - 1];
+    const key =
+      entry.keys.first > 0
+        ? args[entry.keys.first - 1]
+        : entry.data && keysOfCommand(entry.name, args)[0]?.key;
     if (key === undefined || (this.client.readOnly && entry.data?.access === 'read')) return undefined;
     return this.server.topology.redirectionOf(key, this.arrivedMs);
   }
@@ -285,7 +305,8 @@ export class Dispatcher implements ReplySink, Caller {
   /** The error also makes EXEC fail if a transaction is open. */
   #refuse(name: string, error: ErrorReply): true {
     this.#transaction.spoil();
-    this.#reply(name, error);
+    this.server.diagnostics.rejected(name === 'unknown' ? undefined : name, error);
+    this.#replyUnexecuted(name, error);
     return true;
   }
 
@@ -302,13 +323,27 @@ export class Dispatcher implements ReplySink, Caller {
 
   /** Replies to the present request. */
   #reply(name: string, value: ClientReply): void {
+    this.#settleExecuted(this.#open(name, 'server'), value);
+  }
+
+  /** The same for a request that is refused or queued. */
+  #replyUnexecuted(name: string, value: ClientReply): void {
     this.#replies.settle(this.#open(name, 'server'), value);
+  }
+
+  #settleExecuted(reply: PendingReply, value: ClientReply): void {
+    const durationMs = performance.now() - Math.max(reply.arrivedMs, this.#waitEndedMs);
+    this.server.diagnostics.executed(this.client, reply, value, durationMs);
+    this.#replies.settle(reply, value);
   }
 
   /** Opens the place of the present request in the reply queue. */
   #open(name: string, route: Route): PendingReply {
     const { client } = this;
     const reply = this.#replies.open(name, route, client.protocol, this.arrivedMs, this.#parser.bytes);
+    reply.command = client.lastCommand;
+    reply.spelling = this.#parser.name;
+    reply.args = this.#parser.args;
     reply.silent = client.replyMode !== 'on';
     if (client.replyMode === 'skipNext') client.replyMode = 'on';
     if (route === 'server') this.#backpressure.replied();

@@ -19,6 +19,8 @@ export function mustWaitForEarlier(
     // A long read would block the log. One at a time for each client, so that other clients are served in between.
     return mayTakeLong(entry.data) && writes + reads > 0;
   }
+  // It may write, or read what an earlier one has written.
+  if (entry.delegate !== undefined) return reads + writes > 0;
   const isSubmitted = entry.submit !== undefined;
   // EXEC compares with what WATCH has seen.
   if (transaction.awaitsWatch && (isSubmitted || entry.transaction !== undefined || entry.name === 'reset')) {

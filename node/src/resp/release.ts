@@ -1,4 +1,4 @@
 /** The version of Redis whose commands and texts this server follows; clients choose their commands by it. */
-export const REDIS_VERSION = '7.0.15';
+export const REDIS_VERSION = '7.2.0';
 
 export const PAXOSKV_VERSION = '0.1.0';

@@ -7,6 +7,7 @@ import { NO_REPLY, Verbatim } from './client-reply.ts';
 import type { ClientReply, Protocol } from './client-reply.ts';
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, REPLIES_AHEAD_BYTES_MAX } from './limits.ts';
 
+const NO_ARGUMENTS: readonly string[] = [];
 const RING_START = 8;
 /** Tokens stay small integers, which V8 passes without allocating. */
 const TOKEN_MASK = 0x3fff_ffff;
@@ -25,6 +26,10 @@ function mayBeLong(name: string, route: Route): boolean {
 export class PendingReply {
   token = 0;
   name = '';
+  /** The request as a `Call`; its arguments only until it is settled. */
+  command = '';
+  spelling = '';
+  args = NO_ARGUMENTS;
   route: Route = 'server';
   /** The version in force when the request came: a later HELLO must not change it. */
   protocol: Protocol = 2;
@@ -139,6 +144,7 @@ export class ReplyQueue {
     reply.value = value;
     reply.valueBytes = bytesOf(value);
     reply.done = true;
+    reply.args = NO_ARGUMENTS;
     this.#heldBytes += reply.valueBytes;
     this.#unsettled -= 1;
     if (reply.route !== 'server') this.#count(reply, -1);

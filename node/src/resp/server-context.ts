@@ -4,6 +4,7 @@ import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { ClientHandle } from './client.ts';
 import type { ClientMemory } from './client-memory.ts';
+import type { Diagnostics } from './diagnostics/diagnostics.ts';
 import type { Topology } from './topology.ts';
 import type { UnauthenticatedClients } from './unauthenticated-clients.ts';
 
@@ -27,6 +28,7 @@ export interface ServerContext {
   readonly observer: Observer | undefined;
   readonly topology: Topology;
   readonly statistics: Statistics;
+  readonly diagnostics: Diagnostics;
   readonly memory: ClientMemory;
   readonly clients: ReadonlyMap<number, ClientHandle>;
   /** How many connections the port accepts; other ports of the process may leave fewer. */

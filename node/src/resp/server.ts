@@ -11,6 +11,7 @@ import type { Tls } from '../tls/tls.ts';
 import { Client } from './client.ts';
 import { ClientMemory } from './client-memory.ts';
 import { Connection } from './connection.ts';
+import { Diagnostics } from './diagnostics/diagnostics.ts';
 import { CLIENTS_MAX, CLOSE_TIMEOUT_MS, LINGER_MS, SENDING_MS_MAX } from './limits.ts';
 import type { Mode, ServerContext, Statistics } from './server-context.ts';
 import { Topology } from './topology.ts';
@@ -39,6 +40,8 @@ export interface RespServerOptions {
   readonly observer: Observer | undefined;
   /** Shared by all Redis ports; by default this port has its own. */
   readonly memory?: ClientMemory;
+  /** Likewise. */
+  readonly diagnostics?: Diagnostics;
   /** The connections that all ports for clients may have together; unlimited by default. */
   readonly places?: ConnectionPlaces;
   readonly listenHost: string;
@@ -57,6 +60,7 @@ export class RespServer implements ServerContext {
   readonly observer: Observer | undefined;
   readonly topology: Topology;
   readonly memory: ClientMemory;
+  readonly diagnostics: Diagnostics;
   readonly statistics: Statistics = {
     connectionsReceived: 0,
     connectionsRejected: 0,
@@ -80,6 +84,7 @@ export class RespServer implements ServerContext {
     this.mode = options.mode;
     this.clock = options.clock;
     this.memory = options.memory ?? new ClientMemory();
+    this.diagnostics = options.diagnostics ?? new Diagnostics(options.replica, options.clock);
     this.observer = options.observer;
     this.topology = new Topology(options.replica);
     this.passwords = options.passwords;

@@ -11,7 +11,7 @@ import { Failure } from '../replica/replica-api.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import { NoReply, Verbatim } from './client-reply.ts';
 import type { ClientReply } from './client-reply.ts';
-import type { Caller, Run } from './connection-commands/connection-command.ts';
+import { type Caller, fullName, type Run } from './connection-commands/connection-command.ts';
 import { refuseKeyCount } from './key-bound.ts';
 import { QUEUED_COMMAND_BYTES, REQUEST_BYTES_MAX } from './limits.ts';
 
@@ -25,6 +25,8 @@ const TOO_LARGE = new ErrorReply(
 
 /** A command that can be queued: the replica executes `data`, the connection calls `run`. */
 export interface QueuedCommand {
+  readonly name: string;
+  readonly subcommands: readonly string[];
   readonly data: Command | undefined;
   readonly run: Run | undefined;
 }
@@ -201,7 +203,6 @@ function combine(queue: readonly Queued[], outcome: ClientReply, caller: Caller)
   if (outcome instanceof ErrorReply) return aborted(outcome);
   if (!Array.isArray(outcome)) return outcome;
   const executed = outcome as readonly Reply[];
-  if (executed.length === queue.length) return executed;
   const replies: Reply[] = [];
   let next = 0;
   for (const { entry, args } of queue) {
@@ -211,6 +212,8 @@ function combine(queue: readonly Queued[], outcome: ClientReply, caller: Caller)
       replies.push(executed[next] as Reply);
       next += 1;
     }
+    const call = { command: fullName(entry, args), spelling: entry.name, args };
+    caller.server.diagnostics.executedWithin(caller.client, call, replies.at(-1) as Reply);
   }
   return replies;
 }

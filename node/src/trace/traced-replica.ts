@@ -115,12 +115,16 @@ export class Tracing implements ReplySink {
     return request?.sink.sinceMs?.(request.token) ?? Number.POSITIVE_INFINITY;
   };
 
-  readonly beginWait = (token: number, leave: () => void): void => {
+  readonly beginWait = (token: number, leave: () => void, isTaking?: () => boolean): void => {
     const request = this.#requests.get(token);
-    request?.sink.beginWait?.(request.token, () => {
-      this.#requests.delete(token);
-      leave();
-    });
+    request?.sink.beginWait?.(
+      request.token,
+      () => {
+        this.#requests.delete(token);
+        leave();
+      },
+      isTaking,
+    );
   };
 
   settle(token: number, outcome: Outcome): void {

@@ -1,7 +1,7 @@
 /** CLIENT: lists, names and closes connections, and sets their modes. */
 import { parseInteger } from '../../kv/integer.ts';
-import { SYNTAX_ERROR, quotable } from '../../kv/error-replies.ts';
-import { ErrorReply, MapReply, OK } from '../../kv/reply.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR, quotable } from '../../kv/error-replies.ts';
+import { ErrorReply, MapReply, NULL_ARRAY, OK } from '../../kv/reply.ts';
 import { type ClientReply, NO_REPLY, Verbatim } from '../client-reply.ts';
 import type { Client, ClientHandle } from '../client.ts';
 import type { Caller } from './connection-command.ts';
@@ -46,7 +46,7 @@ export const CLIENT_COMMAND = containerCommand('CLIENT', 'noscript loading stale
     arity: 2,
     usage: '',
     help: 'Return information about the current connection.',
-    run: ({ client, server }) => new Verbatim(`${clientLine(client, server.clock())}\n`),
+    run: (caller) => list(caller, ['LIST', 'ID', String(caller.client.id)]),
   },
   {
     name: 'LIST',
@@ -61,6 +61,13 @@ export const CLIENT_COMMAND = containerCommand('CLIENT', 'noscript loading stale
     usage: '<ip:port> | [ID <id>] [ADDR <ip:port>] [LADDR <ip:port>] [SKIPME <yes|no>]',
     help: 'Close connections of this port.',
     run: kill,
+  },
+  {
+    name: 'UNBLOCK',
+    arity: -3,
+    usage: '<id> [TIMEOUT|ERROR]',
+    help: 'End the wait of a connection of this port for an element.',
+    run: unblock,
   },
   {
     name: 'REPLY',
@@ -146,9 +153,8 @@ function list({ server }: Caller, args: readonly string[]): ClientReply {
     const filter = (args[1] as string).toUpperCase();
     if (filter === 'TYPE' && args.length === 3) {
       const type = (args[2] as string).toLowerCase();
-      if (!['normal', 'master', 'replica', 'slave', 'pubsub'].includes(type)) {
-        return new ErrorReply(`ERR Unknown client type '${quotable(args[2] as string)}'`);
-      }
+      const refusal = refuseType(type);
+      if (refusal !== undefined) return refusal;
       if (type !== 'normal') handles = [];
     } else if (filter === 'ID' && args.length > 2) {
       const chosen: ClientHandle[] = [];
@@ -164,22 +170,29 @@ function list({ server }: Caller, args: readonly string[]): ClientReply {
     }
   }
   let text = '';
-  for (const { client } of handles) text += `${clientLine(client, nowMs)}\n`;
+  for (const handle of handles) text += `${clientLine(handle, nowMs)}\n`;
   return new Verbatim(text);
 }
 
-/** One line of CLIENT LIST, with those of Redis's fields that have a meaning here. */
-function clientLine(client: Client, nowMs: number): string {
+/** One line of CLIENT LIST, with all of Redis's fields, since clients insist on them. Buffers that do not exist here have size 0. */
+function clientLine(handle: ClientHandle, nowMs: number): string {
+  const { client } = handle;
+  const usage = handle.usage();
   const age = Math.max(0, Math.floor((nowMs - client.connectedAtMs) / 1000));
   const idle = Math.max(0, Math.floor((nowMs - client.lastRequestAtMs) / 1000));
   const { transaction } = client;
-  const flags = (transaction.queuedCommands >= 0 ? 'x' : '') + (client.readOnly ? 'r' : '');
+  const flags =
+    (transaction.queuedCommands >= 0 ? 'x' : '') +
+    (usage.isWaiting ? 'b' : '') +
+    (client.readOnly ? 'r' : '');
   return (
-    `id=${client.id} addr=${client.remoteAddress} laddr=${client.localAddress} name=${client.name} ` +
+    `id=${client.id} addr=${client.remoteAddress} laddr=${client.localAddress} fd=-1 name=${client.name} ` +
     `age=${age} idle=${idle} flags=${flags === '' ? 'N' : flags} db=0 sub=0 psub=0 ssub=0 ` +
-    `multi=${transaction.queuedCommands} watch=${transaction.watchedKeys} ` +
+    `multi=${transaction.queuedCommands} qbuf=${usage.request} qbuf-free=0 argv-mem=${usage.input} ` +
+    `multi-mem=${usage.transaction} rbs=0 rbp=0 obl=0 oll=${usage.replies} omem=${usage.output} ` +
+    `tot-mem=${usage.input + usage.transaction + usage.output} events=r ` +
     `cmd=${client.lastCommand === '' ? 'NULL' : client.lastCommand} user=default redir=-1 ` +
-    `resp=${client.protocol} lib-name=${client.libraryName} lib-ver=${client.libraryVersion}`
+    `resp=${client.protocol} lib-name=${client.libraryName} lib-ver=${client.libraryVersion} watch=${transaction.watchedKeys}`
   );
 }
 
@@ -226,12 +239,31 @@ function killFilter(name: string, value: string): ((client: Client) => boolean) 
     case 'USER':
       return value === 'default' ? () => true : new ErrorReply(`ERR No such user '${quotable(value)}'`);
     case 'TYPE':
-      return () => value.toLowerCase() === 'normal';
+      return refuseType(value) ?? (() => value.toLowerCase() === 'normal');
     case 'SKIPME':
       return ['yes', 'no'].includes(value.toLowerCase()) ? 'skipMe' : SYNTAX_ERROR;
     default:
       return SYNTAX_ERROR;
   }
+}
+
+function refuseType(type: string): ErrorReply | undefined {
+  if (['normal', 'master', 'replica', 'slave', 'pubsub'].includes(type.toLowerCase())) return undefined;
+  return new ErrorReply(`ERR Unknown client type '${quotable(type)}'`);
+}
+
+function unblock({ server }: Caller, args: readonly string[]): ClientReply {
+  const [, text = '', how = 'TIMEOUT'] = args;
+  if (args.length > 3) return SYNTAX_ERROR;
+  if (!/^(?:timeout|error)$/i.test(how))
+    return new ErrorReply('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
+  const id = parseInteger(text);
+  if (id === undefined) return NOT_AN_INTEGER;
+  const ending =
+    how.toUpperCase() === 'ERROR'
+      ? new ErrorReply('UNBLOCKED client unblocked via CLIENT UNBLOCK')
+      : NULL_ARRAY;
+  return server.clients.get(Number(id))?.unblock(ending) === true ? 1 : 0;
 }
 
 function killOne(caller: Caller, handle: ClientHandle): void {

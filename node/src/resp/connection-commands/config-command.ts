@@ -1,21 +1,23 @@
 /**
- * CONFIG: the parameters that Redis clients and tools look at, with the values that hold here. None can be changed. To set a parameter
- * to its present value succeeds, for tools that insist on a value.
+ * CONFIG: the settings of the cluster, which change through the log, and the other parameters that Redis clients and tools look at. To set
+ * one of these to its present value succeeds, for tools that insist on a value.
  */
-import { BLOCK_ENTRIES } from '../../kv/commands/stream-trim.ts';
+import { CONFIGURE } from '../../kv/commands/server.ts';
+import { SETTING_ALIASES, settingName, settingOf, SETTINGS } from '../../kv/settings.ts';
+import { isAgreedOn } from '../../kv/feature-versions.ts';
 import { Glob } from '../../kv/glob.ts';
 import { SPARSE_BYTES_MAX } from '../../kv/hyperloglog.ts';
 import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';
 import { quotable } from '../../kv/error-replies.ts';
-import { wrongArity } from '../../kv/command.ts';
+import { type Command, wrongArity } from '../../kv/command.ts';
 import { ErrorReply, MapReply, OK } from '../../kv/reply.ts';
 import type { ClientReply } from '../client-reply.ts';
 import { BULK_BYTES_MAX, CLIENTS_BYTES_MAX } from '../limits.ts';
 import type { ServerContext } from '../server-context.ts';
-import type { Caller } from './connection-command.ts';
+import type { Caller, ConnectionCommand } from './connection-command.ts';
 import { containerCommand } from './connection-command.ts';
 
-export const CONFIG_COMMAND = containerCommand('CONFIG', 'admin noscript loading stale', [
+const CONTAINER = containerCommand('CONFIG', 'admin noscript loading stale', [
   {
     name: 'GET',
     arity: -3,
@@ -27,8 +29,8 @@ export const CONFIG_COMMAND = containerCommand('CONFIG', 'admin noscript loading
     name: 'SET',
     arity: -4,
     usage: '<directive> <value> [<directive> <value> ...]',
-    help: 'Accepted if the parameter has this value already: parameters are set when the process starts.',
-    run: set,
+    help: 'Change settings for the whole cluster. Other parameters accept only their present value.',
+    run: ({ server }, args) => refuseChanges(server, args) ?? OK,
   },
   {
     name: 'RESETSTAT',
@@ -39,10 +41,20 @@ export const CONFIG_COMMAND = containerCommand('CONFIG', 'admin noscript loading
       server.statistics.connectionsReceived = 0;
       server.statistics.connectionsRejected = 0;
       server.statistics.commandsProcessed = 0;
+      server.diagnostics.resetStatistics();
       return OK;
     },
   },
+  {
+    name: 'REWRITE',
+    arity: 2,
+    usage: '',
+    help: 'Accepted: settings are on disk as soon as they are set.',
+    run: () => OK,
+  },
 ]);
+
+export const CONFIG_COMMAND: ConnectionCommand = { ...CONTAINER, delegate };
 
 function parameters(server: ServerContext): ReadonlyMap<string, string> {
   return new Map([
@@ -61,10 +73,12 @@ function parameters(server: ServerContext): ReadonlyMap<string, string> {
     // Not even the length of a password is shown.
     ...(server.passwords === undefined ? [['requirepass', ''] as const] : []),
     ['save', ''],
-    // The blocks by which streams are trimmed; their bytes don't count.
+    // Streams are trimmed by blocks of so many entries, whatever their bytes.
     ['stream-node-max-bytes', '0'],
-    ['stream-node-max-entries', String(BLOCK_ENTRIES)],
     ['timeout', '0'],
+    ...[...SETTINGS.keys(), ...SETTING_ALIASES.keys()].map(
+      (name) => [name, settingOf(server.replica.definitions, settingName(name))] as const,
+    ),
   ]);
 }
 
@@ -79,20 +93,48 @@ function get({ server }: Caller, args: readonly string[]): ClientReply {
   return new MapReply([...parameters(server)].filter(([name]) => globs.some((glob) => glob.matches(name))));
 }
 
-function set({ server }: Caller, args: readonly string[]): ClientReply {
+/** A valid CONFIG SET that names a setting goes through the log. */
+function delegate({ server }: Caller, args: readonly string[]): Command | undefined {
+  if (args[0]?.toUpperCase() !== 'SET' || refuseChanges(server, args) !== undefined) return undefined;
+  const { replica } = server;
+  // In the middle of an upgrade no setting can have changed, and its initial value needs no write.
+  const mayDiffer = isAgreedOn(CONFIGURE.code, args, replica.status().version ?? 0);
+  const isNeeded = changesOf(args).some(([given, value]) => {
+    const setting = SETTINGS.get(settingName(given));
+    return setting !== undefined && (mayDiffer || value !== setting.initial);
+  });
+  return isNeeded ? CONFIGURE : undefined;
+}
+
+function changesOf(args: readonly string[]): (readonly [name: string, value: string])[] {
+  return args.flatMap((name, at) => (at % 2 === 1 ? [[name, args[at + 1] as string] as const] : []));
+}
+
+function refuseChanges(server: ServerContext, args: readonly string[]): ErrorReply | undefined {
   if (args.length % 2 === 0) return wrongArity('config|set');
   const present = parameters(server);
-  for (let i = 1; i < args.length; i += 2) {
-    const name = args[i] as string;
-    const value = present.get(name.toLowerCase());
-    if (value === undefined) {
-      return new ErrorReply(`ERR Unknown option or number of arguments for CONFIG SET - '${quotable(name)}'`);
-    }
-    if (value !== (args[i + 1] as string).toLowerCase()) {
+  const seen = new Set<string>();
+  for (const [given] of changesOf(args)) {
+    const name = settingName(given);
+    if (!present.has(name)) {
       return new ErrorReply(
-        `ERR CONFIG SET failed (possibly related to argument '${quotable(name)}') - can't set immutable config`,
+        `ERR Unknown option or number of arguments for CONFIG SET - '${quotable(given)}'`,
       );
     }
+    if (seen.has(name)) return failed(given, 'duplicate parameter');
+    seen.add(name);
   }
-  return OK;
+  for (const [given, value] of changesOf(args)) {
+    const name = settingName(given);
+    const parsed = SETTINGS.get(name)?.parse(value);
+    if (typeof parsed === 'object') return failed(given, parsed.rule);
+    if (parsed === undefined && present.get(name) !== value.toLowerCase()) {
+      return failed(given, "can't set immutable config");
+    }
+  }
+  return undefined;
+}
+
+function failed(name: string, rule: string): ErrorReply {
+  return new ErrorReply(`ERR CONFIG SET failed (possibly related to argument '${quotable(name)}') - ${rule}`);
 }

@@ -1,6 +1,6 @@
 /** What the commands in this folder have in common: the connection answers them itself, since they are not about keys. */
 import type { Secret } from '../../auth/secret.ts';
-import { wrongArity } from '../../kv/command.ts';
+import { type Command, wrongArity } from '../../kv/command.ts';
 import { quotable } from '../../kv/error-replies.ts';
 import { ErrorReply, Status } from '../../kv/reply.ts';
 import type { ClientReply } from '../client-reply.ts';
@@ -33,6 +33,8 @@ export interface ConnectionCommand {
   /** The error for an unknown subcommand or a wrong number of arguments: MULTI asks before it queues the command. */
   readonly refuse: (args: readonly string[]) => ErrorReply | undefined;
   readonly run: Run;
+  /** The command of the store that executes this request, with the same arguments; undefined if `run` answers it. */
+  readonly delegate?: (caller: Caller, args: readonly string[]) => Command | undefined;
 }
 
 export interface Subcommand {
@@ -105,4 +107,14 @@ function helpLines(name: string, subcommands: readonly Subcommand[]): Status[] {
     lines.push(`${subcommand.name} ${subcommand.usage}`.trimEnd(), `    ${subcommand.help}`);
   }
   return lines.map((line) => new Status(line));
+}
+
+/** The name of a request in lists and statistics, such as `get` or `client|list`. */
+export function fullName(
+  { name, subcommands }: Pick<ConnectionCommand, 'name' | 'subcommands'>,
+  args: readonly string[],
+): string {
+  if (subcommands.length === 0) return name;
+  const subcommand = args[0]?.toLowerCase() ?? '';
+  return subcommands.includes(subcommand) ? `${name}|${subcommand}` : name;
 }

@@ -37,7 +37,7 @@ test('INFO has the fields that clients read', async (context) => {
   client.send('info\r\n');
   const text = await client.expectMatch(/ready:1\r\n\r\n$/);
   for (const line of [
-    'redis_version:7.0.15',
+    'redis_version:7.2.0',
     'redis_mode:standalone',
     'connected_clients:2',
     'loading:0',
@@ -98,7 +98,7 @@ test('CLIENT LIST shows the clients and their modes', async (context) => {
   );
   client.send('client list\r\n');
   const text = await client.expectMatch(/\n\r\n$/);
-  assert.match(text, /name=o .* flags=x .* multi=1 watch=0 cmd=get user=default .* lib-name=x /);
+  assert.match(text, /name=o .* flags=x .* multi=1 .* cmd=get user=default .* lib-name=x /);
   assert.match(text, / cmd=client /);
 });
 

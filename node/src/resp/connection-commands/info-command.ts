@@ -19,22 +19,31 @@ const SECTIONS: Readonly<Record<string, Section>> = {
   Stats: statsFields,
   Replication: replicationFields,
   CPU: processorFields,
+  Modules: () => ({}),
+  Commandstats: commandFields,
+  Errorstats: ({ diagnostics }) =>
+    Object.fromEntries(
+      Array.from(diagnostics.errors, ([code, count]) => [`errorstat_${code}`, `count=${count}`]),
+    ),
+  Latencystats: latencyFields,
   Cluster: (server) => ({ cluster_enabled: server.mode === 'cluster' ? 1 : 0 }),
   Keyspace: keyspaceFields,
   PaxosKV: paxoskvFields,
 };
 
-const EVERYTHING = ['all', 'default', 'everything'];
+/** Sections that `INFO` and `INFO default` leave out. */
+const LONG_SECTIONS = ['Commandstats', 'Latencystats'];
 
 export const INFO_COMMAND = connectionCommand('INFO', -1, 'loading stale', info);
 
 function info({ server }: Caller, args: readonly string[]): ClientReply {
   const wanted = new Set(args.map((name) => name.toLowerCase()));
-  const all = args.length === 0 || EVERYTHING.some((name) => wanted.has(name));
+  const all = wanted.has('all') || wanted.has('everything');
+  const usual = args.length === 0 || wanted.has('default');
   const status = server.topology.status();
   const parts: string[] = [];
   for (const [name, section] of Object.entries(SECTIONS)) {
-    if (!all && !wanted.has(name.toLowerCase())) continue;
+    if (!all && !(usual && !LONG_SECTIONS.includes(name)) && !wanted.has(name.toLowerCase())) continue;
     const lines = Object.entries(section(server, status)).map(([field, value]) => `${field}:${value}\r\n`);
     parts.push(`# ${name}\r\n${lines.join('')}`);
   }
@@ -73,34 +82,70 @@ function memoryFields(server: ServerContext, status: ReplicaStatus): Fields {
   const used = usage.heapUsed + usage.external;
   return {
     used_memory: used,
-    used_memory_human: `${(used / 1024 / 1024).toFixed(2)}M`,
+    used_memory_human: megabytes(used),
     used_memory_rss: usage.rss,
+    used_memory_rss_human: megabytes(usage.rss),
     used_memory_peak: usage.heapTotal + usage.external,
+    used_memory_peak_human: megabytes(usage.heapTotal + usage.external),
     used_memory_dataset: status.data.bytes,
     maxmemory: status.data.quotaBytes,
+    maxmemory_human: megabytes(status.data.quotaBytes),
+    mem_fragmentation_ratio: (usage.rss / used).toFixed(2),
     mem_clients_normal: server.memory.bytes,
     maxmemory_policy: 'noeviction',
     mem_allocator: 'v8',
   };
 }
 
+function megabytes(bytes: number): string {
+  return `${(bytes / 1024 / 1024).toFixed(2)}M`;
+}
+
 function persistenceFields(_service: ServerContext, status: ReplicaStatus): Fields {
   return {
     loading: 0,
     async_loading: 0,
+    rdb_bgsave_in_progress: 0,
     aof_enabled: 1,
+    aof_rewrite_in_progress: 0,
     aof_last_write_status: status.data.diskFull ? 'err' : 'ok',
     rdb_last_bgsave_status: 'ok',
   };
 }
 
-function statsFields({ statistics }: ServerContext): Fields {
+function statsFields({ statistics, diagnostics }: ServerContext): Fields {
   return {
     total_connections_received: statistics.connectionsReceived,
     total_commands_processed: statistics.commandsProcessed,
+    instantaneous_ops_per_sec: diagnostics.callsPerSecond,
+    keyspace_hits: diagnostics.hits,
+    keyspace_misses: diagnostics.misses,
+    total_error_replies: diagnostics.errorReplies,
     rejected_connections: statistics.connectionsRejected,
     evicted_keys: 0,
   };
+}
+
+function commandFields({ diagnostics }: ServerContext): Fields {
+  const fields: Fields = {};
+  for (const [command, { calls, microseconds, rejected, failed }] of diagnostics.commands) {
+    const mean = (microseconds / Math.max(1, calls)).toFixed(2);
+    fields[`cmdstat_${command}`] =
+      `calls=${calls},usec=${microseconds},usec_per_call=${mean},rejected_calls=${rejected},failed_calls=${failed}`;
+  }
+  return fields;
+}
+
+function latencyFields({ diagnostics }: ServerContext): Fields {
+  const fields: Fields = {};
+  for (const [command, statistics] of diagnostics.commands) {
+    if (statistics.calls === 0) continue;
+    const percentiles = [50, 99, 99.9].map(
+      (percent) => `p${percent}=${statistics.percentile(percent).toFixed(3)}`,
+    );
+    fields[`latency_percentiles_usec_${command}`] = percentiles.join(',');
+  }
+  return fields;
 }
 
 /** Every replica accepts writes, so each is a master to clients that choose a server by its role. */

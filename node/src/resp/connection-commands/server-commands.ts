@@ -1,8 +1,6 @@
-/** Commands about the server: replication, memory, latency. */
-import assert from 'node:assert/strict';
-import { commandByName } from '../../kv/commands.ts';
+/** Commands about the server: replication, disk, memory. */
+import { MEMORY_USAGE } from '../../kv/commands/server.ts';
 import { parseInteger } from '../../kv/integer.ts';
-import { RECORD_BYTES } from '../../kv/limits.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../kv/error-replies.ts';
 import { ErrorReply, MapReply, OK } from '../../kv/reply.ts';
 import type { Reply } from '../../kv/reply.ts';
@@ -23,27 +21,10 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
     'admin noscript loading stale',
     () => new ErrorReply('ERR DEBUG command not allowed'),
   ),
-  containerCommand('SLOWLOG', 'admin loading stale', [
-    {
-      name: 'GET',
-      arity: -2,
-      usage: '[<count>]',
-      help: 'Return an empty list: see the metrics for the latency of commands.',
-      run: () => [],
-    },
-    { name: 'LEN', arity: 2, usage: '', help: 'Return 0.', run: () => 0 },
-    { name: 'RESET', arity: 2, usage: '', help: 'Accepted, without effect.', run: () => OK },
-  ]),
-  containerCommand('LATENCY', 'admin noscript loading stale', [
-    { name: 'LATEST', arity: 2, usage: '', help: 'Return an empty list: see the metrics.', run: () => [] },
-    {
-      name: 'HISTORY',
-      arity: 3,
-      usage: '<event>',
-      help: 'Return an empty list: see the metrics.',
-      run: () => [],
-    },
-    { name: 'RESET', arity: -2, usage: '[<event> ...]', help: 'Return 0.', run: () => 0 },
+  // Every write is on disk before its reply.
+  connectionCommand('LASTSAVE', 1, 'loading stale fast', ({ server }) => Math.floor(server.clock() / 1000)),
+  containerCommand('MODULE', 'admin noscript', [
+    { name: 'LIST', arity: 2, usage: '', help: 'Return an empty list: there are no modules.', run: () => [] },
   ]),
   containerCommand('MEMORY', 'readonly', [
     {
@@ -77,9 +58,7 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   ]),
 ];
 
-const GET = commandByName('GET');
-
-/** Reads this replica's own data, since it is about this process. `SAMPLES` has no effect: a value is one piece. */
+/** Reads this replica's own data, since it is about this process. `SAMPLES` has no effect: all elements are counted. */
 function memoryUsage({ server }: Caller, args: readonly string[]): ClientReply {
   const [, key = '', option, count] = args;
   if (option !== undefined) {
@@ -88,9 +67,7 @@ function memoryUsage({ server }: Caller, args: readonly string[]): ClientReply {
     if (samples === undefined) return NOT_AN_INTEGER;
     if (samples < 0) return SYNTAX_ERROR;
   }
-  assert(GET !== undefined, 'a string can be read');
-  const outcome = server.replica.readStale(GET.code, [key]);
-  return typeof outcome === 'string' ? RECORD_BYTES + key.length + outcome.length : outcome;
+  return server.replica.readStale(MEMORY_USAGE.code, [key]);
 }
 
 /** Those of Redis's fields that have a meaning here. */

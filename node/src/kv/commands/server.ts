@@ -1,0 +1,29 @@
+/** What the store does for CONFIG SET and MEMORY USAGE. */
+import { elementPlaces } from '../collections/collection-value.ts';
+import { command, type Command } from '../command.ts';
+import { RECORD_BYTES } from '../limits.ts';
+import { OK, type Reply } from '../reply.ts';
+import { settingName, SETTINGS } from '../settings.ts';
+import type { Store } from '../store.ts';
+
+export const CONFIGURE = command(512, 'kv.configure', -4, 'write', '', configure);
+export const MEMORY_USAGE = command(513, 'kv.memory.usage', 2, 'readonly', '1 1 1', memoryUsage);
+
+export const SERVER_COMMANDS: readonly Command[] = [CONFIGURE, MEMORY_USAGE];
+
+/** The arguments are those of CONFIG, which the server has checked. Other parameters than settings stay as they are. */
+function configure(store: Store, args: readonly string[]): Reply {
+  for (let at = 1; at + 1 < args.length; at += 2) {
+    const name = settingName(args[at] as string);
+    const value = SETTINGS.get(name)?.parse(args[at + 1] as string);
+    if (typeof value === 'string') store.definitions.set('setting', name, value);
+  }
+  return OK;
+}
+
+function memoryUsage(store: Store, [key = '']: readonly string[]): Reply {
+  const record = store.find(key);
+  if (record === undefined) return null;
+  const places = record.type === 'string' ? undefined : elementPlaces(record.value);
+  return RECORD_BYTES + key.length + record.valueBytes + (places?.bytes ?? 0);
+}

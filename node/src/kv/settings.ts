@@ -1,0 +1,67 @@
+/**
+ * The parameters that CONFIG SET changes, for the whole cluster. All replicas must accept the same values: a change of this table
+ * needs a new version of agreement.
+ */
+import assert from 'node:assert/strict';
+import type { ReadonlyDefinitions } from './definitions.ts';
+import { parseInteger } from './integer.ts';
+
+export interface Setting {
+  readonly initial: string;
+  /** The value as CONFIG GET shows it, or the rule that it breaks. */
+  readonly parse: (text: string) => string | { readonly rule: string };
+}
+
+/** An entry of the slow log takes up to 5 KiB. */
+const SLOW_LOG_ENTRIES_MAX = 10_000;
+
+export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
+  ['latency-monitor-threshold', integer(0)],
+  ['slowlog-log-slower-than', integer(10_000, -1)],
+  ['slowlog-max-len', integer(128, 0, SLOW_LOG_ENTRIES_MAX)],
+  ['stream-node-max-entries', integer(100)],
+  // These tune the insides of Redis. They are kept and shown for programs that set them, and have no effect.
+  ['busy-reply-threshold', integer(5000)],
+  ['hash-max-listpack-entries', integer(128)],
+  ['hash-max-listpack-value', integer(64)],
+  ['list-compress-depth', integer(0)],
+  ['list-max-listpack-size', integer(-2, -(2 ** 31))],
+  ['set-max-intset-entries', integer(512)],
+  ['set-max-listpack-entries', integer(128)],
+  ['set-max-listpack-value', integer(64)],
+  ['zset-max-listpack-entries', integer(128)],
+  ['zset-max-listpack-value', integer(64)],
+]);
+
+/** Names of older versions of Redis. */
+export const SETTING_ALIASES: ReadonlyMap<string, string> = new Map([
+  ['lua-time-limit', 'busy-reply-threshold'],
+  ...[...SETTINGS.keys()]
+    .filter((name) => /^(?:hash|list|zset)-max-listpack/.test(name))
+    .map((name) => [name.replace('listpack', 'ziplist'), name] as const),
+]);
+
+/** The name in `SETTINGS` for what a client has written. */
+export function settingName(given: string): string {
+  const lower = given.toLowerCase();
+  return SETTING_ALIASES.get(lower) ?? lower;
+}
+
+export function settingOf(definitions: ReadonlyDefinitions, name: string): string {
+  const setting = SETTINGS.get(name);
+  assert(setting !== undefined, 'only settings of the table are asked for');
+  return definitions.get('setting', name) ?? setting.initial;
+}
+
+function integer(initial: number, min = 0, max = Number.MAX_SAFE_INTEGER): Setting {
+  return {
+    initial: String(initial),
+    parse: (text) => {
+      const value = parseInteger(text);
+      if (value === undefined) return { rule: "argument couldn't be parsed into an integer" };
+      return value < min || value > max
+        ? { rule: `argument must be between ${min} and ${max} inclusive` }
+        : String(value);
+    },
+  };
+}

@@ -1,0 +1,153 @@
+/** What a replica notes about the commands of its Redis clients, on all ports: for INFO, SLOWLOG, LATENCY and MONITOR. */
+import type { ReplicaEvent } from '../../events/replica-events.ts';
+import { ErrorReply } from '../../kv/reply.ts';
+import { settingOf } from '../../kv/settings.ts';
+import { Failure, type ReplicaApi } from '../../replica/replica-api.ts';
+import type { ClientReply } from '../client-reply.ts';
+import type { Client } from '../client.ts';
+import { CommandStatistics } from './command-statistics.ts';
+import { LatencyHistory } from './latency-history.ts';
+import { withoutSecrets } from './redaction.ts';
+import { SlowLog } from './slow-log.ts';
+
+/** A request, as these commands show it. */
+export interface Call {
+  /** In lower case, a subcommand behind a bar. */
+  readonly command: string;
+  /** The name as the client has written it. */
+  readonly spelling: string;
+  readonly args: readonly string[];
+}
+
+/** Scripts can make up any number of them. */
+const ERROR_CODES_MAX = 128;
+
+export class Diagnostics {
+  readonly commands = new Map<string, CommandStatistics>();
+  /** By the first word of the error. */
+  readonly errors = new Map<string, number>();
+  readonly slowLog = new SlowLog();
+  /** By the name of the event. */
+  readonly spikes = new Map<string, LatencyHistory>();
+  errorReplies = 0;
+  /** Reads that returned something else than nil, and those that returned nil. */
+  hits = 0;
+  misses = 0;
+  /** Wall clock. */
+  readonly #clock: () => number;
+  /** Infinite while nothing is to be noted. */
+  #slowMicroseconds = 0;
+  #spikeMs = 0;
+  #secondEndMs = 0;
+  #callsOfSecond = 0;
+  #callsOfLastSecond = 0;
+
+  constructor(replica: ReplicaApi, clock: () => number) {
+    this.#clock = clock;
+    const setting = (name: string): number => Number(settingOf(replica.definitions, name));
+    const configure = (): void => {
+      const slow = setting('slowlog-log-slower-than');
+      const spike = setting('latency-monitor-threshold');
+      this.#slowMicroseconds = slow < 0 ? Number.POSITIVE_INFINITY : slow;
+      this.#spikeMs = spike === 0 ? Number.POSITIVE_INFINITY : spike;
+      this.slowLog.limit(setting('slowlog-max-len'));
+    };
+    configure();
+    replica.definitions.onChange('setting', configure);
+  }
+
+  /** A command has its reply, so long after its request came. */
+  executed(client: Client, call: Call, reply: ClientReply, durationMs: number): void {
+    const microseconds = Math.ceil(durationMs * 1000);
+    this.executedWithin(client, call, reply, microseconds);
+    this.#noteSpike('command', durationMs);
+    if (microseconds < this.#slowMicroseconds) return;
+    const second = Math.floor(client.lastRequestAtMs / 1000);
+    if (!this.slowLog.wants(second, microseconds)) return;
+    this.slowLog.add(
+      second,
+      microseconds,
+      [call.spelling, ...withoutSecrets(call.command, call.args)],
+      client,
+    );
+  }
+
+  /** Commands of the last whole second. */
+  get callsPerSecond(): number {
+    this.#advanceTo(this.#clock());
+    return this.#callsOfLastSecond;
+  }
+
+  countRead(reply: ClientReply): void {
+    if (reply === null) this.misses += 1;
+    else this.hits += 1;
+  }
+
+  /** The time of a command in a transaction counts for EXEC. */
+  executedWithin(client: Client, call: Call, reply: ClientReply, microseconds = 0): void {
+    this.#advanceTo(client.lastRequestAtMs);
+    this.#callsOfSecond += 1;
+    const statistics = this.#statisticsOf(call.command);
+    statistics.add(microseconds);
+    if (!(reply instanceof ErrorReply || reply instanceof Failure)) return;
+    statistics.failed += 1;
+    this.#countError(reply);
+  }
+
+  /** `command` is undefined if there is none of the request's name. */
+  rejected(command: string | undefined, error: ErrorReply): void {
+    if (command !== undefined) this.#statisticsOf(command).rejected += 1;
+    this.#countError(error);
+  }
+
+  /** Takes the events of the replica that make commands slow. */
+  observe(event: ReplicaEvent): void {
+    if (this.#spikeMs === Number.POSITIVE_INFINITY) return;
+    if (event.kind === 'logSynced') this.#noteSpike('aof-fsync-always', event.durationMs);
+    else if (event.kind === 'applied') this.#noteSpike('apply', event.durationMs);
+    else if (event.kind === 'readRoundDone') this.#noteSpike('read-quorum', event.durationMs);
+  }
+
+  resetStatistics(): void {
+    this.commands.clear();
+    this.errors.clear();
+    this.errorReplies = 0;
+    this.hits = 0;
+    this.misses = 0;
+  }
+
+  #advanceTo(nowMs: number): void {
+    if (nowMs < this.#secondEndMs) return;
+    this.#callsOfLastSecond = nowMs < this.#secondEndMs + 1000 ? this.#callsOfSecond : 0;
+    this.#callsOfSecond = 0;
+    this.#secondEndMs = nowMs - (nowMs % 1000) + 1000;
+  }
+
+  #noteSpike(event: string, durationMs: number): void {
+    if (durationMs < this.#spikeMs) return;
+    const history = this.spikes.get(event) ?? new LatencyHistory();
+    this.spikes.set(event, history);
+    history.add(Math.floor(this.#clock() / 1000), Math.round(durationMs));
+  }
+
+  #statisticsOf(command: string): CommandStatistics {
+    let statistics = this.commands.get(command);
+    if (statistics === undefined) {
+      statistics = new CommandStatistics();
+      this.commands.set(command, statistics);
+    }
+    return statistics;
+  }
+
+  #countError(error: ErrorReply | Failure): void {
+    this.errorReplies += 1;
+    const code = codeOf(error);
+    const count = this.errors.get(code) ?? 0;
+    if (count > 0 || this.errors.size < ERROR_CODES_MAX) this.errors.set(code, count + 1);
+  }
+}
+
+function codeOf(error: ErrorReply | Failure): string {
+  if (error instanceof Failure) return error.kind === 'notDone' ? 'CLUSTERDOWN' : 'UNKNOWNOUTCOME';
+  return /^\w{1,32}(?= )/.exec(error.message)?.[0] ?? 'ERR';
+}
