@@ -5,42 +5,23 @@
  *     … compacted │ first ……………………………………………… end       positions count up for ever
  *       ┌─ chunk ─┬─ chunk ─┬─ chunk ─┬─ chunk ─┐   each: texts and numbers of its events
  *
- * Its texts are the store's own: to copy them as bytes costs a replica a twentieth of what it can write (measured). There is no
- * object for an event, since all of them would live for seconds and then die, which is what a collector of garbage likes least.
  * The oldest chunk goes as a whole, and what is left of a revision that began in it is not shown any more: the changes of a
  * transaction go together.
  */
 import assert from 'node:assert/strict';
-import { VALUE_TYPES, type ValueType } from '../kv/value-type.ts';
-import { ChangeEvent, type ChangeKind } from './change-event.ts';
+import type { ValueType } from '../kv/value-type.ts';
+import type { ChangeEvent, ChangeKind } from './change-event.ts';
+import { EVENT_BYTES, HistoryChunk } from './history-chunk.ts';
 
 /** A chunk is full at this share of the limits, so that no more than this goes at a time. */
 const CHUNKS = 64;
-
-const KINDS: readonly ChangeKind[] = ['put', 'delete', 'expire', 'clear'];
-
-/** Of each event: key, value, what was there before. */
-const TEXTS = 3;
-/** Of each event: revision, creation revision, version, deadline, and kind and type of the value in one. */
-const NUMBERS = 5;
-const KIND_FACTOR = KINDS.length;
-/** What an event takes besides its text: places for its texts and numbers, and the headers of two strings. */
-const EVENT_BYTES = 96;
-
-interface Chunk {
-  /** Position of its first event. */
-  readonly first: number;
-  readonly texts: (string | undefined)[];
-  readonly numbers: number[];
-  bytes: number;
-}
 
 export class ChangeHistory {
   readonly #eventsMax: number;
   readonly #bytesMax: number;
   readonly #revisionBytesMax: number;
-  /** Oldest first. There is always one, and only the last may be without events. */
-  #chunks: Chunk[];
+  /** Oldest first; each has events. */
+  #chunks: HistoryChunk[] = [];
   #first = 0;
   #end = 0;
   #bytes = 0;
@@ -54,7 +35,6 @@ export class ChangeHistory {
     this.#eventsMax = eventsMax;
     this.#bytesMax = bytesMax;
     this.#revisionBytesMax = revisionBytesMax;
-    this.#chunks = [newChunk(this.#end)];
   }
 
   /** Position of the oldest event that is still here. */
@@ -86,7 +66,7 @@ export class ChangeHistory {
     this.#bytes = 0;
     // Positions go on: one that was kept must not come to mean another event.
     this.#first = this.#end;
-    this.#chunks = [newChunk(this.#end)];
+    this.#chunks = [];
     this.#compactedThrough = revision;
   }
 
@@ -108,41 +88,23 @@ export class ChangeHistory {
     const bytes = key.length + value.length + (previous === undefined ? 0 : previous.length) + EVENT_BYTES;
     if (!this.#mayKeep(revision, bytes)) return;
     const chunk = this.#chunkFor(revision);
-    chunk.texts.push(key, value, previous);
-    chunk.numbers.push(revision, createRevision, version, expiresAtMs, kindNumber(kind, valueType));
-    chunk.bytes += bytes;
+    chunk.add(kind, key, value, previous, revision, createRevision, version, expiresAtMs, valueType);
     this.#bytes += bytes;
     this.#end += 1;
   }
 
   /** The event at a position from `first` to `end`, without the latter. */
   at(position: number): ChangeEvent {
-    const { first, texts, numbers } = this.#chunkOf(position);
-    const text = (position - first) * TEXTS;
-    const number = (position - first) * NUMBERS;
-    return new ChangeEvent(
-      kindOf(numbers[number + 4] as number),
-      texts[text] as string,
-      texts[text + 1] as string,
-      texts[text + 2],
-      numbers[number] as number,
-      numbers[number + 1] as number,
-      numbers[number + 2] as number,
-      numbers[number + 3] as number,
-      VALUE_TYPES[Math.floor((numbers[number + 4] as number) / KIND_FACTOR)],
-    );
+    return this.#chunkOf(position).at(position);
   }
 
   revisionAt(position: number): number {
-    const { first, numbers } = this.#chunkOf(position);
-    return numbers[(position - first) * NUMBERS] as number;
+    return this.#chunkOf(position).revisionAt(position);
   }
 
   /** Without the rest of the event. Undefined for a clear, which has none. */
   keyAt(position: number): string | undefined {
-    const { first, texts, numbers } = this.#chunkOf(position);
-    const kind = kindOf(numbers[(position - first) * NUMBERS + 4] as number);
-    return kind === 'clear' ? undefined : texts[(position - first) * TEXTS];
+    return this.#chunkOf(position).keyAt(position);
   }
 
   /** Position of the first event of that revision or a later one; `end` when there is none. */
@@ -157,7 +119,7 @@ export class ChangeHistory {
     return low;
   }
 
-  #chunkOf(position: number): Chunk {
+  #chunkOf(position: number): HistoryChunk {
     assert(
       position >= this.#first && position < this.#end,
       'HistoryHolds: only positions between first and end are asked for',
@@ -166,10 +128,10 @@ export class ChangeHistory {
     let high = this.#chunks.length - 1;
     while (low < high) {
       const middle = Math.ceil((low + high) / 2);
-      if ((this.#chunks[middle] as Chunk).first > position) high = middle - 1;
+      if ((this.#chunks[middle] as HistoryChunk).first > position) high = middle - 1;
       else low = middle;
     }
-    return this.#chunks[low] as Chunk;
+    return this.#chunks[low] as HistoryChunk;
   }
 
   /** False when this revision takes too much; then everything up to it is forgotten. */
@@ -186,43 +148,32 @@ export class ChangeHistory {
   }
 
   /** Where the next event goes. */
-  #chunkFor(revision: number): Chunk {
-    const last = this.#chunks.at(-1) as Chunk;
-    const isFull =
-      this.#end - last.first >= Math.ceil(this.#eventsMax / CHUNKS) ||
-      last.bytes >= Math.ceil(this.#bytesMax / CHUNKS);
-    if (!isFull) return last;
-    this.#dropOldest(revision);
-    const chunk = newChunk(this.#end);
+  #chunkFor(revision: number): HistoryChunk {
+    const last = this.#chunks.at(-1);
+    if (last !== undefined && !last.isFull) return last;
+    const chunk =
+      this.#dropOldest(revision) ??
+      new HistoryChunk(Math.ceil(this.#eventsMax / CHUNKS), Math.ceil(this.#bytesMax / CHUNKS));
+    chunk.beginAt(this.#end);
     this.#chunks.push(chunk);
     return chunk;
   }
 
-  /** Drops what is over the limits once another event is there. */
-  #dropOldest(revision: number): void {
+  /** Drops what is over the limits once another event is there. Returns a chunk that is free now, if any. */
+  #dropOldest(revision: number): HistoryChunk | undefined {
+    let free: HistoryChunk | undefined;
     while (this.size + 1 > this.#eventsMax || this.#bytes >= this.#bytesMax) {
       const oldest = this.#chunks[0];
-      if (oldest === undefined) return;
-      const dropped = oldest.numbers.at(-NUMBERS) as number;
+      if (oldest === undefined) break;
+      const dropped = oldest.revisionAt(oldest.first + oldest.count - 1);
       // The newest revision stays whole: its watchers have yet to get it.
-      if (dropped >= revision) return;
-      this.#chunks.shift();
+      if (dropped >= revision) break;
+      free = this.#chunks.shift();
       this.#bytes -= oldest.bytes;
       this.#compactedThrough = dropped;
       this.#first = this.#chunks[0]?.first ?? this.#end;
       this.#first = this.positionOf(dropped + 1);
     }
+    return free;
   }
-}
-
-function newChunk(first: number): Chunk {
-  return { first, texts: [], numbers: [], bytes: 0 };
-}
-
-function kindNumber(kind: ChangeKind, valueType: ValueType): number {
-  return VALUE_TYPES.indexOf(valueType) * KIND_FACTOR + KINDS.indexOf(kind);
-}
-
-function kindOf(number: number): ChangeKind {
-  return KINDS[number % KIND_FACTOR] as ChangeKind;
 }

@@ -1,0 +1,152 @@
+/**
+ * Consecutive events of the history, in memory outside of the JavaScript heap that is used again and again. As strings they would all live
+ * for seconds and then die, so the garbage collector would copy each of them twice, and keep several times their size.
+ */
+import { VALUE_TYPES, type ValueType } from '../kv/value-type.ts';
+import { ChangeEvent, type ChangeKind } from './change-event.ts';
+
+const KINDS: readonly ChangeKind[] = ['put', 'delete', 'expire', 'clear'];
+
+/** The numbers of an event. */
+const REVISION = 0;
+const CREATE_REVISION = 1;
+const VERSION = 2;
+const EXPIRES_AT = 3;
+const KIND_AND_TYPE = 4;
+/** Where its key, its value and the previous value begin, and where that ends: `ABSENT` when there was none. */
+const KEY_START = 5;
+const VALUE_START = 6;
+const PREVIOUS_START = 7;
+const PREVIOUS_END = 8;
+const NUMBERS = 9;
+const ABSENT = -1;
+
+/** What an event takes besides its texts. */
+export const EVENT_BYTES = NUMBERS * Float64Array.BYTES_PER_ELEMENT;
+
+export class HistoryChunk {
+  /** Position of its first event. */
+  first = 0;
+  count = 0;
+  /** Of its events, texts and all. */
+  bytes = 0;
+  readonly #numbers: Float64Array;
+  readonly #texts: Buffer;
+  #textsEnd = 0;
+  /** The last event, when its texts had no room. So the longest values are never copied. */
+  #overflow: ChangeEvent | undefined;
+
+  constructor(eventsMax: number, bytesMax: number) {
+    this.#numbers = new Float64Array(eventsMax * NUMBERS);
+    this.#texts = Buffer.allocUnsafeSlow(bytesMax);
+  }
+
+  get isFull(): boolean {
+    return this.count * NUMBERS === this.#numbers.length || this.bytes >= this.#texts.length;
+  }
+
+  /** Forgets its events. */
+  beginAt(position: number): void {
+    this.first = position;
+    this.count = 0;
+    this.bytes = 0;
+    this.#textsEnd = 0;
+    this.#overflow = undefined;
+  }
+
+  /** The chunk must not be full. The arguments are those of a `ChangeEvent`. */
+  add(
+    kind: ChangeKind,
+    key: string,
+    value: string,
+    previous: string | undefined,
+    revision: number,
+    createRevision: number,
+    version: number,
+    expiresAtMs: number,
+    type: ValueType,
+  ): void {
+    const numbers = this.#numbers;
+    const at = this.count * NUMBERS;
+    const textBytes = key.length + value.length + (previous?.length ?? 0);
+    this.count += 1;
+    this.bytes += textBytes + EVENT_BYTES;
+    numbers[at + REVISION] = revision;
+    if (this.#textsEnd + textBytes > this.#texts.length) {
+      this.#overflow = new ChangeEvent(
+        kind,
+        key,
+        value,
+        previous,
+        revision,
+        createRevision,
+        version,
+        expiresAtMs,
+        type,
+      );
+      return;
+    }
+    numbers[at + CREATE_REVISION] = createRevision;
+    numbers[at + VERSION] = version;
+    numbers[at + EXPIRES_AT] = expiresAtMs;
+    numbers[at + KIND_AND_TYPE] = VALUE_TYPES.indexOf(type) * KINDS.length + KINDS.indexOf(kind);
+    numbers[at + KEY_START] = this.#textsEnd;
+    numbers[at + VALUE_START] = this.#write(key);
+    numbers[at + PREVIOUS_START] = this.#write(value);
+    numbers[at + PREVIOUS_END] = previous === undefined ? ABSENT : this.#write(previous);
+  }
+
+  at(position: number): ChangeEvent {
+    return (
+      this.#overflowAt(position) ??
+      new ChangeEvent(
+        this.#kindAt(position),
+        this.#text(position, KEY_START),
+        this.#text(position, VALUE_START),
+        this.#number(position, PREVIOUS_END) === ABSENT ? undefined : this.#text(position, PREVIOUS_START),
+        this.#number(position, REVISION),
+        this.#number(position, CREATE_REVISION),
+        this.#number(position, VERSION),
+        this.#number(position, EXPIRES_AT),
+        VALUE_TYPES[Math.floor(this.#number(position, KIND_AND_TYPE) / KINDS.length)],
+      )
+    );
+  }
+
+  revisionAt(position: number): number {
+    return this.#number(position, REVISION);
+  }
+
+  /** Undefined for a clear, which has none. */
+  keyAt(position: number): string | undefined {
+    const overflow = this.#overflowAt(position);
+    if (overflow !== undefined) return overflow.key;
+    return this.#kindAt(position) === 'clear' ? undefined : this.#text(position, KEY_START);
+  }
+
+  /** Returns where the text ends. */
+  #write(text: string): number {
+    if (text !== '') this.#texts.latin1Write(text, this.#textsEnd, text.length);
+    this.#textsEnd += text.length;
+    return this.#textsEnd;
+  }
+
+  #overflowAt(position: number): ChangeEvent | undefined {
+    return position === this.first + this.count - 1 ? this.#overflow : undefined;
+  }
+
+  #kindAt(position: number): ChangeKind {
+    return KINDS[this.#number(position, KIND_AND_TYPE) % KINDS.length] as ChangeKind;
+  }
+
+  #text(position: number, startField: number): string {
+    return this.#texts.latin1Slice(
+      this.#number(position, startField),
+      this.#number(position, startField + 1),
+    );
+  }
+
+  #number(position: number, field: number): number {
+    return this.#numbers[(position - this.first) * NUMBERS + field] as number;
+  }
+}
