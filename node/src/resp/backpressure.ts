@@ -44,6 +44,7 @@ export class Backpressure implements MemoryHolder {
   #othersTurn = false;
   /** Bytes read since other clients had their turn. */
   #turnBytes = 0;
+  /** 0 before the first reply of the server's own: most requests need no look at the clock. */
   #localRepliesEndMs = 0;
   #awaitsReplica = false;
   /** The replica was full, and this connection has taken nothing since. */
@@ -83,12 +84,14 @@ export class Backpressure implements MemoryHolder {
   }
 
   beginTaking(): void {
-    this.#localRepliesEndMs = performance.now() + LOCAL_REPLIES_MS_MAX;
+    this.#localRepliesEndMs = 0;
   }
 
   /** The server has answered a request itself, which may have taken a while. */
   repliedLocally(): void {
-    if (performance.now() > this.#localRepliesEndMs) this.#giveWay();
+    const nowMs = performance.now();
+    if (this.#localRepliesEndMs === 0) this.#localRepliesEndMs = nowMs + LOCAL_REPLIES_MS_MAX;
+    else if (nowMs > this.#localRepliesEndMs) this.#giveWay();
   }
 
   /** A command was queued for EXEC. */

@@ -8,6 +8,7 @@
  */
 import type { Socket } from 'node:net';
 import type { CutReason } from '../events/replica-events.ts';
+import { DirectWriter } from './direct-writer.ts';
 import {
   OUTSTANDING_REQUESTS_MAX,
   READING_PAUSE_MS,
@@ -30,6 +31,7 @@ export interface OutputOwner {
 
 export class OutputBuffer {
   readonly #socket: Socket;
+  readonly #writer: DirectWriter;
   readonly #replies: ReplyQueue;
   readonly #server: ServerContext;
   readonly #owner: OutputOwner;
@@ -43,6 +45,7 @@ export class OutputBuffer {
 
   constructor(socket: Socket, replies: ReplyQueue, server: ServerContext, owner: OutputOwner) {
     this.#socket = socket;
+    this.#writer = new DirectWriter(socket);
     this.#replies = replies;
     this.#server = server;
     this.#owner = owner;
@@ -97,7 +100,7 @@ export class OutputBuffer {
     const room = UNSENT_BYTES_MAX - this.#socket.writableLength;
     if (room > 0) {
       const text = takeReplies(this.#replies, room, this.#server.observer);
-      if (text !== '') this.#socket.write(text, 'latin1');
+      if (text !== '') this.#writer.write(text);
       return this.#replies.ready() !== undefined && this.#socket.writableLength < UNSENT_BYTES_MAX;
     }
     // Replies stay in the queue as they are, which costs no copy, until the queue is full and keeps further requests out.
