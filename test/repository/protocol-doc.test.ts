@@ -114,7 +114,7 @@ const MESSAGES: readonly PeerMessage[] = [
   { kind: 'accepted', ballot: BALLOT, mark: 1, gap: false, clockMs: 1 },
   { kind: 'heartbeat', ballot: BALLOT, from: 1, chosen: 1, round: 1, leaseMs: 0 },
   { kind: 'heartbeatReply', ballot: BALLOT, round: 1, mark: 1, clockMs: 1, leaseGranted: false },
-  { kind: 'readIndexRequest', id: 1 },
+  { kind: 'readIndexRequest', id: 1, promised: BALLOT_NONE },
   { kind: 'readIndexReply', id: 1, index: 1 },
   { kind: 'fetch', from: 1 },
   { kind: 'chosen', entries: [] },

@@ -194,10 +194,16 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'read without a round',
     file: LEADER,
-    replace:
-      'if (!this.#acceptor.configurations.isQuorumFrom(this.#acceptor.chosen + 1, answered)) return;\n    this.reads.finish(out);',
-    by: 'this.reads.finish(out);',
+    replace: 'if (!this.#isQuorumWith(answered)) return;',
+    by: '',
     why: 'a leader that was replaced without knowing it answers with old state',
+  },
+  {
+    name: "follower's read confirmed without a quorum",
+    file: LEADER,
+    replace: '!this.barrierChosen || !sameBallot(promised, this.ballot) || !this.#isQuorumWith([from])',
+    by: 'false',
+    why: 'a leader that is new, or was replaced, tells a follower an old chosen mark',
   },
   {
     name: 'barrier not waited for',

@@ -188,7 +188,7 @@ export const someMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
     clockMs: uint48,
     leaseGranted: fc.boolean(),
   }),
-  record({ kind: kind('readIndexRequest'), id: uint48 }),
+  record({ kind: kind('readIndexRequest'), id: uint48, promised: someBallot }),
   record({ kind: kind('readIndexReply'), id: uint48, index: uint48 }),
   record({ kind: kind('fetch'), from: uint48 }),
   record({

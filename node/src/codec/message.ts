@@ -13,7 +13,7 @@
  *     7  accepted         ballot · mark 6 · gap 1 · clock ms 6
  *     8  heartbeat        ballot · from 6 · chosen 6 · round 6 · [lease ms 4]
  *     9  heartbeatReply   ballot · round 6 · mark 6 · clock ms 6 · [lease granted 1]
- *     10 readIndexRequest id 6
+ *     10 readIndexRequest id 6 · promised ballot, left out below version 3
  *     11 readIndexReply   id 6 · index 6
  *     12 fetch            from 6
  *     13 chosen           entries
@@ -26,7 +26,7 @@
  *     20 logTime          ms 6
  */
 import { Corruption } from '../errors.ts';
-import { type Ballot, BALLOT_NONE, compareBallots, type Slot } from '../paxos/ballot.ts';
+import { type Ballot, BALLOT_NONE, compareBallots, sameBallot, type Slot } from '../paxos/ballot.ts';
 import type {
   Accept,
   Accepted,
@@ -142,7 +142,9 @@ function writeMessage(message: PeerMessage, writer: FrameWriter): void {
     case 'heartbeatReply':
       return writeLeading(message, writer);
     case 'readIndexRequest':
-      return writer.uint48(message.id);
+      writer.uint48(message.id);
+      if (!sameBallot(message.promised, BALLOT_NONE)) writer.ballot(message.promised);
+      return;
     case 'readIndexReply':
       writer.uint48(message.id);
       return writer.uint48(message.index);
@@ -229,7 +231,7 @@ function readMessage(kind: Kind | undefined, reader: FrameReader): PeerMessage {
     case 'heartbeatReply':
       return readLeading(kind, reader.ballot(), reader);
     case 'readIndexRequest':
-      return { kind, id: reader.uint48() };
+      return { kind, id: reader.uint48(), promised: reader.isAtEnd ? BALLOT_NONE : reader.ballot() };
     case 'readIndexReply':
       return { kind, id: reader.uint48(), index: reader.uint48() };
     case 'fetch':

@@ -23,6 +23,7 @@ export const SINCE = {
   startCounts: 2,
   fullDisks: 2,
   logTimes: 3,
+  ballotsInReads: 3,
 } as const;
 
 /** The newest version that this program supports. New clusters begin with it. */

@@ -8,7 +8,7 @@ import { type Ballot, type ReplicaId, sameBallot, type Slot } from './ballot.ts'
 import { type Configuration, quorumMark } from './configuration.ts';
 import { type Entry, NOOP, type Value } from './entry.ts';
 import { LeaseTerm } from './lease.ts';
-import type { Accepted, HeartbeatReply } from './message.ts';
+import type { Accepted, HeartbeatReply, ReadIndexRequest } from './message.ts';
 import { newProgress, type Progress } from './progress.ts';
 import { heardSince, quorumClockMs, quorumHeardAtMs } from './quorum-times.ts';
 import { ReadRounds } from './read-rounds.ts';
@@ -56,6 +56,10 @@ export class Leader {
   #announced: Slot = 0;
   #announceAt: Slot = 0;
   #heartbeatAtMs = 0;
+  /** The newest round that went to every member. */
+  #roundToAll = 0;
+  /** The members whose answers completed the last round for reads. */
+  #quickest: readonly ReplicaId[] = [];
   /**
    * Slots up to here get no-ops unless other values need them. The first alpha of them bring the newest
    * configuration into force. The next alpha prove to a quorum of its members that everything before is chosen,
@@ -209,6 +213,24 @@ export class Leader {
     this.#finishReads(nowMs, out);
   }
 
+  /**
+   * A request that names this ballot says what the answer to a heartbeat would, and was sent after the follower's reads came. Where the two
+   * replicas are a quorum, it stands for the round (ReadAfterRound).
+   */
+  onReadIndexRequest(
+    from: ReplicaId,
+    { id, promised }: ReadIndexRequest,
+    nowMs: number,
+    out: StepBuilder,
+  ): void {
+    if (!this.barrierChosen || !sameBallot(promised, this.ballot) || !this.#isQuorumWith([from])) {
+      this.reads.add(id, from);
+      return this.startReadRound(nowMs, out);
+    }
+    if (this.#hasNews) this.#sendHeartbeats(nowMs, out);
+    out.send(from, { kind: 'readIndexReply', id, index: this.#acceptor.chosen });
+  }
+
   /** Starts a quorum round for the reads that have gathered, unless one is under way (T31). */
   startReadRound(nowMs: number, out: StepBuilder): void {
     if (!this.barrierChosen || !this.reads.wantsRound) return;
@@ -216,9 +238,10 @@ export class Leader {
       this.reads.answerAll(this.#acceptor.chosen, out);
       return;
     }
-    this.#round += 1;
+    // No more members are asked than a quorum needs. If one of them is slow, the next tick asks all.
+    if (this.#hasNews || !this.#isQuorumWith(this.#quickest)) this.#sendHeartbeats(nowMs, out);
+    else this.#sendRound(this.#quickest, nowMs, out);
     this.reads.begin(this.#round, this.#acceptor.chosen);
-    this.#sendHeartbeats(nowMs, out);
     this.#finishReads(nowMs, out);
   }
 
@@ -226,16 +249,14 @@ export class Leader {
     this.#reviewTransfer(nowMs, out);
     this.#transferIfRemoved(nowMs, out);
     this.#stream.onTick(this.#last, nowMs, out);
-    const unannounced = this.#announced < this.#acceptor.chosen;
-    if (nowMs - this.#heartbeatAtMs >= this.#timing.heartbeatMs || unannounced) {
-      this.#round += 1;
+    const readsWaitForFew = (this.reads.roundUnderWay ?? 0) > this.#roundToAll;
+    if (nowMs - this.#heartbeatAtMs >= this.#timing.heartbeatMs || this.#hasNews || readsWaitForFew) {
       this.#sendHeartbeats(nowMs, out);
     }
   }
 
   onLinkUp(peer: ReplicaId, nowMs: number, out: StepBuilder): void {
     if (!this.#stream.onLinkUp(peer)) return;
-    this.#round += 1;
     this.#sendHeartbeats(nowMs, out);
   }
 
@@ -344,7 +365,6 @@ export class Leader {
     this.proposeRecovered(nowMs, out);
     this.#fill(nowMs, out);
     if (this.#announced < this.#announceAt && this.#announceAt <= this.#acceptor.chosen) {
-      this.#round += 1;
       this.#sendHeartbeats(nowMs, out);
     }
     // Fewer answers may be needed now: removed members give none.
@@ -372,7 +392,6 @@ export class Leader {
     transfer.told = true;
     this.#lease.end();
     // The heartbeat goes first: it says that everything is chosen, which the target would have to fetch otherwise.
-    this.#round += 1;
     this.#sendHeartbeats(nowMs, out);
     out.send(transfer.to, { kind: 'campaignNow', ballot: this.ballot });
   }
@@ -388,9 +407,27 @@ export class Leader {
     else this.startTransfer(transferTarget, nowMs, out);
   }
 
+  /** Something is chosen that the members have not been told. */
+  get #hasNews(): boolean {
+    return this.#announced < this.#acceptor.chosen;
+  }
+
+  #isQuorumWith(others: readonly ReplicaId[]): boolean {
+    return this.#acceptor.configurations.isQuorumFrom(
+      this.#acceptor.chosen + 1,
+      new Set(others).add(this.#self),
+    );
+  }
+
   #sendHeartbeats(nowMs: number, out: StepBuilder): void {
     this.#heartbeatAtMs = nowMs;
     this.#announced = this.#acceptor.chosen;
+    this.#sendRound(this.#stream.progress.keys(), nowMs, out);
+    this.#roundToAll = this.#round;
+  }
+
+  #sendRound(members: Iterable<ReplicaId>, nowMs: number, out: StepBuilder): void {
+    this.#round += 1;
     const message = {
       kind: 'heartbeat',
       ballot: this.ballot,
@@ -400,17 +437,18 @@ export class Leader {
       leaseMs: this.#lease.askedMs,
     } as const;
     this.#lease.noteSent(this.#round, nowMs);
-    for (const id of this.#stream.progress.keys()) out.send(id, message);
+    for (const id of members) out.send(id, message);
   }
 
   #finishReads(nowMs: number, out: StepBuilder): void {
     const round = this.reads.roundUnderWay;
     if (round === undefined) return;
-    const answered = new Set<ReplicaId>([this.#self]);
+    const answered: ReplicaId[] = [];
     for (const progress of this.#stream.progress.values()) {
-      if (progress.round >= round) answered.add(progress.id);
+      if (progress.round >= round) answered.push(progress.id);
     }
-    if (!this.#acceptor.configurations.isQuorumFrom(this.#acceptor.chosen + 1, answered)) return;
+    if (!this.#isQuorumWith(answered)) return;
+    this.#quickest = answered;
     this.reads.finish(out);
     this.startReadRound(nowMs, out);
   }

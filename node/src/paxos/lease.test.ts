@@ -57,7 +57,10 @@ test('a follower that asks for an index gets it without a round, too', () => {
   const { replica, own } = leader();
   const { round } = beat(replica);
   replica.hear(B, reply(own, round));
-  const answers = ofKind(replica.hear(C, { kind: 'readIndexRequest', id: 5 }).messages, 'readIndexReply');
+  const answers = ofKind(
+    replica.hear(C, { kind: 'readIndexRequest', id: 5, promised: BALLOT_NONE }).messages,
+    'readIndexReply',
+  );
   assert.deepEqual(answers, [{ to: C, message: { kind: 'readIndexReply', id: 5, index: 2 } }]);
 });
 

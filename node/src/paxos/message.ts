@@ -114,9 +114,11 @@ export interface CampaignNow {
 export interface ReadIndexRequest {
   readonly kind: 'readIndexRequest';
   readonly id: number;
+  /** What the follower had promised after its reads came; `BALLOT_NONE` where the leader may not know this field. */
+  readonly promised: Ballot;
 }
 
-/** Answer to `readIndexRequest`, after a quorum round that began after it came. */
+/** Answer to `readIndexRequest`, once a quorum has confirmed the leader since it was sent. */
 export interface ReadIndexReply {
   readonly kind: 'readIndexReply';
   readonly id: number;

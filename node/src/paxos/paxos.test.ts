@@ -194,7 +194,9 @@ test('an unjoined replica asks its peers, and joins with the first configuration
 test('a follower asks its leader for an index, and answers only to an id that it has asked with (T31)', () => {
   const replica = new CoreUnderTest(B, restored());
   replica.hear(A, heartbeat(1, A));
-  assert.deepEqual(replica.read(7).messages, [{ to: A, message: { kind: 'readIndexRequest', id: 7 } }]);
+  assert.deepEqual(replica.read(7).messages, [
+    { to: A, message: { kind: 'readIndexRequest', id: 7, promised: BALLOT_NONE } },
+  ]);
   assert.deepEqual(replica.hear(A, { kind: 'readIndexReply', id: 8, index: 9 }).reads, []);
   assert.deepEqual(replica.hear(A, { kind: 'readIndexReply', id: 7, index: 9 }).reads, [{ id: 7, index: 9 }]);
   assert.deepEqual(replica.hear(A, { kind: 'readIndexReply', id: 7, index: 9 }).reads, []);
@@ -212,7 +214,7 @@ test('a follower without a leader, with a new one, or without an answer asks the
 
 test('a replica that does not lead gives no index', () => {
   const replica = new CoreUnderTest(B, restored());
-  assert.deepEqual(replica.hear(C, { kind: 'readIndexRequest', id: 4 }).messages, [
+  assert.deepEqual(replica.hear(C, { kind: 'readIndexRequest', id: 4, promised: BALLOT_NONE }).messages, [
     { to: C, message: { kind: 'readIndexReply', id: 4, index: 0 } },
   ]);
 });

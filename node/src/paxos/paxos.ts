@@ -13,6 +13,7 @@ import { ElectionTimer } from './election-timer.ts';
 import { Leader, type LeaderOptions, ownVote } from './leader.ts';
 import { LeaderStickiness } from './leader-stickiness.ts';
 import type { Accept, Event, Heartbeat, Message, Prepare, Step } from './message.ts';
+import { SINCE } from './cluster-version.ts';
 import { ReadIndex } from './read-index.ts';
 import { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';
@@ -243,8 +244,7 @@ export class Paxos {
       case 'readIndexRequest':
         if (this.#role.kind !== 'leading')
           return out.send(from, { kind: 'readIndexReply', id: message.id, index: 0 });
-        this.#role.reads.add(message.id, from);
-        return this.#role.startReadRound(this.#nowMs, out);
+        return this.#role.onReadIndexRequest(from, message, this.#nowMs, out);
       case 'readIndexReply':
         return this.#remoteReads.finish(message.id, message.index, out);
       case 'chosen':
@@ -440,7 +440,8 @@ export class Paxos {
       this.#role.startReadRound(this.#nowMs, out);
       return;
     }
-    this.#remoteReads.ask(id, this.leader, this.#nowMs, out);
+    const promised = this.configurations.version >= SINCE.ballotsInReads ? this.promised : BALLOT_NONE;
+    this.#remoteReads.ask(id, this.leader, promised, this.#nowMs, out);
   }
 
   #delayElection(): void {

@@ -1,5 +1,5 @@
 /** A follower's reads: the leader is asked for an index, and this replica waits until it has applied it. */
-import type { ReplicaId, Slot } from './ballot.ts';
+import type { Ballot, ReplicaId, Slot } from './ballot.ts';
 import type { StepBuilder } from './step.ts';
 
 export class ReadIndex {
@@ -7,13 +7,13 @@ export class ReadIndex {
   readonly #askedAtMs = new Map<number, number>();
 
   /** Without a leader the driver has to ask again, and learns it at once. */
-  ask(id: number, leader: ReplicaId | undefined, nowMs: number, out: StepBuilder): void {
+  ask(id: number, leader: ReplicaId | undefined, promised: Ballot, nowMs: number, out: StepBuilder): void {
     if (leader === undefined) {
       out.reads.push({ id, index: 0 });
       return;
     }
     this.#askedAtMs.set(id, nowMs);
-    out.send(leader, { kind: 'readIndexRequest', id });
+    out.send(leader, { kind: 'readIndexRequest', id, promised });
   }
 
   finish(id: number, index: Slot, out: StepBuilder): void {
