@@ -19,6 +19,7 @@ import { HYPERLOGLOGS } from './testing/families/hyperloglogs.ts';
 import { LISTS } from './testing/families/lists.ts';
 import { SORTED_SETS } from './testing/families/sorted-sets.ts';
 import { SETS, SETS_OF_INTEGERS } from './testing/families/sets.ts';
+import { STREAM_GROUPS } from './testing/families/stream-groups.ts';
 import { STREAMS } from './testing/families/streams.ts';
 import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
 
@@ -32,6 +33,7 @@ const FAMILIES: Readonly<Record<string, Family>> = {
   sets: SETS,
   'sets of integers': SETS_OF_INTEGERS,
   streams: STREAMS,
+  'consumer groups': STREAM_GROUPS,
 };
 /** With a number of runs given the requests are new each time; without, always the same, so that a rare difference does not fail another change. */
 const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
@@ -78,7 +80,8 @@ describe('types of values', { skip: existsSync(REDIS) ? false : `${REDIS} is not
       );
       let protocol: Protocol = 2;
       await fc.assert(
-        fc.asyncProperty(requests, async (all) => {
+        fc.asyncProperty(requests, async (drawn) => {
+          const all = family.prepare?.(drawn) ?? drawn;
           protocol = protocol === 2 ? 3 : 2;
           const [, , ...theirs] = await connection.pipeline([
             ['HELLO', String(protocol)],

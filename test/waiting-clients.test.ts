@@ -66,13 +66,23 @@ describe('clients that wait for an element', () => {
     const dead = await waitAt(cluster, leader, 1, 'BLPOP', 'q', '0');
     const first = await waitAt(cluster, one, 1, 'BLPOP', 'q', '0');
     const second = await waitAt(cluster, other, 1, 'BLPOP', 'q', '0');
+    const pusher = await RespConnection.open(cluster.address(one).redisPort);
+    await pusher.ask('XGROUP', 'CREATE', 's', 'g', '$', 'MKSTREAM');
+    await waitAt(cluster, leader, 2, ...'XREADGROUP GROUP g dead BLOCK 0 STREAMS s >'.split(' '));
+    const consumer = await waitAt(
+      cluster,
+      other,
+      2,
+      ...'XREADGROUP GROUP g alive BLOCK 0 STREAMS s >'.split(' '),
+    );
     await cluster.kill(leader);
     assert.equal(await dead.reply, undefined);
-    const pusher = await RespConnection.open(cluster.address(one).redisPort);
     await eventually('an element is added', async () =>
       (await pusher.ask('RPUSH', 'q', '1')) === ':1\r\n' ? true : undefined,
     );
     assert.deepEqual(await valueIn(first.reply), ['q', '1']);
+    await pusher.ask('XADD', 's', '1-1', 'field', 'value');
+    assert.deepEqual(await valueIn(consumer.reply), [['s', [['1-1', ['field', 'value']]]]]);
     cluster.restart(leader);
     await cluster.allReady();
     await pusher.ask('RPUSH', 'q', '2');

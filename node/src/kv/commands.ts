@@ -27,6 +27,7 @@ import { SORTED_SET_AGGREGATE_COMMANDS } from './commands/sorted-set-aggregates.
 import { SORTED_SET_RANGE_COMMANDS } from './commands/sorted-set-ranges.ts';
 import { SORTED_SET_COMMANDS } from './commands/sorted-sets.ts';
 import { SET_COMMANDS } from './commands/sets.ts';
+import { createsInGroup, STREAM_GROUP_COMMANDS, XGROUP_CODE } from './commands/stream-groups.ts';
 import { STREAM_COMMANDS } from './commands/streams.ts';
 import { STRING_COMMANDS } from './commands/strings.ts';
 import { TXN_COMMANDS } from './commands/txn.ts';
@@ -62,6 +63,7 @@ export const COMMANDS: readonly Command[] = [
   ...GEO_COMMANDS,
   ...GEO_SEARCH_COMMANDS,
   ...STREAM_COMMANDS,
+  ...STREAM_GROUP_COMMANDS,
 ];
 
 /** Two bytes could hold more. */
@@ -105,6 +107,8 @@ export function growsData(command: Command, args: readonly string[]): boolean {
     }
     case INTERNAL.once:
       return grows(commandOfOnce(args));
+    case XGROUP_CODE:
+      return createsInGroup(args);
     case INTERNAL.beginWait:
       return knownCommand(Number(args[3])).grows;
     default:

@@ -326,6 +326,7 @@ export class Store {
       this.#digest.mix(keyHash(record.key));
       this.#digest.mix(this.#revision);
     }
+    this.waits.offer(this);
     return count;
   }
 
@@ -434,9 +435,9 @@ export class Store {
 
   /** What a command waits for when it finds nothing. */
   planWait(code: number, args: readonly string[]): WaitPlan | ErrorReply {
-    const { waiting } = knownCommand(code);
-    assert(waiting !== undefined, 'command-is-known: only some commands wait');
-    return waiting(args);
+    const plan = knownCommand(code).waiting?.(args);
+    assert(plan !== undefined, 'command-is-known: only some commands wait');
+    return plan;
   }
 
   /** A place in the order of all who wait: behind those who do already. */
@@ -583,6 +584,7 @@ export class Store {
     if (this.effects.recordsKeys) this.effects.add({ kind: 'cleared' });
     if (this.size === 0) return;
     this.#work += 20;
+    this.waits.noteClear();
     const revision = this.#takeRevision();
     this.afterCommit(() => this.#deletions.addAll(revision));
     // Open views go on reading the others.
@@ -702,6 +704,7 @@ export class Store {
     this.#keepForUndo(record);
     const { key, type } = record;
     if (this.effects.recordsKeys) this.effects.add({ kind: expired ? 'expired' : 'removed', key, type });
+    if (type === 'stream') this.waits.noteChange(key);
     if (this.#listener !== undefined) {
       const text = textFor(type, record.value);
       this.#listener.removed(key, text, this.#revision, expired, type);
@@ -713,7 +716,10 @@ export class Store {
     const previous = this.#listener === undefined ? undefined : record.value;
     this.#touch(record);
     this.#records.setValue(record.id, value);
-    if (record.type !== type) this.#records.setType(record.id, type);
+    if (record.type !== type) {
+      this.#records.setType(record.id, type);
+      this.waits.noteChange(record.key);
+    }
     if (record.expiresAtMs !== expiresAtMs || record.type === 'hash' || type === 'hash') {
       this.#records.setDeadline(record.id, expiresAtMs, hashDeadlines(type, value)?.firstMs ?? 0);
     }

@@ -11,11 +11,13 @@
 import { Status } from './reply.ts';
 import type { ErrorReply, Reply } from './reply.ts';
 import type { Store } from './store.ts';
-import type { ValueType } from './value-type.ts';
 
 /** What a command asks for that may wait. */
-export interface WaitPlan {
-  readonly type: ValueType;
+export type WaitPlan = PopPlan | GroupWaitPlan;
+
+/** Of a command that removes what it gets. */
+export interface PopPlan {
+  readonly type: 'list' | 'zset';
   /** The first one that has elements counts. */
   readonly keys: readonly string[];
   /** At which end of a collection it takes elements, in the type's words. */
@@ -30,6 +32,17 @@ export interface WaitPlan {
   length(store: Store, key: string): number;
   /** Takes elements, and leaves so many at its end for those who have waited longer. The key has more of them. */
   take(store: Store, key: string, left: number): Reply;
+}
+
+/** Of a consumer of a stream. Each group gets every entry, so it competes with the consumers of its own group alone. */
+export interface GroupWaitPlan extends Pick<PopPlan, 'keys' | 'count' | 'timeoutMs'> {
+  readonly type: 'stream';
+  /** The name of the group. */
+  readonly end: string;
+  /** How many entries the group has not got yet. Infinite when the group is gone: there is an error for each of its consumers. */
+  length(store: Store, key: string): number;
+  /** The reply if there is one now. `offered`: how many entries of a key are left to those who have waited longer. */
+  read(store: Store, nowMs: number, offered: (key: string) => number): Reply | undefined;
 }
 
 export interface Wait {
@@ -64,6 +77,8 @@ interface KeyQueue {
   readonly waits: Wait[];
   /** How many of them have been offered elements of this key. */
   offered: number;
+  /** How many of them are consumers of groups. */
+  consumers: number;
 }
 
 export class Waits {
@@ -91,13 +106,14 @@ export class Waits {
   add(wait: Wait): void {
     this.#byId.set(`${wait.process} ${wait.number}`, wait);
     for (const key of new Set(wait.plan.keys)) {
-      const queue = this.#byKey.get(key) ?? { waits: [], offered: 0 };
+      const queue = this.#byKey.get(key) ?? { waits: [], offered: 0, consumers: 0 };
       this.#byKey.set(key, queue);
       // Most are the newest. One that comes again has its old place.
       let at = queue.waits.length;
       while (at > 0 && (queue.waits[at - 1] as Wait).ticket > wait.ticket) at -= 1;
       queue.waits.splice(at, 0, wait);
       if (wait.offeredAt === key) queue.offered += 1;
+      if (wait.plan.type === 'stream') queue.consumers += 1;
     }
     this.listener?.began(wait);
   }
@@ -109,6 +125,7 @@ export class Waits {
     for (const key of new Set(wait.plan.keys)) {
       const queue = this.#byKey.get(key) as KeyQueue;
       queue.waits.splice(queue.waits.indexOf(wait), 1);
+      if (wait.plan.type === 'stream') queue.consumers -= 1;
       if (queue.waits.length === 0) this.#byKey.delete(key);
     }
     this.listener?.ended(wait, reply);
@@ -121,10 +138,16 @@ export class Waits {
     for (const key of wait.plan.keys) this.#ready.add(key);
   }
 
-  /** The key may have more elements than before. */
+  /** The key may have more elements than before, or was a stream and is gone. */
   noteChange(key: string): void {
     if (this.#byKey.size > 0 && this.#byKey.has(key)) this.#ready.add(key);
     if (this.watched !== undefined && this.watched.size > 0 && this.watched.has(key)) this.onChange?.(key);
+  }
+
+  /** All keys are gone. */
+  noteClear(): void {
+    // In the order of the waits, which a snapshot keeps.
+    for (const { plan } of this.#byId.values()) for (const key of plan.keys) this.#ready.add(key);
   }
 
   /** How many elements of a key have been offered to those who have waited longer than the ticket says; at one end alone, if it is given. */
@@ -150,18 +173,23 @@ export class Waits {
 
   #offerAt(store: Store, key: string): void {
     const queue = this.#byKey.get(key);
-    const type = queue === undefined ? undefined : store.find(key)?.type;
-    if (queue === undefined || type === undefined) return;
-    let left: number | undefined;
+    if (queue === undefined) return;
+    const type = store.find(key)?.type;
+    // What is not offered yet: by group, and without one of a list or a sorted set.
+    const unoffered = new Map<string | undefined, number>();
     for (const wait of queue.waits) {
-      if (wait.plan.type !== type) continue;
-      left ??= wait.plan.length(store, key) - this.offeredBefore(Number.POSITIVE_INFINITY, key);
-      if (left <= 0) return;
-      if (wait.offeredAt !== undefined) continue;
-      wait.offeredAt = key;
-      queue.offered += 1;
-      left -= wait.plan.count;
-      this.listener?.offered(wait);
+      const { plan } = wait;
+      const group = plan.type === 'stream' ? plan.end : undefined;
+      if (wait.offeredAt !== undefined || (group === undefined && plan.type !== type)) continue;
+      const left =
+        unoffered.get(group) ??
+        plan.length(store, key) - this.offeredBefore(Number.POSITIVE_INFINITY, key, group);
+      unoffered.set(group, left - plan.count);
+      if (left > 0) {
+        wait.offeredAt = key;
+        queue.offered += 1;
+        this.listener?.offered(wait);
+      } else if (queue.consumers === 0) return;
     }
   }
 
@@ -190,4 +218,5 @@ export class Waits {
   }
 }
 
-export type PlanWait = (args: readonly string[]) => WaitPlan | ErrorReply;
+/** Undefined where the arguments do not ask to wait. */
+export type PlanWait = (args: readonly string[]) => WaitPlan | ErrorReply | undefined;

@@ -250,7 +250,7 @@ export class Replica implements ReplicaApi {
   }
 
   #writeAgreed(code: number, args: readonly string[], sink: ReplySink, token: number): void {
-    const waiting = commandByCode(code)?.waiting;
+    const waiting = commandByCode(code)?.waiting?.(args);
     if (waiting === undefined)
       return this.#writeToLog(code, args, this.#waitingReads.around(code, args, sink), token);
     this.#waitingClients.begin(code, args, waiting, sink, token, this.#options.clock.nowMs());

@@ -30,14 +30,15 @@ class Waiting extends Caller {
   wait(line: string): void {
     const [name = '', ...args] = line.split(' ');
     const command = commandByName(name);
-    assert(command?.waiting !== undefined);
+    const plan = command?.waiting?.(args);
+    assert(command !== undefined && plan !== undefined);
     const sink: ReplySink = {
       settle: (_token, outcome) => this.answers.push(outcome),
       beginWait: (_token, leave) => {
         this.leave = leave;
       },
     };
-    this.clients.begin(command.code, args, command.waiting, sink, 0, this.clockMs);
+    this.clients.begin(command.code, args, plan, sink, 0, this.clockMs);
   }
 
   /** Applies what is in the log, or fails it, and goes on until it is empty. */
@@ -122,6 +123,18 @@ describe('the clients of a replica that wait', () => {
     replica.call('RPUSH l 1');
     replica.apply();
     assert.deepEqual(replica.answers, [['l', '1']]);
+  });
+
+  it('are told at a shutdown that a request on its way to the log may be done', () => {
+    const replica = new Waiting();
+    replica.wait('BLPOP empty 0');
+    replica.apply();
+    replica.wait('BLPOP l 0');
+    replica.clients.refuseAll('shutting down');
+    assert.deepEqual(
+      replica.answers.map((answer) => (answer as Failure).kind),
+      ['notDone', 'unknown'],
+    );
   });
 
   it('do not wait behind those of a process that has ended', () => {

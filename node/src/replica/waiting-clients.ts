@@ -14,7 +14,7 @@ import { INTERNAL } from '../kv/internal-codes.ts';
 import { ErrorReply, NULL_ARRAY } from '../kv/reply.ts';
 import type { Reply } from '../kv/reply.ts';
 import type { Store } from '../kv/store.ts';
-import { type PlanWait, type Wait, WAITING, type WaitListener } from '../kv/waits.ts';
+import { type Wait, WAITING, type WaitListener, type WaitPlan } from '../kv/waits.ts';
 import { OFFER_MS_MAX, WAIT_RETRY_MS } from './limits.ts';
 import { Failure, type Outcome, type ReplySink } from './replica-api.ts';
 
@@ -88,12 +88,11 @@ export class WaitingClients implements WaitListener {
   begin(
     code: number,
     args: readonly string[],
-    plan: PlanWait,
+    planned: WaitPlan | ErrorReply,
     sink: ReplySink,
     token: number,
     nowMs: number,
   ): void {
-    const planned = plan(args);
     if (planned instanceof ErrorReply) return sink.settle(token, planned);
     this.#lastNumber += 1;
     const number = String(this.#lastNumber);
@@ -121,7 +120,9 @@ export class WaitingClients implements WaitListener {
   /** Nobody waits here any more: the replica shuts down. */
   refuseAll(reason: string): void {
     for (const client of this.#clients.values()) {
-      this.#answer(client, new Failure(isTaking(client) ? 'unknown' : 'notDone', reason));
+      // Without a ticket its first attempt is still on its way through the log.
+      const mayBeDone = client.ticket === 0 || isTaking(client);
+      this.#answer(client, new Failure(mayBeDone ? 'unknown' : 'notDone', reason));
       this.#end(client.number);
     }
   }

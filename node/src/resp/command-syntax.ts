@@ -190,9 +190,17 @@ export const COMMAND_SYNTAX: Readonly<Record<CommandGroup, Readonly<Record<strin
     XREVRANGE: 'key last first [COUNT n]',
     XDEL: 'key id …',
     XTRIM: `key ${TRIM}`,
-    XREAD: '[COUNT n] STREAMS key … id …',
+    XREAD: '[COUNT n] [BLOCK ms] STREAMS key … id …',
     XSETID: 'key id [ENTRIESADDED n] [MAXDELETEDID id]',
-    XINFO: 'STREAM key [FULL [COUNT n]]; HELP',
+    XINFO: 'STREAM key [FULL [COUNT n]]; GROUPS key; CONSUMERS key group; HELP',
+    XGROUP:
+      'CREATE key group id or $ [MKSTREAM] [ENTRIESREAD n]; SETID key group id or $ [ENTRIESREAD n]; DESTROY key group; CREATECONSUMER key group consumer; DELCONSUMER key group consumer; HELP',
+    XREADGROUP: 'GROUP group consumer [COUNT n] [BLOCK ms] [NOACK] STREAMS key … > or id …',
+    XACK: 'key group id …',
+    XPENDING: 'key group [[IDLE ms] start end count [consumer]]',
+    XCLAIM:
+      'key group consumer min-idle-ms id … [IDLE ms] [TIME unix-ms] [RETRYCOUNT n] [FORCE] [JUSTID] [LASTID id]',
+    XAUTOCLAIM: 'key group consumer min-idle-ms start [COUNT n] [JUSTID]',
   },
   bitmap: {
     GETBIT: 'key offset',

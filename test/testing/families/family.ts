@@ -7,6 +7,8 @@ export type Words = readonly string[];
 export interface Family {
   /** Well-formed and ill-formed ones, on keys of `keyArbitrary`, so that they meet. */
   readonly requests: fc.Arbitrary<Words>;
+  /** Adds what the requests of a run need before them. */
+  readonly prepare?: (requests: readonly Words[]) => readonly Words[];
   /** Commands whose elements come in no promised order. */
   readonly unordered: readonly string[];
   /** Why a reply may differ from that of redis-server 7.0: undefined when it may not. */
@@ -28,6 +30,14 @@ export function repeated(
   return fc
     .tuple(words(...first), fc.array(words(...parts), { minLength: 1, maxLength: countMax, size: 'max' }))
     .map(([begin, groups]) => [...begin, ...groups.flat()]);
+}
+
+export function joined(...parts: fc.Arbitrary<Words>[]): fc.Arbitrary<Words> {
+  return fc.tuple(...parts).map((groups) => groups.flat());
+}
+
+export function optional(arbitrary: fc.Arbitrary<Words>): fc.Arbitrary<Words> {
+  return fc.oneof({ arbitrary: fc.constant<Words>([]), weight: 2 }, arbitrary);
 }
 
 export const one = (...names: string[]): fc.Arbitrary<string> => fc.constantFrom(...names);

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { type Family, keyArbitrary, one, words, type Words } from './family.ts';
+import { type Family, joined, keyArbitrary, one, optional, words } from './family.ts';
 
 /** Few times, so that requests meet the entries of others. */
 const time = fc.integer({ min: 0, max: 5 }).map(String);
@@ -35,12 +35,6 @@ const bound = fc.oneof(
 const fields = fc
   .array(words(one('f', 'g', ''), one('1', 'text', '\xff\r\n', '')), { minLength: 1, maxLength: 3 })
   .map((pairs) => pairs.flat());
-
-const joined = (...parts: fc.Arbitrary<Words>[]): fc.Arbitrary<Words> =>
-  fc.tuple(...parts).map((groups) => groups.flat());
-const none = fc.constant<Words>([]);
-const optional = (arbitrary: fc.Arbitrary<Words>): fc.Arbitrary<Words> =>
-  fc.oneof({ arbitrary: none, weight: 2 }, arbitrary);
 
 /** As many keys as ids, most of the time. */
 const streams = fc

@@ -6,7 +6,7 @@
  *     packed     own · entries, each with its length in front
  *     entry      id 16 · fields and values, each with its length in front
  *
- * Groups of consumers can follow: what a stream keeps of them behind `own`, and what they are still to confirm in further sequences.
+ * A stream with consumer groups is never packed. A second sequence holds them (`stream-group.ts`), and what it takes (8) follows `own`.
  *
  *     const stream = new Stream(store, key);
  *     stream.add(id, fields);
@@ -18,7 +18,9 @@ import type { Store } from '../store.ts';
 import { elementPlaces, packedElements, packedValue, placesValue } from './collection-value.ts';
 import { lengthBytes, textsIn, withLength } from './entry-text.ts';
 import type { Sequence } from './sequence.ts';
-import { eightBytes, FIRST_ID, integerAt, type StreamId } from './stream-id.ts';
+import { SortedRows } from './sorted-rows.ts';
+import { type GroupPosition, StreamGroup } from './stream-group.ts';
+import { eightBytes, FIRST_ID, idAfter, integerAt, type StreamId } from './stream-id.ts';
 
 /** The layout above. */
 const ID_BYTES = FIRST_ID.length;
@@ -44,7 +46,10 @@ export class Stream {
   #packed: string[] | undefined;
   /** While in a sequence. */
   #sequence: Sequence | undefined;
+  /** While it has groups. */
+  #groupRows: SortedRows | undefined;
   readonly #bytesBefore: number;
+  /** Of the entries alone. */
   #bytes: number;
   /** That of the newest entry there ever was, unless it was set higher: the next one is above it. */
   lastId = FIRST_ID;
@@ -64,6 +69,10 @@ export class Stream {
     if (places !== undefined) {
       this.#sequence = store.sequence(places.roots[0]);
       this.#readOwn(places.own ?? '');
+      if (places.roots[1] === undefined) return;
+      const groupBytes = Number(integerAt(places.own ?? '', OWN_BYTES));
+      this.#groupRows = new SortedRows(store.sequence(places.roots[1]), groupBytes);
+      this.#bytes -= groupBytes;
       return;
     }
     const packed = value === undefined ? '' : (packedElements(value) ?? '');
@@ -85,6 +94,20 @@ export class Stream {
     // An entry begins with its id.
     const position = this.#packed.findIndex((entry) => entry >= id);
     return position === -1 ? this.#packed.length : position;
+  }
+
+  /** How many entries have this id or a lower one. */
+  countThrough(id: StreamId): number {
+    const next = idAfter(id);
+    return next === undefined ? this.length : this.countBefore(next);
+  }
+
+  has(id: StreamId): boolean {
+    return this.#packed?.some((entry) => entry.startsWith(id)) ?? this.#entries.find(comparison(id)).isFound;
+  }
+
+  entry(id: StreamId): StreamEntry | undefined {
+    return this.has(id) ? this.at(this.countBefore(id)) : undefined;
   }
 
   at(position: number): StreamEntry | undefined {
@@ -146,18 +169,46 @@ export class Stream {
     this.#entries.remove(from, to);
   }
 
+  get groupCount(): number {
+    return this.#groupRows === undefined ? 0 : StreamGroup.count(this.#groupRows);
+  }
+
+  groups(): Iterable<StreamGroup> {
+    return this.#groupRows === undefined ? [] : StreamGroup.all(this.#groupRows);
+  }
+
+  group(name: string): StreamGroup | undefined {
+    return this.#groupRows === undefined ? undefined : StreamGroup.find(this.#groupRows, name);
+  }
+
+  /** There is none of this name yet. */
+  createGroup(name: string, position: GroupPosition): StreamGroup {
+    if (this.#packed !== undefined) this.#spread(this.#packed);
+    this.#groupRows ??= new SortedRows(this.#store.sequence());
+    return StreamGroup.create(this.#groupRows, name, position);
+  }
+
   /** Ends the work: writes everything. */
   save(): void {
-    if (this.length === 0 && this.#packed === undefined) {
+    if (this.#groupRows?.sequence.length === 0) {
+      this.#groupRows.sequence.abandon();
+      this.#groupRows = undefined;
+    }
+    if (this.length === 0 && this.#packed === undefined && this.#groupRows === undefined) {
       this.#entries.abandon();
       this.#packed = [];
     }
+    const bytes = this.#bytes + (this.#groupRows?.bytes ?? 0);
+    this.#store.putCollection(this.#key, 'stream', this.#value(bytes), bytes - this.#bytesBefore);
+  }
+
+  #value(bytes: number): string {
     const own = this.lastId + this.highestDeletedId + eightBytes(this.added);
-    const value =
-      this.#packed === undefined
-        ? placesValue({ bytes: this.#bytes, roots: [this.#entries.root], own })
-        : packedValue(own + this.#packed.map(withLength).join(''));
-    this.#store.putCollection(this.#key, 'stream', value, this.#bytes - this.#bytesBefore);
+    if (this.#packed !== undefined) return packedValue(own + this.#packed.map(withLength).join(''));
+    const { root } = this.#entries;
+    const rows = this.#groupRows;
+    if (rows === undefined) return placesValue({ bytes, roots: [root], own });
+    return placesValue({ bytes, roots: [root, rows.sequence.root], own: own + eightBytes(rows.bytes) });
   }
 
   get #entries(): Sequence {

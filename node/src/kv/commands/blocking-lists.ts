@@ -5,7 +5,7 @@ import { SYNTAX_ERROR } from '../error-replies.ts';
 import { ErrorReply, NULL_ARRAY } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
-import type { WaitPlan } from '../waits.ts';
+import type { PopPlan } from '../waits.ts';
 import { type End, endOf, moveBetween, parseMultiPop, take } from './lists.ts';
 import { parseTimeout, waitingCommand } from './waits.ts';
 
@@ -25,7 +25,7 @@ function length(store: Store, key: string): number {
   return new ListElements(store, key).length;
 }
 
-function popOf(args: readonly string[], end: End): WaitPlan | ErrorReply {
+function popOf(args: readonly string[], end: End): PopPlan | ErrorReply {
   const timeoutMs = parseTimeout(args.at(-1));
   if (timeoutMs instanceof ErrorReply) return timeoutMs;
   return {
@@ -43,7 +43,7 @@ function popOf(args: readonly string[], end: End): WaitPlan | ErrorReply {
   };
 }
 
-function moveOf(args: readonly string[], from: End | undefined, to: End | undefined): WaitPlan | ErrorReply {
+function moveOf(args: readonly string[], from: End | undefined, to: End | undefined): PopPlan | ErrorReply {
   if (from === undefined || to === undefined) return SYNTAX_ERROR;
   const timeoutMs = parseTimeout(args.at(-1));
   if (timeoutMs instanceof ErrorReply) return timeoutMs;
@@ -60,7 +60,7 @@ function moveOf(args: readonly string[], from: End | undefined, to: End | undefi
   };
 }
 
-function multiPopOf(args: readonly string[]): WaitPlan | ErrorReply {
+function multiPopOf(args: readonly string[]): PopPlan | ErrorReply {
   const request = parseMultiPop(args, 1);
   if (request instanceof ErrorReply) return request;
   const timeoutMs = parseTimeout(args[0]);

@@ -4,7 +4,7 @@ import { SortedSet } from '../collections/sorted-set.ts';
 import { ErrorReply, NULL_ARRAY } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
-import type { WaitPlan } from '../waits.ts';
+import type { PopPlan } from '../waits.ts';
 import { type End, parseMultiPop, take } from './sorted-sets.ts';
 import { parseTimeout, waitingCommand } from './waits.ts';
 
@@ -18,7 +18,7 @@ function length(store: Store, key: string): number {
   return new SortedSet(store, key).length;
 }
 
-function popOf(args: readonly string[], end: End): WaitPlan | ErrorReply {
+function popOf(args: readonly string[], end: End): PopPlan | ErrorReply {
   const timeoutMs = parseTimeout(args.at(-1));
   if (timeoutMs instanceof ErrorReply) return timeoutMs;
   return {
@@ -36,7 +36,7 @@ function popOf(args: readonly string[], end: End): WaitPlan | ErrorReply {
   };
 }
 
-function multiPopOf(args: readonly string[]): WaitPlan | ErrorReply {
+function multiPopOf(args: readonly string[]): PopPlan | ErrorReply {
   const request = parseMultiPop(args, 1);
   if (request instanceof ErrorReply) return request;
   const timeoutMs = parseTimeout(args[0]);

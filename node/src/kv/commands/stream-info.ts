@@ -1,13 +1,15 @@
-/** `XINFO`: what a stream consists of. There are no groups of consumers yet. */
-import { wrongArity } from '../command.ts';
+/** `XINFO`: what a stream consists of. */
+import type { Context } from '../command.ts';
 import { Stream } from '../collections/stream.ts';
 import { FIRST_ID, idText } from '../collections/stream-id.ts';
-import { NO_SUCH_KEY, NOT_AN_INTEGER, quotable } from '../error-replies.ts';
+import { NO_SUCH_KEY, NOT_AN_INTEGER } from '../error-replies.ts';
 import { parseInteger } from '../integer.ts';
 import { ErrorReply, MapReply, Status } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
+import { aboutConsumers, aboutGroups, groupsInFull } from './stream-group-info.ts';
 import { entriesOf, entryReply } from './stream-reads.ts';
+import { type Arities, noSuchGroup, parseSubcommand, wrongOptions } from './stream-subcommands.ts';
 import { BLOCK_ENTRIES, placeInBlock } from './stream-trim.ts';
 
 /** Entries of a full report, unless it asks for another number. */
@@ -25,31 +27,23 @@ const HELP = [
   '    Prints this help.',
 ].map((line) => new Status(line));
 
-/** How many words each subcommand has behind it, at least and at most. */
-const ARITY: Readonly<Record<string, readonly [number, number]>> = {
+const ARITIES: Arities = {
   help: [0, 0],
   stream: [1, Number.POSITIVE_INFINITY],
   groups: [1, 1],
   consumers: [2, 2],
 };
 
-export function about(store: Store, args: readonly string[]): Reply {
-  const [name = '', key = '', group = ''] = args;
-  const subcommand = name.toLowerCase();
-  const arity = Object.hasOwn(ARITY, subcommand) ? ARITY[subcommand] : undefined;
-  if (arity === undefined)
-    return new ErrorReply(`ERR unknown subcommand '${quotable(name)}'. Try XINFO HELP.`);
-  if (args.length - 1 < arity[0] || args.length - 1 > arity[1]) return wrongArity(`xinfo|${subcommand}`);
+export function about(store: Store, args: readonly string[], { nowMs }: Context): Reply {
+  const subcommand = parseSubcommand('XINFO', ARITIES, args);
+  if (subcommand instanceof ErrorReply) return subcommand;
   if (subcommand === 'help') return HELP;
-  const stream = new Stream(store, key);
+  const stream = new Stream(store, args[1] as string);
   if (!stream.exists) return NO_SUCH_KEY;
-  if (subcommand === 'groups') return [];
-  if (subcommand === 'consumers') {
-    return new ErrorReply(
-      `NOGROUP No such consumer group '${quotable(group)}' for key name '${quotable(key)}'`,
-    );
-  }
-  return aboutStream(store, stream, args);
+  if (subcommand === 'stream') return aboutStream(store, stream, args);
+  if (subcommand === 'groups') return aboutGroups(store, stream);
+  const group = stream.group(args[2] as string);
+  return group === undefined ? noSuchGroup(args) : aboutConsumers(store, group, nowMs);
 }
 
 function aboutStream(store: Store, stream: Stream, args: readonly string[]): Reply {
@@ -58,17 +52,13 @@ function aboutStream(store: Store, stream: Stream, args: readonly string[]): Rep
     const [first, last] = [stream.at(0), stream.at(stream.length - 1)];
     return new MapReply([
       ...figures(stream),
-      ['groups', 0],
+      ['groups', stream.groupCount],
       ['first-entry', first === undefined ? null : entryReply(first)],
       ['last-entry', last === undefined ? null : entryReply(last)],
     ]);
   }
   const isWellFormed = options.length === 1 || (options.length === 3 && options[1] === 'COUNT');
-  if (options[0] !== 'FULL' || !isWellFormed) {
-    return new ErrorReply(
-      `ERR unknown subcommand or wrong number of arguments for '${quotable(args[0] as string)}'. Try XINFO HELP.`,
-    );
-  }
+  if (options[0] !== 'FULL' || !isWellFormed) return wrongOptions('XINFO', args);
   const count = parseInteger(options[2] ?? String(FULL_COUNT));
   if (count === undefined) return NOT_AN_INTEGER;
   // 0 is all of them.
@@ -76,7 +66,7 @@ function aboutStream(store: Store, stream: Stream, args: readonly string[]): Rep
   return new MapReply([
     ...figures(stream),
     ['entries', entriesOf(store, stream, 0, Math.min(stream.length, countMax), 1)],
-    ['groups', []],
+    ['groups', groupsInFull(store, stream, Math.min(countMax, Number.MAX_SAFE_INTEGER))],
   ]);
 }
 

@@ -21,16 +21,13 @@ import { NOT_AN_ID } from './stream-trim.ts';
 
 const NO_START = new ErrorReply('ERR invalid start ID for the interval');
 const NO_END = new ErrorReply('ERR invalid end ID for the interval');
-const TOO_MANY_ENTRIES = new RefusedCommand(
+export const TOO_MANY_ENTRIES = new RefusedCommand(
   new ErrorReply(`ERR too many entries: at most ${STREAM_ENTRIES_READ_MAX} are read at a time, use COUNT`),
 );
-const TOO_MANY_BYTES = new RefusedCommand(
+export const TOO_MANY_BYTES = new RefusedCommand(
   new ErrorReply(
     `ERR the entries are too long: at most ${REPLY_BYTES_MAX} bytes are read at a time, use COUNT`,
   ),
-);
-const UNBALANCED = new ErrorReply(
-  "ERR Unbalanced 'xread' list of streams: for each stream key an ID or '$' must be specified.",
 );
 const ID_OF_GROUPS = new ErrorReply(
   'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
@@ -41,10 +38,8 @@ const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
 export function range(store: Store, args: readonly string[], direction: 1 | -1): Reply {
   const [start, end] = direction === 1 ? [args[1], args[2]] : [args[2], args[1]];
   const first = parseBound(start as string, FIRST_ID);
-  if (first === undefined) return NO_START;
   if (first instanceof ErrorReply) return first;
   const last = parseBound(end as string, LAST_ID);
-  if (last === undefined) return NO_END;
   if (last instanceof ErrorReply) return last;
   let count: number | undefined;
   for (let index = 3; index < args.length; index += 2) {
@@ -57,21 +52,20 @@ export function range(store: Store, args: readonly string[], direction: 1 | -1):
   if (!stream.exists) return [];
   if (count === 0) return NULL_ARRAY;
   const from = stream.countBefore(first);
-  const behind = idAfter(last);
-  const to = behind === undefined ? stream.length : stream.countBefore(behind);
+  const to = stream.countThrough(last);
   const found = Math.min(Math.max(0, to - from), count ?? Number.POSITIVE_INFINITY);
   return entriesOf(store, stream, direction === 1 ? from : to - 1, found, direction);
 }
 
-/** An end of a range. `(` excludes the id itself; undefined when there is none beyond it. */
-function parseBound(text: string, edge: StreamId): StreamId | undefined | ErrorReply {
+/** An end of a range. `(` excludes the id itself. */
+export function parseBound(text: string, edge: StreamId): StreamId | ErrorReply {
   if (text === '-') return FIRST_ID;
   if (text === '+') return LAST_ID;
   const isExclusive = text.length > 1 && text.startsWith('(');
   const id = parseId(isExclusive ? text.slice(1) : text, edge);
   if (id === undefined) return NOT_AN_ID;
   if (!isExclusive) return id;
-  return edge === FIRST_ID ? idAfter(id) : idBefore(id);
+  return edge === FIRST_ID ? (idAfter(id) ?? NO_START) : (idBefore(id) ?? NO_END);
 }
 
 /** `count` entries from a position on, or down from it. Ends the command with an error when they are too many or too long. */
@@ -99,7 +93,11 @@ export function entryReply({ id, fields }: StreamEntry): Reply {
   return [idText(id), fields];
 }
 
-interface ReadRequest {
+export interface ReadRequest {
+  /** Of `GROUP`: the names of group and consumer. */
+  readonly member: readonly [string, string] | undefined;
+  /** False with `NOACK`. */
+  readonly isAcknowledged: boolean;
   /** Of `BLOCK`; undefined without it. */
   readonly blockMs: number | undefined;
   /** Of each stream; 0 for all entries. */
@@ -114,7 +112,7 @@ interface ReadRequest {
  * waits executes it again when a stream has grown.
  */
 export function read(store: Store, args: readonly string[]): Reply {
-  const request = parseRead(args);
+  const request = parseRead(args, 'xread');
   if (request instanceof ErrorReply) return request;
   const { keys, idTexts, count } = request;
   const streams: { readonly key: string; readonly stream: Stream; readonly id: StreamId }[] = [];
@@ -130,8 +128,7 @@ export function read(store: Store, args: readonly string[]): Reply {
   const found: [string, Reply][] = [];
   let left = STREAM_ENTRIES_READ_MAX;
   for (const { key, stream, id } of streams) {
-    const next = idAfter(id);
-    const position = next === undefined ? stream.length : stream.countBefore(next);
+    const position = stream.countThrough(id);
     const length = Math.min(stream.length - position, count === 0 ? Number.POSITIVE_INFINITY : count);
     if (length === 0) continue;
     left -= length;
@@ -143,7 +140,7 @@ export function read(store: Store, args: readonly string[]): Reply {
 
 /** With `BLOCK`, what the read waits for when nothing has come yet. */
 export function watching(args: readonly string[]): WatchPlan | undefined {
-  const request = parseRead(args);
+  const request = parseRead(args, 'xread');
   if (request instanceof ErrorReply || request.blockMs === undefined) return undefined;
   const { keys, idTexts, blockMs: timeoutMs } = request;
   return {
@@ -158,34 +155,54 @@ export function watching(args: readonly string[]): WatchPlan | undefined {
   };
 }
 
-function parseRead(args: readonly string[]): ReadRequest | ErrorReply {
+export function parseRead(
+  args: readonly string[],
+  command: 'xread' | 'xreadgroup',
+): ReadRequest | ErrorReply {
   let count = 0;
   let blockMs: number | undefined;
+  let member: ReadRequest['member'];
+  let isAcknowledged = true;
   for (let index = 0; index < args.length; index += 1) {
     const name = (args[index] as string).toUpperCase();
     const value = args[index + 1];
     if (name === 'STREAMS' && value !== undefined) {
       const named = args.slice(index + 1);
-      if (named.length % 2 !== 0) return UNBALANCED;
-      return {
-        blockMs,
-        count,
-        keys: named.slice(0, named.length / 2),
-        idTexts: named.slice(named.length / 2),
-      };
+      if (named.length % 2 !== 0) return unbalanced(command);
+      const [keys, idTexts] = [named.slice(0, named.length / 2), named.slice(named.length / 2)];
+      return { member, isAcknowledged, blockMs, count, keys, idTexts };
     }
-    if (name === 'NOACK' || (name === 'GROUP' && index + 2 < args.length)) return onlyForGroups(name);
-    if ((name !== 'COUNT' && name !== 'BLOCK') || value === undefined) return SYNTAX_ERROR;
-    const number = parseInteger(value);
-    if (name === 'COUNT') {
-      if (number === undefined) return NOT_AN_INTEGER;
-      count = Math.max(0, Number(number));
-    } else if (number === undefined) return NOT_A_TIMEOUT;
-    else if (number < 0) return NEGATIVE_TIMEOUT;
-    else blockMs = Number(number);
+    if (name === 'NOACK' || (name === 'GROUP' && index + 2 < args.length)) {
+      if (command === 'xread') return onlyForGroups(name);
+      if (name === 'NOACK') isAcknowledged = false;
+      else {
+        member = [value as string, args[index + 2] as string];
+        index += 2;
+      }
+      continue;
+    }
+    const number = parseNumberOption(name, value);
+    if (number instanceof ErrorReply) return number;
+    if (name === 'COUNT') count = number;
+    else blockMs = number;
     index += 1;
   }
   return SYNTAX_ERROR;
+}
+
+function parseNumberOption(name: string, value: string | undefined): number | ErrorReply {
+  if ((name !== 'COUNT' && name !== 'BLOCK') || value === undefined) return SYNTAX_ERROR;
+  const number = parseInteger(value);
+  if (name === 'COUNT') return number === undefined ? NOT_AN_INTEGER : Math.max(0, Number(number));
+  if (number === undefined) return NOT_A_TIMEOUT;
+  return number < 0 ? NEGATIVE_TIMEOUT : Number(number);
+}
+
+function unbalanced(command: string): ErrorReply {
+  const newest = command === 'xread' ? '$' : '>';
+  return new ErrorReply(
+    `ERR Unbalanced '${command}' list of streams: for each stream key an ID or '${newest}' must be specified.`,
+  );
 }
 
 function onlyForGroups(option: string): ErrorReply {

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { commandByName } from '../commands.ts';
 import { WRONG_TYPE } from '../error-replies.ts';
 import { INTERNAL } from '../internal-codes.ts';
-import { Double, ErrorReply, NULL_ARRAY, OK } from '../reply.ts';
+import { Double, ErrorReply, KeyedReply, NULL_ARRAY, OK } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import { Caller } from '../testing/caller.ts';
 import { type Wait, WAITING } from '../waits.ts';
@@ -180,4 +180,42 @@ describe('clients that wait', () => {
     assert.equal(store.call('BLMOVE l m LEFT LEFT 0'), null);
     assert.equal(store.store.waits.size, 0);
   });
+});
+
+/** a1 and a2 wait in the group `g`, b1 in `h`. */
+function waitingConsumers(): Waiters {
+  const waiters = new Waiters();
+  for (const [client, group] of Object.entries({ a1: 'g', a2: 'g', b1: 'h' })) {
+    waiters.call(`XGROUP CREATE s ${group} $ MKSTREAM`);
+    assert.equal(waiters.begin(client, `XREADGROUP GROUP ${group} ${client} BLOCK 0 STREAMS s >`), WAITING);
+  }
+  return waiters;
+}
+
+describe('consumers that wait for an entry', () => {
+  it('get it once in each group, the longest waiting first', () => {
+    const waiters = waitingConsumers();
+    waiters.call('XADD s 1-1 f v');
+    assert.deepEqual(waiters.news(), ['offer a1', 'offer b1']);
+    assert.equal(waiters.begin('c1', 'XREADGROUP GROUP g c1 BLOCK 0 STREAMS s >'), WAITING);
+    waiters.end('a1');
+    assert.deepEqual(waiters.news(), ['end a1', 'offer a2']);
+    for (const client of ['b1', 'a2'])
+      assert.deepEqual(waiters.take(client), new KeyedReply([['s', [['1-1', ['f', 'v']]]]]));
+    assert.deepEqual(waiters.news(), ['end b1', 'end a2']);
+    assert.deepEqual(waiters.call('XPENDING s g'), [1, '1-1', '1-1', [['a2', '1']]]);
+  });
+
+  for (const line of ['DEL s', 'RENAME s t', 'FLUSHALL', 'XGROUP DESTROY s g', 'PEXPIRE s 1', 'SET s text']) {
+    it(`get an error after ${line}`, () => {
+      const waiters = waitingConsumers();
+      waiters.call(line);
+      waiters.store.expireDue(waiters.nowMs + 1, 10);
+      assert.deepEqual(waiters.news().slice(0, 2), ['offer a1', 'offer a2']);
+      assert.match(
+        (waiters.take('a2') as ErrorReply).message,
+        line.startsWith('SET') ? /^WRONGTYPE/ : /^NOGROUP/,
+      );
+    });
+  }
 });

@@ -1,13 +1,13 @@
 /** Commands of the log for clients that wait, which only replicas send, and what all commands have in common that may wait. */
 import { command } from '../command.ts';
-import type { Command } from '../command.ts';
+import type { Command, Context } from '../command.ts';
 import { INTERNAL } from '../internal-codes.ts';
 import { parseExtended } from '../extended-float.ts';
 import { ErrorReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import type { Store } from '../store.ts';
-import { type PlanWait, type Wait, WAITING, type WaitPlan } from '../waits.ts';
+import { type PopPlan, type Wait, WAITING, type WaitPlan } from '../waits.ts';
 
 export const WAIT_COMMANDS: readonly Command[] = [
   // Whether it grows depends on what is in it: see `growsData`.
@@ -33,12 +33,12 @@ export function waitingCommand(
   arity: number,
   flags: string,
   keys: string,
-  waiting: PlanWait,
+  waiting: (args: readonly string[]) => PopPlan | ErrorReply,
 ): Command {
   const execute = (store: Store, args: readonly string[]): Reply => {
     const plan = waiting(args);
     if (plan instanceof ErrorReply) return plan;
-    return attempt(store, plan, FIRST, 'refuses other types') ?? plan.nothing;
+    return pop(store, plan, FIRST, 'refuses other types') ?? plan.nothing;
   };
   return { ...command(code, name, arity, flags, keys, execute), waiting };
 }
@@ -54,12 +54,13 @@ export function parseTimeout(text: string | undefined): number | ErrorReply {
 }
 
 /** The reply if there is one now. What has been offered to those before is left to them. */
-function attempt(
-  store: Store,
-  plan: WaitPlan,
-  ticket: number,
-  mode?: 'refuses other types',
-): Reply | undefined {
+function attempt(store: Store, plan: WaitPlan, ticket: number, { nowMs }: Context): Reply | undefined {
+  if (plan.type === 'stream')
+    return plan.read(store, nowMs, (key) => store.waits.offeredBefore(ticket, key, plan.end));
+  return pop(store, plan, ticket, ticket === NEWEST ? 'refuses other types' : undefined);
+}
+
+function pop(store: Store, plan: PopPlan, ticket: number, mode?: 'refuses other types'): Reply | undefined {
   store.spend(plan.keys.length / 4);
   for (const key of plan.keys) {
     const record = mode === undefined ? store.find(key) : store.findOf(plan.type, key);
@@ -71,16 +72,18 @@ function attempt(
 }
 
 /** process, number, ticket (0 for a new one), code, arguments of the command → its reply, or `WAITING`. */
-function begin(store: Store, [process, number, place, codeText, ...args]: readonly string[]): Reply {
+function begin(
+  store: Store,
+  [process, number, place, codeText, ...args]: readonly string[],
+  context: Context,
+): Reply {
   // Sent again, because its process did not hear of the first one.
   if (store.waits.get(process as string, number as string) !== undefined) return WAITING;
   const code = Number(codeText);
   const plan = store.planWait(code, args);
   if (plan instanceof ErrorReply) return plan;
   const isNew = place === '0';
-  const reply = isNew
-    ? attempt(store, plan, NEWEST, 'refuses other types')
-    : attempt(store, plan, Number(place));
+  const reply = attempt(store, plan, isNew ? NEWEST : Number(place), context);
   if (reply !== undefined) return reply;
   const ticket = isNew ? store.takeTicket() : Number(place);
   store.waits.add({
@@ -96,10 +99,10 @@ function begin(store: Store, [process, number, place, codeText, ...args]: readon
 }
 
 /** process, number → the reply, which the listener of the waits gets, too; `WAITING` when another client was faster; 0 without such a wait. */
-function take(store: Store, [process, number]: readonly string[]): Reply {
+function take(store: Store, [process, number]: readonly string[], context: Context): Reply {
   const wait = store.waits.get(process as string, number as string);
   if (wait === undefined) return 0;
-  const reply = replyTo(store, wait);
+  const reply = replyTo(store, wait, context);
   if (reply === undefined) {
     store.waits.withdraw(wait);
     return WAITING;
@@ -108,11 +111,11 @@ function take(store: Store, [process, number]: readonly string[]): Reply {
   return reply;
 }
 
-function replyTo(store: Store, { plan, ticket }: Wait): Reply | undefined {
+function replyTo(store: Store, { plan, ticket }: Wait, context: Context): Reply | undefined {
   try {
-    return attempt(store, plan, ticket);
+    return attempt(store, plan, ticket, context);
   } catch (error) {
-    // The target of a move has another type.
+    // The target of a move has another type, or a group is gone.
     if (error instanceof RefusedCommand) return error.reply;
     throw error;
   }

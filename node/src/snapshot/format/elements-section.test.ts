@@ -56,12 +56,21 @@ const change = fc.record({
     'XADD',
     'XADD',
     'XTRIM',
+    'XREADGROUP',
+    'XREADGROUP',
   ),
   first: fc.nat(2_000),
   count: fc.integer({ min: 1, max: 400 }),
   bytes: fc.constantFrom(1, 20, 400),
 });
 type Change = typeof change extends fc.Arbitrary<infer T> ? T : never;
+
+function consume(caller: Caller, key: string, group: string, count: number): void {
+  caller.call(`XGROUP CREATE ${key} ${group} 0 MKSTREAM`);
+  for (let index = 0; index < count; index += 1) caller.call(`XADD ${key} * field value`);
+  caller.call(`XREADGROUP GROUP ${group} reader COUNT ${count} STREAMS ${key} >`);
+  caller.call(`XAUTOCLAIM ${key} ${group} claimer 100 -`);
+}
 
 function apply(caller: Caller, { key, kind, first, count, bytes }: Change): void {
   const fields = Array.from({ length: count }, (_, index) => `field-${(first + index * 7) % 2_000}`);
@@ -75,6 +84,7 @@ function apply(caller: Caller, { key, kind, first, count, bytes }: Change): void
   else if (kind === 'XADD')
     for (const field of fields) caller.words(kind, key, '*', field, 'x'.repeat(bytes));
   else if (kind === 'XTRIM') caller.words(kind, key, 'MAXLEN', '~', String(first));
+  else if (kind === 'XREADGROUP') consume(caller, key, `group-${first % 2}`, count);
   else if (kind === 'RENAME') caller.words(kind, key, KEYS[first % KEYS.length] as string);
   else if (kind === 'SET') caller.words(kind, key, 'text');
   else caller.words(kind, ...(kind === 'DEL' ? [key] : []));
