@@ -137,6 +137,7 @@ test('a forwarded bundle whose length is wrong is refused before anybody takes i
 });
 
 function withoutLastField(message: PeerMessage): PeerMessage | undefined {
+  if (message.kind === 'readIndexRequest') return { ...message, promised: BALLOT_NONE };
   switch (message.kind) {
     case 'prepare':
       return { ...message, handedOver: BALLOT_NONE };
