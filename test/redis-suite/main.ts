@@ -1,4 +1,4 @@
-/** Redis's own test suite, against a follower of three real replicas and against redis-server: `docs/redis-suite.md`. */
+/** Redis's own test suite, against the leader of three real replicas and against redis-server: `docs/redis-suite.md`. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -13,6 +13,7 @@ const USAGE = `npm run test:redis -- [options] [unit ...]
 
   --only NAME      only this test; /NAME is a regular expression
   --no-baseline    without redis-server
+  --single         against one replica, which is faster
   --sources DIR    unpacked sources of Redis, instead of Debian's source package
   --timeout S      seconds after which a test counts as hung (300)
 
@@ -31,6 +32,7 @@ const { values, positionals } = parseArgs({
     baseline: { type: 'boolean', default: true },
     sources: { type: 'string' },
     timeout: { type: 'string', default: '300' },
+    single: { type: 'boolean' },
     help: { type: 'boolean' },
   },
 });
@@ -53,8 +55,8 @@ if (!existsSync(path.join(sources, 'tests/test_helper.tcl'))) refuse(`${sources}
 const results: { unit: string; ours: UnitResult; theirs: UnitResult | undefined }[] = [];
 
 async function runOnOneCluster(t: TestContext, group: readonly string[]): Promise<void> {
-  const cluster = await RealCluster.start(t);
-  const port = cluster.address(((await cluster.leader()) + 1) % 3).redisPort;
+  const cluster = await RealCluster.start(t, values.single === true ? 1 : 3);
+  const port = cluster.address(await cluster.leader()).redisPort;
   const redisPort = values.baseline ? await startRedis(t) : undefined;
   for (const unit of group) {
     const run = { sources, unit, only: values.only, timeoutSeconds };

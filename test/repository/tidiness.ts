@@ -162,7 +162,7 @@ function faultsOfName(file: string): string[] {
 
 /** Tests, and what exists for their sake: contract suites, generators of values, stand-ins. */
 function isTest(file: string): boolean {
-  return /\.(?:test|contract|arbitrary)\.ts$/.test(file) || file.includes('/testing/');
+  return /\.(?:test|contract|arbitrary)\.ts$/.test(file) || /\/(?:testing|redis-suite)\//.test(file);
 }
 
 /** Quotes, templates and comments, whichever begins first: what looks like one inside another is none. */

@@ -28,8 +28,8 @@ export interface CommandEntry {
   readonly transaction: TransactionCommand | undefined;
   /** It belongs to a session: the connection turns it into a command of the log. */
   readonly submit: Submit | undefined;
-  /** What COMMAND DOCS says about a command that Redis does not have. */
-  readonly summary: string | undefined;
+  /** Describes the subcommands that the connection answers. */
+  readonly help: NonNullable<ConnectionCommand['help']>;
   /** It runs at once between MULTI and EXEC, too. */
   readonly unqueued: boolean;
   /** A client may send it before it has given a password. */

@@ -18,6 +18,9 @@ import { SESSION_SUBCOMMANDS, submitOnce, submitSession } from './session-comman
 
 const BY_LOWER_NAME = new Map<string, CommandEntry>();
 
+/** By name in lower case. */
+export const COMMAND_TABLE: ReadonlyMap<string, CommandEntry> = BY_LOWER_NAME;
+
 /** In lower and upper case, as clients send names: `commandEntry` seldom has to change the case. */
 const BY_NAME = new Map<string, CommandEntry>();
 
@@ -45,13 +48,14 @@ for (const command of COMMANDS) {
   add({ name: name.toLowerCase(), arity, flags, keys, data: command });
 }
 
-for (const { name, arity, flags, subcommands, refuse, run, delegate } of CONNECTION_COMMANDS) {
+for (const { name, arity, flags, subcommands, help = [], refuse, run, delegate } of CONNECTION_COMMANDS) {
   const open = flags.includes('no_auth');
   add({
     name: name.toLowerCase(),
     arity,
     flags,
     subcommands,
+    help,
     refuse,
     run,
     delegate,
@@ -66,7 +70,6 @@ add({
   flags: ['write', 'noscript'],
   subcommands: SESSION_SUBCOMMANDS,
   submit: submitSession,
-  summary: 'Opens or ends a session for PXKV.ONCE',
   unqueued: true,
 });
 add({
@@ -74,7 +77,6 @@ add({
   arity: -4,
   flags: ['write', 'noscript'],
   submit: submitOnce,
-  summary: 'Executes a command, or EXEC, once however often it is sent',
   unqueued: true,
 });
 
@@ -107,7 +109,7 @@ function add(command: Partial<CommandEntry> & Pick<CommandEntry, 'name' | 'arity
     refuse: command.refuse,
     transaction: command.transaction,
     submit: command.submit,
-    summary: command.summary,
+    help: command.help ?? [],
     unqueued: command.unqueued ?? false,
     open: command.open ?? false,
   };

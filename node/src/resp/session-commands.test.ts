@@ -153,7 +153,7 @@ test('COMMAND describes both commands', async (context) => {
   client.send('command info pxkv.once\r\n');
   await client.expectMatch(/^\*1\r\n\*10\r\n\$9\r\npxkv\.once\r\n:-4\r\n/);
   client.send('command docs pxkv.session\r\n');
-  await client.expectMatch(/Opens or ends a session for PXKV\.ONCE/);
+  await client.expectMatch(/Manage sessions for PXKV\.ONCE/);
   client.send('pxkv.session help\r\n');
   await client.expectMatch(/^\*7\r\n\+PXKV\.SESSION <subcommand>/);
 });

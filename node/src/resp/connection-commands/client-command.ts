@@ -51,14 +51,15 @@ export const CLIENT_COMMAND = containerCommand('CLIENT', 'noscript loading stale
   {
     name: 'LIST',
     arity: -2,
-    usage: '[TYPE <normal|master|replica|pubsub>] [ID <id> [<id> ...]]',
+    usage: '[TYPE <NORMAL|MASTER|REPLICA|PUBSUB>] [ID <id> [<id> ...]]',
     help: 'Return information about client connections of this port.',
     run: list,
   },
   {
     name: 'KILL',
     arity: -3,
-    usage: '<ip:port> | [ID <id>] [ADDR <ip:port>] [LADDR <ip:port>] [SKIPME <yes|no>]',
+    usage:
+      '<ip:port> | [ID <id>] [ADDR <ip:port>] [LADDR <ip:port>] [TYPE <type>] [USER <username>] [SKIPME <YES|NO>]',
     help: 'Close connections of this port.',
     run: kill,
   },

@@ -30,6 +30,8 @@ export interface ConnectionCommand {
   readonly flags: readonly string[];
   /** Lower case. */
   readonly subcommands: readonly string[];
+  /** What HELP says about them. */
+  readonly help?: readonly Subcommand[];
   /** The error for an unknown subcommand or a wrong number of arguments: MULTI asks before it queues the command. */
   readonly refuse: (args: readonly string[]) => ErrorReply | undefined;
   readonly run: Run;
@@ -80,6 +82,7 @@ export function containerCommand(
     arity: -2,
     flags: flags.split(' '),
     subcommands: all.map((subcommand) => subcommand.name.toLowerCase()),
+    help: all,
     refuse: (args) => {
       const found = find(args);
       return found instanceof ErrorReply ? found : undefined;

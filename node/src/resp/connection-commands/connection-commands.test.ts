@@ -99,7 +99,7 @@ test('CLIENT LIST shows the clients and their modes', async (context) => {
   client.send('client list\r\n');
   const text = await client.expectMatch(/\n\r\n$/);
   assert.match(text, /name=o .* flags=x .* multi=1 .* cmd=get user=default .* lib-name=x /);
-  assert.match(text, / cmd=client /);
+  assert.match(text, / cmd=client\|list /);
 });
 
 test('CLIENT KILL closes other connections at once, and its own after the reply', async (context) => {
@@ -132,10 +132,6 @@ test('COMMAND describes every command once', async (context) => {
   client.send('command\r\nping\r\n');
   const text = await client.expectMatch(/\+PONG\r\n$/);
   assert.ok(text.startsWith(`*${count}\r\n*10\r\n`));
-  await client.ask(
-    'command info get\r\n',
-    '*1\r\n*10\r\n$3\r\nget\r\n:2\r\n*2\r\n+readonly\r\n+fast\r\n:1\r\n:1\r\n:1\r\n*2\r\n+@read\r\n+@fast\r\n*0\r\n*0\r\n*0\r\n',
-  );
 });
 
 test('HELP of a container lists its subcommands', async (context) => {

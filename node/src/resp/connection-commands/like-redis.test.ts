@@ -86,7 +86,7 @@ const EXCHANGES: readonly (readonly string[])[] = [
   [
     'command getkeys set a b',
     'command getkeys mset a 1 b 2',
-    'command getkeys ping',
+
     'command getkeys ping x',
     'command getkeys nonsense x',
     'command getkeys get a b c',

@@ -1,0 +1,101 @@
+/** A page of the manual in the shapes of `COMMAND INFO` and `COMMAND DOCS`. */
+import { categoriesOf } from '../../kv/acl/categories.ts';
+import { type KeyPlace, type KeySpec, keySpecsOf } from '../../kv/key-specs.ts';
+import { MapReply, type Reply, SetReply, Status } from '../../kv/reply.ts';
+import type { ManualPage } from './manual.ts';
+import { type Argument, parseSyntax } from './syntax.ts';
+
+export function statuses(words: readonly string[]): SetReply {
+  return new SetReply(words.map((word) => new Status(word)));
+}
+
+/** Leaves out what is undefined. */
+function mapOf(fields: Readonly<Record<string, Reply | undefined>>): MapReply {
+  return new MapReply(
+    Object.entries(fields).filter((field): field is [string, Reply] => field[1] !== undefined),
+  );
+}
+
+/** Name, arity, flags, first key, last key, step, ACL categories, tips, key specifications, subcommands. */
+export function infoReply({ name, arity, entry, subcommands }: ManualPage): Reply {
+  const specs = keySpecsOf(name) ?? [];
+  const isMovable = name === 'sort_ro' || specs.some(({ place }) => place.kind !== 'range');
+  const flags = new Set(isMovable ? [...entry.flags, 'movablekeys'] : entry.flags);
+  // The only key of a subcommand is behind its name.
+  const keyOfSubcommand = specs.length === 0 ? [0, 0, 0] : [2, 2, 1];
+  const { first, last, step } = entry.keys;
+  return [
+    name,
+    arity,
+    statuses([...flags]),
+    ...(name === entry.name ? [first, last, step] : keyOfSubcommand),
+    statuses(categoriesOf(name).map((category) => `@${category}`)),
+    new SetReply([]),
+    specs.map(keySpecReply),
+    subcommands.map(infoReply),
+  ];
+}
+
+function keySpecReply({ flags, place }: KeySpec): Reply {
+  const [begin, find] = searchOf(place);
+  return mapOf({ flags: statuses(flags), begin_search: begin, find_keys: find });
+}
+
+function searchStep(type: string, spec: Readonly<Record<string, Reply>>): Reply {
+  return mapOf({ type, spec: mapOf(spec) });
+}
+
+function range(lastkey: number, keystep: number, limit: number): Reply {
+  return searchStep('range', { lastkey, keystep, limit });
+}
+
+function searchOf(place: KeyPlace): [begin: Reply, find: Reply] {
+  const index = searchStep('index', { index: place.first });
+  const behind = (keyword: string): Reply => searchStep('keyword', { keyword, startfrom: place.first });
+  switch (place.kind) {
+    case 'range':
+      return [index, range(place.last, place.step, 0)];
+    case 'counted':
+      return [index, searchStep('keynum', { keynumidx: 0, firstkey: 1, keystep: 1 })];
+    case 'option':
+      return [behind(place.keyword), range(0, 1, 0)];
+    case 'streams':
+      return [behind('STREAMS'), range(-1, 1, 2)];
+  }
+}
+
+export function docsReply(pages: readonly ManualPage[]): MapReply {
+  return new MapReply(pages.map((page) => [page.name, pageReply(page)]));
+}
+
+function pageReply({ name, group, syntax, summary, difference, subcommands }: ManualPage): Reply {
+  const lastSpec = (keySpecsOf(name)?.length ?? 0) - 1;
+  let keys = 0;
+  const nextSpec = (): number | undefined => {
+    keys += 1;
+    return lastSpec < 0 ? undefined : Math.min(keys - 1, lastSpec);
+  };
+  return mapOf({
+    summary: difference === '' ? `${summary}.` : `${summary}. ${difference}.`,
+    group,
+    arguments: syntax === '' ? undefined : parseSyntax(syntax).map((each) => argumentReply(each, nextSpec)),
+    subcommands: subcommands.length === 0 ? undefined : docsReply(subcommands),
+  });
+}
+
+/** Keys stand in the order of their specifications. */
+function argumentReply(argument: Argument, nextSpec: () => number | undefined): Reply {
+  const { name, type, token, optional, multiple, multipleToken } = argument;
+  const flags = Object.entries({ optional, multiple, multiple_token: multipleToken })
+    .filter(([, isSet]) => isSet === true)
+    .map(([flag]) => flag);
+  return mapOf({
+    name,
+    type,
+    display_text: argument.arguments === undefined ? name : undefined,
+    key_spec_index: type === 'key' ? nextSpec() : undefined,
+    token,
+    flags: flags.length === 0 ? undefined : statuses(flags),
+    arguments: argument.arguments?.map((each) => argumentReply(each, nextSpec)),
+  });
+}
