@@ -1,21 +1,7 @@
 /** The calls that are under way, and the errors that name a place in them. */
 import { spendSteps, spendString } from './budget.ts';
-import type { LuaFunction, LuaValue } from './values.ts';
-
-/** How the source names an operand. */
-export interface OperandName {
-  readonly kind: 'global' | 'local' | 'upvalue' | 'field' | 'method';
-  readonly name: string;
-}
-
-/** An operation in the source. */
-export interface Site {
-  /** The name of the chunk as it was given, such as `@user_script`. */
-  readonly source: string;
-  readonly line: number;
-  readonly left: OperandName | undefined;
-  readonly right: OperandName | undefined;
-}
+import type { OperandName, Site } from './site.ts';
+import { type LuaFunction, type LuaValue, typeName } from './values.ts';
 
 export interface Frame {
   readonly callee: LuaFunction;
@@ -28,7 +14,14 @@ export interface Frame {
   readonly tailCalls: number;
 }
 
-export const callStack: { top: Frame | undefined } = { top: undefined };
+/** V8 has 864 KiB or more. The rest is for the replica below a script, and for a library function or the compiler on top. */
+export const STACK_BYTES_MAX = 440 * 1024;
+
+/** Of the running coroutine, which may take what those that resumed it have left. */
+export const callStack: { top: Frame | undefined; bytesMax: number } = {
+  top: undefined,
+  bytesMax: STACK_BYTES_MAX,
+};
 
 const THROW_STEPS = 400;
 
@@ -67,6 +60,19 @@ export function withPosition(site: Site | undefined, message: string): string {
 
 export function errorAt(site: Site | undefined, message: string): LuaError {
   return new LuaError(withPosition(site, message), site);
+}
+
+export function operandError(
+  action: string,
+  value: LuaValue,
+  site: Site | undefined,
+  name: OperandName | undefined,
+): LuaError {
+  const type = `a ${typeName(value)} value`;
+  return errorAt(
+    site,
+    `attempt to ${action} ${name === undefined ? type : `${name.kind} '${name.name}' (${type})`}`,
+  );
 }
 
 /** The error of a function of the host, with the position of its call in front. */

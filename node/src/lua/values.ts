@@ -1,5 +1,6 @@
 /** The values of Lua. `nil` is `undefined`, and a string has one character for each byte. */
 import { spendBytes, spendScan, spendSteps } from './budget.ts';
+import type { Site } from './site.ts';
 
 export type LuaValue = undefined | boolean | number | string | LuaTable | LuaFunction | LuaOpaque;
 
@@ -9,7 +10,20 @@ export type Results = LuaValue | readonly LuaValue[];
 export const NO_RESULTS: readonly LuaValue[] = [];
 
 /** The array of arguments belongs to the function that is called. */
-export type FunctionBody = (args: LuaValue[], self: LuaFunction) => Results;
+export type FunctionBody = (args: LuaValue[], self: LuaFunction) => Results | CallRequest;
+
+/** A call that a function leaves to the loop that runs it: a tail call, or any call of a resumable function. */
+export class CallRequest {
+  readonly callee: LuaFunction;
+  readonly args: LuaValue[];
+  readonly site: Site;
+
+  constructor(callee: LuaFunction, args: LuaValue[], site: Site) {
+    this.callee = callee;
+    this.args = args;
+    this.site = site;
+  }
+}
 
 /** What a function of the host takes of the native stack, with the calls that lead to it. */
 const HOST_FRAME_BYTES = 1536;
@@ -80,12 +94,25 @@ export class LuaTable {
     if (this.#isElement(key)) {
       this.elements[(key as number) - 1] = value;
     } else if (typeof key === 'number' && key === this.elements.length + 1) {
-      if (value !== undefined) this.#append(value);
+      if (value !== undefined) this.append(value);
     } else {
       const place = this.#find(key);
       if (place >= 0) this.#replace(place, value);
       else if (value !== undefined) this.#add(key, value);
     }
+  }
+
+  /** Adds an element, even nil. Fields whose keys follow it become elements. */
+  append(value: LuaValue): void {
+    let next = value;
+    do {
+      spendBytes(ELEMENT_BYTES);
+      this.elements.push(next);
+      const place = this.#find(this.elements.length + 1);
+      if (place < 0) return;
+      next = this.#fields[place + 1];
+      this.#replace(place, undefined);
+    } while (next !== undefined);
   }
 
   /** The operator `#`: a key that has a value while the next has none, or 0. */
@@ -153,17 +180,6 @@ export class LuaTable {
     for (let count = 0; count <= comparisons; count++) spendScan(length);
   }
 
-  #append(value: LuaValue): void {
-    for (let next = value; next !== undefined;) {
-      spendBytes(ELEMENT_BYTES);
-      this.elements.push(next);
-      const place = this.#find(this.elements.length + 1);
-      if (place < 0) return;
-      next = this.#fields[place + 1];
-      this.#replace(place, undefined);
-    }
-  }
-
   #replace(place: number, value: LuaValue): void {
     if (this.#fields[place + 1] === undefined) this.#removedCount--;
     if (value === undefined) this.#removedCount++;
@@ -196,8 +212,10 @@ export class LuaTable {
   }
 }
 
+export type Library = Readonly<Record<string, LuaValue | FunctionBody>>;
+
 /** A table of named values, in which bodies become functions. */
-export function tableOf(fields: Readonly<Record<string, LuaValue | FunctionBody>>): LuaTable {
+export function tableOf(fields: Library): LuaTable {
   const table = new LuaTable();
   for (const [name, value] of Object.entries(fields)) {
     table.set(name, typeof value === 'function' ? new LuaFunction(value) : value);

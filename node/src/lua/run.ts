@@ -1,0 +1,50 @@
+/** One run of a script. Nothing of it is left for the next. */
+import assert from 'node:assert/strict';
+import { budget, BUDGET_BYTES_MAX, UNLIMITED } from './budget.ts';
+import { callStack, STACK_BYTES_MAX } from './call-stack.ts';
+import type { LuaTable } from './values.ts';
+
+export interface RunSettings {
+  readonly steps: number;
+  readonly bytes: number;
+  /** Of `math.random`; its low 32 bits count. */
+  readonly seed: number;
+  /** Of the chunks that the script loads. */
+  readonly globals: LuaTable;
+}
+
+let current: RunSettings | undefined;
+const cleanups: (() => void)[] = [];
+
+export function runLua<Result>(settings: RunSettings, body: () => Result): Result {
+  assert(current === undefined && settings.bytes <= BUDGET_BYTES_MAX, 'a script runs alone, within a budget');
+  current = settings;
+  budget.steps = settings.steps;
+  budget.bytes = settings.bytes;
+  try {
+    return body();
+  } finally {
+    current = undefined;
+    budget.steps = budget.bytes = UNLIMITED;
+    callStack.top = undefined;
+    callStack.bytesMax = STACK_BYTES_MAX;
+    while (cleanups.length > 0) cleanups.pop()?.();
+  }
+}
+
+export function runSettings(): RunSettings {
+  assert(current !== undefined, 'a script runs alone, within a budget');
+  return current;
+}
+
+/** State that is made when a run first needs it, and dropped at its end. */
+export function perRun<State extends object>(create: () => State): () => State {
+  let state: State | undefined;
+  const drop = (): void => {
+    state = undefined;
+  };
+  return () => {
+    if (state === undefined) cleanups.push(drop);
+    return (state ??= create());
+  };
+}

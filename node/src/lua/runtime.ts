@@ -1,0 +1,112 @@
+/** All that compiled code can name. */
+import { spendBytes, spendSteps } from './budget.ts';
+import { errorAt } from './call-stack.ts';
+import type { Site } from './site.ts';
+import { call, requestCall, tailCall } from './calls.ts';
+import { type ResumableBody, ResumableFunction } from './coroutines.ts';
+import { Iteration } from './iteration.ts';
+import { toNumber } from './numbers.ts';
+import {
+  arithmetic,
+  assign,
+  concat,
+  equals,
+  index,
+  lengthOf,
+  lessOrEqual,
+  lessThan,
+  modulo,
+} from './operators.ts';
+import {
+  allResults,
+  ELEMENT_BYTES,
+  firstResult,
+  type FunctionBody,
+  LuaFunction,
+  LuaTable,
+  type LuaValue,
+  NO_RESULTS,
+  type Results,
+} from './values.ts';
+
+const CLOSURE_BYTES = 128;
+/** V8 makes a prototype and a hidden class for each generator function. */
+const RESUMABLE_CLOSURE_BYTES = 512;
+const RESUMABLE_CLOSURE_STEPS = 200;
+/** Shorter lists of values count as part of the frame that holds them. */
+const FREE_LIST_LENGTH_MAX = 32;
+
+export const RUNTIME = {
+  Iteration,
+  LuaTable,
+  NO_RESULTS,
+  ResumableFunction,
+  allResults,
+  arithmetic,
+  assign,
+  call,
+  closure,
+  concat,
+  countedTable,
+  equals,
+  firstResult,
+  index,
+  lengthOf,
+  lessOrEqual,
+  lessThan,
+  loopNumber,
+  modulo,
+  requestCall,
+  resumableClosure,
+  setElements,
+  spendBytes,
+  spendSteps,
+  tailCall,
+  withResults,
+} as const;
+
+function closure(body: FunctionBody, environment: LuaTable, frameBytes: number): LuaFunction {
+  spendBytes(CLOSURE_BYTES);
+  return new LuaFunction(body, environment, frameBytes);
+}
+
+function resumableClosure(body: ResumableBody, environment: LuaTable, frameBytes: number): LuaFunction {
+  spendBytes(RESUMABLE_CLOSURE_BYTES);
+  spendSteps(RESUMABLE_CLOSURE_STEPS);
+  return new ResumableFunction(body, environment, frameBytes);
+}
+
+function withResults(list: LuaValue[], results: Results): LuaValue[] {
+  if (!Array.isArray(results)) {
+    if (list.length === 0) return [results as LuaValue];
+    list.push(results as LuaValue);
+    return list;
+  }
+  spendSteps(results.length);
+  if (results.length > FREE_LIST_LENGTH_MAX) spendBytes((ELEMENT_BYTES / 2) * results.length);
+  for (const value of results as LuaValue[]) list.push(value);
+  return list;
+}
+
+/** For a constructor, which has set `count` elements so far. */
+function setElements(table: LuaTable, count: number, results: Results): void {
+  let place = count;
+  for (const value of allResults(results)) {
+    if (place < table.elements.length) table.elements[place] = value;
+    else table.append(value);
+    place++;
+  }
+  spendSteps(place - count);
+}
+
+function countedTable(values: LuaValue[]): LuaTable {
+  const table = new LuaTable(values);
+  table.set('n', values.length);
+  return table;
+}
+
+function loopNumber(value: LuaValue, what: string, site: Site): number {
+  const number = toNumber(value);
+  if (number === undefined) throw errorAt(site, `'for' ${what} must be a number`);
+  return number;
+}
