@@ -81,6 +81,7 @@ const metrics = new ReplicaMetrics({
   writeUnderWayMs: () => writes.underWayMs,
   queueDepths: () => replica?.pending ?? { writes: 0, reads: 0 },
   watchCounts: () => hub.counts,
+  broker: () => replica?.broker,
   digests,
   directory: options.directory,
   certificateEndMs: () => access.tls?.certificateEndMs,

@@ -12,7 +12,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/paxos': [],
   'node/src/lua': [],
   'node/src/kv': [],
-  'node/src/codec': ['node/src/paxos/', 'node/src/errors.ts', 'node:zlib'],
+  'node/src/codec': ['type node/src/kv/effects.ts', 'node/src/paxos/', 'node/src/errors.ts', 'node:zlib'],
   'node/src/snapshot/format': [
     'type node/src/paxos/',
     'type node/src/kv/',
@@ -67,8 +67,12 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // What happens in a replica, for metrics and log messages.
   'node/src/events': ['type node/src/paxos/'],
 
+  // Messages between clients, keyspace notifications and invalidations.
+  'node/src/pubsub': ['node/src/kv/', 'node/src/paxos/ballot.ts', 'node/src/codec/pubsub-message.ts'],
+
   // The driver: the only loop.
   'node/src/replica': [
+    'node/src/pubsub/',
     'node/src/paxos/',
     'node/src/kv/',
     'node/src/codec/',
@@ -99,6 +103,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The servers: clients and operators come in.
   'node/src/resp': [
+    'node/src/pubsub/',
+    'type node/src/codec/pubsub-message.ts',
     'node/src/connection-places.ts',
     'node/src/shared-read-buffer.ts',
     'node/src/replica/replica-api.ts',
@@ -149,6 +155,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/observe': [
+    'type node/src/pubsub/',
     'type node/src/events/',
     'node/src/logging/',
     'node/src/kv/digest.ts',

@@ -125,6 +125,13 @@ const MESSAGES: readonly PeerMessage[] = [
   { kind: 'campaignNow', ballot: BALLOT },
   { kind: 'full' },
   { kind: 'logTime', timeMs: STAMP_MS },
+  { kind: 'publish', ballot: BALLOT, process: 1, number: 1, messages: [] },
+  { kind: 'publishDeclined', process: 1, number: 1 },
+  { kind: 'published', slot: 1, offset: 0, ballot: BALLOT, process: 1, number: 1, messages: [] },
+  { kind: 'publishedAck', ballot: BALLOT, offset: 1 },
+  { kind: 'subscriptions', number: 1, counts: [] },
+  { kind: 'subscriptionsAck', number: 1 },
+  { kind: 'invalidate', client: 1, keys: [] },
 ];
 
 const RECORDS: readonly Exclude<LogRecord, { kind: 'entry' }>[] = [

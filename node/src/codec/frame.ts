@@ -41,6 +41,12 @@ export class FrameWriter {
     this.#offset += source.length;
   }
 
+  /** Latin1, behind its length. */
+  text(text: string): void {
+    this.uint32(text.length);
+    this.#offset += this.#target.write(text, this.#offset, 'latin1');
+  }
+
   entries(entries: readonly Entry[]): void {
     for (const entry of entries) this.bytes(entryRecord(entry));
   }
@@ -73,6 +79,12 @@ export class FrameReader {
 
   ballot(): Ballot {
     return { round: this.uint48(), replica: this.uint48() };
+  }
+
+  text(): string {
+    const length = this.uint32();
+    const { buffer, byteOffset } = this.#source;
+    return Buffer.from(buffer, byteOffset + this.#take(length), length).toString('latin1');
   }
 
   rest(): Uint8Array {

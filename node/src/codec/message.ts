@@ -24,6 +24,7 @@
  *     18 campaignNow      ballot
  *     19 full
  *     20 logTime          ms 6
+ *     21 to 27            see `pubsub-message.ts`
  */
 import { Corruption } from '../errors.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, sameBallot, type Slot } from '../paxos/ballot.ts';
@@ -42,6 +43,14 @@ import type {
 import { bundleHeader } from './command-batch.ts';
 import { writeUint48 } from './bytes.ts';
 import { BALLOT_BYTES, FrameReader, FrameWriter } from './frame.ts';
+import {
+  isPubSubMessage,
+  listBytes,
+  PUBSUB_KINDS,
+  type PubSubMessage,
+  readPubSubMessage,
+  writePubSubMessage,
+} from './pubsub-message.ts';
 import { validateMessage } from './validate-message.ts';
 import { entryRecord } from './wal-record.ts';
 import { readSnapshotMessage, type SnapshotMessage, writeSnapshotMessage } from './snapshot-message.ts';
@@ -71,7 +80,7 @@ export interface LogTimeMessage {
   readonly timeMs: number;
 }
 
-export type PeerMessage = Message | Forward | SnapshotMessage | Full | LogTimeMessage;
+export type PeerMessage = Message | Forward | SnapshotMessage | Full | LogTimeMessage | PubSubMessage;
 
 const KINDS: readonly Kind[] = [
   'preVote',
@@ -94,6 +103,7 @@ const KINDS: readonly Kind[] = [
   'campaignNow',
   'full',
   'logTime',
+  ...PUBSUB_KINDS,
 ];
 
 /** Phase 1 and what comes before it. */
@@ -166,6 +176,8 @@ function writeMessage(message: PeerMessage, writer: FrameWriter): void {
       return;
     case 'logTime':
       return writer.uint48(message.timeMs);
+    default:
+      return writePubSubMessage(message, writer);
   }
 }
 
@@ -252,6 +264,8 @@ function readMessage(kind: Kind | undefined, reader: FrameReader): PeerMessage {
       return { kind, timeMs: reader.uint48() };
     case undefined:
       throw new Corruption('a frame has an unknown message kind');
+    default:
+      return readPubSubMessage(kind, reader);
   }
 }
 
@@ -335,7 +349,7 @@ function sizeOf(message: PeerMessage): number {
   const fixedBytes = 1 + 2 * BALLOT_BYTES + 24;
   if (message.kind === 'forward') return fixedBytes + message.bundle.length;
   if (message.kind === 'snapshotChunk') return fixedBytes + message.bytes.length;
-  if (!('entries' in message)) return fixedBytes;
+  if (!('entries' in message)) return fixedBytes + (isPubSubMessage(message) ? listBytes(message) : 0);
   let bytes = fixedBytes;
   for (const entry of message.entries) bytes += entryRecord(entry).length;
   return bytes;

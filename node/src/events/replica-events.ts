@@ -12,6 +12,8 @@ export type CutReason =
   | 'memory'
   | 'large-request'
   | 'unread-answers'
+  | 'slow-subscriber'
+  | 'missed-messages'
   | 'unauthenticated'
   | 'password-revoked';
 

@@ -31,6 +31,7 @@ export type Effect =
   | KeyChange
   | ExecutedCommand
   | { readonly kind: 'cleared' }
+  | { readonly kind: 'streamEvent'; readonly name: string; readonly key: string }
   | { readonly kind: 'message'; readonly message: ChannelMessage };
 
 export class Effects {
@@ -47,6 +48,11 @@ export class Effects {
 
   add(effect: Effect): void {
     if (this.listener !== undefined) this.#gathered.push(effect);
+  }
+
+  /** A keyspace notification that does not follow from the command alone. */
+  addStreamEvent(name: string, key: string): void {
+    if (this.recordsKeys) this.add({ kind: 'streamEvent', name, key });
   }
 
   /** For `dropFrom`. */

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import type { ReadonlyDefinitions } from './definitions.ts';
+import { NOTIFY_SETTING, parseEventClasses } from './event-classes.ts';
 import { parseInteger } from './integer.ts';
 
 export interface Setting {
@@ -17,9 +18,11 @@ const SLOW_LOG_ENTRIES_MAX = 10_000;
 
 export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
   ['latency-monitor-threshold', integer(0)],
+  [NOTIFY_SETTING, { initial: '', parse: parseEventClasses }],
   ['slowlog-log-slower-than', integer(10_000, -1)],
   ['slowlog-max-len', integer(128, 0, SLOW_LOG_ENTRIES_MAX)],
   ['stream-node-max-entries', integer(100)],
+  ['tracking-table-max-keys', integer(1_000_000)],
   // These tune the insides of Redis. They are kept and shown for programs that set them, and have no effect.
   ['busy-reply-threshold', integer(5000)],
   ['hash-max-listpack-entries', integer(128)],

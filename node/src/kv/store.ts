@@ -440,6 +440,12 @@ export class Store {
     return plan;
   }
 
+  /** A command that waits has taken elements: see `ExecutedCommand`. */
+  noteServed(code: number, args: readonly string[], reply: Reply): void {
+    if (this.effects.recordsKeys)
+      this.effects.add({ kind: 'command', command: knownCommand(code), args, reply });
+  }
+
   /** A place in the order of all who wait: behind those who do already. */
   takeTicket(): number {
     this.#createSequence += 1;

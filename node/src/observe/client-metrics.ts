@@ -9,6 +9,8 @@ const REASONS: readonly CutReason[] = [
   'memory',
   'large-request',
   'unread-answers',
+  'slow-subscriber',
+  'missed-messages',
   'unauthenticated',
   'password-revoked',
 ];

@@ -6,6 +6,7 @@
 import { Counter, Gauge, Registry } from 'prom-client';
 import { type Ballot, type ReplicaId, replicaText, sameBallot } from '../paxos/ballot.ts';
 import type { ReplicaStatus } from '../replica/replica-api.ts';
+import type { Broker } from '../pubsub/broker.ts';
 import type { HubCounts } from '../watch/watch-hub.ts';
 import { ClientMetrics } from './client-metrics.ts';
 import { CommandMetrics, type CommandOutcome } from './command-metrics.ts';
@@ -20,6 +21,7 @@ import {
 } from './histogram.ts';
 import { type MachineSources, registerMachineGauges } from './process-gauges.ts';
 import { StatusGauges } from './status-gauges.ts';
+import { registerMessageMetrics } from './message-metrics.ts';
 import { WatchMetrics } from './watch-metrics.ts';
 
 /** Where numbers come from that no event carries; asked at each scrape. */
@@ -32,6 +34,7 @@ export interface MetricSources extends MachineSources {
   /** How many entries wait in each queue, by the queue's name. */
   queueDepths(): Readonly<Record<string, number>>;
   watchCounts(): HubCounts;
+  broker?(): Broker | undefined;
   readonly digests: Pick<DigestCheckpoints, 'register'>;
 }
 
@@ -121,6 +124,7 @@ export class ReplicaMetrics {
     this.#statusGauges = new StatusGauges(this.registry);
     this.#commands = new CommandMetrics(this.registry);
     this.#watches = new WatchMetrics(this.registry);
+    registerMessageMetrics(this.registry, () => sources.broker?.());
     this.#clients = new ClientMetrics(this.registry);
     this.#rounds = this.#durations(
       'paxoskv_round_duration_seconds',

@@ -255,6 +255,12 @@ export class Leader {
     }
   }
 
+  announce(nowMs: number, out: StepBuilder): void {
+    if (this.#announced >= this.#acceptor.chosen) return;
+    this.#round += 1;
+    this.#sendHeartbeats(nowMs, out);
+  }
+
   onLinkUp(peer: ReplicaId, nowMs: number, out: StepBuilder): void {
     if (!this.#stream.onLinkUp(peer)) return;
     this.#sendHeartbeats(nowMs, out);

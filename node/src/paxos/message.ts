@@ -195,6 +195,8 @@ export type Event =
   | { readonly kind: 'transfer'; readonly to: ReplicaId }
   /** A batch of reads, all of which had come by `nowMs`, waits to be safe; `id` comes back in `Step.reads`. */
   | { readonly kind: 'read'; readonly id: number; readonly nowMs: number }
+  /** Followers shall hear now what is chosen, not with the next tick. */
+  | { readonly kind: 'announce' }
   | { readonly kind: 'linkUp'; readonly peer: ReplicaId }
   | { readonly kind: 'linkDown'; readonly peer: ReplicaId };
 

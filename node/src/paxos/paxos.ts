@@ -157,6 +157,9 @@ export class Paxos {
       case 'read':
         this.#onRead(event.id, out);
         break;
+      case 'announce':
+        this.leadership?.announce(this.#nowMs, out);
+        break;
       case 'linkUp':
         this.#onLinkUp(event.peer, out);
         break;

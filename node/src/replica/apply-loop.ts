@@ -4,6 +4,7 @@
  */
 import type { Observer } from '../events/replica-events.ts';
 import type { Paxos } from '../paxos/paxos.ts';
+import type { DeliveryQueue } from '../pubsub/delivery-queue.ts';
 import type { Applier } from './applier.ts';
 import { APPLY_BACKLOG_BYTES_MAX, APPLY_WORK_MAX } from './limits.ts';
 import type { TraceHook } from './proposer.ts';
@@ -15,6 +16,7 @@ import type { SnapshotKeeper } from '../snapshot/keeper.ts';
 export interface ApplyLoopOptions {
   readonly applier: Applier;
   readonly pendingWrites: PendingWrites;
+  readonly deliveries: DeliveryQueue;
   readonly clock: Clock;
   readonly observe: Observer;
   readonly applyWorkMax?: number;
@@ -47,6 +49,7 @@ export class ApplyLoop {
     let commands = 0;
     while (applier.applied < chosen) {
       if (store.work >= workEnd && window.bytes <= APPLY_BACKLOG_BYTES_MAX) break;
+      this.#options.deliveries.deliverDue();
       commands += this.#applyNext();
     }
     const slot = applier.applied;

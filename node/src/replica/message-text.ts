@@ -1,12 +1,15 @@
 /** A message as one readable line: for `--verbose`, traces and golden scenarios. */
 import { bundleHeader } from '../codec/command-batch.ts';
 import type { PeerMessage } from '../codec/message.ts';
+import { isPubSubMessage, listBytes } from '../codec/pubsub-message.ts';
 import { type Ballot, replicaText } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
 
 /** `nameOf` names a replica; by default by its id. */
 export function messageText(message: PeerMessage, nameOf: (id: number) => string = replicaText): string {
   const ballot = (value: Ballot) => (value.round === 0 ? 'none' : `${value.round}.${nameOf(value.replica)}`);
+  if (isPubSubMessage(message))
+    return `${message.kind}${'number' in message ? ` ${message.number}` : ''}, ${listBytes(message)} bytes`;
   switch (message.kind) {
     case 'preVote':
       return `preVote ${ballot(message.ballot)}`;

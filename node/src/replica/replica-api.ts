@@ -4,9 +4,11 @@
  * it is known, so that a server can gather a connection's answers into one write.
  */
 import type { ReadonlyDefinitions } from '../kv/definitions.ts';
+import type { ChannelMessage } from '../kv/effects.ts';
 import type { Reply } from '../kv/reply.ts';
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
+import type { Broker } from '../pubsub/broker.ts';
 
 /**
  * `notDone`: this request is certainly not executed, and never will be. `unknown`: it may have been executed,
@@ -66,6 +68,9 @@ export interface ReplicaApi {
   readonly staleness: Staleness;
   /** As far as this replica has applied the log. A snapshot replaces them: ask anew each time. */
   readonly definitions: ReadonlyDefinitions;
+  /** Sends a message to the subscribers of all replicas, without the log. Answers with their number when it is delivered here. */
+  publish(message: ChannelMessage, sink: ReplySink, token: number): void;
+  readonly broker: Broker;
   /** True when the queues are full: a server stops reading its sockets, `whenRelieved` wakes it once. */
   readonly congested: boolean;
   whenRelieved(wake: () => void): void;

@@ -13,14 +13,17 @@ import assert from 'node:assert/strict';
 import { decodeMessage, type PeerMessage } from '../codec/message.ts';
 import type { SnapshotHeader } from '../snapshot/format/header.ts';
 import { isSnapshotMessage } from '../codec/snapshot-message.ts';
+import { isPubSubMessage } from '../codec/pubsub-message.ts';
 import { Corruption } from '../errors.ts';
 import type { ReadonlyDefinitions } from '../kv/definitions.ts';
+import type { ChannelMessage } from '../kv/effects.ts';
 import type { Store } from '../kv/store.ts';
 import { commandByCode } from '../kv/commands.ts';
 import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../paxos/ballot.ts';
 import type { Configuration } from '../paxos/configuration.ts';
 import type { Envelope, Event, Step } from '../paxos/message.ts';
 import { Paxos } from '../paxos/paxos.ts';
+import type { Broker } from '../pubsub/broker.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import { ClusterAdmin } from './cluster-admin.ts';
 import type { Applier } from './applier.ts';
@@ -38,6 +41,7 @@ import {
   WRITE_DEADLINE_MS,
 } from './limits.ts';
 import { growthRefusal } from './space-limit-proposer.ts';
+import { MessageRelay } from './message-relay.ts';
 import { messageText } from './message-text.ts';
 import { Outbox, withoutSuperseded } from './outbox.ts';
 import { Proposer } from './proposer.ts';
@@ -70,6 +74,8 @@ export class Replica implements ReplicaApi {
   readonly #applying: ApplyLoop;
   readonly #readiness = new Readiness();
   readonly #staleReads: StaleReads;
+  readonly #messages: MessageRelay;
+  readonly broker: Broker;
   readonly #connected = new Set<ReplicaId>();
   readonly #startedAtMs: number;
   readonly #appliedAtStart: Slot;
@@ -127,7 +133,11 @@ export class Replica implements ReplicaApi {
     this.#logTime = new TimeKeeper(this.#core, this.#applier, this.#outbox, options);
     const timed = { ...options, time: this.#logTime };
     this.#proposer = new Proposer(this.#core, this.#applier, this.#pendingWrites, this.#outbox, timed);
-    this.#applying = new ApplyLoop(this.#core, this.#proposer, this.snapshots, options);
+    const relayed = { ...options, readiness: this.#readiness, connected: this.#connected };
+    this.#messages = new MessageRelay(this.#core, this.#outbox, { ...relayed, wake: () => this.#wake() });
+    const { broker, deliveries } = this.#messages;
+    this.broker = broker;
+    this.#applying = new ApplyLoop(this.#core, this.#proposer, this.snapshots, { ...options, deliveries });
     this.#ballot = this.#core.promised;
     this.#staleReads = new StaleReads(this.#core, this.#applier, this.#readiness, timed);
     this.versionUpgrade = new ClusterVersionUpgrade(options.self, this.#core);
@@ -168,10 +178,12 @@ export class Replica implements ReplicaApi {
     this.#isDue = true;
     this.#turn();
     this.#staleReads.noteTurn();
+    this.broker.tracking.noteStaleness(this.staleness.ageMs);
   }
 
   linkUp(peer: ReplicaId): void {
     this.#connected.add(peer);
+    this.#messages.linkUp(peer);
     this.#receive({ kind: 'linkUp', peer });
     this.#wake();
     this.#logTime.greet(peer);
@@ -180,6 +192,7 @@ export class Replica implements ReplicaApi {
 
   linkDown(peer: ReplicaId): void {
     this.#connected.delete(peer);
+    this.#messages.linkDown(peer);
     this.#receive({ kind: 'linkDown', peer });
     this.#wake();
   }
@@ -209,6 +222,9 @@ export class Replica implements ReplicaApi {
       this.#catchUpServer.serve(peer, message.from, this.#chosenDurable);
     } else if (isSnapshotMessage(message)) {
       this.snapshots.take(peer, message);
+    } else if (isPubSubMessage(message)) {
+      this.#messages.take(peer, message);
+      this.#wake();
     } else if (message.kind === 'full') {
       this.#disk.note(peer);
     } else if (message.kind === 'logTime') {
@@ -275,6 +291,12 @@ export class Replica implements ReplicaApi {
     this.#wake();
   }
 
+  publish(message: ChannelMessage, sink: ReplySink, token: number): void {
+    if (this.#closed || this.drain.refusesRequests)
+      return sink.settle(token, new Failure('notDone', this.#refusalReason));
+    this.#messages.publish(message, sink, token);
+  }
+
   readStale(code: number, args: readonly string[]): Outcome {
     return this.#staleReads.read(code, args);
   }
@@ -336,6 +358,7 @@ export class Replica implements ReplicaApi {
     this.#closed = true;
     this.#refuseWaiting();
     this.#pendingWrites.close();
+    this.#messages.close();
     this.admin.close(this.#refusalReason);
     this.#pendingReads.close(this.#refusalReason);
     // Servers that wait for room go on, and get a refusal.
@@ -391,7 +414,9 @@ export class Replica implements ReplicaApi {
     this.versionUpgrade.review(this.#step);
     this.#versionGate.review();
     this.#reviewTimes();
+    this.#messages.work();
     this.#proposer.submit(this.#disk, this.#step);
+    this.#messages.announce(this.#step);
     if (this.#pendingReads.hasGathered && this.#core.leader !== undefined) {
       const nowMs = this.#options.clock.nowMs();
       this.#step({ kind: 'read', id: this.#pendingReads.ask(nowMs), nowMs });
@@ -450,6 +475,7 @@ export class Replica implements ReplicaApi {
     this.#options.storeListener?.attach(store);
     this.#waitingClients.attach(store);
     this.#waitingReads.attach();
+    this.broker.attach(store);
     this.#step({ kind: 'installed', slot, configurations: header.configurations });
     this.#chosenDurable = slot;
     this.peerRegistry.review();

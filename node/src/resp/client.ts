@@ -3,6 +3,7 @@ import type { Secret } from '../auth/secret.ts';
 import type { CutReason } from '../events/replica-events.ts';
 import type { Reply } from '../kv/reply.ts';
 import type { Protocol } from './client-reply.ts';
+import type { SubscriberMode, TrackingMode } from './push-modes.ts';
 
 /** `skipNext` silences the command after `CLIENT REPLY SKIP`; that command itself has no reply anyway. */
 export type ReplyMode = 'on' | 'off' | 'skipNext';
@@ -38,6 +39,10 @@ export class Client {
   /** Wall clock. */
   lastRequestAtMs: number;
   transaction = NO_TRANSACTION;
+  /** Undefined until the client's first command about subscriptions. */
+  subscriber: SubscriberMode | undefined;
+  /** Undefined while `CLIENT TRACKING` is off. */
+  tracking: TrackingMode | undefined;
 
   constructor(id: number, remoteAddress: string, localAddress: string, connectedAtMs: number) {
     this.id = id;
@@ -53,6 +58,13 @@ export class Client {
     this.protocol = 2;
     this.replyMode = 'on';
     this.readOnly = false;
+    this.endPushes();
+  }
+
+  /** The client gets nothing unasked any more. */
+  endPushes(): void {
+    this.subscriber?.end();
+    this.tracking?.end();
   }
 }
 
@@ -74,6 +86,8 @@ export interface ClientHandle {
   usage(): ConnectionUsage;
   /** Ends a wait for an element with this reply. False if the client does not wait, or an element may be on its way to it. */
   unblock(reply: Reply): boolean;
+  /** Sends encoded text that answers no request; a client that leaves too much of it unread is disconnected. */
+  push(encoded: string): void;
   /** Closes the connection at once. */
   kill(): void;
   /** Closes it at once for a limit of the server; `why` goes to the log. */

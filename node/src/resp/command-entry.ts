@@ -32,6 +32,8 @@ export interface CommandEntry {
   readonly help: NonNullable<ConnectionCommand['help']>;
   /** It runs at once between MULTI and EXEC, too. */
   readonly unqueued: boolean;
+  /** It has the flag `pubsub`. */
+  readonly isPubSub: boolean;
   /** A client may send it before it has given a password. */
   readonly open: boolean;
 }

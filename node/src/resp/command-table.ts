@@ -13,6 +13,7 @@ import { CONFIG_COMMAND } from './connection-commands/config-command.ts';
 import { HANDSHAKE_COMMANDS } from './connection-commands/handshake-commands.ts';
 import { INFO_COMMAND } from './connection-commands/info-command.ts';
 import { LATENCY_COMMANDS } from './connection-commands/latency-commands.ts';
+import { PUBSUB_COMMANDS } from './connection-commands/pubsub-commands.ts';
 import { SERVER_COMMANDS } from './connection-commands/server-commands.ts';
 import { SESSION_SUBCOMMANDS, submitOnce, submitSession } from './session-commands.ts';
 
@@ -35,6 +36,7 @@ const CONNECTION_COMMANDS = [
   commandCommand(() => BY_LOWER_NAME),
   CONFIG_COMMAND,
   INFO_COMMAND,
+  ...PUBSUB_COMMANDS,
   ...CLUSTER_COMMANDS,
   ...SERVER_COMMANDS,
   ...LATENCY_COMMANDS,
@@ -111,6 +113,7 @@ function add(command: Partial<CommandEntry> & Pick<CommandEntry, 'name' | 'arity
     submit: command.submit,
     help: command.help ?? [],
     unqueued: command.unqueued ?? false,
+    isPubSub: command.flags.includes('pubsub'),
     open: command.open ?? false,
   };
   BY_LOWER_NAME.set(entry.name, entry);

@@ -9,6 +9,7 @@
 import type { Socket } from 'node:net';
 import type { CutReason } from '../events/replica-events.ts';
 import type { Reply } from '../kv/reply.ts';
+import { UNREAD_PUSHES_BYTES_MAX } from '../pubsub/limits.ts';
 import { readWithSharedBuffer } from '../shared-read-buffer.ts';
 import { Backpressure } from './backpressure.ts';
 import type { Client, ConnectionUsage } from './client.ts';
@@ -70,6 +71,7 @@ export class Connection implements DispatcherOwner {
       this.#closed = true;
       this.#ending = true;
       this.#backpressure.end();
+      client.endPushes();
       this.#dispatcher.leave();
     });
   }
@@ -104,6 +106,16 @@ export class Connection implements DispatcherOwner {
     this.kill();
   }
 
+  push(encoded: string): void {
+    if (this.#closed || this.#socket.writableEnded) return;
+    this.#replies.push(encoded);
+    if (this.#replies.pushBytes <= UNREAD_PUSHES_BYTES_MAX) return this.workLater();
+    this.cut(
+      'slow-subscriber',
+      `more than ${UNREAD_PUSHES_BYTES_MAX} bytes of messages wait for it: read them faster`,
+    );
+  }
+
   endAfterReplies(): void {
     this.#ending = true;
   }
@@ -126,6 +138,8 @@ export class Connection implements DispatcherOwner {
   }
 
   replied(): void {
+    // An EXEC may have subscribed after its client had gone.
+    if (this.#closed) this.client.endPushes();
     // While `work` runs it sends the reply itself. Otherwise the replica is in the middle of its own work, and must not be called back.
     if (!this.#working) this.workLater();
   }

@@ -5,12 +5,15 @@
 import type { Secret } from '../auth/secret.ts';
 import type { Command } from '../kv/command.ts';
 import { keysOfCommand } from '../kv/command-keys.ts';
+import { messageOf } from '../kv/commands/publish.ts';
+import type { ChannelMessage } from '../kv/effects.ts';
 import { INTERNAL } from '../kv/internal-codes.ts';
 import { ErrorReply, OK, Status } from '../kv/reply.ts';
 import type { Outcome, ReplySink } from '../replica/replica-api.ts';
 import type { Backpressure } from './backpressure.ts';
 import type { Client, ClientHandle } from './client.ts';
-import { type ClientReply, NO_REPLY } from './client-reply.ts';
+import { type ClientReply, Confirmations, NO_REPLY } from './client-reply.ts';
+import { subscriberOf } from './client-subscriber.ts';
 import type { CommandEntry, Submit } from './command-entry.ts';
 import { isHttp, refusalOf, refusalOfTooLarge, unknownCommand } from './command-refusal.ts';
 import { commandEntry } from './command-table.ts';
@@ -21,6 +24,7 @@ import type { PendingReply, ReplyQueue, Route } from './reply-queue.ts';
 import type { ServerContext } from './server-context.ts';
 import { Transaction } from './transaction.ts';
 
+const SUBSCRIBES = /^[ps]?subscribe$/;
 const QUEUED = new Status('QUEUED');
 
 /** The connection, as far as its requests may touch it. */
@@ -68,9 +72,13 @@ export class Dispatcher implements ReplySink, Caller {
     this.#requirePassword();
   }
 
-  /** What the transaction holds in memory. */
+  get connection(): ClientHandle {
+    return this.#connection;
+  }
+
+  /** What the transaction and the subscriptions hold in memory. */
   get heldBytes(): number {
-    return this.#transaction.bytes;
+    return this.#transaction.bytes + (this.client.subscriber?.bytes ?? 0);
   }
 
   get isInTransaction(): boolean {
@@ -86,6 +94,7 @@ export class Dispatcher implements ReplySink, Caller {
 
   /** Whether the present request still has to wait for earlier ones. */
   mustWait(): boolean {
+    if (this.client.subscriber?.isCatchingUp === true) return true;
     const entry = commandEntry(this.#parser.name);
     return entry !== undefined && mustWaitForEarlier(entry, this.#replies, this.#transaction);
   }
@@ -95,9 +104,12 @@ export class Dispatcher implements ReplySink, Caller {
     const { name, args } = this.#parser;
     const entry = commandEntry(name);
     if (entry === undefined) return this.#refuseUnknown(name, args);
-    const refusal = refusalOf(entry, args, this.client.authenticated, this.server.replica);
+    const refusal =
+      refusalOf(entry, args, this.client.authenticated, this.server.replica) ??
+      this.client.subscriber?.refusalOf(entry.name);
     if (refusal !== undefined) return this.#refuseCommand(entry, refusal);
     if (mustWaitForEarlier(entry, this.#replies, this.#transaction)) return false;
+    if (entry.isPubSub && this.#mustCatchUp(entry)) return false;
     this.server.statistics.commandsProcessed += 1;
     this.client.lastCommand = fullName(entry, args);
     if (this.server.mode === 'cluster') {
@@ -109,7 +121,8 @@ export class Dispatcher implements ReplySink, Caller {
     if (this.#transaction.open && !entry.unqueued) {
       return this.#queue(data === entry.data ? entry : { ...entry, data }, args);
     }
-    if (data !== undefined) this.#execute(entry.name, data, args);
+    if (entry.isPubSub && data !== undefined) this.#publish(entry.name, data, args);
+    else if (data !== undefined) this.#execute(entry.name, data, args);
     else if (entry.run === undefined) this.#transact(entry, args);
     else this.#run(entry.name, entry.run, args);
     return true;
@@ -170,8 +183,12 @@ export class Dispatcher implements ReplySink, Caller {
     this.#endWait();
     const reply = this.#replies.at(token);
     this.#backpressure.replied();
-    if (reply.route !== 'write') this.server.diagnostics.countRead(outcome);
+    if (reply.route === 'read' || reply.route === 'readInLog') this.server.diagnostics.countRead(outcome);
     this.#settleExecuted(reply, reply.finish === undefined ? outcome : reply.finish(outcome));
+    if (this.client.tracking !== undefined) {
+      this.#replies.keepAheadOfPushes(reply);
+      this.client.tracking.answered(reply, outcome);
+    }
     this.#connection.replied();
   }
 
@@ -211,7 +228,11 @@ export class Dispatcher implements ReplySink, Caller {
     const asRead = access === 'read' && this.#replies.writes === 0;
     // A long read takes many turns, and a stale one is answered at once.
     if (asRead && this.client.readOnly && walk === undefined && !this.#awaitsOutcome) {
-      this.#reply(name, replica.readStale(code, args));
+      const reply = this.#open(name, 'server');
+      const outcome = replica.readStale(code, args);
+      this.#settleExecuted(reply, outcome);
+      this.#replies.keepAheadOfPushes(reply);
+      this.client.tracking?.answeredAtOnce(name, args, outcome);
       this.#backpressure.repliedLocally();
     } else if (asRead) {
       replica.read(code, args, this, this.#open(name, 'read').token);
@@ -221,11 +242,43 @@ export class Dispatcher implements ReplySink, Caller {
     }
   }
 
+  #publish(name: string, { code }: Command, args: readonly string[]): void {
+    const { replica } = this.server;
+    if (this.#replies.writes > 0)
+      replica.write(code, args, this, this.#openCounted(name, messageOf(code, args)));
+    else replica.publish(messageOf(code, args), this, this.#open(name, 'message').token);
+  }
+
+  /** For a message that goes through the log, which does not know the subscribers. */
+  #openCounted(name: string, message: ChannelMessage): number {
+    const reply = this.#open(name, 'messageInLog');
+    reply.finish = (outcome) =>
+      outcome === 0 ? this.server.replica.broker.subscriptions.receivers(message) : outcome;
+    return reply.token;
+  }
+
+  #mustCatchUp({ name }: CommandEntry): boolean {
+    if (this.#transaction.open || !SUBSCRIBES.test(name)) return false;
+    return !subscriberOf(this).hasCaughtUp(this.arrivedMs, () => this.#connection.replied());
+  }
+
+  /** A change of subscriptions is confirmed when all replicas count it, also after `CLIENT REPLY OFF`. */
+  #confirm(name: string, confirmations: Confirmations): void {
+    const reply = this.#open(name, 'server');
+    reply.silent = false;
+    this.#replies.keepAheadOfPushes(reply);
+    this.server.replica.broker.exchange.whenKnown(() => {
+      this.#settleExecuted(reply, confirmations);
+      this.#connection.replied();
+    });
+  }
+
   /** The connection answers the command itself. */
   #run(name: string, run: Run, args: readonly string[]): void {
     // Run first: the replies to HELLO and CLIENT REPLY are sent in the mode that these commands switch to.
     const reply = run(this, args);
-    if (reply !== NO_REPLY) this.#reply(name, reply);
+    if (reply instanceof Confirmations) this.#confirm(name, reply);
+    else if (reply !== NO_REPLY) this.#reply(name, reply);
     this.#backpressure.repliedLocally();
   }
 
@@ -346,6 +399,7 @@ export class Dispatcher implements ReplySink, Caller {
     reply.args = this.#parser.args;
     reply.silent = client.replyMode !== 'on';
     if (client.replyMode === 'skipNext') client.replyMode = 'on';
+    client.tracking?.opened(reply, this.#parser.args, this.#transaction.open);
     if (route === 'server') this.#backpressure.replied();
     return reply;
   }

@@ -15,7 +15,7 @@ import {
 } from '../kv/reply.ts';
 import type { Reply } from '../kv/reply.ts';
 import { Failure } from '../replica/replica-api.ts';
-import { NoReply, Verbatim } from './client-reply.ts';
+import { Confirmations, NoReply, Pushes, Verbatim } from './client-reply.ts';
 import type { ClientReply, Protocol } from './client-reply.ts';
 import { REPLY_BYTES_MAX } from './limits.ts';
 
@@ -34,11 +34,18 @@ export function encodeElement(element: Reply, protocol: Protocol): string {
   return appendReply('', element, protocol);
 }
 
+/** What a client gets unasked: RESP3 has a type for it, RESP2 sends an array. */
+export function encodePush(elements: readonly Reply[], protocol: Protocol): string {
+  return appendElements('', protocol === 3 ? '>' : '*', elements, protocol);
+}
+
 /** The text to send; an error that names the limit if the reply is over `REPLY_BYTES_MAX`. */
 export function encodeReply(reply: ClientReply, protocol: Protocol): string {
   if (typeof reply === 'string') return encodeBulk(reply);
   if (reply instanceof Status) return `+${reply.text}\r\n`;
   if (reply instanceof Failure) return encodeFailure(reply);
+  if (reply instanceof Pushes) return reply.encoded;
+  if (reply instanceof Confirmations) return reply.pushes.map((push) => encodePush(push, protocol)).join('');
   if (reply instanceof NoReply) return '';
   if (reply instanceof Verbatim) return encodeVerbatim(reply.text, protocol);
   const text = appendReply('', reply, protocol);
@@ -68,7 +75,7 @@ function appendReply(text: string, reply: Reply, protocol: Protocol): string {
 
 function appendElements(
   text: string,
-  sign: '*' | '~',
+  sign: '*' | '~' | '>',
   elements: readonly Reply[],
   protocol: Protocol,
 ): string {

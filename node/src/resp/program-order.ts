@@ -10,9 +10,14 @@ import type { Transaction } from './transaction.ts';
 /** Whether a request must wait until the replica has answered earlier ones of its connection. */
 export function mustWaitForEarlier(
   entry: CommandEntry,
-  { reads, writes }: ReplyQueue,
+  { reads, writes, messages }: ReplyQueue,
   transaction: Transaction,
 ): boolean {
+  if (entry.isPubSub && !transaction.open) {
+    if (entry.data === undefined) return reads + writes > 0;
+    // A message follows a write through the log, but no chain of messages stays there.
+    return writes > 0 ? writes === messages : reads > messages;
+  }
   if (entry.data !== undefined) {
     if (transaction.open) return false;
     if (entry.data.access === 'write') return reads > 0;

@@ -3,17 +3,21 @@
  * requests. A ring of reused records: it starts small, so that an idle connection is cheap.
  */
 import assert from 'node:assert/strict';
-import { NO_REPLY, Verbatim } from './client-reply.ts';
+import { NO_REPLY, Pushes, Verbatim } from './client-reply.ts';
 import type { ClientReply, Protocol } from './client-reply.ts';
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, REPLIES_AHEAD_BYTES_MAX } from './limits.ts';
 
 const NO_ARGUMENTS: readonly string[] = [];
 const RING_START = 8;
+/** Pushes that follow each other are joined up to this size. */
+const PUSHES_BYTES = 64 * 1024;
+/** A longer one stays as it is: all its subscribers share the bytes. */
+const SHORT_PUSH_BYTES = 1024;
 /** Tokens stay small integers, which V8 passes without allocating. */
 const TOKEN_MASK = 0x3fff_ffff;
 
-/** Who answers a request: the server itself, or the replica by a read, a write, or a read that goes through the log. */
-export type Route = 'server' | 'read' | 'write' | 'readInLog';
+/** Who answers a request: the server itself, or the replica by a read, a write or a message. Reads and messages may go through the log. */
+export type Route = 'server' | 'read' | 'write' | 'readInLog' | 'message' | 'messageInLog';
 
 /** Writes whose reply holds values. `SET` with `GET` is not among them: its own value is counted with the request. */
 const WRITES_WITH_VALUES: ReadonlySet<string> = new Set(['exec', 'getdel', 'getex', 'getset', 'pxkv.once']);
@@ -58,6 +62,12 @@ export class ReplyQueue {
   #unsettled = 0;
   #reads = 0;
   #writes = 0;
+  #messages = 0;
+  /** Each leaves before the reply with its token. */
+  readonly #pushes: PendingReply[] = [];
+  #pushBytes = 0;
+  /** The next push leaves behind all replies before this token. */
+  #pushToken = 0;
   #requestBytes = 0;
   /** Unsettled requests whose replies may be long. */
   #long = 0;
@@ -74,7 +84,7 @@ export class ReplyQueue {
     return this.#unsettled;
   }
 
-  /** Reads that the replica has not answered. */
+  /** Reads, and messages outside of the log, that the replica has not answered. */
   get reads(): number {
     return this.#reads;
   }
@@ -84,6 +94,16 @@ export class ReplyQueue {
     return this.#writes;
   }
 
+  /** How many of `reads` and `writes` are messages. */
+  get messages(): number {
+    return this.#messages;
+  }
+
+  /** Bytes of pushes that are not sent. */
+  get pushBytes(): number {
+    return this.#pushBytes;
+  }
+
   /** Bytes of all requests that the replica has not answered. */
   get requestBytes(): number {
     return this.#requestBytes;
@@ -91,7 +111,7 @@ export class ReplyQueue {
 
   /** Roughly the bytes of replies that are known and not sent. */
   get heldBytes(): number {
-    return this.#heldBytes;
+    return this.#heldBytes + this.#pushBytes;
   }
 
   /** Roughly the bytes of replies that are not known yet. */
@@ -153,15 +173,56 @@ export class ReplyQueue {
     this.#longBytes = Math.max(reply.valueBytes, this.#longBytes / 2);
   }
 
-  /** The oldest request if its reply is known. */
+  /** No later push overtakes this reply, though earlier ones may still be unknown. */
+  keepAheadOfPushes({ token }: PendingReply): void {
+    if (((token - this.#first) & TOKEN_MASK) >= this.#repliesAheadOfPushes)
+      this.#pushToken = (token + 1) & TOKEN_MASK;
+  }
+
+  /** Adds what the client gets unasked: behind the replies that could be sent now, and before those that the replica still has to give. */
+  push(encoded: string): void {
+    let ahead = this.#repliesAheadOfPushes;
+    while (ahead < this.#length && this.#ring[(this.#first + ahead) & (this.#ring.length - 1)]?.done === true)
+      ahead += 1;
+    this.#pushToken = (this.#first + ahead) & TOKEN_MASK;
+    let last = this.#pushes.at(-1);
+    if (last?.token !== this.#pushToken || last.valueBytes >= PUSHES_BYTES) {
+      last = new PendingReply();
+      last.token = this.#pushToken;
+      last.value = new Pushes();
+      this.#pushes.push(last);
+    }
+    (last.value as Pushes).encoded += encoded;
+    last.valueBytes += encoded.length;
+    this.#pushBytes += encoded.length;
+    // Joined pieces take several times their bytes until the text is flat.
+    if (last.valueBytes >= PUSHES_BYTES && encoded.length < SHORT_PUSH_BYTES)
+      (last.value as Pushes).flatten();
+  }
+
+  get #repliesAheadOfPushes(): number {
+    const ahead = (this.#pushToken - this.#first) & TOKEN_MASK;
+    return ahead > this.#length ? 0 : ahead;
+  }
+
+  get #isPushNext(): boolean {
+    return this.#pushBytes > 0 && this.#pushes[0]?.token === this.#first;
+  }
+
+  /** What is to be sent next: pushes, or the oldest request if its reply is known. */
   ready(): PendingReply | undefined {
+    if (this.#isPushNext) return this.#pushes[0];
     if (this.#length === 0) return undefined;
     const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingReply;
     return reply.done ? reply : undefined;
   }
 
-  /** Removes the oldest request, whose reply has been encoded. */
+  /** Removes what `ready` has given, which has been encoded. */
   shift(): void {
+    if (this.#isPushNext) {
+      this.#pushBytes -= (this.#pushes.shift() as PendingReply).valueBytes;
+      return;
+    }
     const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingReply;
     this.#heldBytes -= reply.valueBytes;
     reply.value = NO_REPLY;
@@ -173,7 +234,12 @@ export class ReplyQueue {
 
   #count(reply: PendingReply, change: 1 | -1): void {
     if (reply.route === 'read') this.#reads += change;
-    else this.#writes += change;
+    else if (reply.route === 'write' || reply.route === 'readInLog') this.#writes += change;
+    else {
+      this.#messages += change;
+      if (reply.route === 'message') this.#reads += change;
+      else this.#writes += change;
+    }
     this.#requestBytes += change * reply.requestBytes;
   }
 

@@ -1,4 +1,5 @@
 /** The server for Redis clients: one port, its connections, and the order in which they work. */
+import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { createServer as createSecureServer } from 'node:tls';
@@ -28,8 +29,11 @@ const TLS_REQUIRED = '-ERR this port speaks TLS: connect with TLS, as redis-cli 
 /** Redis's error for a client beyond the limit. A TLS port closes such a connection without it, as Redis does, before the handshake. */
 const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 
-/** The last id that a client of any port has got: ids are unique in the process. */
-let lastClientId = 0;
+/**
+ * The last id that a client of any port has got. Each process begins elsewhere: behind a load balancer, `REDIRECT` and `CLIENT KILL` may name a
+ * client of another replica.
+ */
+let lastClientId = randomInt(2 ** 20, 2 ** 30);
 
 export interface RespServerOptions {
   readonly replica: ReplicaApi;

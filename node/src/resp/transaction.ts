@@ -3,13 +3,14 @@
  * keys: it has the same result on any leader.
  */
 import { type Command, keysNamed } from '../kv/command.ts';
+import { isPublish, messageOf } from '../kv/commands/publish.ts';
 import { TRANSACTION_COMMANDS_MAX } from '../kv/limits.ts';
 import { encodeTransaction, type Watch } from '../kv/multi-exec.ts';
 import { ErrorReply, NULL_ARRAY, NullArray, OK } from '../kv/reply.ts';
 import type { Reply } from '../kv/reply.ts';
 import { Failure } from '../replica/replica-api.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
-import { NoReply, Verbatim } from './client-reply.ts';
+import { Confirmations, NoReply, Pushes, Verbatim } from './client-reply.ts';
 import type { ClientReply } from './client-reply.ts';
 import { type Caller, fullName, type Run } from './connection-commands/connection-command.ts';
 import { refuseKeyCount } from './key-bound.ts';
@@ -209,7 +210,14 @@ function combine(queue: readonly Queued[], outcome: ClientReply, caller: Caller)
     if (entry.data === undefined) {
       replies.push(replyOf(entry.run === undefined ? OK : entry.run(caller, args)));
     } else {
-      replies.push(executed[next] as Reply);
+      // The log does not know the subscribers.
+      const { code } = entry.data;
+      const isCounted = isPublish(code) && executed[next] === 0;
+      replies.push(
+        isCounted
+          ? caller.server.replica.broker.subscriptions.receivers(messageOf(code, args))
+          : (executed[next] as Reply),
+      );
       next += 1;
     }
     const call = { command: fullName(entry, args), spelling: entry.name, args };
@@ -220,6 +228,13 @@ function combine(queue: readonly Queued[], outcome: ClientReply, caller: Caller)
 
 /** In an array every command has a reply. */
 function replyOf(reply: ClientReply): Reply {
-  if (reply instanceof NoReply || reply instanceof NullArray || reply instanceof Failure) return OK;
+  if (
+    reply instanceof NoReply ||
+    reply instanceof NullArray ||
+    reply instanceof Failure ||
+    reply instanceof Pushes
+  )
+    return OK;
+  if (reply instanceof Confirmations) return reply.pushes.flat();
   return reply instanceof Verbatim ? reply.text : reply;
 }

@@ -80,6 +80,11 @@ export class Stream {
     if (packed !== '') this.#readOwn(packed);
   }
 
+  /** See `Effects.addStreamEvent`. */
+  notify(event: string): void {
+    this.#store.effects.addStreamEvent(event, this.#key);
+  }
+
   get exists(): boolean {
     return this.#record !== undefined;
   }

@@ -24,8 +24,11 @@ export function openGroup(store: Store, key: string, name: string, where = ''): 
 }
 
 /** A consumer exists from its first request on. */
-export function consumerNamed({ group }: OpenGroup, name: string, nowMs: number): Consumer {
-  return group.consumer(name) ?? group.createConsumer(name, nowMs);
+export function consumerNamed({ stream, group }: OpenGroup, name: string, nowMs: number): Consumer {
+  const present = group.consumer(name);
+  if (present !== undefined) return present;
+  stream.notify('xgroup-createconsumer');
+  return group.createConsumer(name, nowMs);
 }
 
 /** Notes that the consumer was seen, and saves the stream. `isActive`: it got entries to acknowledge. */

@@ -85,8 +85,10 @@ function add(store: Store, args: readonly string[], context: Context): Reply {
   if (fields.length > STRING_BYTES_MAX) return TOO_LARGE;
   store.spend(args.length / 16);
   stream.add(id, fields);
-  trim(stream, options);
+  const trimmed = trim(stream, options);
   stream.save();
+  stream.notify('xadd');
+  if (trimmed > 0) stream.notify('xtrim');
   return idText(id);
 }
 

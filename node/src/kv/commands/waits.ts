@@ -84,7 +84,10 @@ function begin(
   if (plan instanceof ErrorReply) return plan;
   const isNew = place === '0';
   const reply = attempt(store, plan, isNew ? NEWEST : Number(place), context);
-  if (reply !== undefined) return reply;
+  if (reply !== undefined) {
+    store.noteServed(code, args, reply);
+    return reply;
+  }
   const ticket = isNew ? store.takeTicket() : Number(place);
   store.waits.add({
     process: process as string,
@@ -107,6 +110,7 @@ function take(store: Store, [process, number]: readonly string[], context: Conte
     store.waits.withdraw(wait);
     return WAITING;
   }
+  store.noteServed(wait.code, wait.args, reply);
   store.waits.end(wait, reply);
   return reply;
 }

@@ -1,6 +1,8 @@
 /** A replica as the servers see it, with a real store and no cluster: it executes commands at once, in order. */
+import type { ChannelMessage } from '../../kv/effects.ts';
 import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
+import { Broker } from '../../pubsub/broker.ts';
 import type { Outcome, PeerStatus, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from '../replica-api.ts';
 
 export const SELF = 0x3f9a00c1d2e4;
@@ -21,6 +23,11 @@ export function member(id: number, clusterPort: number): PeerStatus {
 export class StoreReplica implements ReplicaApi {
   readonly store = new Store();
   readonly definitions = this.store.definitions;
+  readonly broker = new Broker(
+    this.store,
+    { send: () => false, nowMs: () => 0, wake: () => undefined },
+    { isReplaying: () => false, delivered: () => undefined },
+  );
   /** If set, commands get this outcome and are not executed. */
   failure: Outcome | undefined;
   statusChanges: Partial<ReplicaStatus> = {};
@@ -51,6 +58,11 @@ export class StoreReplica implements ReplicaApi {
   read(code: number, args: readonly string[], sink: ReplySink, token: number): void {
     this.reads += 1;
     this.#answer(code, args, sink, token);
+  }
+
+  publish(message: ChannelMessage, sink: ReplySink, token: number): void {
+    sink.settle(token, this.broker.subscriptions.receivers(message));
+    this.broker.deliver(message);
   }
 
   readStale(code: number, args: readonly string[]): Outcome {
@@ -106,6 +118,7 @@ export class StoreReplica implements ReplicaApi {
     const outcome = this.#execute(code, args);
     if (this.#answersLater) setImmediate(() => sink.settle(token, outcome));
     else sink.settle(token, outcome);
+    this.store.effects.release();
   }
 
   #execute(code: number, args: readonly string[]): Outcome {

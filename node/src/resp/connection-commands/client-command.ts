@@ -1,16 +1,13 @@
 /** CLIENT: lists, names and closes connections, and sets their modes. */
 import { parseInteger } from '../../kv/integer.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, quotable } from '../../kv/error-replies.ts';
-import { ErrorReply, MapReply, NULL_ARRAY, OK } from '../../kv/reply.ts';
+import { ErrorReply, NULL_ARRAY, OK } from '../../kv/reply.ts';
 import { type ClientReply, NO_REPLY, Verbatim } from '../client-reply.ts';
 import type { Client, ClientHandle } from '../client.ts';
 import type { Caller } from './connection-command.ts';
 import { containerCommand } from './connection-command.ts';
 import { refuseName } from './handshake-commands.ts';
-
-const NOT_TRACKING = new ErrorReply(
-  'ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled',
-);
+import { TRACKING_SUBCOMMANDS } from './tracking-subcommands.ts';
 
 export const CLIENT_COMMAND = containerCommand('CLIENT', 'noscript loading stale', [
   {
@@ -91,39 +88,7 @@ export const CLIENT_COMMAND = containerCommand('CLIENT', 'noscript loading stale
     help: 'Accepted, without effect: keys have no access time.',
     run: onOrOff,
   },
-  {
-    name: 'TRACKING',
-    arity: -3,
-    usage: '<ON|OFF>',
-    help: 'Not supported when ON: keys are not tracked for clients.',
-    run: tracking,
-  },
-  {
-    name: 'CACHING',
-    arity: 3,
-    usage: '<YES|NO>',
-    help: 'Not supported: keys are not tracked for clients.',
-    run: () => NOT_TRACKING,
-  },
-  {
-    name: 'GETREDIR',
-    arity: 2,
-    usage: '',
-    help: 'Return -1: keys are not tracked for clients.',
-    run: () => -1,
-  },
-  {
-    name: 'TRACKINGINFO',
-    arity: 2,
-    usage: '',
-    help: 'Report that keys are not tracked for clients.',
-    run: () =>
-      new MapReply([
-        ['flags', ['off']],
-        ['redirect', -1],
-        ['prefixes', []],
-      ]),
-  },
+  ...TRACKING_SUBCOMMANDS,
 ]);
 
 function setName({ client }: Caller, args: readonly string[]): ClientReply {
@@ -156,7 +121,7 @@ function list({ server }: Caller, args: readonly string[]): ClientReply {
       const type = (args[2] as string).toLowerCase();
       const refusal = refuseType(type);
       if (refusal !== undefined) return refusal;
-      if (type !== 'normal') handles = [];
+      handles = [...handles].filter(({ client }) => typeOf(client) === type);
     } else if (filter === 'ID' && args.length > 2) {
       const chosen: ClientHandle[] = [];
       for (const text of args.slice(2)) {
@@ -181,18 +146,25 @@ function clientLine(handle: ClientHandle, nowMs: number): string {
   const usage = handle.usage();
   const age = Math.max(0, Math.floor((nowMs - client.connectedAtMs) / 1000));
   const idle = Math.max(0, Math.floor((nowMs - client.lastRequestAtMs) / 1000));
-  const { transaction } = client;
+  const { transaction, subscriber, tracking } = client;
+  const [sub, psub, ssub] = (['channel', 'pattern', 'shard'] as const).map(
+    (kind) => subscriber?.names(kind).size ?? 0,
+  );
   const flags =
+    (typeOf(client) === 'pubsub' ? 'P' : '') +
     (transaction.queuedCommands >= 0 ? 'x' : '') +
     (usage.isWaiting ? 'b' : '') +
+    (tracking === undefined ? '' : 't') +
+    (tracking?.isRedirectBroken === true ? 'R' : '') +
+    (tracking?.options.mode === 'bcast' ? 'B' : '') +
     (client.readOnly ? 'r' : '');
   return (
     `id=${client.id} addr=${client.remoteAddress} laddr=${client.localAddress} fd=-1 name=${client.name} ` +
-    `age=${age} idle=${idle} flags=${flags === '' ? 'N' : flags} db=0 sub=0 psub=0 ssub=0 ` +
+    `age=${age} idle=${idle} flags=${flags === '' ? 'N' : flags} db=0 sub=${sub} psub=${psub} ssub=${ssub} ` +
     `multi=${transaction.queuedCommands} qbuf=${usage.request} qbuf-free=0 argv-mem=${usage.input} ` +
     `multi-mem=${usage.transaction} rbs=0 rbp=0 obl=0 oll=${usage.replies} omem=${usage.output} ` +
     `tot-mem=${usage.input + usage.transaction + usage.output} events=r ` +
-    `cmd=${client.lastCommand === '' ? 'NULL' : client.lastCommand} user=default redir=-1 ` +
+    `cmd=${client.lastCommand === '' ? 'NULL' : client.lastCommand} user=default redir=${tracking?.options.redirect ?? -1} ` +
     `resp=${client.protocol} lib-name=${client.libraryName} lib-ver=${client.libraryVersion} watch=${transaction.watchedKeys}`
   );
 }
@@ -240,7 +212,7 @@ function killFilter(name: string, value: string): ((client: Client) => boolean) 
     case 'USER':
       return value === 'default' ? () => true : new ErrorReply(`ERR No such user '${quotable(value)}'`);
     case 'TYPE':
-      return refuseType(value) ?? (() => value.toLowerCase() === 'normal');
+      return refuseType(value) ?? ((client) => typeOf(client) === value.toLowerCase());
     case 'SKIPME':
       return ['yes', 'no'].includes(value.toLowerCase()) ? 'skipMe' : SYNTAX_ERROR;
     default:
@@ -292,8 +264,6 @@ function onOrOff(_caller: Caller, args: readonly string[]): ClientReply {
   return ['ON', 'OFF'].includes((args[1] as string).toUpperCase()) ? OK : SYNTAX_ERROR;
 }
 
-function tracking(_caller: Caller, args: readonly string[]): ClientReply {
-  const mode = (args[1] as string).toUpperCase();
-  if (mode === 'OFF') return OK;
-  return mode === 'ON' ? new ErrorReply('ERR client tracking is not supported') : SYNTAX_ERROR;
+function typeOf({ subscriber }: Client): string {
+  return subscriber?.isSubscribed === true ? 'pubsub' : 'normal';
 }

@@ -67,7 +67,6 @@ function parameters(server: ServerContext): ReadonlyMap<string, string> {
     ['maxmemory', String(server.topology.status().data.quotaBytes)],
     ['maxmemory-clients', String(CLIENTS_BYTES_MAX)],
     ['maxmemory-policy', 'noeviction'],
-    ['notify-keyspace-events', ''],
     ['port', String(server.port)],
     ['proto-max-bulk-len', String(BULK_BYTES_MAX)],
     // Not even the length of a password is shown.

@@ -4,12 +4,13 @@ import { type Command, wrongArity } from '../../kv/command.ts';
 import { quotable } from '../../kv/error-replies.ts';
 import { ErrorReply, Status } from '../../kv/reply.ts';
 import type { ClientReply } from '../client-reply.ts';
-import type { Client } from '../client.ts';
+import type { Client, ClientHandle } from '../client.ts';
 import type { ServerContext } from '../server-context.ts';
 
 /** The connection that has received the command, as far as a command may touch it. */
 export interface Caller {
   readonly client: Client;
+  readonly connection: ClientHandle;
   readonly server: ServerContext;
   /** Closes the connection when all replies up to this command's own are sent. */
   endAfterReplies(): void;

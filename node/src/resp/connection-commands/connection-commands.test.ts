@@ -145,8 +145,6 @@ test('HELP of a container lists its subcommands', async (context) => {
 test('commands that are not supported are refused', async (context) => {
   const { client } = await connected(context);
   await client.ask('debug sleep 1\r\n', '-ERR DEBUG command not allowed\r\n');
-  await client.ask('client tracking on\r\n', '-ERR client tracking is not supported\r\n');
-  await client.ask('subscribe a\r\n', "-ERR unknown command 'subscribe', with args beginning with: 'a' \r\n");
   await client.ask(
     'kv.exec 0 0\r\n',
     "-ERR unknown command 'kv.exec', with args beginning with: '0' '0' \r\n",

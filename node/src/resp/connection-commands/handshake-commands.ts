@@ -40,8 +40,9 @@ export const HANDSHAKE_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand('RESET', 1, 'noscript loading stale fast no_auth allow_busy', reset),
 ];
 
-function ping(_caller: Caller, args: readonly string[]): ClientReply {
+function ping({ client }: Caller, args: readonly string[]): ClientReply {
   if (args.length > 1) return wrongArity('ping');
+  if (client.subscriber?.isRestricted === true) return ['pong', args[0] ?? ''];
   return args[0] ?? new Status('PONG');
 }
 

@@ -73,7 +73,7 @@ function clientsFields(server: ServerContext): Fields {
     connected_clients: server.clients.size,
     maxclients: server.clientsMax,
     blocked_clients: server.statistics.blockedClients,
-    tracking_clients: 0,
+    tracking_clients: server.replica.broker.tracking.clients,
   };
 }
 
@@ -113,13 +113,20 @@ function persistenceFields(_service: ServerContext, status: ReplicaStatus): Fiel
   };
 }
 
-function statsFields({ statistics, diagnostics }: ServerContext): Fields {
+function statsFields({ statistics, diagnostics, replica }: ServerContext): Fields {
+  const { subscriptions, tracking } = replica.broker;
   return {
     total_connections_received: statistics.connectionsReceived,
     total_commands_processed: statistics.commandsProcessed,
     instantaneous_ops_per_sec: diagnostics.callsPerSecond,
     keyspace_hits: diagnostics.hits,
     keyspace_misses: diagnostics.misses,
+    pubsub_channels: subscriptions.nameCount('channel'),
+    pubsub_patterns: subscriptions.nameCount('pattern'),
+    pubsubshard_channels: subscriptions.nameCount('shard'),
+    tracking_total_keys: tracking.keys,
+    tracking_total_items: tracking.items,
+    tracking_total_prefixes: tracking.prefixes,
     total_error_replies: diagnostics.errorReplies,
     rejected_connections: statistics.connectionsRejected,
     evicted_keys: 0,

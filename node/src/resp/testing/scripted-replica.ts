@@ -1,11 +1,12 @@
 /** A replica that answers when the test tells it to, in any order. */
+import type { ChannelMessage } from '../../kv/effects.ts';
 import type { Outcome, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from '../../replica/replica-api.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 
 const DEADLINE_MS = 10_000;
 
 export interface Call {
-  readonly kind: 'read' | 'write';
+  readonly kind: 'read' | 'write' | 'publish';
   readonly code: number;
   readonly args: readonly string[];
   settle(outcome: Outcome): void;
@@ -13,6 +14,7 @@ export interface Call {
 
 export class ScriptedReplica implements ReplicaApi {
   readonly calls: Call[] = [];
+  readonly broker = new StoreReplica().broker;
   readonly congested = false;
   readonly definitions = new StoreReplica().definitions;
   #changed: () => void = () => undefined;
@@ -23,6 +25,10 @@ export class ScriptedReplica implements ReplicaApi {
 
   read(code: number, args: readonly string[], sink: ReplySink, token: number): void {
     this.#add('read', code, args, sink, token);
+  }
+
+  publish({ channel, payload }: ChannelMessage, sink: ReplySink, token: number): void {
+    this.#add('publish', 0, [channel, payload], sink, token);
   }
 
   readStale(): Outcome {

@@ -1,0 +1,161 @@
+/**
+ * What replicas tell each other about messages between clients; none of it is written to disk. A text is length 4 · bytes, and a list runs to the
+ * end of its frame. `docs/protocol.md` has the fields.
+ */
+import { Corruption } from '../errors.ts';
+import type { ChannelMessage } from '../kv/effects.ts';
+import type { Ballot, Slot } from '../paxos/ballot.ts';
+import type { FrameReader, FrameWriter } from './frame.ts';
+
+/** `redirect`: the id of a client that takes the invalidations of others. */
+export const SUBSCRIPTION_KINDS = ['channel', 'pattern', 'shard', 'redirect'] as const;
+export type SubscriptionKind = (typeof SUBSCRIPTION_KINDS)[number];
+
+/** The messages of one replica's clients, for the leader of `ballot`. Numbers grow within a process. */
+export interface MessageBatch {
+  readonly ballot: Ballot;
+  readonly process: number;
+  readonly number: number;
+  readonly messages: readonly ChannelMessage[];
+}
+
+/** A batch with its place: behind `slot` of the log, and behind `offset` bytes of messages in its ballot. */
+export interface Published extends MessageBatch {
+  readonly kind: 'published';
+  readonly slot: Slot;
+  readonly offset: number;
+}
+
+/** So many clients of the sender have this subscription now. */
+export interface SubscriberCount {
+  readonly kind: SubscriptionKind;
+  readonly name: string;
+  readonly count: number;
+}
+
+export type PubSubMessage =
+  | (MessageBatch & { readonly kind: 'publish' })
+  /** The sender leads no more, and has not passed this batch on. */
+  | { readonly kind: 'publishDeclined'; readonly process: number; readonly number: number }
+  | Published
+  | { readonly kind: 'publishedAck'; readonly ballot: Ballot; readonly offset: number }
+  | { readonly kind: 'subscriptions'; readonly number: number; readonly counts: readonly SubscriberCount[] }
+  | { readonly kind: 'subscriptionsAck'; readonly number: number }
+  /** For a client of the receiver. No keys at all stand for every key. */
+  | { readonly kind: 'invalidate'; readonly client: number; readonly keys: readonly string[] };
+
+/** In the order of their numbers. */
+export const PUBSUB_KINDS: readonly PubSubMessage['kind'][] = [
+  'publish',
+  'publishDeclined',
+  'published',
+  'publishedAck',
+  'subscriptions',
+  'subscriptionsAck',
+  'invalidate',
+];
+const KIND_SET: ReadonlySet<string> = new Set(PUBSUB_KINDS);
+
+/** What an element of any of the lists takes beside the bytes of its texts, at most. */
+export const ELEMENT_BYTES = 9;
+
+export function isPubSubMessage(message: { readonly kind: string }): message is PubSubMessage {
+  return KIND_SET.has(message.kind);
+}
+
+export function messageBytes({ channel, payload }: ChannelMessage): number {
+  return ELEMENT_BYTES + channel.length + payload.length;
+}
+
+/** Of the list at its end. */
+export function listBytes(message: PubSubMessage): number {
+  if ('messages' in message) return message.messages.reduce((sum, each) => sum + messageBytes(each), 0);
+  if ('counts' in message)
+    return message.counts.reduce((sum, { name }) => sum + ELEMENT_BYTES + name.length, 0);
+  return 'keys' in message ? message.keys.reduce((sum, key) => sum + ELEMENT_BYTES + key.length, 0) : 0;
+}
+
+export function writePubSubMessage(message: PubSubMessage, writer: FrameWriter): void {
+  switch (message.kind) {
+    case 'publish':
+      return writeBatch(message, writer);
+    case 'publishDeclined':
+      writer.uint48(message.process);
+      return writer.uint48(message.number);
+    case 'published':
+      writer.uint48(message.slot);
+      writer.uint48(message.offset);
+      return writeBatch(message, writer);
+    case 'publishedAck':
+      writer.ballot(message.ballot);
+      return writer.uint48(message.offset);
+    case 'subscriptions':
+      writer.uint48(message.number);
+      for (const { kind, name, count } of message.counts) {
+        writer.byte(SUBSCRIPTION_KINDS.indexOf(kind));
+        writer.text(name);
+        writer.uint32(count);
+      }
+      return;
+    case 'subscriptionsAck':
+      return writer.uint48(message.number);
+    case 'invalidate':
+      writer.uint48(message.client);
+      for (const key of message.keys) writer.text(key);
+  }
+}
+
+export function readPubSubMessage(kind: PubSubMessage['kind'], reader: FrameReader): PubSubMessage {
+  switch (kind) {
+    case 'publish':
+      return { kind, ...readBatch(reader) };
+    case 'publishDeclined':
+      return { kind, process: reader.uint48(), number: reader.uint48() };
+    case 'published':
+      return { kind, slot: reader.uint48(), offset: reader.uint48(), ...readBatch(reader) };
+    case 'publishedAck':
+      return { kind, ballot: reader.ballot(), offset: reader.uint48() };
+    case 'subscriptions':
+      return { kind, number: reader.uint48(), counts: readList(reader, () => readCount(reader)) };
+    case 'subscriptionsAck':
+      return { kind, number: reader.uint48() };
+    case 'invalidate':
+      return { kind, client: reader.uint48(), keys: readList(reader, () => reader.text()) };
+  }
+}
+
+function writeBatch(batch: MessageBatch, writer: FrameWriter): void {
+  writer.ballot(batch.ballot);
+  writer.uint48(batch.process);
+  writer.uint48(batch.number);
+  for (const { isSharded, channel, payload } of batch.messages) {
+    writer.byte(isSharded ? 1 : 0);
+    writer.text(channel);
+    writer.text(payload);
+  }
+}
+
+function readBatch(reader: FrameReader): MessageBatch {
+  return {
+    ballot: reader.ballot(),
+    process: reader.uint48(),
+    number: reader.uint48(),
+    messages: readList(reader, () => ({
+      isSharded: reader.byte() === 1,
+      channel: reader.text(),
+      payload: reader.text(),
+    })),
+  };
+}
+
+function readCount(reader: FrameReader): SubscriberCount {
+  const kind = SUBSCRIPTION_KINDS[reader.byte()];
+  if (kind === undefined) throw new Corruption('a frame has an unknown kind of subscription');
+  return { kind, name: reader.text(), count: reader.uint32() };
+}
+
+function readList<Element>(reader: FrameReader, readElement: () => Element): Element[] {
+  const elements: Element[] = [];
+  while (!reader.isAtEnd) elements.push(readElement());
+  return elements;
+}

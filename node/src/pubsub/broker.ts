@@ -1,0 +1,104 @@
+/** What a replica tells its clients unasked: messages, keyspace notifications and invalidations. All Redis ports share it. */
+import { SUBSCRIPTION_KINDS, type SubscriptionKind } from '../codec/pubsub-message.ts';
+import type { ChannelMessage, Effect } from '../kv/effects.ts';
+import { eventClassesOf } from '../kv/event-classes.ts';
+import { settingOf } from '../kv/settings.ts';
+import type { Store } from '../kv/store.ts';
+import type { ReplicaId } from '../paxos/ballot.ts';
+import { messagesOf } from './keyspace-events.ts';
+import type { Peers } from './peers.ts';
+import { Redirects } from './redirects.ts';
+import { SubscriptionExchange } from './subscription-exchange.ts';
+import { type Subscriber, Subscriptions } from './subscriptions.ts';
+import { TrackingTable } from './tracking-table.ts';
+
+/** The log, as a source of messages. */
+export interface MessageLog {
+  /** The replica has not caught up since its start: an earlier process may have delivered what is applied now. */
+  isReplaying(): boolean;
+  /** A subscriber has got a message of the present slot. */
+  delivered(): void;
+}
+
+export class Broker {
+  readonly subscriptions = new Subscriptions();
+  readonly exchange: SubscriptionExchange;
+  readonly redirects: Redirects;
+  readonly tracking = new TrackingTable(() => this.#review());
+  /** Since the start; `observe/message-metrics.ts` says what they mean. */
+  readonly counts = { messages: 0, deliveries: 0, unconfirmed: 0 };
+  readonly #log: MessageLog;
+  #store: Store;
+
+  constructor(store: Store, peers: Peers, log: MessageLog) {
+    this.#store = store;
+    this.#log = log;
+    this.exchange = new SubscriptionExchange(this.subscriptions, peers);
+    this.redirects = new Redirects(this.subscriptions, this.exchange, peers);
+    store.definitions.onChange('setting', () => this.#review());
+    store.effects.listener = this.#takeEffects;
+  }
+
+  /** A snapshot has replaced the store: the slots before it are never applied here. */
+  attach(store: Store): void {
+    this.#store = store;
+    store.effects.listener = this.#takeEffects;
+    this.#review();
+    this.tracking.invalidateAll();
+    this.missedMessages();
+  }
+
+  /** Of the command that is being answered. */
+  get effects(): readonly Effect[] {
+    return this.#store.effects.gathered;
+  }
+
+  subscribe(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
+    this.subscriptions.add(kind, name, subscriber);
+    this.exchange.changed(kind, name);
+    this.#review();
+  }
+
+  unsubscribe(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
+    this.subscriptions.remove(kind, name, subscriber);
+    this.exchange.changed(kind, name);
+    this.#review();
+  }
+
+  /** True if a client of this replica has got it. */
+  deliver(message: ChannelMessage): boolean {
+    const deliveries = this.subscriptions.deliver(message);
+    this.counts.messages += 1;
+    this.counts.deliveries += deliveries;
+    return deliveries > 0;
+  }
+
+  missedMessages(): void {
+    for (const subscriber of this.subscriptions.allLocal(SUBSCRIPTION_KINDS)) subscriber.missedMessages();
+  }
+
+  linkDown(peer: ReplicaId): void {
+    this.exchange.linkDown(peer);
+    this.redirects.linkDown();
+  }
+
+  /** Of keyspace notifications; none while no client of this replica could get one. */
+  get #eventClasses(): string {
+    const { channel, pattern } = this.subscriptions.localCounts;
+    return channel + pattern === 0 ? '' : eventClassesOf(this.#store.definitions);
+  }
+
+  #review(): void {
+    this.tracking.keysMax =
+      Number(settingOf(this.#store.definitions, 'tracking-table-max-keys')) || Number.POSITIVE_INFINITY;
+    this.#store.effects.recordsKeys = this.tracking.clients > 0 || this.#eventClasses !== '';
+  }
+
+  readonly #takeEffects = (effects: readonly Effect[]): void => {
+    this.tracking.takeEffects(effects);
+    if (this.#log.isReplaying()) return;
+    for (const message of messagesOf(effects, this.#eventClasses)) {
+      if (this.deliver(message)) this.#log.delivered();
+    }
+  };
+}

@@ -1,0 +1,96 @@
+/**
+ * The leader gives each batch of messages its place, behind the last slot that it has proposed, and sends it to all replicas. The batch travels
+ * ahead of the next slot on each link, so a replica has it before it can apply that slot. One sequencer serves one ballot.
+ */
+import { listBytes, type MessageBatch, type Published } from '../codec/pubsub-message.ts';
+import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
+import { SLOW_PEER_MS, UNCONFIRMED_BYTES_MAX } from './limits.ts';
+import type { Peers } from './peers.ts';
+
+/** Offsets: how far a replica has been sent messages, and has confirmed them. */
+interface Progress {
+  sent: number;
+  sentAtMs: number;
+  confirmed: number;
+}
+
+export class Sequencer {
+  readonly ballot: Ballot;
+  readonly #peers: Peers;
+  /** This replica is among them. */
+  readonly #replicas = new Map<ReplicaId, Progress>();
+  /** By process: the last batch that was passed on. A batch may come twice. */
+  readonly #numbers = new Map<number, number>();
+  readonly #waiting = new Map<ReplicaId, MessageBatch>();
+  #offset = 0;
+
+  constructor(ballot: Ballot, replicas: Iterable<ReplicaId>, peers: Peers) {
+    this.ballot = ballot;
+    this.#peers = peers;
+    for (const id of replicas) this.linkUp(id);
+  }
+
+  linkUp(id: ReplicaId): void {
+    const offset = this.#offset;
+    this.#replicas.set(id, { sent: offset, sentAtMs: 0, confirmed: offset });
+    if (offset === 0) return;
+    // An empty batch shows the peer whether it has missed any.
+    this.#peers.send(id, {
+      kind: 'published',
+      ballot: this.ballot,
+      slot: 0,
+      offset,
+      process: 0,
+      number: 0,
+      messages: [],
+    });
+  }
+
+  linkDown(id: ReplicaId): void {
+    this.#replicas.delete(id);
+  }
+
+  offer(from: ReplicaId, batch: MessageBatch): void {
+    if (batch.number > (this.#numbers.get(batch.process) ?? 0)) this.#waiting.set(from, batch);
+  }
+
+  confirm(id: ReplicaId, offset: number): void {
+    const progress = this.#replicas.get(id);
+    if (progress === undefined) return;
+    progress.confirmed = Math.max(progress.confirmed, offset);
+    if (progress.sent < this.#offset && hasRoom(progress)) this.linkUp(id);
+  }
+
+  /** `slot` is the last one proposed. */
+  passOn(slot: Slot): void {
+    if (this.#waiting.size === 0) return;
+    const nowMs = this.#peers.nowMs();
+    for (const [from, batch] of this.#waiting) {
+      if (this.#replicas.values().some((each) => !hasRoom(each) && nowMs - each.sentAtMs < SLOW_PEER_MS))
+        return;
+      this.#waiting.delete(from);
+      this.#numbers.set(batch.process, batch.number);
+      const published: Published = { ...batch, kind: 'published', slot, offset: this.#offset };
+      this.#offset += listBytes(published);
+      for (const [id, progress] of this.#replicas) {
+        if (!hasRoom(progress)) continue;
+        progress.sent = this.#offset;
+        progress.sentAtMs = nowMs;
+        // What has not left is never confirmed.
+        if (!this.#peers.send(id, published)) progress.confirmed = this.#offset;
+      }
+    }
+  }
+
+  /** The leadership has ended: what waits may go to the next leader. */
+  decline(): void {
+    if (this.#waiting.size === 0) return;
+    for (const [from, { process, number }] of this.#waiting)
+      this.#peers.send(from, { kind: 'publishDeclined', process, number });
+    this.#waiting.clear();
+  }
+}
+
+function hasRoom({ sent, confirmed }: Progress): boolean {
+  return sent - confirmed < UNCONFIRMED_BYTES_MAX;
+}

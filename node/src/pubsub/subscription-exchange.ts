@@ -1,0 +1,156 @@
+/**
+ * Each replica tells every peer how many of its clients have which subscription, so that any replica can count for the whole cluster. One frame
+ * at a time is under way to a peer, with what has changed. What a peer has reported ends with its link, and a new link begins with everything.
+ */
+import {
+  ELEMENT_BYTES,
+  type SubscriberCount,
+  SUBSCRIPTION_KINDS,
+  type SubscriptionKind,
+} from '../codec/pubsub-message.ts';
+import type { ReplicaId } from '../paxos/ballot.ts';
+import { FRAME_LIST_BYTES, REPEAT_MS, SLOW_PEER_MS } from './limits.ts';
+import type { Peers } from './peers.ts';
+import type { Subscriptions } from './subscriptions.ts';
+
+interface Report {
+  readonly number: number;
+  readonly counts: readonly SubscriberCount[];
+  /** With it the peer knows of all changes up to this one. */
+  readonly through: number;
+  readonly madeAtMs: number;
+  sentAtMs: number;
+}
+
+class Peer {
+  /** Both by `idOf`. */
+  readonly unreported = new Map<string, SubscriberCount>();
+  readonly heard = new Map<string, SubscriberCount>();
+  heardNumber = 0;
+  underWay: Report | undefined;
+  confirmed = 0;
+}
+
+export class SubscriptionExchange {
+  readonly #subscriptions: Subscriptions;
+  readonly #links: Peers;
+  readonly #peers = new Map<ReplicaId, Peer>();
+  #changes = 0;
+  #reports = 0;
+  #isDue = false;
+  readonly #waiting: { readonly change: number; readonly sinceMs: number; readonly done: () => void }[] = [];
+
+  constructor(subscriptions: Subscriptions, links: Peers) {
+    this.#subscriptions = subscriptions;
+    this.#links = links;
+  }
+
+  linkUp(id: ReplicaId): void {
+    this.linkDown(id);
+    const peer = new Peer();
+    this.#peers.set(id, peer);
+    for (const kind of SUBSCRIPTION_KINDS) {
+      for (const name of this.#subscriptions.names(kind)) {
+        if (this.#subscriptions.local(kind, name).size > 0) this.#note(peer, kind, name);
+      }
+    }
+  }
+
+  linkDown(id: ReplicaId): void {
+    for (const { kind, name, count } of this.#peers.get(id)?.heard.values() ?? []) {
+      this.#subscriptions.changeRemote(kind, name, -count);
+    }
+    this.#peers.delete(id);
+  }
+
+  /** A client of this replica has subscribed or unsubscribed. */
+  changed(kind: SubscriptionKind, name: string): void {
+    this.#changes += 1;
+    for (const peer of this.#peers.values()) this.#note(peer, kind, name);
+    this.#links.wake();
+  }
+
+  /** Calls `done` when all connected peers know of the changes so far, or are too slow. */
+  whenKnown(done: () => void): void {
+    const sinceMs = this.#links.nowMs();
+    if (this.#isKnown(this.#changes, sinceMs)) done();
+    else this.#waiting.push({ change: this.#changes, sinceMs, done });
+  }
+
+  /** A peer that has a client with this subscription. */
+  peerWith(kind: SubscriptionKind, name: string): ReplicaId | undefined {
+    for (const [id, { heard }] of this.#peers) if (heard.has(idOf(kind, name))) return id;
+    return undefined;
+  }
+
+  hear(id: ReplicaId, number: number, counts: readonly SubscriberCount[]): void {
+    const peer = this.#peers.get(id);
+    if (peer === undefined) return;
+    this.#links.send(id, { kind: 'subscriptionsAck', number });
+    if (number <= peer.heardNumber) return;
+    peer.heardNumber = number;
+    for (const each of counts) {
+      const key = idOf(each.kind, each.name);
+      this.#subscriptions.changeRemote(each.kind, each.name, each.count - (peer.heard.get(key)?.count ?? 0));
+      if (each.count === 0) peer.heard.delete(key);
+      else peer.heard.set(key, each);
+    }
+  }
+
+  confirm(id: ReplicaId, number: number): void {
+    const peer = this.#peers.get(id);
+    if (peer?.underWay?.number !== number) return;
+    peer.confirmed = peer.underWay.through;
+    peer.underWay = undefined;
+  }
+
+  /** In each turn. */
+  work(): void {
+    if (!this.#isDue) return;
+    const nowMs = this.#links.nowMs();
+    this.#isDue = false;
+    for (const [id, peer] of this.#peers) {
+      if (peer.unreported.size > 0) peer.underWay ??= this.#nextReport(peer, nowMs);
+      const report = peer.underWay;
+      if (report === undefined) continue;
+      this.#isDue = true;
+      if (nowMs - report.sentAtMs < REPEAT_MS) continue;
+      report.sentAtMs = nowMs;
+      this.#links.send(id, { kind: 'subscriptions', number: report.number, counts: report.counts });
+    }
+    const left = this.#waiting.findIndex(
+      ({ change, sinceMs }) => nowMs - sinceMs < SLOW_PEER_MS && !this.#isKnown(change, nowMs),
+    );
+    for (const { done } of this.#waiting.splice(0, left < 0 ? this.#waiting.length : left)) done();
+  }
+
+  #note(peer: Peer, kind: SubscriptionKind, name: string): void {
+    peer.unreported.set(idOf(kind, name), { kind, name, count: this.#subscriptions.local(kind, name).size });
+    this.#isDue = true;
+  }
+
+  #isKnown(change: number, nowMs: number): boolean {
+    return this.#peers.values().every(({ confirmed, underWay, unreported }) => {
+      if (confirmed >= change) return true;
+      return underWay === undefined ? unreported.size === 0 : nowMs - underWay.madeAtMs >= SLOW_PEER_MS;
+    });
+  }
+
+  #nextReport({ unreported, confirmed }: Peer, nowMs: number): Report {
+    const counts: SubscriberCount[] = [];
+    let bytes = 0;
+    for (const [key, count] of unreported) {
+      if (bytes >= FRAME_LIST_BYTES) break;
+      unreported.delete(key);
+      counts.push(count);
+      bytes += ELEMENT_BYTES + count.name.length;
+    }
+    this.#reports += 1;
+    const through = unreported.size === 0 ? this.#changes : confirmed;
+    return { number: this.#reports, counts, through, madeAtMs: nowMs, sentAtMs: Number.NEGATIVE_INFINITY };
+  }
+}
+
+function idOf(kind: SubscriptionKind, name: string): string {
+  return `${kind} ${name}`;
+}

@@ -1,0 +1,124 @@
+/** Who has subscribed to what: the clients of this replica, and how many clients of each peer. */
+import type { SubscriptionKind } from '../codec/pubsub-message.ts';
+import type { ChannelMessage } from '../kv/effects.ts';
+import { Glob } from '../kv/glob.ts';
+import { MATCH_STEPS_MAX } from '../kv/limits.ts';
+
+/** Called in the middle of the replica's work: it must not call the replica. */
+export interface Subscriber {
+  /** `pattern` is the one that has matched, if any. */
+  receive(message: ChannelMessage, pattern: string | undefined): void;
+  /** Client-side caching: these keys have changed; null stands for every key. */
+  invalidate(keys: readonly string[] | null): void;
+  /** This replica has missed messages. */
+  missedMessages(): void;
+}
+
+interface Topic {
+  /** Undefined until a client of this replica subscribes. */
+  local: Set<Subscriber> | undefined;
+  remote: number;
+  readonly glob: Glob | undefined;
+}
+
+const NONE: ReadonlySet<Subscriber> = new Set();
+
+export class Subscriptions {
+  /** Subscriptions of this replica's clients. */
+  readonly localCounts: Record<SubscriptionKind, number> = { channel: 0, pattern: 0, shard: 0, redirect: 0 };
+  readonly #topics: Readonly<Record<SubscriptionKind, Map<string, Topic>>> = {
+    channel: new Map(),
+    pattern: new Map(),
+    shard: new Map(),
+    redirect: new Map(),
+  };
+
+  /** The subscriber does not have this subscription yet. */
+  add(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
+    (this.#topic(kind, name).local ??= new Set()).add(subscriber);
+    this.localCounts[kind] += 1;
+  }
+
+  /** The subscriber has this subscription. */
+  remove(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
+    this.#topic(kind, name).local?.delete(subscriber);
+    this.localCounts[kind] -= 1;
+    this.#forgetIfUnused(kind, name);
+  }
+
+  changeRemote(kind: SubscriptionKind, name: string, change: number): void {
+    this.#topic(kind, name).remote += change;
+    this.#forgetIfUnused(kind, name);
+  }
+
+  local(kind: SubscriptionKind, name: string): ReadonlySet<Subscriber> {
+    return this.#topics[kind].get(name)?.local ?? NONE;
+  }
+
+  /** The clients of this replica with a subscription of one of these kinds. */
+  allLocal(kinds: readonly SubscriptionKind[]): Set<Subscriber> {
+    const topics = kinds.flatMap((kind) => Array.from(this.#topics[kind].values()));
+    return new Set(topics.flatMap(({ local }) => Array.from(local ?? NONE)));
+  }
+
+  /** Those with a subscriber anywhere in the cluster. */
+  names(kind: SubscriptionKind): string[] {
+    return [...this.#topics[kind].keys()];
+  }
+
+  nameCount(kind: SubscriptionKind): number {
+    return this.#topics[kind].size;
+  }
+
+  /** Subscribers in the whole cluster. */
+  count(kind: SubscriptionKind, name: string): number {
+    return countOf(this.#topics[kind].get(name));
+  }
+
+  /** What `PUBLISH` replies: subscriptions in the whole cluster that the message matches. */
+  receivers({ isSharded, channel }: ChannelMessage): number {
+    if (isSharded) return this.count('shard', channel);
+    let count = this.count('channel', channel);
+    for (const topic of this.#topics.pattern.values()) {
+      if (matches(topic.glob as Glob, channel)) count += countOf(topic);
+    }
+    return count;
+  }
+
+  /** Gives a message to this replica's subscribers; returns to how many. */
+  deliver(message: ChannelMessage): number {
+    const direct = this.local(message.isSharded ? 'shard' : 'channel', message.channel);
+    let count = direct.size;
+    for (const subscriber of direct) subscriber.receive(message, undefined);
+    if (message.isSharded || this.localCounts.pattern === 0) return count;
+    for (const [pattern, { local, glob }] of this.#topics.pattern) {
+      if (local === undefined || !matches(glob as Glob, message.channel)) continue;
+      count += local.size;
+      for (const subscriber of local) subscriber.receive(message, pattern);
+    }
+    return count;
+  }
+
+  #topic(kind: SubscriptionKind, name: string): Topic {
+    let topic = this.#topics[kind].get(name);
+    if (topic === undefined) {
+      topic = { local: undefined, remote: 0, glob: kind === 'pattern' ? new Glob(name) : undefined };
+      this.#topics[kind].set(name, topic);
+    }
+    return topic;
+  }
+
+  #forgetIfUnused(kind: SubscriptionKind, name: string): void {
+    if (this.count(kind, name) === 0) this.#topics[kind].delete(name);
+  }
+}
+
+function countOf(topic: Topic | undefined): number {
+  return topic === undefined ? 0 : topic.remote + (topic.local?.size ?? 0);
+}
+
+/** A comparison that takes too many steps is no match. */
+export function matches(glob: Glob, channel: string): boolean {
+  glob.stepsMax = glob.steps + MATCH_STEPS_MAX;
+  return glob.matches(channel) && !glob.isSpent;
+}

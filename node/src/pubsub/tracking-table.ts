@@ -1,0 +1,181 @@
+/**
+ * Which client of this replica may have which key in its cache. A key enters in the same call that answers its read, and leaves with an
+ * invalidation: when it changes, when the table is full, or when this replica can't tell any more whether it has changed.
+ */
+import type { Effect } from '../kv/effects.ts';
+import { CUT_OFF_MS, ENTRY_BYTES, TRACKED_BYTES_MAX } from './limits.ts';
+
+export interface Cache {
+  /** Null stands for every key. */
+  invalidate(keys: readonly string[] | null): void;
+}
+
+/** A read that takes several turns, and answers with the state at its beginning. */
+export interface LongRead {
+  readonly keys: ReadonlySet<string>;
+  hasChanged: boolean;
+}
+
+interface Interest {
+  readonly keys: Set<string>;
+  readonly prefixes: string[];
+}
+
+export class TrackingTable {
+  readonly longReads = new Set<LongRead>();
+  /** `NOLOOP`: this client is not told of the changes of the present command, which is its own. */
+  author: Cache | undefined;
+  /** Since the start, counted for each client. */
+  invalidations = 0;
+  /** A lower one takes effect at the end of the command that has set it. */
+  keysMax = Number.POSITIVE_INFINITY;
+  readonly #interests = new Map<Cache, Interest>();
+  /** The oldest first. */
+  readonly #byKey = new Map<string, Set<Cache>>();
+  readonly #byPrefix = new Map<string, Set<Cache>>();
+  readonly #clientsChanged: () => void;
+  #bytes = 0;
+  #items = 0;
+  #isCutOff = false;
+
+  constructor(clientsChanged: () => void) {
+    this.#clientsChanged = clientsChanged;
+  }
+
+  get clients(): number {
+    return this.#interests.size;
+  }
+
+  get keys(): number {
+    return this.#byKey.size;
+  }
+
+  /** Keys, counted for each client. */
+  get items(): number {
+    return this.#items;
+  }
+
+  get prefixes(): number {
+    return this.#byPrefix.size;
+  }
+
+  /** Whatever a client reads now may be out of date, and no invalidation would come. */
+  get isCutOff(): boolean {
+    return this.#isCutOff;
+  }
+
+  /** Begins to track for a client, or adds prefixes: it is told of every key with one of them. */
+  open(cache: Cache, prefixes: readonly string[]): void {
+    const interest = this.#interests.get(cache) ?? { keys: new Set<string>(), prefixes: [] };
+    this.#interests.set(cache, interest);
+    interest.prefixes.push(...prefixes);
+    for (const prefix of prefixes) addTo(this.#byPrefix, prefix, cache);
+    this.#clientsChanged();
+  }
+
+  close(cache: Cache): void {
+    for (const key of this.#interests.get(cache)?.keys ?? []) this.#forget(cache, key);
+    for (const prefix of this.prefixesOf(cache)) removeFrom(this.#byPrefix, prefix, cache);
+    this.#interests.delete(cache);
+    this.#clientsChanged();
+  }
+
+  prefixesOf(cache: Cache): readonly string[] {
+    return this.#interests.get(cache)?.prefixes ?? [];
+  }
+
+  /** The client has got the present value of the key. */
+  remember(cache: Cache, key: string): void {
+    const keys = this.#interests.get(cache)?.keys;
+    if (keys === undefined || keys.has(key)) return;
+    keys.add(key);
+    addTo(this.#byKey, key, cache);
+    this.#bytes += ENTRY_BYTES + key.length;
+    this.#items += 1;
+    this.#evict();
+  }
+
+  #evict(): void {
+    if (this.#fits(1)) return;
+    // Many at once: finding the first entry of a map takes as long as there are deleted ones before it.
+    for (const oldest of this.#byKey.keys()) {
+      if (this.#fits(0.99)) break;
+      this.#invalidateKey(oldest, undefined);
+    }
+  }
+
+  #fits(share: number): boolean {
+    return this.#bytes <= TRACKED_BYTES_MAX * share && this.keys <= Math.ceil(this.keysMax * share);
+  }
+
+  /** Of one command of the log. */
+  takeEffects(effects: readonly Effect[]): void {
+    const { author } = this;
+    this.author = undefined;
+    if (this.#interests.size === 0) return;
+    this.#evict();
+    const changed = new Set<string>();
+    for (const effect of effects) {
+      if (effect.kind === 'cleared') this.invalidateAll();
+      else if ('key' in effect) changed.add(effect.key);
+    }
+    for (const key of changed) {
+      this.#invalidateKey(key, author);
+      for (const read of this.longReads) read.hasChanged ||= read.keys.has(key);
+    }
+    for (const [prefix, caches] of this.#byPrefix) {
+      const keys = [...changed].filter((key) => key.startsWith(prefix));
+      if (keys.length === 0) continue;
+      for (const cache of caches) if (cache !== author) this.#tell(cache, keys);
+    }
+  }
+
+  invalidateAll(): void {
+    this.#byKey.clear();
+    this.#bytes = 0;
+    this.#items = 0;
+    for (const read of this.longReads) read.hasChanged = true;
+    for (const [cache, { keys }] of this.#interests) {
+      keys.clear();
+      this.#tell(cache, null);
+    }
+  }
+
+  /** With each tick: how long ago this replica was last known to be up to date. */
+  noteStaleness(ageMs: number): void {
+    const wasCutOff = this.#isCutOff;
+    this.#isCutOff = ageMs > CUT_OFF_MS;
+    if (this.#isCutOff && !wasCutOff) this.invalidateAll();
+  }
+
+  /** The author keeps the key, since it may cache what it has written. */
+  #invalidateKey(key: string, author: Cache | undefined): void {
+    for (const cache of this.#byKey.get(key) ?? []) {
+      if (cache === author) continue;
+      this.#forget(cache, key);
+      this.#tell(cache, [key]);
+    }
+  }
+
+  #forget(cache: Cache, key: string): void {
+    this.#interests.get(cache)?.keys.delete(key);
+    removeFrom(this.#byKey, key, cache);
+    this.#bytes -= ENTRY_BYTES + key.length;
+    this.#items -= 1;
+  }
+
+  #tell(cache: Cache, keys: readonly string[] | null): void {
+    this.invalidations += 1;
+    cache.invalidate(keys);
+  }
+}
+
+function addTo(index: Map<string, Set<Cache>>, name: string, cache: Cache): void {
+  index.set(name, (index.get(name) ?? new Set<Cache>()).add(cache));
+}
+
+function removeFrom(index: Map<string, Set<Cache>>, name: string, cache: Cache): void {
+  const caches = index.get(name);
+  caches?.delete(cache);
+  if (caches?.size === 0) index.delete(name);
+}
