@@ -17,7 +17,7 @@ import { test } from 'node:test';
 import { freePortBase } from '../node/local/free-ports.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { flipBit } from './testing/flip-bit.ts';
-import { jsonOf, paxosctl, paxosctlAt, succeeded } from './testing/paxosctl.ts';
+import { addressesFor, jsonOf, paxosctl, paxosctlAt, succeeded } from './testing/paxosctl.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { temporaryDirectory } from '../node/src/storage/testing/temporary-directory.ts';
 
@@ -39,13 +39,6 @@ function fingerprint(directory: string): string[] {
       const bytes = readFileSync(path.join(directory, name));
       return `${name} ${bytes.length} ${createHash('sha256').update(bytes).digest('hex')}`;
     });
-}
-
-function addressesFor(portBase: number, replicas: number): string[] {
-  return Array.from({ length: replicas }, (_, index) => [
-    '--address',
-    `127.0.0.1:${portBase + 1_000 + index}`,
-  ]).flat();
 }
 
 async function writeKeys(cluster: RealCluster, count: number): Promise<void> {

@@ -3,11 +3,13 @@ import { problemText } from './live.js';
 import { authorization } from './session.js';
 
 /** @import {KeyTerms} from '../src/admin/console/key-access.ts' */
-/** @typedef {{key: string, revision: number}} ListedKey */
+/** @import {CollectionPage} from '../src/http/collection-page.ts' */
+/** @typedef {{key: string, revision: number, type?: CollectionPage['type']}} ListedKey */
 /** @typedef {{keys: ListedKey[], next: string | undefined, revision: number}} KeyPage */
 /** @typedef {{bytes: Uint8Array<ArrayBuffer>, isCut: boolean, revision: string, expiresAtMs: number | undefined}} Value */
 
 const PAGE_KEYS = 20;
+const PAGE_ELEMENTS = 50;
 /** What is shown of a value; the rest is not fetched. */
 const VALUE_BYTES_SHOWN_MAX = 64 * 1024;
 
@@ -28,23 +30,24 @@ export class KeyStore {
   async page(prefix, after, stale) {
     const query = `prefix=${encoded(prefix)}&after=${encoded(after)}&limit=${PAGE_KEYS}${stale ? '&consistency=stale' : ''}`;
     const response = await this.#ask(`keys/?${query}`);
-    /** @type {{revision: number, items: {key: string, keyEncoding?: string, revision: number}[], next?: string}} */
+    /** @type {{revision: number, items: ListedKey[], next?: string}} */
     const { items, next, revision } = await response.json();
-    const keys = items.map((item) => ({
-      key: item.keyEncoding === 'base64' ? atob(item.key) : bytesOf(item.key),
-      revision: item.revision,
-    }));
+    const keys = items.map((item) => ({ ...item, key: bytesIn(item, 'key') }));
     return { keys, next: next === undefined ? undefined : keys.at(-1)?.key, revision };
   }
 
   /**
-   * Undefined when there is no such key.
-   * @param {string} key @param {boolean} stale
-   * @returns {Promise<Value | undefined>}
+   * A string, or the page of a collection at the cursor. Undefined when there is no such key.
+   * @param {string} key @param {boolean} stale @param {string} [cursor]
+   * @returns {Promise<Value | CollectionPage | undefined>}
    */
-  async value(key, stale) {
-    const response = await this.#ask(addressOf(key, stale ? 'consistency=stale' : ''), {}, [404]);
+  async value(key, stale, cursor = '0') {
+    const response = await this.#ask(addressOf(key, stale ? 'consistency=stale' : ''), {}, [404, 409]);
     if (response.status === 404) return undefined;
+    if (response.status === 409) {
+      const query = `elements=true&limit=${PAGE_ELEMENTS}&cursor=${cursor}${stale ? '&consistency=stale' : ''}`;
+      return await (await this.#ask(addressOf(key, query))).json();
+    }
     const { bytes, isCut } = await beginningOf(response);
     const expiry = response.headers.get('PaxosKV-Expires-At');
     return {
@@ -129,6 +132,12 @@ function encoded(bytes) {
     /[^A-Za-z0-9._~-]/g,
     (byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, '0').toUpperCase()}`,
   );
+}
+
+/** The bytes of a member of an answer, one per character. @param {Readonly<Record<string, unknown>>} record @param {string} name */
+export function bytesIn(record, name) {
+  const text = String(record[name]);
+  return record[`${name}Encoding`] === 'base64' ? atob(text) : bytesOf(text);
 }
 
 /** The bytes of a text, one per character. @param {string} text */

@@ -1,8 +1,10 @@
-/** One key: its value as text or in hexadecimal digits, and, where the replica allows it, a way to change it. */
+/** One key: its value as text or in hexadecimal digits, or its elements, and, where the replica allows it, a way to change it. */
 import { hexOf, isEditable, isText, keyText, textOf } from './byte-text.js';
+import { collectionView, untilText } from './collection-view.js';
 import { make, setText } from './elements.js';
 import { size } from './numbers.js';
 
+/** @import {CollectionPage} from '../src/http/collection-page.ts' */
 /** @import {KeyStore, Value} from './key-store.js' */
 /** @typedef {{isStale: () => boolean, changed: () => unknown, failed: (error: unknown) => void}} Surroundings */
 
@@ -19,24 +21,47 @@ export class KeyValue {
     this.#surroundings = surroundings;
   }
 
-  /** @param {string} key one byte per character */
-  async open(key) {
+  /** @param {string} key one byte per character @param {readonly string[]} [cursors] see `collectionView` */
+  async open(key, cursors = []) {
     try {
-      this.#show(key, await this.#store.value(key, this.#surroundings.isStale()));
+      const value = await this.#store.value(key, this.#surroundings.isStale(), cursors.at(-1));
+      const isCollection = value !== undefined && 'elements' in value;
+      this.#show(key, isCollection ? this.#collection(key, value, cursors) : this.#string(key, value));
     } catch (error) {
       this.#surroundings.failed(error);
     }
   }
 
   /** @param {string} key @param {Value | undefined} value */
-  #show(key, value) {
-    const bytes = value?.bytes ?? new Uint8Array();
-    const facts = value === undefined ? 'There is no such key.' : factsOf(value);
-    const title = make('h3', { tabindex: '-1' }, keyText(key));
-    const parts = [title, make('p.quiet', {}, facts)];
-    if (value !== undefined) parts.push(...views(bytes));
+  #string(key, value) {
+    const parts = [make('p.quiet', {}, value === undefined ? 'There is no such key.' : factsOf(value))];
+    if (value !== undefined) parts.push(...views(value.bytes));
     if (this.writes && !(value?.isCut ?? false)) parts.push(...this.#editor(key, value));
-    this.element.replaceChildren(...parts);
+    return parts;
+  }
+
+  /** @param {string} key @param {CollectionPage} page @param {readonly string[]} cursors */
+  #collection(key, page, cursors) {
+    const parts = collectionView(page, cursors, (others) => void this.#turn(key, others));
+    if (!this.writes) return parts;
+    const note = make(
+      'p.quiet',
+      {},
+      'The console can delete this key. To change its elements, use a Redis client.',
+    );
+    return [...parts, note, make('div.row', {}, this.#deleteButton(key, String(page.revision)))];
+  }
+
+  /** The button that had the focus is gone afterwards. @param {string} key @param {readonly string[]} cursors */
+  async #turn(key, cursors) {
+    await this.open(key, cursors);
+    /** @type {HTMLElement | null} */ (this.element.querySelector('.elements'))?.focus();
+  }
+
+  /** @param {string} key @param {HTMLElement[]} parts */
+  #show(key, parts) {
+    const title = make('h3', { tabindex: '-1' }, keyText(key));
+    this.element.replaceChildren(title, ...parts);
     this.element.hidden = false;
     this.#bringIntoView(title);
   }
@@ -67,11 +92,8 @@ export class KeyValue {
       const bytes = new TextEncoder().encode(area.value);
       void this.#change(key, () => this.#store.put(key, bytes, { revision, expiresAtMs }));
     });
-    const remove = make('button', { type: 'button' }, 'Delete');
+    const remove = this.#deleteButton(key, revision);
     remove.hidden = value === undefined;
-    remove.addEventListener('click', () => {
-      if (confirm(`Delete ${keyText(key)}?`)) void this.#change(key, () => this.#store.delete(key, revision));
-    });
     const isNew = value === undefined;
     const title = make(
       'summary',
@@ -79,6 +101,15 @@ export class KeyValue {
       isNew ? 'Create it' : isKept ? 'Change it' : 'Put text in its place, or delete it',
     );
     return [make('details', isNew ? { open: '' } : {}, title, area, make('div.row', {}, save, remove))];
+  }
+
+  /** @param {string} key @param {string} revision */
+  #deleteButton(key, revision) {
+    const remove = make('button', { type: 'button' }, 'Delete');
+    remove.addEventListener('click', () => {
+      if (confirm(`Delete ${keyText(key)}?`)) void this.#change(key, () => this.#store.delete(key, revision));
+    });
+    return remove;
   }
 
   /** @param {string} key @param {() => Promise<void>} change */
@@ -96,8 +127,7 @@ export class KeyValue {
 /** @param {Value} value */
 function factsOf({ bytes, isCut, revision, expiresAtMs }) {
   const length = isCut ? `the first ${size(bytes.length)} of more` : size(bytes.length);
-  const expiry = expiresAtMs === undefined ? '' : `, until ${new Date(expiresAtMs).toLocaleString()}`;
-  return `${length}, revision ${revision}${expiry}`;
+  return [length, `revision ${revision}`, ...untilText(expiresAtMs)].join(', ');
 }
 
 /** @param {Uint8Array} bytes */

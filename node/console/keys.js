@@ -1,6 +1,7 @@
 /** Lists keys by prefix, page by page. Sends no request before the user does. */
 import { byId, make, setHidden, setText } from './elements.js';
 import { keyText } from './byte-text.js';
+import { TYPE_NAMES } from './collection-view.js';
 import { bytesOf, KeyStore, Unauthorized } from './key-store.js';
 import { KeyValue } from './key-value.js';
 import { grouped } from './numbers.js';
@@ -128,12 +129,12 @@ export class Keys {
   }
 
   /** @param {ListedKey} listed */
-  #row({ key, revision }) {
+  #row({ key, revision, type }) {
     const open = make(
       'button',
       { type: 'button' },
       make('span', {}, keyText(key)),
-      make('small', {}, `revision ${grouped(revision)}`),
+      make('small', {}, `${type === undefined ? 'string' : TYPE_NAMES[type]}, revision ${grouped(revision)}`),
     );
     open.addEventListener('click', () => {
       for (const other of this.#list.querySelectorAll('[aria-current]'))

@@ -11,7 +11,7 @@ async function* pieces(bytes: Buffer, length: number): AsyncGenerator<Buffer> {
 async function read(content: string | Buffer, length = 7): Promise<string[]> {
   const found: string[] = [];
   for await (const { line, key, value } of importedKeys(pieces(Buffer.from(content as string), length))) {
-    found.push(`${line} ${key}=${value.latin1Slice()}`);
+    found.push(`${line} ${key}=${typeof value === 'string' ? value : value.type}`);
   }
   return found;
 }
@@ -37,6 +37,17 @@ test('what can not be read is refused by line and reason', async () => {
     ['{"key":"a","value":"1","ttl":3}', /unknown field, "ttl"/],
     ['{"key":"a","value":"?","valueEncoding":"base64"}', /must be base64/],
     ['{"key":"a","value":"","expiresAtMs":"soon"}', /"expiresAtMs" must be milliseconds since 1970/],
+    ['{"key":"a","type":"tree"}', /"type" must be one of list, .*: it is "tree"/],
+    ['{"key":"a","type":"zset","elements":[{"member":"m"}]}', /"elements\[0\].score" must be a number/],
+    [
+      '{"key":"a","type":"set","elements":[{"member":"m","score":1}]}',
+      /unknown field, "elements\[0\].score"/,
+    ],
+    ['{"key":"a","type":"set","elements":[],"more":true}', /line 1 .*the export is incomplete/],
+    [
+      `{"key":"a","type":"set","elements":[],"more":true}\n${good}`,
+      /line 2 .*key and type of the line before/,
+    ],
   ];
   for (const [content, reason] of cases) await assert.rejects(read(content), reason);
 });

@@ -13,3 +13,13 @@ export function bytesIn(record: Readonly<Record<string, unknown>>, name: string)
   if (typeof text !== 'string') return undefined;
   return Buffer.from(text, record[`${name}Encoding`] === 'base64' ? 'base64' : 'utf8');
 }
+
+/** Control characters and line separators. */
+const UNPRINTABLE = /[\p{Cc}\u2028\u2029]/u;
+
+/** Such a member on one line, without tabs: as it is where that is unambiguous, else as a JSON string or as `base64:…`. */
+export function printable(record: Readonly<Record<string, unknown>>, name: string): string {
+  const text = String(record[name]);
+  if (record[`${name}Encoding`] === 'base64') return `base64:${text}`;
+  return UNPRINTABLE.test(text) || /^(?:"|base64:|$)/.test(text) ? JSON.stringify(text) : text;
+}

@@ -1,10 +1,10 @@
 /** Clients that send one request after the other, for `paxosctl load`: over RESP or over HTTP. */
-import { connect, type Socket } from 'node:net';
-import { connect as connectSecurely } from 'node:tls';
 import { percentEncode } from '../src/http/percent-encoding.ts';
+import { ErrorReply } from '../src/kv/reply.ts';
 import type { ClientEndpoint } from './client-endpoint.ts';
 import type { Connections } from './connections.ts';
 import { CommandFailure } from './failure.ts';
+import { RedisConnection } from './redis-connection.ts';
 
 /**
  * What became of a request. `notDone`: surely not carried out. `unknown`: it may have been. `value` is what a read found.
@@ -76,15 +76,10 @@ class HttpClient implements LoadClient {
 }
 
 class RespClient implements LoadClient {
-  readonly #connections: Connections;
-  readonly #place: ClientEndpoint;
-  #socket: Socket | undefined;
-  #received = '';
-  #settle: ((reply: string | undefined) => void) | undefined;
+  readonly #connection: RedisConnection;
 
   constructor(connections: Connections, place: ClientEndpoint) {
-    this.#connections = connections;
-    this.#place = place;
+    this.#connection = new RedisConnection(connections, place);
   }
 
   get(key: string): Promise<LoadOutcome> {
@@ -100,85 +95,17 @@ class RespClient implements LoadClient {
   }
 
   close(): void {
-    this.#socket?.destroy();
+    this.#connection.close();
   }
 
   async #ask(...words: readonly string[]): Promise<LoadOutcome> {
-    if (this.#socket === undefined) {
-      const failure = await this.#connect();
-      if (failure !== undefined) return { kind: 'notDone', reason: failure };
-    }
-    return outcomeOf(await this.#send(words));
-  }
-
-  /** Answers with why there is no connection; undefined when there is one. */
-  async #connect(): Promise<string | undefined> {
-    const { host, redisPort } = this.#place.addresses;
-    const isSecure = this.#place.http.startsWith('https:');
-    const socket = isSecure
-      ? connectSecurely({ host, port: redisPort, ...this.#connections.tls })
-      : connect({ host, port: redisPort });
-    socket.setNoDelay(true);
-    socket.setTimeout(this.#connections.timeoutMs, () => socket.destroy());
-    const isConnected = await new Promise<boolean>((resolve) => {
-      socket.once(isSecure ? 'secureConnect' : 'connect', () => resolve(true));
-      socket.once('close', () => resolve(false));
-      // The close that follows says it all.
-      socket.on('error', () => undefined);
-    });
-    if (!isConnected) return 'no connection';
-    this.#socket = socket;
-    this.#received = '';
-    socket.on('data', (chunk: Buffer) => this.#take(chunk));
-    socket.once('close', () => {
-      this.#socket = undefined;
-      this.#answer(undefined);
-    });
-    const password = this.#connections.secretFor('client');
-    if (password === undefined) return undefined;
-    const reply = await this.#send(['AUTH', password]);
-    if (reply === '+OK') return undefined;
-    socket.destroy();
-    return 'the password is wrong';
-  }
-
-  async #send(words: readonly string[]): Promise<string | undefined> {
-    let request = `*${words.length}\r\n`;
-    for (const word of words) request += `$${word.length}\r\n${word}\r\n`;
-    return await new Promise((resolve) => {
-      this.#settle = resolve;
-      if (this.#socket === undefined) this.#answer(undefined);
-      else this.#socket.write(request, 'latin1');
-    });
-  }
-
-  #take(chunk: Buffer): void {
-    this.#received += chunk.latin1Slice();
-    const end = this.#received.indexOf('\r\n');
-    if (end < 0) return;
-    if (!this.#received.startsWith('$') || this.#received.startsWith('$-1')) {
-      return this.#answer(this.#received.slice(0, end));
-    }
-    const length = Number(this.#received.slice(1, end));
-    if (this.#received.length >= end + 2 + length + 2)
-      this.#answer(this.#received.slice(0, end + 2 + length));
-  }
-
-  #answer(reply: string | undefined): void {
-    this.#received = '';
-    const settle = this.#settle;
-    this.#settle = undefined;
-    settle?.(reply);
-  }
-}
-
-/** One request is out at a time, so what came is its answer; undefined when the connection broke. */
-function outcomeOf(reply: string | undefined): LoadOutcome {
-  if (reply === undefined) return { kind: 'unknown', reason: 'connection lost' };
-  if (reply.startsWith('-')) {
-    const word = reply.slice(1).split(' ')[0] ?? '';
+    const failure = await this.#connection.open();
+    if (failure !== undefined) return { kind: 'notDone', reason: failure };
+    const [reply] = (await this.#connection.send([words])) ?? [];
+    if (reply === undefined) return { kind: 'unknown', reason: 'connection lost' };
+    if (!(reply instanceof ErrorReply))
+      return { kind: 'ok', value: typeof reply === 'string' ? reply : undefined };
+    const [word = ''] = reply.message.split(' ');
     return { kind: word === 'UNKNOWNOUTCOME' ? 'unknown' : 'notDone', reason: word };
   }
-  if (!reply.startsWith('$') || reply.startsWith('$-1')) return { kind: 'ok', value: undefined };
-  return { kind: 'ok', value: reply.slice(reply.indexOf('\r\n') + 2) };
 }

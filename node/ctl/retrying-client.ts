@@ -10,8 +10,8 @@ import { failureOf, jsonObject, problemOf } from './problem.ts';
 /** Longer than an election or the restart of a cluster. */
 const RETRY_MS_MAX = 30_000;
 const PAUSE_MS = 200;
-/** The maximum of a listing. */
-const PAGE_KEYS = 1_000;
+/** The maximum of a page of keys or elements. */
+export const PAGE_ITEMS = 1_000;
 
 export interface ListedItem {
   readonly key: string;
@@ -23,6 +23,9 @@ export interface ListedItem {
   readonly valueEncoding?: string;
   readonly expiresAtMs?: number;
 }
+
+/** Returns a failure that is worth another attempt, and throws any other. */
+type Attempt<Result> = (place: ClientEndpoint) => Promise<Result | CommandFailure>;
 
 export class RetryingClient {
   readonly #connections: Connections;
@@ -38,10 +41,19 @@ export class RetryingClient {
 
   /** Throws `CommandFailure` when no replica answers for a while, or after Ctrl-C. */
   async ask(question: Question): Promise<Answer & { readonly endpoint: Endpoint }> {
+    return await this.repeat(async ({ http }) => {
+      const answer = await this.#connections.ask('client', http, { ...question, signal: this.#signal });
+      if (answer.status !== 503 && answer.status !== 504) return { ...answer, endpoint: http };
+      return failureOf(http, problemOf(answer.status, answer.body));
+    });
+  }
+
+  /** The same for a request to any port. */
+  async repeat<Result>(attempt: Attempt<Result>): Promise<Result> {
     const deadline = performance.now() + RETRY_MS_MAX;
     for (;;) {
       const endpoints = (this.#endpoints ??= clientEndpoints(this.#connections));
-      const answer = await this.#try(endpoints, question);
+      const answer = await this.#try(endpoints, attempt);
       if (!(answer instanceof CommandFailure)) return answer;
       if (this.#signal.aborted) throw new CommandFailure(EXIT.unknown, 'interrupted', 'run it again');
       if (performance.now() > deadline) throw answer;
@@ -54,16 +66,13 @@ export class RetryingClient {
     }
   }
 
-  async #try(
+  async #try<Result>(
     endpoints: Promise<readonly ClientEndpoint[]>,
-    question: Question,
-  ): Promise<(Answer & { readonly endpoint: Endpoint }) | CommandFailure> {
+    attempt: Attempt<Result>,
+  ): Promise<Result | CommandFailure> {
     try {
       const found = await endpoints;
-      const { http } = found[this.#failures % found.length] as ClientEndpoint;
-      const answer = await this.#connections.ask('client', http, { ...question, signal: this.#signal });
-      if (answer.status !== 503 && answer.status !== 504) return { ...answer, endpoint: http };
-      return failureOf(http, problemOf(answer.status, answer.body));
+      return await attempt(found[this.#failures % found.length] as ClientEndpoint);
     } catch (error) {
       if (error instanceof CommandFailure && error.exitCode === EXIT.unreachable) return error;
       throw error;
@@ -72,7 +81,7 @@ export class RetryingClient {
 
   /** Keys that begin with `prefix`, encoded for a URL, page by page in byte order; `content`: further parameters, `&values=true`. */
   async *pages(prefix: string, content = ''): AsyncGenerator<readonly ListedItem[]> {
-    let next: unknown = `/v1/kv?prefix=${prefix}&limit=${PAGE_KEYS}${content}`;
+    let next: unknown = `/v1/kv?prefix=${prefix}&limit=${PAGE_ITEMS}${content}`;
     while (typeof next === 'string') {
       const answer = await this.ask({ path: next });
       if (answer.status !== 200) throw failureOf(answer.endpoint, problemOf(answer.status, answer.body));

@@ -108,3 +108,11 @@ export function jsonOf(said: Said): unknown {
 function withoutOurs(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(environment).filter(([name]) => !name.startsWith('PAXOSCTL_')));
 }
+
+/** The options that give restored replicas the ports of a local cluster. */
+export function addressesFor(portBase: number, replicas: number): string[] {
+  return Array.from({ length: replicas }, (_, index) => [
+    '--address',
+    `127.0.0.1:${portBase + 1_000 + index}`,
+  ]).flat();
+}

@@ -1,19 +1,80 @@
 /** `paxosctl export`: writes keys, values and expiry times as JSON lines. */
 import { percentEncode } from '../../src/http/percent-encoding.ts';
+import type { CollectionPage } from '../../src/http/collection-page.ts';
+import { CollectionReader } from '../collection-reader.ts';
 import type { Command } from '../command.ts';
 import { EXIT, type ExitCode } from '../exit-code.ts';
+import { bytesIn, printable } from '../json-bytes.ts';
 import { BASE64, keyOf } from '../key-argument.ts';
 import { openTarget, requireTarget, STANDARD, tellBeside } from '../new-file.ts';
 import { type ListedItem, RetryingClient } from '../retrying-client.ts';
 import { Progress } from '../progress.ts';
+
+/** Collections whose first pages are read at the same time. Most have only one. */
+const READS_MAX = 32;
+/** Lines are written together, up to about this length. */
+const UNWRITTEN_CHARS_MAX = 1024 * 1024;
+
+class Exporter {
+  keys = 0;
+  /** See `CollectionReader.isTorn`. */
+  readonly torn: string[] = [];
+  readonly #server: RetryingClient;
+  readonly #write: (text: string) => Promise<void>;
+  #unwritten = '';
+
+  constructor(server: RetryingClient, write: (text: string) => Promise<void>) {
+    this.#server = server;
+    this.#write = write;
+  }
+
+  async add(items: readonly ListedItem[]): Promise<void> {
+    for (let start = 0; start < items.length; start += READS_MAX) {
+      const begun = items.slice(start, start + READS_MAX).map(async (item) => {
+        if (item.type === undefined) return { item };
+        const reader = new CollectionReader(
+          this.#server,
+          (bytesIn({ ...item }, 'key') as Buffer).latin1Slice(),
+        );
+        return { item, reader, first: await reader.next() };
+      });
+      for (const { item, reader, first } of await Promise.all(begun)) {
+        if (reader === undefined) this.#unwritten += lineOf(item);
+        else await this.#addCollection(item, reader, first);
+        if (reader === undefined || first !== undefined) this.keys += 1;
+      }
+    }
+    await this.#flush();
+  }
+
+  async #addCollection(
+    { key, keyEncoding }: ListedItem,
+    reader: CollectionReader,
+    first: CollectionPage | undefined,
+  ): Promise<void> {
+    for (let page = first; page !== undefined;) {
+      const { type, elements, stream, expiresAtMs } = page;
+      page = await reader.next();
+      const more = page === undefined ? undefined : true;
+      this.#unwritten += `${JSON.stringify({ key, keyEncoding, type, elements, stream, expiresAtMs, more })}\n`;
+      if (this.#unwritten.length > UNWRITTEN_CHARS_MAX) await this.#flush();
+    }
+    if (reader.isTorn) this.torn.push(printable({ key, keyEncoding }, 'key'));
+  }
+
+  async #flush(): Promise<void> {
+    if (this.#unwritten !== '') await this.#write(this.#unwritten);
+    this.#unwritten = '';
+  }
+}
 
 export const EXPORT: Command = {
   name: 'export',
   operands: [{ name: 'FILE', optional: true, isFile: true }],
   summary: 'Write keys, values and expiry times as JSON lines',
   notes:
-    'Writes strings to FILE or to standard output. Exits with 1 if there are keys with other types, which it leaves out. Reads up to 1000 keys at a time, so keys may differ in age; for a consistent copy, use backup.\n' +
-    'Format: {"key":…,"value":…}, with "expiresAtMs" if the key expires, and with "keyEncoding":"base64" or "valueEncoding":"base64" for bytes that are not UTF-8.',
+    'Writes keys of all types to FILE or to standard output. Reads up to 1000 keys or elements at a time, so they may differ in age; for a consistent copy, use backup. Exits with 1, and names the keys, if a change between two pages may have moved elements. Scripts, functions and users are not keys: only a backup has them.\n' +
+    'Format: {"key":…,"value":…}, with "expiresAtMs" if the key expires, and with "keyEncoding":"base64" or "valueEncoding":"base64" for bytes that are not UTF-8. A collection has "type" and "elements" as in the HTTP API, and "more":true if the next line continues it. Streams keep their groups and pending entries, but not consumers without pending entries, or pending entries that were deleted.',
   options: [{ name: 'prefix', value: 'PREFIX', help: 'export only the keys with this prefix' }, BASE64],
   async run({ operands: [file = STANDARD], line, output, connections, signal }): Promise<ExitCode> {
     requireTarget(file);
@@ -21,16 +82,11 @@ export const EXPORT: Command = {
     const server = new RetryingClient(connections, signal);
     const target = await openTarget(file);
     const progress = new Progress(output.streams, 'export');
-    let keys = 0;
-    /** Keys that hold collections, which have no line. */
-    let left = 0;
+    const exporter = new Exporter(server, (text) => target.write(Buffer.from(text)));
     try {
       for await (const items of server.pages(prefix, '&values=true&deadlines=true')) {
-        const strings = items.filter(({ type }) => type === undefined);
-        if (strings.length > 0) await target.write(Buffer.from(strings.map(lineOf).join('')));
-        keys += strings.length;
-        left += items.length - strings.length;
-        progress.show(undefined, `${keys} keys`);
+        await exporter.add(items);
+        progress.show(undefined, `${exporter.keys} keys`);
       }
       await target.finish();
     } catch (error) {
@@ -39,12 +95,13 @@ export const EXPORT: Command = {
     } finally {
       progress.end();
     }
-    if (left === 0) {
+    const { keys, torn } = exporter;
+    if (torn.length === 0) {
       tellBeside(output, file, { file, keys }, `exported ${keys} keys`);
       return EXIT.ok;
     }
-    const text = `exported ${keys} keys, and left out ${left} that hold lists, hashes or other collections: paxosctl backup copies all keys`;
-    tellBeside(output, file, { file, keys, left }, text);
+    const text = `exported ${keys} keys, but these changed while they were read, and may lack or repeat elements: ${torn.join(', ')}. Use paxosctl backup for a consistent copy`;
+    tellBeside(output, file, { file, keys, changed: torn }, text);
     return EXIT.no;
   },
 };

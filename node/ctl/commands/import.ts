@@ -1,12 +1,15 @@
 /** `paxosctl import`: sets the keys that `paxosctl export` has written. */
 import { createReadStream, statSync } from 'node:fs';
 import { InvalidInput } from '../../src/errors.ts';
+import { CollectionImporter, type ImportCounts } from '../collection-importer.ts';
+import type { Connections } from '../connections.ts';
 import type { Command, Invocation } from '../command.ts';
 import { EXIT, type ExitCode } from '../exit-code.ts';
 import { CommandFailure } from '../failure.ts';
 import { type ImportedKey, importedKeys } from '../import-lines.ts';
 import { keyAddress } from '../key-argument.ts';
 import { STANDARD } from '../new-file.ts';
+import { RedisSession } from '../redis-session.ts';
 import { RetryingClient } from '../retrying-client.ts';
 import { failureOf, problemOf } from '../problem.ts';
 import { Progress } from '../progress.ts';
@@ -17,22 +20,35 @@ const REQUESTS_MAX = 32;
 const REQUESTS_BYTES_MAX = 16 * 1024 * 1024;
 
 class Importer {
-  readonly counts = { created: 0, replaced: 0, skipped: 0, expired: 0 };
+  readonly counts: ImportCounts = { created: 0, replaced: 0, skipped: 0, expired: 0 };
   readonly #server: RetryingClient;
+  readonly #collections: CollectionImporter;
   readonly #replaces: boolean;
   /** By key, so that the last of two lines with the same key wins. */
   readonly #requests = new Map<string, Promise<void>>();
   #bytes = 0;
   #failure: unknown;
 
-  constructor(server: RetryingClient, replaces: boolean) {
-    this.#server = server;
+  constructor(connections: Connections, signal: AbortSignal, replaces: boolean) {
+    this.#server = new RetryingClient(connections, signal);
+    this.#collections = new CollectionImporter(
+      new RedisSession(connections, this.#server),
+      replaces,
+      this.counts,
+    );
     this.#replaces = replaces;
   }
 
   /** Resolves when there is room for more; rejects with the first failure. */
   async add(imported: ImportedKey): Promise<void> {
     const { key, value } = imported;
+    if (this.#collections.holds(key)) await this.#collections.flush();
+    if (typeof value !== 'string') {
+      await this.#requests.get(key);
+      this.#throwFailure();
+      await this.#collections.add(imported, value);
+      return;
+    }
     while (
       this.#requests.has(key) ||
       this.#requests.size >= REQUESTS_MAX ||
@@ -42,29 +58,36 @@ class Importer {
     }
     this.#throwFailure();
     this.#bytes += value.length;
-    this.#requests.set(key, this.#carryOut(imported));
+    this.#requests.set(key, this.#carryOut(imported, value));
   }
 
   async finish(): Promise<void> {
     await Promise.all(this.#requests.values());
     this.#throwFailure();
+    await this.#collections.flush();
+  }
+
+  /** Waits for open requests, so that they are counted. */
+  async close(): Promise<void> {
+    await Promise.all(this.#requests.values());
+    await this.#collections.close();
   }
 
   #throwFailure(): void {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  async #carryOut(imported: ImportedKey): Promise<void> {
+  async #carryOut(imported: ImportedKey, value: string): Promise<void> {
     try {
-      await this.#put(imported);
+      await this.#put(imported, value);
     } catch (error) {
       this.#failure ??= error;
     }
     this.#requests.delete(imported.key);
-    this.#bytes -= imported.value.length;
+    this.#bytes -= value.length;
   }
 
-  async #put({ line, key, value, expiresAtMs }: ImportedKey): Promise<void> {
+  async #put({ line, key, expiresAtMs }: ImportedKey, value: string): Promise<void> {
     if (expiresAtMs !== undefined && expiresAtMs <= Date.now()) {
       this.counts.expired += 1;
       return;
@@ -73,7 +96,7 @@ class Importer {
       method: 'PUT',
       path: keyAddress(key, expiresAtMs === undefined ? undefined : `expiresAtMs=${expiresAtMs}`),
       headers: this.#replaces ? {} : { 'If-None-Match': '*' },
-      body: value,
+      body: Buffer.from(value, 'latin1'),
     });
     if (status === 201) this.counts.created += 1;
     else if (status === 204) this.counts.replaced += 1;
@@ -90,7 +113,8 @@ export const IMPORT: Command = {
   operands: [{ name: 'FILE', optional: true, isFile: true }],
   summary: 'Set the keys that export has written',
   notes:
-    'Reads FILE or standard input. Checks all of a file before it sets the first key. Skips keys that have expired. After an interruption, run it again.',
+    'Reads FILE or standard input. Checks all of a file before it sets the first key. Skips keys that have expired. After an interruption, run it again.\n' +
+    'Collections need the Redis port. Each is built under a key paxosctl-import:… and renamed when it is complete; a killed import leaves such keys for an hour.',
   options: [
     {
       name: 'existing',
@@ -110,7 +134,7 @@ export const IMPORT: Command = {
     if (existing !== 'replace' && existing !== 'skip')
       throw new InvalidInput('--existing', existing, 'must be replace or skip');
     if (isRegularFile(file)) for await (const _ of importedKeys(createReadStream(file)));
-    const importer = new Importer(new RetryingClient(connections, signal), existing === 'replace');
+    const importer = new Importer(connections, signal, existing === 'replace');
     const { counts } = importer;
     const progress = new Progress(output.streams, 'import');
     const summary = (): string =>
@@ -121,10 +145,10 @@ export const IMPORT: Command = {
         progress.show(undefined, summary());
       }
       await importer.finish();
+      await importer.close();
     } catch (error) {
+      await importer.close();
       if (!(error instanceof CommandFailure)) throw error;
-      // Count the open requests, too, and report the first failure.
-      await importer.finish().catch(() => undefined);
       throw new CommandFailure(
         error.exitCode,
         `${error.message} (so far: ${summary()})`,

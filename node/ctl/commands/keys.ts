@@ -7,6 +7,7 @@ import { askClientEndpoint } from '../client-endpoint.ts';
 import type { Command, Invocation } from '../command.ts';
 import { EXIT, type ExitCode } from '../exit-code.ts';
 import { deletePrefix } from './del-prefix.ts';
+import { printCollection } from './get-collection.ts';
 import { bytesFields } from '../json-bytes.ts';
 import { BASE64, keyAddress, keyOf } from '../key-argument.ts';
 import { failureOf, problemOf } from '../problem.ts';
@@ -23,10 +24,14 @@ const FROM_INPUT = '-';
 export const GET: Command = {
   name: 'get',
   operands: [{ name: 'KEY' }],
-  summary: 'Print the value of a key',
-  notes: 'Prints the exact bytes. Exits with 1 if the key does not exist.',
-  options: [BASE64],
-  async run({ operands, line, connections, output, signal }: Invocation): Promise<ExitCode> {
+  summary: 'Print the value of a key, or the elements of a collection',
+  notes:
+    'Prints the exact bytes of a string. Exits with 1 if the key does not exist.\n' +
+    'Prints a collection with one element per line, its parts separated by tabs and quoted as in list; with --output json, one page of elements per line. Exits with 1 if a change between two pages may have moved elements.',
+  options: [{ name: 'limit', value: 'N', help: 'print at most N elements of a collection' }, BASE64],
+  async run(invocation: Invocation): Promise<ExitCode> {
+    const { operands, line, connections, output, signal } = invocation;
+    const limit = line.has('limit') ? line.integer('limit', 1, 2 ** 32) : Number.POSITIVE_INFINITY;
     const key = keyIn(line, operands);
     const answer = await askClientEndpoint(connections, { path: keyAddress(key), signal });
     if (answer.status === 404) {
@@ -36,6 +41,7 @@ export const GET: Command = {
       );
       return EXIT.no;
     }
+    if (answer.status === 409) return await printCollection(invocation, key, limit);
     if (answer.status !== 200) throw failureOf(answer.endpoint, problemOf(answer.status, answer.body));
     if (!output.json) {
       output.streams.out(answer.body);

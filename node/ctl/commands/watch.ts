@@ -173,7 +173,7 @@ export const WATCH: Command = {
   operands: [{ name: 'KEY' }],
   summary: 'Print the changes of a key, or of all keys with a prefix',
   notes:
-    'Runs until Ctrl-C. After a lost connection, continues where it was, at any replica that answers, and warns if it may have missed changes.',
+    'Runs until Ctrl-C. After a lost connection, continues where it was, at any replica that answers, and warns if it may have missed changes. Prints the type of a collection, not its elements.',
   options: [
     { name: 'prefix', help: 'KEY is a prefix; "" matches every key' },
     { name: 'from', value: 'REVISION', help: 'start with this revision (default: the next one)' },
@@ -211,6 +211,11 @@ function eventText(event: Readonly<Record<string, unknown>>): string {
   const text = (name: string): string => JSON.stringify(bytesIn(event, name)?.toString('utf8') ?? null);
   const previous = 'previous' in event ? ` (before: ${text('previous')})` : '';
   if (event['type'] === 'clear') return 'clear';
-  if (event['type'] === 'put') return `put ${text('key')} ${text('value')}${previous}`;
-  return `${String(event['type'])} ${text('key')}${previous}`;
+  const { type, valueType } = event;
+  if (typeof valueType === 'string') {
+    // The elements of a collection are not reported, neither the new nor the previous ones.
+    return `${String(type)} ${text('key')} (${valueType})${event['previous'] === null ? '' : previous}`;
+  }
+  if (type === 'put') return `put ${text('key')} ${text('value')}${previous}`;
+  return `${String(type)} ${text('key')}${previous}`;
 }

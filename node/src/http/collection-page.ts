@@ -81,21 +81,37 @@ function answerPage(reply: ElementsReply, address: string, response: ServerRespo
     sendProblem(response, wrongType(type));
     return;
   }
+  const elements = rows.map(ELEMENT[type]);
   const page: CollectionPage = {
     type,
     revision,
     ...deadlineOf(Number(expiresAtMs)),
     length,
-    elements: rows.map(ELEMENT[type]),
-    ...(stream === null ? {} : { stream: streamJson(stream) }),
+    ...(stream === null ? { elements } : streamJson(elements, stream)),
     ...(cursor === '' ? {} : { next: `${address}&cursor=${cursor}` }),
   };
   response.setHeader('PaxosKV-Revision', String(revision));
   sendJson(response, 200, page);
 }
 
-function streamJson([lastId, entriesAdded, maxDeletedId]: StreamState): Json {
-  return { lastId, entriesAdded: Number(entriesAdded), maxDeletedId };
+function streamJson(
+  entries: readonly Json[],
+  state: StreamState,
+): Pick<CollectionPage, 'elements' | 'stream'> {
+  const [lastId, entriesAdded, maxDeletedId, groups, pending] = state;
+  const byId = Map.groupBy<unknown, ElementRow>(pending, ([id]) => id);
+  return {
+    elements: entries.map((entry) => ({ ...entry, pending: byId.get(entry['id'])?.map(pendingJson) })),
+    stream: { lastId, entriesAdded: Number(entriesAdded), maxDeletedId, groups: groups.map(groupJson) },
+  };
+}
+
+function groupJson([name = '', lastId, read]: ElementRow): Json {
+  return { ...bytesInJson({ name }), lastId, entriesRead: read === '' ? undefined : Number(read) };
+}
+
+function pendingJson([, group = '', consumer = '', atMs, deliveries]: ElementRow): Json {
+  return { ...bytesInJson({ group, consumer }), deliveredAtMs: Number(atMs), deliveries: Number(deliveries) };
 }
 
 function deadlineOf(expiresAtMs: number): { readonly expiresAtMs?: number } {

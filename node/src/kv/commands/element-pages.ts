@@ -11,6 +11,8 @@ import { doubleText } from '../double.ts';
 import { type Integer, integerOf } from '../integer.ts';
 import { INTERNAL } from '../internal-codes.ts';
 import { COPIED_BYTES } from '../limits.ts';
+import { RefusedCommand } from '../refused-command.ts';
+import { ErrorReply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import type { ValueType } from '../value-type.ts';
 
@@ -20,11 +22,28 @@ export const ELEMENT_PAGE_COMMANDS: readonly Command[] = [
 
 /** A page ends when its elements pass this: it becomes JSON in one turn of the event loop. */
 const PAGE_BYTES_MAX = 1024 * 1024;
+/** Twice the longest element. Only the names of groups and consumers can take more. */
+const REFUSED_BYTES = 32 * PAGE_BYTES_MAX;
+/** Each entry on a page is looked up in each consumer group: some 20 ms. */
+const GROUP_LOOKUPS_MAX = 10_000;
+
+const TOO_LARGE = new RefusedCommand(
+  new ErrorReply(
+    `REPLYTOOLARGE a page holds at most ${GROUP_LOOKUPS_MAX} consumer groups and ${REFUSED_BYTES} bytes: read this key with a Redis client`,
+  ),
+);
 
 /** List: value. Set: member. Sorted set: member, score. Hash: field, value, deadline or 0. Stream: id, then fields and values in turn. */
 export type ElementRow = readonly string[];
 
-export type StreamState = readonly [lastId: string, entriesAdded: string, maxDeletedId: string];
+/** A group is name, last delivered id, entries read or ''. A pending entry is id, group, consumer, time of delivery, deliveries. */
+export type StreamState = readonly [
+  lastId: string,
+  entriesAdded: string,
+  maxDeletedId: string,
+  groups: readonly ElementRow[],
+  pending: readonly ElementRow[],
+];
 
 /** The cursor is that of the next page, and empty on the last one. */
 type Extent = readonly [length: number, cursor: string, stream: StreamState | null];
@@ -51,8 +70,13 @@ class Page {
   }
 
   add(row: ElementRow): void {
-    this.rows.push(row);
+    this.rows.push(this.counted(row));
+  }
+
+  counted(row: ElementRow): ElementRow {
     for (const text of row) this.bytes += text.length + 1;
+    if (this.bytes > REFUSED_BYTES) throw TOO_LARGE;
+    return row;
   }
 }
 
@@ -120,17 +144,27 @@ function fillByScan(
 
 function fillByIds(page: Page, store: Store, key: string, cursor: string): Extent {
   const stream = new Stream(store, key);
+  if (stream.groupCount > GROUP_LOOKUPS_MAX) throw TOO_LARGE;
+  const groups = [...stream.groups()];
+  const pending: ElementRow[] = [];
   let next = '';
   for (const { id, fields } of stream.from(stream.countBefore(parseId(cursor) ?? FIRST_ID), 1)) {
-    if (page.isFull) {
+    if (page.isFull || page.rows.length * groups.length >= GROUP_LOOKUPS_MAX) {
       next = idText(id);
       break;
     }
     page.add([idText(id), ...fields]);
+    for (const group of groups) {
+      const entry = group.pending(id);
+      if (entry === undefined) continue;
+      const delivery = [String(entry.deliveredMs), String(entry.deliveries)];
+      pending.push(page.counted([idText(id), group.name, group.ownerName(entry), ...delivery]));
+    }
   }
-  return [
-    stream.length,
-    next,
-    [idText(stream.lastId), String(stream.added), idText(stream.highestDeletedId)],
-  ];
+  store.spend(page.rows.length * groups.length);
+  const positions = groups.map(({ name, position }) =>
+    page.counted([name, idText(position.lastId), String(position.entriesRead ?? '')]),
+  );
+  const { length, lastId, added, highestDeletedId } = stream;
+  return [length, next, [idText(lastId), String(added), idText(highestDeletedId), positions, pending]];
 }

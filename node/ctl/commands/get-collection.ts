@@ -1,0 +1,44 @@
+/** `paxosctl get` of a key that holds a collection: one element per line. */
+import type { CollectionPage } from '../../src/http/collection-page.ts';
+import { bytesInJson } from '../../src/http/bytes-in-json.ts';
+import { CollectionReader } from '../collection-reader.ts';
+import type { Invocation } from '../command.ts';
+import { EXIT, type ExitCode } from '../exit-code.ts';
+import { CommandFailure } from '../failure.ts';
+import { printable } from '../json-bytes.ts';
+import type { Row } from '../output.ts';
+import { RetryingClient } from '../retrying-client.ts';
+
+const COLUMNS: Readonly<Record<CollectionPage['type'], (element: Row) => string[]>> = {
+  list: (element) => [printable(element, 'value')],
+  set: (element) => [printable(element, 'member')],
+  zset: (element) => [printable(element, 'member'), String(element['score'])],
+  hash: (element) => [printable(element, 'field'), printable(element, 'value')],
+  stream: (entry) => [String(entry['id']), ...(entry['fields'] as Row[]).flatMap(COLUMNS.hash)],
+};
+
+export async function printCollection(
+  { connections, signal, output }: Invocation,
+  key: string,
+  limit: number,
+): Promise<ExitCode> {
+  const reader = new CollectionReader(new RetryingClient(connections, signal), key, limit);
+  const first = await reader.next();
+  let printed = 0;
+  for (let page = first; page !== undefined; page = printed < limit ? await reader.next() : undefined) {
+    const elements = page.elements.slice(0, limit - printed);
+    const lines = elements.map(COLUMNS[page.type]).map((columns) => columns.join('\t'));
+    if (output.json || lines.length > 0)
+      output.row({ ...bytesInJson({ key }), ...page, elements, next: undefined }, lines.join('\n'));
+    printed += elements.length;
+  }
+  if (first === undefined || reader.isTorn) {
+    throw new CommandFailure(
+      EXIT.no,
+      'the key changed while it was read: elements may be missing or repeated',
+      'repeat the command',
+    );
+  }
+  output.note(`${first.type} at revision ${first.revision}: ${printed} of ${first.length} elements`);
+  return EXIT.ok;
+}

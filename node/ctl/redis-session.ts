@@ -1,0 +1,65 @@
+/** Executes transactions exactly once, at any replica that answers. */
+import { ErrorReply, type Reply } from '../src/kv/reply.ts';
+import type { ClientEndpoint } from './client-endpoint.ts';
+import type { Connections } from './connections.ts';
+import { EXIT } from './exit-code.ts';
+import { CommandFailure } from './failure.ts';
+import { type RedisCommand, RedisConnection, WRONG_PASSWORD } from './redis-connection.ts';
+import type { RetryingClient } from './retrying-client.ts';
+
+/** Errors after which the same request may succeed. */
+const TRANSIENT = /^(?:CLUSTERDOWN|UNKNOWNOUTCOME|TRYAGAIN|LOADING) /;
+const PASSWORD_HINT = 'pass the password by --password-file';
+
+export class RedisSession {
+  readonly #connections: Connections;
+  readonly #client: RetryingClient;
+  #current: { readonly place: ClientEndpoint; readonly connection: RedisConnection } | undefined;
+  #id: string | undefined;
+  #sequence = 0;
+
+  constructor(connections: Connections, client: RetryingClient) {
+    this.#connections = connections;
+    this.#client = client;
+  }
+
+  /** The reply of each command, errors included. One call at a time. Throws `CommandFailure` when the transaction is refused. */
+  async transaction(commands: readonly RedisCommand[]): Promise<readonly Reply[]> {
+    this.#id ??= (await this.#ask([['PXKV.SESSION', 'OPEN']])) as string;
+    this.#sequence += 1;
+    const execute = ['PXKV.ONCE', this.#id, String(this.#sequence), 'EXEC'];
+    return (await this.#ask([['MULTI'], ...commands, execute])) as readonly Reply[];
+  }
+
+  /** Sends some last commands and ends the session, if it is still connected; otherwise the cluster evicts the session in time. */
+  async close(commands: readonly RedisCommand[]): Promise<void> {
+    const connection = this.#current?.connection;
+    if (this.#id !== undefined) await connection?.send([...commands, ['PXKV.SESSION', 'END', this.#id]]);
+    connection?.close();
+  }
+
+  /** The reply of the last command. */
+  async #ask(commands: readonly RedisCommand[]): Promise<Reply> {
+    return await this.#client.repeat(async (place) => {
+      if (this.#current?.place !== place) {
+        this.#current?.connection.close();
+        this.#current = { place, connection: new RedisConnection(this.#connections, place) };
+      }
+      const { connection } = this.#current;
+      const address = `the Redis port ${place.addresses.host}:${place.addresses.redisPort}`;
+      const reason = await connection.open();
+      if (reason === WRONG_PASSWORD)
+        throw new CommandFailure(EXIT.refused, `${address} refused: ${reason}`, PASSWORD_HINT);
+      const replies = await connection.send(commands);
+      if (replies === undefined) return new CommandFailure(EXIT.unreachable, `${address} does not answer`);
+      const message = replies.find((reply) => reply instanceof ErrorReply)?.message;
+      if (message === undefined) return replies.at(-1) as Reply;
+      if (TRANSIENT.test(message)) return new CommandFailure(EXIT.unknown, `${address} answered: ${message}`);
+      throw new CommandFailure(
+        EXIT.refused,
+        `${address} refused: ${message}`,
+        message.startsWith('NOAUTH') ? PASSWORD_HINT : undefined,
+      );
+    });
+  }
+}
