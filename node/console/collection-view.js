@@ -92,6 +92,6 @@ function tableOf({ type, elements }, first) {
       ...Object.values(COLUMNS[type]).map((cell) => make('td', {}, ...cell(element, first + index))),
     ),
   );
-  const table = make('table', {}, make('thead', {}, make('tr', {}, ...headings)), make('tbody', {}, ...rows));
-  return make('div.elements', { tabindex: '0', role: 'region', 'aria-label': 'Elements' }, table);
+  const head = make('thead', {}, make('tr', {}, ...headings));
+  return make('table.elements', { 'aria-label': 'Elements' }, head, make('tbody', {}, ...rows));
 }

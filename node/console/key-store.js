@@ -9,7 +9,7 @@ import { authorization } from './session.js';
 /** @typedef {{bytes: Uint8Array<ArrayBuffer>, isCut: boolean, revision: string, expiresAtMs: number | undefined}} Value */
 
 const PAGE_KEYS = 20;
-const PAGE_ELEMENTS = 50;
+const PAGE_ELEMENTS = 20;
 /** What is shown of a value; the rest is not fetched. */
 const VALUE_BYTES_SHOWN_MAX = 64 * 1024;
 

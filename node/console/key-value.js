@@ -55,7 +55,7 @@ export class KeyValue {
   /** The button that had the focus is gone afterwards. @param {string} key @param {readonly string[]} cursors */
   async #turn(key, cursors) {
     await this.open(key, cursors);
-    /** @type {HTMLElement | null} */ (this.element.querySelector('.elements'))?.focus();
+    this.element.querySelector('h3')?.focus();
   }
 
   /** @param {string} key @param {HTMLElement[]} parts */

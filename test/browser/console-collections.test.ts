@@ -35,7 +35,7 @@ test('the console shows collections in pages, and deletes them', { skip: without
   await shows('feed', /Group mailers has read up to 1-1.*user: ada.*pending for first of mailers/s);
   await opened.look(PHONE);
   await shows('large:list', /\|Value\|0\|e0\|/);
-  await shows('Next', /\|Value\|50\|e50\|/);
+  await shows('Next', /\|Value\|20\|e20\|/);
   await shows('Previous', /\|Value\|0\|e0\|/);
   assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= PHONE.width);
   page.once('dialog', (dialog) => void dialog.accept());

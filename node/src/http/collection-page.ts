@@ -106,8 +106,8 @@ function streamJson(
   };
 }
 
-function groupJson([name = '', lastId, read]: ElementRow): Json {
-  return { ...bytesInJson({ name }), lastId, entriesRead: read === '' ? undefined : Number(read) };
+function groupJson([name = '', lastId, count]: ElementRow): Json {
+  return { ...bytesInJson({ name }), lastId, entriesRead: count === '' ? undefined : Number(count) };
 }
 
 function pendingJson([, group = '', consumer = '', atMs, deliveries]: ElementRow): Json {
