@@ -10,7 +10,7 @@ import type { Store } from '../store.ts';
 import { aboutConsumers, aboutGroups, groupsInFull } from './stream-group-info.ts';
 import { entriesOf, entryReply } from './stream-reads.ts';
 import { type Arities, noSuchGroup, parseSubcommand, wrongOptions } from './stream-subcommands.ts';
-import { BLOCK_ENTRIES, placeInBlock } from './stream-trim.ts';
+import { blockEntries, placeInBlock } from './stream-trim.ts';
 
 /** Entries of a full report, unless it asks for another number. */
 const FULL_COUNT = 10;
@@ -51,7 +51,7 @@ function aboutStream(store: Store, stream: Stream, args: readonly string[]): Rep
   if (options.length === 0) {
     const [first, last] = [stream.at(0), stream.at(stream.length - 1)];
     return new MapReply([
-      ...figures(stream),
+      ...figures(store, stream),
       ['groups', stream.groupCount],
       ['first-entry', first === undefined ? null : entryReply(first)],
       ['last-entry', last === undefined ? null : entryReply(last)],
@@ -64,16 +64,17 @@ function aboutStream(store: Store, stream: Stream, args: readonly string[]): Rep
   // 0 is all of them.
   const countMax = count === 0 ? Number.POSITIVE_INFINITY : count < 0 ? FULL_COUNT : Number(count);
   return new MapReply([
-    ...figures(stream),
+    ...figures(store, stream),
     ['entries', entriesOf(store, stream, 0, Math.min(stream.length, countMax), 1)],
     ['groups', groupsInFull(store, stream, Math.min(countMax, Number.MAX_SAFE_INTEGER))],
   ]);
 }
 
 /** Redis keeps entries in a tree of blocks. Here they are those by which `~` trims. */
-function figures(stream: Stream): (readonly [string, Reply])[] {
+function figures(store: Store, stream: Stream): (readonly [string, Reply])[] {
   const { length, added } = stream;
-  const blocks = length === 0 ? 0 : Math.ceil((placeInBlock(stream) + length) / BLOCK_ENTRIES);
+  const size = blockEntries(store);
+  const blocks = length === 0 ? 0 : Math.ceil((placeInBlock(stream, size) + length) / size);
   return [
     ['length', length],
     ['radix-tree-keys', blocks],

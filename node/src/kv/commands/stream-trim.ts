@@ -4,6 +4,8 @@ import { addIntegers, parseInteger } from '../integer.ts';
 import type { Stream } from '../collections/stream.ts';
 import { parseId, type StreamId } from '../collections/stream-id.ts';
 import { ErrorReply } from '../reply.ts';
+import { settingOf } from '../settings.ts';
+import type { Store } from '../store.ts';
 
 export const NOT_AN_ID = new ErrorReply('ERR Invalid stream ID specified as stream command argument');
 const TWO_BOUNDS = new ErrorReply(
@@ -17,9 +19,7 @@ const LIMIT_WITHOUT_BOUND = new ErrorReply(
 const NO_BOUND = new ErrorReply('ERR syntax error, XTRIM must be called with a trimming strategy');
 const LIMIT_OF_EXACT = new ErrorReply('ERR syntax error, LIMIT cannot be used without the special ~ option');
 
-/** With `~` whole blocks of so many entries go, counted from the first one there ever was: Redis's default, and the same on all replicas. */
-export const BLOCK_ENTRIES = 100;
-/** Of them at most so many at a time, unless the command says otherwise. */
+/** With `~` at most so many blocks go at a time, unless the command says otherwise. */
 const TRIMMED_BLOCKS_MAX = 100;
 
 export interface TrimOptions {
@@ -76,26 +76,31 @@ export function refuseTrim(
 }
 
 /** Returns how many entries went. */
-export function trim(stream: Stream, { bound, isByBlocks, limit }: TrimOptions): number {
+export function trim(store: Store, stream: Stream, { bound, isByBlocks, limit }: TrimOptions): number {
   if (bound === undefined) return 0;
   const excess = typeof bound === 'string' ? stream.countBefore(bound) : Math.max(0, stream.length - bound);
-  const count = isByBlocks ? inBlocks(stream, excess, limit ?? TRIMMED_BLOCKS_MAX * BLOCK_ENTRIES) : excess;
+  const count = isByBlocks ? inBlocks(stream, blockEntries(store), excess, limit) : excess;
   if (count > 0) stream.remove(0, count);
   return count;
 }
 
+/** With `~` whole blocks of so many entries go, counted from the first one there ever was. Without a size of blocks, trimming is exact. */
+export function blockEntries({ definitions }: Store): number {
+  return Math.max(1, Number(settingOf(definitions, 'stream-node-max-entries')));
+}
+
 /** The position of the first entry in its block, if none was deleted but the first ones. */
-export function placeInBlock({ added, length }: Stream): number {
-  return Number(BigInt(addIntegers(added, -length) ?? 0) % BigInt(BLOCK_ENTRIES));
+export function placeInBlock({ added, length }: Stream, size: number): number {
+  return Number(BigInt(addIntegers(added, -length) ?? 0) % BigInt(size));
 }
 
 /** `limit` 0 is none. */
-function inBlocks(stream: Stream, excess: number, limit: number): number {
+function inBlocks(stream: Stream, size: number, excess: number, limit = TRIMMED_BLOCKS_MAX * size): number {
   const countMax = limit === 0 ? excess : Math.min(excess, limit);
   // The last block may not be full yet.
   if (countMax === stream.length) return countMax;
-  const first = BLOCK_ENTRIES - placeInBlock(stream);
-  return countMax < first ? 0 : countMax - ((countMax - first) % BLOCK_ENTRIES);
+  const first = size - placeInBlock(stream, size);
+  return countMax < first ? 0 : countMax - ((countMax - first) % size);
 }
 
 function parseLength(text: string): number | ErrorReply {

@@ -85,7 +85,7 @@ function add(store: Store, args: readonly string[], context: Context): Reply {
   if (fields.length > STRING_BYTES_MAX) return TOO_LARGE;
   store.spend(args.length / 16);
   stream.add(id, fields);
-  const trimmed = trim(stream, options);
+  const trimmed = trim(store, stream, options);
   stream.save();
   stream.notify('xadd');
   if (trimmed > 0) stream.notify('xtrim');
@@ -121,7 +121,7 @@ function shorten(store: Store, args: readonly string[]): Reply {
   const refusal = refuseTrim(options, false);
   if (refusal !== undefined) return refusal;
   const stream = streamOf(store, args);
-  const removed = trim(stream, options);
+  const removed = trim(store, stream, options);
   if (removed > 0) stream.save();
   return removed;
 }

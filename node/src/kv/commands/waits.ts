@@ -120,8 +120,13 @@ function replyTo(store: Store, { plan, ticket }: Wait, context: Context): Reply 
     return attempt(store, plan, ticket, context);
   } catch (error) {
     // The target of a move has another type, or a group is gone.
-    if (error instanceof RefusedCommand) return error.reply;
-    throw error;
+    if (!(error instanceof RefusedCommand)) throw error;
+    const isStreamGone =
+      plan.type === 'stream' && plan.keys.some((key) => store.find(key)?.type !== 'stream');
+    // Clients of Redis 7.2 look at the code of the error, those of 7.0 for these words.
+    return isStreamGone
+      ? new ErrorReply(`${error.reply.message}: the stream key no longer exists`)
+      : error.reply;
   }
 }
 
