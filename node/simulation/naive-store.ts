@@ -68,6 +68,7 @@ const NAMES = new Map([
   [260, 'HMGET'],
   [268, 'HINCRBY'],
   [289, 'RPUSH'],
+  [608, 'PUBLISH'],
   [292, 'LPOP'],
   [295, 'LRANGE'],
 ]);
@@ -228,6 +229,8 @@ export class NaiveStore {
         return this.#expireIn(key, second, nowMs);
       case 'FLUSHALL':
         return this.#flush();
+      case 'PUBLISH':
+        return 0;
       case 'RPUSH':
         return this.#push(key, args.slice(1));
       case 'LPOP':

@@ -6,6 +6,7 @@ import { SPACE_LIMITS_VERSION } from '../src/replica/space-limit-proposer.ts';
 import { drawFaultOptions, type FaultCounts } from './fault-options.ts';
 import { Nemesis } from './nemesis.ts';
 import { History } from './history.ts';
+import { Listeners } from './listeners.ts';
 import { LivenessChecker } from './liveness-checker.ts';
 import { Network } from './network.ts';
 import { drawNetworkOptions, type NetworkCounts } from './network-options.ts';
@@ -86,6 +87,8 @@ export interface RunResult {
   readonly sessionsGone: number;
   readonly checked: number;
   readonly watched: WatchCounts;
+  /** Messages, counted for each subscriber. */
+  readonly deliveries: number;
   readonly slots: number;
   readonly virtualMs: number;
 }
@@ -117,6 +120,8 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
   startClients(random, cluster, time, history, requestCounts, startMs + LOAD_END_MS);
   const watchers = new Watchers(random.fork('watchers'), () => cluster.servers, time, history, trace);
   watchers.start();
+  const listeners = new Listeners(random.fork('listeners'), () => cluster.servers, time);
+  listeners.runUntil(startMs + LOAD_END_MS);
   time.runUntil(startMs + LOAD_END_MS);
   while (history.answered < ANSWERS_MIN) {
     if (time.now > startMs + LOAD_END_MS + LOAD_LONGER_MS_MAX) {
@@ -135,7 +140,9 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
   const servedLogs = new CatchUpChecker(cluster.members, cluster.chosen);
   within(time, LAST_WRITES_MS_MAX, 50, () => servedLogs.fault);
   watchers.calmDown();
-  within(time, LEVEL_MS_MAX, 50, () => watchers.fault);
+  listeners.publishLast();
+  within(time, LEVEL_MS_MAX, 50, () => watchers.fault ?? listeners.fault);
+  listeners.check();
   const checker = new ReplyChecker(cluster.chosen, history, cluster.options);
   checker.check();
   checkOnce(history);
@@ -163,6 +170,7 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
     sessionsGone: history.sessionsGone,
     checked: checker.checked,
     watched: watchers.counts,
+    deliveries: listeners.deliveries,
     slots: cluster.chosen.last,
     virtualMs: time.now - startMs,
   };

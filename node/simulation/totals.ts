@@ -31,6 +31,7 @@ export class Totals {
       'watch resumed elsewhere': result.watched.resumed,
       'watch compacted': result.watched.compacted,
       'watcher too slow': result.watched.slow,
+      'message delivered': result.deliveries,
       'stale read': result.stale,
       'reply repeated': result.replayed,
       'session missing': result.sessionsGone,

@@ -2,12 +2,14 @@
  * Clients of a run: each speaks to one replica at a time, as over a connection, waits for its answers
  * (some pipeline), and goes to another replica when its own is gone.
  */
+import { isAgreedOn } from '../src/kv/feature-versions.ts';
 import { INTERNAL } from '../src/kv/internal-codes.ts';
 import { commandByName } from '../src/kv/commands.ts';
 import { ErrorReply } from '../src/kv/reply.ts';
 import { encodeTransaction } from '../src/kv/multi-exec.ts';
 import { Failure, type Outcome, type ReplySink } from '../src/replica/replica-api.ts';
 import type { History, Operation } from './history.ts';
+import { CHANNEL } from './listeners.ts';
 import type { Machine } from './machine.ts';
 import type { Random } from './random.ts';
 import { type Call, SessionClient } from './session-client.ts';
@@ -68,6 +70,7 @@ const CODES = {
   pexpire: codeOf('PEXPIRE'),
   pttl: codeOf('PTTL'),
   flushall: codeOf('FLUSHALL'),
+  publish: codeOf('PUBLISH'),
   rpush: codeOf('RPUSH'),
   lpop: codeOf('LPOP'),
   lrange: codeOf('LRANGE'),
@@ -245,6 +248,13 @@ export class Client implements ReplySink {
     const token = this.#token;
     this.#open.set(token, operation);
     if (path === 'read') return replica.read(call.code, call.args, this, token);
+    // The replica would hold it back and number it later, which the history can't follow.
+    if (
+      !isAgreedOn(call.code, call.args, replica.core.configurations.version) &&
+      !replica.versionUpgrade.hasOlderMember
+    ) {
+      return this.settle(token, new Failure('notDone', 'not sent before the version is agreed on'));
+    }
     replica.write(call.code, call.args, this, token);
     // Refused at the server, because nothing may grow: it never had its number.
     if (!this.#open.has(token) && operation.outcome instanceof ErrorReply) {
@@ -267,6 +277,7 @@ export class Client implements ReplySink {
   }
 
   #drawChange(): Call {
+    if (this.#random.chance(0.08)) return { code: CODES.publish, args: [CHANNEL, this.#value()] };
     if (!this.#random.chance(this.#options.sessionShare)) return this.#drawWrite();
     return this.#session.draw(() => (this.#random.chance(0.1) ? this.#drawRead(false) : this.#drawWrite()));
   }

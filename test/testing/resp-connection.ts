@@ -10,6 +10,8 @@ import { inTime } from '../../node/src/testing/eventually.ts';
 export type RawReply = string | undefined;
 
 export class RespConnection {
+  /** Gets each push of RESP3; false if it counts as a reply. */
+  takesPush: (raw: string) => boolean = () => false;
   readonly #socket: Socket;
   #waiting: ((reply: RawReply) => void)[] = [];
   #received = '';
@@ -62,7 +64,8 @@ export class RespConnection {
     for (;;) {
       const end = endOfReply(this.#received, start);
       if (end === undefined) break;
-      this.#waiting.shift()?.(this.#received.slice(start, end));
+      const raw = this.#received.slice(start, end);
+      if (!raw.startsWith('>') || !this.takesPush(raw)) this.#waiting.shift()?.(raw);
       start = end;
     }
     this.#received = this.#received.slice(start);
@@ -91,7 +94,7 @@ function endOfReply(text: string, start: number): number | undefined {
     end += count + 2;
     return end <= text.length ? end : undefined;
   }
-  const elements = kind === '*' || kind === '~' ? count : kind === '%' ? 2 * count : 0;
+  const elements = kind === '*' || kind === '~' || kind === '>' ? count : kind === '%' ? 2 * count : 0;
   for (let element = 0; element < elements && end !== undefined; element += 1) end = endOfReply(text, end);
   return end;
 }
@@ -113,6 +116,9 @@ function readValue(text: string, start: number): { value: ReplyValue; end: numbe
         ? { value: null, end }
         : { value: text.slice(end, end + length), end: end + length + 2 };
     }
+    case '_':
+      return { value: null, end };
+    case '>':
     case '*': {
       if (line === '-1') return { value: null, end };
       const elements: ReplyValue[] = [];

@@ -2,6 +2,7 @@
 import { CONSENSUS_MUTANTS } from './consensus.ts';
 import { DRIVER_MUTANTS } from './driver.ts';
 import { MEMBERSHIP_MUTANTS } from './membership.ts';
+import { MESSAGE_MUTANTS } from './messages.ts';
 import type { Mutant } from './mutant.ts';
 import { SNAPSHOT_MUTANTS } from './snapshots.ts';
 import { SESSION_MUTANTS } from './sessions.ts';
@@ -13,6 +14,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...MEMBERSHIP_MUTANTS,
   ...DRIVER_MUTANTS,
   ...WATCH_MUTANTS,
+  ...MESSAGE_MUTANTS,
   ...SNAPSHOT_MUTANTS,
   ...SESSION_MUTANTS,
   ...STORAGE_MUTANTS,

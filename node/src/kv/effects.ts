@@ -14,7 +14,8 @@ export interface ChannelMessage {
 }
 
 export interface KeyChange {
-  readonly kind: 'created' | 'changed' | 'removed' | 'expired';
+  /** `fieldsExpired`: a hash has ended with its last fields. */
+  readonly kind: 'created' | 'changed' | 'removed' | 'expired' | 'fieldsExpired';
   readonly key: string;
   readonly type: ValueType;
 }

@@ -709,7 +709,10 @@ export class Store {
     );
     this.#keepForUndo(record);
     const { key, type } = record;
-    if (this.effects.recordsKeys) this.effects.add({ kind: expired ? 'expired' : 'removed', key, type });
+    if (this.effects.recordsKeys) {
+      const ending = isPast(record.expiresAtMs, this.timeMs) ? 'expired' : 'fieldsExpired';
+      this.effects.add({ kind: expired ? ending : 'removed', key, type });
+    }
     if (type === 'stream') this.waits.noteChange(key);
     if (this.#listener !== undefined) {
       const text = textFor(type, record.value);

@@ -3,6 +3,7 @@
  * default the event has the command's name, and the class of the key's type. The tables here have the exceptions.
  */
 import type { ChannelMessage, Effect, ExecutedCommand, KeyChange } from '../kv/effects.ts';
+import { ErrorReply } from '../kv/reply.ts';
 import type { ValueType } from '../kv/value-type.ts';
 
 type KeyEvent = readonly [name: string, key: string];
@@ -47,6 +48,8 @@ const EVENT_OF_COMMAND = new Map(
 
 /** Events that take elements away: `del` follows when none is left. Any other command that deletes a key has `del` alone. */
 const TAKES_ELEMENTS = /^([lrs]pop|[ls]rem|ltrim|zrem.*|zpop.*|hdel|hexpired)$/;
+/** Programs count on their event also when a field gets the value that it had. */
+const SETS_FIELDS = /^H(M?SET|INCRBY(FLOAT)?)$/;
 /** They change a key without an event, or name their events themselves. */
 const SILENT: ReadonlySet<string> = new Set([
   'PFDEBUG',
@@ -82,11 +85,16 @@ export function messagesOf(effects: readonly Effect[], classes: string): Channel
   for (const effect of effects) {
     if (effect.kind === 'message') messages.push(effect.message);
     else if (classes === '' || effect.kind === 'cleared') continue;
-    else if (effect.kind === 'command')
-      explain(changes.size === 0 ? [] : eventsOf(effect, [...changes.keys()]));
-    else if (effect.kind === 'streamEvent') notify('t', effect.name, effect.key);
+    else if (effect.kind === 'command') {
+      if (changes.size > 0) explain(eventsOf(effect, [...changes.keys()]));
+      else if (SETS_FIELDS.test(effect.command.name) && !(effect.reply instanceof ErrorReply))
+        notify('h', nameOf(effect), effect.args[0] as string);
+    } else if (effect.kind === 'streamEvent') notify('t', effect.name, effect.key);
     else if (effect.kind === 'expired') notify('x', 'expired', effect.key);
-    else {
+    else if (effect.kind === 'fieldsExpired') {
+      notify('h', 'hexpired', effect.key);
+      notify('g', 'del', effect.key);
+    } else {
       if (effect.kind === 'created') notify('n', 'new', effect.key);
       changes.set(effect.key, effect);
     }

@@ -10,19 +10,12 @@ export interface Cache {
   invalidate(keys: readonly string[] | null): void;
 }
 
-/** A read that takes several turns, and answers with the state at its beginning. */
-export interface LongRead {
-  readonly keys: ReadonlySet<string>;
-  hasChanged: boolean;
-}
-
 interface Interest {
   readonly keys: Set<string>;
   readonly prefixes: string[];
 }
 
 export class TrackingTable {
-  readonly longReads = new Set<LongRead>();
   /** `NOLOOP`: this client is not told of the changes of the present command, which is its own. */
   author: Cache | undefined;
   /** Since the start, counted for each client. */
@@ -121,7 +114,6 @@ export class TrackingTable {
     }
     for (const key of changed) {
       this.#invalidateKey(key, author);
-      for (const read of this.longReads) read.hasChanged ||= read.keys.has(key);
     }
     for (const [prefix, caches] of this.#byPrefix) {
       const keys = [...changed].filter((key) => key.startsWith(prefix));
@@ -134,7 +126,6 @@ export class TrackingTable {
     this.#byKey.clear();
     this.#bytes = 0;
     this.#items = 0;
-    for (const read of this.longReads) read.hasChanged = true;
     for (const [cache, { keys }] of this.#interests) {
       keys.clear();
       this.#tell(cache, null);

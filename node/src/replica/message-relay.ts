@@ -78,7 +78,7 @@ export class MessageRelay {
 
   linkUp(peer: ReplicaId): void {
     this.broker.exchange.linkUp(peer);
-    this.#sequencer?.linkUp(peer);
+    if (this.#core.role === 'leader') this.#sequencer?.linkUp(peer);
   }
 
   linkDown(peer: ReplicaId): void {

@@ -5,6 +5,7 @@ import { ErrorReply } from '../kv/reply.ts';
 import { ENTRY_BYTES } from '../pubsub/limits.ts';
 import type { Subscriber } from '../pubsub/subscriptions.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
+import type { Protocol } from './client-reply.ts';
 import type { ClientHandle } from './client.ts';
 import type { Caller } from './connection-commands/connection-command.ts';
 import { encodePush } from './encoder.ts';
@@ -14,6 +15,28 @@ import type { ChannelKind, SubscriberMode } from './push-modes.ts';
 const INVALIDATIONS = '__redis__:invalidate';
 /** RESP2 can't tell a reply from a message, so a subscriber may send only these. */
 const WHILE_SUBSCRIBED = /^([ps]?(un)?subscribe|ping|quit|reset)$/;
+
+/** The subscribers of a channel get a message one after the other, and share its text. */
+let lastEncoded:
+  | { message: ChannelMessage; pattern: string | undefined; protocol: Protocol; text: string }
+  | undefined;
+
+function encodeMessage(message: ChannelMessage, pattern: string | undefined, protocol: Protocol): string {
+  if (
+    lastEncoded?.message !== message ||
+    lastEncoded.pattern !== pattern ||
+    lastEncoded.protocol !== protocol
+  ) {
+    const head = pattern === undefined ? [message.isSharded ? 'smessage' : 'message'] : ['pmessage', pattern];
+    lastEncoded = {
+      message,
+      pattern,
+      protocol,
+      text: encodePush([...head, message.channel, message.payload], protocol),
+    };
+  }
+  return lastEncoded.text;
+}
 
 export function subscriberOf({ client, connection, server }: Caller): SubscriberMode {
   return (client.subscriber ??= new ClientSubscriber(connection, server.replica));
@@ -115,12 +138,8 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
     }
   }
 
-  receive({ isSharded, channel, payload }: ChannelMessage, pattern: string | undefined): void {
-    const elements =
-      pattern === undefined
-        ? [isSharded ? 'smessage' : 'message', channel, payload]
-        : ['pmessage', pattern, channel, payload];
-    this.#connection.push(encodePush(elements, this.#connection.client.protocol));
+  receive(message: ChannelMessage, pattern: string | undefined): void {
+    this.#connection.push(encodeMessage(message, pattern, this.#connection.client.protocol));
   }
 
   invalidate(keys: readonly string[] | null): void {

@@ -4,7 +4,7 @@ import { keysOfCommand } from '../kv/command-keys.ts';
 import { commandByName } from '../kv/commands.ts';
 import { ErrorReply } from '../kv/reply.ts';
 import type { Broker } from '../pubsub/broker.ts';
-import type { Cache, LongRead } from '../pubsub/tracking-table.ts';
+import type { Cache } from '../pubsub/tracking-table.ts';
 import { Failure, type Outcome } from '../replica/replica-api.ts';
 import { pushInvalidation } from './client-subscriber.ts';
 import type { Caller } from './connection-commands/connection-command.ts';
@@ -22,8 +22,8 @@ export class ClientTracking implements Cache, TrackingMode {
   isRedirectBroken = false;
   readonly #caller: Caller;
   readonly #broker: Broker;
-  /** By token: tracked requests that the replica has not answered. */
-  readonly #reads = new Map<number, LongRead>();
+  /** By token: the keys of tracked requests that the replica has not answered. */
+  readonly #reads = new Map<number, readonly string[]>();
   #isRedirectRemote = false;
   /** Whether the client may cache the reply to the present request. */
   #isWanted = false;
@@ -47,7 +47,6 @@ export class ClientTracking implements Cache, TrackingMode {
   }
 
   end(): void {
-    for (const read of this.#reads.values()) this.#broker.tracking.longReads.delete(read);
     this.#broker.tracking.close(this);
     this.#caller.client.tracking = undefined;
   }
@@ -58,21 +57,17 @@ export class ClientTracking implements Cache, TrackingMode {
     if (name !== 'client' && !isInTransaction) this.isException = false;
     if (route === 'server' || !this.#isWanted) return;
     const command = commandByName(name.toUpperCase());
-    const read = { keys: new Set(keysRead(command, args)), hasChanged: false };
-    this.#reads.set(token, read);
-    if (route === 'read' && command?.walk !== undefined) this.#broker.tracking.longReads.add(read);
+    this.#reads.set(token, keysRead(command, args));
   }
 
   /** In the call in which the replica has executed the request, and after its reply is queued. */
   answered({ token, name }: PendingReply, outcome: Outcome): void {
     const { tracking, effects } = this.#broker;
     if (this.options.noLoop && effects.some((effect) => 'key' in effect)) tracking.author = this;
-    const read = this.#reads.get(token);
-    if (read === undefined) return;
+    const keys = this.#reads.get(token);
+    if (keys === undefined) return;
     this.#reads.delete(token);
-    tracking.longReads.delete(read);
-    if (read.hasChanged && read.keys.size > 0) this.invalidate([...read.keys]);
-    else this.#remember(name, [...read.keys], outcome);
+    this.#remember(name, keys, outcome);
   }
 
   /** The same for the present request, if it is a stale read. */

@@ -4,9 +4,12 @@
  */
 const STANDALONE =
   'a Redis that is no cluster refuses it, and clients that got an answer went on as if it were one';
+const SUPPORTED = 'it was refused, and is supported now';
 
 export const MENDED: Readonly<Record<string, string>> = {
   'redis 128 ASKING': STANDALONE,
+  'redis 154 CLIENT TRACKING ON': SUPPORTED,
+  'redisCluster 154 CLIENT TRACKING ON': SUPPORTED,
   'redis 172 CLUSTER INFO': STANDALONE,
   'redis 173 CLUSTER SLOTS': STANDALONE,
   'redis 174 CLUSTER SHARDS': STANDALONE,

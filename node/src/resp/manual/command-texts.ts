@@ -254,15 +254,15 @@ FUNCTION|RESTORE payload [FLUSH|APPEND|REPLACE] -- Load libraries from a dump --
 FUNCTION|STATS -- Count libraries and functions
 FUNCTION|KILL -- End the running function -- Never finds one: a budget ends functions`,
   pubsub: `
-PUBLISH channel message -- Send a message
-SPUBLISH shardchannel message -- Send a message to a shard channel
+PUBLISH channel message -- Send a message -- returns 0 in a script
+SPUBLISH shardchannel message -- Send a message to a shard channel -- returns 0 in a script
 SUBSCRIBE channel ... -- Listen to channels
 PSUBSCRIBE pattern ... -- Listen to the channels that match
 SSUBSCRIBE shardchannel ... -- Listen to shard channels
 UNSUBSCRIBE [channel ...] -- Stop listening to channels
 PUNSUBSCRIBE [pattern ...] -- Stop listening to patterns
 SUNSUBSCRIBE [shardchannel ...] -- Stop listening to shard channels
-PUBSUB -- Inspect subscriptions`,
+PUBSUB -- Inspect subscriptions -- counts for the whole cluster`,
   transactions: `
 MULTI -- Begin to queue commands
 EXEC -- Execute the queue atomically -- Commands about the connection or the server run after all others

@@ -1,0 +1,42 @@
+/** Mutants of messages between clients and of client-side caching. */
+import type { Mutant } from './mutant.ts';
+
+const QUEUE = 'src/pubsub/delivery-queue.ts';
+
+export const MESSAGE_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'message delivered before its slot',
+    file: QUEUE,
+    replace: 'batch.slot > this.#log.applied &&',
+    by: 'false &&',
+    why: 'replicas order it differently with the messages of the log',
+  },
+  {
+    name: 'message delivered though it is late',
+    file: QUEUE,
+    replace: 'if (isLate || ',
+    by: 'if (',
+    why: 'it follows a message of the log that it precedes elsewhere',
+  },
+  {
+    name: 'message passed on each time it comes',
+    file: 'src/pubsub/sequencer.ts',
+    replace: 'this.#numbers.set(batch.process, batch.number);',
+    by: '',
+    why: 'a batch that is sent again is delivered twice',
+  },
+  {
+    name: 'message sent again to the next leader',
+    file: 'src/replica/pending-messages.ts',
+    replace: 'else this.#endBatch(0);',
+    by: 'else this.#underWay = undefined;',
+    why: 'some subscribers have it from the first leader',
+  },
+  {
+    name: 'cache kept across a snapshot of a peer',
+    file: 'src/pubsub/broker.ts',
+    replace: 'this.tracking.invalidateAll();',
+    by: '',
+    why: 'no invalidation comes for the slots that the snapshot skips',
+  },
+];
