@@ -16,6 +16,7 @@ import { BITMAPS } from './testing/families/bitmaps.ts';
 import { PLACES } from './testing/families/places.ts';
 import { HASHES } from './testing/families/hashes.ts';
 import { HYPERLOGLOGS } from './testing/families/hyperloglogs.ts';
+import { KEYS } from './testing/families/keys.ts';
 import { LISTS } from './testing/families/lists.ts';
 import { SORTED_SETS } from './testing/families/sorted-sets.ts';
 import { SETS, SETS_OF_INTEGERS } from './testing/families/sets.ts';
@@ -27,6 +28,7 @@ const FAMILIES: Readonly<Record<string, Family>> = {
   hashes: HASHES,
   bitmaps: BITMAPS,
   HyperLogLogs: HYPERLOGLOGS,
+  'whole values': KEYS,
   lists: LISTS,
   'sorted sets': SORTED_SETS,
   places: PLACES,

@@ -19,7 +19,12 @@ export function addBackupRoute(routes: Express, source: BackupSource, windowMs: 
   routes
     .route('/v1/backup')
     .head(onlyMethods('GET'))
-    .get((_request, response) => {
+    .get(function begin(request, response) {
+      if (response.closed) return;
+      if (source.mustWait === true) {
+        setImmediate(begin, request, response);
+        return;
+      }
       if (underWay === BACKUPS_MAX) {
         sendProblem(
           response,

@@ -6,6 +6,7 @@ import type { Reply } from './reply.ts';
 import type { Store } from './store.ts';
 import type { PlanWait } from './waits.ts';
 import { BOUNDED_SINCE, DEADLINES_AND_MORE_KEYS_SINCE } from './feature-versions.ts';
+import type { LongWork } from './long-work.ts';
 
 /** What a command may know beside the store and its arguments: only what the log (or the reader) hands in. */
 export interface Context {
@@ -25,7 +26,7 @@ export interface Permissions {
   mayCall(target: Command, args: readonly string[]): boolean;
 }
 
-export type Execute = (store: Store, args: readonly string[], context: Context) => Reply;
+export type Execute = (store: Store, args: readonly string[], context: Context) => Reply | LongWork;
 
 /** A read that may take long, in steps; between two of them the store may change, and the reply does not. */
 export interface Walk {

@@ -5,6 +5,8 @@ import { BITFIELD_COMMANDS } from './commands/bitfields.ts';
 import { BITMAP_COMMANDS } from './commands/bitmaps.ts';
 import { COUNTER_COMMANDS } from './commands/counters.ts';
 import { ELEMENT_PAGE_COMMANDS } from './commands/element-pages.ts';
+import { SUBSEQUENCE_COMMANDS } from './commands/common-subsequence.ts';
+import { DUMP_COMMANDS } from './commands/dump.ts';
 import { EXPIRY_COMMANDS } from './commands/expiry.ts';
 import { GEO_SEARCH_COMMANDS } from './commands/geo-search.ts';
 import { GEO_COMMANDS } from './commands/geo.ts';
@@ -43,6 +45,8 @@ export const COMMANDS: readonly Command[] = [
   ...SUBSTRING_COMMANDS,
   ...COUNTER_COMMANDS,
   ...KEY_COMMANDS,
+  ...DUMP_COMMANDS,
+  ...SUBSEQUENCE_COMMANDS,
   ...SCAN_COMMANDS,
   ...OBJECT_COMMANDS,
   ...EXPIRY_COMMANDS,

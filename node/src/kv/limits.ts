@@ -97,20 +97,38 @@ export const COMBINED_BYTES_MAX = 4 * STRING_BYTES_MAX;
 /** Keys that `PFCOUNT` and `PFMERGE` read at a time: about 20 ms. Over it: `ERR`. */
 export const MERGED_COUNTERS_MAX = 512;
 
-/** Elements of a list that one command compares, or answers with: up to 20 ms. Over it: `ERR`. */
+/** Elements of a list that one command finds or takes: up to 20 ms. Over it: `ERR`. */
 export const LIST_ELEMENTS_MAX = 262_144;
 
 /** Elements that `SORT` sorts: some 50 ms, the keys included that it reads for each. Over it: `ERR`. */
 export const SORT_ELEMENTS_MAX = 65_536;
 
+/** Places that a search finds: they are sorted in the JavaScript heap. Over it: `ERR`. */
+export const PLACES_FOUND_MAX = 131_072;
+
 /** What the elements in one reply may take, beside an element of any length. Over it: `ERR`. */
 export const REPLY_BYTES_MAX = 64 * 1024 * 1024;
 
-/**
- * Members of sets and sorted sets that one command reads in their order; a quarter as many where it looks them up, an eighth where it adds or removes
- * them: see `element-limits.ts`. Over it: `ERR`.
- */
-export const ELEMENT_STEPS_MAX = 262_144;
+/** What a step of a long command costs (`COST` of `long-work.ts`): one or two milliseconds. */
+export const STEP_COST = 4096;
+
+/** What a command may cost that is done at once, as in a transaction: about 0.1 s. Over it: `ERR`. */
+export const COST_AT_ONCE_MAX = 524_288;
+
+/** The same for a write in steps. The log waits behind it, and must go on before clients give up: up to 0.8 s. */
+export const WRITE_COST_MAX = 4_194_304;
+
+/** The same for a read in steps, which only its own client waits for: some seconds. */
+export const READ_COST_MAX = 16_777_216;
+
+/** Elements in a payload of `DUMP`: `RESTORE` builds so many within that cost. Over it: `ERR`. */
+export const DUMP_ROWS_MAX = 250_000;
+
+/** Pairs of bytes that `LCS` compares, as in Redis: about a second, and a bit of memory for each. Over it: `ERR`. */
+export const COMPARED_PAIRS_MAX = 2 ** 27;
+
+/** Copies of pages that have changed under reads in steps. Over it: `ERR` for the oldest of them. */
+export const KEPT_PAGE_BYTES_MAX = 256 * 1024 * 1024;
 
 /** Entries of streams that one command reads: about 20 ms. Over it: `ERR`. */
 export const STREAM_ENTRIES_READ_MAX = 32_768;

@@ -3,7 +3,8 @@
  * outside of the JavaScript heap; a record is named by its id.
  */
 import { hashDeadlines } from './collections/hash-deadlines.ts';
-import { childPages } from './collections/sequence.ts';
+import { PageHistory } from './collections/page-history.ts';
+import { childPages } from './collections/page-layout.ts';
 import { ExpiryHeap } from './expiry-heap.ts';
 import { IdOrder } from './id-order.ts';
 import { KeyIndex } from './key-index.ts';
@@ -17,6 +18,7 @@ const FORGOTTEN_PER_CHANGE = 4;
 
 export class Records {
   readonly heap = new RecordHeap();
+  readonly pageHistory = new PageHistory(this.heap);
   /** By key. */
   readonly byKey = new IdOrder<string>(new KeyPlaces(this.heap), (id) => this.heap.remove(id));
   /**
@@ -113,6 +115,7 @@ export class Records {
       const [page, height] = last;
       if (height > 0)
         for (const child of childPages(this.heap.valueOf(page))) this.#abandoned.push([child, height - 1]);
+      this.pageHistory.keep(page);
       this.heap.remove(page);
     }
   }

@@ -6,7 +6,8 @@
  */
 import assert from 'node:assert/strict';
 import { textsIn } from './collections/entry-text.ts';
-import { childPages, type SequenceRoot } from './collections/sequence.ts';
+import { childPages } from './collections/page-layout.ts';
+import type { SequenceRoot } from './collections/sequence.ts';
 import type { DefinitionImage } from './definitions.ts';
 import type { DeletionsImage } from './deletion-history.ts';
 import type { DigestState } from './digest.ts';

@@ -37,8 +37,13 @@ import {
   FORGOTTEN_PER_TURN,
   OLDER_RECORD_BYTES,
   RECORD_BYTES,
+  READ_COST_MAX,
+  STEP_COST,
   VIEWS_OPEN_MAX,
+  WRITE_COST_MAX,
 } from './limits.ts';
+import { LongWork, refuseCost, runAtOnce } from './long-work.ts';
+import { PausedRead, PausedWrite } from './paused-command.ts';
 import { Records } from './records.ts';
 import { REFUSED_TYPE, RefusedCommand } from './refused-command.ts';
 import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from './error-replies.ts';
@@ -64,6 +69,7 @@ export class Store {
   #pages: Pages;
   #deletions = new DeletionHistory();
   #digest = new Digest();
+  readonly #digestBeforeBatch = new Digest();
   readonly definitions = new Definitions(this.#digest);
   #views: StoreView[] = [];
   /** What they have kept is given back in parts. */
@@ -177,6 +183,11 @@ export class Store {
     return this.#digest.text;
   }
 
+  /** The same before the newest batch. */
+  get digestBeforeBatch(): string {
+    return this.#digestBeforeBatch.text;
+  }
+
   /** Notes the digest as that of `slot`, which has been applied. */
   noteDigest(slot: number, history: DigestHistory): void {
     history.note(slot, this.#digest);
@@ -194,17 +205,36 @@ export class Store {
 
   /** Executes a command, of the log or a read. Wrong arguments are answered with an error; an unknown code is our bug. */
   execute(code: number, args: readonly string[], context: Context): Reply {
+    const begun = this.begin(code, args, context);
+    if (begun instanceof PausedRead) return begun.atOnce();
+    if (!(begun instanceof PausedWrite)) return begun;
+    let reply = begun.step();
+    while (reply === undefined) reply = begun.step();
+    return reply;
+  }
+
+  /** The same, but a command that takes long is returned before its first step. */
+  begin(code: number, args: readonly string[], context: Context): Reply | PausedRead | PausedWrite {
     const command = knownCommand(code);
     this.#work += 1;
     // What a read before it has left.
     if (this.effects.recordsKeys) this.effects.dropFrom(0);
     const refusal = refuseArguments(command, args.length, this.agreedVersion);
     if (refusal !== undefined) return refusal;
-    if (command.access === 'read') return this.#perform(command, args, context);
+    if (command.access === 'read') return this.#perform(command, args, context, true);
     this.#revisionOfChange = this.#revision + 1;
     // In a session the command inside is judged, once it is known that it was not done before.
     const refused = code === INTERNAL.once ? undefined : this.refuseGrowth(code, args);
-    const reply = refused ?? this.#perform(command, args, context);
+    const reply = refused ?? this.#perform(command, args, context, true);
+    return reply instanceof PausedWrite ? reply : this.#endWrite(reply as Reply);
+  }
+
+  /** The same for a command that is known to be a read. */
+  beginRead(code: number, args: readonly string[], context: Context): Reply | PausedRead {
+    return this.begin(code, args, context) as Reply | PausedRead;
+  }
+
+  #endWrite(reply: Reply): Reply {
     this.waits.offer(this);
     this.#digest.mixReply(reply);
     this.#digest.mix(this.#revision);
@@ -218,15 +248,21 @@ export class Store {
     this.#records.byKey.forgetSome(FORGOTTEN_PER_TURN);
     const mayRemove = this.#records.hasAbandoned && this.#views.length === 0;
     if (mayRemove) this.#records.removeAbandoned(FORGOTTEN_PER_TURN);
+    const hasCopies = this.#records.pageHistory.forgetSome(FORGOTTEN_PER_TURN);
     const isUntidy = this.#records.heap.tidy();
-    return isUntidy || mayRemove || this.#closedViews.length > 0 || this.#records.byKey.hasToForget;
+    return (
+      hasCopies || isUntidy || mayRemove || this.#closedViews.length > 0 || this.#records.byKey.hasToForget
+    );
   }
 
   /** Executes a command as part of the present one: its changes share the revision. */
   executeWithin(code: number, args: readonly string[], context: Context): Reply {
     const command = knownCommand(code);
     this.#work += 1;
-    return refuseArguments(command, args.length, this.agreedVersion) ?? this.#perform(command, args, context);
+    return (
+      refuseArguments(command, args.length, this.agreedVersion) ??
+      (this.#perform(command, args, context, false) as Reply)
+    );
   }
 
   /**
@@ -266,15 +302,40 @@ export class Store {
     else this.#journal.afterCommit(action);
   }
 
-  #perform(command: Command, args: readonly string[], context: Context): Reply {
+  #perform(
+    command: Command,
+    args: readonly string[],
+    context: Context,
+    mayPause: boolean,
+  ): Reply | PausedRead | PausedWrite {
     try {
-      const reply = command.execute(this, args, context);
+      let reply = command.execute(this, args, context);
+      if (reply instanceof LongWork) {
+        if (mayPause && reply.cost > STEP_COST) return this.#pause(command, args, reply);
+        reply = refuseCost(this, reply.cost) ?? runAtOnce(reply.steps);
+      }
       if (this.effects.recordsKeys) this.effects.add({ kind: 'command', command, args, reply });
       return reply;
     } catch (error) {
       if (error instanceof RefusedCommand) return error.reply;
       throw error;
     }
+  }
+
+  #pause(command: Command, args: readonly string[], work: LongWork): Reply | PausedRead | PausedWrite {
+    const isRead = command.access === 'read';
+    const refusal = refuseCost(this, work.cost, isRead ? READ_COST_MAX : WRITE_COST_MAX);
+    if (refusal !== undefined) return refusal;
+    const { pageHistory } = this.#records;
+    const noted = (reply: Reply): Reply => {
+      if (this.effects.recordsKeys) this.effects.add({ kind: 'command', command, args, reply });
+      return reply;
+    };
+    if (!isRead)
+      return new PausedWrite(work, pageHistory, this.#revision, (reply) => this.#endWrite(noted(reply)));
+    // Its keys count as read now, though its elements follow later.
+    noted([]);
+    return new PausedRead(work, pageHistory, this.#revision);
   }
 
   /** Why this command is not executed now, since it may make the data larger; undefined when it may be. */
@@ -297,6 +358,7 @@ export class Store {
 
   /** Folds an applied batch into the digest: its slot and a checksum of its bytes. */
   mixBatch(slot: number, checksum: number): void {
+    this.#digestBeforeBatch.restore(this.#digest.state);
     this.#digest.mixInteger(slot);
     this.#digest.mix(checksum);
   }
@@ -508,46 +570,39 @@ export class Store {
       this.#listener.put(key, textFor(type, value), undefined, revision, revision, 1, expiresAtMs, type);
   }
 
-  /**
-   * Creates a collection, or gives it another value and leaves its deadline as it is. `grownBytes`: what its elements in sequences take more or
-   * less than before.
-   */
-  putCollection(key: string, type: ValueType, value: string, grownBytes: number): void {
+  /** Gives a collection another value, and leaves its deadline. `grownBytes`: what its elements in sequences take more or less than before. */
+  changeCollection({ id, key }: KeyRecord, value: string, grownBytes: number): void {
+    const record = this.#records.heap.read(id, key);
     this.#work += 1 + value.length / COPIED_BYTES;
     this.#records.addElementBytes(grownBytes);
-    this.waits.noteChange(key);
-    const present = this.find(key);
-    if (present === undefined) this.#put(key, type, value, 0);
-    else this.#overwrite(present, type, value, present.expiresAtMs);
+    this.waits.noteChange(record.key);
+    this.#overwrite(record, record.type, value, record.expiresAtMs);
   }
 
   /** Gives a key a new collection in the place of what is there, a deadline included. `elementBytes`: what its elements take in sequences. */
-  replaceCollection(key: string, type: ValueType, value: string, elementBytes: number): void {
+  replaceCollection(
+    key: string,
+    type: ValueType,
+    value: string,
+    elementBytes: number,
+    expiresAtMs = 0,
+  ): void {
     this.#work += 1 + value.length / COPIED_BYTES;
     this.#records.addElementBytes(elementBytes);
-    this.#put(key, type, value, 0);
+    this.#put(key, type, value, expiresAtMs);
   }
 
-  /** Deletes a collection whose last element went. Nothing is left of its sequences; `grownBytes` as in `putCollection`. */
+  /** Deletes a collection whose last element went. Nothing is left of its sequences; `grownBytes` as in `changeCollection`. */
   removeEmptied(record: KeyRecord, grownBytes: number): void {
     this.#work += 1;
     this.#records.addElementBytes(grownBytes);
     this.#remove(record, false, 'keeps elements');
   }
 
-  /** Gives another key an equal value, with the same deadline, in the place of what is there. */
+  /** Gives another key an equal value, with the same deadline, in the place of what is there. Not for a collection with sequences. */
   copy(record: KeyRecord, target: string): void {
-    const places = record.type === 'string' ? undefined : elementPlaces(record.value);
     this.#work += 1 + record.valueBytes / COPIED_BYTES;
-    if (places === undefined) return this.#put(target, record.type, record.value, record.expiresAtMs);
-    const roots = places.roots.map((root) => {
-      const copied = this.sequence();
-      for (const entry of this.sequence(root).from(0)) copied.insert(copied.length, entry);
-      this.#work += root.length / 4;
-      return copied.root;
-    });
-    this.#records.addElementBytes(places.bytes);
-    this.#put(target, record.type, placesValue({ ...places, roots }), record.expiresAtMs);
+    this.#put(target, record.type, record.value, record.expiresAtMs);
   }
 
   /** Gives a value another key, in the place of what is there. Its deadline goes along. */
@@ -677,6 +732,7 @@ export class Store {
         for (const view of this.#views) view.keepPage(records, page);
         this.#pages.journal?.keepPage(records.heap, page);
       },
+      records.pageHistory,
     );
   }
 

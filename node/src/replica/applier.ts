@@ -22,6 +22,9 @@ import { BALLOT_NONE, type Ballot, compareBallots, type Slot } from '../paxos/ba
 import type { Entry } from '../paxos/entry.ts';
 import { EXPIRE_KEYS_MAX, EXPIRE_KEYS_MAX_BEFORE } from './limits.ts';
 import type { Pending } from './pending-writes.ts';
+import { Failure } from './replica-api.ts';
+import { PausedRead, PausedWrite } from '../kv/paused-command.ts';
+import type { Reply } from '../kv/reply.ts';
 
 export interface AppliedBatch {
   readonly commands: number;
@@ -30,6 +33,8 @@ export interface AppliedBatch {
 }
 
 const NOTHING: AppliedBatch = { commands: 0, opened: false };
+
+const GIVEN_UP = new Failure('unknown', 'this replica has stopped applying its batch');
 
 export interface ApplierOptions {
   /** Those of every replica unless given: the simulator's are small. */
@@ -54,6 +59,10 @@ export class Applier {
   /** The last batch applied of that leadership. */
   #batchNumber = 0;
   #stampMs = 0;
+  /** The rest of the next slot, while a long write in it is paused. */
+  #applying: Generator<undefined, AppliedBatch> | undefined;
+  /** The place of that write, if it is a request of this process. */
+  #unanswered: { readonly pending: Pending; readonly index: number } | undefined;
 
   /** `takePending` returns the requests of the bundle of this process that begins with that number. */
   constructor(
@@ -77,6 +86,11 @@ export class Applier {
     return this.#applied;
   }
 
+  /** True while the store holds a part of the slot behind `applied`: no snapshot may be taken of it. */
+  get isWithinSlot(): boolean {
+    return this.#applying !== undefined;
+  }
+
   /** The newest leadership that has opened. */
   get epoch(): Ballot {
     return this.#epoch;
@@ -89,6 +103,7 @@ export class Applier {
 
   /** Of a snapshot: to be taken in the turn in which a view of the store is opened. */
   get state(): ApplierState {
+    assert(!this.isWithinSlot, 'SameState: a snapshot holds whole slots');
     return {
       applied: this.#applied,
       epoch: this.#epoch,
@@ -103,6 +118,8 @@ export class Applier {
    */
   takeOver(state: ApplierState, store: Store): void {
     assert(state.applied > this.#applied, 'ApplyInOrder: a snapshot is taken over only to go forward');
+    this.giveUpReplies();
+    this.#applying = undefined;
     const previous = this.#store;
     this.#store = store;
     this.#applied = state.applied;
@@ -115,21 +132,41 @@ export class Applier {
 
   /** The digest of what is applied, as this replica reports it. */
   get digest(): string {
-    const { digest } = this.#store;
+    const digest = this.isWithinSlot ? this.#store.digestBeforeBatch : this.#store.digest;
     return this.#digests?.told(digest) ?? digest;
   }
 
+  /** Answers the requests that wait for a paused write. */
+  giveUpReplies(): void {
+    this.#unanswered?.pending.settleFrom(this.#unanswered.index, GIVEN_UP);
+    this.#unanswered = undefined;
+  }
+
   apply(entry: Entry): AppliedBatch {
+    let applied = this.applyStep(entry);
+    while (applied === undefined) applied = this.applyStep(entry);
+    return applied;
+  }
+
+  /** The same, but undefined when a long write has paused: to be called with the same entry again. */
+  applyStep(entry: Entry): AppliedBatch | undefined {
     assert(entry.slot === this.#applied + 1, 'ApplyInOrder: slots are applied one after the other');
     this.#applied = entry.slot;
     const { value } = entry;
     if (value.kind === 'configuration') this.#store.agreedVersion = value.configuration.version;
-    const applied = value.kind === 'commands' ? this.#applyBatch(entry.slot, value.bytes) : NOTHING;
+    const applying =
+      value.kind === 'commands' ? (this.#applying ?? this.#applyBatch(entry.slot, value.bytes)) : undefined;
+    const applied = applying === undefined ? NOTHING : applying.next().value;
+    this.#applying = applied === undefined ? applying : undefined;
+    if (applied === undefined) {
+      this.#applied -= 1;
+      return undefined;
+    }
     if (this.#digests !== undefined) this.#store.noteDigest(entry.slot, this.#digests);
     return applied;
   }
 
-  #applyBatch(slot: Slot, bytes: Uint8Array): AppliedBatch {
+  *#applyBatch(slot: Slot, bytes: Uint8Array): Generator<undefined, AppliedBatch> {
     const batch = new BatchReader(bytes);
     const { tag, number } = batch.header;
     const order = compareBallots(tag, this.#epoch);
@@ -142,7 +179,7 @@ export class Applier {
     if (batch.header.expire) this.#store.expireDue(this.#stampMs, this.#expireKeysMax);
     this.#store.effects.release();
     let commands = 0;
-    while (batch.nextBundle()) commands += this.#applyBundle(slot, batch);
+    while (batch.nextBundle()) commands += yield* this.#applyBundle(slot, batch);
     return { commands, opened: order > 0 };
   }
 
@@ -153,7 +190,7 @@ export class Applier {
       : EXPIRE_KEYS_MAX;
   }
 
-  #applyBundle(slot: Slot, batch: BatchReader): number {
+  *#applyBundle(slot: Slot, batch: BatchReader): Generator<undefined, number> {
     const pending = batch.process === this.#incarnation ? this.#takePending(batch.firstRequest) : undefined;
     const context = this.#context;
     context.nowMs = this.#stampMs;
@@ -163,13 +200,28 @@ export class Applier {
       // executes it.
       if (pending !== undefined || commandByCode(batch.code)?.access !== 'read') {
         context.random = chance(slot, index);
-        const reply = this.#store.execute(batch.code, batch.args, context);
-        pending?.settle(index, reply);
+        let reply = this.#store.begin(batch.code, batch.args, context);
+        if (reply instanceof PausedWrite) reply = yield* this.#complete(reply, pending, index);
+        if (reply instanceof PausedRead) pending?.settleInSteps(index, reply);
+        else pending?.settle(index, reply);
         this.#store.effects.release();
       }
       index += 1;
     }
     return index;
+  }
+
+  *#complete(write: PausedWrite, pending: Pending | undefined, index: number): Generator<undefined, Reply> {
+    this.#unanswered = pending === undefined ? undefined : { pending, index };
+    let reply: Reply | undefined;
+    while (reply === undefined) {
+      yield;
+      // What reads have left meanwhile.
+      this.#store.effects.dropFrom(0);
+      reply = write.step();
+    }
+    this.#unanswered = undefined;
+    return reply;
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Applies chosen entries, a limited part in each turn, so that reads and messages run in between. It pauses
- * only between two slots, so the store always shows the state after one slot.
+ * between two slots, and between the steps of a long write, of which reads see nothing before its end.
  */
 import type { Observer } from '../events/replica-events.ts';
 import type { Paxos } from '../paxos/paxos.ts';
@@ -50,7 +50,10 @@ export class ApplyLoop {
     while (applier.applied < chosen) {
       if (store.work >= workEnd && window.bytes <= APPLY_BACKLOG_BYTES_MAX) break;
       this.#options.deliveries.deliverDue();
+      const wasWithinSlot = applier.isWithinSlot;
       commands += this.#applyNext();
+      // The end of such a slot ends the turn, too: snapshots wait for it.
+      if (wasWithinSlot || applier.isWithinSlot) break;
     }
     const slot = applier.applied;
     observe({ kind: 'applied', slot, commands, durationMs: clock.nowMs() - startMs });
@@ -64,7 +67,8 @@ export class ApplyLoop {
     const slot = applier.applied + 1;
     const entry = this.#core.window.get(slot);
     if (entry === undefined) throw new Error(`ChosenIsHeld: slot ${slot} is chosen and not in the window`);
-    const batch = applier.apply(entry);
+    const batch = applier.applyStep(entry);
+    if (batch === undefined) return 0;
     this.#snapshots.grown(entry.record?.length ?? 0);
     this.#proposer.noteApplied(slot, batch, clock.nowMs());
     if (batch.opened) pendingWrites.resubmit();

@@ -8,7 +8,8 @@ import type { Store } from '../kv/store.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import type { ReadReady } from '../paxos/message.ts';
 import { PENDING_READS_BYTES_MAX, PENDING_READS_MAX, LONG_READ_MS_MAX, REST_TURNS } from './limits.ts';
-import { Failure, type Outcome, type ReplySink } from './replica-api.ts';
+import { Failure, handOver, type Outcome, type ReplySink } from './replica-api.ts';
+import { PausedRead } from '../kv/paused-command.ts';
 
 interface Read {
   readonly code: number;
@@ -144,7 +145,8 @@ export class PendingReads {
       this.#long.push(read);
       return;
     }
-    this.#settle(read, store.execute(read.code, read.args, context));
+    const reply = store.beginRead(read.code, read.args, context);
+    this.#settle(read, reply instanceof PausedRead ? handOver(reply, read.sink, read.token) : reply);
   }
 
   /** One step of the first long read. It begins only now, since what it holds on to costs memory. */

@@ -8,7 +8,7 @@ import { BundleWriter } from '../codec/command-batch.ts';
 import { workExpected } from '../kv/command.ts';
 import { commandByCode } from '../kv/commands.ts';
 import { type Ballot, sameBallot } from '../paxos/ballot.ts';
-import { Failure, type Outcome, type ReplySink, waitingSinceMs } from './replica-api.ts';
+import { Failure, handOver, type Outcome, type ReplySink, waitingSinceMs } from './replica-api.ts';
 import {
   BATCH_BYTES_MAX,
   BATCH_WORK_MAX,
@@ -16,6 +16,7 @@ import {
   PENDING_REQUESTS_MAX,
   WRITE_DEADLINE_MS,
 } from './limits.ts';
+import type { PausedRead } from '../kv/paused-command.ts';
 
 const NOT_TAKEN = 'no leader accepted it in time';
 const TOO_BUSY = 'this replica is overloaded with writes';
@@ -70,6 +71,18 @@ export class Pending {
 
   settle(index: number, outcome: Outcome): void {
     this.#sinks[index]?.settle(this.#tokens[index] ?? 0, outcome);
+  }
+
+  settleInSteps(index: number, read: PausedRead): void {
+    const sink = this.#sinks[index];
+    if (sink === undefined) read.close();
+    else this.settle(index, handOver(read, sink, this.#tokens[index] ?? 0));
+  }
+
+  /** Those before it have their answers. */
+  settleFrom(index: number, failure: Failure): void {
+    this.#sinks.fill(undefined, 0, index);
+    this.settleAll(failure);
   }
 
   settleAll(failure: Failure): void {

@@ -9,6 +9,7 @@ import type { Reply } from '../kv/reply.ts';
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { Broker } from '../pubsub/broker.ts';
+import type { PausedRead } from '../kv/paused-command.ts';
 
 /**
  * `notDone`: this request is certainly not executed, and never will be. `unknown`: it may have been executed,
@@ -41,8 +42,15 @@ export interface ReplySink {
    * While `isTaking`, an element may be on its way to the client.
    */
   readonly beginWait?: (token: number, leave: () => void, isTaking?: () => boolean) => void;
+  /** The request is a long read. True when the server takes its steps, and answers with their result instead of the outcome that follows. */
+  readonly takeSteps?: (token: number, read: PausedRead) => boolean;
   /** The trace that the request is part of, as its client sent it. */
   readonly traceparent?: (token: number) => string | undefined;
+}
+
+/** The outcome of a long read: see `takeSteps`. */
+export function handOver(read: PausedRead, sink: ReplySink | undefined, token: number): Reply {
+  return sink?.takeSteps?.(token, read) === true ? [] : read.atOnce();
 }
 
 export function waitingSinceMs(sink: ReplySink, token: number, nowMs: number): number {
@@ -63,7 +71,7 @@ export interface ReplicaApi {
    * Reads what this replica has applied, however old that is: one past state, answered at once. Refused (not
    * done) by an unjoined replica, and by one that has not caught up with a leader since it started.
    */
-  readStale(code: number, args: readonly string[]): Outcome;
+  readStale(code: number, args: readonly string[], sink?: ReplySink, token?: number): Outcome;
   /** How old what `readStale` reads may be. */
   readonly staleness: Staleness;
   /** As far as this replica has applied the log. A snapshot replaces them: ask anew each time. */

@@ -297,8 +297,8 @@ export class Replica implements ReplicaApi {
     this.#messages.publish(message, sink, token);
   }
 
-  readStale(code: number, args: readonly string[]): Outcome {
-    return this.#staleReads.read(code, args);
+  readStale(code: number, args: readonly string[], sink?: ReplySink, token?: number): Outcome {
+    return this.#staleReads.read(code, args, sink, token);
   }
 
   get staleness(): Staleness {
@@ -357,6 +357,7 @@ export class Replica implements ReplicaApi {
     if (this.#closed) return;
     this.#closed = true;
     this.#refuseWaiting();
+    this.#applier.giveUpReplies();
     this.#pendingWrites.close();
     this.#messages.close();
     this.admin.close(this.#refusalReason);

@@ -5,10 +5,11 @@
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Paxos } from '../paxos/paxos.ts';
 import type { Applier } from './applier.ts';
-import { Failure, type Outcome, type Staleness } from './replica-api.ts';
+import { Failure, handOver, type Outcome, type ReplySink, type Staleness } from './replica-api.ts';
 import type { Clock } from './clock.ts';
 import type { Readiness } from './readiness.ts';
 import type { TimeKeeper } from './time-keeper.ts';
+import { PausedRead } from '../kv/paused-command.ts';
 
 export interface StaleReadsOptions {
   readonly clock: Clock;
@@ -64,12 +65,13 @@ export class StaleReads {
     };
   }
 
-  read(code: number, args: readonly string[]): Outcome {
+  read(code: number, args: readonly string[], sink?: ReplySink, token = 0): Outcome {
     if (this.#core.role === 'unjoined') return new Failure('notDone', 'this replica belongs to no cluster');
     if (!this.#readiness.wasCaughtUp) {
       return new Failure('notDone', 'this replica has not caught up with a leader since it started');
     }
     const { store } = this.#applier;
-    return store.execute(code, args, { nowMs: this.#time.nowMs, random: this.#random() });
+    const reply = store.beginRead(code, args, { nowMs: this.#time.nowMs, random: this.#random() });
+    return reply instanceof PausedRead ? handOver(reply, sink, token) : reply;
   }
 }

@@ -71,6 +71,7 @@ export class Connection implements DispatcherOwner {
       this.#closed = true;
       this.#ending = true;
       this.#backpressure.end();
+      this.#replies.close();
       client.endPushes();
       this.#dispatcher.leave();
     });

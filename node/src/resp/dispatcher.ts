@@ -23,6 +23,8 @@ import { mustWaitForEarlier } from './program-order.ts';
 import type { PendingReply, ReplyQueue, Route } from './reply-queue.ts';
 import type { ServerContext } from './server-context.ts';
 import { Transaction } from './transaction.ts';
+import { LongReply } from './long-reply.ts';
+import type { PausedRead } from '../kv/paused-command.ts';
 
 const SUBSCRIBES = /^[ps]?subscribe$/;
 const QUEUED = new Status('QUEUED');
@@ -192,6 +194,16 @@ export class Dispatcher implements ReplySink, Caller {
     this.#connection.replied();
   }
 
+  takeSteps(token: number, read: PausedRead): true {
+    const reply = this.#replies.at(token);
+    reply.long = new LongReply(read, reply.protocol, () => {
+      this.#replies.noteMade(reply);
+      this.#connection.replied();
+    });
+    if (this.#replies.isClosed) reply.long.close();
+    return true;
+  }
+
   sinceMs(): number {
     return this.#backpressure.waitingSinceMs;
   }
@@ -229,7 +241,7 @@ export class Dispatcher implements ReplySink, Caller {
     // A long read takes many turns, and a stale one is answered at once.
     if (asRead && this.client.readOnly && walk === undefined && !this.#awaitsOutcome) {
       const reply = this.#open(name, 'server');
-      const outcome = replica.readStale(code, args);
+      const outcome = replica.readStale(code, args, this, reply.token);
       this.#settleExecuted(reply, outcome);
       this.#replies.keepAheadOfPushes(reply);
       this.client.tracking?.answeredAtOnce(name, args, outcome);

@@ -94,6 +94,9 @@ export const SENDING_MS_MAX = 10;
 /** A longer array is encoded in parts, as the socket takes them. */
 export const WHOLE_REPLY_BYTES_MAX = 256 * KIB;
 
+/** Replies of reads in steps that are made at a time, each of up to `REPLY_BYTES_MAX`. */
+export const LONG_REPLIES_MADE_MAX = 4;
+
 /** One reply: it is held in memory until it is sent. */
 export const REPLY_BYTES_MAX = 64 * MIB;
 

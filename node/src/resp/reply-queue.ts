@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { NO_REPLY, Pushes, Verbatim } from './client-reply.ts';
 import type { ClientReply, Protocol } from './client-reply.ts';
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, REPLIES_AHEAD_BYTES_MAX } from './limits.ts';
+import type { LongReply } from './long-reply.ts';
 
 const NO_ARGUMENTS: readonly string[] = [];
 const RING_START = 8;
@@ -50,11 +51,14 @@ export class PendingReply {
   valueBytes = 0;
   /** Elements of a long array that have been encoded; −1 before the first. */
   encoded = -1;
+  /** Of a read in steps: it is sent instead of `value`. */
+  long: LongReply | undefined = undefined;
   /** Makes the reply from the replica's outcome; only transactions and sessions need it. */
   finish: ((outcome: ClientReply) => ClientReply) | undefined = undefined;
 }
 
 export class ReplyQueue {
+  isClosed = false;
   #ring: PendingReply[] = Array.from({ length: RING_START }, () => new PendingReply());
   #first = 0;
   #length = 0;
@@ -162,7 +166,7 @@ export class ReplyQueue {
   /** The reply to a request is known. */
   settle(reply: PendingReply, value: ClientReply): void {
     reply.value = value;
-    reply.valueBytes = bytesOf(value);
+    reply.valueBytes = reply.long?.expectedBytes ?? bytesOf(value);
     reply.done = true;
     reply.args = NO_ARGUMENTS;
     this.#heldBytes += reply.valueBytes;
@@ -214,7 +218,8 @@ export class ReplyQueue {
     if (this.#isPushNext) return this.#pushes[0];
     if (this.#length === 0) return undefined;
     const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingReply;
-    return reply.done ? reply : undefined;
+    // A long reply is made only now, so a connection holds one at a time.
+    return reply.done && (reply.long === undefined || reply.long.make()) ? reply : undefined;
   }
 
   /** Removes what `ready` has given, which has been encoded. */
@@ -227,9 +232,23 @@ export class ReplyQueue {
     this.#heldBytes -= reply.valueBytes;
     reply.value = NO_REPLY;
     reply.valueBytes = 0;
+    reply.long = undefined;
     reply.finish = undefined;
     this.#first = (this.#first + 1) & TOKEN_MASK;
     this.#length -= 1;
+  }
+
+  /** The reply of a read in steps is made. */
+  noteMade(reply: PendingReply): void {
+    const bytes = reply.long?.bytes ?? 0;
+    this.#heldBytes += bytes - reply.valueBytes;
+    reply.valueBytes = bytes;
+  }
+
+  /** The connection is closed: its reads in steps are given up. */
+  close(): void {
+    this.isClosed = true;
+    for (const reply of this.#ring) reply.long?.close();
   }
 
   #count(reply: PendingReply, change: 1 | -1): void {

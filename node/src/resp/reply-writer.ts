@@ -15,7 +15,10 @@ export function takeReplies(replies: ReplyQueue, room: number, observer: Observe
   let reply = replies.ready();
   while (reply !== undefined && text.length < room) {
     if (!reply.silent) {
-      if (reply.valueBytes <= WHOLE_REPLY_BYTES_MAX || !Array.isArray(reply.value)) {
+      if (reply.long !== undefined) {
+        text += reply.long.take(room - text.length);
+        if (reply.long.bytes > 0) return text;
+      } else if (reply.valueBytes <= WHOLE_REPLY_BYTES_MAX || !Array.isArray(reply.value)) {
         text += encodeReply(reply.value, reply.protocol);
       } else {
         text += encodePart(reply, reply.value as readonly Reply[], room - text.length);
@@ -24,7 +27,12 @@ export function takeReplies(replies: ReplyQueue, room: number, observer: Observe
     }
     if (observer !== undefined && reply.name !== '') {
       const durationMs = nowMs - reply.arrivedMs;
-      observer({ kind: 'commandDone', name: reply.name, outcome: outcomeOf(reply.value), durationMs });
+      observer({
+        kind: 'commandDone',
+        name: reply.name,
+        outcome: reply.long?.isError === true ? 'error' : outcomeOf(reply.value),
+        durationMs,
+      });
     }
     replies.shift();
     reply = replies.ready();

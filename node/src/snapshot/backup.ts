@@ -21,6 +21,8 @@ export interface OpenBackup {
 export interface BackupSource {
   /** Undefined while this replica belongs to no cluster, or has applied nothing. */
   openBackup(): OpenBackup | undefined;
+  /** While a long write is applied, none may be opened. */
+  readonly mustWait?: boolean;
 }
 
 export class Backups implements BackupSource {
@@ -32,6 +34,10 @@ export class Backups implements BackupSource {
     this.#applier = applier;
     this.#core = core;
     this.#cluster = cluster;
+  }
+
+  get mustWait(): boolean {
+    return this.#applier.isWithinSlot;
   }
 
   openBackup(): OpenBackup | undefined {

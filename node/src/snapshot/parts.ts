@@ -12,6 +12,8 @@ import type { Snapshots } from './snapshots.ts';
 export interface AppliedState {
   readonly store: Store;
   readonly applied: Slot;
+  /** While it is true, `store` is ahead of `applied`, and there is no `state`. */
+  readonly isWithinSlot: boolean;
   readonly state: ApplierState;
 }
 

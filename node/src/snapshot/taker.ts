@@ -104,7 +104,7 @@ export class SnapshotTaker {
     this.#holdBack();
     const isNeeded = mayBe && this.#parts.log.full && this.#grownBytes > 0;
     if (!isDue && !isNeeded && this.#requests.length === 0) return;
-    if (this.#taking !== undefined || nowMs < this.#notBeforeMs) return;
+    if (this.#taking !== undefined || nowMs < this.#notBeforeMs || this.#parts.applier.isWithinSlot) return;
     if (isNeeded) this.#notBeforeMs = nowMs + SNAPSHOT_SPACE_RETRY_MS;
     this.#take(nowMs, isDue && this.#grownBytes < dueBytes * (1 + LATE_SHARE));
   }

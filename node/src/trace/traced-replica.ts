@@ -16,6 +16,7 @@ import {
   type Staleness,
 } from '../replica/replica-api.ts';
 import { SlotTimes } from './slot-times.ts';
+import type { PausedRead } from '../kv/paused-command.ts';
 
 /** How far a replica's core is. */
 type Progress = Pick<Paxos, 'window' | 'durableThrough' | 'chosen'>;
@@ -115,6 +116,11 @@ export class Tracing implements ReplySink {
     return request?.sink.sinceMs?.(request.token) ?? Number.POSITIVE_INFINITY;
   };
 
+  readonly takeSteps = (token: number, read: PausedRead): boolean => {
+    const request = this.#requests.get(token);
+    return request?.sink.takeSteps?.(request.token, read) ?? false;
+  };
+
   readonly beginWait = (token: number, leave: () => void, isTaking?: () => boolean): void => {
     const request = this.#requests.get(token);
     request?.sink.beginWait?.(
@@ -206,8 +212,8 @@ class TracedReplica implements ReplicaApi {
     return this.#replica.broker;
   }
 
-  readStale(code: number, args: readonly string[]): Outcome {
-    return this.#replica.readStale(code, args);
+  readStale(code: number, args: readonly string[], sink?: ReplySink, token?: number): Outcome {
+    return this.#replica.readStale(code, args, sink, token);
   }
 
   get staleness(): Staleness {

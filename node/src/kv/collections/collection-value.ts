@@ -41,9 +41,31 @@ export function isSortedValue(value: string): boolean {
 }
 
 export function placesValue({ bytes, roots, own = '' }: ElementPlaces): string {
-  let text = SEQUENCES + integerText(bytes, 6) + integerText(roots.length, 1);
-  for (const { page, height, length } of roots)
-    text += integerText(page, 4) + integerText(height, 1) + integerText(length, 4);
+  // Each change of a large collection writes it: few pieces are much faster than one for each byte.
+  const high = Math.floor(bytes / 2 ** 32);
+  let text = String.fromCharCode(
+    SEQUENCES.charCodeAt(0),
+    bytes & 0xff,
+    (bytes >>> 8) & 0xff,
+    (bytes >>> 16) & 0xff,
+    bytes >>> 24,
+    high & 0xff,
+    high >>> 8,
+    roots.length,
+  );
+  for (const { page, height, length } of roots) {
+    text += String.fromCharCode(
+      page & 0xff,
+      (page >>> 8) & 0xff,
+      (page >>> 16) & 0xff,
+      page >>> 24,
+      height,
+      length & 0xff,
+      (length >>> 8) & 0xff,
+      (length >>> 16) & 0xff,
+      length >>> 24,
+    );
+  }
   return text + own;
 }
 

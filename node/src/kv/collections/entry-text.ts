@@ -59,6 +59,14 @@ export function endIn(text: string, start: number): number {
   return start + lengthBytes(length) + length;
 }
 
+/** Whether a text stands at a place, with its length in one byte in front. Names mostly differ at their end, so that is compared first. */
+export function isEntryAt(text: string, at: number, entry: string): boolean {
+  let left = entry.length;
+  if (text.charCodeAt(at) !== left) return false;
+  while (left > 0 && text.charCodeAt(at + left) === entry.charCodeAt(left - 1)) left -= 1;
+  return left === 0;
+}
+
 /** Reads such texts one after the other. */
 export class EntryReader {
   readonly #text: string;
@@ -73,11 +81,12 @@ export class EntryReader {
     return this.#at >= this.#text.length;
   }
 
-  next(): string {
+  /** Without so many of its first bytes. */
+  next(skipped = 0): string {
     const length = lengthIn(this.#text, this.#at);
     const start = this.#at + lengthBytes(length);
     this.#at = start + length;
-    return this.#text.slice(start, this.#at);
+    return this.#text.slice(start + skipped, this.#at);
   }
 
   /** What follows, without a length in front. */

@@ -16,6 +16,9 @@ export interface HashDeadlines {
   readonly bytes: number;
 }
 
+/** The latest deadline of a field, as in Redis: more than 2,000 years from now. */
+export const FIELD_DEADLINE_MS_MAX = 2 ** 46 - 1;
+
 /** The fields above. */
 export const DEADLINES_BYTES = 18;
 /** The elements of a large hash, and two for the deadlines of its fields. */

@@ -13,5 +13,10 @@ const HASH_RULES: ElementRules = {
 
 /** The fields of a hash, each with its value. An absent key is an empty hash; a field whose deadline has come at `atMs` is absent. */
 export function openHash(store: Store, key: string, atMs = store.endedMs): NamedElements {
-  return new NamedElements(store, key, HASH_RULES, { atMs });
+  return new NamedElements(store, key, HASH_RULES, 'present', atMs);
+}
+
+/** An empty hash that takes the place of whatever the key has, once it is saved. */
+export function newHash(store: Store, key: string): NamedElements {
+  return new NamedElements(store, key, HASH_RULES, 'new');
 }

@@ -3,8 +3,8 @@
  * sequences more. A field that has ended stays until the log deletes it, and is not to be seen.
  */
 import { isPast } from '../key-record.ts';
-import type { Store } from '../store.ts';
-import { elementPlaces, placesValue } from './collection-value.ts';
+import type { CollectionRecord } from './collection-record.ts';
+import { placesValue } from './collection-value.ts';
 import { deadlinesText, hashDeadlines } from './hash-deadlines.ts';
 import { isScanCursor, NamedEntries, type NamedEntry } from './named-entries.ts';
 import { ManyMembers } from './sorted-members.ts';
@@ -14,7 +14,7 @@ const ELEMENT_BYTES = 8;
 
 export class LargeElements {
   isChanged = false;
-  readonly #store: Store;
+  readonly #record: CollectionRecord;
   readonly #atMs: number;
   readonly #entries: NamedEntries;
   /** What they count as in the size of the data. */
@@ -25,19 +25,19 @@ export class LargeElements {
   /** Where they stand among the others. */
   #endedPositions: readonly number[] | undefined;
 
-  /** Without a value there are none. What has ended at `atMs` is absent. */
-  constructor(store: Store, value: string | undefined, atMs: number) {
-    this.#store = store;
+  /** Of a record without sequences there are none. What has ended at `atMs` is absent. */
+  constructor(record: CollectionRecord, atMs: number) {
+    this.#record = record;
     this.#atMs = atMs;
-    const places = value === undefined ? undefined : elementPlaces(value);
-    this.#entries = new NamedEntries(store.sequence(places?.roots[0]));
+    const { value, places } = record;
+    this.#entries = new NamedEntries(record.sequence(places?.roots[0]));
     if (value === undefined || places === undefined) return;
     this.#entryBytes = places.bytes;
     const deadlines = places.roots.length === 1 ? undefined : hashDeadlines('hash', value);
     if (deadlines === undefined) return;
     this.#entryBytes -= deadlines.bytes;
     const [order, byName] = places.roots.slice(1);
-    this.#deadlines = new ManyMembers(store.sequence(order), store.sequence(byName), deadlines.bytes);
+    this.#deadlines = new ManyMembers(record.sequence(order), record.sequence(byName), deadlines.bytes);
     if (isPast(deadlines.firstMs, atMs)) this.#endedCount = this.#deadlines.countBelow(atMs, true);
   }
 
@@ -92,6 +92,12 @@ export class LargeElements {
     return this.#entries.at(this.#endedCount === 0 ? position : this.#positionWithEnded(position));
   }
 
+  /** See `NamedElements.slice`. */
+  slice(from: number, to: number): NamedEntry[] {
+    const entries = this.#entries.slice(from, to);
+    return this.#endedCount === 0 ? entries : entries.filter(({ name }) => !this.#hasEnded(name));
+  }
+
   all(): Iterable<NamedEntry> {
     return this.#endedCount === 0 ? this.#entries.all() : this.#present();
   }
@@ -119,7 +125,7 @@ export class LargeElements {
       this.#endedPositions = undefined;
     }
     if (deadlineMs !== 0) {
-      this.#deadlines ??= new ManyMembers(this.#store.sequence(), this.#store.sequence());
+      this.#deadlines ??= new ManyMembers(this.#record.sequence(), this.#record.sequence());
       this.#deadlines.put({ member: name, score: deadlineMs }, before);
     } else if (before !== undefined) {
       this.#deadlines?.remove({ member: name, score: before });
@@ -165,8 +171,7 @@ export class LargeElements {
   }
 
   *#present(): Generator<NamedEntry> {
-    const ended = new Set(this.#endedNames(this.#endedCount));
-    for (const entry of this.#entries.all()) if (!ended.has(entry.name)) yield entry;
+    for (const entry of this.#entries.all()) if (!this.#hasEnded(entry.name)) yield entry;
   }
 
   /** The first ones. */

@@ -7,9 +7,9 @@
  *     list.save();
  */
 import { parseInteger } from '../integer.ts';
-import type { KeyRecord } from '../key-record.ts';
 import type { Store } from '../store.ts';
-import { elementPlaces, packedElements, packedValue, placesValue } from './collection-value.ts';
+import { CollectionRecord, type Opening } from './collection-record.ts';
+import { packedElements, packedValue, placesValue } from './collection-value.ts';
 import { lengthBytes } from './entry-text.ts';
 import { PackedEntries } from './packed-entries.ts';
 import type { Sequence } from './sequence.ts';
@@ -24,28 +24,21 @@ const ELEMENT_BYTES = 8;
 const REDIS_COMPACT_BYTES_MAX = 8192;
 
 export class ListElements {
-  readonly #store: Store;
-  readonly #key: string;
-  /** Undefined when the key is absent. */
-  readonly #record: KeyRecord | undefined;
+  readonly #record: CollectionRecord;
   /** While packed. */
   #packed: PackedEntries | undefined;
   /** While in a sequence. */
   #sequence: Sequence | undefined;
-  /** What the elements in the sequence count as, before the command and now. */
-  readonly #bytesBefore: number;
+  /** What the elements in the sequence count as. */
   #bytes: number;
-  #isChanged = false;
+  #isChanged: boolean;
 
   /** An absent key is an empty list. Refuses the command if the value has another type. */
-  constructor(store: Store, key: string) {
-    this.#store = store;
-    this.#key = key;
-    this.#record = store.findOf('list', key);
-    const value = this.#record?.value;
-    const places = value === undefined ? undefined : elementPlaces(value);
-    this.#bytesBefore = places?.bytes ?? 0;
-    this.#bytes = this.#bytesBefore;
+  constructor(store: Store, key: string, opening: Opening = 'present') {
+    this.#record = new CollectionRecord(store, key, 'list', opening);
+    this.#isChanged = opening === 'new';
+    const { value, places } = this.#record;
+    this.#bytes = places?.bytes ?? 0;
     if (places === undefined)
       this.#packed = new PackedEntries(value === undefined ? '' : packedElements(value));
     else this.#sequence = store.sequence(places.roots[0]);
@@ -63,6 +56,16 @@ export class ListElements {
   /** The elements from a position on, or down from it. Nothing may change meanwhile. */
   from(position: number, direction: 1 | -1 = 1): Iterable<string> {
     return this.#entries.from(position, direction);
+  }
+
+  /** The elements from one position up to another, which is not among them. */
+  slice(from: number, to: number): string[] {
+    return this.#entries.slice(from, to);
+  }
+
+  /** What the elements of a large list count as in the size of the data. */
+  get bytes(): number {
+    return this.#bytes;
   }
 
   /** What the elements from one position up to another take, about. */
@@ -95,17 +98,16 @@ export class ListElements {
   /** Ends the work: writes what has changed, and deletes the key when nothing is left. */
   save(): void {
     if (!this.#isChanged) return;
-    const grownBytes = this.#bytes - this.#bytesBefore;
     if (this.length === 0) {
       this.#sequence?.abandon();
-      if (this.#record !== undefined) this.#store.removeEmptied(this.#record, grownBytes);
+      this.#record.remove();
       return;
     }
     const value =
       this.#sequence === undefined
         ? packedValue((this.#packed as PackedEntries).text)
         : placesValue({ bytes: this.#bytes, roots: [this.#sequence.root] });
-    this.#store.putCollection(this.#key, 'list', value, grownBytes);
+    this.#record.save(value, this.#bytes);
   }
 
   get #entries(): PackedEntries | Sequence {
@@ -115,7 +117,7 @@ export class ListElements {
   /** The list becomes large if the element has no room in a packed one. */
   #makeRoom(element: string): void {
     if (this.#packed === undefined || this.#packed.text.length + element.length <= PACKED_BYTES_MAX) return;
-    const sequence = this.#store.sequence();
+    const sequence = this.#record.sequence();
     for (const each of this.#packed.from(0)) {
       sequence.insert(sequence.length, each);
       this.#bytes += bytesOf(each);

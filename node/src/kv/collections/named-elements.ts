@@ -6,53 +6,41 @@
  *     hash.set('field', 'value');
  *     hash.save();
  */
-import type { KeyRecord } from '../key-record.ts';
 import type { Store } from '../store.ts';
-import { sequenceCount } from './collection-value.ts';
+import { CollectionRecord, type Opening } from './collection-record.ts';
 import type { ElementRules } from './element-rules.ts';
 import { LargeElements } from './large-elements.ts';
 import type { NamedEntry } from './named-entries.ts';
 import { PackedElements } from './packed-elements.ts';
 
-interface Opening {
-  /** Whether the collection begins empty, and takes the place of whatever the key has. */
-  readonly replaces?: boolean;
-  /** Fields whose deadline has come by then are absent. */
-  readonly atMs?: number;
-}
-
 export class NamedElements {
-  readonly #store: Store;
-  readonly #key: string;
+  readonly #record: CollectionRecord;
   readonly #rules: ElementRules;
-  /** Undefined when the key is absent, or what it has is replaced. */
-  readonly #record: KeyRecord | undefined;
-  readonly #replaces: boolean;
   readonly #atMs: number;
-  /** What the elements in sequences counted as before the command. */
-  readonly #bytesBefore: number = 0;
   #elements: PackedElements | LargeElements;
 
-  /** An absent key is an empty collection. Refuses the command if the value has another type, unless it is replaced. */
+  /** An absent key is an empty collection. Fields whose deadline has come at `atMs` are absent. */
   constructor(
     store: Store,
     key: string,
     rules: ElementRules,
-    { replaces = false, atMs = store.endedMs }: Opening = {},
+    opening: Opening = 'present',
+    atMs = store.endedMs,
   ) {
-    this.#store = store;
-    this.#key = key;
+    const record = new CollectionRecord(store, key, rules.type, opening);
+    this.#record = record;
     this.#rules = rules;
-    this.#replaces = replaces;
     this.#atMs = atMs;
-    this.#record = this.#replaces ? undefined : store.findOf(rules.type, key);
-    const value = this.#record?.value;
-    if (value === undefined || sequenceCount(value) === 0) {
-      this.#elements = new PackedElements(rules, value, atMs);
-    } else {
-      this.#elements = new LargeElements(store, value, atMs);
-      this.#bytesBefore = this.#elements.bytes;
-    }
+    this.#elements =
+      record.places === undefined
+        ? new PackedElements(rules, record.value, atMs)
+        : new LargeElements(record, atMs);
+    this.#elements.isChanged = opening === 'new';
+  }
+
+  /** What the elements of a large collection count as in the size of the data. */
+  get bytes(): number {
+    return this.#elements instanceof PackedElements ? 0 : this.#elements.bytes;
   }
 
   get length(): number {
@@ -82,7 +70,8 @@ export class NamedElements {
   set(name: string, payload = '', keepsDeadline?: 'keeps deadline'): string | undefined {
     if (Math.max(name.length, payload.length) > this.#rules.packedBytesMax) this.#spread();
     const before = this.#elements.set(name, payload, keepsDeadline !== undefined);
-    if (this.#elements instanceof PackedElements && this.#elements.isFull) this.#spread();
+    if (before === undefined && this.#elements instanceof PackedElements && this.#elements.isFull)
+      this.#spread();
     return before;
   }
 
@@ -99,6 +88,11 @@ export class NamedElements {
   /** In their order. Nothing may change meanwhile. */
   all(): Iterable<NamedEntry> {
     return this.#elements.all();
+  }
+
+  /** Those from one position up to another, which is not among them. Here positions count the `endedCount` fields, too. */
+  slice(from: number, to: number): NamedEntry[] {
+    return (this.#elements instanceof PackedElements ? this.#elements.all() : this.#elements).slice(from, to);
   }
 
   *names(): Generator<string> {
@@ -137,23 +131,17 @@ export class NamedElements {
   save(): void {
     const elements = this.#elements;
     if (!elements.isChanged) return;
-    const isLarge = elements instanceof LargeElements;
-    if (elements.length === 0 && isLarge) elements.abandon();
-    const grownBytes = (isLarge && elements.length > 0 ? elements.bytes : 0) - this.#bytesBefore;
-    if (elements.length === 0) {
-      if (this.#record !== undefined) this.#store.removeEmptied(this.#record, grownBytes);
-      return;
-    }
-    const { type } = this.#rules;
-    if (this.#replaces) this.#store.replaceCollection(this.#key, type, elements.value, grownBytes);
-    else this.#store.putCollection(this.#key, type, elements.value, grownBytes);
+    const isEmpty = elements instanceof PackedElements ? elements.isEmpty : elements.length === 0;
+    if (!isEmpty) return this.#record.save(elements.value, this.bytes);
+    if (elements instanceof LargeElements) elements.abandon();
+    this.#record.remove();
   }
 
   /** The collection becomes large, unless it is. */
   #spread(): void {
     const packed = this.#elements;
     if (!(packed instanceof PackedElements)) return;
-    const large = new LargeElements(this.#store, undefined, this.#atMs);
+    const large = new LargeElements(this.#record, this.#atMs);
     for (const { name, payload } of packed.all()) {
       large.set(name, payload, false);
       const deadlineMs = packed.deadlineOf(name);

@@ -8,6 +8,8 @@
 import { keyHash } from '../key-hash.ts';
 import { EntryReader, lengthAt, lengthBytes, withLength } from './entry-text.ts';
 import type { CompareEntry, Sequence } from './sequence.ts';
+import type { SequenceCursor } from './sequence-cursor.ts';
+import { prefixOf, wordIn, wordText } from './page-layout.ts';
 
 /** In front of the name. */
 const HASH_BYTES = 4;
@@ -22,9 +24,9 @@ export interface NamedEntry {
 export class NamedEntries {
   readonly #sequence: Sequence;
   /** What was looked for last, and where it is or would be: who asks for an element often changes it next. */
-  #name: string | undefined;
-  #position = 0;
-  #isFound = false;
+  #name = '';
+  #hash = 0;
+  #cursor: SequenceCursor | undefined;
 
   constructor(sequence: Sequence) {
     this.#sequence = sequence;
@@ -40,55 +42,52 @@ export class NamedEntries {
 
   /** The payload of an element; undefined when there is none of that name. */
   get(name: string): string | undefined {
-    return this.#find(name) ? readEntry(this.#sequence.get(this.#position)).payload : undefined;
+    const cursor = this.#find(name);
+    return cursor.isFound ? cursor.entry(HASH_BYTES + lengthBytes(name.length) + name.length) : undefined;
   }
 
   /** Returns the payload that the element had; undefined when it is new. */
   set(name: string, payload: string): string | undefined {
     const before = this.get(name);
-    if (before === undefined) this.#sequence.insert(this.#position, entryOf(name, payload));
-    else if (before !== payload) this.#sequence.replace(this.#position, entryOf(name, payload));
-    this.#isFound = true;
+    if (before === payload) return before;
+    const entry = wordText(this.#hash) + withLength(name) + payload;
+    if (before === undefined) this.#sequence.insertAt(this.#find(name), entry);
+    else this.#sequence.replaceAt(this.#find(name), entry);
+    this.#cursor = undefined;
     return before;
-  }
-
-  /** Takes elements with different names, in any order, while there are none. It is several times as fast as one after the other. */
-  fill(elements: readonly NamedEntry[]): void {
-    const hashed = elements.map((element) => ({ element, hash: keyHash(element.name) >>> 0 }));
-    hashed.sort((left, right) => left.hash - right.hash || (left.element.name < right.element.name ? -1 : 1));
-    this.#name = undefined;
-    this.#sequence.fill(hashed.map(({ element }) => entryOf(element.name, element.payload)));
   }
 
   /** Returns the payload of the removed element; undefined when there was none. */
   remove(name: string): string | undefined {
     const before = this.get(name);
     if (before === undefined) return undefined;
-    this.#sequence.remove(this.#position, this.#position + 1);
-    this.#isFound = false;
+    this.#sequence.removeAt(this.#find(name));
+    this.#cursor = undefined;
     return before;
   }
 
   clear(): void {
     this.#sequence.remove(0, this.#sequence.length);
-    this.#name = undefined;
+    this.#cursor = undefined;
   }
 
   /** Of an element that is there. */
   positionOf(name: string): number {
-    this.#find(name);
-    return this.#position;
+    return this.#find(name).position;
   }
 
-  /** Whether there is such an element. Notes its position. */
-  #find(name: string): boolean {
-    if (name !== this.#name) {
-      const { position, isFound } = this.#sequence.find(comparison(name));
+  #find(name: string): SequenceCursor {
+    if (this.#cursor === undefined || name !== this.#name) {
       this.#name = name;
-      this.#position = position;
-      this.#isFound = isFound;
+      this.#hash = keyHash(name);
+      this.#cursor = this.#sequence.find(comparison(name), prefixOf(this.#hash));
     }
-    return this.#isFound;
+    return this.#cursor;
+  }
+
+  /** From one position up to another, which is not among them. */
+  slice(from: number, to: number): NamedEntry[] {
+    return this.#sequence.slice(from, to).map(readEntry);
   }
 
   at(position: number): NamedEntry {
@@ -105,10 +104,10 @@ export class NamedEntries {
    */
   scan(cursor: number, count: number): { readonly cursor: number; readonly entries: NamedEntry[] } {
     const entries: NamedEntry[] = [];
-    const { position } = this.#sequence.find((bytes, start) => (bytes.readUInt32BE(start) < cursor ? -1 : 1));
+    const { position } = this.#sequence.find(() => 1, prefixOf(cursor));
     let last = -1;
     for (const entry of this.#sequence.from(position)) {
-      const hash = hashIn(entry);
+      const hash = wordIn(entry, 0) >>> 0;
       // Elements with the same hash go together: a cursor has no place between them.
       if (entries.length >= count && hash !== last) return { cursor: hash, entries };
       last = hash;
@@ -123,11 +122,9 @@ export function isScanCursor(cursor: number): boolean {
   return cursor >= 0 && cursor < HASHES;
 }
 
+/** With entries of the same hash. */
 function comparison(name: string): CompareEntry {
-  const hash = keyHash(name) >>> 0;
   return (bytes, start) => {
-    const difference = bytes.readUInt32BE(start) - hash;
-    if (difference !== 0) return difference;
     const length = lengthAt(bytes, start + HASH_BYTES);
     const nameAt = start + HASH_BYTES + lengthBytes(length);
     const end = Math.min(length, name.length);
@@ -139,24 +136,8 @@ function comparison(name: string): CompareEntry {
   };
 }
 
-function entryOf(name: string, payload: string): string {
-  const hash = keyHash(name);
-  const bytes = String.fromCharCode(hash >>> 24, (hash >>> 16) & 0xff, (hash >>> 8) & 0xff, hash & 0xff);
-  return bytes + withLength(name) + payload;
-}
-
 function readEntry(entry: string): NamedEntry {
   const reader = new EntryReader(entry, HASH_BYTES);
   const name = reader.next();
   return { name, payload: reader.rest() };
-}
-
-function hashIn(entry: string): number {
-  return (
-    ((entry.charCodeAt(0) << 24) |
-      (entry.charCodeAt(1) << 16) |
-      (entry.charCodeAt(2) << 8) |
-      entry.charCodeAt(3)) >>>
-    0
-  );
 }

@@ -12,6 +12,7 @@ import { integerAt, integerText, isSortedValue, packedElements, packedValue } fr
 import type { ElementRules } from './element-rules.ts';
 import { DEADLINES_BYTES, deadlinesText } from './hash-deadlines.ts';
 import type { NamedEntry } from './named-entries.ts';
+import { isEntryAt } from './entry-text.ts';
 
 interface PackedEntry extends NamedEntry {
   /** 0 for none. */
@@ -58,6 +59,10 @@ export class PackedElements {
     return this.#length;
   }
 
+  get isEmpty(): boolean {
+    return this.#text === '';
+  }
+
   /** Whether they are too many for this form. */
   get isFull(): boolean {
     return this.length > (this.#isOfIntegers ? this.#rules.integersMax : this.#rules.packedMax);
@@ -79,7 +84,8 @@ export class PackedElements {
 
   get(name: string): string | undefined {
     const at = this.#find(name);
-    return at < 0 ? undefined : this.#read(at).payload;
+    if (at < 0) return undefined;
+    return this.#rules.hasPayload ? partAt(this.#text, at + 1 + name.length) : '';
   }
 
   set(name: string, payload: string, keepsDeadline: boolean): string | undefined {
@@ -88,7 +94,8 @@ export class PackedElements {
     const keepsPlace = before !== undefined && (before.deadlineMs === 0 || keepsDeadline);
     if (keepsPlace && before.payload === payload) return payload;
     this.isChanged = true;
-    if (keepsPlace) this.#splice(at, this.#endOf(at), this.#textOf({ ...before, payload }));
+    if (keepsPlace)
+      this.#splice(at, this.#endOf(at), this.#textOf({ name, payload, deadlineMs: before.deadlineMs }));
     else {
       if (before !== undefined) this.#removeAt(at);
       this.#add({ name, payload, deadlineMs: 0 });
@@ -136,18 +143,18 @@ export class PackedElements {
   /** Where an element begins in the text; −1 for nowhere. */
   #find(name: string): number {
     const text = this.#text;
-    const { length } = name;
-    for (let at = 0; at < text.length; at = this.#endOf(at)) {
-      if (text.charCodeAt(at) === length && text.startsWith(name, at + 1)) return at;
-    }
+    let count = 0;
+    for (let at = 0; at < text.length; at = this.#endOf(at), count += 1)
+      if (isEntryAt(text, at, name)) return at;
+    this.#length = count;
     return -1;
   }
 
   #endOf(start: number): number {
-    const parts = 1 + Number(this.#rules.hasPayload) + Number(this.#hasDeadlines);
-    let at = start;
-    for (let part = 0; part < parts; part += 1) at += 1 + this.#text.charCodeAt(at);
-    return at;
+    const text = this.#text;
+    let at = start + 1 + text.charCodeAt(start);
+    if (this.#rules.hasPayload) at += 1 + text.charCodeAt(at);
+    return this.#hasDeadlines ? at + 1 + text.charCodeAt(at) : at;
   }
 
   #read(start: number): PackedEntry {

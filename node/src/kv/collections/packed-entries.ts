@@ -27,6 +27,14 @@ export class PackedEntries {
     return new EntryReader(this.#text, this.#startOf(position)).next();
   }
 
+  /** The entries from one position up to another, which is not among them. */
+  slice(from: number, to: number): string[] {
+    const entries: string[] = [];
+    const reader = new EntryReader(this.#text, this.#startOf(from));
+    while (entries.length < to - from) entries.push(reader.next());
+    return entries;
+  }
+
   /** The entries from a position on, or down from it. */
   *from(position: number, direction: 1 | -1 = 1): Generator<string> {
     const entries = textsIn(this.#text);

@@ -4,17 +4,25 @@
  */
 import type { RecordHeap } from '../record-heap.ts';
 import type { UndoJournal } from '../undo-journal.ts';
+import { PageHistory } from './page-history.ts';
 
 export class Pages {
   /** While changes may be undone. */
   journal: UndoJournal | undefined;
   readonly #heap: RecordHeap;
+  readonly #history: PageHistory;
   /** Called before a page changes or goes. */
   readonly #beforeChange: (id: number) => void;
   /** That of the present command: what it makes or changes is newer than all views. */
   readonly #revision: () => number;
 
-  constructor(heap: RecordHeap, revision: () => number, beforeChange: (id: number) => void) {
+  constructor(
+    heap: RecordHeap,
+    revision: () => number,
+    beforeChange: (id: number) => void,
+    history = new PageHistory(heap),
+  ) {
+    this.#history = history;
     this.#heap = heap;
     this.#revision = revision;
     this.#beforeChange = beforeChange;
@@ -31,11 +39,11 @@ export class Pages {
 
   /** See `RecordHeap.locate`. */
   locate(id: number): Buffer {
-    return this.#heap.locate(id);
+    return this.#heap.locate(this.#history.idOf(id));
   }
 
   bytesOf(id: number): string {
-    return this.#heap.valueOf(id);
+    return this.#heap.valueOf(this.#history.idOf(id));
   }
 
   create(bytes: string): number {
@@ -47,12 +55,24 @@ export class Pages {
 
   /** Puts `inserted` in the place of `removed` bytes. */
   splice(id: number, position: number, removed: number, inserted: string): void {
-    this.#beforeChange(id);
-    this.#heap.touch(id, this.#revision());
+    this.#touch(id);
     this.#heap.splice(id, position, removed, inserted);
   }
 
+  /** As `locate`, for bytes to be overwritten. */
+  change(id: number): Buffer {
+    this.#touch(id);
+    return this.#heap.locate(id);
+  }
+
+  #touch(id: number): void {
+    this.#history.keep(id);
+    this.#beforeChange(id);
+    this.#heap.touch(id, this.#revision());
+  }
+
   remove(id: number): void {
+    this.#history.keep(id);
     this.#beforeChange(id);
     if (this.journal === undefined) this.#heap.remove(id);
     else this.journal.afterCommit(() => this.#heap.remove(id));

@@ -37,14 +37,14 @@ export function shortScoreBytes(score: number): string {
   return end === SCORE_BYTES ? bytes : bytes.slice(0, end);
 }
 
-/** The score that either of them gave, at the beginning of a text that holds `length` bytes of it. */
-export function scoreIn(text: string, length = text.length): number {
-  const first = text.charCodeAt(0);
+/** The score that either of them gave, of which `length` bytes stand at a place in a text. */
+export function scoreIn(text: string, length = text.length, at = 0): number {
+  const first = text.charCodeAt(at);
   const filler = fillerOf(first);
   let high = first;
   let low = 0;
   for (let index = 1; index < SCORE_BYTES; index += 1) {
-    const byte = index < length ? text.charCodeAt(index) : filler;
+    const byte = index < length ? text.charCodeAt(at + index) : filler;
     if (index < 4) high = (high << 8) | byte;
     else low = (low << 8) | byte;
   }
@@ -52,6 +52,17 @@ export function scoreIn(text: string, length = text.length): number {
   VIEW.setUint32(0, isNegative ? ~high : high ^ SIGN);
   VIEW.setUint32(4, isNegative ? ~low : low);
   return VIEW.getFloat64(0);
+}
+
+/** Compares short bytes, which stand at a place with their length in front, with all bytes of another score. */
+export function compareScoreIn(text: string, at: number, other: string): number {
+  const length = text.charCodeAt(at);
+  for (let index = 0; index < SCORE_BYTES; index += 1) {
+    const byte = index < length ? text.charCodeAt(at + 1 + index) : fillerOf(text.charCodeAt(at + 1));
+    const order = byte - other.charCodeAt(index);
+    if (order !== 0) return order;
+  }
+  return 0;
 }
 
 function fillerOf(first: number): number {

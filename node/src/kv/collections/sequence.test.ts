@@ -4,7 +4,8 @@ import * as fc from 'fast-check';
 import { RecordHeap } from '../record-heap.ts';
 import { withLength } from './entry-text.ts';
 import { Pages } from './pages.ts';
-import { childPages, type CompareEntry, Sequence } from './sequence.ts';
+import { type CompareEntry, Sequence } from './sequence.ts';
+import { childPages } from './page-layout.ts';
 
 /** Small ones, so that few entries make a tall tree. */
 const SIZES = { leafBytes: 60, leafEntries: 5, children: 4 };
@@ -113,25 +114,6 @@ describe('Sequence', () => {
       const found = sequence.find(compareWith(wanted));
       assert.equal(found.position, sorted.filter((number) => number < wanted).length);
       assert.equal(found.isFound, sorted.includes(wanted));
-    }
-  });
-
-  it('takes many entries at once, and goes on as if they had come one by one', () => {
-    for (const length of [0, 1, 7, 500, 3_000]) {
-      const { sequence } = emptySequence();
-      const twin = Array.from({ length }, (_, index) => String(index * 2));
-      sequence.fill(twin);
-      assert.deepEqual([...sequence.from(0)], twin);
-      for (let number = 1; number < length * 2; number += 6) {
-        const { position } = sequence.find(compareWith(number));
-        assert.equal(position, twin.filter((each) => Number(each) < number).length);
-        sequence.insert(position, String(number));
-        twin.splice(position, 0, String(number));
-      }
-      sequence.remove(Math.floor(length / 3), length);
-      twin.splice(Math.floor(length / 3), length - Math.floor(length / 3));
-      assert.deepEqual([...sequence.from(0)], twin);
-      assert.equal(sequence.length, twin.length);
     }
   });
 

@@ -1,16 +1,22 @@
 /**
  * Any number of entries in an order, in pages outside of the JavaScript heap: a counted B+ tree. An entry is found by its position, or by a
  * comparison where the order is one by content. Each change touches a few pages, and whole ranges go without being visited.
- *
- *     leaf    the entries, each with its length in front (`entry-text.ts`)
- *     node    its children, each: page 4 · first leaf below it 4 · entries below it 4
- *
- * A search compares with the first entries of children, which stand in their first leaves: so nodes hold no keys, and need no care when those
- * change.
+ * `page-layout.ts` has the bytes. Most changes stay within a leaf, and `sequence-cursor.ts` does them; the others divide or join pages.
  */
-import assert from 'node:assert/strict';
+import { EntryReader, textsIn, withLength } from './entry-text.ts';
+import {
+  type Child,
+  CHILD_BYTES,
+  COUNT,
+  entryAt,
+  FIRST_LEAF,
+  prefixAt,
+  readChild,
+  wordAt,
+  wordText,
+} from './page-layout.ts';
 import type { Pages } from './pages.ts';
-import { EntryReader, lengthAt, lengthBytes, textsIn, withLength } from './entry-text.ts';
+import { SequenceCursor } from './sequence-cursor.ts';
 
 /** Where a sequence begins: all that its owner keeps of it. */
 export interface SequenceRoot {
@@ -29,19 +35,8 @@ export interface PageSizes {
   readonly children: number;
 }
 
-/** To change a page moves half of it on average: about a microsecond. */
-export const PAGE_SIZES: PageSizes = { leafBytes: 4096, leafEntries: 128, children: 128 };
-
-/** Three integers: page, first leaf, entries. */
-const CHILD_BYTES = 12;
-const FIRST_LEAF = 4;
-const COUNT = 8;
-
-interface Child {
-  readonly page: number;
-  readonly firstLeaf: number;
-  readonly count: number;
-}
+/** A search reads half of a leaf on average, and a change moves as much. */
+export const PAGE_SIZES: PageSizes = { leafBytes: 4096, leafEntries: 64, children: 128 };
 
 export class Sequence {
   readonly #pages: Pages;
@@ -77,126 +72,117 @@ export class Sequence {
 
   /** The entry at a position below `length`. */
   get(position: number): string {
-    let page = this.#root;
-    let left = position;
-    for (let height = this.#height; height > 0; height -= 1) {
-      const bytes = this.#pages.locate(page);
-      let child = this.#pages.start;
-      for (; ; child += CHILD_BYTES) {
-        const count = bytes.readUInt32LE(child + COUNT);
-        if (left < count) break;
-        left -= count;
-      }
-      page = bytes.readInt32LE(child);
-    }
-    const bytes = this.#pages.locate(page);
-    const at = entryAt(bytes, this.#pages.start, left);
-    const length = lengthAt(bytes, at);
-    const start = at + lengthBytes(length);
-    return bytes.latin1Slice(start, start + length);
+    return this.#cursorAt(position).entry();
   }
 
-  /**
-   * How many entries come before what is looked for: where it stands, or would stand. `isFound` says which. The entries are in that order.
-   */
-  find(compare: CompareEntry): { readonly position: number; readonly isFound: boolean } {
-    let page = this.#root;
-    let before = 0;
-    for (let height = this.#height; height > 0; height -= 1) {
-      const index = this.#childFor(page, compare);
-      const bytes = this.#pages.locate(page);
-      const { start } = this.#pages;
-      for (let child = 0; child < index; child += 1)
-        before += bytes.readUInt32LE(start + child * CHILD_BYTES + COUNT);
-      page = bytes.readInt32LE(start + index * CHILD_BYTES);
+  /** Where that stands which is looked for, or would stand. The entries are in that order. See `SequenceCursor.seek`. */
+  find(compare: CompareEntry, prefix?: number): SequenceCursor {
+    return new SequenceCursor(this.#pages, this.#root, this.#length).seek(this.#height, compare, prefix);
+  }
+
+  /** The entries from one position up to another, which is not among them, each without so many of its first bytes. */
+  slice(from: number, to: number, skipped = 0): string[] {
+    const entries: string[] = [];
+    for (let at = from; at < to; at = from + entries.length) {
+      const cursor = this.#cursorAt(at);
+      const reader = new EntryReader(cursor.text(Math.min(to - at, cursor.count - cursor.index)));
+      while (!reader.isAtEnd) entries.push(reader.next(skipped));
     }
-    const bytes = this.#pages.locate(page);
-    const { end } = this.#pages;
-    for (let at = this.#pages.start; at < end; before += 1) {
-      const length = lengthAt(bytes, at);
-      const start = at + lengthBytes(length);
-      const order = compare(bytes, start, start + length);
-      if (order >= 0) return { position: before, isFound: order === 0 };
-      at = start + length;
-    }
-    return { position: before, isFound: false };
+    return entries;
   }
 
   /** The entries from a position on, or down from it. Nothing may change meanwhile. */
   *from(position: number, direction: 1 | -1 = 1): Generator<string> {
     let at = position;
     while (at >= 0 && at < this.#length) {
-      const { page, first } = this.#leafAt(at);
-      const bytes = this.#pages.bytesOf(page);
+      const cursor = this.#cursorAt(at);
       if (direction === 1) {
         // Read one by one: most who begin at a place want a few.
-        const reader = new EntryReader(bytes);
-        for (let skipped = first; skipped < at; skipped += 1) reader.next();
-        for (; !reader.isAtEnd; at += 1) yield reader.next();
+        for (
+          const reader = new EntryReader(cursor.text(cursor.count - cursor.index));
+          !reader.isAtEnd;
+          at += 1
+        )
+          yield reader.next();
       } else {
-        const entries = textsIn(bytes);
-        for (let index = at - first; index >= 0; index -= 1, at -= 1) yield entries[index] as string;
+        const entries = textsIn(this.#cursorAt(at - cursor.index).text(cursor.index + 1));
+        for (let { index } = cursor; index >= 0; index -= 1, at -= 1) yield entries[index] as string;
       }
     }
   }
 
-  /** Takes many entries at once while there are none: whole pages are written, in a fraction of the time. */
-  fill(entries: readonly string[]): void {
-    if (entries.length === 0) return;
-    assert(this.#length === 0, 'fills-empty: only an empty sequence is filled');
-    this.#pages.remove(this.#root);
-    let level: Child[] = [];
-    for (let first = 0; first < entries.length;) {
-      let text = '';
-      let end = first;
-      while (end < entries.length && end - first < this.#sizes.leafEntries) {
-        const next = withLength(entries[end] as string);
-        if (text !== '' && text.length + next.length > this.#sizes.leafBytes) break;
-        text += next;
-        end += 1;
+  /** Makes an equal sequence, and yields the bytes of each leaf that it has copied. */
+  *copy(page = this.#root, height = this.#height, length = this.#length): Generator<number, SequenceRoot> {
+    let text = '';
+    if (height === 0) {
+      text = this.#pages.bytesOf(page);
+      yield text.length;
+    } else {
+      for (const { page: child, count } of this.#childrenOf(page)) {
+        const copied = yield* this.copy(child, height - 1, count);
+        text += this.#childText({
+          page: copied.page,
+          firstLeaf: this.#firstLeaf(copied.page, height - 1),
+          count,
+        });
       }
-      const page = this.#pages.create(text);
-      level.push({ page, firstLeaf: page, count: end - first });
-      first = end;
     }
-    for (this.#height = 0; level.length > 1; this.#height += 1) level = this.#nodesAbove(level);
-    this.#root = (level[0] as Child).page;
-    this.#length = entries.length;
-  }
-
-  #nodesAbove(level: readonly Child[]): Child[] {
-    const nodes: Child[] = [];
-    for (let first = 0; first < level.length; first += this.#sizes.children) {
-      const children = level.slice(first, first + this.#sizes.children);
-      const count = children.reduce((total, child) => total + child.count, 0);
-      const page = this.#pages.create(children.map(childText).join(''));
-      nodes.push({ page, firstLeaf: (children[0] as Child).firstLeaf, count });
-    }
-    return nodes;
+    return { page: this.#pages.create(text), height, length };
   }
 
   insert(position: number, entry: string): void {
-    const added = this.#insert(this.#root, this.#height, this.#length, position, withLength(entry));
+    this.insertAt(this.#cursorAt(position), entry);
+  }
+
+  insertAt(cursor: SequenceCursor, entry: string): void {
+    const text = withLength(entry);
+    if (
+      cursor.count === 0 ||
+      (cursor.count < this.#sizes.leafEntries && cursor.leafBytes + text.length <= this.#sizes.leafBytes)
+    ) {
+      cursor.splice(0, text);
+      this.#length += 1;
+      return;
+    }
+    const added = this.#insert(this.#root, this.#height, this.#length, cursor.position, text);
     this.#length += 1;
     if (added === undefined) return;
     const first = this.#firstLeaf(this.#root, this.#height);
     const left = { page: this.#root, firstLeaf: first, count: this.#length - added.count };
-    this.#root = this.#pages.create(childText(left) + childText(added));
+    this.#root = this.#pages.create(this.#childText(left) + this.#childText(added));
     this.#height += 1;
   }
 
   replace(position: number, entry: string): void {
-    const { page, first } = this.#leafAt(position);
-    const bytes = this.#pages.locate(page);
-    const { start } = this.#pages;
-    const at = entryAt(bytes, start, position - first);
-    const length = lengthAt(bytes, at);
-    this.#pages.splice(page, at - start, lengthBytes(length) + length, withLength(entry));
+    this.replaceAt(this.#cursorAt(position), entry);
+  }
+
+  replaceAt(cursor: SequenceCursor, entry: string): void {
+    if (cursor.count === 1 || cursor.leafBytes + entry.length <= 2 * this.#sizes.leafBytes)
+      return cursor.splice(1, withLength(entry));
+    // A leaf whose entries grow is divided, too.
+    const { position } = cursor;
+    this.remove(position, position + 1);
+    this.insert(position, entry);
   }
 
   /** Removes the entries from one position up to another, which is not among them. */
   remove(from: number, to: number): void {
-    if (from >= to) return;
+    if (from < to) this.removeAt(this.#cursorAt(from), to - from);
+  }
+
+  removeAt(cursor: SequenceCursor, count = 1): void {
+    // Whether a leaf can be joined with another is asked each time that it has become half as long.
+    if (
+      cursor.index + count <= cursor.count &&
+      Math.clz32(cursor.count - count) === Math.clz32(cursor.count)
+    ) {
+      cursor.splice(count, '');
+      this.#length -= count;
+      return;
+    }
+    const from = cursor.position;
+    const to = from + count;
     if (from === 0 && to === this.#length) {
       this.#abandon(this.#root, this.#height);
       this.#root = this.#pages.create('');
@@ -209,7 +195,7 @@ export class Sequence {
     while (this.#height > 0) {
       const bytes = this.#pages.locate(this.#root);
       if (this.#pages.end - this.#pages.start > CHILD_BYTES) break;
-      const only = bytes.readInt32LE(this.#pages.start);
+      const only = wordAt(bytes, this.#pages.start);
       this.#pages.remove(this.#root);
       this.#root = only;
       this.#height -= 1;
@@ -226,36 +212,13 @@ export class Sequence {
     this.#abandon(this.#root, this.#height);
   }
 
-  /** The last child whose first entry does not come behind what is looked for. */
-  #childFor(page: number, compare: CompareEntry): number {
-    this.#pages.locate(page);
-    let low = 1;
-    let high = (this.#pages.end - this.#pages.start) / CHILD_BYTES;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const node = this.#pages.locate(page);
-      const leaf = node.readInt32LE(this.#pages.start + middle * CHILD_BYTES + FIRST_LEAF);
-      const bytes = this.#pages.locate(leaf);
-      const length = lengthAt(bytes, this.#pages.start);
-      const start = this.#pages.start + lengthBytes(length);
-      if (compare(bytes, start, start + length) <= 0) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+  #cursorAt(position: number): SequenceCursor {
+    return new SequenceCursor(this.#pages, this.#root, this.#length).seekPosition(this.#height, position);
   }
 
-  /** The leaf that holds a position, and the position of its first entry. */
-  #leafAt(position: number): { readonly page: number; readonly first: number } {
-    let page = this.#root;
-    let left = position;
-    let count = this.#length;
-    for (let height = this.#height; height > 0; height -= 1) {
-      const { child, before } = this.#childAt(page, count, left);
-      page = child.page;
-      count = child.count;
-      left -= before;
-    }
-    return { page, first: position - left };
+  #childText({ page, firstLeaf, count }: Child): string {
+    const prefix = prefixAt(this.#pages.locate(firstLeaf), this.#pages.start);
+    return wordText(page) + wordText(firstLeaf) + wordText(count) + wordText(prefix);
   }
 
   /** The child that holds a position; one behind the last entry belongs to the last child. `count` entries are below the page. */
@@ -272,7 +235,7 @@ export class Sequence {
       return { index: (end - start) / CHILD_BYTES - 1, child: last, before: count - last.count };
     let before = 0;
     for (let at = start; ; at += CHILD_BYTES) {
-      const below = bytes.readUInt32LE(at + COUNT);
+      const below = wordAt(bytes, at + COUNT);
       if (position - before < below) {
         return { index: (at - start) / CHILD_BYTES, child: readChild(bytes, at), before };
       }
@@ -281,7 +244,7 @@ export class Sequence {
   }
 
   #firstLeaf(page: number, height: number): number {
-    return height === 0 ? page : this.#pages.locate(page).readInt32LE(this.#pages.start + FIRST_LEAF);
+    return height === 0 ? page : wordAt(this.#pages.locate(page), this.#pages.start + FIRST_LEAF);
   }
 
   #bytesBetween(page: number, height: number, from: number, to: number): number {
@@ -295,12 +258,12 @@ export class Sequence {
     let total = 0;
     let before = 0;
     for (let at = start; at < end && before < to; at += CHILD_BYTES) {
-      const count = bytes.readUInt32LE(at + COUNT);
+      const count = wordAt(bytes, at + COUNT);
       const first = Math.max(from - before, 0);
       const last = Math.min(to - before, count);
       before += count;
       if (first >= last) continue;
-      const child = bytes.readInt32LE(at);
+      const child = wordAt(bytes, at);
       if (height > 1 || last - first < count) {
         total += this.#bytesBetween(child, height - 1, first, last);
       } else {
@@ -321,7 +284,7 @@ export class Sequence {
       page,
       index * CHILD_BYTES,
       CHILD_BYTES,
-      childText(kept) + (added === undefined ? '' : childText(added)),
+      this.#childText(kept) + (added === undefined ? '' : this.#childText(added)),
     );
     if (added === undefined) return undefined;
     this.#pages.locate(page);
@@ -335,13 +298,13 @@ export class Sequence {
     const bytes = this.#pages.locate(page);
     const { start, end } = this.#pages;
     const isFull = count >= this.#sizes.leafEntries || end - start + text.length > this.#sizes.leafBytes;
-    if (isFull && position === count && count > 0) {
+    if (isFull && position === count) {
       const added = this.#pages.create(text);
       return { page: added, firstLeaf: added, count: 1 };
     }
     const at = position === count ? end - start : entryAt(bytes, start, position) - start;
     this.#pages.splice(page, at, 0, text);
-    return isFull && count > 0 ? this.#divideLeaf(page, count + 1, position) : undefined;
+    return isFull ? this.#divideLeaf(page, count + 1, position) : undefined;
   }
 
   /** What grows at its beginning fills each page, too: only the new entry stays. */
@@ -368,8 +331,8 @@ export class Sequence {
     const { start, end } = this.#pages;
     const at = start + kept * CHILD_BYTES;
     let count = 0;
-    for (let child = at; child < end; child += CHILD_BYTES) count += bytes.readUInt32LE(child + COUNT);
-    const firstLeaf = bytes.readInt32LE(at + FIRST_LEAF);
+    for (let child = at; child < end; child += CHILD_BYTES) count += wordAt(bytes, child + COUNT);
+    const firstLeaf = wordAt(bytes, at + FIRST_LEAF);
     const tail = bytes.latin1Slice(at, end);
     this.#pages.splice(page, at - start, end - at, '');
     return { page: this.#pages.create(tail), firstLeaf, count };
@@ -385,11 +348,13 @@ export class Sequence {
       this.#pages.splice(page, first - start, end - first, '');
       return;
     }
-    if (this.#removeWithin(page, height, length, from, to)) return;
-    const children = this.#childrenOf(page);
+    // Only the children that are concerned, and their neighbours, are written anew.
+    const low = this.#childAt(page, length, from);
+    const firstIndex = Math.max(0, low.index - 1);
+    const children = this.#childrenOf(page, firstIndex, this.#childAt(page, length, to - 1).index + 2);
     const kept: Child[] = [];
     let changed = -1;
-    let before = 0;
+    let before = low.index === 0 ? 0 : low.before - (children[0] as Child).count;
     for (const child of children) {
       const first = Math.max(from - before, 0);
       const end = Math.min(to - before, child.count);
@@ -404,30 +369,11 @@ export class Sequence {
       }
     }
     if (changed >= 0) this.#join(kept, changed, height - 1);
-    this.#pages.splice(page, 0, children.length * CHILD_BYTES, kept.map(childText).join(''));
-  }
-
-  /** The same where a single child is concerned, and is too large to be joined: nothing else of the page changes. False where that is not so. */
-  #removeWithin(page: number, height: number, length: number, from: number, to: number): boolean {
-    const { index, child, before } = this.#childAt(page, length, from);
-    const count = child.count - (to - from);
-    if (to - before > child.count || count === 0) return false;
-    const joinedMax = (this.#sizes.leafEntries / 2) * this.#sizes.children ** (height - 1);
-    if (count + this.#smallerNeighbour(page, index) <= joinedMax) return false;
-    this.#remove(child.page, height - 1, child.count, from - before, to - before);
-    const changed = { page: child.page, firstLeaf: this.#firstLeaf(child.page, height - 1), count };
-    this.#pages.splice(page, index * CHILD_BYTES, CHILD_BYTES, childText(changed));
-    return true;
-  }
-
-  /** How many entries are below it; infinitely many when there is none. */
-  #smallerNeighbour(page: number, index: number): number {
-    const bytes = this.#pages.locate(page);
-    const { start, end } = this.#pages;
-    const at = start + index * CHILD_BYTES;
-    return Math.min(
-      at > start ? bytes.readUInt32LE(at - CHILD_BYTES + COUNT) : Number.POSITIVE_INFINITY,
-      at + CHILD_BYTES < end ? bytes.readUInt32LE(at + CHILD_BYTES + COUNT) : Number.POSITIVE_INFINITY,
+    this.#pages.splice(
+      page,
+      firstIndex * CHILD_BYTES,
+      children.length * CHILD_BYTES,
+      kept.map((child) => this.#childText(child)).join(''),
     );
   }
 
@@ -456,45 +402,12 @@ export class Sequence {
     return this.#pages.end - this.#pages.start;
   }
 
-  #childrenOf(page: number): Child[] {
+  #childrenOf(page: number, from = 0, to = this.#sizes.children): Child[] {
     const bytes = this.#pages.locate(page);
-    const { start, end } = this.#pages;
+    const start = this.#pages.start + from * CHILD_BYTES;
+    const end = Math.min(this.#pages.end, this.#pages.start + to * CHILD_BYTES);
     const children: Child[] = [];
     for (let at = start; at < end; at += CHILD_BYTES) children.push(readChild(bytes, at));
     return children;
   }
-}
-
-/** The pages directly below a node. */
-export function childPages(bytes: string): number[] {
-  const node = Buffer.from(bytes, 'latin1');
-  const pages: number[] = [];
-  for (let at = 0; at < node.length; at += CHILD_BYTES) pages.push(node.readInt32LE(at));
-  return pages;
-}
-
-/** Where the entry begins that is so many behind the one at `start`. */
-function entryAt(bytes: Buffer, start: number, position: number): number {
-  let at = start;
-  for (let index = 0; index < position; index += 1) {
-    const length = lengthAt(bytes, at);
-    at += lengthBytes(length) + length;
-  }
-  return at;
-}
-
-function readChild(bytes: Buffer, at: number): Child {
-  return {
-    page: bytes.readInt32LE(at),
-    firstLeaf: bytes.readInt32LE(at + FIRST_LEAF),
-    count: bytes.readUInt32LE(at + COUNT),
-  };
-}
-
-function childText({ page, firstLeaf, count }: Child): string {
-  return integerText(page) + integerText(firstLeaf) + integerText(count);
-}
-
-function integerText(value: number): string {
-  return String.fromCharCode(value & 0xff, (value >>> 8) & 0xff, (value >>> 16) & 0xff, value >>> 24);
 }

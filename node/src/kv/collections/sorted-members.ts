@@ -2,9 +2,12 @@
  * The members of a sorted set in the order of score and member: what both forms have in common, and the form of a large set.
  * A member's position in that order is its rank.
  */
-import type { SequenceRoot, CompareEntry, Sequence } from './sequence.ts';
+import type { SequenceRoot, Sequence } from './sequence.ts';
 import { NamedEntries } from './named-entries.ts';
 import { SCORE_BYTES, scoreBytes, scoreIn, shortScoreBytes } from './score-bytes.ts';
+import type { SequenceCursor } from './sequence-cursor.ts';
+import { prefixOf, wordIn } from './page-layout.ts';
+import { COST, inBatches, type Steps } from '../long-work.ts';
 
 export interface ScoredMember {
   readonly member: string;
@@ -20,8 +23,10 @@ export interface SortedMembers {
   /** The position of a member that is there. */
   positionOf(entry: ScoredMember): number;
   at(position: number): ScoredMember;
-  /** Those from one position up to another, which is not among them, upwards or down. There are so many. */
-  slice(from: number, to: number, direction: 1 | -1): ScoredMember[];
+  /** Those from one position up to another, which is not among them. There are so many. */
+  slice(from: number, to: number): ScoredMember[];
+  /** The same without their scores. */
+  names(from: number, to: number): string[];
   /** From a position on, or down from it. Nothing may change meanwhile. */
   from(position: number, direction: 1 | -1): Iterable<ScoredMember>;
   /** `before` is the member's score until now; undefined for a new one. */
@@ -31,10 +36,9 @@ export interface SortedMembers {
   removeRange(from: number, to: number): void;
 }
 
-/** Minus zero is equal to zero. Texts compare as their bytes do, since each character is one. */
-export function compareScored(left: ScoredMember, right: ScoredMember): number {
-  if (left.score !== right.score) return left.score < right.score ? -1 : 1;
-  return left.member < right.member ? -1 : left.member === right.member ? 0 : 1;
+/** Of adding a member to a large set, or removing it. */
+export function changeCost({ member }: ScoredMember): number {
+  return COST.sortedChange + member.length * COST.hashedByte;
 }
 
 /** What a member takes besides its bytes, which are there twice: two scores, a hash, lengths, its share of the pages. */
@@ -73,26 +77,35 @@ export class ManyMembers implements SortedMembers {
   }
 
   countBelow(score: number, orEqual: boolean): number {
-    const compare = comparison(scoreBytes(score));
+    const wanted = scoreBytes(score);
     const ofEqual = orEqual ? -1 : 1;
-    return this.#order.find((bytes, start) => compare(bytes, start, start + SCORE_BYTES) || ofEqual).position;
+    return this.#order.find(
+      (bytes, start) => compareBytes(bytes, start, start + SCORE_BYTES, wanted) || ofEqual,
+      prefixOf(wordIn(wanted, 0)),
+    ).position;
   }
 
   positionOf({ member, score }: ScoredMember): number {
-    return this.#order.find(comparison(scoreBytes(score) + member)).position;
+    return this.#find(scoreBytes(score) + member).position;
+  }
+
+  #find(entry: string): SequenceCursor {
+    return this.#order.find(
+      (bytes, start, end) => compareBytes(bytes, start, end, entry),
+      prefixOf(wordIn(entry, 0)),
+    );
   }
 
   at(position: number): ScoredMember {
     return readEntry(this.#order.get(position));
   }
 
-  slice(from: number, to: number, direction: 1 | -1): ScoredMember[] {
-    const found: ScoredMember[] = [];
-    for (const entry of this.#order.from(direction === 1 ? from : to - 1, direction)) {
-      found.push(readEntry(entry));
-      if (found.length === to - from) break;
-    }
-    return found;
+  slice(from: number, to: number): ScoredMember[] {
+    return this.#order.slice(from, to).map(readEntry);
+  }
+
+  names(from: number, to: number): string[] {
+    return this.#order.slice(from, to, SCORE_BYTES);
   }
 
   *from(position: number, direction: 1 | -1): Generator<ScoredMember> {
@@ -101,31 +114,32 @@ export class ManyMembers implements SortedMembers {
 
   put({ member, score }: ScoredMember, before: number | undefined): void {
     if (before === undefined) this.#bytes += bytesOf(member);
-    else {
-      const position = this.positionOf({ member, score: before });
-      this.#order.remove(position, position + 1);
-    }
+    else this.#order.removeAt(this.#find(scoreBytes(before) + member));
     const entry = scoreBytes(score) + member;
-    this.#order.insert(this.#order.find(comparison(entry)).position, entry);
+    this.#order.insertAt(this.#find(entry), entry);
     this.#scores.set(member, shortScoreBytes(score));
   }
 
   remove(entry: ScoredMember): void {
-    const position = this.positionOf(entry);
-    this.#order.remove(position, position + 1);
+    this.#order.removeAt(this.#find(scoreBytes(entry.score) + entry.member));
     this.#scores.remove(entry.member);
     this.#bytes -= bytesOf(entry.member);
   }
 
   removeRange(from: number, to: number): void {
+    const steps = this.removeInSteps(from, to);
+    while (steps.next().done !== true);
+  }
+
+  *removeInSteps(from: number, to: number): Steps<void> {
     // The work is that of the smaller part: to keep the best hundred of a million is no more than to remove a hundred.
     if (to - from <= this.length / 2) {
-      let left = to - from;
-      for (const { member } of this.from(from, 1)) {
-        if (left === 0) break;
-        left -= 1;
-        this.#scores.remove(member);
-        this.#bytes -= bytesOf(member);
+      for (const batch of inBatches(this.from(from, 1).take(to - from), changeCost)) {
+        for (const { member } of batch) {
+          this.#scores.remove(member);
+          this.#bytes -= bytesOf(member);
+        }
+        yield;
       }
       this.#order.remove(from, to);
       return;
@@ -133,20 +147,13 @@ export class ManyMembers implements SortedMembers {
     this.#order.remove(from, to);
     this.#scores.clear();
     this.#bytes = 0;
-    this.#fillScores([...this.from(0, 1)]);
-  }
-
-  /** Takes members in their order while there are none. */
-  fill(entries: readonly ScoredMember[]): void {
-    this.#order.fill(entries.map(({ member, score }) => scoreBytes(score) + member));
-    this.#fillScores(entries);
-  }
-
-  #fillScores(entries: readonly ScoredMember[]): void {
-    this.#scores.fill(
-      entries.map(({ member, score }) => ({ name: member, payload: shortScoreBytes(score) })),
-    );
-    for (const { member } of entries) this.#bytes += bytesOf(member);
+    for (const batch of inBatches(this.from(0, 1), changeCost)) {
+      for (const { member, score } of batch) {
+        this.#scores.set(member, shortScoreBytes(score));
+        this.#bytes += bytesOf(member);
+      }
+      yield;
+    }
   }
 
   /** What the members between two positions take, with their scores. */
@@ -177,22 +184,6 @@ function bytesOf(member: string): number {
 
 function readEntry(entry: string): ScoredMember {
   return { member: entry.slice(SCORE_BYTES), score: scoreIn(entry, SCORE_BYTES) };
-}
-
-/** Mostly the first bytes of the score decide: they are compared as one number. */
-function comparison(wanted: string): CompareEntry {
-  const first = firstBytes(wanted);
-  return (bytes, start, end) => bytes.readUInt32BE(start) - first || compareBytes(bytes, start, end, wanted);
-}
-
-function firstBytes(text: string): number {
-  const [first, second, third, fourth] = [0, 1, 2, 3].map((index) => text.charCodeAt(index)) as [
-    number,
-    number,
-    number,
-    number,
-  ];
-  return ((first << 24) | (second << 16) | (third << 8) | fourth) >>> 0;
 }
 
 /** All but the first bytes, which are equal. */

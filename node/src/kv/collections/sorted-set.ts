@@ -2,44 +2,37 @@
  * A sorted set while a command works with it, whichever form it has. A small one is packed into the value of its record, a large one goes into two
  * sequences, and stays there.
  */
-import type { KeyRecord } from '../key-record.ts';
+import { inBatches, type Steps } from '../long-work.ts';
 import type { Store } from '../store.ts';
-import { elementPlaces, packedElements, packedValue, placesValue } from './collection-value.ts';
+import { CollectionRecord, type Opening } from './collection-record.ts';
+import { packedElements, packedValue, placesValue } from './collection-value.ts';
 import { FewMembers } from './few-members.ts';
 import { isScanCursor } from './named-entries.ts';
-import { compareScored, ManyMembers, type ScoredMember } from './sorted-members.ts';
+import { changeCost, ManyMembers, type ScoredMember } from './sorted-members.ts';
 
 /** A set with more members, or a longer one, is large, as in Redis with its settings `zset-max-listpack-entries` and `zset-max-listpack-value`. */
 const PACKED_MAX = 128;
 const PACKED_BYTES_MAX = 64;
 
-/** So many new members are put in order all at once at the end, when they are many beside those that are there. */
-const ADDED_AT_ONCE_MIN = 128;
-const ADDED_SHARE = 1 / 4;
-
 export class SortedSet {
-  readonly #store: Store;
-  readonly #key: string;
-  /** Undefined when the key is absent. */
-  readonly #record: KeyRecord | undefined;
-  readonly #bytesBefore: number;
+  readonly #record: CollectionRecord;
   #members: FewMembers | ManyMembers;
-  #isChanged = false;
-  /** All members from `beginPutting` on. */
-  #scores: Map<string, number> | undefined;
+  #isChanged: boolean;
 
   /** An absent key is an empty set. Refuses the command if the value has another type. */
-  constructor(store: Store, key: string) {
-    this.#store = store;
-    this.#key = key;
-    this.#record = store.findOf('zset', key);
-    const value = this.#record?.value;
-    const places = value === undefined ? undefined : elementPlaces(value);
-    this.#bytesBefore = places?.bytes ?? 0;
+  constructor(store: Store, key: string, opening: Opening = 'present') {
+    this.#record = new CollectionRecord(store, key, 'zset', opening);
+    this.#isChanged = opening === 'new';
+    const { value, places } = this.#record;
     this.#members =
       places === undefined
-        ? new FewMembers(value === undefined ? [] : (packedElements(value) ?? ''))
+        ? new FewMembers(value === undefined ? undefined : packedElements(value))
         : new ManyMembers(store.sequence(places.roots[0]), store.sequence(places.roots[1]), places.bytes);
+  }
+
+  /** What the members of a large set count as in the size of the data. */
+  get bytes(): number {
+    return this.#members instanceof ManyMembers ? this.#members.bytes : 0;
   }
 
   get length(): number {
@@ -51,7 +44,7 @@ export class SortedSet {
   }
 
   scoreOf(member: string): number | undefined {
-    return this.#scores === undefined ? this.#members.scoreOf(member) : this.#scores.get(member);
+    return this.#members.scoreOf(member);
   }
 
   /** The position of a member in the order; undefined when there is none. */
@@ -87,7 +80,14 @@ export class SortedSet {
 
   /** Those from one position up to another, which is not among them, upwards or down. */
   slice(from: number, to: number, direction: 1 | -1 = 1): ScoredMember[] {
-    return from < to ? this.#members.slice(from, to, direction) : [];
+    const found = from < to ? this.#members.slice(from, to) : [];
+    return direction === 1 ? found : found.toReversed();
+  }
+
+  /** The same without their scores. */
+  names(from: number, to: number, direction: 1 | -1 = 1): string[] {
+    const found = from < to ? this.#members.names(from, to) : [];
+    return direction === 1 ? found : found.toReversed();
   }
 
   /** What they take, about: members of a small set are short. */
@@ -111,29 +111,25 @@ export class SortedSet {
     for (const { member } of this.between(0, this.length, direction)) yield member;
   }
 
-  /**
-   * Before `count` members are put, and nothing else is done but to ask for scores: with many of them it takes a fraction of the time then.
-   */
-  beginPutting(count: number): void {
-    if (count < ADDED_AT_ONCE_MIN || count < this.length * ADDED_SHARE) return;
-    this.#scores = new Map();
-    for (const { member, score } of this.between(0, this.length)) this.#scores.set(member, score);
-  }
-
   /** `before` is what `scoreOf` says of the member. */
   put(entry: ScoredMember, before: number | undefined): void {
     if (entry.score === before) return;
     this.#isChanged = true;
-    if (this.#scores !== undefined) {
-      this.#scores.set(entry.member, entry.score);
-      return;
-    }
     const isLarge =
       before === undefined && (this.length >= PACKED_MAX || entry.member.length > PACKED_BYTES_MAX);
     if (isLarge && this.#members instanceof FewMembers) {
-      this.#members = spread(this.#store, this.#members.entries);
+      const members = new ManyMembers(this.#record.sequence(), this.#record.sequence());
+      for (const each of this.slice(0, this.length)) members.put(each, undefined);
+      this.#members = members;
     }
     this.#members.put(entry, before);
+  }
+
+  *putInSteps(entries: Iterable<ScoredMember>): Steps<void> {
+    for (const batch of inBatches(entries, changeCost)) {
+      for (const entry of batch) this.put(entry, this.scoreOf(entry.member));
+      yield;
+    }
   }
 
   /** False when there is no such member. */
@@ -157,65 +153,38 @@ export class SortedSet {
     this.#members.removeRange(from, to);
   }
 
+  /** The same of a range that is not empty. */
+  *removeInSteps(from: number, to: number): Steps<void> {
+    this.#isChanged = true;
+    if (this.#members instanceof ManyMembers) yield* this.#members.removeInSteps(from, to);
+    else this.#members.removeRange(from, to);
+  }
+
   /** See `NamedEntries.scan`. All of a small set comes at once, as in Redis. */
   scan(
     cursor: number,
     count: number,
   ): { readonly cursor: number; readonly entries: readonly ScoredMember[] } {
-    if (this.#members instanceof FewMembers) return { cursor: 0, entries: this.#members.entries };
+    if (this.#members instanceof FewMembers) return { cursor: 0, entries: this.slice(0, this.length) };
     return isScanCursor(cursor) ? this.#members.scan(cursor, count) : { cursor: 0, entries: [] };
   }
 
   /** Ends the work: writes what has changed, and deletes the key when nothing is left. */
   save(): void {
     if (!this.#isChanged) return;
-    if (this.#scores !== undefined) this.#takeScores(this.#scores);
     const members = this.#members;
-    const grownBytes = (members instanceof ManyMembers ? members.bytes : 0) - this.#bytesBefore;
-    if (members.length === 0) {
-      if (members instanceof ManyMembers) members.abandon();
-      if (this.#record !== undefined) this.#store.removeEmptied(this.#record, grownBytes);
-      return;
-    }
-    this.#store.putCollection(this.#key, 'zset', valueOf(members), grownBytes);
-  }
-
-  #takeScores(scores: ReadonlyMap<string, number>): void {
-    const entries = Array.from(scores, ([member, score]) => ({ member, score }));
-    if (this.#members instanceof FewMembers) this.#members = membersOf(this.#store, entries);
-    else {
-      // What is large stays so.
-      this.#members.abandon();
-      this.#members = spread(this.#store, entries.toSorted(compareScored));
-    }
-    this.#scores = undefined;
+    if (members.length > 0) return this.#record.save(valueOf(members), this.bytes);
+    if (members instanceof ManyMembers) members.abandon();
+    this.#record.remove();
   }
 }
 
-/** In the form that their number and length ask for. They are in any order, each once. */
-function membersOf(store: Store, entries: ScoredMember[]): FewMembers | ManyMembers {
-  entries.sort(compareScored);
-  const isSmall =
-    entries.length <= PACKED_MAX && entries.every(({ member }) => member.length <= PACKED_BYTES_MAX);
-  return isSmall ? new FewMembers(entries) : spread(store, entries);
-}
-
-/** Puts a sorted set of these members in the place of what a key holds; without any the key is deleted. They are in any order, each once. */
-export function storeSorted(store: Store, key: string, entries: ScoredMember[]): void {
-  if (entries.length === 0) {
-    const record = store.find(key);
-    if (record !== undefined) store.remove(record);
-    return;
-  }
-  const members = membersOf(store, entries);
-  store.replaceCollection(key, 'zset', valueOf(members), members instanceof ManyMembers ? members.bytes : 0);
-}
-
-/** Into sequences. They are in their order. */
-function spread(store: Store, entries: readonly ScoredMember[]): ManyMembers {
-  const members = new ManyMembers(store.sequence(), store.sequence());
-  members.fill(entries);
-  return members;
+/** Puts a sorted set of these members in the place of what a key holds; without any the key is deleted. Returns their number. */
+export function* storeSorted(store: Store, key: string, entries: Iterable<ScoredMember>): Steps<number> {
+  const set = new SortedSet(store, key, 'new');
+  yield* set.putInSteps(entries);
+  set.save();
+  return set.length;
 }
 
 function valueOf(members: FewMembers | ManyMembers): string {

@@ -13,9 +13,9 @@
  *     stream.save();
  */
 import { addIntegers, type Integer } from '../integer.ts';
-import type { KeyRecord } from '../key-record.ts';
 import type { Store } from '../store.ts';
-import { elementPlaces, packedElements, packedValue, placesValue } from './collection-value.ts';
+import { CollectionRecord, type Opening } from './collection-record.ts';
+import { packedElements, packedValue, placesValue } from './collection-value.ts';
 import { lengthBytes, textsIn, withLength } from './entry-text.ts';
 import type { Sequence } from './sequence.ts';
 import { SortedRows } from './sorted-rows.ts';
@@ -39,16 +39,13 @@ export interface StreamEntry {
 }
 
 export class Stream {
-  readonly #store: Store;
-  readonly #key: string;
-  readonly #record: KeyRecord | undefined;
+  readonly #record: CollectionRecord;
   /** While packed. */
   #packed: string[] | undefined;
   /** While in a sequence. */
   #sequence: Sequence | undefined;
   /** While it has groups. */
   #groupRows: SortedRows | undefined;
-  readonly #bytesBefore: number;
   /** Of the entries alone. */
   #bytes: number;
   /** That of the newest entry there ever was, unless it was set higher: the next one is above it. */
@@ -58,14 +55,10 @@ export class Stream {
   added: Integer = 0;
 
   /** An absent key is an empty stream. Refuses the command if the value has another type. */
-  constructor(store: Store, key: string) {
-    this.#store = store;
-    this.#key = key;
-    this.#record = store.findOf('stream', key);
-    const value = this.#record?.value;
-    const places = value === undefined ? undefined : elementPlaces(value);
-    this.#bytesBefore = places?.bytes ?? 0;
-    this.#bytes = this.#bytesBefore;
+  constructor(store: Store, key: string, opening: Opening = 'present') {
+    this.#record = new CollectionRecord(store, key, 'stream', opening);
+    const { value, places } = this.#record;
+    this.#bytes = places?.bytes ?? 0;
     if (places !== undefined) {
       this.#sequence = store.sequence(places.roots[0]);
       this.#readOwn(places.own ?? '');
@@ -82,11 +75,11 @@ export class Stream {
 
   /** See `Effects.addStreamEvent`. */
   notify(event: string): void {
-    this.#store.effects.addStreamEvent(event, this.#key);
+    this.#record.store.effects.addStreamEvent(event, this.#record.key);
   }
 
   get exists(): boolean {
-    return this.#record !== undefined;
+    return this.#record.value !== undefined;
   }
 
   get length(): number {
@@ -189,7 +182,7 @@ export class Stream {
   /** There is none of this name yet. */
   createGroup(name: string, position: GroupPosition): StreamGroup {
     if (this.#packed !== undefined) this.#spread(this.#packed);
-    this.#groupRows ??= new SortedRows(this.#store.sequence());
+    this.#groupRows ??= new SortedRows(this.#record.sequence());
     return StreamGroup.create(this.#groupRows, name, position);
   }
 
@@ -204,7 +197,7 @@ export class Stream {
       this.#packed = [];
     }
     const bytes = this.#bytes + (this.#groupRows?.bytes ?? 0);
-    this.#store.putCollection(this.#key, 'stream', this.#value(bytes), bytes - this.#bytesBefore);
+    this.#record.save(this.#value(bytes), bytes);
   }
 
   #value(bytes: number): string {
@@ -222,7 +215,7 @@ export class Stream {
 
   #spread(entries: readonly string[]): void {
     this.#packed = undefined;
-    this.#sequence = this.#store.sequence();
+    this.#sequence = this.#record.sequence();
     for (const entry of entries) {
       this.#sequence.insert(this.#sequence.length, entry);
       this.#bytes += bytesOf(entry);

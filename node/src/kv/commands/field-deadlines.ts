@@ -9,6 +9,7 @@ import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { DEADLINE_KINDS, deadlineMs } from './deadline.ts';
 import type { DeadlineKind } from './deadline.ts';
+import { FIELD_DEADLINE_MS_MAX } from '../collections/hash-deadlines.ts';
 
 export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
   command(272, 'HEXPIRE', -6, 'write denyoom fast', '1 1 1', expire('hexpire', DEADLINE_KINDS.EX)),
@@ -35,9 +36,6 @@ const NO_DEADLINE = -1;
 const CONDITION_NOT_MET = 0;
 const DONE = 1;
 const DELETED = 2;
-
-/** The latest deadline of a field, as in Redis: more than 2,000 years from now. */
-const DEADLINE_MAX_MS = 2 ** 46 - 1;
 
 const NEGATIVE_TIME = new ErrorReply('ERR invalid expire time, must be >= 0');
 const NO_FIELDS_WORD = new ErrorReply(
@@ -80,7 +78,7 @@ function expire(name: string, kind: DeadlineKind): Execute {
 
 function fieldDeadlineMs(amount: Integer, kind: DeadlineKind, nowMs: number): number | undefined {
   const deadline = deadlineMs(amount, kind, nowMs);
-  return deadline === undefined || deadline > DEADLINE_MAX_MS ? undefined : deadline;
+  return deadline === undefined || deadline > FIELD_DEADLINE_MS_MAX ? undefined : deadline;
 }
 
 /** A field without a deadline counts as one that never ends. */

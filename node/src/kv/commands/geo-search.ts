@@ -8,11 +8,12 @@ import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
 import { cellsOf, distanceWithin, type Shape } from '../geo-shape.ts';
 import { type Place, placeOf, scoresIn } from '../geohash.ts';
 import { integerOf, parseInteger } from '../integer.ts';
-import { ELEMENT_STEPS_MAX } from '../limits.ts';
+import { PLACES_FOUND_MAX } from '../limits.ts';
 import { ErrorReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
-import { refuseChanges, refuseLookups } from './element-limits.ts';
+import { COST, inBatches, LongWork, readInParts, type Steps } from '../long-work.ts';
+import { sortInSteps } from '../sort-in-steps.ts';
 import { distanceReply, parsePlace, parseUnit, placeReply } from './geo.ts';
 
 /** `GEOSEARCH key`, `GEOSEARCHSTORE target key`; the older ones have the center and the radius in front of the options. */
@@ -37,6 +38,9 @@ export const GEO_SEARCH_COMMANDS: readonly Command[] = [
   ),
 ];
 
+const TOO_MANY = new ErrorReply(
+  `ERR too many elements: a search finds at most ${PLACES_FOUND_MAX}, search a smaller area`,
+);
 const NO_MEMBER = new ErrorReply('ERR could not decode requested zset member');
 const NOT_A_RADIUS = new ErrorReply('ERR need numeric radius');
 const NEGATIVE_RADIUS = new ErrorReply('ERR radius cannot be negative');
@@ -67,7 +71,7 @@ interface Found extends ScoredMember {
   readonly distance: number;
 }
 
-function search(store: Store, args: readonly string[], form: Form, target?: string): Reply {
+function search(store: Store, args: readonly string[], form: Form, target?: string): Reply | LongWork {
   const set = new SortedSet(store, args[0] as string);
   const request: Request = {
     center: undefined,
@@ -81,18 +85,46 @@ function search(store: Store, args: readonly string[], form: Form, target?: stri
   };
   const refusal = readRequest(request, set, args, form) ?? refuseCombination(request, form);
   if (refusal !== undefined) return refusal;
-  const found = find(store, set, request);
+  const { center, size } = request;
+  const shape =
+    set.length === 0 || center === undefined || size === undefined ? undefined : { ...size, center };
+  const ranges =
+    shape === undefined
+      ? []
+      : Array.from(
+          cellsOf(shape),
+          (cell) => scoresIn(cell).map((score) => set.countBelow(score, false)) as [number, number],
+        );
+  const visited = ranges.reduce((sum, [from, to]) => sum + to - from, 0);
+  const candidates = ranges.values().flatMap(([from, to]) => set.between(from, to));
+  const isRead = form === 'search' || form.endsWith('OnlyRead');
+  return new LongWork(
+    visited * COST.lookup,
+    answer(store, find(candidates, shape, request), request, isRead),
+  );
+}
+
+function* answer(
+  store: Store,
+  finding: Steps<Found[] | ErrorReply>,
+  request: Request,
+  isRead: boolean,
+): Steps {
+  let found = yield* finding;
   if (found instanceof ErrorReply) return found;
   const { count, order, words } = request;
   // The nearest ones are meant, unless any will do.
   if (order !== undefined || (count > 0 && !words.has('ANY'))) {
     const sign = order === 'DESC' ? -1 : 1;
-    found.sort((left, right) => sign * (left.distance - right.distance));
+    found = yield* sortInSteps(found, (left, right) => sign * (left.distance - right.distance));
   }
   const chosen = count === 0 ? found : found.slice(0, count);
-  return request.target === undefined
-    ? chosen.map((each) => foundReply(each, request))
-    : keep(store, request.target, chosen, request);
+  if (request.target !== undefined) return yield* keep(store, request.target, chosen, request);
+  const read = (from: number, to: number): Reply[] =>
+    chosen.slice(from, to).map((each) => foundReply(each, request));
+  return isRead
+    ? yield* readInParts(chosen.length, chosen.length * COST.change, read)
+    : read(0, chosen.length);
 }
 
 function readRequest(
@@ -222,25 +254,23 @@ function refuseCombination({ target, words, centerIs, count }: Request, form: Fo
 }
 
 /** In the order of the cells, and of the scores in them. */
-function find(store: Store, set: SortedSet, { center, size, words, count }: Request): Found[] | ErrorReply {
-  if (set.length === 0 || center === undefined || size === undefined) return [];
-  const shape: Shape = { ...size, center };
+function* find(
+  candidates: Iterable<ScoredMember>,
+  shape: Shape | undefined,
+  { words, count }: Request,
+): Steps<Found[] | ErrorReply> {
+  if (shape === undefined) return [];
   const enough = words.has('ANY') ? count : Number.POSITIVE_INFINITY;
   const found: Found[] = [];
-  for (const cell of cellsOf(shape)) {
-    const [low, high] = scoresIn(cell);
-    const [from, to] = [set.countBelow(low, false), set.countBelow(high, false)];
-    let visited = 0;
-    for (const entry of set.between(from, to)) {
-      if (found.length >= enough) break;
-      visited += 1;
-      if (visited > ELEMENT_STEPS_MAX) break;
+  for (const batch of inBatches(candidates, () => COST.change)) {
+    for (const entry of batch) {
+      if (found.length >= enough) return found;
       const place = placeOf(entry.score);
       const distance = distanceWithin(shape, place);
-      if (distance !== undefined) found.push({ ...entry, place, distance });
+      if (distance !== undefined) found.push({ member: entry.member, score: entry.score, place, distance });
     }
-    const refusal = refuseLookups(store, visited);
-    if (refusal !== undefined) return refusal;
+    if (found.length > PLACES_FOUND_MAX) return TOO_MANY;
+    yield;
   }
   return found;
 }
@@ -259,14 +289,12 @@ function keep(
   target: string,
   found: readonly Found[],
   { size, storesDistance }: Request,
-): Reply {
-  const refusal = refuseChanges(store, found.length);
-  if (refusal !== undefined) return refusal;
+): Steps {
+  store.spend(found.length);
   const meters = size?.meters ?? 1;
-  const entries = found.map(({ member, score, distance }) => ({
+  const entries = found.values().map(({ member, score, distance }) => ({
     member,
     score: storesDistance ? distance / meters : score,
   }));
-  storeSorted(store, target, entries);
-  return found.length;
+  return storeSorted(store, target, entries);
 }

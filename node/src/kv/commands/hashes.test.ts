@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ErrorReply, MapReply, OK, PairsReply } from '../reply.ts';
-import { ELEMENT_STEPS_MAX } from '../limits.ts';
 import { Caller } from '../testing/caller.ts';
 
 const WRONG_TYPE = new ErrorReply('WRONGTYPE Operation against a key holding the wrong kind of value');
@@ -112,19 +111,6 @@ describe('hashes', () => {
     assert.deepEqual(client.call('MGET h s'), [null, 'text']);
     assert.deepEqual(client.call('SET h 1'), OK);
     assert.equal(client.call('GET h'), '1');
-  });
-
-  it('are not answered as a whole when they are so large that others would wait', () => {
-    const client = new Caller();
-    const batch = 8_192;
-    for (let first = 0; first <= ELEMENT_STEPS_MAX; first += batch) {
-      const fields = Array.from({ length: batch }, (_, index) => [String(first + index), '']);
-      client.words('HSET', 'h', ...fields.flat());
-    }
-    for (const name of ['HGETALL', 'HKEYS', 'HVALS']) {
-      const reply = client.words(name, 'h');
-      assert.ok(reply instanceof ErrorReply && reply.message.startsWith('ERR too many elements'), name);
-    }
   });
 
   it('move with RENAME', () => {

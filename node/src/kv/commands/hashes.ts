@@ -1,11 +1,12 @@
 /** Hashes: fields with values below one key. */
 import { command, wrongArity } from '../command.ts';
 import type { Command, Context } from '../command.ts';
-import { refuseReads } from './element-limits.ts';
+import { answerRange, COST, type LongWork, type ReplyPart } from '../long-work.ts';
+import type { NamedEntry } from '../collections/named-entries.ts';
 import { openHash } from '../collections/hash.ts';
 import type { NamedElements } from '../collections/named-elements.ts';
 import { refuseLookups } from './element-limits.ts';
-import { parseChoice, randomPositions } from './random-choice.ts';
+import { answerChoice, parseChoice } from './random-choice.ts';
 import { NOTHING_FOUND, parseScan, refuseCursor, refuseSteps, workOf } from './scan-options.ts';
 import { NOT_AN_INTEGER, NOT_A_FLOAT, OUT_OF_RANGE_SUM, STRING_TOO_LONG } from '../error-replies.ts';
 import { addExtended, formatExtended, parseExtended } from '../extended-float.ts';
@@ -25,8 +26,8 @@ export const HASH_COMMANDS: readonly Command[] = [
   command(262, 'HLEN', 2, 'readonly fast', '1 1 1', (store, args) => hashOf(store, args).length),
   command(263, 'HSTRLEN', 3, 'readonly fast', '1 1 1', valueLength),
   command(264, 'HEXISTS', 3, 'readonly fast', '1 1 1', exists),
-  command(265, 'HKEYS', 2, 'readonly', '1 1 1', (store, args) => all(store, args, ({ name }) => name)),
-  command(266, 'HVALS', 2, 'readonly', '1 1 1', (store, args) => all(store, args, ({ payload }) => payload)),
+  command(265, 'HKEYS', 2, 'readonly', '1 1 1', (store, args) => all(store, args, names)),
+  command(266, 'HVALS', 2, 'readonly', '1 1 1', (store, args) => all(store, args, values)),
   command(267, 'HGETALL', 2, 'readonly', '1 1 1', getAll),
   command(268, 'HINCRBY', 4, 'write denyoom fast', '1 1 1', increaseBy),
   command(269, 'HINCRBYFLOAT', 4, 'write denyoom fast', '1 1 1', increaseByFloat),
@@ -102,16 +103,32 @@ function exists(store: Store, args: readonly string[]): Reply {
 function all(
   store: Store,
   args: readonly string[],
-  part: (entry: { readonly name: string; readonly payload: string }) => string,
-): Reply {
+  reply: (entries: NamedEntry[]) => ReplyPart,
+): Reply | LongWork {
   const hash = hashOf(store, args);
-  return refuseReads(store, hash.length) ?? Array.from(hash.all(), part);
+  const { length, endedCount, bytes } = hash;
+  const cost = endedCount > 0 ? COST.lookup : 2 * COST.read;
+  const read = (from: number, to: number): ReplyPart => reply(hash.slice(from, to));
+  // The names alone may fit into a reply although the values don't.
+  if (reply === names)
+    return answerRange(store, length + endedCount, 0, read, cost + (bytes * COST.byte) / Math.max(1, length));
+  return answerRange(store, length + endedCount, bytes, read, cost);
 }
 
-function getAll(store: Store, args: readonly string[]): Reply {
-  const hash = hashOf(store, args);
-  const refusal = refuseReads(store, hash.length);
-  return refusal ?? new MapReply(Array.from(hash.all(), ({ name, payload }) => [name, payload] as const));
+function getAll(store: Store, args: readonly string[]): Reply | LongWork {
+  return all(store, args, (entries) => new MapReply(entries.map(pair)));
+}
+
+function names(entries: readonly NamedEntry[]): string[] {
+  return entries.map(({ name }) => name);
+}
+
+function values(entries: readonly NamedEntry[]): string[] {
+  return entries.map(({ payload }) => payload);
+}
+
+function pair({ name, payload }: NamedEntry): [string, string] {
+  return [name, payload];
 }
 
 function increaseBy(store: Store, args: readonly string[]): Reply {
@@ -144,7 +161,7 @@ function increaseByFloat(store: Store, args: readonly string[]): Reply {
 }
 
 /** With a negative count fields may come more than once. */
-function chooseFields(store: Store, args: readonly string[], context: Context): Reply {
+function chooseFields(store: Store, args: readonly string[], context: Context): Reply | LongWork {
   if (args.length === 1) {
     const hash = hashOf(store, args);
     if (hash.length === 0) return null;
@@ -154,15 +171,19 @@ function chooseFields(store: Store, args: readonly string[], context: Context): 
   const choice = parseChoice(args, 'WITHVALUES');
   if (choice instanceof ErrorReply) return choice;
   const hash = hashOf(store, args);
-  const positions = randomPositions(hash.length, choice.count, context.random);
-  if (positions instanceof ErrorReply) return positions;
-  const refusal = refuseLookups(store, hash.endedCount);
-  if (refusal !== undefined) return refusal;
-  store.spend(positions.length / 8);
-  const entries = positions.map((position) => hash.at(position));
-  return choice.isInPairs
-    ? new PairsReply(entries.map(({ name, payload }) => [name, payload] as const))
-    : entries.map(({ name }) => name);
+  return (
+    refuseLookups(store, hash.endedCount) ??
+    answerChoice(
+      {
+        length: hash.length,
+        at: (position) => hash.at(position),
+        bytesOf: ({ name, payload }) => name.length + payload.length,
+        reply: (entries) => (choice.isInPairs ? new PairsReply(entries.map(pair)) : names(entries)),
+      },
+      choice.count,
+      context.random,
+    )
+  );
 }
 
 function scan(store: Store, args: readonly string[]): Reply {

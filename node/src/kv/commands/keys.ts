@@ -2,12 +2,16 @@
 import { command } from '../command.ts';
 import type { Command, Context } from '../command.ts';
 import { parseInteger } from '../integer.ts';
-import { KEYS_UNSORTED_MAX } from '../limits.ts';
+import { KEYS_UNSORTED_MAX, STEP_COST } from '../limits.ts';
 import { NOT_AN_INTEGER, NO_SUCH_KEY, SYNTAX_ERROR } from '../error-replies.ts';
 import { ErrorReply, OK, Status } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { BOUNDED_SINCE } from '../feature-versions.ts';
+import { type ElementPlaces, elementPlaces, placesValue } from '../collections/collection-value.ts';
+import type { SequenceRoot } from '../collections/sequence.ts';
+import type { KeyRecord } from '../key-record.ts';
+import { COST, LongWork, type Steps } from '../long-work.ts';
 
 export const KEY_COMMANDS: readonly Command[] = [
   command(30, 'DEL', -2, 'write', '1 -1 1', remove),
@@ -23,6 +27,15 @@ export const KEY_COMMANDS: readonly Command[] = [
   command(42, 'FLUSHALL', -1, 'write', '', flush),
   command(43, 'FLUSHDB', -1, 'write', '', flush),
   command(45, 'TIME', 1, 'loading stale fast', '', time),
+  command(
+    482,
+    'MOVE',
+    3,
+    'write fast',
+    '1 1 1',
+    (_store, args) => refuseDatabase(args[1] as string) ?? SAME_KEY,
+  ),
+  command(484, 'SWAPDB', 3, 'write fast', '', swapDatabases),
 ];
 
 /** Positions that `RANDOMKEY` looks at, each far from those before it, until it finds a key that has not ended. */
@@ -78,7 +91,7 @@ function renameIfAbsent(store: Store, args: readonly string[]): Reply {
   return 1;
 }
 
-function copy(store: Store, args: readonly string[]): Reply {
+function copy(store: Store, args: readonly string[]): Reply | LongWork {
   const [source, target] = args as [string, string];
   let replace = false;
   for (let index = 2; index < args.length; index += 1) {
@@ -97,8 +110,42 @@ function copy(store: Store, args: readonly string[]): Reply {
   const record = store.find(source);
   if (record === undefined) return 0;
   if (!replace && store.find(target) !== undefined) return 0;
+  const places = record.type === 'string' ? undefined : elementPlaces(record.value);
+  if (places !== undefined)
+    return new LongWork(places.bytes * COST.byte, copyPages(store, record, places, target));
   store.copy(record, target);
   return 1;
+}
+
+function* copyPages(store: Store, record: KeyRecord, places: ElementPlaces, target: string): Steps {
+  const roots: SequenceRoot[] = [];
+  for (const root of places.roots) {
+    const copying = store.sequence(root).copy();
+    let copied = copying.next();
+    for (let cost = 0; copied.done !== true; copied = copying.next()) {
+      cost += COST.change + copied.value * COST.byte;
+      if (cost < STEP_COST) continue;
+      cost = 0;
+      yield;
+    }
+    roots.push(copied.value);
+  }
+  store.replaceCollection(
+    target,
+    record.type,
+    placesValue({ ...places, roots }),
+    places.bytes,
+    record.expiresAtMs,
+  );
+  return 1;
+}
+
+function swapDatabases(_store: Store, args: readonly string[]): Reply {
+  const [first, second] = args.map(refuseDatabase);
+  if (first !== undefined && first !== NO_SUCH_DATABASE) return new ErrorReply('ERR invalid first DB index');
+  if (second !== undefined && second !== NO_SUCH_DATABASE)
+    return new ErrorReply('ERR invalid second DB index');
+  return first ?? second ?? OK;
 }
 
 /** There is one database, number 0. */

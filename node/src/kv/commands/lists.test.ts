@@ -122,11 +122,11 @@ describe('lists', () => {
     assert.equal(client.call('EXISTS b'), 0);
   });
 
-  it('refuse what would visit or answer with too many elements', () => {
+  it('refuse what would sort or take too many elements', () => {
     const client = new Caller();
     const elements = numbersBelow(LIST_ELEMENTS_MAX / 8);
     for (let part = 0; part < 9; part += 1) client.words('RPUSH', 'l', ...elements);
-    for (const line of ['LRANGE l 0 -1', 'LREM l 0 x', 'LPOS l x', 'SORT l', 'LPOP l 1000000'])
+    for (const line of ['SORT l', 'LPOP l 1000000'])
       assert.match((client.call(line) as ErrorReply).message, /^ERR too many elements/, line);
     assert.deepEqual(client.call('LRANGE l -2 -1'), elements.slice(-2));
     assert.equal(client.call('LPOS l 7'), 7);

@@ -4,10 +4,11 @@ import type { Command } from '../command.ts';
 import { ListElements } from '../collections/list.ts';
 import { NOT_AN_INTEGER, NO_SUCH_KEY, STRING_TOO_LONG, SYNTAX_ERROR } from '../error-replies.ts';
 import { parseInteger } from '../integer.ts';
-import { LIST_ELEMENTS_MAX, REPLY_BYTES_MAX, STRING_BYTES_MAX } from '../limits.ts';
+import { LIST_ELEMENTS_MAX, REPLY_BYTES_MAX, STEP_COST, STRING_BYTES_MAX } from '../limits.ts';
 import { ErrorReply, NULL_ARRAY, OK } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
+import { answerRange, COST, LongWork, REPLY_TOO_LONG, type Steps } from '../long-work.ts';
 
 export type End = 'LEFT' | 'RIGHT';
 
@@ -50,14 +51,14 @@ const INT64_MIN = -(2n ** 63n);
 const NEGATIVE_COUNT = new ErrorReply("ERR COUNT can't be negative");
 const NEGATIVE_MAXLEN = new ErrorReply("ERR MAXLEN can't be negative");
 const TOO_MANY_ELEMENTS = new ErrorReply(
-  `ERR too many elements: a command about a list visits at most ${LIST_ELEMENTS_MAX}, or answers with so many, use several commands`,
-);
-const REPLY_TOO_LONG = new ErrorReply(
-  `ERR the elements are too long for one reply, which has at most ${REPLY_BYTES_MAX} bytes: use several commands`,
+  `ERR too many elements: a command about a list finds or takes at most ${LIST_ELEMENTS_MAX}, use several commands`,
 );
 
 /** So many elements that are read in their order are one unit of work. */
 const READ_ELEMENTS = 32;
+/** An element that is only compared costs less than one in a reply. */
+const COMPARISON_COST = COST.read / 4;
+const REMOVED_PER_STEP = STEP_COST / COST.change;
 
 function listOf(store: Store, args: readonly string[]): ListElements {
   return new ListElements(store, args[0] as string);
@@ -124,12 +125,7 @@ function elementsBetween(store: Store, list: ListElements, from: number, to: num
   if (list.bytesBetween(from, to) > REPLY_BYTES_MAX) return REPLY_TOO_LONG;
   if (to - from === 1) return [list.get(from)];
   store.spend((to - from) / READ_ELEMENTS);
-  const elements: string[] = [];
-  for (const element of list.from(from)) {
-    elements.push(element);
-    if (elements.length === to - from) break;
-  }
-  return elements;
+  return list.slice(from, to);
 }
 
 /** Where a range begins, and where it ends: behind its last element. Negative positions count from the end. */
@@ -150,11 +146,13 @@ function positionOf(length: number, index: number): number {
   return index < 0 ? length + index : index;
 }
 
-function range(store: Store, args: readonly string[]): Reply {
+function range(store: Store, args: readonly string[]): Reply | LongWork {
   if (rangeOf(0, args[1], args[2]) === undefined) return NOT_AN_INTEGER;
   const list = listOf(store, args);
   const { from, to } = rangeOf(list.length, args[1], args[2]) ?? { from: 0, to: 0 };
-  return elementsBetween(store, list, from, to);
+  return answerRange(store, to - from, list.bytesBetween(from, to), (first, end) =>
+    list.slice(from + first, from + end),
+  );
 }
 
 function trim(store: Store, args: readonly string[]): Reply {
@@ -191,14 +189,24 @@ function replace(store: Store, args: readonly string[]): Reply {
   return OK;
 }
 
-function insert(store: Store, args: readonly string[]): Reply {
+function insert(store: Store, args: readonly string[]): Reply | LongWork {
   const [, where, pivot, element] = args as [string, string, string, string];
   const side = where.toUpperCase();
   if (side !== 'BEFORE' && side !== 'AFTER') return SYNTAX_ERROR;
   if (element.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
   const list = listOf(store, args);
   if (list.length === 0) return 0;
-  const found = matches(store, list, { element: pivot, direction: 1, skipped: 0, count: 1 });
+  return searching(list, insertBeside(store, list, side, pivot, element));
+}
+
+function* insertBeside(
+  store: Store,
+  list: ListElements,
+  side: string,
+  pivot: string,
+  element: string,
+): Steps {
+  const found = yield* matches(store, list, { element: pivot, direction: 1, skipped: 0, count: 1 });
   if (found instanceof ErrorReply) return found;
   const position = found[0];
   if (position === undefined) return -1;
@@ -217,16 +225,30 @@ interface Search {
   readonly lengthMax?: number;
 }
 
+/** Most searches end in their first step, however long the list is. That step changes nothing unless it is the last. */
+function searching(list: ListElements, steps: Steps): Reply | LongWork {
+  const first = steps.next();
+  return first.done === true
+    ? first.value
+    : new LongWork(list.length * COMPARISON_COST + list.bytes * COST.byte, steps);
+}
+
 /** The positions of equal elements, in the direction of the search. */
-function matches(store: Store, list: ListElements, search: Search): number[] | ErrorReply {
+function* matches(store: Store, list: ListElements, search: Search): Steps<number[] | ErrorReply> {
   const { element, direction, skipped, count, lengthMax = list.length } = search;
   const found: number[] = [];
   let left = skipped;
   let compared = 0;
+  let cost = 0;
   const first = direction === 1 ? 0 : list.length - 1;
   for (const each of list.from(first, direction)) {
     if (compared >= lengthMax || found.length >= count) break;
-    if (compared === LIST_ELEMENTS_MAX) return TOO_MANY_ELEMENTS;
+    if (found.length > LIST_ELEMENTS_MAX) return TOO_MANY_ELEMENTS;
+    cost += COMPARISON_COST + each.length * COST.byte;
+    if (cost > STEP_COST) {
+      cost = 0;
+      yield;
+    }
     if (each === element) {
       if (left > 0) left -= 1;
       else found.push(first + direction * compared);
@@ -238,20 +260,25 @@ function matches(store: Store, list: ListElements, search: Search): number[] | E
 }
 
 /** With a negative count the last ones go, with 0 all. */
-function removeEqual(store: Store, args: readonly string[]): Reply {
+function removeEqual(store: Store, args: readonly string[]): Reply | LongWork {
   const count = parseInteger(args[1] as string);
   if (count === undefined) return NOT_AN_INTEGER;
   const list = listOf(store, args);
-  const found = matches(store, list, {
-    element: args[2] as string,
+  return searching(list, removeMatches(store, list, args[2] as string, Number(count)));
+}
+
+function* removeMatches(store: Store, list: ListElements, element: string, count: number): Steps {
+  const found = yield* matches(store, list, {
+    element,
     direction: count < 0 ? -1 : 1,
     skipped: 0,
-    count: count === 0 ? Number.POSITIVE_INFINITY : Math.abs(Number(count)),
+    count: count === 0 ? Number.POSITIVE_INFINITY : Math.abs(count),
   });
   if (found instanceof ErrorReply) return found;
   // From the last one on, so that the positions of the others stay; those side by side go together.
   const positions = count < 0 ? found : found.toReversed();
-  for (let index = 0; index < positions.length;) {
+  for (let index = 0, runs = 0; index < positions.length; runs += 1) {
+    if (positions.length > REMOVED_PER_STEP && runs % REMOVED_PER_STEP === 0) yield;
     const last = positions[index] as number;
     let first = last;
     for (index += 1; positions[index] === first - 1; index += 1) first -= 1;
@@ -269,13 +296,21 @@ interface PositionOptions {
   lengthMax: number;
 }
 
-function findPositions(store: Store, args: readonly string[]): Reply {
+function findPositions(store: Store, args: readonly string[]): Reply | LongWork {
   const options = parsePositions(args);
   if (options instanceof ErrorReply) return options;
-  const { rank, count, lengthMax } = options;
   const list = listOf(store, args);
-  const found = matches(store, list, {
-    element: args[1] as string,
+  return searching(list, positionsOf(store, list, args[1] as string, options));
+}
+
+function* positionsOf(
+  store: Store,
+  list: ListElements,
+  element: string,
+  { rank, count, lengthMax }: PositionOptions,
+): Steps {
+  const found = yield* matches(store, list, {
+    element,
     direction: rank < 0 ? -1 : 1,
     skipped: Math.abs(rank) - 1,
     count: count === 0 ? Number.POSITIVE_INFINITY : (count ?? 1),

@@ -4,8 +4,9 @@
  */
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
 import { type Integer, parseInteger } from '../integer.ts';
-import { RANDOM_ELEMENTS_MAX } from '../limits.ts';
+import { RANDOM_ELEMENTS_MAX, REPLY_BYTES_MAX, STEP_COST } from '../limits.ts';
 import { ErrorReply } from '../reply.ts';
+import { COST, inBatches, LongWork, REPLY_TOO_LONG, type ReplyPart, type Steps } from '../long-work.ts';
 
 /** Redis's `LONG_MAX`. */
 const COUNT_MAX = 2n ** 63n - 1n;
@@ -34,16 +35,63 @@ export function parseChoice(args: readonly string[], pairsWord?: string): Choice
   return count < -COUNT_MAX / 2n || count > COUNT_MAX / 2n ? TOO_LARGE_FOR_PAIRS : { count, isInPairs: true };
 }
 
-/** Positions below `length` for a count as clients give it. */
-export function randomPositions(length: number, count: Integer, random: number): number[] | ErrorReply {
-  return count < 0
-    ? positionsWithRepeats(length, -Number(count), random)
-    : chosenPositions(length, Number(count), random);
+/** What elements are chosen from, and how they are answered. */
+interface Choosable<Element> {
+  readonly length: number;
+  readonly at: (position: number) => Element;
+  readonly bytesOf: (element: Element) => number;
+  readonly reply: (elements: Element[]) => ReplyPart;
+}
+
+/** The reply for a count as clients give it. */
+export function answerChoice<Element>(
+  source: Choosable<Element>,
+  count: Integer,
+  random: number,
+): LongWork | ErrorReply {
+  const { length } = source;
+  const chosen = count < 0 && length > 0 ? -Number(count) : Math.min(length, Math.abs(Number(count)));
+  if (chosen > RANDOM_ELEMENTS_MAX) return TOO_MANY;
+  const cost = chosen * COST.lookup;
+  let positions: IteratorObject<number>;
+  if (count < 0) positions = positionsWithRepeats(length, random);
+  else
+    positions =
+      cost > STEP_COST ? permutation(length, random) : chosenPositions(length, chosen, random).values();
+  return new LongWork(cost, readChosen(source, positions.take(chosen)));
+}
+
+function* readChosen<Element>(
+  { at, bytesOf, reply }: Choosable<Element>,
+  positions: IteratorObject<number>,
+): Steps {
+  let bytes = 0;
+  for (const batch of inBatches(positions.map(at), (element) => COST.lookup + bytesOf(element) * COST.byte)) {
+    for (const element of batch) bytes += bytesOf(element);
+    if (bytes > REPLY_BYTES_MAX) return REPLY_TOO_LONG;
+    yield reply(batch);
+  }
+  return reply([]);
+}
+
+/** All positions below `length` in a random order, without memory: each round maps the numbers of so many bits one to one. */
+function* permutation(length: number, random: number): Generator<number> {
+  const bits = 32 - Math.clz32(length);
+  const mask = 2 ** bits - 1;
+  const next = generator(random);
+  const rounds = [next(), next(), next(), next()].map((each) => Math.floor(each * 2 ** 31));
+  for (let index = 0; index <= mask; index += 1) {
+    let position = index;
+    for (const round of rounds) {
+      position = Math.imul(position ^ round, 0x9e3779b1) & mask;
+      position ^= position >>> (bits >>> 1);
+    }
+    if (position < length) yield position;
+  }
 }
 
 /** Different positions below `length`, at most `count`. When all are wanted they come in their order. */
-export function chosenPositions(length: number, count: number, random: number): number[] | ErrorReply {
-  if (Math.min(length, count) > RANDOM_ELEMENTS_MAX) return TOO_MANY;
+export function chosenPositions(length: number, count: number, random: number): number[] {
   if (count >= length) return Array.from({ length }, (_, position) => position);
   const next = generator(random);
   // Floyd's choice: each step takes a position, or the newest one where that is taken.
@@ -55,12 +103,10 @@ export function chosenPositions(length: number, count: number, random: number): 
   return shuffled([...chosen], next);
 }
 
-/** `count` positions below `length`, each by itself. */
-function positionsWithRepeats(length: number, count: number, random: number): number[] | ErrorReply {
-  if (length === 0) return [];
-  if (count > RANDOM_ELEMENTS_MAX) return TOO_MANY;
+/** Positions below `length`, each by itself. */
+function* positionsWithRepeats(length: number, random: number): Generator<number> {
   const next = generator(random);
-  return Array.from({ length: count }, () => Math.floor(next() * length));
+  for (;;) yield Math.floor(next() * length);
 }
 
 function shuffled(positions: number[], next: () => number): number[] {

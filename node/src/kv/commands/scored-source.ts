@@ -6,6 +6,7 @@ import type { Store } from '../store.ts';
 
 export interface ScoredSource {
   readonly length: number;
+  readonly bytes: number;
   scoreOf(member: string): number | undefined;
   all(): Iterable<ScoredMember>;
 }
@@ -16,6 +17,7 @@ export function openScored(store: Store, key: string): ScoredSource {
   const set = new SortedSet(store, key);
   return {
     length: set.length,
+    bytes: set.bytes,
     scoreOf: (member) => set.scoreOf(member),
     all: () => set.between(0, set.length),
   };
@@ -25,7 +27,8 @@ function openUnscored(store: Store, key: string): ScoredSource {
   const set = openSet(store, key);
   return {
     length: set.length,
+    bytes: set.bytes,
     scoreOf: (member) => (set.has(member) ? 1 : undefined),
-    all: () => Array.from(set.names(), (member) => ({ member, score: 1 })),
+    all: () => set.names().map((member) => ({ member, score: 1 })),
   };
 }

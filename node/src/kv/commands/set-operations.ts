@@ -1,19 +1,22 @@
 /** What several sets have together: their intersection, union and difference, as a reply, a number, or a new set. */
 import type { NamedElements } from '../collections/named-elements.ts';
-import { newSet, openSet, SET_RULES } from '../collections/set.ts';
+import { openSet } from '../collections/set.ts';
 import type { Execute } from '../command.ts';
 import { SYNTAX_ERROR } from '../error-replies.ts';
 import { parseInteger } from '../integer.ts';
 import { ErrorReply, SetReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
-import { refuseChanges, refuseLookups, refuseReads } from './element-limits.ts';
+import { COST, inBatches, LongWork, readInParts, type Steps } from '../long-work.ts';
 
-/** The members that come out, each once, in Redis's order where that is one. */
-type Operation = (store: Store, sets: readonly NamedElements[]) => string[] | ErrorReply;
+/** The members of `sources` that are kept, in Redis's order where that is one. To decide on one takes so many lookups at most. */
+interface Selection {
+  readonly sources: readonly NamedElements[];
+  readonly lookups: number;
+  readonly isKept: (member: string) => boolean;
+}
 
-/** So many integers are sorted, as in a set. */
-const SORTED_MAX = SET_RULES.integersMax;
+type Operation = (sets: readonly NamedElements[]) => Selection;
 
 const NO_KEYS = new ErrorReply('ERR numkeys should be greater than 0');
 const TOO_FEW_KEYS = new ErrorReply("ERR Number of keys can't be greater than number of args");
@@ -22,8 +25,13 @@ const NEGATIVE_LIMIT = new ErrorReply("ERR LIMIT can't be negative");
 /** keys → members */
 export function answer(operation: Operation): Execute {
   return (store, args) => {
-    const members = operation(store, openAll(store, args));
-    return members instanceof ErrorReply ? members : new SetReply(members);
+    const selection = operation(openAll(store, args));
+    if (selection.sources.length === 1)
+      return new LongWork(costOf(selection, COST.read), readSelected(selection));
+    return new LongWork(
+      costOf(selection, COST.change),
+      readDistinct(selection, openSet(store, '', 'temporary')),
+    );
   };
 }
 
@@ -31,26 +39,16 @@ export function answer(operation: Operation): Execute {
 export function keep(operation: Operation): Execute {
   return (store, args) => {
     const [target, ...keys] = args as [string, ...string[]];
-    const members = operation(store, openAll(store, keys));
-    if (members instanceof ErrorReply) return members;
-    const refusal = refuseChanges(store, members.length);
-    if (refusal !== undefined) return refusal;
-    if (members.length === 0) {
-      const present = store.find(target);
-      if (present !== undefined) store.remove(present);
-      return 0;
-    }
-    const set = newSet(store, target);
-    // Redis fills unions and differences as `SADD` would; an intersection has the order of the set that it was taken from.
-    if (operation === intersection && !areIntegers(members)) set.keepOrder();
-    for (const member of members) set.set(member);
-    set.save();
-    return members.length;
+    const selection = operation(openAll(store, keys));
+    return new LongWork(
+      costOf(selection, COST.change),
+      save(selection, openSet(store, target, 'new'), operation === intersection),
+    );
   };
 }
 
 /** number of keys, keys, `LIMIT` → number of members */
-export function countIntersection(store: Store, args: readonly string[]): Reply {
+export function countIntersection(store: Store, args: readonly string[]): Reply | LongWork {
   const keyCount = parseInteger(args[0] as string);
   if (keyCount === undefined || keyCount < 1) return NO_KEYS;
   if (keyCount > args.length - 1) return TOO_FEW_KEYS;
@@ -62,55 +60,90 @@ export function countIntersection(store: Store, args: readonly string[]): Reply 
     if (given === undefined || given < 0) return NEGATIVE_LIMIT;
     limit = Number(given);
   }
-  const members = intersection(store, openAll(store, args.slice(1, optionsAt)), limit);
-  return members instanceof ErrorReply ? members : members.length;
+  const selection = intersection(openAll(store, args.slice(1, optionsAt)));
+  return new LongWork(costOf(selection, COST.read), countMembers(select(selection), limit));
 }
 
-/** In the order of the smallest set; at most `limit`, unless that is 0. */
-export function intersection(store: Store, sets: readonly NamedElements[], limit = 0): string[] | ErrorReply {
-  const [smallest, ...others] = sets.toSorted((left, right) => left.length - right.length) as [
-    NamedElements,
-    ...NamedElements[],
-  ];
-  const refusal =
-    refuseReads(store, smallest.length) ?? refuseLookups(store, smallest.length * others.length);
-  if (refusal !== undefined) return refusal;
-  const members: string[] = [];
-  for (const name of smallest.names()) {
-    if (!others.every((other) => other.has(name))) continue;
-    members.push(name);
-    if (members.length === limit) break;
-  }
-  return members;
+/** In the order of the smallest set. */
+export function intersection(sets: readonly NamedElements[]): Selection {
+  const others = sets.toSorted((left, right) => left.length - right.length);
+  const sources = others.splice(0, 1);
+  return { sources, lookups: others.length, isKept: (member) => others.every((other) => other.has(member)) };
 }
 
-export function union(store: Store, sets: readonly NamedElements[]): string[] | ErrorReply {
-  let count = 0;
-  for (const { length } of sets) count += length;
-  const refusal = refuseReads(store, count);
-  if (refusal !== undefined) return refusal;
-  const members = new Set<string>();
-  for (const set of sets) for (const name of set.names()) members.add(name);
-  const all = [...members];
-  return all.length <= SORTED_MAX && areIntegers(all) ? all.toSorted(compareIntegers) : all;
+export function union(sets: readonly NamedElements[]): Selection {
+  return { sources: sets, lookups: 0, isKept: () => true };
 }
 
 /** What the first set has and none of the others, in its order. */
-export function difference(store: Store, sets: readonly NamedElements[]): string[] | ErrorReply {
-  const [first, ...others] = sets as [NamedElements, ...NamedElements[]];
-  const refusal = refuseReads(store, first.length) ?? refuseLookups(store, first.length * others.length);
-  if (refusal !== undefined) return refusal;
-  const members: string[] = [];
-  for (const name of first.names()) if (!others.some((other) => other.has(name))) members.push(name);
-  return members;
+export function difference(sets: readonly NamedElements[]): Selection {
+  const others = sets.slice(1);
+  return {
+    sources: sets.slice(0, 1),
+    lookups: others.length,
+    isKept: (member) => !others.some((other) => other.has(member)),
+  };
+}
+
+export function membersBetween(set: NamedElements, from: number, to: number): SetReply {
+  return new SetReply(set.slice(from, to).map(({ name }) => name));
+}
+
+/** `memberCost`: of what is done with each member that is kept. */
+function costOf({ sources, lookups }: Selection, memberCost: number): number {
+  let cost = 0;
+  for (const { length, bytes } of sources)
+    cost += length * (memberCost + lookups * COST.lookup) + bytes * (1 + lookups) * COST.hashedByte;
+  return cost;
+}
+
+/** The members that each step keeps. */
+function* select({ sources, lookups, isKept }: Selection): Generator<string[]> {
+  const members = sources.values().flatMap((set) => set.names());
+  const cost = (member: string): number => (2 + lookups) * (COST.lookup + member.length * COST.hashedByte);
+  for (const batch of inBatches(members, cost)) yield batch.filter(isKept);
+}
+
+function* readSelected(selection: Selection): Steps {
+  for (const members of select(selection)) yield new SetReply(members);
+  return new SetReply([]);
+}
+
+function* readDistinct(selection: Selection, set: NamedElements): Steps {
+  yield* gather(selection, set, false);
+  return yield* readInParts(set.length, set.length + set.bytes * COST.byte, (from, to) =>
+    membersBetween(set, from, to),
+  );
+}
+
+function* save(selection: Selection, set: NamedElements, keepsOrder: boolean): Steps {
+  yield* gather(selection, set, keepsOrder);
+  set.save();
+  return set.length;
+}
+
+/** Redis fills unions and differences as `SADD` would; an intersection keeps the order of the set that it was taken from. */
+function* gather(selection: Selection, set: NamedElements, keepsOrder: boolean): Steps<void> {
+  for (const members of select(selection)) {
+    if (keepsOrder && !areIntegers(members)) set.keepOrder();
+    for (const member of members) set.set(member);
+    yield;
+  }
+}
+
+/** Up to `limit`, unless that is 0. */
+export function* countMembers(batches: Iterable<readonly unknown[]>, limit: number): Steps {
+  let found = 0;
+  for (const { length } of batches) {
+    found += length;
+    if (limit > 0 && found >= limit) return limit;
+    yield;
+  }
+  return found;
 }
 
 function openAll(store: Store, keys: readonly string[]): NamedElements[] {
   return keys.map((key) => openSet(store, key));
-}
-
-function compareIntegers(left: string, right: string): number {
-  return (parseInteger(left) ?? 0) < (parseInteger(right) ?? 0) ? -1 : 1;
 }
 
 function areIntegers(members: readonly string[]): boolean {

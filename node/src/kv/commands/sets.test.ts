@@ -92,7 +92,10 @@ describe('sets', () => {
     for (let from = 0; from < 70_000; from += 10_000) {
       client.words('SADD', 's', ...Array.from({ length: 10_000 }, (_, index) => String(from + index)));
     }
-    assert.match((client.call('SUNIONSTORE t s') as ErrorReply).message, /^ERR too many elements/);
+    assert.match(
+      (client.call('SUNIONSTORE t s s s s s s s s') as ErrorReply).message,
+      /^ERR too many elements/,
+    );
     assert.match((client.call('SPOP s 70000') as ErrorReply).message, /^ERR too many elements/);
     assert.equal(client.call('SCARD s'), 70_000);
     assert.equal(client.call('EXISTS t'), 0);

@@ -9,15 +9,24 @@ import { STRING_BYTES_MAX } from '../limits.ts';
 import { ErrorReply, SetReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
-import { chosenPositions, parseChoice, randomPositions } from './random-choice.ts';
+import { answerChoice, chosenPositions, parseChoice } from './random-choice.ts';
 import { NOTHING_FOUND, parseScan, refuseCursor, refuseSteps, workOf } from './scan-options.ts';
-import { answer, countIntersection, difference, intersection, keep, union } from './set-operations.ts';
+import {
+  answer,
+  countIntersection,
+  difference,
+  intersection,
+  keep,
+  membersBetween,
+  union,
+} from './set-operations.ts';
 import { refuseChanges } from './element-limits.ts';
+import { answerRange, type LongWork } from '../long-work.ts';
 
 export const SET_COMMANDS: readonly Command[] = [
   command(320, 'SADD', -3, 'write denyoom fast', '1 1 1', add),
   command(321, 'SREM', -3, 'write fast', '1 1 1', remove),
-  command(322, 'SMEMBERS', 2, 'readonly', '1 1 1', answer(intersection)),
+  command(322, 'SMEMBERS', 2, 'readonly', '1 1 1', allMembers),
   command(323, 'SISMEMBER', 3, 'readonly fast', '1 1 1', isMember),
   command(324, 'SMISMEMBER', -3, 'readonly fast', '1 1 1', areMembers),
   command(325, 'SCARD', 2, 'readonly fast', '1 1 1', (store, args) => setOf(store, args).length),
@@ -63,6 +72,11 @@ function remove(store: Store, args: readonly string[]): Reply {
   return removed;
 }
 
+function allMembers(store: Store, args: readonly string[]): Reply | LongWork {
+  const set = setOf(store, args);
+  return answerRange(store, set.length, set.bytes, (from, to) => membersBetween(set, from, to));
+}
+
 function isMember(store: Store, args: readonly string[]): Reply {
   return Number(setOf(store, args).has(args[1] as string));
 }
@@ -79,10 +93,9 @@ function pop(store: Store, args: readonly string[], context: Context): Reply {
   const count = args.length === 1 ? 1 : parseInteger(args[1] as string);
   if (count === undefined || count < 0) return NOT_POSITIVE;
   const set = setOf(store, args);
-  const positions = chosenPositions(set.length, Number(count), context.random);
-  if (positions instanceof ErrorReply) return positions;
-  const refusal = refuseChanges(store, positions.length);
+  const refusal = refuseChanges(store, Math.min(set.length, Number(count)));
   if (refusal !== undefined) return refusal;
+  const positions = chosenPositions(set.length, Number(count), context.random);
   const members = positions.map((position) => set.at(position).name);
   for (const member of members) set.remove(member);
   set.save();
@@ -90,7 +103,7 @@ function pop(store: Store, args: readonly string[], context: Context): Reply {
 }
 
 /** With a negative count members may come more than once. */
-function choose(store: Store, args: readonly string[], context: Context): Reply {
+function choose(store: Store, args: readonly string[], context: Context): Reply | LongWork {
   if (args.length === 1) {
     const set = setOf(store, args);
     return set.length === 0 ? null : set.at(Math.floor(context.random * set.length)).name;
@@ -98,10 +111,16 @@ function choose(store: Store, args: readonly string[], context: Context): Reply 
   const choice = parseChoice(args);
   if (choice instanceof ErrorReply) return choice;
   const set = setOf(store, args);
-  const positions = randomPositions(set.length, choice.count, context.random);
-  if (positions instanceof ErrorReply) return positions;
-  store.spend(positions.length / 8);
-  return positions.map((position) => set.at(position).name);
+  return answerChoice(
+    {
+      length: set.length,
+      at: (position) => set.at(position).name,
+      bytesOf: (name) => name.length,
+      reply: (names) => names,
+    },
+    choice.count,
+    context.random,
+  );
 }
 
 function move(store: Store, args: readonly string[]): Reply {

@@ -1,17 +1,18 @@
 /** Unions, intersections and differences of sorted sets, and of sets, whose members all have the score 1. */
 import { command } from '../command.ts';
 import type { Command } from '../command.ts';
-import { storeSorted } from '../collections/sorted-set.ts';
-import { compareScored, type ScoredMember } from '../collections/sorted-members.ts';
+import { SortedSet } from '../collections/sorted-set.ts';
+import { changeCost, type ScoredMember } from '../collections/sorted-members.ts';
 import { parseDouble } from '../double.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
 import { parseInteger } from '../integer.ts';
-import { ErrorReply, PairsReply } from '../reply.ts';
+import { ErrorReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
-import { refuseChanges, refuseLookups } from './element-limits.ts';
+import { COST, inBatches, LongWork, readInParts, type Steps } from '../long-work.ts';
 import { openScored, type ScoredSource } from './scored-source.ts';
-import { pairReply } from './sorted-sets.ts';
+import { rangeReply } from './sorted-set-ranges.ts';
+import { countMembers } from './set-operations.ts';
 
 const NOT_A_WEIGHT = new ErrorReply('ERR weight value is not a float');
 const NEGATIVE_LIMIT = new ErrorReply("ERR LIMIT can't be negative");
@@ -44,8 +45,14 @@ interface Request extends Options {
   readonly sources: readonly Source[];
 }
 
-/** Members in any order. Counts its work, and refuses what is too much. */
-type Aggregate = (store: Store, request: Request) => ScoredMember[] | ErrorReply;
+/** The members of `sources` with the scores that they add to the result; undefined leaves one out. That takes so many lookups at most. */
+interface Selection {
+  readonly sources: readonly Source[];
+  readonly lookups: number;
+  readonly scoreOf: (entry: ScoredMember, weight: number) => number | undefined;
+}
+
+type Aggregate = (request: Request) => Selection;
 
 const JOINING: readonly OptionWord[] = ['WEIGHTS', 'AGGREGATE'];
 
@@ -63,10 +70,11 @@ function reading(code: number, name: string, aggregate: Aggregate, words: readon
   return command(code, name, -3, 'readonly movablekeys', '', (store, args) => {
     const request = parseRequest(store, args, name, [...words, 'WITHSCORES']);
     if (request instanceof ErrorReply) return request;
-    const entries = aggregate(store, request);
-    if (entries instanceof ErrorReply) return entries;
-    entries.sort(compareScored);
-    return request.withScores ? new PairsReply(entries.map(pairReply)) : entries.map(({ member }) => member);
+    const selection = aggregate(request);
+    return new LongWork(
+      costOf(selection, COST.sortedChange),
+      read(selection, request, new SortedSet(store, '', 'temporary')),
+    );
   });
 }
 
@@ -74,12 +82,11 @@ function storing(code: number, name: string, aggregate: Aggregate, words: readon
   return command(code, name, -4, 'write denyoom movablekeys', '1 1 1', (store, [target = '', ...args]) => {
     const request = parseRequest(store, args, name, words);
     if (request instanceof ErrorReply) return request;
-    const entries = aggregate(store, request);
-    if (entries instanceof ErrorReply) return entries;
-    const refusal = refuseChanges(store, entries.length);
-    if (refusal !== undefined) return refusal;
-    storeSorted(store, target, entries);
-    return entries.length;
+    const selection = aggregate(request);
+    return new LongWork(
+      costOf(selection, COST.sortedChange),
+      save(selection, request, new SortedSet(store, target, 'new')),
+    );
   });
 }
 
@@ -157,58 +164,83 @@ function bySize(sources: readonly Source[]): readonly Source[] {
   return sources.toSorted((left, right) => left.members.length - right.members.length);
 }
 
-function totalLength(sources: readonly Source[]): number {
-  return sources.reduce((total, { members }) => total + members.length, 0);
+function union({ sources }: Request): Selection {
+  return { sources: bySize(sources), lookups: 0, scoreOf: ({ score }, weight) => weighted(score, weight) };
 }
 
-function union(store: Store, { sources, join }: Request): ScoredMember[] | ErrorReply {
-  const refusal = refuseLookups(store, totalLength(sources));
-  if (refusal !== undefined) return refusal;
-  const scores = new Map<string, number>();
-  for (const { members, weight } of bySize(sources)) {
-    for (const { member, score } of members.all()) {
-      const present = scores.get(member);
-      const added = weighted(score, weight);
-      scores.set(member, present === undefined ? added : join(present, added));
-    }
-  }
-  return Array.from(scores, ([member, score]) => ({ member, score }));
-}
-
-function intersect(store: Store, { sources, join, limit }: Request): ScoredMember[] | ErrorReply {
+function intersect({ sources, join }: Request): Selection {
   const [smallest, ...others] = bySize(sources) as [Source, ...Source[]];
-  const refusal = refuseLookups(store, smallest.members.length * sources.length);
-  if (refusal !== undefined) return refusal;
-  const common: ScoredMember[] = [];
-  for (const { member, score } of smallest.members.all()) {
-    let joined: number | undefined = weighted(score, smallest.weight);
+  const scoreOf = ({ member, score }: ScoredMember): number | undefined => {
+    let joined = weighted(score, smallest.weight);
     for (const { members, weight } of others) {
       const other = members.scoreOf(member);
-      joined = other === undefined ? undefined : join(joined, other * weight);
-      if (joined === undefined) break;
+      if (other === undefined) return undefined;
+      joined = join(joined, other * weight);
     }
-    if (joined === undefined) continue;
-    common.push({ member, score: joined });
-    if (common.length === limit) break;
-  }
-  return common;
+    return joined;
+  };
+  return { sources: [smallest], lookups: others.length, scoreOf };
 }
 
 /** What the first has and none of the others. */
-function subtract(store: Store, { sources }: Request): ScoredMember[] | ErrorReply {
-  const [first, ...others] = sources as [Source, ...Source[]];
-  const refusal = refuseLookups(store, first.members.length * sources.length);
-  if (refusal !== undefined) return refusal;
-  const left: ScoredMember[] = [];
-  for (const entry of first.members.all()) {
-    if (others.every(({ members }) => members.scoreOf(entry.member) === undefined)) left.push(entry);
-  }
-  return left;
+function subtract({ sources }: Request): Selection {
+  const others = sources.slice(1);
+  return {
+    sources: sources.slice(0, 1),
+    lookups: others.length,
+    scoreOf: ({ member, score }) =>
+      others.every(({ members }) => members.scoreOf(member) === undefined) ? score : undefined,
+  };
 }
 
-function countCommon(store: Store, args: readonly string[]): Reply {
+/** `memberCost`: of what is done with each member of the result. */
+function costOf({ sources, lookups }: Selection, memberCost: number): number {
+  return sources.reduce(
+    (cost, { members }) =>
+      cost +
+      members.length * (memberCost + lookups * COST.lookup) +
+      members.bytes * (1 + lookups) * COST.hashedByte,
+    0,
+  );
+}
+
+/** What each step adds to the result. */
+function* select({ sources, lookups, scoreOf }: Selection): Generator<ScoredMember[]> {
+  for (const { members, weight } of sources) {
+    for (const batch of inBatches(members.all(), (entry) => changeCost(entry) + lookups * COST.lookup)) {
+      yield batch
+        .map((entry) => ({ member: entry.member, score: scoreOf(entry, weight) }))
+        .filter((entry): entry is ScoredMember => entry.score !== undefined);
+    }
+  }
+}
+
+function* gather(selection: Selection, join: Join, set: SortedSet): Steps<void> {
+  for (const entries of select(selection)) {
+    for (const { member, score } of entries) {
+      const before = set.scoreOf(member);
+      set.put({ member, score: before === undefined ? score : join(before, score) }, before);
+    }
+    yield;
+  }
+}
+
+function* read(selection: Selection, { join, withScores }: Request, set: SortedSet): Steps {
+  yield* gather(selection, join, set);
+  return yield* readInParts(set.length, 2 * set.length + set.bytes * COST.byte, (from, to) =>
+    rangeReply(set, from, to, 1, withScores),
+  );
+}
+
+function* save(selection: Selection, { join }: Request, set: SortedSet): Steps {
+  yield* gather(selection, join, set);
+  set.save();
+  return set.length;
+}
+
+function countCommon(store: Store, args: readonly string[]): Reply | LongWork {
   const request = parseRequest(store, args, 'ZINTERCARD', ['LIMIT']);
   if (request instanceof ErrorReply) return request;
-  const common = intersect(store, request);
-  return common instanceof ErrorReply ? common : common.length;
+  const selection = intersect(request);
+  return new LongWork(costOf(selection, COST.read), countMembers(select(selection), request.limit));
 }

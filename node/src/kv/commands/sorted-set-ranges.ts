@@ -5,11 +5,10 @@ import { SortedSet, storeSorted } from '../collections/sorted-set.ts';
 import { parseAnyDouble } from '../double.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
 import { parseInteger } from '../integer.ts';
-import { REPLY_BYTES_MAX } from '../limits.ts';
+import { answerRange, COST, LongWork, type ReplyPart, type Steps } from '../long-work.ts';
 import { ErrorReply, PairsReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
-import { refuseChanges, refuseReads } from './element-limits.ts';
 import { pairReply } from './sorted-sets.ts';
 
 export const SORTED_SET_RANGE_COMMANDS: readonly Command[] = [
@@ -33,10 +32,6 @@ const LIMIT_BY_RANK = new ErrorReply(
   'ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX',
 );
 const SCORES_BY_LEX = new ErrorReply('ERR syntax error, WITHSCORES not supported in combination with BYLEX');
-
-const REPLY_TOO_LONG = new ErrorReply(
-  `ERR the elements are too long for one reply, which has at most ${REPLY_BYTES_MAX} bytes: use several commands`,
-);
 
 type By = 'rank' | 'score' | 'lex';
 
@@ -68,33 +63,49 @@ function rangeCommand(code: number, name: string, fixed: Fixed): Command {
   return command(code, name, -4, 'readonly', '1 1 1', (store, args) => range(store, args, fixed));
 }
 
-function range(store: Store, args: readonly string[], fixed: Fixed): Reply {
+function range(store: Store, args: readonly string[], fixed: Fixed): Reply | LongWork {
   const options = parseOptions(args, 3, fixed, 'WITHSCORES');
   if (options instanceof ErrorReply) return options;
   const find = parseRange(options, args[1] as string, args[2] as string);
   if (find instanceof ErrorReply) return find;
   const set = new SortedSet(store, args[0] as string);
   const { from, to } = limited(find(set, options.isReverse), options);
-  const refusal = refuseReads(store, to - from);
-  if (refusal !== undefined) return refusal;
-  if (set.bytesBetween(from, to) > REPLY_BYTES_MAX) return REPLY_TOO_LONG;
-  const entries = set.slice(from, to, options.isReverse ? -1 : 1);
-  return options.withScores ? new PairsReply(entries.map(pairReply)) : entries.map(({ member }) => member);
+  const { isReverse, withScores } = options;
+  const read = (first: number, end: number): ReplyPart =>
+    isReverse
+      ? rangeReply(set, to - end, to - first, -1, withScores)
+      : rangeReply(set, from + first, from + end, 1, withScores);
+  return answerRange(
+    store,
+    to - from,
+    set.bytesBetween(from, to),
+    read,
+    withScores ? 2 * COST.read : COST.read,
+  );
+}
+
+export function rangeReply(
+  set: SortedSet,
+  from: number,
+  to: number,
+  direction: 1 | -1,
+  withScores: boolean,
+): ReplyPart {
+  return withScores
+    ? new PairsReply(set.slice(from, to, direction).map(pairReply))
+    : set.names(from, to, direction);
 }
 
 /** `ZRANGESTORE destination source start stop` and options. */
-function storeRange(store: Store, args: readonly string[]): Reply {
+function storeRange(store: Store, args: readonly string[]): Reply | LongWork {
   const options = parseOptions(args, 4, {});
   if (options instanceof ErrorReply) return options;
   const find = parseRange(options, args[2] as string, args[3] as string);
   if (find instanceof ErrorReply) return find;
   const set = new SortedSet(store, args[1] as string);
   const { from, to } = limited(find(set, options.isReverse), options);
-  const refusal = refuseChanges(store, to - from);
-  if (refusal !== undefined) return refusal;
-  const entries = set.slice(from, to);
-  storeSorted(store, args[0] as string, entries);
-  return entries.length;
+  const cost = (to - from) * COST.sortedChange + set.bytesBetween(from, to) * COST.hashedByte;
+  return new LongWork(cost, storeSorted(store, args[0] as string, set.between(from, to)));
 }
 
 function count(store: Store, args: readonly string[], by: By): Reply {
@@ -104,15 +115,17 @@ function count(store: Store, args: readonly string[], by: By): Reply {
   return Math.max(0, to - from);
 }
 
-function remove(store: Store, args: readonly string[], by: By): Reply {
+function remove(store: Store, args: readonly string[], by: By): Reply | LongWork {
   const find = parseLimits(by, args[1] as string, args[2] as string);
   if (find instanceof ErrorReply) return find;
   const set = new SortedSet(store, args[0] as string);
   const { from, to } = find(set, false);
   if (from >= to) return 0;
-  const refusal = refuseChanges(store, set.removalSize(from, to));
-  if (refusal !== undefined) return refusal;
-  set.removeRange(from, to);
+  return new LongWork(set.removalSize(from, to) * COST.change, removeRange(set, from, to));
+}
+
+function* removeRange(set: SortedSet, from: number, to: number): Steps {
+  yield* set.removeInSteps(from, to);
   set.save();
   return to - from;
 }

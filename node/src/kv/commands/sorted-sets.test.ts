@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
-import { ErrorReply, NULL_ARRAY, PairsReply, Double } from '../reply.ts';
+import { NULL_ARRAY, PairsReply, Double } from '../reply.ts';
 import type { Reply } from '../reply.ts';
-import { ELEMENT_STEPS_MAX } from '../limits.ts';
 import { Caller } from '../testing/caller.ts';
 
 /** Members with their scores, flat. */
@@ -168,16 +167,5 @@ describe('sorted sets', () => {
       client.call('DEL to');
       assert.equal(client.store.bytes, 0);
     }
-  });
-
-  it('refuse at once what would hold up others for too long, and change nothing', () => {
-    const client = new Caller();
-    const length = ELEMENT_STEPS_MAX / 8 + 1;
-    fill(client, 'z', length);
-    const refusal = client.call('ZRANGESTORE to z 0 -1');
-    assert.ok(refusal instanceof ErrorReply);
-    assert.match(refusal.message, /^ERR too many elements: a command reads at most \d+/);
-    assert.equal(client.call('EXISTS to'), 0);
-    assert.equal(client.call('ZREMRANGEBYRANK z 0 -101'), length - 100);
   });
 });

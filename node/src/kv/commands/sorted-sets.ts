@@ -10,9 +10,9 @@ import { STRING_BYTES_MAX } from '../limits.ts';
 import { Double, ErrorReply, NULL_ARRAY, PairsReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
-import { refuseChanges } from './element-limits.ts';
-import { parseChoice, randomPositions } from './random-choice.ts';
+import { answerChoice, parseChoice } from './random-choice.ts';
 import { NOTHING_FOUND, parseScan, refuseCursor, refuseSteps, workOf } from './scan-options.ts';
+import { COST, type LongWork, refuseCost } from '../long-work.ts';
 
 export const SORTED_SET_COMMANDS: readonly Command[] = [
   command(352, 'ZADD', -4, 'write denyoom fast', '1 1 1', add),
@@ -47,12 +47,13 @@ function openSorted(store: Store, args: readonly string[]): SortedSet {
 }
 
 function add(store: Store, args: readonly string[]): Reply {
-  const options = new Set<AddOption>();
+  let options = NO_OPTIONS;
   let first = 1;
-  for (; first < args.length; first += 1) {
+  // Digits and signs come before all letters.
+  for (; first < args.length && (args[first] as string).charAt(0) >= 'A'; first += 1) {
     const word = (args[first] as string).toUpperCase();
     if (!ADD_OPTIONS.has(word)) break;
-    options.add(word as AddOption);
+    options = new Set(options).add(word as AddOption);
   }
   const words = args.length - first;
   if (words === 0 || words % 2 !== 0) return SYNTAX_ERROR;
@@ -80,7 +81,6 @@ export function addAll(
 ): Reply {
   if (entries.some(({ member }) => member.length > STRING_BYTES_MAX)) return STRING_TOO_LONG;
   const set = new SortedSet(store, key);
-  set.beginPutting(entries.length);
   let added = 0;
   let changed = 0;
   for (const entry of entries) {
@@ -223,9 +223,14 @@ export function take(
 ): [Reply, Reply][] | ErrorReply {
   const count = Math.min(countMax, set.length - left);
   const from = end === 'MIN' ? left : set.length - left - count;
-  const refusal = refuseChanges(store, set.removalSize(from, from + count));
+  const refusal = refuseCost(
+    store,
+    count * COST.read +
+      set.removalSize(from, from + count) * COST.change +
+      set.bytesBetween(from, from + count) * COST.byte,
+  );
   if (refusal !== undefined) return refusal;
-  const taken = Array.from(set.between(from, from + count, end === 'MIN' ? 1 : -1), pairReply);
+  const taken = set.slice(from, from + count, end === 'MIN' ? 1 : -1).map(pairReply);
   set.removeRange(from, from + count);
   set.save();
   return taken;
@@ -236,7 +241,7 @@ export function pairReply(entry: ScoredMember): [Reply, Reply] {
 }
 
 /** With a negative count members may come more than once. */
-function choose(store: Store, args: readonly string[], context: Context): Reply {
+function choose(store: Store, args: readonly string[], context: Context): Reply | LongWork {
   if (args.length === 1) {
     const set = openSorted(store, args);
     return set.length === 0 ? null : set.at(Math.floor(context.random * set.length)).member;
@@ -244,11 +249,17 @@ function choose(store: Store, args: readonly string[], context: Context): Reply 
   const choice = parseChoice(args, 'WITHSCORES');
   if (choice instanceof ErrorReply) return choice;
   const set = openSorted(store, args);
-  const positions = randomPositions(set.length, choice.count, context.random);
-  if (positions instanceof ErrorReply) return positions;
-  store.spend(positions.length / 8);
-  const entries = positions.map((position) => set.at(position));
-  return choice.isInPairs ? new PairsReply(entries.map(pairReply)) : entries.map(({ member }) => member);
+  return answerChoice(
+    {
+      length: set.length,
+      at: (position) => set.at(position),
+      bytesOf: ({ member }) => member.length,
+      reply: (entries) =>
+        choice.isInPairs ? new PairsReply(entries.map(pairReply)) : entries.map(({ member }) => member),
+    },
+    choice.count,
+    context.random,
+  );
 }
 
 function scan(store: Store, args: readonly string[]): Reply {

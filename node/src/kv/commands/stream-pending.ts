@@ -5,7 +5,7 @@ import type { StreamGroup } from '../collections/stream-group.ts';
 import { FIRST_ID, idText, LAST_ID, parseId, type StreamId } from '../collections/stream-id.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
 import { type Integer, parseInteger } from '../integer.ts';
-import { COPIED_BYTES, ELEMENT_STEPS_MAX, REPLY_BYTES_MAX, STREAM_ENTRIES_READ_MAX } from '../limits.ts';
+import { COPIED_BYTES, COST_AT_ONCE_MAX, REPLY_BYTES_MAX, STREAM_ENTRIES_READ_MAX } from '../limits.ts';
 import { ErrorReply, NULL_ARRAY } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
@@ -92,7 +92,7 @@ function listRange(store: Store, group: StreamGroup, range: PendingRange, nowMs:
   if (consumer === undefined && consumerName !== undefined) return [];
   const budget = new ListingBudget(store);
   // Those of one consumer are looked up one by one.
-  const looksMax = consumer === undefined ? ELEMENT_STEPS_MAX : STREAM_ENTRIES_READ_MAX;
+  const looksMax = consumer === undefined ? COST_AT_ONCE_MAX / 2 : STREAM_ENTRIES_READ_MAX;
   const found: Reply[] = [];
   let looks = 0;
   for (const pending of group.pendingFrom(first, consumer)) {

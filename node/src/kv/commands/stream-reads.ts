@@ -18,6 +18,10 @@ import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import type { WatchPlan } from '../command.ts';
 import { NOT_AN_ID } from './stream-trim.ts';
+import { answerRange, COST, type LongWork } from '../long-work.ts';
+
+/** An entry is an id to be printed, and several texts. */
+const ENTRY_COST = 8 * COST.read;
 
 const NO_START = new ErrorReply('ERR invalid start ID for the interval');
 const NO_END = new ErrorReply('ERR invalid end ID for the interval');
@@ -35,7 +39,7 @@ const ID_OF_GROUPS = new ErrorReply(
 const NOT_A_TIMEOUT = new ErrorReply('ERR timeout is not an integer or out of range');
 const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
 
-export function range(store: Store, args: readonly string[], direction: 1 | -1): Reply {
+export function range(store: Store, args: readonly string[], direction: 1 | -1): Reply | LongWork {
   const [start, end] = direction === 1 ? [args[1], args[2]] : [args[2], args[1]];
   const first = parseBound(start as string, FIRST_ID);
   if (first instanceof ErrorReply) return first;
@@ -54,7 +58,14 @@ export function range(store: Store, args: readonly string[], direction: 1 | -1):
   const from = stream.countBefore(first);
   const to = stream.countThrough(last);
   const found = Math.min(Math.max(0, to - from), count ?? Number.POSITIVE_INFINITY);
-  return entriesOf(store, stream, direction === 1 ? from : to - 1, found, direction);
+  const lowest = direction === 1 ? from : to - found;
+  const readPart = (begin: number, stop: number): Reply[] =>
+    stream
+      .from(direction === 1 ? from + begin : to - 1 - begin, direction)
+      .take(stop - begin)
+      .map(entryReply)
+      .toArray();
+  return answerRange(store, found, stream.bytesBetween(lowest, lowest + found), readPart, ENTRY_COST);
 }
 
 /** An end of a range. `(` excludes the id itself. */

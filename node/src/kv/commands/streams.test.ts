@@ -139,12 +139,7 @@ describe('streams', () => {
     const refusal = new ErrorReply(
       `ERR too many entries: at most ${STREAM_ENTRIES_READ_MAX} are read at a time, use COUNT`,
     );
-    for (const line of [
-      'XRANGE s - +',
-      'XREVRANGE s + -',
-      'XREAD STREAMS s 0',
-      'XINFO STREAM s FULL COUNT 0',
-    ])
+    for (const line of ['XREAD STREAMS s 0', 'XINFO STREAM s FULL COUNT 0'])
       assert.deepEqual(client.call(line), refusal, line);
     assert.equal((client.call('XRANGE s (1 +') as Reply[]).length, STREAM_ENTRIES_READ_MAX);
   });

@@ -1,0 +1,60 @@
+/** Processor time of the commonest commands of each type in the store alone, beside `SET` and `GET`. */
+import { Caller } from '../../node/src/kv/testing/caller.ts';
+import { commandByName } from '../../node/src/kv/commands.ts';
+
+type Arguments = (key: string, number: number) => string[];
+
+const VALUE = 'sixteen bytes...';
+const ROUNDS = 3;
+const BATCH = 2_000;
+
+/** Each write with the read that follows it. */
+const COMMANDS: readonly Readonly<Record<string, Arguments>>[] = [
+  { SET: (key, number) => [key + number, VALUE], GET: (key, number) => [key + number] },
+  { HSET: (key, number) => [key, `field:${number}`, VALUE], HGET: (key, number) => [key, `field:${number}`] },
+  { LPUSH: (key) => [key, VALUE], LRANGE: (key) => [key, '0', '9'] },
+  { SADD: (key, number) => [key, `member:${number}`] },
+  { ZADD: (key, number) => [key, String(number), `member:${number}`], ZRANGE: (key) => [key, '0', '9'] },
+  { XADD: (key) => [key, '*', 'field', VALUE] },
+];
+
+/** Each write adds an element, and each `SET` a key. */
+export function measureSpeed(elements: number): void {
+  const rows: Record<string, Record<string, number>> = {};
+  for (let round = 0; round < ROUNDS; round += 1) {
+    for (const length of [10, 100, elements]) {
+      for (const commands of COMMANDS) {
+        const caller = new Caller();
+        for (const [name, argumentsOf] of Object.entries(commands)) {
+          const us = microsecondsOf(caller, name, elements, (index) =>
+            argumentsOf(`key:${index % (elements / length)}:`, Math.imul(index, 0x9e3779b1) >>> 0),
+          );
+          const row = (rows[name] ??= {});
+          const column = `µs, up to ${length} elements`;
+          row[column] = Math.min(row[column] ?? us, us);
+        }
+      }
+    }
+  }
+  console.table(rows);
+}
+
+function microsecondsOf(
+  { store, nowMs }: Caller,
+  name: string,
+  count: number,
+  argumentsOf: (index: number) => string[],
+): number {
+  const code = commandByName(name)?.code ?? 0;
+  const context = { nowMs, random: 0 };
+  let totalUs = 0;
+  for (let first = 0; first < count; first += BATCH) {
+    // Flat strings, as a parser makes them.
+    const batch = structuredClone(Array.from({ length: BATCH }, (_, index) => argumentsOf(first + index)));
+    const before = process.cpuUsage();
+    for (const args of batch) store.execute(code, args, context);
+    const { user, system } = process.cpuUsage(before);
+    totalUs += user + system;
+  }
+  return Number((totalUs / count).toFixed(2));
+}

@@ -1,0 +1,64 @@
+/** The record of a collection while a command works with it: how every type finds its elements, and saves them. */
+import type { KeyRecord } from '../key-record.ts';
+import { RecordHeap } from '../record-heap.ts';
+import type { Store } from '../store.ts';
+import type { ValueType } from '../value-type.ts';
+import { type ElementPlaces, elementPlaces } from './collection-value.ts';
+import { Pages } from './pages.ts';
+import { Sequence, type SequenceRoot } from './sequence.ts';
+
+/**
+ * `present`: what the key has. `new`: an empty collection that takes the place of whatever the key has when it is saved. `temporary`: an empty
+ * one outside of the store, in which a read gathers its result, and which is never saved.
+ */
+export type Opening = 'present' | 'new' | 'temporary';
+
+export class CollectionRecord {
+  /** Undefined when the collection begins empty. */
+  readonly value: string | undefined;
+  /** Undefined unless it begins large. */
+  readonly places: ElementPlaces | undefined;
+  readonly store: Store;
+  readonly key: string;
+  readonly #type: ValueType;
+  readonly #opening: Opening;
+  readonly #record: KeyRecord | undefined;
+
+  /** Refuses the command if what is present has another type. */
+  constructor(store: Store, key: string, type: ValueType, opening: Opening) {
+    this.store = store;
+    this.key = key;
+    this.#type = type;
+    this.#opening = opening;
+    this.#record = opening === 'present' ? store.findOf(type, key) : undefined;
+    this.value = this.#record?.value;
+    this.places = this.value === undefined ? undefined : elementPlaces(this.value);
+  }
+
+  /** Without a root a new one. */
+  sequence(root?: SequenceRoot): Sequence {
+    if (this.#opening !== 'temporary') return this.store.sequence(root);
+    // The garbage collector gives back the whole heap.
+    return new Sequence(
+      new Pages(
+        new RecordHeap(),
+        () => 0,
+        () => undefined,
+      ),
+      () => undefined,
+    );
+  }
+
+  /** Ends the work. `elementBytes`: what the elements in sequences count as. */
+  save(value: string, elementBytes: number): void {
+    if (this.#record === undefined) this.store.replaceCollection(this.key, this.#type, value, elementBytes);
+    else this.store.changeCollection(this.#record, value, elementBytes - (this.places?.bytes ?? 0));
+  }
+
+  /** Ends the work when no element is left, and all sequences are abandoned. */
+  remove(): void {
+    if (this.#record !== undefined) return this.store.removeEmptied(this.#record, -(this.places?.bytes ?? 0));
+    const replaced = this.store.find(this.key);
+    if (replaced !== undefined) this.store.remove(replaced);
+  }
+}

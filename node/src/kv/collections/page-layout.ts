@@ -1,0 +1,88 @@
+/**
+ * The bytes of the pages of a sequence. They never leave the process.
+ *
+ *     leaf    the entries, each with its length in front (`entry-text.ts`)
+ *     node    its children, each: page 4 · first leaf below it 4 · entries below it 4 · prefix of its first entry 4
+ *
+ * A *prefix* is the first four bytes of an entry as a signed number in the same order. Where prefixes differ, a search reads no other page.
+ */
+import { lengthAt, lengthBytes } from './entry-text.ts';
+
+/** The layout above. */
+export const CHILD_BYTES = 16;
+export const FIRST_LEAF = 4;
+export const COUNT = 8;
+export const PREFIX = 12;
+const SIGN = 1 << 31;
+
+export interface Child {
+  readonly page: number;
+  readonly firstLeaf: number;
+  readonly count: number;
+}
+
+/** Four bytes, the highest first. The methods of `Buffer` take several times as long, for their checks. */
+export function wordAt(bytes: Uint8Array, at: number): number {
+  return (
+    ((bytes[at] as number) << 24) |
+    ((bytes[at + 1] as number) << 16) |
+    ((bytes[at + 2] as number) << 8) |
+    (bytes[at + 3] as number)
+  );
+}
+
+export function setWord(bytes: Uint8Array, at: number, word: number): void {
+  bytes[at] = word >>> 24;
+  bytes[at + 1] = word >>> 16;
+  bytes[at + 2] = word >>> 8;
+  bytes[at + 3] = word;
+}
+
+export function wordText(word: number): string {
+  return String.fromCharCode(word >>> 24, (word >>> 16) & 0xff, (word >>> 8) & 0xff, word & 0xff);
+}
+
+export function wordIn(text: string, at: number): number {
+  return (
+    (text.charCodeAt(at) << 24) |
+    (text.charCodeAt(at + 1) << 16) |
+    (text.charCodeAt(at + 2) << 8) |
+    text.charCodeAt(at + 3)
+  );
+}
+
+/** Of an entry that begins with this word. */
+export function prefixOf(word: number): number {
+  return word ^ SIGN;
+}
+
+/** Of the entry whose length stands at a place. Only lists have shorter entries, and are never searched. */
+export function prefixAt(bytes: Uint8Array, at: number): number {
+  const length = lengthAt(bytes, at);
+  return length < 4 ? 0 : prefixOf(wordAt(bytes, at + lengthBytes(length)));
+}
+
+/** Where the entry begins that is so many behind the one at `start`. */
+export function entryAt(bytes: Uint8Array, start: number, position: number): number {
+  let at = start;
+  for (let index = 0; index < position; index += 1) {
+    const length = lengthAt(bytes, at);
+    at += lengthBytes(length) + length;
+  }
+  return at;
+}
+
+export function readChild(bytes: Uint8Array, at: number): Child {
+  return {
+    page: wordAt(bytes, at),
+    firstLeaf: wordAt(bytes, at + FIRST_LEAF),
+    count: wordAt(bytes, at + COUNT),
+  };
+}
+
+/** The pages directly below a node. */
+export function childPages(node: string): number[] {
+  const pages: number[] = [];
+  for (let at = 0; at < node.length; at += CHILD_BYTES) pages.push(wordIn(node, at));
+  return pages;
+}

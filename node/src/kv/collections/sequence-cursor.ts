@@ -1,0 +1,176 @@
+/** A place in a sequence, with the way down to it: a change that stays within one leaf needs no second descent. */
+import { lengthAt, lengthBytes } from './entry-text.ts';
+import {
+  CHILD_BYTES,
+  COUNT,
+  entryAt,
+  FIRST_LEAF,
+  PREFIX,
+  prefixAt,
+  prefixOf,
+  setWord,
+  wordAt,
+} from './page-layout.ts';
+import type { Pages } from './pages.ts';
+import type { CompareEntry } from './sequence.ts';
+
+/** A node on the way, and where the next page stands in it. */
+interface Parent {
+  readonly page: number;
+  readonly offset: number;
+  readonly parent: Parent | undefined;
+}
+
+/** It begins at a root, goes down once, and is valid until the sequence changes. */
+export class SequenceCursor {
+  /** Entries of its page, and those of them before it. */
+  count: number;
+  index = 0;
+  /** Bytes of its leaf. */
+  leafBytes = 0;
+  /** Whether a search has met what it looked for. */
+  isFound = false;
+  readonly #pages: Pages;
+  #page: number;
+  #offset = 0;
+  #parent: Parent | undefined;
+
+  constructor(pages: Pages, root: number, length: number) {
+    this.#pages = pages;
+    this.#page = root;
+    this.count = length;
+  }
+
+  /** One behind the last entry belongs to the last leaf. */
+  seekPosition(height: number, position: number): this {
+    const pages = this.#pages;
+    let left = position;
+    for (let level = height; level > 0; level -= 1) {
+      const bytes = pages.locate(this.#page);
+      let at = pages.start;
+      if (left * 2 < this.count) {
+        for (; left >= wordAt(bytes, at + COUNT); at += CHILD_BYTES) left -= wordAt(bytes, at + COUNT);
+      } else {
+        at = pages.end;
+        left -= this.count;
+        do {
+          at -= CHILD_BYTES;
+          left += wordAt(bytes, at + COUNT);
+        } while (left < 0);
+      }
+      this.#descend(bytes, pages.start, at);
+    }
+    const bytes = pages.locate(this.#page);
+    return this.#arrive(left === this.count ? pages.end : entryAt(bytes, pages.start, left), left);
+  }
+
+  /** Goes to the first entry that does not come before what is looked for. With its prefix, `compare` gets only entries that have the same. */
+  seek(height: number, compare: CompareEntry, prefix: number | undefined): this {
+    for (let level = height; level > 0; level -= 1) this.#seekChild(compare, prefix);
+    const bytes = this.#pages.locate(this.#page);
+    const { end } = this.#pages;
+    let at = this.#pages.start;
+    let index = 0;
+    for (; at < end; index += 1) {
+      const length = lengthAt(bytes, at);
+      const start = at + lengthBytes(length);
+      const order =
+        comparePrefix(prefixOf(wordAt(bytes, start)), prefix) || compare(bytes, start, start + length);
+      if (order >= 0) {
+        this.isFound = order === 0;
+        break;
+      }
+      at = start + length;
+    }
+    return this.#arrive(at, index);
+  }
+
+  /** How many entries of the sequence come before it. */
+  get position(): number {
+    let position = this.index;
+    for (let node = this.#parent; node !== undefined; node = node.parent) {
+      const bytes = this.#pages.locate(node.page);
+      const { start } = this.#pages;
+      for (let at = start; at < start + node.offset; at += CHILD_BYTES) position += wordAt(bytes, at + COUNT);
+    }
+    return position;
+  }
+
+  /** Its entry, without so many first bytes. */
+  entry(skipped = 0): string {
+    const bytes = this.#pages.locate(this.#page);
+    const at = this.#pages.start + this.#offset;
+    const length = lengthAt(bytes, at);
+    const start = at + lengthBytes(length);
+    return skipped === length ? '' : bytes.latin1Slice(start + skipped, start + length);
+  }
+
+  /** So many entries of the leaf from here on, with their lengths. */
+  text(count: number): string {
+    const bytes = this.#pages.locate(this.#page);
+    const at = this.#pages.start + this.#offset;
+    return bytes.latin1Slice(at, entryAt(bytes, at, count));
+  }
+
+  /** Puts an entry with its length, or an empty text, in the place of so many entries. The leaf does not become empty. */
+  splice(removed: number, inserted: string): void {
+    const pages = this.#pages;
+    const leaf = this.#page;
+    const offset = this.#offset;
+    const removedBytes =
+      removed === 0 ? 0 : entryAt(pages.locate(leaf), pages.start + offset, removed) - pages.start - offset;
+    pages.splice(leaf, offset, removedBytes, inserted);
+    const grown = (inserted === '' ? 0 : 1) - removed;
+    if (grown === 0 && offset > 0) return;
+    const prefix = offset === 0 ? prefixAt(pages.locate(leaf), pages.start) : 0;
+    for (let node = this.#parent; node !== undefined; node = node.parent) {
+      const bytes = pages.change(node.page);
+      const at = pages.start + node.offset;
+      setWord(bytes, at + COUNT, wordAt(bytes, at + COUNT) + grown);
+      if (offset === 0 && wordAt(bytes, at + FIRST_LEAF) === leaf) setWord(bytes, at + PREFIX, prefix);
+    }
+  }
+
+  /** Goes to the last child whose first entry does not come behind what is looked for. */
+  #seekChild(compare: CompareEntry, prefix: number | undefined): void {
+    const node = this.#pages.locate(this.#page);
+    const { start, end } = this.#pages;
+    let low = 1;
+    let high = (end - start) / CHILD_BYTES;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const at = start + middle * CHILD_BYTES;
+      const order =
+        comparePrefix(wordAt(node, at + PREFIX), prefix) ||
+        this.#compareFirst(wordAt(node, at + FIRST_LEAF), compare);
+      if (order <= 0) low = middle + 1;
+      else high = middle;
+    }
+    this.#descend(node, start, start + (low - 1) * CHILD_BYTES);
+  }
+
+  #compareFirst(leaf: number, compare: CompareEntry): number {
+    const bytes = this.#pages.locate(leaf);
+    const length = lengthAt(bytes, this.#pages.start);
+    const start = this.#pages.start + lengthBytes(length);
+    return compare(bytes, start, start + length);
+  }
+
+  #descend(node: Buffer, start: number, at: number): void {
+    this.#parent = { page: this.#page, offset: at - start, parent: this.#parent };
+    this.#page = wordAt(node, at);
+    this.count = wordAt(node, at + COUNT);
+  }
+
+  #arrive(at: number, index: number): this {
+    this.#offset = at - this.#pages.start;
+    this.leafBytes = this.#pages.end - this.#pages.start;
+    this.index = index;
+    return this;
+  }
+}
+
+function comparePrefix(prefix: number, wanted: number | undefined): number {
+  if (wanted === undefined || prefix === wanted) return 0;
+  return prefix < wanted ? -1 : 1;
+}

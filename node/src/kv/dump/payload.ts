@@ -1,0 +1,45 @@
+/**
+ * The frame of what `DUMP` answers and `RESTORE` takes. It is not Redis's RDB format.
+ *
+ *     "PXKV" · version 1 · content · CRC-32 of all before it 4
+ */
+import { crc32 } from 'node:zlib';
+import { integerText } from '../collections/collection-value.ts';
+import { endIn, EntryReader } from '../collections/entry-text.ts';
+import { RefusedCommand } from '../refused-command.ts';
+import { ErrorReply } from '../reply.ts';
+
+const HEAD = 'PXKV\u0001';
+/** A CRC-32. */
+const CHECKSUM_BYTES = 4;
+
+export const BAD_FORMAT = new RefusedCommand(new ErrorReply('ERR Bad data format'));
+
+export function sealPayload(content: string): string {
+  const text = HEAD + content;
+  return text + checksumOf(text);
+}
+
+/** The content; undefined when version or checksum are wrong. */
+export function openPayload(payload: string): string | undefined {
+  const text = payload.slice(0, -CHECKSUM_BYTES);
+  return text.startsWith(HEAD) && payload.endsWith(checksumOf(text)) ? text.slice(HEAD.length) : undefined;
+}
+
+/** Texts with their lengths in front, as a client has sent them: refuses the command where a length is wrong. */
+export function* checkedTexts(content: string): Generator<string, undefined> {
+  const reader = new EntryReader(content);
+  for (let at = 0; at < content.length;) {
+    const end = endIn(content, at);
+    if (end <= at || end > content.length) throw BAD_FORMAT;
+    const text = reader.next();
+    // A length that takes more bytes than it needs.
+    if (content.charCodeAt(end - text.length - 1) >= 0x80) throw BAD_FORMAT;
+    yield text;
+    at = end;
+  }
+}
+
+function checksumOf(text: string): string {
+  return integerText(crc32(Buffer.from(text, 'latin1')), CHECKSUM_BYTES);
+}

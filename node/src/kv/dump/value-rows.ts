@@ -1,0 +1,100 @@
+/**
+ * The rows of each type.
+ *
+ *     string       value, in the only row
+ *     list, set    element
+ *     zset         member · score
+ *     hash         field · value · deadline in milliseconds, if it has one
+ */
+import { FIELD_DEADLINE_MS_MAX } from '../collections/hash-deadlines.ts';
+import { newHash, openHash } from '../collections/hash.ts';
+import { ListElements } from '../collections/list.ts';
+import { openSet } from '../collections/set.ts';
+import { SortedSet } from '../collections/sorted-set.ts';
+import { doubleText, parseDouble } from '../double.ts';
+import { isPast } from '../key-record.ts';
+import type { ValueType } from '../value-type.ts';
+import { isCount, type Row, type RowFormat } from './row-format.ts';
+import { STREAM_ROWS } from './stream-rows.ts';
+
+export const ROW_FORMATS: Readonly<Record<ValueType, RowFormat>> = {
+  string: {
+    read: (store, key) => [[store.valueOf(key) ?? '']],
+    checker() {
+      let rows = 0;
+      return (row) => {
+        rows += 1;
+        return rows === 1 && isSingle(row);
+      };
+    },
+    builder(store, key) {
+      let value = '';
+      return {
+        add: ([text = '']) => {
+          value = text;
+        },
+        save: () => store.put(key, value, 0),
+      };
+    },
+  },
+  list: {
+    read: (store, key) => Iterator.from(new ListElements(store, key).from(0)).map((element) => [element]),
+    checker: () => isSingle,
+    builder(store, key) {
+      const list = new ListElements(store, key, 'new');
+      return { add: ([element = '']) => list.insert(list.length, element), save: () => list.save() };
+    },
+  },
+  set: {
+    read: (store, key) =>
+      openSet(store, key)
+        .names()
+        .map((member) => [member]),
+    checker: () => isSingle,
+    builder(store, key) {
+      const set = openSet(store, key, 'new');
+      return { add: ([member = '']) => set.set(member), save: () => set.save() };
+    },
+  },
+  zset: {
+    read(store, key) {
+      const set = new SortedSet(store, key);
+      return set.between(0, set.length).map(({ member, score }) => [member, doubleText(score)]);
+    },
+    checker: () => (row) => row.length === 2 && !Number.isNaN(parseDouble(row[1] as string) ?? Number.NaN),
+    builder(store, key) {
+      const set = new SortedSet(store, key, 'new');
+      return {
+        add: ([member = '', score = '']) =>
+          set.put({ member, score: parseDouble(score) as number }, set.scoreOf(member)),
+        save: () => set.save(),
+      };
+    },
+  },
+  hash: {
+    read(store, key) {
+      const hash = openHash(store, key);
+      return Iterator.from(hash.all()).map(({ name, payload }) => {
+        const deadlineMs = hash.deadlineOf(name);
+        return deadlineMs === 0 ? [name, payload] : [name, payload, String(deadlineMs)];
+      });
+    },
+    checker: () => (row) => row.length === 2 || (row.length === 3 && isCount(row[2], FIELD_DEADLINE_MS_MAX)),
+    builder(store, key) {
+      const hash = newHash(store, key);
+      return {
+        add([name = '', payload, deadline = '0']) {
+          if (isPast(Number(deadline), store.endedMs)) return;
+          hash.set(name, payload);
+          if (deadline !== '0') hash.setDeadline(name, Number(deadline));
+        },
+        save: () => hash.save(),
+      };
+    },
+  },
+  stream: STREAM_ROWS,
+};
+
+function isSingle(row: Row): boolean {
+  return row.length === 1;
+}
