@@ -11,32 +11,10 @@ import { commandByName } from '../node/src/kv/commands.ts';
 import { Store } from '../node/src/kv/store.ts';
 import type { Protocol } from '../node/src/resp/client-reply.ts';
 import { encodeReply } from '../node/src/resp/encoder.ts';
-import { type Family, keyArbitrary, one, type Words, words } from './testing/families/family.ts';
-import { BITMAPS } from './testing/families/bitmaps.ts';
-import { PLACES } from './testing/families/places.ts';
-import { HASHES } from './testing/families/hashes.ts';
-import { HYPERLOGLOGS } from './testing/families/hyperloglogs.ts';
-import { KEYS } from './testing/families/keys.ts';
-import { LISTS } from './testing/families/lists.ts';
-import { SORTED_SETS } from './testing/families/sorted-sets.ts';
-import { SETS, SETS_OF_INTEGERS } from './testing/families/sets.ts';
-import { STREAM_GROUPS } from './testing/families/stream-groups.ts';
-import { STREAMS } from './testing/families/streams.ts';
+import { keyArbitrary, one, type Words, words } from './testing/families/family.ts';
+import { FAMILIES } from './testing/families/all-families.ts';
 import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
 
-const FAMILIES: Readonly<Record<string, Family>> = {
-  hashes: HASHES,
-  bitmaps: BITMAPS,
-  HyperLogLogs: HYPERLOGLOGS,
-  'whole values': KEYS,
-  lists: LISTS,
-  'sorted sets': SORTED_SETS,
-  places: PLACES,
-  sets: SETS,
-  'sets of integers': SETS_OF_INTEGERS,
-  streams: STREAMS,
-  'consumer groups': STREAM_GROUPS,
-};
 /** With a number of runs given the requests are new each time; without, always the same, so that a rare difference does not fail another change. */
 const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
 const RUNS = runsGiven === undefined ? { numRuns: 150, seed: 1 } : { numRuns: Number(runsGiven) };

@@ -11,6 +11,7 @@ import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../src/kv/error-repli
 import { ErrorReply, OK, type Reply } from '../src/kv/reply.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../src/kv/session-limits.ts';
 import { VERSION } from '../src/paxos/cluster-version.ts';
+import { NaiveScripts } from './naive-scripts.ts';
 import { NaiveSessions } from './naive-sessions.ts';
 
 interface Entry {
@@ -65,6 +66,9 @@ const NAMES = new Map([
   [205, 'kv.nop'],
   [206, 'kv.watch'],
   [220, 'kv.growth'],
+  [576, 'EVAL'],
+  [577, 'EVALSHA'],
+  [584, 'kv.script.flush'],
   [260, 'HMGET'],
   [268, 'HINCRBY'],
   [289, 'RPUSH'],
@@ -95,6 +99,7 @@ export class NaiveStore {
   readonly #changedAt = new Map<string, number>();
   /** The revision at which each key was last created. */
   readonly #cameAt = new Map<string, number>();
+  readonly scripts = new NaiveScripts();
   readonly #sessions: NaiveSessions;
   #flushedAt = 0;
   /** Everything that ever changed, in order. */
@@ -154,7 +159,7 @@ export class NaiveStore {
   #refuseGrowth(commands: readonly NaiveCommand[]): Reply | undefined {
     if (!commands.some(({ name }) => GROWING.has(name))) return undefined;
     if (this.#diskFull) return this.agreedVersion < 3 ? OLDER_DISK_FULL : DISK_FULL;
-    let bytes = 0;
+    let { bytes } = this.scripts;
     const keyBytes = this.agreedVersion < 3 ? OLDER_KEY_BYTES : KEY_BYTES;
     for (const [key, entry] of this.#entries) bytes += key.length + valueBytes(entry) + keyBytes;
     return this.#quotaBytes !== 0 && bytes > this.#quotaBytes ? OUT_OF_MEMORY : undefined;
@@ -244,6 +249,15 @@ export class NaiveStore {
         return args.slice(1).map((field) => this.#find(key)?.fields?.get(field) ?? null);
       case 'kv.watch':
         return [this.#revision, ...args.map((each) => this.#revisionOf(each))];
+      case 'EVAL':
+      case 'EVALSHA':
+        return this.scripts.run(
+          args,
+          () => this.#refuseGrowth([{ name: 'INCRBY', args: [] }]),
+          (called, ...own) => this.#execute({ name: called, args: own }, nowMs),
+        );
+      case 'kv.script.flush':
+        return this.scripts.flush();
       case 'kv.nop':
         return 0;
       case 'kv.growth':

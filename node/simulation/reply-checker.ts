@@ -95,6 +95,7 @@ export class ReplyChecker {
     this.#batchNumber = number;
     this.#stampMs = Math.max(this.#stampMs, batch.header.stampMs);
     this.#store.nowMs = this.#stampMs;
+    this.#store.scripts.beginBatch();
     if (batch.header.expire) this.#store.expireDue(this.#stampMs, this.#limits.expireKeysMax);
     while (batch.nextBundle()) {
       for (let request = batch.firstRequest; batch.nextCommand(); request += 1) {

@@ -2,6 +2,7 @@
  * Clients of a run: each speaks to one replica at a time, as over a connection, waits for its answers
  * (some pipeline), and goes to another replica when its own is gone.
  */
+import { SCRIPT_SUBCOMMANDS } from '../src/kv/commands/scripts.ts';
 import { isAgreedOn } from '../src/kv/feature-versions.ts';
 import { INTERNAL } from '../src/kv/internal-codes.ts';
 import { commandByName } from '../src/kv/commands.ts';
@@ -11,6 +12,7 @@ import { Failure, type Outcome, type ReplySink } from '../src/replica/replica-ap
 import type { History, Operation } from './history.ts';
 import { CHANNEL } from './listeners.ts';
 import type { Machine } from './machine.ts';
+import { SCRIPT, SCRIPT_ENDINGS, SCRIPT_SHA } from './naive-scripts.ts';
 import type { Random } from './random.ts';
 import { type Call, SessionClient } from './session-client.ts';
 import type { Time } from './time.ts';
@@ -60,6 +62,8 @@ const codeOf = (name: string): number => {
   return command.code;
 };
 const CODES = {
+  eval: codeOf('EVAL'),
+  evalsha: codeOf('EVALSHA'),
   get: codeOf('GET'),
   set: codeOf('SET'),
   del: codeOf('DEL'),
@@ -310,9 +314,19 @@ export class Client implements ReplySink {
         return { code: CODES.lpop, args: [`l${key}`] };
       case 11:
         return { code: CODES.hincrby, args: [`h${key}`, `f${this.#random.integer(1, 3)}`, '1'] };
+      case 14:
+        return this.#drawScript(key);
       default:
         return { code: CODES.set, args: [key, this.#value()] };
     }
+  }
+
+  #drawScript(key: string): Call {
+    if (this.#random.chance(0.03)) return { code: SCRIPT_SUBCOMMANDS.flush.code, args: ['FLUSH'] };
+    const args = ['1', key, this.#value(), this.#random.pick(SCRIPT_ENDINGS)];
+    return this.#random.chance(0.2)
+      ? { code: CODES.eval, args: [SCRIPT, ...args] }
+      : { code: CODES.evalsha, args: [SCRIPT_SHA, ...args] };
   }
 
   #drawTransaction(): Call {

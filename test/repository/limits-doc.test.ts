@@ -22,7 +22,7 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
   'Redis clients': [
     bytes(redis.BULK_BYTES_MAX),
     bytes(data.STRING_BYTES_MAX),
-    bytes(redis.CREATED_KEY_BYTES_MAX),
+    bytes(data.CREATED_KEY_BYTES_MAX),
     bytes(redis.REQUEST_BYTES_MAX),
     bytes(redis.REQUEST_BYTES_MAX),
     count(redis.ARGUMENTS_MAX),

@@ -46,6 +46,7 @@ export type NoticeName =
   | 'peer-reached'
   | 'peer-unreachable'
   | 'request-refused'
+  | 'script-log'
   | 'shutting-down'
   | 'snapshot-dropped'
   | 'snapshot-given-up'

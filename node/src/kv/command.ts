@@ -16,6 +16,8 @@ export interface Context {
   random: number;
   /** Of the user who sent the command; undefined for one who may do everything. */
   readonly permissions?: Permissions | undefined;
+  /** A script has called the command. */
+  readonly isInScript?: boolean;
 }
 
 /** For what a command does beyond its arguments, which a server can't check before. */
@@ -99,6 +101,14 @@ export function command(
 /** Commands of the log that hold others. */
 const HOLDS_COMMANDS: ReadonlySet<number> = new Set([INTERNAL.exec, INTERNAL.txn, INTERNAL.once]);
 
+/** From `EVAL` to `FCALL_RO`. */
+export function runsScript(code: number): boolean {
+  return code >= 576 && code <= 581;
+}
+
+/** A usual script calls some commands. */
+const SCRIPT_WORK = 10;
+
 /** How many keys a command with so many arguments names; one without keys counts as one that does. */
 export function keysNamed({ keys }: Command, argumentCount: number): number {
   if (keys.first === 0) return 1;
@@ -129,6 +139,7 @@ const COPIES_VALUE: ReadonlySet<string> = new Set(['SETRANGE', 'SETBIT', 'BITFIE
  */
 export function workExpected(target: Command, argumentCount: number): number {
   if (COPIES_VALUE.has(target.name)) return COPY_WORK_MAX;
+  if (runsScript(target.code)) return SCRIPT_WORK;
   if (target.name === 'APPEND') return APPEND_WORK;
   if (HOLDS_COMMANDS.has(target.code)) return Math.max(1, argumentCount / 3);
   return keysNamed(target, argumentCount);

@@ -8,6 +8,7 @@ import { ELEMENT_PAGE_COMMANDS } from './commands/element-pages.ts';
 import { SUBSEQUENCE_COMMANDS } from './commands/common-subsequence.ts';
 import { DUMP_COMMANDS } from './commands/dump.ts';
 import { EXPIRY_COMMANDS } from './commands/expiry.ts';
+import { FUNCTION_SUBCOMMANDS } from './commands/functions.ts';
 import { GEO_SEARCH_COMMANDS } from './commands/geo-search.ts';
 import { GEO_COMMANDS } from './commands/geo.ts';
 import { FIELD_DEADLINE_COMMANDS } from './commands/field-deadlines.ts';
@@ -22,6 +23,7 @@ import { OBJECT_COMMANDS } from './commands/object.ts';
 import { PUBLISH_COMMANDS } from './commands/publish.ts';
 import { SUBSTRING_COMMANDS } from './commands/substrings.ts';
 import { SCAN_COMMANDS } from './commands/scan.ts';
+import { SCRIPT_COMMANDS, SCRIPT_SUBCOMMANDS } from './commands/scripts.ts';
 import { SORT_COMMANDS } from './commands/sort.ts';
 import { SERVER_COMMANDS } from './commands/server.ts';
 import { SESSION_COMMANDS } from './commands/sessions.ts';
@@ -64,6 +66,7 @@ export const COMMANDS: readonly Command[] = [
   ...SORTED_SET_RANGE_COMMANDS,
   ...SORTED_SET_AGGREGATE_COMMANDS,
   ...PUBLISH_COMMANDS,
+  ...SCRIPT_COMMANDS,
   ...GEO_COMMANDS,
   ...GEO_SEARCH_COMMANDS,
   ...STREAM_COMMANDS,
@@ -80,6 +83,8 @@ const BY_CODE = indexByCode([
   ...ELEMENT_PAGE_COMMANDS,
   ...SESSION_COMMANDS,
   ...SERVER_COMMANDS,
+  ...Object.values(SCRIPT_SUBCOMMANDS),
+  ...Object.values(FUNCTION_SUBCOMMANDS),
   ...TXN_COMMANDS,
   ...WAIT_COMMANDS,
 ]);

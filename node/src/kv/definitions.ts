@@ -4,15 +4,15 @@
  */
 import type { Digest } from './digest.ts';
 
-/** Written in snapshots: never renamed. */
-export const DEFINITION_KINDS = ['script', 'library', 'user', 'setting'] as const;
+/** Written in snapshots: never renamed. A `script` came with `SCRIPT LOAD`, an `evaluated` one with `EVAL`. */
+export const DEFINITION_KINDS = ['script', 'library', 'user', 'setting', 'evaluated'] as const;
 
 export type DefinitionKind = (typeof DEFINITION_KINDS)[number];
 
 export type DefinitionImage = readonly [kind: DefinitionKind, name: string, text: string];
 
 /** What servers may do with them. */
-export type ReadonlyDefinitions = Pick<Definitions, 'get' | 'all' | 'derived' | 'onChange'>;
+export type ReadonlyDefinitions = Pick<Definitions, 'get' | 'all' | 'bytesOf' | 'derived' | 'onChange'>;
 
 /** Computes something from all definitions of one kind, and from nothing else. */
 export type Derive<Value> = (texts: ReadonlyMap<string, string>) => Value;
@@ -23,6 +23,7 @@ const ENTRY_BYTES = 96;
 class Table {
   readonly texts = new Map<string, string>();
   readonly derived = new Map<Derive<unknown>, unknown>();
+  bytes = 0;
   listeners = new Set<() => void>();
 
   changed(): void {
@@ -37,6 +38,7 @@ export class Definitions {
     library: new Table(),
     user: new Table(),
     setting: new Table(),
+    evaluated: new Table(),
   };
   readonly #digest: Digest;
   #bytes = 0;
@@ -48,6 +50,10 @@ export class Definitions {
   /** About how much memory they take; the same on every replica. */
   get bytes(): number {
     return this.#bytes;
+  }
+
+  bytesOf(kind: DefinitionKind): number {
+    return this.#tables[kind].bytes;
   }
 
   get(kind: DefinitionKind, name: string): string | undefined {
@@ -114,13 +120,18 @@ export class Definitions {
 
   /** In the order of `image`. */
   restore([kind, name, text]: DefinitionImage): void {
-    this.#bytes += bytesOf(name, text) - bytesOf(name, this.get(kind, name));
+    this.#grow(kind, bytesOf(name, text) - bytesOf(name, this.get(kind, name)));
     this.#tables[kind].texts.set(name, text);
     this.#tables[kind].derived.clear();
   }
 
+  #grow(kind: DefinitionKind, bytes: number): void {
+    this.#bytes += bytes;
+    this.#tables[kind].bytes += bytes;
+  }
+
   #remove(kind: DefinitionKind, name: string): void {
-    this.#bytes -= bytesOf(name, this.get(kind, name));
+    this.#grow(kind, -bytesOf(name, this.get(kind, name)));
     this.#tables[kind].texts.delete(name);
     this.#digest.mixString(name);
   }

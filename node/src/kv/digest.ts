@@ -10,6 +10,7 @@ import {
   NullArray,
   OK,
   PairsReply,
+  Resp3Scalar,
   SetReply,
   Status,
 } from './reply.ts';
@@ -34,6 +35,7 @@ const KIND = {
   pairs: 12,
   nullArray: 13,
   keyed: 14,
+  resp3Scalar: 15,
 } as const;
 
 /** The digest's two 32-bit integers. */
@@ -110,6 +112,7 @@ export class Digest {
     else if (reply instanceof KeyedReply) this.#mixPairs(KIND.keyed, reply.entries);
     else if (reply instanceof SetReply) this.#mixElements(KIND.set, reply.elements);
     else if (reply instanceof NullArray) this.mix(KIND.nullArray);
+    else if (reply instanceof Resp3Scalar) this.#mixText(KIND.resp3Scalar, reply.signed);
     else this.#mixElements(KIND.array, reply);
   }
 

@@ -1,4 +1,5 @@
 /** Errors that several commands give, in Redis 7.0's words. */
+import { CREATED_KEY_BYTES_MAX } from './limits.ts';
 import { ErrorReply } from './reply.ts';
 
 export const SYNTAX_ERROR = new ErrorReply('ERR syntax error');
@@ -7,6 +8,9 @@ export const NOT_A_FLOAT = new ErrorReply('ERR value is not a valid float');
 export const OUT_OF_RANGE_SUM = new ErrorReply('ERR increment or decrement would overflow');
 export const WRONG_TYPE = new ErrorReply('WRONGTYPE Operation against a key holding the wrong kind of value');
 export const NO_SUCH_KEY = new ErrorReply('ERR no such key');
+export const KEY_TOO_LONG = new ErrorReply(
+  `ERR the key is too long: the limit is ${CREATED_KEY_BYTES_MAX} bytes`,
+);
 export const STRING_TOO_LONG = new ErrorReply('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
 /** In Redis's words. Nothing was done; what makes the data smaller goes on. */
 export const OUT_OF_MEMORY = new ErrorReply("OOM command not allowed when used memory > 'maxmemory'.");

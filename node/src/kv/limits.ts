@@ -7,6 +7,12 @@
 export const STRING_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
+ * A key that a command creates; the HTTP API has the same limit. Keys are compared, matched with patterns and copied into listings far more
+ * often than values. An older release took longer keys: they can be read, renamed and deleted.
+ */
+export const CREATED_KEY_BYTES_MAX = 64 * 1024;
+
+/**
  * What a record takes beside its key and value: its numbers, its places in the indexes, its share of the gaps. From 100,000 keys on it is within a
  * tenth of what the process takes.
  */

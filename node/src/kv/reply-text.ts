@@ -4,7 +4,7 @@
  *
  *     nil _ · number #n; · bigint (n; · double ,n; · coordinate .n; · string $length:text · status +length:text · error -length:text
  *     array *count: elements · set ~count: elements · map %count: fields and values · pairs &count: both of each ·
- *     keyed !count: keys and what belongs to them · no array @
+ *     keyed !count: keys and what belongs to them · no array @ · scalar of RESP3 =length:text
  */
 import assert from 'node:assert/strict';
 import {
@@ -16,6 +16,7 @@ import {
   NullArray,
   OK,
   PairsReply,
+  Resp3Scalar,
   SetReply,
   Status,
 } from './reply.ts';
@@ -49,6 +50,7 @@ function append(text: string, reply: Reply, lengthMax: number): string {
   if (reply instanceof KeyedReply) return appendPairs(`${text}!`, reply.entries, lengthMax);
   if (reply instanceof SetReply) return appendElements(`${text}~`, reply.elements, lengthMax);
   if (reply instanceof NullArray) return `${text}@`;
+  if (reply instanceof Resp3Scalar) return `${text}=${reply.signed.length}:${reply.signed}`;
   return appendElements(`${text}*`, reply, lengthMax);
 }
 
@@ -119,6 +121,8 @@ class Reader {
         return new PairsReply(this.#pairs());
       case '!':
         return new KeyedReply(this.#pairs());
+      case '=':
+        return new Resp3Scalar(this.#string());
       case '@':
         return NULL_ARRAY;
       default:

@@ -18,6 +18,7 @@ export type Reply =
   | PairsReply
   | KeyedReply
   | NullArray
+  | Resp3Scalar
   | readonly Reply[];
 
 /** A simple string, such as `OK`. */
@@ -76,6 +77,20 @@ export class KeyedReply {
   readonly entries: readonly (readonly [Reply, Reply])[];
   constructor(entries: readonly (readonly [Reply, Reply])[]) {
     this.entries = entries;
+  }
+}
+
+/** What only scripts answer with, behind its sign in RESP3: a boolean `#t`, a big number `(12`, a verbatim string `=txt:…`. */
+export class Resp3Scalar {
+  readonly signed: string;
+  constructor(signed: string) {
+    this.signed = signed;
+  }
+
+  get inResp2(): string | number {
+    const { signed } = this;
+    if (signed.startsWith('#')) return Number(signed === '#t');
+    return signed.slice(signed.startsWith('=') ? '=txt:'.length : 1);
   }
 }
 

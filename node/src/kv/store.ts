@@ -20,7 +20,7 @@ import { openHash } from './collections/hash.ts';
 import { hashDeadlines, VALUE_HEAD_BYTES, type HashDeadlines } from './collections/hash-deadlines.ts';
 import { Pages } from './collections/pages.ts';
 import { Sequence, type SequenceRoot } from './collections/sequence.ts';
-import { growsData, knownCommand } from './commands.ts';
+import { commandByName, growsData, knownCommand } from './commands.ts';
 import { Definitions } from './definitions.ts';
 import { DeletionHistory } from './deletion-history.ts';
 import { Digest } from './digest.ts';
@@ -91,6 +91,11 @@ export class Store {
   #workBefore = 0;
   #listener: ChangeListener | undefined;
   #journal: UndoJournal | undefined;
+  /** That of the outermost command: a read is executed by one replica alone. */
+  #access: Command['access'] = 'read';
+  #runawayScripts = 0;
+  /** Gets what scripts pass to `redis.log`. */
+  onScriptLog: ((text: string) => void) | undefined;
   /** While a snapshot is restored: elements of collections that are still to come. */
   #elementsMissing = 0;
 
@@ -153,7 +158,7 @@ export class Store {
   }
 
   /** Why nothing that makes the data larger is executed now; undefined while it is. */
-  get #growthRefusal(): ErrorReply | undefined {
+  get growthRefusal(): ErrorReply | undefined {
     const { diskFull, quotaBytes } = this.#growth;
     if (diskFull) return this.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE ? OLDER_DISK_FULL : DISK_FULL;
     return quotaBytes !== 0 && this.bytes > quotaBytes ? OUT_OF_MEMORY : undefined;
@@ -221,6 +226,7 @@ export class Store {
     if (this.effects.recordsKeys) this.effects.dropFrom(0);
     const refusal = refuseArguments(command, args.length, this.agreedVersion);
     if (refusal !== undefined) return refusal;
+    this.#access = command.access;
     if (command.access === 'read') return this.#perform(command, args, context, true);
     this.#revisionOfChange = this.#revision + 1;
     // In a session the command inside is judged, once it is known that it was not done before.
@@ -277,6 +283,7 @@ export class Store {
     const createSequence = this.#createSequence;
     const listener = this.#listener;
     const work = this.#work;
+    const effects = this.effects.mark();
     const journal = new UndoJournal(revision, listener);
     this.#journal = this.#pages.journal = journal;
     if (listener !== undefined) this.#listener = journal;
@@ -287,6 +294,7 @@ export class Store {
     this.#journal = this.#pages.journal = undefined;
     if (result === undefined) {
       journal.undo();
+      this.effects.dropFrom(effects);
       records.addElementBytes(contentBytes - records.contentBytes);
       this.#records = records;
       this.#pages = this.#pagesOf(records);
@@ -296,7 +304,26 @@ export class Store {
     return result;
   }
 
-  /** For what can't be undone, such as a message: done now, or when the present `attempt` has succeeded. */
+  /** What the present `attempt` holds in memory. */
+  get undoBytes(): number {
+    return this.#journal?.bytes ?? 0;
+  }
+
+  /** How many scripts of the present batch have run out of their budget. Reads are no part of it. */
+  get runawayScripts(): number {
+    return this.#access === 'write' ? this.#runawayScripts : 0;
+  }
+
+  countRunawayScript(): void {
+    if (this.#access === 'write') this.#runawayScripts += 1;
+  }
+
+  /** For scripts, which the table of commands holds itself. */
+  commandByName(name: string): Command | undefined {
+    return commandByName(name);
+  }
+
+  /** For what can't be undone: done now, or when the present `attempt` has succeeded. */
   afterCommit(action: () => void): void {
     if (this.#journal === undefined) action();
     else this.#journal.afterCommit(action);
@@ -340,7 +367,7 @@ export class Store {
 
   /** Why this command is not executed now, since it may make the data larger; undefined when it may be. */
   refuseGrowth(code: number, args: readonly string[]): ErrorReply | undefined {
-    const refusal = this.#growthRefusal;
+    const refusal = this.growthRefusal;
     return refusal !== undefined && growsData(knownCommand(code), args) ? refusal : undefined;
   }
 
@@ -358,6 +385,7 @@ export class Store {
 
   /** Folds an applied batch into the digest: its slot and a checksum of its bytes. */
   mixBatch(slot: number, checksum: number): void {
+    this.#runawayScripts = 0;
     this.#digestBeforeBatch.restore(this.#digest.state);
     this.#digest.mixInteger(slot);
     this.#digest.mix(checksum);

@@ -1,7 +1,8 @@
 /** What a transaction may hold, whichever server it came through: it is applied in one piece, and others wait meanwhile. */
-import { loggedKeysMax } from './command.ts';
+import { loggedKeysMax, runsScript } from './command.ts';
 import { TRANSACTION_WORK_MAX, WORK_OF_KEY } from './limits.ts';
 import { ErrorReply } from './reply.ts';
+import { SCRIPT_STEPS_MAX, STEPS_PER_WORK } from './scripts/limits.ts';
 import type { Store } from './store.ts';
 import type { QueuedCommand } from './multi-exec.ts';
 import { DEADLINES_AND_MORE_KEYS_SINCE } from './feature-versions.ts';
@@ -24,7 +25,8 @@ export function refuseTransaction(
 /** How much work a transaction may take: see `TRANSACTION_WORK_MAX`. */
 export function transactionWorkMax(store: Store, commands: readonly QueuedCommand[]): number {
   if (store.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE) return TRANSACTION_WORK_MAX;
-  return TRANSACTION_WORK_MAX + WORK_OF_KEY * keysOf(store, commands);
+  const ofScripts = commands.some(({ code }) => runsScript(code)) ? SCRIPT_STEPS_MAX / STEPS_PER_WORK : 0;
+  return TRANSACTION_WORK_MAX + ofScripts + WORK_OF_KEY * keysOf(store, commands);
 }
 
 function keysOf(store: Store, commands: readonly QueuedCommand[]): number {

@@ -12,11 +12,14 @@ import type { Records } from './records.ts';
 type Action = () => void;
 
 export class UndoJournal implements ChangeListener {
+  /** At most so much of values is held; the same on every replica. */
+  bytes = 0;
   readonly #listener: ChangeListener | undefined;
   /** The store's revision at the beginning: what has a higher one is in the journal already. */
   readonly #revision: number;
   readonly #onUndo: Action[] = [];
   readonly #onCommit: Action[] = [];
+  #keptPages: Set<number> | undefined;
 
   constructor(revision: number, listener: ChangeListener | undefined) {
     this.#revision = revision;
@@ -41,6 +44,8 @@ export class UndoJournal implements ChangeListener {
 
   /** Before a record changes or goes. Returns how many bytes were copied. */
   keepRecord(records: Records, record: KeyRecord): number {
+    // For the listener, the value before and after.
+    if (record.type === 'string') this.bytes += 2 * record.valueBytes;
     if (records.heap.modifyRevisionOf(record.id) > this.#revision) return 0;
     const image = imageOf(records.heap.read(record.id, record.key));
     this.#onUndo.push(() => {
@@ -48,6 +53,7 @@ export class UndoJournal implements ChangeListener {
       removeKey(records, image.key);
       records.add(image);
     });
+    this.bytes += image.value.length;
     return image.value.length;
   }
 
@@ -59,6 +65,10 @@ export class UndoJournal implements ChangeListener {
   keepPage(heap: RecordHeap, page: number): void {
     const revision = heap.modifyRevisionOf(page);
     if (revision > this.#revision) return;
+    // In a transaction the revision may have been taken before the script began.
+    this.#keptPages ??= new Set();
+    if (this.#keptPages.has(page)) return;
+    this.#keptPages.add(page);
     const bytes = heap.valueOf(page);
     this.#onUndo.push(() => {
       heap.setValue(page, bytes);

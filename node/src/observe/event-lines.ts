@@ -32,6 +32,7 @@ export const LINE_LEVELS = {
   'peer-reached': 'info',
   'peer-unreachable': 'warn',
   'request-refused': 'info',
+  'script-log': 'info',
   'shutting-down': 'info',
   'snapshot-dropped': 'warn',
   'snapshot-given-up': 'warn',

@@ -127,6 +127,7 @@ export class Applier {
     this.#batchNumber = state.batchNumber;
     this.#stampMs = state.stampMs;
     store.timeMs = state.stampMs;
+    store.onScriptLog = previous.onScriptLog;
     store.definitions.replace(previous.definitions);
   }
 

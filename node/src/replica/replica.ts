@@ -153,6 +153,8 @@ export class Replica implements ReplicaApi {
       ...options,
       hasTransferTarget: () => this.#hasTransferTarget,
     });
+    options.applier.store.onScriptLog = (text) =>
+      options.observe({ kind: 'notice', name: 'script-log', text });
     this.#disk = new DiskMonitor(this.#core, this.#outbox, options);
     this.#waitingClients = new WaitingClients({
       ...options,

@@ -4,7 +4,7 @@ import { COMMAND_KEYS_MAX, OLDER_COMMAND_KEYS_MAX } from '../kv/limits.ts';
 import { ErrorReply } from '../kv/reply.ts';
 import { commandEntry } from './command-table.ts';
 import { refusalOf } from './command-refusal.ts';
-import { CREATED_KEY_BYTES_MAX } from './limits.ts';
+import { CREATED_KEY_BYTES_MAX } from '../kv/limits.ts';
 import { StoreReplica } from '../replica/testing/store-replica.ts';
 
 const LONG = 'k'.repeat(CREATED_KEY_BYTES_MAX + 1);

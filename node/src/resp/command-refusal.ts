@@ -1,7 +1,8 @@
 /** Why a request is refused before it is executed or queued. */
 import { keysNamed, wrongArity } from '../kv/command.ts';
 import type { Command } from '../kv/command.ts';
-import { quotable } from '../kv/error-replies.ts';
+import { KEY_TOO_LONG, quotable } from '../kv/error-replies.ts';
+import { CREATED_KEY_BYTES_MAX } from '../kv/limits.ts';
 import { ErrorReply } from '../kv/reply.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
@@ -9,11 +10,8 @@ import type { Client } from './client.ts';
 import type { CommandEntry } from './command-entry.ts';
 import { fitsArity } from './connection-commands/connection-command.ts';
 import { refuseKeyCount } from './key-bound.ts';
-import { CREATED_KEY_BYTES_MAX } from './limits.ts';
 
 const NO_PASSWORD = new ErrorReply('NOAUTH Authentication required.');
-
-const KEY_TOO_LONG = new ErrorReply(`ERR the key is too long: the limit is ${CREATED_KEY_BYTES_MAX} bytes`);
 
 /** The error if the request must be refused. `args` are without the command's name. */
 export function refusalOf(

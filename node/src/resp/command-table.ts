@@ -14,6 +14,7 @@ import { HANDSHAKE_COMMANDS } from './connection-commands/handshake-commands.ts'
 import { INFO_COMMAND } from './connection-commands/info-command.ts';
 import { LATENCY_COMMANDS } from './connection-commands/latency-commands.ts';
 import { PUBSUB_COMMANDS } from './connection-commands/pubsub-commands.ts';
+import { SCRIPT_CONTAINERS } from './connection-commands/script-commands.ts';
 import { SERVER_COMMANDS } from './connection-commands/server-commands.ts';
 import { SESSION_SUBCOMMANDS, submitOnce, submitSession } from './session-commands.ts';
 
@@ -38,6 +39,7 @@ const CONNECTION_COMMANDS = [
   INFO_COMMAND,
   ...PUBSUB_COMMANDS,
   ...CLUSTER_COMMANDS,
+  ...SCRIPT_CONTAINERS,
   ...SERVER_COMMANDS,
   ...LATENCY_COMMANDS,
 ];

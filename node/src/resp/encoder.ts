@@ -10,6 +10,7 @@ import {
   MapReply,
   NullArray,
   PairsReply,
+  Resp3Scalar,
   SetReply,
   Status,
 } from '../kv/reply.ts';
@@ -70,6 +71,7 @@ function appendReply(text: string, reply: Reply, protocol: Protocol): string {
       ? appendMap(text, reply, protocol)
       : appendElements(text, '*', reply.entries, protocol);
   if (reply instanceof NullArray) return text + (protocol === 3 ? '_\r\n' : '*-1\r\n');
+  if (reply instanceof Resp3Scalar) return text + encodeScalar(reply, protocol);
   return appendElements(text, '*', reply, protocol);
 }
 
@@ -104,6 +106,11 @@ function encodeBulk(value: string): string {
 /** RESP3 has the format before the text: `txt` for all replies of Redis. */
 function encodeVerbatim(text: string, protocol: Protocol): string {
   return protocol === 3 ? `=${text.length + 4}\r\ntxt:${text}\r\n` : encodeBulk(text);
+}
+
+function encodeScalar({ signed, inResp2 }: Resp3Scalar, protocol: Protocol): string {
+  if (protocol === 2) return encodeElement(inResp2, protocol);
+  return signed.startsWith('=') ? `=${signed.length - 1}\r\n${signed.slice(1)}\r\n` : `${signed}\r\n`;
 }
 
 function encodeDouble({ value, isCoordinate }: Double, protocol: Protocol): string {

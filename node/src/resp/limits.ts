@@ -6,12 +6,6 @@ const MIB = 1024 * KIB;
 /** One key, value or argument. Redis allows 512 MiB; here each passes through the log of every replica, and is held several times. */
 export const BULK_BYTES_MAX = 8 * MIB;
 
-/**
- * A key that a command creates; the HTTP API has the same limit. Keys are compared, matched with patterns and copied into listings far more
- * often than values. An older release took longer keys: they can be read, renamed and deleted.
- */
-export const CREATED_KEY_BYTES_MAX = 64 * KIB;
-
 /** One request with its framing, and one transaction: what fits in an entry of the log. */
 export const REQUEST_BYTES_MAX = 16 * MIB;
 

@@ -8,7 +8,7 @@
  * The parser skips a request that is over a limit, and keeps nothing of it. A client sends all of a request before it reads, so this way it
  * gets an error that names the limit, and its connection stays open.
  */
-import { splitInlineCommand } from './inline-command.ts';
+import { splitInlineCommand } from '../kv/inline-command.ts';
 import {
   ANNOUNCED_ARGUMENTS_MAX,
   ANNOUNCED_BULK_BYTES_MAX,

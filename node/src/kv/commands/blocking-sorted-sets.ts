@@ -9,8 +9,8 @@ import { type End, parseMultiPop, take } from './sorted-sets.ts';
 import { parseTimeout, waitingCommand } from './waits.ts';
 
 export const BLOCKING_SORTED_SET_COMMANDS: readonly Command[] = [
-  waitingCommand(396, 'BZPOPMIN', -3, 'write fast blocking', '1 -2 1', (args) => popOf(args, 'MIN')),
-  waitingCommand(397, 'BZPOPMAX', -3, 'write fast blocking', '1 -2 1', (args) => popOf(args, 'MAX')),
+  waitingCommand(396, 'BZPOPMIN', -3, 'write noscript fast blocking', '1 -2 1', (args) => popOf(args, 'MIN')),
+  waitingCommand(397, 'BZPOPMAX', -3, 'write noscript fast blocking', '1 -2 1', (args) => popOf(args, 'MAX')),
   waitingCommand(398, 'BZMPOP', -5, 'write blocking movablekeys', '', multiPopOf),
 ];
 

@@ -1,6 +1,6 @@
 /** `SORT`: the elements of a list, a set or a sorted set, by their own value or by that of a key named after each. */
 import { command } from '../command.ts';
-import type { Command } from '../command.ts';
+import type { Command, Context } from '../command.ts';
 import { openHash } from '../collections/hash.ts';
 import { ListElements } from '../collections/list.ts';
 import { SortedSet } from '../collections/sorted-set.ts';
@@ -14,8 +14,12 @@ import type { Store } from '../store.ts';
 import type { ValueType } from '../value-type.ts';
 
 export const SORT_COMMANDS: readonly Command[] = [
-  command(310, 'SORT', -2, 'write denyoom movablekeys', '1 1 1', (store, args) => sort(store, args, true)),
-  command(311, 'SORT_RO', -2, 'readonly movablekeys', '1 1 1', (store, args) => sort(store, args, false)),
+  command(310, 'SORT', -2, 'write denyoom movablekeys', '1 1 1', (store, args, context) =>
+    sort(store, args, context, true),
+  ),
+  command(311, 'SORT_RO', -2, 'readonly movablekeys', '1 1 1', (store, args, context) =>
+    sort(store, args, context, false),
+  ),
 ];
 
 /** What is sorted: a collection as each type opens it. */
@@ -67,14 +71,18 @@ interface SortOptions {
   target: string | undefined;
 }
 
-function sort(store: Store, args: readonly string[], mayStore: boolean): Reply {
+function sort(store: Store, args: readonly string[], context: Context, mayStore: boolean): Reply {
   const options = parseSort(args, mayStore);
   if (options instanceof ErrorReply) return options;
   const key = args[0] as string;
   const record = store.find(key);
   const open = record === undefined ? undefined : SORTABLE[record.type];
   if (record !== undefined && open === undefined) return WRONG_TYPE;
-  if (record?.type === 'set' && options.isUnsorted && options.target !== undefined) {
+  if (
+    record?.type === 'set' &&
+    options.isUnsorted &&
+    (options.target !== undefined || context.isInScript === true)
+  ) {
     // What is stored has to have an order.
     options.by = undefined;
     options.isUnsorted = false;

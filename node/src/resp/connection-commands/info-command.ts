@@ -79,6 +79,7 @@ function clientsFields(server: ServerContext): Fields {
 
 function memoryFields(server: ServerContext, status: ReplicaStatus): Fields {
   const usage = process.memoryUsage();
+  const { definitions } = server.replica;
   const used = usage.heapUsed + usage.external;
   return {
     used_memory: used,
@@ -92,6 +93,12 @@ function memoryFields(server: ServerContext, status: ReplicaStatus): Fields {
     maxmemory_human: megabytes(status.data.quotaBytes),
     mem_fragmentation_ratio: (usage.rss / used).toFixed(2),
     mem_clients_normal: server.memory.bytes,
+    number_of_cached_scripts: definitions.all('script').size + definitions.all('evaluated').size,
+    number_of_libraries: definitions.all('library').size,
+    used_memory_scripts:
+      definitions.bytesOf('script') + definitions.bytesOf('evaluated') + definitions.bytesOf('library'),
+    // No state of Lua outlives a script.
+    used_memory_lua: 0,
     maxmemory_policy: 'noeviction',
     mem_allocator: 'v8',
   };

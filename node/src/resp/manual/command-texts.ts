@@ -241,6 +241,7 @@ SCRIPT -- Manage scripts
 SCRIPT|LOAD script -- Load a script -- For all replicas, and across restarts
 SCRIPT|EXISTS sha1 ... -- Tell which scripts are loaded
 SCRIPT|FLUSH [ASYNC|SYNC] -- Forget all scripts
+SCRIPT|DEBUG NO -- Leave the debugger off -- There is no debugger
 SCRIPT|KILL -- End the running script -- Never finds one: a budget ends scripts
 FCALL function ${CALL} -- Call a function
 FCALL_RO function ${CALL} -- Call a function that only reads

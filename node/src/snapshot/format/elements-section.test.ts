@@ -1,37 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
-import { Store } from '../../kv/store.ts';
 import { Caller } from '../../kv/testing/caller.ts';
-import { SnapshotReader, SnapshotWriter } from './snapshot.ts';
-
-const HEADER = {
-  cluster: 'bebe9460282c60dca4d32769c3147706',
-  applier: { applied: 42, epoch: { round: 3, replica: 9 }, batchNumber: 7, stampMs: 1_800_000_000_000 },
-  configurations: [],
-};
-
-/** The bytes of a snapshot; `between` runs before each of its chunks. */
-function snapshotOf(store: Store, between: () => void = () => undefined): Buffer {
-  const view = store.openView();
-  const writer = new SnapshotWriter({ ...HEADER, store: view.header }, view);
-  const chunks: Buffer[] = [];
-  for (let chunk = writer.next(); chunk !== undefined; chunk = writer.next()) {
-    chunks.push(Buffer.from(chunk));
-    between();
-  }
-  view.close();
-  return Buffer.concat(chunks);
-}
-
-function restored(bytes: Buffer): Caller {
-  const store = new Store();
-  const reader = new SnapshotReader(store);
-  reader.push(bytes);
-  while (reader.step());
-  reader.finish();
-  return new Caller(store);
-}
+import { restored, snapshotOf } from './testing/store-snapshots.ts';
 
 const KEYS = ['a', 'b', 'c'];
 

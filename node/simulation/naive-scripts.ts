@@ -1,0 +1,61 @@
+/** The one script of the simulator's load, and what it must do, written down a second time without Lua. */
+import { hash } from 'node:crypto';
+import { ErrorReply, OK, type Reply } from '../src/kv/reply.ts';
+
+/** Its second argument says how it ends, after its writes. */
+export const SCRIPT = `local count = redis.call('INCRBY', 'n' .. KEYS[1], 1)
+local length = redis.call('RPUSH', 'l' .. KEYS[1], ARGV[1])
+redis.call('DEL', KEYS[1])
+if ARGV[2] == 'fails' then error('failed', 0) end
+if ARGV[2] == 'runs away' then string.rep('x', 2 ^ 29) end
+return {count, length}`;
+export const SCRIPT_SHA = hash('sha1', SCRIPT);
+export const SCRIPT_ENDINGS = ['returns', 'returns', 'fails', 'runs away'];
+
+const DEFINITION_BYTES = 96;
+
+export class NaiveScripts {
+  #isStored = false;
+  #batchHasRunaway = false;
+
+  get bytes(): number {
+    return this.#isStored ? DEFINITION_BYTES + SCRIPT_SHA.length + SCRIPT.length : 0;
+  }
+
+  beginBatch(): void {
+    this.#batchHasRunaway = false;
+  }
+
+  flush(): Reply {
+    this.#isStored = false;
+    return OK;
+  }
+
+  /** With the arguments of `EVAL` or `EVALSHA`. */
+  run(
+    [script, , key = '', value = '', ending]: readonly string[],
+    refuseGrowth: () => Reply | undefined,
+    call: (name: string, ...args: string[]) => Reply,
+  ): Reply {
+    this.#isStored ||= script === SCRIPT;
+    if (!this.#isStored) return new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
+    const refusal = refuseGrowth();
+    if (refusal instanceof ErrorReply) return errorAt(1, refusal.message);
+    if (ending === 'runs away') return this.#runAway();
+    const replies = [call('INCRBY', `n${key}`, '1'), call('RPUSH', `l${key}`, value)];
+    call('DEL', key);
+    return ending === 'fails' ? errorAt(4, 'ERR failed') : replies;
+  }
+
+  #runAway(): Reply {
+    const message = this.#batchHasRunaway
+      ? 'BUSY a script just before this one ran out of its budget, which left too little for this one: it has changed nothing, try again'
+      : `ERR the script ran out of its budget of ${2 ** 28} bytes: it has changed nothing, do the work in parts. script: ${SCRIPT_SHA}`;
+    this.#batchHasRunaway = true;
+    return new ErrorReply(message);
+  }
+}
+
+function errorAt(line: number, message: string): Reply {
+  return new ErrorReply(`${message} script: ${SCRIPT_SHA}, on @user_script:${line}.`);
+}

@@ -1,0 +1,49 @@
+/**
+ * Commands that a connection answers, as scripts see them. A script runs on every replica, so it can call only those whose reply is the
+ * same on all of them.
+ */
+import { command, type Command, wrongArity } from '../command.ts';
+import { NOT_AN_INTEGER } from '../error-replies.ts';
+import { parseInteger } from '../integer.ts';
+import { ErrorReply, OK, type Reply, Status } from '../reply.ts';
+
+/** The Redis whose scripting this is. Scripts can read it, so it may change only with the agreed version. */
+export const SCRIPTING_VERSION = { text: '7.0.15', number: 0x07_00_0f } as const;
+
+export const NOT_ALLOWED = new ErrorReply('ERR This Redis command is not allowed from script');
+
+/** They are never in the log. */
+export const NO_CODE = 0;
+
+const PONG = new Status('PONG');
+const INFO = `# Server\r\nredis_version:${SCRIPTING_VERSION.text}\r\n\r\n# Replication\r\nrole:master\r\n`;
+
+const REFUSED =
+  'ACL ASKING AUTH CLIENT CLUSTER COMMAND CONFIG DEBUG DISCARD EXEC HELLO LATENCY MEMORY MONITOR MULTI PSUBSCRIBE PUBSUB ' +
+  'PUNSUBSCRIBE PXKV.ONCE PXKV.SESSION QUIT READONLY READWRITE RESET ROLE SLOWLOG SSUBSCRIBE SUBSCRIBE SUNSUBSCRIBE ' +
+  'FUNCTION SCRIPT UNSUBSCRIBE UNWATCH WAIT WAITAOF WATCH';
+
+export const CONNECTION_COMMANDS: ReadonlyMap<string, Command> = new Map([
+  entry('PING', -1, 'fast'),
+  entry('ECHO', 2, 'fast'),
+  entry('SELECT', 2, 'fast'),
+  entry('INFO', -1, ''),
+  ...REFUSED.split(' ').map((name) => entry(name, -1, 'noscript')),
+]);
+
+function entry(name: string, arity: number, flags: string): [string, Command] {
+  return [name, command(NO_CODE, name, arity, flags, '', (_, args) => connectionReply(name, args))];
+}
+
+export function connectionReply(name: string, args: readonly string[]): Reply {
+  if (name === 'PING') return args.length > 1 ? wrongArity('ping') : (args[0] ?? PONG);
+  if (name === 'ECHO') return args[0] as string;
+  if (name === 'SELECT') return select(args[0] as string);
+  return name === 'INFO' ? INFO : NOT_ALLOWED;
+}
+
+function select(text: string): Reply {
+  const index = parseInteger(text);
+  if (index === undefined) return NOT_AN_INTEGER;
+  return index === 0 ? OK : new ErrorReply('ERR DB index is out of range');
+}

@@ -1,0 +1,145 @@
+/** Replies as values of Lua and back, by the rules of Redis. Both ways spend of the script's budget. */
+import { spendBytes, spendSteps, spendString } from '../../lua/budget.ts';
+import { ELEMENT_BYTES, LuaTable, type LuaValue } from '../../lua/values.ts';
+import { coordinateText, doubleText } from '../double.ts';
+import {
+  Double,
+  ErrorReply,
+  KeyedReply,
+  MapReply,
+  NullArray,
+  PairsReply,
+  type Reply,
+  Resp3Scalar,
+  SetReply,
+  Status,
+} from '../reply.ts';
+import { RESULT_DEPTH_MAX } from './limits.ts';
+
+/** What the script has chosen with `redis.setresp`, whatever its client speaks. */
+export type ScriptProtocol = 2 | 3;
+
+const TOO_DEEP = new ErrorReply('ERR reached lua stack limit');
+/** To make an element of a reply, and to convert or encode it. */
+const ELEMENT_STEPS = 30;
+const INTEGER_END = 2 ** 63;
+
+/** Such as `{ok = 'OK'}`. */
+export function tagged(tag: string, value: LuaValue): LuaTable {
+  const table = new LuaTable();
+  table.set(tag, value);
+  return table;
+}
+
+export function luaOfReply(reply: Reply, protocol: ScriptProtocol): LuaValue {
+  spendSteps(ELEMENT_STEPS);
+  if (typeof reply === 'string') {
+    spendString(reply.length);
+    return reply;
+  }
+  if (typeof reply === 'number' || typeof reply === 'bigint') return Number(reply);
+  if (reply === null || reply instanceof NullArray) return protocol === 2 ? false : undefined;
+  if (reply instanceof Status) return tagged('ok', reply.text);
+  if (reply instanceof ErrorReply) return tagged('err', reply.message);
+  if (reply instanceof Resp3Scalar) return reply.inResp2;
+  return protocol === 2 ? luaOfResp2(reply) : luaOfResp3(reply);
+}
+
+type DependsOnProtocol = Double | MapReply | PairsReply | KeyedReply | SetReply | readonly Reply[];
+
+function luaOfResp2(reply: DependsOnProtocol): LuaValue {
+  if (Array.isArray(reply)) return listOf(reply as readonly Reply[], 2);
+  if (reply instanceof Double)
+    return luaOfReply(reply.isCoordinate ? coordinateText(reply.value) : doubleText(reply.value), 2);
+  if (reply instanceof SetReply) return listOf(reply.elements, 2);
+  const { entries } = reply as MapReply;
+  if (reply instanceof KeyedReply) return listOf(entries, 2);
+  const flat: Reply[] = [];
+  for (const [first, second] of entries) flat.push(first, second);
+  return listOf(flat, 2);
+}
+
+function luaOfResp3(reply: DependsOnProtocol): LuaValue {
+  if (Array.isArray(reply)) return listOf(reply as readonly Reply[], 3);
+  if (reply instanceof Double) return tagged('double', reply.value);
+  const table = new LuaTable();
+  if (reply instanceof SetReply) {
+    for (const element of reply.elements) table.set(luaOfReply(element, 3), true);
+    return tagged('set', table);
+  }
+  const { entries } = reply as MapReply;
+  if (reply instanceof PairsReply) return listOf(entries, 3);
+  for (const [key, value] of entries) table.set(luaOfReply(key, 3), luaOfReply(value, 3));
+  return tagged('map', table);
+}
+
+function listOf(elements: readonly Reply[], protocol: ScriptProtocol): LuaTable {
+  return new LuaTable(elements.map((element) => luaOfReply(element, protocol)));
+}
+
+/** Runs no metamethods. */
+export function replyOfLua(value: LuaValue, protocol: ScriptProtocol, depth = 0): Reply {
+  spendSteps(ELEMENT_STEPS);
+  spendBytes(ELEMENT_BYTES);
+  if (typeof value === 'string') {
+    spendString(value.length);
+    return value;
+  }
+  if (typeof value === 'number') return truncated(value);
+  if (typeof value === 'boolean' && protocol === 3) return new Resp3Scalar(value ? '#t' : '#f');
+  if (!(value instanceof LuaTable)) return value === true ? 1 : null;
+  if (depth === RESULT_DEPTH_MAX) return TOO_DEEP;
+  spendSteps(2 * ELEMENT_STEPS);
+  return scalarOf(value) ?? aggregateOf(value, (inner) => replyOfLua(inner, protocol, depth + 1));
+}
+
+/** As a cast to 64 bits on x86, which gives the lowest integer for all that does not fit. */
+function truncated(value: number): number | bigint {
+  // The sum turns minus zero into zero.
+  const whole = Math.trunc(value) + 0;
+  if (Number.isSafeInteger(whole)) return whole;
+  return BigInt(Math.abs(whole) < INTEGER_END ? whole : -INTEGER_END);
+}
+
+function scalarOf(table: LuaTable): Reply | undefined {
+  const error = table.get('err');
+  if (typeof error === 'string') return new ErrorReply(oneLine(error));
+  const status = table.get('ok');
+  if (typeof status === 'string') return new Status(oneLine(status));
+  const double = table.get('double');
+  if (typeof double === 'number') return new Double(double);
+  const digits = table.get('big_number');
+  if (typeof digits === 'string') return new Resp3Scalar(`(${oneLine(digits)}`);
+  const verbatim = table.get('verbatim_string');
+  if (!(verbatim instanceof LuaTable)) return undefined;
+  const [format, text] = [verbatim.get('format'), verbatim.get('string')];
+  if (typeof format !== 'string' || typeof text !== 'string') return undefined;
+  spendString(text.length);
+  return new Resp3Scalar(`=${format.slice(0, 3).padEnd(3)}:${text}`);
+}
+
+function aggregateOf(table: LuaTable, convert: (value: LuaValue) => Reply): Reply {
+  const map = table.get('map');
+  if (map instanceof LuaTable) {
+    const entries: [Reply, Reply][] = [];
+    map.forEach((value, key) => entries.push([convert(key), convert(value)]));
+    return new MapReply(entries);
+  }
+  const elements: Reply[] = [];
+  const set = table.get('set');
+  if (set instanceof LuaTable) {
+    set.forEach((_, key) => elements.push(convert(key)));
+    return new SetReply(elements);
+  }
+  for (const element of table.elements) {
+    if (element === undefined) break;
+    elements.push(convert(element));
+  }
+  return elements;
+}
+
+/** A line end would end the reply on the wire. */
+export function oneLine(text: string): string {
+  spendSteps(8 * text.length);
+  return text.replaceAll(/[\r\n]/g, ' ');
+}

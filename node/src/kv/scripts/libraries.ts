@@ -1,0 +1,154 @@
+/**
+ * The function libraries of the cluster. The definition of each is a line of JSON that lists its functions, and then its code: so a
+ * replica that starts from a snapshot compiles a library only when it is called.
+ */
+import assert from 'node:assert/strict';
+import { BudgetExceeded } from '../../lua/budget.ts';
+import { LuaError } from '../../lua/call-stack.ts';
+import { call } from '../../lua/calls.ts';
+import { toText } from '../../lua/numbers.ts';
+import type { Context } from '../command.ts';
+import { ErrorReply } from '../reply.ts';
+import type { Store } from '../store.ts';
+import { CompiledChunks, refuseLength } from './compiled-chunks.ts';
+import { FUNCTION_GLOBALS, type FunctionInfo, runBody } from './library-body.ts';
+import { COMPILED_BYTES, FUNCTIONS_MAX, LIBRARIES_BYTES_MAX } from './limits.ts';
+import { errorText, excessText, type Script, withinBudget } from './run-script.ts';
+import { ScriptClient } from './script-client.ts';
+import { parseLibraryName } from './shebang.ts';
+
+export interface Library {
+  readonly name: string;
+  readonly code: string;
+  readonly functions: readonly FunctionInfo[];
+}
+
+/** What becomes of the libraries that are there: all stay, those of the same name go, or all go. */
+export type LoadPolicy = 'APPEND' | 'REPLACE' | 'FLUSH';
+
+const NOT_FOUND = new ErrorReply('ERR Function not found');
+const NO_ROOM = new ErrorReply(
+  `ERR the libraries are too large: the limit is ${FUNCTIONS_MAX} functions and ${LIBRARIES_BYTES_MAX} bytes in all, remove some with FUNCTION DELETE`,
+);
+
+const chunks = new CompiledChunks('@user_function');
+
+export function allLibraries(store: Store): readonly Library[] {
+  const libraries = store.definitions.derived('library', decodeLibraries);
+  store.spend(functionCount(libraries));
+  return libraries;
+}
+
+export function functionCount(libraries: readonly Library[]): number {
+  return libraries.reduce((count, { functions }) => count + functions.length, 0);
+}
+
+/** `name` in lower case. */
+export function findFunction(store: Store, name: string): Script | ErrorReply {
+  return store.definitions.derived('library', indexFunctions).get(name) ?? NOT_FOUND;
+}
+
+/** Adds all of them or none. */
+export function addLibraries(
+  store: Store,
+  context: Context,
+  codes: readonly string[],
+  policy: LoadPolicy,
+): Library[] | ErrorReply {
+  const bytes = codes.reduce((sum, code) => sum + code.length, 0);
+  if (codes.length > FUNCTIONS_MAX || bytes > LIBRARIES_BYTES_MAX) return NO_ROOM;
+  store.spend(bytes / COMPILED_BYTES);
+  const client = new ScriptClient(store, context, true, undefined);
+  const added = withinBudget(client, FUNCTION_GLOBALS, context.random, () => loadAll(codes));
+  if (added instanceof BudgetExceeded)
+    return new ErrorReply(`ERR FUNCTION LOAD timeout: the library ${excessText(added)}`);
+  if (added instanceof ErrorReply) return added;
+  const replaced = new Set(policy === 'REPLACE' ? added.map(({ name }) => name) : []);
+  const kept = policy === 'FLUSH' ? [] : allLibraries(store).filter(({ name }) => !replaced.has(name));
+  const refusal = refuseTogether([...kept, ...added]);
+  if (refusal !== undefined) return refusal;
+  if (policy === 'FLUSH') store.definitions.clear('library');
+  for (const library of added) store.definitions.set('library', library.name, encodeLibrary(library));
+  return added;
+}
+
+function loadAll(codes: readonly string[]): Library[] | ErrorReply {
+  const libraries: Library[] = [];
+  for (const code of codes) {
+    const name = refuseLength(code) ?? parseLibraryName(code);
+    if (name instanceof ErrorReply) return name;
+    const functions = functionsOf(code);
+    if (functions instanceof ErrorReply) return functions;
+    if (functions.length === 0) return new ErrorReply('ERR No functions registered');
+    libraries.push({ name, code, functions });
+  }
+  return libraries;
+}
+
+function functionsOf(code: string): FunctionInfo[] | ErrorReply {
+  let isCompiled = false;
+  try {
+    const chunk = chunks.get(code);
+    isCompiled = true;
+    return Array.from(runBody(chunk, 'load').values(), ({ name, description, flags }) => ({
+      name,
+      description,
+      flags,
+    }));
+  } catch (error) {
+    if (!(error instanceof LuaError)) throw error;
+    return new ErrorReply(
+      isCompiled
+        ? `ERR Error registering functions: ${errorText(error)}`
+        : `ERR Error compiling function: ${toText(error.value)}`,
+    );
+  }
+}
+
+function refuseTogether(libraries: readonly Library[]): ErrorReply | undefined {
+  if (functionCount(libraries) > FUNCTIONS_MAX) return NO_ROOM;
+  const libraryNames = new Set<string>();
+  const functionNames = new Set<string>();
+  let bytes = 0;
+  for (const library of libraries) {
+    if (libraryNames.has(library.name)) return new ErrorReply(`ERR Library '${library.name}' already exists`);
+    libraryNames.add(library.name);
+    bytes += library.code.length;
+    for (const { name, description } of library.functions) {
+      if (functionNames.has(name.toLowerCase())) return new ErrorReply(`ERR Function ${name} already exists`);
+      functionNames.add(name.toLowerCase());
+      bytes += name.length + (description?.length ?? 0);
+    }
+  }
+  return bytes > LIBRARIES_BYTES_MAX ? NO_ROOM : undefined;
+}
+
+function encodeLibrary({ functions, code }: Library): string {
+  return `${JSON.stringify(functions)}\n${code}`;
+}
+
+function decodeLibraries(texts: ReadonlyMap<string, string>): Library[] {
+  return Array.from(texts, ([name, text]) => {
+    const end = text.indexOf('\n');
+    return { name, code: text.slice(end + 1), functions: JSON.parse(text.slice(0, end)) as FunctionInfo[] };
+  });
+}
+
+function indexFunctions(texts: ReadonlyMap<string, string>): Map<string, Script> {
+  const index = new Map<string, Script>();
+  for (const { code, functions } of decodeLibraries(texts)) {
+    for (const { name, flags } of functions) {
+      const lower = name.toLowerCase();
+      const run: Script['run'] = (keys, args) => {
+        const registration = runBody(chunks.get(code), 'call').get(lower);
+        assert(
+          registration !== undefined,
+          'library-is-constant: a library registers the same functions each time',
+        );
+        return call(registration.callback, [keys, args]);
+      };
+      index.set(lower, { name, flags, globals: FUNCTION_GLOBALS, run });
+    }
+  }
+  return index;
+}

@@ -1,0 +1,126 @@
+/** Runs Lua against the store within a budget. An error of Lua keeps the writes before it, as in Redis; the end of the budget undoes them. */
+import assert from 'node:assert/strict';
+import { budget, BudgetExceeded } from '../../lua/budget.ts';
+import { LuaError } from '../../lua/call-stack.ts';
+import { numberText } from '../../lua/numbers.ts';
+import { runLua } from '../../lua/run.ts';
+import { firstResult, LuaTable, type Results, typeName } from '../../lua/values.ts';
+import type { Context } from '../command.ts';
+import { ErrorReply, type Reply } from '../reply.ts';
+import type { Store } from '../store.ts';
+import { oneLine, replyOfLua } from './conversions.ts';
+import { SCRIPT_MEMORY_BYTES_MAX, SCRIPT_STEPS_MAX, STEPS_PER_WORK } from './limits.ts';
+import { ScriptClient } from './script-client.ts';
+import type { ScriptFlag } from './shebang.ts';
+
+export interface Script {
+  /** For errors: the SHA-1 of a script, or the name of a function. */
+  readonly name: string;
+  /** Undefined for a script without a shebang. */
+  readonly flags: readonly ScriptFlag[] | undefined;
+  readonly globals: LuaTable;
+  run(keys: LuaTable, args: LuaTable): Results;
+}
+
+export interface Invocation {
+  readonly keys: string[];
+  readonly args: string[];
+  /** By a command that ends with `_RO`. */
+  readonly isReadOnly: boolean;
+}
+
+const MAY_WRITE = new ErrorReply('ERR Can not execute a script with write flag using *_ro command.');
+const AFTER_RUNAWAY = new ErrorReply(
+  'BUSY a script just before this one ran out of its budget, which left too little for this one: it has changed nothing, try again',
+);
+
+/**
+ * A batch of the log is applied in one piece, and may hold hundreds of runaway scripts. So each leaves a smaller share of the budget to
+ * the scripts behind it. The last share is still enough for a hundred commands.
+ */
+const BUDGET_DIVISORS = [1, 8, 64, 512] as const;
+
+let running: ScriptClient | undefined;
+
+/** For the functions of the table `redis`, which all runs share. */
+export function runningClient(): ScriptClient {
+  assert(running !== undefined, 'lua-has-budget: Lua runs only within a budget');
+  return running;
+}
+
+export function runScript(store: Store, context: Context, script: Script, invocation: Invocation): Reply {
+  const { flags } = script;
+  const hasNoWrites = flags?.includes('no-writes') === true;
+  const growthRefusal = flags?.includes('allow-oom') === true ? undefined : store.growthRefusal;
+  if (flags !== undefined && !hasNoWrites) {
+    if (invocation.isReadOnly) return MAY_WRITE;
+    if (growthRefusal !== undefined) return growthRefusal;
+  }
+  const client = new ScriptClient(store, context, hasNoWrites || invocation.isReadOnly, growthRefusal);
+  const outcome = withinBudget(client, script.globals, context.random, (): Reply => {
+    try {
+      const results = script.run(new LuaTable(invocation.keys), new LuaTable(invocation.args));
+      return replyOfLua(firstResult(results), client.protocol);
+    } catch (error) {
+      if (!(error instanceof LuaError)) throw error;
+      const place = error.site === undefined ? '' : `, on ${error.site.source}:${error.site.line}`;
+      return new ErrorReply(oneLine(`${errorText(error)} script: ${script.name}${place}.`));
+    }
+  });
+  if (!(outcome instanceof BudgetExceeded)) return outcome;
+  return new ErrorReply(
+    `ERR the script ${excessText(outcome)}: it has changed nothing, do the work in parts. script: ${script.name}`,
+  );
+}
+
+export function withinBudget<Result extends Reply | object>(
+  client: ScriptClient,
+  globals: LuaTable,
+  random: number,
+  body: () => Result,
+): Result | ErrorReply | BudgetExceeded {
+  const { store } = client;
+  const divisor = BUDGET_DIVISORS[Math.min(store.runawayScripts, BUDGET_DIVISORS.length - 1)] as number;
+  const steps = SCRIPT_STEPS_MAX / divisor;
+  const settings = {
+    steps,
+    bytes: SCRIPT_MEMORY_BYTES_MAX / divisor,
+    seed: Math.floor(random * 2 ** 31),
+    globals,
+  };
+  let exceeded: BudgetExceeded | undefined;
+  let stepsLeft = 0;
+  running = client;
+  const outcome = store.attempt(() => {
+    try {
+      return runLua(settings, () => {
+        const result = body();
+        stepsLeft = budget.steps;
+        return result;
+      });
+    } catch (error) {
+      if (!(error instanceof BudgetExceeded)) throw error;
+      exceeded = error;
+      return undefined;
+    }
+  });
+  running = undefined;
+  store.spend(Math.max(0, steps - stepsLeft - client.storeSteps) / STEPS_PER_WORK);
+  if (exceeded === undefined) return outcome as Result;
+  store.countRunawayScript();
+  return divisor === 1 ? exceeded : AFTER_RUNAWAY;
+}
+
+export function excessText({ resource }: BudgetExceeded): string {
+  return `ran out of its budget of ${resource === 'steps' ? `${SCRIPT_STEPS_MAX} steps` : `${SCRIPT_MEMORY_BYTES_MAX} bytes`}`;
+}
+
+/** With the code word in front. */
+export function errorText({ value }: LuaError): string {
+  if (value instanceof LuaTable) {
+    const message = value.get('err');
+    return typeof message === 'string' ? message : 'ERR unknown error';
+  }
+  if (typeof value === 'number') return `ERR ${numberText(value)}`;
+  return `ERR ${typeof value === 'string' || typeof value === 'boolean' ? value : typeName(value)}`;
+}

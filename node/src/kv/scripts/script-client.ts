@@ -1,0 +1,153 @@
+/** What a connection is to a client, this is to one run of a script: it checks the script's commands, and has the store execute them. */
+import { spendBytes, spendSteps, spendString } from '../../lua/budget.ts';
+import type { LuaValue } from '../../lua/values.ts';
+import { keysOfCommand } from '../command-keys.ts';
+import { arityIsRight, type Command, type Context } from '../command.ts';
+import { doubleText } from '../double.ts';
+import { KEY_TOO_LONG, STRING_TOO_LONG } from '../error-replies.ts';
+import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from '../limits.ts';
+import { ErrorReply, type Reply } from '../reply.ts';
+import type { Store } from '../store.ts';
+import { CONNECTION_COMMANDS, connectionReply, NO_CODE, NOT_ALLOWED } from './connection-commands.ts';
+import type { ScriptProtocol } from './conversions.ts';
+import { STEPS_PER_WORK } from './limits.ts';
+
+const NO_ARGUMENTS = new ErrorReply('ERR Please specify at least one argument for this redis lib call');
+const NOT_TEXT = new ErrorReply('ERR Lua redis lib command arguments must be strings or integers');
+const UNKNOWN = new ErrorReply('ERR Unknown Redis command called from script');
+const UNKNOWN_TO_CHECK = new ErrorReply('ERR Invalid command passed to redis.acl_check_cmd()');
+const WRONG_ARITY = new ErrorReply('ERR Wrong number of args calling Redis command from script');
+const READ_ONLY = new ErrorReply('ERR Write commands are not allowed from read-only scripts.');
+const TOO_LARGE = new ErrorReply(`ERR the arguments of a command take at most ${2 * STRING_BYTES_MAX} bytes`);
+
+const ARGUMENT_STEPS = 20;
+const FRACTION_STEPS = 200;
+/** Its multiples spread evenly over [0, 1): each command of a script gets another number by chance. */
+const GOLDEN_RATIO = 0.618_033_988_749_895;
+
+interface Request {
+  /** Undefined if no command has the name. */
+  readonly command: Command | undefined;
+  readonly args: readonly string[];
+  readonly bytes: number;
+}
+
+export class ScriptClient {
+  protocol: ScriptProtocol = 2;
+  /** What of the script's steps the store has counted as its own work. */
+  storeSteps = 0;
+  readonly store: Store;
+  readonly #context: Context;
+  readonly #isReadOnly: boolean;
+  /** For commands that make the data larger, until the first write: a script that has begun to write may finish. */
+  #growthRefusal: ErrorReply | undefined;
+
+  constructor(store: Store, context: Context, isReadOnly: boolean, growthRefusal: ErrorReply | undefined) {
+    this.store = store;
+    this.#context = { ...context, isInScript: true };
+    this.#isReadOnly = isReadOnly;
+    this.#growthRefusal = growthRefusal;
+  }
+
+  /** `words`: the name of a command and its arguments. */
+  call(words: readonly LuaValue[]): Reply {
+    const request = this.#parse(words);
+    if (request instanceof ErrorReply) return request;
+    const { command, args, bytes } = request;
+    if (command === undefined) return UNKNOWN;
+    return this.#refuse(command, args) ?? refuseSize(command, args, bytes) ?? this.#execute(command, args);
+  }
+
+  mayCall(words: readonly LuaValue[]): boolean | ErrorReply {
+    const request = this.#parse(words);
+    if (request instanceof ErrorReply) return request;
+    if (request.command === undefined) return UNKNOWN_TO_CHECK;
+    spendSteps(STEPS_PER_WORK);
+    return this.#context.permissions?.mayCall(request.command, request.args) ?? true;
+  }
+
+  #parse(words: readonly LuaValue[]): Request | ErrorReply {
+    if (words.length === 0) return NO_ARGUMENTS;
+    spendSteps(ARGUMENT_STEPS * words.length);
+    const name = argumentText(words[0]);
+    if (name === undefined) return NOT_TEXT;
+    const args: string[] = [];
+    let bytes = name.length;
+    for (let index = 1; index < words.length; index += 1) {
+      const text = argumentText(words[index]);
+      if (text === undefined) return NOT_TEXT;
+      args.push(text);
+      bytes += text.length;
+    }
+    spendString(bytes);
+    return { command: this.#find(name), args, bytes };
+  }
+
+  #find(name: string): Command | undefined {
+    const upper = name.toUpperCase();
+    return this.store.commandByName(upper) ?? CONNECTION_COMMANDS.get(upper);
+  }
+
+  #refuse(command: Command, args: readonly string[]): ErrorReply | undefined {
+    if (!arityIsRight(command, args.length)) return WRONG_ARITY;
+    if (command.flags.includes('noscript')) return NOT_ALLOWED;
+    const denied = this.#context.permissions?.refuseCall(command, args);
+    if (denied !== undefined) return denied;
+    if (this.#isReadOnly && (command.access === 'write' || command.flags.includes('may_replicate')))
+      return READ_ONLY;
+    return command.grows ? this.#growthRefusal : refuseBlock(command, args);
+  }
+
+  #execute(command: Command, args: readonly string[]): Reply {
+    const { store } = this;
+    const context = this.#context;
+    if (command.code === NO_CODE) return connectionReply(command.name, args);
+    if (this.#growthRefusal !== undefined && command.flags.includes('write')) this.#growthRefusal = undefined;
+    context.random = (context.random + GOLDEN_RATIO) % 1;
+    const { bytes, undoBytes, workCounted } = store;
+    const reply = store.executeWithin(command.code, args, context);
+    const steps = Math.ceil((store.workCounted - workCounted) * STEPS_PER_WORK);
+    this.storeSteps += steps;
+    spendSteps(steps);
+    spendBytes(Math.max(0, store.bytes - bytes) + store.undoBytes - undoBytes);
+    return reply;
+  }
+}
+
+/** A number keeps all its digits, which `tostring` would cut at 14. */
+function argumentText(value: LuaValue): string | undefined {
+  if (typeof value === 'string') return value;
+  if (typeof value !== 'number') return undefined;
+  if (Number.isSafeInteger(value)) return String(value);
+  spendSteps(FRACTION_STEPS);
+  return doubleText(value);
+}
+
+/** The limits that a server enforces for the requests of clients. */
+function refuseSize(
+  { name, access }: Command,
+  args: readonly string[],
+  bytes: number,
+): ErrorReply | undefined {
+  if (bytes <= CREATED_KEY_BYTES_MAX) return undefined;
+  if (args.some((arg) => arg.length > STRING_BYTES_MAX)) return STRING_TOO_LONG;
+  if (bytes > 2 * STRING_BYTES_MAX) return TOO_LARGE;
+  if (access === 'read') return undefined;
+  return keysOfCommand(name, args).some(({ key }) => key.length > CREATED_KEY_BYTES_MAX)
+    ? KEY_TOO_LONG
+    : undefined;
+}
+
+function refuseBlock({ name }: Command, args: readonly string[]): ErrorReply | undefined {
+  if (name !== 'XREAD' && name !== 'XREADGROUP') return undefined;
+  for (let index = 0; index < args.length; index += 1) {
+    const option = args[index]?.toUpperCase();
+    if (option === 'STREAMS') break;
+    if (option === 'GROUP') index += 2;
+    if (option === 'BLOCK')
+      return new ErrorReply(
+        `ERR ${name.toLowerCase()} command is not allowed with BLOCK option from scripts`,
+      );
+  }
+  return undefined;
+}

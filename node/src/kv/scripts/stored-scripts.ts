@@ -1,0 +1,88 @@
+/**
+ * The scripts that the cluster knows, by their SHA-1. Those of `SCRIPT LOAD` stay until `SCRIPT FLUSH`. Of those that came with `EVAL` the
+ * oldest make room, since some programs put their values into the text and never send a script twice.
+ */
+import { LuaError } from '../../lua/call-stack.ts';
+import { call } from '../../lua/calls.ts';
+import { toText } from '../../lua/numbers.ts';
+import { createGlobals } from '../../lua/sandbox.ts';
+import { tableOf } from '../../lua/values.ts';
+import type { Definitions } from '../definitions.ts';
+import { ErrorReply } from '../reply.ts';
+import type { Store } from '../store.ts';
+import { CompiledChunks, refuseLength, sha1 } from './compiled-chunks.ts';
+import { COMPILED_BYTES, STORED_SCRIPTS_BYTES_MAX, STORED_SCRIPTS_MAX } from './limits.ts';
+import { SCRIPT_FIELDS } from './redis-library.ts';
+import type { Script } from './run-script.ts';
+import { parseScriptFlags } from './shebang.ts';
+
+type ScriptKind = 'script' | 'evaluated';
+
+const NO_SCRIPT = new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
+const NO_ROOM = new ErrorReply(
+  `ERR too many scripts are loaded: the limit is ${STORED_SCRIPTS_MAX} with ${STORED_SCRIPTS_BYTES_MAX} bytes in all, remove them with SCRIPT FLUSH`,
+);
+
+const globals = createGlobals({ redis: tableOf(SCRIPT_FIELDS), KEYS: false, ARGV: false });
+const chunks = new CompiledChunks('@user_script');
+
+/** `sha` in lower case. */
+export function scriptText({ definitions }: Store, sha: string): string | undefined {
+  return definitions.get('script', sha) ?? definitions.get('evaluated', sha);
+}
+
+export function findScript(store: Store, sha: string): Script | ErrorReply {
+  const text = scriptText(store, sha);
+  return text === undefined ? NO_SCRIPT : scriptOf(sha, text);
+}
+
+export function addScript(store: Store, kind: ScriptKind, text: string): Script | ErrorReply {
+  const refusal = refuseLength(text);
+  if (refusal !== undefined) return refusal;
+  const { definitions } = store;
+  const sha = sha1(text);
+  const known = definitions.get('script', sha) ?? definitions.get(kind, sha);
+  if (known !== undefined) return scriptOf(sha, known);
+  if (kind === 'script' && !hasRoom(definitions, kind, text)) return NO_ROOM;
+  store.spend(text.length / COMPILED_BYTES);
+  // An argument may be a slice of its whole batch, which it would keep in memory.
+  const copy = Buffer.from(text, 'latin1').toString('latin1');
+  const script = scriptOf(sha, copy);
+  if (script instanceof ErrorReply) return script;
+  for (const oldest of definitions.all(kind).keys()) {
+    if (hasRoom(definitions, kind, text)) break;
+    definitions.delete(kind, oldest);
+  }
+  definitions.delete('evaluated', sha);
+  definitions.set(kind, sha, copy);
+  return script;
+}
+
+export function removeScripts({ definitions }: Store): void {
+  definitions.clear('script');
+  definitions.clear('evaluated');
+}
+
+function hasRoom(definitions: Definitions, kind: ScriptKind, text: string): boolean {
+  return (
+    definitions.all(kind).size < STORED_SCRIPTS_MAX &&
+    definitions.bytesOf(kind) + text.length <= STORED_SCRIPTS_BYTES_MAX
+  );
+}
+
+function scriptOf(sha: string, text: string): Script | ErrorReply {
+  const flags = parseScriptFlags(text);
+  if (flags instanceof ErrorReply) return flags;
+  try {
+    const chunk = chunks.get(text);
+    const run: Script['run'] = (keys, args) => {
+      globals.set('KEYS', keys);
+      globals.set('ARGV', args);
+      return call(chunk(globals), []);
+    };
+    return { name: sha, flags, globals, run };
+  } catch (error) {
+    if (!(error instanceof LuaError)) throw error;
+    return new ErrorReply(`ERR Error compiling script (new function): ${toText(error.value)}`);
+  }
+}

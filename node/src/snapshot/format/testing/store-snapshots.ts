@@ -1,0 +1,33 @@
+/** A store as the bytes of a snapshot and back, without files. */
+import { Store } from '../../../kv/store.ts';
+import { Caller } from '../../../kv/testing/caller.ts';
+import { SnapshotReader, SnapshotWriter } from '../snapshot.ts';
+
+const HEADER = {
+  cluster: 'bebe9460282c60dca4d32769c3147706',
+  applier: { applied: 42, epoch: { round: 3, replica: 9 }, batchNumber: 7, stampMs: 1_800_000_000_000 },
+  configurations: [],
+};
+
+/** The bytes of a snapshot; `between` runs before each of its chunks. */
+export function snapshotOf(store: Store, between: () => void = () => undefined): Buffer {
+  const view = store.openView();
+  const writer = new SnapshotWriter({ ...HEADER, store: view.header }, view);
+  const chunks: Buffer[] = [];
+  for (let chunk = writer.next(); chunk !== undefined; chunk = writer.next()) {
+    chunks.push(Buffer.from(chunk));
+    between();
+  }
+  view.close();
+  return Buffer.concat(chunks);
+}
+
+export function restored(bytes: Buffer): Caller {
+  // Each replica has its own seed.
+  const store = new Store(undefined, 12_345);
+  const reader = new SnapshotReader(store);
+  reader.push(bytes);
+  while (reader.step());
+  reader.finish();
+  return new Caller(store);
+}

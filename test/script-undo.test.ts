@@ -1,0 +1,144 @@
+/** Random commands about all types, called by scripts: what is undone leaves no trace, and a restored replica computes the same. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import * as fc from 'fast-check';
+import { queued, wordsArbitrary } from '../node/src/kv/commands.arbitrary.ts';
+import { INTERNAL } from '../node/src/kv/internal-codes.ts';
+import { encodeTransaction } from '../node/src/kv/multi-exec.ts';
+import { ErrorReply, type Reply } from '../node/src/kv/reply.ts';
+import { Caller } from '../node/src/kv/testing/caller.ts';
+import { restored, snapshotOf } from '../node/src/snapshot/format/testing/store-snapshots.ts';
+import { FAMILIES } from './testing/families/all-families.ts';
+import { keyArbitrary, one, type Words, words } from './testing/families/family.ts';
+
+const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
+const RUNS = runsGiven === undefined ? { numRuns: 8, seed: 1 } : { numRuns: Number(runsGiven) };
+
+/** Its arguments are commands, each behind the number of its words. With a key it runs out of memory at the end. */
+const SCRIPT = `local at, replies = 1, {}
+while at <= #ARGV do
+  replies[#replies + 1] = redis.pcall(unpack(ARGV, at + 1, at + ARGV[at]))
+  at = at + ARGV[at] + 1
+end
+if KEYS[1] then string.rep('x', 2 ^ 29) end
+return replies`;
+
+const NUMBERS = Array.from({ length: 600 }, (_, index) => String((index * 37) % 600));
+const PAIRS = NUMBERS.flatMap((number) => [number, number.padEnd(70, 'x')]);
+/** So that the key `a` has many pages. */
+const FILLINGS: Readonly<Record<string, readonly Words[]>> = {
+  hashes: [['HSET', 'a', ...PAIRS]],
+  lists: [['RPUSH', 'a', ...PAIRS]],
+  sets: [['SADD', 'a', ...PAIRS]],
+  'sorted sets': [['ZADD', 'a', ...PAIRS]],
+  streams: NUMBERS.map((_, index) => ['XADD', 'a', `1-${index}`, 'field', 'x'.repeat(70)]),
+};
+
+const GENERAL = fc.oneof(
+  wordsArbitrary,
+  words(one('RENAME', 'COPY', 'PUBLISH'), keyArbitrary, keyArbitrary),
+  words('HPEXPIRE', keyArbitrary, one('1', '1000'), 'FIELDS', '2', '1', '2'),
+  words(one('SPOP', 'SRANDMEMBER', 'HRANDFIELD', 'ZRANDMEMBER'), keyArbitrary, '3'),
+  words(one('HSCAN', 'SSCAN', 'ZSCAN'), keyArbitrary, '0'),
+  words('DUMP', keyArbitrary),
+);
+
+function script(commands: readonly Words[], ending?: 'runs away'): Words {
+  const keys = ending === undefined ? ['0'] : ['1', ending];
+  return ['EVAL', SCRIPT, ...keys, ...commands.flatMap((each) => [String(each.length), ...each])];
+}
+
+/** One transaction in a batch of its own, and what a replica does between batches. */
+function apply(caller: Caller, ...commands: Words[]): { replies: Reply[]; work: number } {
+  const { store } = caller;
+  caller.nowMs += 3;
+  store.timeMs = caller.nowMs;
+  store.mixBatch(1, 0);
+  store.expireDue(caller.nowMs, 1);
+  const args = encodeTransaction([], 0, commands.map(queued));
+  const replies = store.execute(INTERNAL.exec, args, { nowMs: caller.nowMs, random: 0.3 }) as Reply[];
+  store.effects.release();
+  while (store.forgetSome());
+  return { replies, work: store.workCounted };
+}
+
+/** Everything that watchers and subscribers get from now on. */
+function listen({ store }: Caller): unknown[] {
+  const heard: unknown[] = [];
+  const note = (...event: unknown[]): void => void heard.push(event);
+  store.tell({ put: note, removed: note, cleared: note });
+  store.effects.recordsKeys = true;
+  store.effects.listener = (effects) => note(effects.filter(({ kind }) => kind !== 'command'));
+  return heard;
+}
+
+function assertSameState(left: Caller, right: Caller): void {
+  const [first, second] = [left, right].map(({ store }) => [
+    store.bytes,
+    store.expiring,
+    store.keysByType,
+    store.earliestDeadlineMs(),
+  ]);
+  assert.deepEqual(first, second);
+  assert.ok(snapshotOf(left.store).equals(snapshotOf(right.store)), 'the snapshots are equal');
+}
+
+for (const [title, family] of Object.entries(FAMILIES)) {
+  const commands = fc.array(fc.oneof({ arbitrary: family.requests, weight: 4 }, GENERAL), {
+    maxLength: 30,
+    size: 'max',
+  });
+  const filled = (before: readonly Words[]): Caller => {
+    const caller = new Caller();
+    apply(caller, script([...(FILLINGS[title] ?? []), ['COPY', 'a', 'b'], ...before]));
+    return caller;
+  };
+
+  test(`a runaway script leaves ${title}, their listeners and a snapshot under way as if it had called nothing`, () => {
+    const property = fc.property(
+      commands,
+      fc.option(commands, { freq: 2 }),
+      commands,
+      commands,
+      (before, kept, undone, after) => {
+        const [tried, twin] = [filled(before), filled(before)];
+        const [first, second] = [tried, twin].map((caller) => {
+          const heard = listen(caller);
+          const runAway = (): void => {
+            const { replies } = apply(
+              caller,
+              script(kept ?? []),
+              script(caller === tried ? undone : [], 'runs away'),
+            );
+            assert.match((replies[1] as ErrorReply).message, /has changed nothing/);
+          };
+          runAway();
+          let replies: Reply[] | undefined;
+          const snapshot = snapshotOf(caller.store, () => {
+            if (replies !== undefined) return;
+            runAway();
+            replies = apply(caller, script(after)).replies;
+          });
+          return { heard, replies, snapshot: snapshot.toString('latin1') };
+        });
+        assert.deepEqual(first, second);
+        assertSameState(tried, twin);
+      },
+    );
+    fc.assert(property, RUNS);
+  });
+
+  test(`a script about ${title} gets the same replies for the same work on a replica that was restored`, () => {
+    const property = fc.property(commands, commands, (before, after) => {
+      const original = filled(before);
+      const copy = restored(snapshotOf(original.store));
+      copy.nowMs = original.nowMs;
+      listen(copy);
+      const outcome = apply(original, script(after));
+      assert.ok(!(outcome.replies[0] instanceof ErrorReply));
+      assert.deepEqual(apply(copy, script(after)), outcome);
+      assertSameState(original, copy);
+    });
+    fc.assert(property, RUNS);
+  });
+}
