@@ -61,6 +61,8 @@ import { type WaitImage, type WaitPlan, Waits } from './waits.ts';
 const KEYS_PER_FIELD = 3;
 
 export class Store {
+  /** For statistics; no part of the state. */
+  expiredKeys = 0;
   readonly effects = new Effects();
   readonly sessions: Sessions;
   readonly waits = new Waits();
@@ -792,6 +794,7 @@ export class Store {
       this.#deletions.add(keyHash(record.key), isOlder ? revision : record.createRevision),
     );
     this.#keepForUndo(record);
+    if (expired) this.expiredKeys += 1;
     const { key, type } = record;
     if (this.effects.recordsKeys) {
       const ending = isPast(record.expiresAtMs, this.timeMs) ? 'expired' : 'fieldsExpired';

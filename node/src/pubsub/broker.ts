@@ -29,6 +29,7 @@ export class Broker {
   readonly counts = { messages: 0, deliveries: 0, unconfirmed: 0 };
   readonly #log: MessageLog;
   #store: Store;
+  #isMonitored = false;
 
   constructor(store: Store, peers: Peers, log: MessageLog) {
     this.#store = store;
@@ -51,6 +52,12 @@ export class Broker {
   /** Of the command that is being answered. */
   get effects(): readonly Effect[] {
     return this.#store.effects.gathered;
+  }
+
+  /** While it is, `effects` holds the commands that a script has called. */
+  setMonitored(isMonitored: boolean): void {
+    this.#isMonitored = isMonitored;
+    this.#review();
   }
 
   subscribe(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
@@ -91,7 +98,8 @@ export class Broker {
   #review(): void {
     this.tracking.keysMax =
       Number(settingOf(this.#store.definitions, 'tracking-table-max-keys')) || Number.POSITIVE_INFINITY;
-    this.#store.effects.recordsKeys = this.tracking.clients > 0 || this.#eventClasses !== '';
+    this.#store.effects.recordsKeys =
+      this.#isMonitored || this.tracking.clients > 0 || this.#eventClasses !== '';
   }
 
   readonly #takeEffects = (effects: readonly Effect[]): void => {

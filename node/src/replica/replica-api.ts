@@ -141,6 +141,8 @@ export interface ReplicaStatus {
   readonly expiringKeys: number;
   /** Of their deadlines, estimated when it is asked for; 0 without any. */
   readonly meanDeadlineMs: () => number;
+  /** Keys that have expired since this process has this store. */
+  readonly expiredKeys: number;
   readonly data: DataStatus;
   /** Of clients that want their writes done once: how many are open, and how many were evicted since this process has this store. */
   readonly sessions: { readonly open: number; readonly evicted: number };

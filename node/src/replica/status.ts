@@ -35,6 +35,7 @@ export function statusOf(sources: StatusSources): ReplicaStatus {
     revision: store.revision,
     keys: store.size,
     keysByType: store.keysByType,
+    expiredKeys: store.expiredKeys,
     expiringKeys: store.expiring,
     meanDeadlineMs: () => store.meanDeadlineMs,
     data: { bytes: store.bytes, ...store.growth },

@@ -43,6 +43,8 @@ export class Client {
   subscriber: SubscriberMode | undefined;
   /** Undefined while `CLIENT TRACKING` is off. */
   tracking: TrackingMode | undefined;
+  /** Undefined unless the client has sent MONITOR. */
+  endMonitor: (() => void) | undefined;
 
   constructor(id: number, remoteAddress: string, localAddress: string, connectedAtMs: number) {
     this.id = id;
@@ -65,6 +67,7 @@ export class Client {
   endPushes(): void {
     this.subscriber?.end();
     this.tracking?.end();
+    this.endMonitor?.();
   }
 }
 

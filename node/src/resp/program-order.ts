@@ -7,6 +7,9 @@ import type { CommandEntry } from './command-entry.ts';
 import type { ReplyQueue } from './reply-queue.ts';
 import type { Transaction } from './transaction.ts';
 
+/** Commands that tell of earlier writes. */
+const REPORTS: ReadonlySet<string> = new Set(['info', 'latency', 'memory', 'slowlog']);
+
 /** Whether a request must wait until the replica has answered earlier ones of its connection. */
 export function mustWaitForEarlier(
   entry: CommandEntry,
@@ -28,6 +31,9 @@ export function mustWaitForEarlier(
   }
   // It may write, or read what an earlier one has written.
   if (entry.delegate !== undefined) return reads + writes > 0;
+  // Its lines must not overtake a reply.
+  if (entry.name === 'monitor') return reads + writes > 0;
+  if (REPORTS.has(entry.name)) return writes > 0;
   const isSubmitted = entry.submit !== undefined;
   // EXEC compares with what WATCH has seen.
   if (transaction.awaitsWatch && (isSubmitted || entry.transaction !== undefined || entry.name === 'reset')) {

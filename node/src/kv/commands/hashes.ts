@@ -37,6 +37,7 @@ export const HASH_COMMANDS: readonly Command[] = [
 
 const NOT_AN_INTEGER_FIELD = new ErrorReply('ERR hash value is not an integer');
 const NOT_A_FLOAT_FIELD = new ErrorReply('ERR hash value is not a float');
+const INFINITE_AMOUNT = new ErrorReply('ERR value is NaN or Infinity');
 const INFINITE_SUM = new ErrorReply('ERR increment would produce NaN or Infinity');
 
 function hashOf(store: Store, args: readonly string[]): NamedElements {
@@ -149,6 +150,7 @@ function increaseByFloat(store: Store, args: readonly string[]): Reply {
   const field = args[1] as string;
   const amount = parseExtended(args[2] as string);
   if (amount === undefined) return NOT_A_FLOAT;
+  if (amount === 'infinite') return INFINITE_AMOUNT;
   const hash = hashOf(store, args);
   const present = parseExtended(hash.get(field) ?? '0');
   if (present === undefined) return NOT_A_FLOAT_FIELD;

@@ -102,6 +102,7 @@ export class StoreReplica implements ReplicaApi {
       revision: this.store.revision,
       keys: this.store.size,
       keysByType: this.store.keysByType,
+      expiredKeys: this.store.expiredKeys,
       expiringKeys: this.store.expiring,
       meanDeadlineMs: () => this.store.meanDeadlineMs,
       data: { bytes: this.store.bytes, ...this.store.growth },

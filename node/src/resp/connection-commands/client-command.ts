@@ -151,6 +151,7 @@ function clientLine(handle: ClientHandle, nowMs: number): string {
     (kind) => subscriber?.names(kind).size ?? 0,
   );
   const flags =
+    (client.endMonitor === undefined ? '' : 'O') +
     (typeOf(client) === 'pubsub' ? 'P' : '') +
     (transaction.queuedCommands >= 0 ? 'x' : '') +
     (usage.isWaiting ? 'b' : '') +

@@ -61,6 +61,7 @@ function parameters(server: ServerContext): ReadonlyMap<string, string> {
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
     ['cluster-enabled', server.mode === 'cluster' ? 'yes' : 'no'],
+    ['daemonize', 'no'],
     ['databases', '1'],
     ['hll-sparse-max-bytes', String(SPARSE_BYTES_MAX)],
     ['maxclients', String(server.clientsMax)],
@@ -71,7 +72,9 @@ function parameters(server: ServerContext): ReadonlyMap<string, string> {
     ['proto-max-bulk-len', String(BULK_BYTES_MAX)],
     // Not even the length of a password is shown.
     ...(server.passwords === undefined ? [['requirepass', ''] as const] : []),
+    ['replicaof', ''],
     ['save', ''],
+    ['slaveof', ''],
     // Streams are trimmed by blocks of so many entries, whatever their bytes.
     ['stream-node-max-bytes', '0'],
     ['timeout', '0'],

@@ -112,6 +112,8 @@ function persistenceFields(_service: ServerContext, status: ReplicaStatus): Fiel
   return {
     loading: 0,
     async_loading: 0,
+    // As in a Redis that keeps only its append-only file, this never returns to 0.
+    rdb_changes_since_last_save: status.revision,
     rdb_bgsave_in_progress: 0,
     aof_enabled: 1,
     aof_rewrite_in_progress: 0,
@@ -120,7 +122,7 @@ function persistenceFields(_service: ServerContext, status: ReplicaStatus): Fiel
   };
 }
 
-function statsFields({ statistics, diagnostics, replica }: ServerContext): Fields {
+function statsFields({ statistics, diagnostics, replica }: ServerContext, status: ReplicaStatus): Fields {
   const { subscriptions, tracking } = replica.broker;
   return {
     total_connections_received: statistics.connectionsReceived,
@@ -136,6 +138,7 @@ function statsFields({ statistics, diagnostics, replica }: ServerContext): Field
     tracking_total_prefixes: tracking.prefixes,
     total_error_replies: diagnostics.errorReplies,
     rejected_connections: statistics.connectionsRejected,
+    expired_keys: status.expiredKeys,
     evicted_keys: 0,
   };
 }

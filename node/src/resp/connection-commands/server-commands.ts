@@ -21,6 +21,10 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
     'admin noscript loading stale',
     () => new ErrorReply('ERR DEBUG command not allowed'),
   ),
+  connectionCommand('MONITOR', 1, 'admin noscript loading stale', ({ server, connection }) => {
+    server.diagnostics.monitors.add(connection);
+    return OK;
+  }),
   // Every write is on disk before its reply.
   connectionCommand('LASTSAVE', 1, 'loading stale fast', ({ server }) => Math.floor(server.clock() / 1000)),
   containerCommand('MODULE', 'admin noscript', [

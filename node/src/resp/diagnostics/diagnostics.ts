@@ -5,19 +5,11 @@ import { settingOf } from '../../kv/settings.ts';
 import { Failure, type ReplicaApi } from '../../replica/replica-api.ts';
 import type { ClientReply } from '../client-reply.ts';
 import type { Client } from '../client.ts';
+import { type Call, shownWords } from './call.ts';
 import { CommandStatistics } from './command-statistics.ts';
 import { LatencyHistory } from './latency-history.ts';
-import { withoutSecrets } from './redaction.ts';
+import { Monitors } from './monitors.ts';
 import { SlowLog } from './slow-log.ts';
-
-/** A request, as these commands show it. */
-export interface Call {
-  /** In lower case, a subcommand behind a bar. */
-  readonly command: string;
-  /** The name as the client has written it. */
-  readonly spelling: string;
-  readonly args: readonly string[];
-}
 
 /** Scripts can make up any number of them. */
 const ERROR_CODES_MAX = 128;
@@ -27,6 +19,7 @@ export class Diagnostics {
   /** By the first word of the error. */
   readonly errors = new Map<string, number>();
   readonly slowLog = new SlowLog();
+  readonly monitors: Monitors;
   /** By the name of the event. */
   readonly spikes = new Map<string, LatencyHistory>();
   errorReplies = 0;
@@ -44,6 +37,7 @@ export class Diagnostics {
 
   constructor(replica: ReplicaApi, clock: () => number) {
     this.#clock = clock;
+    this.monitors = new Monitors(replica, clock);
     const setting = (name: string): number => Number(settingOf(replica.definitions, name));
     const configure = (): void => {
       const slow = setting('slowlog-log-slower-than');
@@ -59,17 +53,16 @@ export class Diagnostics {
   /** A command has its reply, so long after its request came. */
   executed(client: Client, call: Call, reply: ClientReply, durationMs: number): void {
     const microseconds = Math.ceil(durationMs * 1000);
-    this.executedWithin(client, call, reply, microseconds);
+    this.#count(client, call, reply, microseconds);
+    if (this.monitors.size > 0 && !(reply instanceof Failure)) {
+      this.monitors.show(client, call);
+      this.monitors.showCallsOfScript(call);
+    }
     this.#noteSpike('command', durationMs);
     if (microseconds < this.#slowMicroseconds) return;
     const second = Math.floor(client.lastRequestAtMs / 1000);
     if (!this.slowLog.wants(second, microseconds)) return;
-    this.slowLog.add(
-      second,
-      microseconds,
-      [call.spelling, ...withoutSecrets(call.command, call.args)],
-      client,
-    );
+    this.slowLog.add(second, microseconds, shownWords(call), client);
   }
 
   /** Commands of the last whole second. */
@@ -84,7 +77,12 @@ export class Diagnostics {
   }
 
   /** The time of a command in a transaction counts for EXEC. */
-  executedWithin(client: Client, call: Call, reply: ClientReply, microseconds = 0): void {
+  executedWithin(client: Client, call: Call, reply: ClientReply): void {
+    this.#count(client, call, reply, 0);
+    if (this.monitors.size > 0) this.monitors.show(client, call);
+  }
+
+  #count(client: Client, call: Call, reply: ClientReply, microseconds: number): void {
     this.#advanceTo(client.lastRequestAtMs);
     this.#callsOfSecond += 1;
     const statistics = this.#statisticsOf(call.command);

@@ -21,6 +21,14 @@ export function infoReply({ name, arity, entry, subcommands }: ManualPage): Repl
   const specs = keySpecsOf(name) ?? [];
   const isMovable = name === 'sort_ro' || specs.some(({ place }) => place.kind !== 'range');
   const flags = new Set(isMovable ? [...entry.flags, 'movablekeys'] : entry.flags);
+  const categories = categoriesOf(name);
+  if (name !== entry.name) {
+    // Subcommands of one command differ in these.
+    for (const [flag, category] of Object.entries({ write: 'write', readonly: 'read', admin: 'admin' })) {
+      if (categories.includes(category)) flags.add(flag);
+      else flags.delete(flag);
+    }
+  }
   // The only key of a subcommand is behind its name.
   const keyOfSubcommand = specs.length === 0 ? [0, 0, 0] : [2, 2, 1];
   const { first, last, step } = entry.keys;
@@ -29,7 +37,7 @@ export function infoReply({ name, arity, entry, subcommands }: ManualPage): Repl
     arity,
     statuses([...flags]),
     ...(name === entry.name ? [first, last, step] : keyOfSubcommand),
-    statuses(categoriesOf(name).map((category) => `@${category}`)),
+    statuses(categories.map((category) => `@${category}`)),
     new SetReply([]),
     specs.map(keySpecReply),
     subcommands.map(infoReply),

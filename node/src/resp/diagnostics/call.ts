@@ -1,0 +1,24 @@
+/** A request, as MONITOR and SLOWLOG show it: without passwords. */
+
+export interface Call {
+  /** In lower case, a subcommand behind a bar. */
+  readonly command: string;
+  /** The name as the client has written it. */
+  readonly spelling: string;
+  readonly args: readonly string[];
+}
+
+export function shownWords({ command, spelling, args }: Call): string[] {
+  const shown = shownArguments(command, args);
+  return [spelling, ...args.map((arg, index) => (index < shown ? arg : '(redacted)'))];
+}
+
+/** A malformed request may hold a password anywhere, so all behind the first possible place is hidden. */
+function shownArguments(command: string, args: readonly string[]): number {
+  if (command === 'auth') return 0;
+  if (command === 'hello') return /^\d$/.test(args[0] ?? '') ? (/^auth$/i.test(args[1] ?? '') ? 2 : 1) : 0;
+  if (command.startsWith('acl')) return 1;
+  if (!command.startsWith('config')) return args.length;
+  const secret = args.findIndex((arg) => /pass|auth/i.test(arg));
+  return secret < 0 ? args.length : secret + 1;
+}

@@ -1,0 +1,89 @@
+/** The clients that have sent MONITOR, and the lines that they get. */
+import { categoriesOf } from '../../kv/acl/categories.ts';
+import type { ReplicaApi } from '../../replica/replica-api.ts';
+import type { Client, ClientHandle } from '../client.ts';
+import { type Call, shownWords } from './call.ts';
+
+/** Of a longer request only the beginning is shown: to escape megabytes would hold up all clients. */
+const SHOWN_BYTES_MAX = 64 * 1024;
+/** A blank and two quotes. */
+const WORD_BYTES = 3;
+
+const ESCAPES: Readonly<Record<string, string>> = {
+  '"': '\\"',
+  '\\': '\\\\',
+  '\n': '\\n',
+  '\r': '\\r',
+  '\t': '\\t',
+  '\u0007': '\\a',
+  '\b': '\\b',
+};
+
+const RUNS_SCRIPT = /^(?:eval|fcall)/i;
+
+export class Monitors {
+  readonly #connections = new Set<ClientHandle>();
+  readonly #replica: ReplicaApi;
+  /** Wall clock. */
+  readonly #clock: () => number;
+
+  constructor(replica: ReplicaApi, clock: () => number) {
+    this.#replica = replica;
+    this.#clock = clock;
+  }
+
+  get size(): number {
+    return this.#connections.size;
+  }
+
+  add(connection: ClientHandle): void {
+    this.#connections.add(connection);
+    this.#replica.broker.setMonitored(true);
+    connection.client.endMonitor = () => {
+      connection.client.endMonitor = undefined;
+      this.#connections.delete(connection);
+      this.#replica.broker.setMonitored(this.size > 0);
+    };
+  }
+
+  /** Commands of administration are left out, as in Redis. */
+  show(client: Client, call: Call): void {
+    if (!categoriesOf(call.command).includes('admin')) this.#send(client.remoteAddress, shownWords(call));
+  }
+
+  /** To be called while the replica answers a request. */
+  showCallsOfScript({ command }: Call): void {
+    if (!RUNS_SCRIPT.test(command)) return;
+    for (const effect of this.#replica.broker.effects) {
+      if (
+        effect.kind !== 'command' ||
+        RUNS_SCRIPT.test(effect.command.name) ||
+        effect.command.name.includes('.')
+      )
+        continue;
+      this.#send('lua', [effect.command.name.toLowerCase(), ...effect.args]);
+    }
+  }
+
+  #send(source: string, words: readonly string[]): void {
+    const line = monitorLine(this.#clock(), source, words);
+    for (const connection of this.#connections) connection.push(line);
+  }
+}
+
+/** Encoded for both protocols. */
+function monitorLine(nowMs: number, source: string, words: readonly string[]): string {
+  let line = `+${(nowMs / 1000).toFixed(6)} [0 ${source}]`;
+  let room = SHOWN_BYTES_MAX;
+  for (const [index, word] of words.entries()) {
+    if (room <= 0) return `${line} "... (${words.length - index} more arguments)"\r\n`;
+    const rest = word.length > room ? `... (${word.length - room} more bytes)` : '';
+    line += ` "${word.slice(0, room).replaceAll(/["\\]|[^ -~]/g, escaped)}${rest}"`;
+    room -= word.length + WORD_BYTES;
+  }
+  return `${line}\r\n`;
+}
+
+function escaped(byte: string): string {
+  return ESCAPES[byte] ?? `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`;
+}

@@ -1,0 +1,95 @@
+/** What tools ask a Redis: the descriptions of commands, settings, and redis-cli's reports. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+import { StoreReplica } from '../node/src/replica/testing/store-replica.ts';
+import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
+import { runServer } from '../node/src/resp/testing/running-server.ts';
+import { eventually } from '../node/src/testing/eventually.ts';
+import { RealCluster } from './testing/real-cluster.ts';
+
+const skip = !existsSync(REDIS) && 'Redis is not installed';
+
+async function cli(port: number, words: string): Promise<string> {
+  return (await promisify(execFile)('redis-cli', ['-p', String(port), ...words.split(' ')])).stdout;
+}
+
+type Info = [string, number, string[], number, number, number, string[], string[], object[], Info[]];
+
+/** By name: the arity, whether it writes, and where its keys are. */
+async function descriptions(port: number): Promise<Map<string, string>> {
+  const commands = JSON.parse(await cli(port, '--json command')) as Info[];
+  return new Map(
+    commands
+      .flatMap((info) => (info[9].length > 0 ? info[9] : [info]))
+      .map(([name, arity, flags, first, last, step, , , specs]) => {
+        const access = flags.filter((flag) => /write|readonly|movablekeys/.test(flag));
+        const places = specs.map((spec) => ({ ...spec, notes: undefined }));
+        return [name, JSON.stringify([arity, access, first, last, step, places])];
+      }),
+  );
+}
+
+/** Redis 7.2 has changed the arity of the first four. The keys of SORT have no specification there, and channels none here. */
+const UNLIKE_REDIS_7_0 = /^(?:zrank|zrevrank|command\|getkeys.*|sort.*|spublish|s(?:un)?subscribe)$/;
+
+test('COMMAND tells the same arities and keys as Redis', { skip }, async (t) => {
+  const ours = await descriptions((await runServer(t, new StoreReplica())).port);
+  const theirs = await descriptions(await startRedis(t));
+  const compared = [...ours.keys()].filter((name) => theirs.has(name) && !UNLIKE_REDIS_7_0.test(name));
+  assert.ok(compared.length > 250);
+  const unlike = compared.filter((name) => ours.get(name) !== theirs.get(name));
+  assert.deepEqual(
+    unlike.map((name) => `${name}: ${ours.get(name)} instead of ${theirs.get(name)}`),
+    [],
+  );
+});
+
+test('redis-cli makes its help and hints of COMMAND DOCS', { skip }, async (t) => {
+  const { port } = await runServer(t, new StoreReplica());
+  for (const [command, hint] of Object.entries({
+    set: 'key value [NX|XX] [GET] [EX seconds|PX milliseconds|EXAT unix-seconds|',
+    hset: 'key field value [field value ...]',
+    sort: '[LIMIT offset count] [GET pattern [GET pattern ...]]',
+    zunion: '[WEIGHTS weight [weight ...]] [AGGREGATE SUM|MIN|MAX]',
+    'xgroup create': 'key group id|$ [MKSTREAM]',
+    'config set': 'directive value [directive value ...]',
+  })) {
+    const help = await cli(port, `help ${command}`);
+    assert.ok(help.includes(hint), help);
+  }
+});
+
+test('redis-cli finds big keys of every type, and is told why there are no hot ones', { skip }, async (t) => {
+  const { port } = await runServer(t, new StoreReplica());
+  for (const words of ['set string 1', 'hset hash a 1', 'sadd set a', 'zadd zset 1 a', 'xadd stream * a 1'])
+    await cli(port, words);
+  await cli(port, `rpush list${` ${'x'.repeat(100)}`.repeat(100)}`);
+  for (const option of ['--bigkeys', '--memkeys'])
+    assert.equal((await cli(port, option)).match(/^Biggest +(\w+) found \W+\1\W/gm)?.length, 6);
+  assert.match(await cli(port, '--memkeys'), /1 lists with 1\d{4} bytes/);
+  await assert.rejects(cli(port, '--hotkeys'), /LFU maxmemory policy is not selected/);
+});
+
+test(
+  'a setting holds at all replicas and after a restart, and a wrong one changes nothing',
+  { skip },
+  async (t) => {
+    const cluster = await RealCluster.start(t);
+    const until = (index: number, words: string, reply: RegExp): Promise<true> =>
+      eventually(`${words} returns ${reply}`, async () =>
+        reply.test(await cli(cluster.address(index).redisPort, words)) ? true : undefined,
+      );
+    await until(0, 'config set slowlog-log-slower-than 0 slowlog-max-len 2', /OK/);
+    await until(0, 'config set slowlog-max-len 5 slowlog-log-slower-than -2', /must be between -1 and/);
+    await cluster.kill(1);
+    cluster.restart(1);
+    await cluster.ready(1);
+    for (const index of cluster.indexes) {
+      await until(index, 'config get slowlog-max-len', /\n2\n/);
+      await until(index, 'slowlog len', /^2\n/);
+    }
+  },
+);
