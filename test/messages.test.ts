@@ -5,6 +5,10 @@ import { createClient } from 'redis';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { PushClient } from './testing/push-client.ts';
 import { RealCluster } from './testing/real-cluster.ts';
+import { valueOf } from './testing/resp-connection.ts';
+
+/** Commands work in steps on so many elements. */
+const MANY = Array.from({ length: 30_000 }, (_, index) => `e${index}`).join(' ');
 
 type Three = [PushClient, PushClient, PushClient];
 
@@ -92,6 +96,11 @@ test('messages at three replicas', async (suite) => {
     await expect('hset', 'hexpire', 'hexpired', 'del');
     await fetch(`http://127.0.0.1:${cluster.address(2).httpPort}/v1/kv/k`, { method: 'PUT', body: 'v' });
     await expect('set');
+    const dump = (await writer.ask('DUMP k')) as string;
+    await writer.connection.ask('RESTORE', 'k', '0', dump, 'REPLACE');
+    await expect('restore');
+    await writer.ask(`SADD many ${MANY}`, 'SUNIONSTORE k many');
+    await expect('sunionstore');
   });
 
   await suite.test(
@@ -144,6 +153,17 @@ test('caches at three replicas', async (suite) => {
         assert.deepEqual(reader.pushes.splice(0), ['invalidate k']);
       }
     }
+  });
+
+  await suite.test('are told of a change behind the whole of a long reply', async (t) => {
+    const [reader] = await clientsOf(t, cluster, 'CLIENT TRACKING ON');
+    await reader.ask(`RPUSH list ${MANY}`);
+    const [elements = ''] = await reader.connection.pipeline([
+      ['LRANGE', 'list', '0', '-1'],
+      ['DEL', 'list'],
+    ]);
+    assert.deepEqual(valueOf(elements), MANY.split(' '));
+    await reader.through('invalidate list');
   });
 
   await suite.test("work in node-redis, until a key's deadline", async (t) => {

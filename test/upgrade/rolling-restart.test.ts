@@ -60,6 +60,9 @@ async function writeWhatDiffers(cluster: RealCluster, older: number, upgraded: n
   atOlder.close();
   const atUpgraded = await RespConnection.open(cluster.address(upgraded).redisPort);
   assert.match((await writeKeys(atUpgraded, MANY_KEYS)) ?? '', /^-ERR too many keys/);
+  assert.match((await atUpgraded.ask('PUBLISH', 'c', 'm')) ?? '', /^-CLUSTERDOWN .*older release/);
+  assert.match((await atUpgraded.ask('SUBSCRIBE', 'c')) ?? '', /^\*3/);
+  assert.doesNotMatch(cluster.lines(older).join('\n'), /frame/);
   atUpgraded.close();
 }
 

@@ -17,6 +17,11 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     replace: 'if (isLate || ',
     by: 'if (',
     why: 'it follows a message of the log that it precedes elsewhere',
+    // The batch must be overtaken by a chosen slot with a message, and by no other batch.
+    seenBy: {
+      file: 'src/pubsub/delivery-queue.test.ts',
+      name: 'a late batch is dropped only if a message of a later slot has been delivered',
+    },
   },
   {
     name: 'message passed on each time it comes',
@@ -38,5 +43,10 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     replace: 'this.tracking.invalidateAll();',
     by: '',
     why: 'no invalidation comes for the slots that the snapshot skips',
+    // A replica that needs a snapshot has mostly emptied the caches already, for being behind.
+    seenBy: {
+      file: 'src/resp/pushes.test.ts',
+      name: 'a snapshot of a peer empties caches and disconnects subscribers',
+    },
   },
 ];

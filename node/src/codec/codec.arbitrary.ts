@@ -5,6 +5,7 @@ import type { Configuration } from '../paxos/configuration.ts';
 import { type Entry, NOOP, type Value } from '../paxos/entry.ts';
 import { BundleWriter } from './command-batch.ts';
 import type { PeerMessage } from './message.ts';
+import { SUBSCRIPTION_KINDS } from './pubsub-message.ts';
 import type { LogRecord } from './wal-record.ts';
 
 const UINT48_MAX = 2 ** 48 - 1;
@@ -123,6 +124,14 @@ function kind<Kind extends PeerMessage['kind']>(name: Kind): fc.Arbitrary<Kind> 
   return fc.constant(name);
 }
 
+const channelText = fc.uint8Array().map((bytes) => Buffer.from(bytes).toString('latin1'));
+const messageBatch = {
+  ballot: someBallot,
+  process: uint48,
+  number: uint48,
+  messages: fc.array(record({ isSharded: fc.boolean(), channel: channelText, payload: channelText })),
+};
+
 export const someMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
   record({ kind: kind('preVote'), ballot: someBallot }),
   record({ kind: kind('campaignNow'), ballot: someBallot }),
@@ -196,4 +205,17 @@ export const someMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
     entries: fc.tuple(someSlot, someEntries).map(([first, entries]) => inSlotsFrom(first, entries)),
   }),
   record({ kind: kind('forward'), ballot: someBallot, firstOfBallot: uint48, bundle: someBundle }),
+  record({ kind: kind('publish'), ...messageBatch }),
+  record({ kind: kind('publishDeclined'), process: uint48, number: uint48 }),
+  record({ kind: kind('published'), slot: uint48, offset: uint48, ...messageBatch }),
+  record({ kind: kind('publishedAck'), ballot: someBallot, offset: uint48 }),
+  record({
+    kind: kind('subscriptions'),
+    number: uint48,
+    counts: fc.array(
+      record({ kind: fc.constantFrom(...SUBSCRIPTION_KINDS), name: channelText, count: uint32 }),
+    ),
+  }),
+  record({ kind: kind('subscriptionsAck'), number: uint48 }),
+  record({ kind: kind('invalidate'), client: uint48, keys: fc.array(channelText) }),
 );

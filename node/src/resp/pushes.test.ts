@@ -108,3 +108,22 @@ test('a full table invalidates the oldest key, and a closed connection leaves no
   await eventually('the store records no keys', () => !replica.store.effects.recordsKeys || undefined);
   assert.equal(replica.broker.tracking.keys, 0);
 });
+
+test('a snapshot of a peer empties caches and disconnects subscribers', async (t) => {
+  const replica = new StoreReplica();
+  const [client, subscriber] = await clientsOf(t, replica, 'client tracking on');
+  await subscriber.ask('subscribe c\r\n', `*${SUBSCRIBED}`);
+  replica.broker.attach(replica.store.emptyOne());
+  await client.expect('>2\r\n$10\r\ninvalidate\r\n_\r\n');
+  await subscriber.expectClosed();
+});
+
+test('a script that is undone publishes nothing and invalidates nothing', async (t) => {
+  const [client, writer] = await clientsOf(t, new StoreReplica(), 'client tracking on bcast\r\nsubscribe c');
+  const script = "redis.call('set', 'a', 1) redis.call('publish', 'c', 'm')";
+  writer.send(request('eval', `${script} while true do end`, '0'));
+  await writer.expectMatch(/^-.*\r\n$/);
+  await client.ask('ping\r\n', '+PONG\r\n');
+  await writer.ask(request('eval', script, '0'), '$-1\r\n');
+  await client.expect(`${invalidation('a')}>${request('message', 'c', 'm').slice(1)}`);
+});
