@@ -6,6 +6,7 @@ import { Corruption } from '../errors.ts';
 import { BALLOT_NONE } from '../paxos/ballot.ts';
 import { someMessage } from './codec.arbitrary.ts';
 import { decodeMessage, encodeMessage, type PeerMessage } from './message.ts';
+import { isPubSubMessage } from './pubsub-message.ts';
 import { encodeRecord, entryRecord } from './wal-record.ts';
 
 /** Without the encoded record that entries carry, and with bytes of one class. */
@@ -67,6 +68,8 @@ test('a truncated frame is refused, or has fewer whole entries, snapshot bytes o
       if (cut.kind === 'snapshotChunk' && message.kind === 'snapshotChunk') {
         return assert.ok(cut.bytes.length < message.bytes.length);
       }
+      if (isPubSubMessage(cut))
+        return assert.deepEqual(encodeMessage(cut), frame.subarray(0, at % frame.length));
       const sent = values(message);
       const received = values(cut);
       // Before a last field that may be left out it is a whole message, of an older version or without that field's say.

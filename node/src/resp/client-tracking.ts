@@ -2,6 +2,7 @@
 import type { Command } from '../kv/command.ts';
 import { keysOfCommand } from '../kv/command-keys.ts';
 import { commandByName } from '../kv/commands.ts';
+import type { Effect } from '../kv/effects.ts';
 import { ErrorReply } from '../kv/reply.ts';
 import type { Broker } from '../pubsub/broker.ts';
 import type { Cache } from '../pubsub/tracking-table.ts';
@@ -100,14 +101,21 @@ export class ClientTracking implements Cache, TrackingMode {
     if (outcome instanceof Failure) return;
     const { tracking, effects } = this.#broker;
     const keys =
-      RUNS_COMMANDS.test(name) && !(outcome instanceof ErrorReply)
-        ? effects.flatMap((effect) =>
-            effect.kind === 'command' ? keysRead(effect.command, effect.args) : [],
-          )
-        : named;
+      RUNS_COMMANDS.test(name) && !(outcome instanceof ErrorReply) ? keysReadWithin(effects) : named;
     if (tracking.isCutOff && keys.length > 0) this.invalidate(keys);
     else if (this.options.mode !== 'bcast') for (const key of keys) tracking.remember(this, key);
   }
+}
+
+/** A script that has read any key counts as having read all that it declares, too, as in Redis. */
+function keysReadWithin(effects: readonly Effect[]): string[] {
+  const executed = effects.filter((effect) => effect.kind === 'command');
+  const read = executed.flatMap(({ command, args }) => keysRead(command, args));
+  const scripts = read.length === 0 ? [] : executed.filter(({ command }) => RUNS_COMMANDS.test(command.name));
+  return [
+    ...read,
+    ...scripts.flatMap(({ command, args }) => keysOfCommand(command.name, args).map(({ key }) => key)),
+  ];
 }
 
 function keysRead(command: Command | undefined, args: readonly string[]): string[] {
