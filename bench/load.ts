@@ -1,3 +1,5 @@
+import { RATE_LIMITER, type RedisCommand, TYPE_READS, TYPE_WRITES } from './redis-commands.ts';
+
 /** What the clients do: one operation, over and over, by so many connections, so many in flight on each. */
 export interface Load {
   /** Also the key of its figures in the results. */
@@ -9,6 +11,8 @@ export interface Load {
   readonly valueBytes?: number;
   /** All requests go to one follower; if undefined, to the leader. */
   readonly at?: 'follower';
+  /** What is sent in the place of `SET` or `GET`. Systems that do not speak Redis's protocol skip such a load. */
+  readonly command?: RedisCommand;
   /** The name of a load of the same run that this one is compared with, at PaxosKV. */
   readonly comparedWith?: string;
 }
@@ -35,6 +39,18 @@ function withValues(size: string, valueBytes: number): Load {
   return { ...load('put', 50), name: `put_c50_${size}`, valueBytes };
 }
 
+/** The plain load of 50 clients, and one for each command that is compared with it. */
+function besidePlain(operation: Load['operation'], commands: readonly RedisCommand[]): readonly Load[] {
+  const plain = load(operation, 50);
+  const others = commands.map((command) => ({
+    ...plain,
+    name: `${command.name}_c50`,
+    command,
+    comparedWith: plain.name,
+  }));
+  return [plain, ...others];
+}
+
 /** What `--only` can name, besides single loads. */
 export const LOAD_GROUPS = {
   put: standardLoads('put'),
@@ -45,6 +61,8 @@ export const LOAD_GROUPS = {
     { ...load(operation, 5_000), comparedWith: `${operation}_c50` },
   ]),
   values: [withValues('16B', 16), withValues('4KiB', 4 * 1024), withValues('1MiB', 1024 * 1024)],
+  types: [...besidePlain('put', TYPE_WRITES), ...besidePlain('get', TYPE_READS)],
+  scripts: besidePlain('put', [RATE_LIMITER]),
   curve: CURVE_CLIENTS.map((clients) => load('put', clients)),
 } as const satisfies Readonly<Record<string, readonly Load[]>>;
 

@@ -46,6 +46,7 @@ export async function measure(
   const runs: Run[] = loads.flatMap((load) =>
     systems
       .filter(({ hasFollowers }) => hasFollowers || load.at !== 'follower')
+      .filter(({ name }) => name !== 'etcd' || load.command === undefined)
       .map((system) => ({ load, system, operations: 0, measurements: [], failed: false })),
   );
   const forEach = async (some: readonly Run[], work: (run: Run) => Promise<string>) => {
@@ -86,6 +87,14 @@ export async function measure(
 
 /** Answers with operations per second, roughly. */
 async function warmUp(system: System, load: Load, keys: number): Promise<number> {
+  if (load.command?.setup !== undefined) {
+    const { words, timesPerKey } = load.command.setup;
+    await system.run(
+      { ...load, pipeline: 16, command: { name: 'setup', words } },
+      Math.max(FIRST_OPERATIONS_MIN, timesPerKey * keys),
+      keys,
+    );
+  }
   const slots = load.clients * load.pipeline;
   const few = Math.max(FIRST_OPERATIONS_MIN, slots * FIRST_OPERATIONS_PER_SLOT);
   let operations = Math.max(slots, Math.min(few, FIRST_BYTES_MAX / (load.valueBytes ?? VALUE_BYTES)));

@@ -37,11 +37,15 @@ const GROUPS: Readonly<Record<Group, string>> = {
   follower: 'linearizable reads at a follower, 50 clients',
   connections: '5,000 connections beside 50',
   values: 'writes of 16 B, 4 KiB and 1 MiB, 50 clients',
+  types: 'HSET, LPUSH, SADD, ZADD and XADD beside SET; HGET, LRANGE and ZRANGE beside GET',
+  scripts: 'EVALSHA of a rate limiter with five calls',
   curve: 'writes of 1 to 1,000 clients: latency against throughput, as an SVG (5 minutes)',
   restart: 'all servers restart: time until a write is acknowledged',
   failover: 'the leader is killed: time until a write is acknowledged',
 };
 const DEFAULT_ONLY = 'put,get,follower';
+/** Options that stand for a value of `--only`. */
+const SHORTCUTS = { quick: QUICK_LOADS.map(({ name }) => name), types: ['types'] };
 
 const ABOUT = `Measures PaxosKV beside etcd and redis-server: npm run bench -- [options]
 It takes seven minutes. --only chooses what to measure, by names of loads such as put_c50 or by these groups:
@@ -52,6 +56,7 @@ ${Object.entries(GROUPS)
 
 const SPECS: readonly OptionSpec[] = [
   { name: 'quick', help: 'only put_c50 and get_c50, in under a minute' },
+  { name: 'types', help: 'the same as --only types' },
   { name: 'only', value: 'LIST', help: 'what to measure, separated by commas', fallback: DEFAULT_ONLY },
   {
     name: 'rounds',
@@ -81,8 +86,10 @@ export function parseBenchOptions(
   if (answer !== undefined) return answer;
   const quick = line.has('quick');
   const only = line.text('only') ?? '';
-  if (quick && line.has('only')) throw new InvalidInput('--only', only, 'must not stand beside --quick');
-  const names = quick ? QUICK_LOADS.map(({ name }) => name) : only.split(',');
+  const shortcuts = Object.entries(SHORTCUTS).filter(([name]) => line.has(name));
+  if (shortcuts[0] !== undefined && line.has('only'))
+    throw new InvalidInput('--only', only, `must not stand beside --${shortcuts[0][0]}`);
+  const names = shortcuts.length === 0 ? only.split(',') : shortcuts.flatMap(([, chosen]) => chosen);
   return Object.freeze({
     loads: loadsOf(names),
     outages: OUTAGES.filter((outage) => names.includes(outage)),

@@ -13,7 +13,6 @@ export async function runRedisBenchmark(
 ): Promise<LoadResult> {
   const values = {
     '-p': port,
-    '-t': load.operation === 'put' ? 'set' : 'get',
     '-d': load.valueBytes ?? VALUE_BYTES,
     '-r': keys,
     '-n': operations,
@@ -21,8 +20,12 @@ export async function runRedisBenchmark(
     '-P': load.pipeline,
     '--precision': 3,
   };
+  const command = load.command?.words('x'.repeat(VALUE_BYTES)) ?? [
+    '-t',
+    load.operation === 'put' ? 'set' : 'get',
+  ];
   return parseRedisBenchmark(
-    await runTool(REDIS_BENCHMARK, ['--csv', ...Object.entries(values).flat().map(String)]),
+    await runTool(REDIS_BENCHMARK, ['--csv', ...Object.entries(values).flat().map(String), ...command]),
   );
 }
 
@@ -31,7 +34,7 @@ export function parseRedisBenchmark(output: string): LoadResult {
   const rows = output
     .split('\n')
     .filter((line) => line.startsWith('"'))
-    .map((line) => line.split(',').map((cell) => cell.replaceAll('"', '')));
+    .map((line) => line.split('","').map((cell) => cell.replaceAll('"', '')));
   const [names, values] = rows;
   const value = (name: string): number => {
     const number = Number(values?.[names?.indexOf(name) ?? -1]);
