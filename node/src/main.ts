@@ -1,6 +1,7 @@
 /** The program that runs one replica: it parses the options and connects the parts. */
 import { randomBytes, randomInt } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
+import { setFlagsFromString } from 'node:v8';
 import { openCredentials } from './credentials.ts';
 import { RecentEvents } from './admin/console/recent-events.ts';
 import { AdminServer } from './admin/server.ts';
@@ -56,6 +57,10 @@ const EXIT_TRY_AGAIN = 1;
 const EXIT_USAGE = 2;
 /** The replica has left its cluster for good: a restart does not help, either. */
 const EXIT_RETIRED = { removed: 4, forgot: 5, superseded: 5, outdated: 6 } as const;
+
+// V8 counts new buffers as growth of its heap, which is small here, and would collect all of it for each few megabytes of log. This is the
+// growth between two collections that it allows a busy heap by itself.
+setFlagsFromString('--heap-growing-percent=300');
 
 const options = optionsOrExit(() => parseOptions(process.argv.slice(2), process));
 const logger = processLogger(options.log);

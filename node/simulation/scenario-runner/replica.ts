@@ -73,7 +73,6 @@ export class ScenarioReplica {
   step(event: Event, arrives: (to: ReplicaId) => boolean): RecentEvent {
     const chosenBefore = this.core.chosen;
     const step = this.core.step(event);
-    this.core.applied(this.core.chosen);
     this.#unwritten.push(...step.writes);
     this.#held.push(...step.messagesAfterSync);
     this.#waitingReads.push(...step.reads);

@@ -106,6 +106,11 @@ export class Leader {
     return this.#last;
   }
 
+  /** See `ReplicationStream.doneThrough`. */
+  get streamedThrough(): Slot {
+    return this.#stream.doneThrough;
+  }
+
   get barrierChosen(): boolean {
     return this.#barrier > 0 && this.#acceptor.chosen >= this.#barrier;
   }

@@ -177,7 +177,7 @@ export class Paxos {
 
   /** Everything up to `slot` is applied: the window may forget it. */
   applied(slot: Slot): void {
-    this.#acceptor.window.trim(slot);
+    this.#acceptor.window.trim(slot, this.leadership?.streamedThrough ?? slot);
   }
 
   #passTime(nowMs: number, out: StepBuilder): void {

@@ -47,6 +47,13 @@ export class ReplicationStream {
     return Math.max(this.#first, this.#acceptor.window.first);
   }
 
+  /** No member needs the slots up to here again. A reply to a heartbeat may tell an older mark than the vote before it, hence the margin. */
+  get doneThrough(): Slot {
+    let lowest = this.#acceptor.chosen;
+    for (const { reported } of this.#progress.values()) lowest = Math.min(lowest, reported);
+    return lowest - UNANSWERED_SLOTS_MAX;
+  }
+
   get progress(): ReadonlyMap<ReplicaId, Progress> {
     return this.#progress;
   }

@@ -69,3 +69,13 @@ test('trim() goes over holes', () => {
   assert.equal(window.bytes, 16 * MEGABYTE.length);
   assert.equal([...window.from(1)].length, 16);
 });
+
+test('trim() forgets within the budget what no member needs, as far as it is applied', () => {
+  const window = new Window(0);
+  for (let slot = 1; slot <= 10; slot += 1)
+    window.put({ slot, ballot: { round: 1, replica: 1 }, value: { kind: 'noop' } });
+  window.trim(8, 3);
+  assert.equal(window.first, 4);
+  window.trim(8, 10);
+  assert.equal(window.first, 9);
+});

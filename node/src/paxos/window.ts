@@ -1,6 +1,7 @@
 /**
  * The part of the log that is held in memory: every accepted entry above the applied mark, and below
- * it as many as a budget allows, so that a follower that lags a little is served without the disk.
+ * it those that a follower still lacks, as far as a budget allows: one that lags a little is served without the disk. Entries that
+ * stay longer than they must outlive the young generation of V8's heap, and then each few megabytes of log cost a full collection.
  */
 import assert from 'node:assert/strict';
 import type { Slot } from './ballot.ts';
@@ -70,11 +71,13 @@ export class Window {
     this.#last = Math.max(this.#last, slot);
   }
 
-  /** Forgets the oldest entries over the budget, never one above `applied`. */
-  trim(applied: Slot): void {
+  /** Forgets the entries up to `unneeded` and the oldest over the budget, never one above `applied`. */
+  trim(applied: Slot, unneeded: Slot = 0): void {
     while (
       this.#first <= applied &&
-      (this.#bytes > this.#retainedBytes || this.#entries.size > RETAINED_ENTRIES_MAX)
+      (this.#first <= unneeded ||
+        this.#bytes > this.#retainedBytes ||
+        this.#entries.size > RETAINED_ENTRIES_MAX)
     ) {
       this.#dropFirst();
     }
