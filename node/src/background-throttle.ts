@@ -1,5 +1,5 @@
 /**
- * Throttles replay and catch-up while other programs need the processors: another replica on the same machine, or a client. After
+ * Throttles snapshots and catch-up while other programs need the processors: another replica on the same machine, or a client. After
  * each piece of work it asks the kernel how many threads want to run. If there are more than processors, it pauses. Otherwise the work
  * continues at full speed.
  */

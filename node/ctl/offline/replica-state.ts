@@ -34,9 +34,8 @@ export class ReplicaState {
       const { header, store } = await toPromise<RestoredSnapshot>((done) =>
         restoreSnapshot(
           this.applier.store.emptyOne(),
-          (offset, target, then) => file.readInto(offset, target, then),
           // A nested call would grow the stack.
-          (resume) => void setImmediate(resume),
+          (offset, target, then) => void setImmediate(() => file.readInto(offset, target, then)),
           done,
         ),
       );

@@ -67,13 +67,13 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
       const pendingWrites = new PendingWrites(options.incarnation);
       const applier = new Applier(options.incarnation, (first) => pendingWrites.take(first), options);
       const { log, recovered } = opened;
-      restore(snapshots, recovered, applier, options.rest, (restoreError, active) => {
+      restore(snapshots, recovered, applier, (restoreError, active) => {
         if (restoreError !== undefined) return fail(done, restoreError);
         // Before the replay, so that watches also get the changes that the log has kept, and continue after a
         // restart.
         options.storeListener?.attach(applier.store);
         const configurations = new ConfigurationHistory(active);
-        const replay = new Replay(log, applier, configurations, options.rest);
+        const replay = new Replay(log, applier, configurations);
         replay.run(recovered, (replayError) => {
           if (replayError !== undefined) return fail(done, replayError);
           countStart(log, recovered, configurations.version, (identity) => {
@@ -135,14 +135,13 @@ function restore(
   snapshots: Snapshots,
   recovered: Recovered,
   applier: Applier,
-  rest: (resume: () => void) => void,
   done: Done<readonly ActiveConfiguration[]>,
 ): void {
   const slot = snapshots.newest?.slot;
   if (slot === undefined) return done(undefined, []);
   const readInto: Parameters<typeof restoreSnapshot>[1] = (offset, target, then) =>
     snapshots.readInto(slot, offset, target, then);
-  restoreSnapshot(applier.store.emptyOne(), readInto, rest, (error, restored) => {
+  restoreSnapshot(applier.store.emptyOne(), readInto, (error, restored) => {
     if (error !== undefined) return done(damaged(slot, error), []);
     const { header, store } = restored;
     if (header.applier.applied !== slot || header.cluster !== (recovered.cluster ?? header.cluster)) {
@@ -166,20 +165,13 @@ class Replay {
   readonly #log: WriteAheadLog;
   readonly #applier: Applier;
   readonly #configurations: ConfigurationHistory;
-  readonly #rest: (resume: () => void) => void;
   /** Of the entries replayed. */
   bytes = 0;
 
-  constructor(
-    log: WriteAheadLog,
-    applier: Applier,
-    configurations: ConfigurationHistory,
-    rest: (resume: () => void) => void,
-  ) {
+  constructor(log: WriteAheadLog, applier: Applier, configurations: ConfigurationHistory) {
     this.#log = log;
     this.#applier = applier;
     this.#configurations = configurations;
-    this.#rest = rest;
   }
 
   /** First what the log says is chosen, then what it proves. */
@@ -201,7 +193,7 @@ class Replay {
         if (value.kind === 'configuration') this.#configurations.learn(entry.slot, value.configuration);
       }
       this.#configurations.forgetThrough(this.#applier.applied - this.#configurations.alpha);
-      this.#rest(() => this.#through(slot, done));
+      this.#through(slot, done);
     });
   }
 }

@@ -15,8 +15,8 @@ export const SNAPSHOT_MARGIN_BYTES = 2 * 1024 * 1024;
 /** What is written to a snapshot at a time: about a millisecond of work. */
 export const SNAPSHOT_WRITE_BYTES = 256 * 1024;
 
-/** What is read from a snapshot at a time while its state is built: one or two of its chunks, a millisecond or two. */
-export const RESTORE_BYTES = 128 * 1024;
+/** What a start reads from its snapshot at a time. It serves no clients yet, and each read is a trip through the thread pool. */
+export const RESTORE_BYTES = 1024 * 1024;
 
 /** One piece of a snapshot on its way to a peer: 5 ms of a disk's and a link's time, and 3 ms until it is part of the new state. */
 export const SNAPSHOT_PIECE_BYTES = 512 * 1024;

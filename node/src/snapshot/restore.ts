@@ -61,7 +61,6 @@ function damageIn(work: () => void): Corruption | undefined {
 export function restoreSnapshot(
   store: Store,
   readInto: (offset: number, target: Uint8Array, done: Done<number>) => void,
-  rest: (resume: () => void) => void,
   done: Done<RestoredSnapshot>,
 ): void {
   const restore = new SnapshotRestore(store);
@@ -72,7 +71,7 @@ export function restoreSnapshot(
       const isLast = bytes < target.length;
       const damage = restore.add(target.subarray(0, bytes)) ?? (isLast ? restore.finish() : undefined);
       if (damage !== undefined) return done(damage, undefined as never);
-      if (!isLast) return rest(readOn);
+      if (!isLast) return readOn();
       done(undefined, { header: restore.header as SnapshotHeader, store });
     });
   };
