@@ -174,3 +174,17 @@ test('what has been sealed stays as it is while the writer goes on, also beyond 
   while (reader.nextCommand()) commands += 1;
   assert.deepEqual([commands, reader.args], [30, [large]]);
 });
+
+test('looking ahead finds the short first arguments of a bundle, and leaves its commands to be read', () => {
+  const writer = new BundleWriter(1);
+  writer.add(2, ['a', 'value']);
+  writer.add(3, []);
+  writer.add(300, ['b']);
+  writer.add(2, ['c'.repeat(1_000), 'value']);
+  const header = { tag: { round: 1, replica: 1 }, stampMs: 1, number: 1, expire: false };
+  const reader = new BatchReader(encodeBatch(header, [writer.seal(1)]));
+  reader.nextBundle();
+  assert.deepEqual(reader.likelyKeys(), ['a', 'b']);
+  reader.nextCommand();
+  assert.deepEqual(reader.args, ['a', 'value']);
+});

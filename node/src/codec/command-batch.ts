@@ -27,6 +27,8 @@ const INITIAL_BYTES = 64 * 1024;
 const LONG_CODE = 0;
 const LONG_CODE_BYTES = 3;
 const ONE_BYTE_CODES = 256;
+/** To copy a longer key once more costs what looking ahead saves. */
+const LIKELY_KEY_BYTES_MAX = 128;
 
 export interface BatchHeader {
   readonly tag: Ballot;
@@ -223,6 +225,26 @@ export class BatchReader {
     }
     this.args = args;
     return true;
+  }
+
+  /** Looks ahead through the rest of the bundle: the first argument of each command, where it is short. As a rule that is its key. */
+  likelyKeys(): string[] {
+    const source = this.#source;
+    const keys: string[] = [];
+    let offset = this.#offset;
+    while (offset < this.#bundleEnd) {
+      offset += codeBytesAt(source, offset) + 4;
+      const count = readUint32(source, offset - 4);
+      for (let index = 0; index < count; index += 1) {
+        const start = offset + 4;
+        offset = start + readUint32(source, offset);
+        // `nextCommand` reports it.
+        if (offset > this.#bundleEnd) return keys;
+        if (index === 0 && offset - start <= LIKELY_KEY_BYTES_MAX)
+          keys.push(source.latin1Slice(start, offset));
+      }
+    }
+    return keys;
   }
 
   #requireBytes(bytes: number, end: number): void {

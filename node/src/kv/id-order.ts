@@ -187,6 +187,8 @@ export class IdOrder<Place extends string | number> {
   #indexAt(place: Place): number {
     let low = 0;
     let high = this.#starts.length;
+    // New records come last by creation, and those of a snapshot by key.
+    if (high > 0 && (this.#starts[high - 1] as Place) <= place) return high - 1;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((this.#starts[middle] as Place) <= place) low = middle + 1;

@@ -12,6 +12,8 @@ const FULL = 3 / 4;
 const SPARSE = 1 / 16;
 /** Entries that one change takes over: the old table is empty long before the new one is full. */
 const MOVED_PER_CHANGE = 40;
+/** The number comes from a file, which may turn out to be wrong. Beyond this one the table grows as the keys come. */
+const RESERVED_KEYS_MAX = 50_000_000;
 
 /** An entry is a hash and an id, counted from 1. */
 const EMPTY = 0;
@@ -28,6 +30,9 @@ export class KeyIndex {
   #before: Int32Array | undefined;
   #moved = 0;
   #size = 0;
+  /** A command asks for one key several times. */
+  #hashedKey: string | undefined;
+  #hash = 0;
 
   constructor(heap: RecordHeap, seed: number) {
     this.#heap = heap;
@@ -39,7 +44,24 @@ export class KeyIndex {
   }
 
   hash(key: string): number {
-    return seededHash(key, this.#seed);
+    if (key !== this.#hashedKey) {
+      this.#hashedKey = key;
+      this.#hash = seededHash(key, this.#seed);
+    }
+    return this.#hash;
+  }
+
+  /** Makes room in an empty index for so many keys, which are about to come. */
+  reserve(keys: number): void {
+    this.#entries = entriesFor(Math.min(keys, RESERVED_KEYS_MAX) / FULL);
+  }
+
+  /** The id that stands where the search for a hash begins, or just behind; negative for none. Without a branch: see `Records.prefetch`. */
+  guess(hash: number): number {
+    const entries = this.#entries;
+    const mask = entries.length - 1;
+    const at = (hash << 1) & mask;
+    return (entries[((at + 2 * Number(entries[at] !== hash)) & mask) + 1] as number) - 1;
   }
 
   /** −1 when there is none. `hash` is that of the key. */
@@ -104,11 +126,9 @@ export class KeyIndex {
   #replace(): void {
     // A table is full again only after as many changes as it has places: what was before is empty by then.
     while (this.#before !== undefined) this.#moveSome();
-    let places = ENTRIES_MIN;
-    while (places < this.#size * 2) places *= 2;
     this.#before = this.#entries;
     this.#moved = 0;
-    this.#entries = new Int32Array(places * 2);
+    this.#entries = entriesFor(this.#size * 2);
     this.#used = 0;
   }
 
@@ -124,6 +144,12 @@ export class KeyIndex {
     }
     if (this.#moved === before.length) this.#before = undefined;
   }
+}
+
+function entriesFor(placesMin: number): Int32Array<ArrayBuffer> {
+  let places = ENTRIES_MIN;
+  while (places < placesMin) places *= 2;
+  return new Int32Array(places * 2);
 }
 
 /**

@@ -58,6 +58,10 @@ const MOVED_PER_CHANGE = 8;
 /** But no more than half a mebibyte: some tenths of a millisecond. Longer values have slabs of their own, and leave no gaps. */
 const MOVED_UNITS_MAX = 65_536;
 
+const CACHE_LINE_WORDS = 16;
+/** A header, a key and a short value. The processor reads ahead in longer ones by itself. */
+const PREFETCHED_WORDS = 6 * CACHE_LINE_WORDS;
+
 const PLACES_SHIFT = 11;
 const PLACES = 1 << PLACES_SHIFT;
 const NONE = -1;
@@ -178,6 +182,20 @@ export class RecordHeap {
       numbers[unit + EXPIRES_AT] as number,
       numbers[unit + CREATE_SEQUENCE] as number,
     );
+  }
+
+  /** Reads the places of records, then their first bytes: see `Records.prefetch`. Negative ids are skipped. */
+  prefetch(ids: readonly number[]): void {
+    let read = 0;
+    for (const id of ids) if (id >= 0) read ^= this.#slabNumberOf(id);
+    for (const id of ids) {
+      if (id < 0) continue;
+      const { words } = this.#slabOf(id);
+      const end = Math.min(words.length, this.#unit * 2 + PREFETCHED_WORDS);
+      for (let word = this.#unit * 2; word < end; word += CACHE_LINE_WORDS) read ^= words[word] as number;
+    }
+    // The compiler leaves out reads whose result goes nowhere.
+    this.#unit = read;
   }
 
   keyOf(id: number): string {

@@ -87,6 +87,21 @@ export class Records {
     return id < 0 ? undefined : this.heap.read(id, key);
   }
 
+  /**
+   * Brings the records of these keys into the processor's cache. To find a key among millions misses the cache three times, each miss
+   * waiting for the one before. Here each step is taken for all keys in a short loop, so the processor waits for many misses at once.
+   */
+  prefetch(keys: readonly string[]): void {
+    const ids = keys.map((key) => this.#index.hash(key));
+    for (let at = 0; at < ids.length; at += 1) ids[at] = this.#index.guess(ids[at] as number);
+    this.heap.prefetch(ids);
+  }
+
+  /** See `KeyIndex.reserve`. */
+  reserve(keys: number): void {
+    this.#index.reserve(keys);
+  }
+
   /** The key and the creation sequence must be new; in the order of keys it is the fastest. */
   add(image: RecordImage): void {
     const { key, type, value, createRevision, modifyRevision, version, expiresAtMs, createSequence } = image;

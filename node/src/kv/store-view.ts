@@ -92,7 +92,7 @@ export class StoreView {
     }
     const { heap } = this.#records;
     const copies = this.#copiesOf(id);
-    const copy = copies.get(id);
+    const copy = heap.modifyRevisionOf(id) > this.header.revision ? copies.get(id) : undefined;
     const image = imageOf(heap.read(copy ?? id));
     assert(
       image.modifyRevision <= this.header.revision,

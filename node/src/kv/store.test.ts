@@ -272,3 +272,15 @@ test('reads do not change the digest', () => {
   run(store, 'SCAN', '0');
   assert.equal(store.digest, before);
 });
+
+test('prefetching present, deleted and unknown keys changes no value while the index grows', () => {
+  const store = new Store();
+  const keys = Array.from({ length: 300 }, (_, index) => `key ${index}`);
+  for (const [index, key] of keys.entries()) {
+    store.put(key, key, 0);
+    const record = store.find(key);
+    if (index % 3 === 0 && record !== undefined) store.remove(record);
+    store.prefetch(keys);
+    assert.equal(store.valueOf(key), index % 3 === 0 ? null : key);
+  }
+});

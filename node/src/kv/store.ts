@@ -59,6 +59,9 @@ import { type WaitImage, type WaitPlan, Waits } from './waits.ts';
 
 /** To delete a field of a large hash with its deadline takes as long as to delete so many keys. */
 const KEYS_PER_FIELD = 3;
+/** Fewer keys stay in the processor's cache, and fewer commands have no misses to wait for together. */
+const PREFETCH_KEYS_MIN = 20_000;
+const PREFETCH_COMMANDS_MIN = 4;
 
 export class Store {
   /** For statistics; no part of the state. */
@@ -247,6 +250,15 @@ export class Store {
     this.#digest.mixReply(reply);
     this.#digest.mix(this.#revision);
     return reply;
+  }
+
+  gainsByPrefetch(commands: number): boolean {
+    return commands >= PREFETCH_COMMANDS_MIN && this.size >= PREFETCH_KEYS_MIN;
+  }
+
+  /** Commands about these keys are next: see `Records.prefetch`. */
+  prefetch(keys: readonly string[]): void {
+    this.#records.prefetch(keys);
   }
 
   /** Gives back some of what was kept for views and readers that are closed; false when there is none. */
@@ -694,6 +706,7 @@ export class Store {
   /** The store must be new. It is not to be used for anything else before `endRestore`. */
   beginRestore(header: StoreHeader): void {
     assert(this.#revision === 0 && this.size === 0, 'restore-into-new: only a new store is restored');
+    this.#records.reserve(header.keys);
     this.#revision = header.revision;
     this.#createSequence = header.createSequence;
     // Pages that are made now are no newer than the snapshot: the next view may come to them.

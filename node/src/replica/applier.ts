@@ -195,6 +195,7 @@ export class Applier {
     const pending = batch.process === this.#incarnation ? this.#takePending(batch.firstRequest) : undefined;
     const context = this.#context;
     context.nowMs = this.#stampMs;
+    if (this.#store.gainsByPrefetch(batch.requests)) this.#store.prefetch(batch.likelyKeys());
     let index = 0;
     while (batch.nextCommand()) {
       // A read in the log keeps its place behind the writes of its connection. Only the replica that was asked

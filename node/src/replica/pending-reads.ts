@@ -7,7 +7,13 @@ import { commandByCode } from '../kv/commands.ts';
 import type { Store } from '../kv/store.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import type { ReadReady } from '../paxos/message.ts';
-import { PENDING_READS_BYTES_MAX, PENDING_READS_MAX, LONG_READ_MS_MAX, REST_TURNS } from './limits.ts';
+import {
+  PENDING_READS_BYTES_MAX,
+  PENDING_READS_MAX,
+  LONG_READ_MS_MAX,
+  READ_WORK_MAX,
+  REST_TURNS,
+} from './limits.ts';
 import { Failure, handOver, type Outcome, type ReplySink } from './replica-api.ts';
 import { PausedRead } from '../kv/paused-command.ts';
 
@@ -120,7 +126,7 @@ export class PendingReads {
    * True when more could run at once: to be called again in another turn.
    */
   run(applied: Slot, store: Store, context: Context, workEnd = Number.POSITIVE_INFINITY): boolean {
-    if (this.#ready.length > 0) this.#release(applied);
+    if (this.#ready.length > 0) this.#release(applied, store);
     let next = 0;
     for (; next < this.#running.length && store.work <= workEnd; next += 1) {
       this.#runOne(this.#running[next] as Read, store, context);
@@ -130,12 +136,16 @@ export class PendingReads {
     return this.#running.length > 0 || this.#long.length > 0;
   }
 
-  #release(applied: Slot): void {
+  #release(applied: Slot, store: Store): void {
     const waiting: ReadBatch[] = [];
     for (const batch of this.#ready) {
-      if (batch.index > applied) waiting.push(batch);
-      else if (this.#running.length === 0) this.#running = [...batch.reads];
-      else for (const read of batch.reads) this.#running.push(read);
+      if (batch.index > applied) {
+        waiting.push(batch);
+        continue;
+      }
+      for (const read of batch.reads) this.#running.push(read);
+      if (store.gainsByPrefetch(batch.reads.length))
+        store.prefetch(batch.reads.slice(0, READ_WORK_MAX).map(({ args }) => args[0] ?? ''));
     }
     this.#ready = waiting;
   }

@@ -71,6 +71,7 @@ export class RequestParser {
   #missing = 0;
   /** True until the name of the present request is known. */
   #nameMissing = false;
+  #lastName = '';
   /** Length of the bulk string that comes next; -1 when its header comes first. */
   #bulkLength = -1;
   /** Bytes still to come of a bulk string that is skipped. */
@@ -154,18 +155,28 @@ export class RequestParser {
       const length = this.#bulkLength;
       if (start + length + 2 > chunk.length) return this.#collectParts();
       // Redis does not look at the two bytes behind a bulk either: its length is what counts.
-      const text = chunk.latin1Slice(start, start + length);
       if (this.#nameMissing) {
-        this.name = text;
+        this.name = this.#nameAt(start, length);
         this.#nameMissing = false;
       } else {
-        this.args.push(text);
+        this.args.push(chunk.latin1Slice(start, start + length));
       }
       this.#at = start + length + 2;
       this.#bulkLength = -1;
       this.#missing -= 1;
     }
     return 'request';
+  }
+
+  /** Clients repeat commands. The same string again costs no allocation, and the command table does not have to hash it. */
+  #nameAt(start: number, length: number): string {
+    const last = this.#lastName;
+    let same = 0;
+    while (same < last.length && this.#chunk[start + same] === last.charCodeAt(same)) same += 1;
+    if (same === length && same === last.length) return last;
+    const name = this.#chunk.latin1Slice(start, start + length);
+    if (length <= NAME_BYTES_MAX) this.#lastName = name;
+    return name;
   }
 
   /** Skips the rest of a request that is over a limit, except its name. */
