@@ -82,6 +82,8 @@ auth:
   enabled: true
   # -- A Secret in the same namespace with the key "password": one password per line, at most two. By default, the operator creates <name>-auth with a random password.
   secretName: null
+# -- Users with their own passwords and permissions. A user that leaves this list is deleted, with its generated Secret.
+users: null
 # -- Makes all ports accept only TLS. An existing cluster cannot add or remove it. With secretName, certManager, clientAuthoritySecretName.
 tls: null
 # Additions to the pods. A change restarts them one at a time.

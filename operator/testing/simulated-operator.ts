@@ -10,7 +10,7 @@ import {
   type ReconcileResult,
 } from '../src/controller/reconcile.ts';
 import type { Action, Decision, PlannedEvent } from '../src/plan/decision.ts';
-import type { Observed, ReplicaReport } from '../src/plan/observed.ts';
+import type { Observed, ReplicaReport, RecordedStatus } from '../src/plan/observed.ts';
 import { quorumOf } from '../src/plan/cluster-view.ts';
 import { ModelRefusal } from './membership-model.ts';
 import { administer } from './model-admin.ts';
@@ -158,6 +158,10 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
   }
 
   // --- ClusterWriter ------------------------------------------------------------------------------------
+
+  applyUsers(status: RecordedStatus): Promise<RecordedStatus> {
+    return Promise.resolve(status);
+  }
 
   applyObjects({ podCount, orders }: Decision & { readonly podCount: number }): Promise<readonly never[]> {
     const world = this.#world;

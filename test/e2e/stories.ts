@@ -22,6 +22,7 @@ export const STORIES: readonly Story[] = [
   { name: 'deleted', labels: [] },
   { name: 'drained', labels: [] },
   { name: 'encrypted', labels: [] },
+  { name: 'users', labels: [] },
   { name: 'operator-takeover', labels: [] },
   { name: 'operator-uninstalled', labels: [] },
   { name: 'operator-upgraded', labels: [] },

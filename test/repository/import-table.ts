@@ -25,7 +25,14 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
 
   // Who may speak, and over which channel.
-  'node/src/auth': ['node/src/errors.ts', 'node/src/file-reloader.ts', 'node/src/small-files.ts', 'node:'],
+  'node/src/auth': [
+    'node/src/kv/',
+    'node/src/replica/replica-api.ts',
+    'node/src/errors.ts',
+    'node/src/file-reloader.ts',
+    'node/src/small-files.ts',
+    'node:',
+  ],
   'node/src/tls': ['node/src/errors.ts', 'node/src/file-reloader.ts', 'node/src/small-files.ts', 'node:'],
 
   // The world below: files and links.
@@ -113,7 +120,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/paxos/ballot.ts',
     'node/src/errors.ts',
     'type node/src/events/',
-    'type node/src/auth/',
+    'node/src/auth/',
     'type node/src/tls/',
     'node:',
   ],
@@ -126,7 +133,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/paxos/ballot.ts',
     'node/src/errors.ts',
     'type node/src/events/',
-    'type node/src/auth/',
+    'node/src/auth/',
     'type node/src/tls/',
     'express',
     'ws',
@@ -149,7 +156,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/snapshot/backup.ts',
     // The admin port speaks HTTP, too.
     'node/src/http/',
-    'type node/src/auth/',
+    'node/src/auth/',
     'type node/src/tls/',
     'express',
     'node:',

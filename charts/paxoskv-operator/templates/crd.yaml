@@ -1877,6 +1877,43 @@ spec:
                       fieldPath: .secretName
                   default:
                     enabled: true
+                users:
+                  description: Users with their own passwords and permissions. A user that leaves this list is deleted, with its generated Secret.
+                  type: array
+                  maxItems: 64
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    description: One user.
+                    type: object
+                    required:
+                      - name
+                      - rules
+                    properties:
+                      name:
+                        description: The name that clients give with AUTH.
+                        type: string
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            message: must consist of lower-case letters, digits and dashes between them
+                          - rule: self != 'default'
+                            message: must not be default, which is the user of spec.auth
+                      rules:
+                        description: 'What the user may do, as in ACL SETUSER: for example "~orders:* +@all -@dangerous".'
+                        type: string
+                        maxLength: 4096
+                        x-kubernetes-validations:
+                          - rule: '!self.matches(r''(^|\s)([<>#!]|nopass)'')'
+                            message: 'must say nothing about passwords: they are in the Secret of the user'
+                      secretName:
+                        description: 'A Secret in the same namespace with the key "password": one password per line. By default, the operator creates <name>-user-<user> with a random password.'
+                        type: string
+                        maxLength: 253
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                            message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
                 tls:
                   description: Makes all ports accept only TLS. An existing cluster cannot add or remove it.
                   type: object
@@ -2016,6 +2053,9 @@ spec:
                 - rule: '!has(self.engine.dataQuota) || !isQuantity(self.engine.dataQuota) || !isQuantity(self.storage.size) || quantity(self.engine.dataQuota).add(quantity(self.engine.dataQuota)).add(quantity(self.engine.dataQuota)).compareTo(quantity(self.storage.size)) <= 0'
                   message: 'must be at most a third of storage.size, since a volume holds the log and up to two snapshots: lower the quota or enlarge the volume'
                   fieldPath: .engine.dataQuota
+                - rule: self.auth.enabled || !has(self.users) || size(self.users) == 0
+                  message: 'must be empty while auth is not enabled, since everybody may do everything then: set auth.enabled to true'
+                  fieldPath: .users
                 - rule: has(self.tls) == has(oldSelf.tls)
                   message: 'must not be added or removed, since replicas with and without TLS cannot connect to each other: restore a backup into a new PaxosCluster'
                   fieldPath: .tls
@@ -2263,6 +2303,36 @@ spec:
                       ready:
                         description: Whether its pod is ready.
                         type: boolean
+                users:
+                  description: The users that the operator manages.
+                  type: array
+                  maxItems: 128
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    description: One user.
+                    type: object
+                    required:
+                      - name
+                      - secretName
+                      - ready
+                    properties:
+                      name:
+                        description: Its name.
+                        type: string
+                        maxLength: 63
+                      secretName:
+                        description: The Secret with its password.
+                        type: string
+                        maxLength: 253
+                      ready:
+                        description: Whether the cluster has its rules and its password.
+                        type: boolean
+                      message:
+                        description: Why it is not ready.
+                        type: string
+                        maxLength: 1024
                 binding:
                   description: The Secret with everything that a client needs to connect (servicebinding.io).
                   type: object

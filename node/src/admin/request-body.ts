@@ -1,5 +1,6 @@
 /** What operators send: JSON records, each field checked by name. */
 import { InvalidInput } from '../errors.ts';
+import { DEFAULT_USER, USERS_MAX } from '../kv/acl/users.ts';
 import { isLevel, type Level, LEVELS } from '../logging/level.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Addresses, Member } from '../paxos/configuration.ts';
@@ -61,6 +62,34 @@ export function parseBootstrapRequest(body: Uint8Array): BootstrapRequest {
     replica: replica === undefined || replica === null ? undefined : parseReplica(replica, 'replica'),
     members: members === undefined ? [] : parseInitialMembers(members),
   };
+}
+
+/** `{"users": [{"name": "shop", "rules": "on ~shop:* +@all"}]}`: the rules by name. */
+export function parseUsers(body: Uint8Array): Map<string, string> {
+  const { users } = parseRecord(body, ['users']);
+  // Errors quote no rules, which may hold passwords.
+  if (!Array.isArray(users) || users.length > USERS_MAX)
+    throw new InvalidInput('users', typeof users, `must be a list of at most ${USERS_MAX} records`);
+  const byName = new Map<string, string>();
+  for (const [index, user] of users.entries()) {
+    const field = `users[${index}]`;
+    const { name, rules } = recordOf(user, field, ['name', 'rules']);
+    if (
+      typeof name !== 'string' ||
+      !/^[!-~]{1,256}$/.test(name) ||
+      name === DEFAULT_USER ||
+      byName.has(name)
+    ) {
+      throw new InvalidInput(
+        `${field}.name`,
+        name,
+        'must be 1 to 256 characters of ASCII without spaces, neither default nor the name of another',
+      );
+    }
+    if (typeof rules !== 'string') throw new InvalidInput(`${field}.rules`, typeof rules, 'must be a string');
+    byName.set(name, rules);
+  }
+  return byName;
 }
 
 /** As it stands in paths and fields: twelve hexadecimal digits. */

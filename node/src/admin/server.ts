@@ -25,6 +25,7 @@ import { addLogRoute, type ReadableLog } from './log-route.ts';
 import { addSnapshotRoute, type SnapshotTaking } from './snapshot-route.ts';
 import { addMemberRoutes } from './member-routes.ts';
 import { statusRecord } from './status.ts';
+import { addUsersRoute } from './users-route.ts';
 
 export interface AdminServerOptions {
   readonly replica: Pick<ReplicaApi, 'status'>;
@@ -79,6 +80,7 @@ export class AdminServer {
         this.#console.add(routes);
         routes.use(guard({ secrets, server: 'admin', open: OPEN, observer }));
         addRoutes(routes, options);
+        addUsersRoute(routes, options.console.replica, observer);
       }),
       {
         secure: tls === undefined ? undefined : { tls, callers: 'operators' },

@@ -8,6 +8,10 @@ import { sendProblem } from './problem.ts';
 
 const BEARER = /^bearer +(.+)$/i;
 
+export function bearerOf(request: IncomingMessage): string | undefined {
+  return BEARER.exec(request.headers.authorization ?? '')?.[1];
+}
+
 /** Whether a request has one of these secrets; undefined: none is required. */
 export function isAuthorized(request: IncomingMessage, secrets: SecretFile | undefined): boolean {
   return secrets === undefined || secretOf(request, secrets) !== undefined;
@@ -15,7 +19,7 @@ export function isAuthorized(request: IncomingMessage, secrets: SecretFile | und
 
 /** The one of these secrets that a request brings; it is in force as long as it is among `secrets.current`. */
 export function secretOf(request: IncomingMessage, secrets: SecretFile | undefined): Secret | undefined {
-  const given = BEARER.exec(request.headers.authorization ?? '')?.[1];
+  const given = bearerOf(request);
   return given === undefined ? undefined : secrets?.match(given);
 }
 
@@ -31,26 +35,31 @@ export interface GuardOptions {
 /** What a request passes first: who may not ask gets 401, whatever the address. */
 export function guard({ secrets, server, open, observer }: GuardOptions) {
   return (request: Request, response: Response, next: NextFunction): void => {
-    if (open.has(request.originalUrl) || isAuthorized(request, secrets)) {
-      next();
-      return;
-    }
-    observer?.({
-      kind: 'refusedAccess',
-      door: server,
-      from: request.socket.remoteAddress ?? 'an unknown address',
-    });
-    // Its content is read and dropped, so that the client gets to see the answer.
-    request.resume();
-    const tried = request.headers.authorization !== undefined;
-    sendProblem(response, {
-      status: 401,
-      name: 'unauthorized',
-      title: 'Unauthorized',
-      detail: tried
-        ? 'the Authorization header must be "Bearer SECRET" with a valid secret'
-        : 'this request needs the header "Authorization: Bearer SECRET" with a valid secret',
-      headers: { 'WWW-Authenticate': `Bearer realm="paxoskv"${tried ? ', error="invalid_token"' : ''}` },
-    });
+    if (open.has(request.originalUrl) || isAuthorized(request, secrets)) next();
+    else refuseUnauthorized(request, response, { server, observer });
   };
+}
+
+export function refuseUnauthorized(
+  request: Request,
+  response: Response,
+  { server, observer }: Pick<GuardOptions, 'server' | 'observer'>,
+): void {
+  observer?.({
+    kind: 'refusedAccess',
+    door: server,
+    from: request.socket.remoteAddress ?? 'an unknown address',
+  });
+  // Its content is read and dropped, so that the client gets to see the answer.
+  request.resume();
+  const tried = request.headers.authorization !== undefined;
+  sendProblem(response, {
+    status: 401,
+    name: 'unauthorized',
+    title: 'Unauthorized',
+    detail: tried
+      ? 'the Authorization header must be "Bearer SECRET" with a valid secret'
+      : 'this request needs the header "Authorization: Bearer SECRET" with a valid secret',
+    headers: { 'WWW-Authenticate': `Bearer realm="paxoskv"${tried ? ', error="invalid_token"' : ''}` },
+  });
 }

@@ -1,5 +1,6 @@
 /** Reads, linearizable unless the client has asked for whatever this replica holds by now. */
 import type { ServerResponse } from 'node:http';
+import { loginOf } from './client-guard.ts';
 import type { Answered, RequestQueue } from './request-queue.ts';
 
 /** A stale answer says in its headers how old it may be. */
@@ -12,10 +13,10 @@ export function read(
   answered: Answered,
 ): void {
   if (!stale) {
-    calls.read(code, args, answered);
+    calls.read(loginOf(response.req), code, args, answered);
     return;
   }
-  calls.readStale(code, args, (outcome, { slot, ageMs }) => {
+  calls.readStale(loginOf(response.req), code, args, (outcome, { slot, ageMs }) => {
     response.setHeader('PaxosKV-Slot', String(slot));
     response.setHeader('PaxosKV-Age-Ms', String(ageMs));
     answered(outcome);

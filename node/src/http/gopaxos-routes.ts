@@ -7,6 +7,7 @@ import { InvalidInput } from '../errors.ts';
 import { INTERNAL } from '../kv/internal-codes.ts';
 import { replyOf, sendJson } from './responses.ts';
 import type { BodyReader } from './body.ts';
+import { loginOf } from './client-guard.ts';
 import type { RequestQueue } from './request-queue.ts';
 import { type FoundKey, wrongType } from './found-key.ts';
 import { IdempotentWrite } from './idempotent-write.ts';
@@ -96,7 +97,7 @@ function get(calls: RequestQueue, key: string, response: Response): void {
     sendProblem(response, problem);
     return;
   }
-  calls.read(INTERNAL.get, [key], (outcome) => {
+  calls.read(loginOf(response.req), INTERNAL.get, [key], (outcome) => {
     const reply = replyOf(outcome, response);
     if (reply === undefined) return;
     if (reply === null) {

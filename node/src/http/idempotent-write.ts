@@ -8,6 +8,7 @@ import { InvalidInput } from '../errors.ts';
 import { INTERNAL } from '../kv/internal-codes.ts';
 import { encodeOnce, type OnceKey, parseSequence, SESSION_PATTERN } from '../kv/session-command.ts';
 import type { Reply } from '../kv/reply.ts';
+import { loginOf } from './client-guard.ts';
 import type { Answered, RequestQueue } from './request-queue.ts';
 
 /** Of a SHA-256: two different requests never have the same. */
@@ -30,11 +31,11 @@ export class IdempotentWrite {
   /** Puts a command into the log; `body` is all of the request's content. */
   run(body: Buffer, code: number, args: readonly string[], answered: Answered): void {
     if (this.#key === undefined) {
-      this.#calls.write(code, args, answered);
+      this.#calls.write(loginOf(this.#request), code, args, answered);
       return;
     }
     const once = encodeOnce(this.#key, fingerprintOf(this.#request, body), code, args);
-    this.#calls.write(INTERNAL.once, once, (outcome) => {
+    this.#calls.write(loginOf(this.#request), INTERNAL.once, once, (outcome) => {
       if (!Array.isArray(outcome)) {
         answered(outcome);
         return;

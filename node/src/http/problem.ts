@@ -119,6 +119,8 @@ const SESSION_GONE = { status: 410, name: 'session-gone', title: 'No such sessio
 
 const REFUSALS: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([
   ['WRONGTYPE', { status: 409, name: 'wrong-type', title: 'The key holds another type' }],
+  ['NOAUTH', { status: 401, name: 'unauthorized', title: 'Unauthorized' }],
+  ['NOPERM', { status: 403, name: 'no-permission', title: 'The user may not do this' }],
   ['OOM', { status: 507, name: 'out-of-space', title: 'The data quota is used up' }],
   ['MISCONF', { status: 507, name: 'disk-full', title: 'The disk is full' }],
   ['REPLYTOOLARGE', { status: 413, name: 'reply-too-large', title: 'The reply would be too large' }],

@@ -3,6 +3,8 @@
  * replica's queues are full, calls wait here, in order.
  */
 import assert from 'node:assert/strict';
+import { ReplicaAsUser } from '../auth/replica-as-user.ts';
+import type { Login } from '../kv/acl/users.ts';
 import { commandByCode } from '../kv/commands.ts';
 import { ErrorReply } from '../kv/reply.ts';
 import type { Observer } from '../events/replica-events.ts';
@@ -23,6 +25,7 @@ export const CALLS_WAITING_MAX = 4096;
 export const CALLS_WAITING_BYTES_MAX = 64 * 1024 * 1024;
 
 interface Call {
+  readonly login: Login;
   readonly write: boolean;
   readonly code: number;
   readonly args: readonly string[];
@@ -78,25 +81,42 @@ export class RequestQueue implements ReplySink {
     this.#underWay.get(token)?.origin?.traceparent;
 
   /** Puts a command into the log. */
-  write(code: number, args: readonly string[], answered: Answered): void {
-    this.#make({ write: true, code, args, answered, sinceMs: performance.now(), origin: this.#origin });
+  write(login: Login, code: number, args: readonly string[], answered: Answered): void {
+    this.#make({
+      login,
+      write: true,
+      code,
+      args,
+      answered,
+      sinceMs: performance.now(),
+      origin: this.#origin,
+    });
   }
 
   /** A linearizable read. */
-  read(code: number, args: readonly string[], answered: Answered): void {
-    this.#make({ write: false, code, args, answered, sinceMs: performance.now(), origin: this.#origin });
+  read(login: Login, code: number, args: readonly string[], answered: Answered): void {
+    this.#make({
+      login,
+      write: false,
+      code,
+      args,
+      answered,
+      sinceMs: performance.now(),
+      origin: this.#origin,
+    });
   }
 
   /** What this replica holds by now, and how old that may be; answered within the call. */
   readStale(
+    login: Login,
     code: number,
     args: readonly string[],
     answered: (outcome: Outcome, age: Staleness) => void,
   ): void {
     const sinceMs = performance.now();
     const answer = (outcome: Outcome): void => answered(outcome, this.#replica.staleness);
-    const call = { write: false, code, args, answered: answer, sinceMs, origin: undefined };
-    this.#answer(call, this.#replica.readStale(code, args));
+    const call = { login, write: false, code, args, answered: answer, sinceMs, origin: undefined };
+    this.#answer(call, new ReplicaAsUser(this.#replica, login).readStale(code, args));
   }
 
   #callOf(token: number): Call {
@@ -136,8 +156,9 @@ export class RequestQueue implements ReplySink {
   #pass(call: Call): void {
     this.#lastToken += 1;
     this.#underWay.set(this.#lastToken, call);
-    if (call.write) this.#replica.write(call.code, call.args, this, this.#lastToken);
-    else this.#replica.read(call.code, call.args, this, this.#lastToken);
+    const replica = new ReplicaAsUser(this.#replica, call.login);
+    if (call.write) replica.write(call.code, call.args, this, this.#lastToken);
+    else replica.read(call.code, call.args, this, this.#lastToken);
   }
 
   #answer(call: Call, outcome: Outcome): void {

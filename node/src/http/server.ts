@@ -6,7 +6,7 @@ import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
 import type { Tls } from '../tls/tls.ts';
-import { guard } from './authorization.ts';
+import { clientGuard, refuseRestricted } from './client-guard.ts';
 import { BodyReader } from './body.ts';
 import { RequestQueue } from './request-queue.ts';
 import { addGoPaxosRoutes, GOPAXOS_ROUTES_CHANGING } from './gopaxos-routes.ts';
@@ -47,9 +47,6 @@ export interface HttpApiServerOptions {
 /** What is left of a path whose key was `.` or `..`: nothing is there, and 404 would say that the key is absent. */
 const SHORTENED = new Set(['/v1/', '/store/', '/store/get/', '/store/set/']);
 
-/** Without a password nothing of this port may be asked. */
-const OPEN = new Set<string>();
-
 export class HttpApiServer {
   readonly #options: HttpApiServerOptions;
   readonly #listener: HttpListener;
@@ -62,18 +59,22 @@ export class HttpApiServer {
     const origins = options.traced === true ? new TraceContexts(calls) : undefined;
     const bodies = origins === undefined ? new BodyReader(observer) : new TracedBodyReader(observer, origins);
     const kv = new KvRoutes(calls, bodies);
-    this.#watch = new WatchRoute(options.hub, calls, passwords);
+    this.#watch = new WatchRoute(options.hub, calls, options.replica, passwords);
     this.#listener = new HttpListener(
       application((routes) => {
         // Who must show a password does that in a header, which no page adds to a request that its browser sends without asking.
         if (passwords === undefined) routes.use(refuseWhere(refusedPage));
-        routes.use(guard({ secrets: passwords, server: 'http', open: OPEN, observer }));
+        routes.use(clientGuard(options.replica, { secrets: passwords, server: 'http', observer }));
         if (origins !== undefined) routes.use(origins.handle);
         routes.use('/v1/kv', kv.handle);
         routes.use(refuseWhere(({ path }) => (SHORTENED.has(path) ? keyMissing() : undefined)));
         this.#watch.add(routes);
         addTxnRoute(routes, calls, bodies);
         addSessionRoutes(routes, calls);
+        routes.use(
+          ['/log', '/crash'],
+          refuseWhere((request) => refuseRestricted(options.replica, request)),
+        );
         addGoPaxosRoutes(routes, { calls, bodies, crashEnabled: options.crashEnabled });
         addLogRoutes(routes, options.printLog);
       }),

@@ -5,6 +5,7 @@ import { InvalidInput } from '../errors.ts';
 import { INTERNAL } from '../kv/internal-codes.ts';
 import { SESSION_PATTERN } from '../kv/session-command.ts';
 import { replyOf, sendJson } from './responses.ts';
+import { loginOf } from './client-guard.ts';
 import type { RequestQueue } from './request-queue.ts';
 import { sendProblem, sessionGone } from './problem.ts';
 import { onlyMethods } from './routes.ts';
@@ -25,7 +26,7 @@ export function addSessionRoutes(routes: Express, calls: RequestQueue): void {
 
 function open(calls: RequestQueue, response: Response): void {
   const id = randomBytes(SESSION_BYTES).toString('hex');
-  calls.write(INTERNAL.openSession, [id], (outcome) => {
+  calls.write(loginOf(response.req), INTERNAL.openSession, [id], (outcome) => {
     if (replyOf(outcome, response) === undefined) return;
     response.setHeader('Location', `/v1/sessions/${id}`);
     sendJson(response, 201, { id });
@@ -37,7 +38,7 @@ function end(calls: RequestQueue, request: Request<{ session: string }>, respons
   if (!SESSION_PATTERN.test(session)) {
     throw new InvalidInput('the session', session, 'must be 16 hexadecimal digits in lower case');
   }
-  calls.write(INTERNAL.endSession, [session], (outcome) => {
+  calls.write(loginOf(response.req), INTERNAL.endSession, [session], (outcome) => {
     const reply = replyOf(outcome, response);
     if (reply === undefined) return;
     if (reply === 1) response.writeHead(204).end();

@@ -1,16 +1,17 @@
 /** The connections that watch, and what they hold together: unsent bytes are bounded for all of them, not only for each. */
-import type { Secret } from '../auth/secret.ts';
+import type { ClientLogin } from '../auth/passwords.ts';
+import type { Watch } from '../watch/watch.ts';
 import { UNSENT_BYTES_ALL_MAX } from './watch-limits.ts';
 
 /** A connection as the others see it. */
 export interface WatchConnection {
-  /** The password of its client; undefined when none is required. */
-  readonly secret: Secret | undefined;
+  readonly watches: readonly Watch[];
+  readonly login: ClientLogin;
   /** There is room again: it may take more if it wants. */
   wake(): void;
   /** Ends it soon, whatever its client does. */
   close(): void;
-  /** Ends it as well, because its secret is in force no more: it hears of no further change. */
+  /** Ends it as well, because its client may no longer watch: it hears of no further change. */
   revoke(): void;
 }
 
@@ -49,10 +50,8 @@ export class WatchConnections {
     for (const connection of this.#unsent.keys()) connection.close();
   }
 
-  /** Those whose secret is not among them know that they were meant, and end. */
-  revokeAllBut(current: readonly Secret[]): void {
-    for (const connection of this.#unsent.keys())
-      if (connection.secret === undefined || !current.includes(connection.secret)) connection.revoke();
+  revokeWhere(isRevoked: (connection: WatchConnection) => boolean): void {
+    for (const connection of this.#unsent.keys()) if (isRevoked(connection)) connection.revoke();
   }
 
   #change(bytes: number): void {

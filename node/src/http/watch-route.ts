@@ -4,16 +4,20 @@
  */
 import type { Express, Request, Response } from 'express';
 import { WebSocketServer } from 'ws';
+import type { ClientLogin } from '../auth/passwords.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
 import { InvalidInput } from '../errors.ts';
+import { denialError, NOT_AUTHENTICATED } from '../kv/acl/denial.ts';
+import { prefixRequests } from '../kv/acl/logged-requests.ts';
+import { usersOf } from '../kv/acl/users.ts';
 import { INTERNAL } from '../kv/internal-codes.ts';
 import { ErrorReply } from '../kv/reply.ts';
-import { Failure } from '../replica/replica-api.ts';
+import { Failure, type ReplicaApi } from '../replica/replica-api.ts';
 import { neverMade } from '../watch/end-reasons.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
 import type { Subscriber } from '../watch/subscriber.ts';
 import { Watch, type WatchEnd, type WatchRequest } from '../watch/watch.ts';
-import { secretOf } from './authorization.ts';
+import { loginOf } from './client-guard.ts';
 import type { RequestQueue } from './request-queue.ts';
 import { isOfHost } from './cross-origin.ts';
 import { keyProblem } from './key.ts';
@@ -39,6 +43,7 @@ const NO_BYTES = Buffer.alloc(0);
 export class WatchRoute {
   readonly #hub: WatchHub;
   readonly #calls: RequestQueue;
+  readonly #replica: ReplicaApi;
   readonly #passwords: SecretFile | undefined;
   readonly #means: WatchContext;
   readonly #webSockets = new WebSocketServer({
@@ -49,12 +54,18 @@ export class WatchRoute {
   });
 
   /** `passwords`: the guard before this route has asked for one of them. */
-  constructor(hub: WatchHub, calls: RequestQueue, passwords: SecretFile | undefined) {
+  constructor(hub: WatchHub, calls: RequestQueue, replica: ReplicaApi, passwords: SecretFile | undefined) {
     this.#hub = hub;
     this.#calls = calls;
+    this.#replica = replica;
     this.#passwords = passwords;
     // A watch lives for long: what opened it must still be good.
-    passwords?.onChange((current) => this.#means.connections.revokeAllBut(current));
+    const review = (): void =>
+      this.#means.connections.revokeWhere(
+        ({ login, watches }) => this.#refusalOf(login, watches) !== undefined,
+      );
+    passwords?.onChange(review);
+    replica.definitions.onChange('user', review);
     this.#means = {
       hub,
       connections: new WatchConnections(),
@@ -82,6 +93,18 @@ export class WatchRoute {
     this.#means.connections.closeAll();
   }
 
+  #refusalOf(
+    login: ClientLogin,
+    watches: readonly Pick<Watch, 'key' | 'isPrefix'>[],
+  ): ErrorReply | undefined {
+    const isRevoked = login.secret !== undefined && this.#passwords?.current.includes(login.secret) !== true;
+    const requests = watches.flatMap(({ key, isPrefix }) =>
+      isPrefix ? prefixRequests(key) : [{ name: 'get', args: [key] }],
+    );
+    const denial = isRevoked ? NOT_AUTHENTICATED : usersOf(this.#replica).denialOf(login, requests);
+    return denial === undefined ? undefined : denialError(login.user, denial);
+  }
+
   #stream(query: string, request: Request, response: Response): void {
     const watchRequest = parseWatchQuery(query, request.headers['last-event-id']);
     const problem = keyProblem(watchRequest.key);
@@ -90,18 +113,14 @@ export class WatchRoute {
       return;
     }
     const isEventSource = wantsOnlyEvents(request.headers.accept);
-    const stream = new WatchStream(this.#means, response, secretOf(request, this.#passwords), isEventSource);
-    this.#begin(watchRequest, stream, (outcome) => {
+    const stream = new WatchStream(this.#means, response, loginOf(request), isEventSource);
+    this.#begin(loginOf(request), watchRequest, stream, (outcome) => {
       if (!(outcome instanceof Watch)) {
         const refusal = isEventSource ? refusalOf(outcome) : undefined;
         if (refusal === undefined) sendProblem(response, problemOf(outcome));
         else stream.refuse(refusal, watchRequest.from);
       } else if (response.destroyed) this.#hub.cancel(outcome);
-      else {
-        stream.begin(outcome);
-        // The password may have gone while the beginning was looked for.
-        if (this.#passwords !== undefined) this.#means.connections.revokeAllBut(this.#passwords.current);
-      }
+      else stream.begin(outcome);
     });
   }
 
@@ -120,9 +139,9 @@ export class WatchRoute {
       // It lives for as long as the connection does, which holds it.
       void new WatchSocket(webSocket, socket, {
         ...this.#means,
-        secret: secretOf(request, this.#passwords),
+        login: loginOf(request),
         begin: (watchRequest, subscriber, done) =>
-          this.#begin(watchRequest, subscriber, (outcome) => {
+          this.#begin(loginOf(request), watchRequest, subscriber, (outcome) => {
             if (outcome instanceof Watch || 'resumeFrom' in outcome) done(outcome);
             else done({ code: outcome.name, detail: outcome.detail });
           }),
@@ -136,17 +155,19 @@ export class WatchRoute {
    * too: either this replica lags, or nobody in this cluster has ever heard of that revision.
    */
   #begin(
+    login: ClientLogin,
     request: WatchRequest,
     subscriber: Subscriber,
     done: (outcome: Watch | WatchEnd | Problem) => void,
   ): void {
     const hub = this.#hub;
     const { from } = request;
-    if (from !== undefined && from <= hub.revision + 1) {
+    if (from !== undefined && from <= hub.revision + 1 && this.#refusalOf(login, [request]) === undefined) {
       done(hub.create(request, subscriber));
       return;
     }
-    this.#calls.read(INTERNAL.watch, [''], (outcome) => {
+    this.#calls.read(login, INTERNAL.watch, [''], (read) => {
+      const outcome = this.#refusalOf(login, [request]) ?? read;
       if (outcome instanceof Failure) done(failed(outcome));
       else if (outcome instanceof ErrorReply) done(refused(outcome));
       // In the turn in which the read has run on this replica's store, all of which the hub has heard of.

@@ -1,7 +1,7 @@
 /** Many watches on one WebSocket. The client creates and cancels them; what changes comes in JSON messages. */
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
-import type { Secret } from '../auth/secret.ts';
+import type { ClientLogin } from '../auth/passwords.ts';
 import { InvalidInput } from '../errors.ts';
 import type { ChangeEvent } from '../watch/change-event.ts';
 import { tooMany } from '../watch/end-reasons.ts';
@@ -35,7 +35,7 @@ const CLOSE_POLICY = 1008;
 
 export interface WatchSocketOptions extends WatchContext {
   /** See `WatchConnection`. */
-  readonly secret: Secret | undefined;
+  readonly login: ClientLogin;
   /** Begins a watch, now or when it is known from which revision on; see `WatchRoute`. */
   readonly begin: (
     request: WatchRequest,
@@ -51,7 +51,7 @@ export interface Refusal {
 }
 
 export class WatchSocket implements Subscriber, WatchConnection, Paced {
-  readonly secret: Secret | undefined;
+  readonly login: ClientLogin;
   readonly #options: WatchSocketOptions;
   readonly #webSocket: WebSocket;
   readonly #socket: Socket;
@@ -68,7 +68,7 @@ export class WatchSocket implements Subscriber, WatchConnection, Paced {
   readonly #heartbeat: NodeJS.Timeout;
 
   constructor(webSocket: WebSocket, socket: Socket, options: WatchSocketOptions) {
-    this.secret = options.secret;
+    this.login = options.login;
     this.#options = options;
     this.#webSocket = webSocket;
     this.#socket = socket;
@@ -130,10 +130,14 @@ export class WatchSocket implements Subscriber, WatchConnection, Paced {
     this.#close(CLOSE_GOING_AWAY, 'this replica is shutting down');
   }
 
+  get watches(): Watch[] {
+    return [...this.#watches.values()].filter((watch) => watch !== 'beginning');
+  }
+
   revoke(): void {
     this.#cancelAll();
     this.#changes = '';
-    this.#close(CLOSE_POLICY, 'the password of this connection is not in force any more');
+    this.#close(CLOSE_POLICY, 'the password or a permission of this connection is not in force any more');
   }
 
   #close(code: number, reason: string): void {

@@ -1,6 +1,6 @@
 /** One watch as server-sent events: what `curl` and a browser's EventSource understand. */
 import type { ServerResponse } from 'node:http';
-import type { Secret } from '../auth/secret.ts';
+import type { ClientLogin } from '../auth/passwords.ts';
 import type { ChangeEvent } from '../watch/change-event.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
 import { type Revoked, revoked } from '../watch/end-reasons.ts';
@@ -28,7 +28,7 @@ export interface StreamRefusal {
 }
 
 export class WatchStream implements Subscriber, WatchConnection, Paced {
-  readonly secret: Secret | undefined;
+  readonly login: ClientLogin;
   readonly #hub: WatchHub;
   readonly #connections: WatchConnections;
   readonly #texts: WatchJson;
@@ -50,10 +50,10 @@ export class WatchStream implements Subscriber, WatchConnection, Paced {
   constructor(
     { hub, connections, texts, pace }: WatchContext,
     response: ServerResponse,
-    secret: Secret | undefined,
+    login: ClientLogin,
     isEventSource: boolean,
   ) {
-    this.secret = secret;
+    this.login = login;
     this.#hub = hub;
     this.#connections = connections;
     this.#texts = texts;
@@ -151,6 +151,10 @@ export class WatchStream implements Subscriber, WatchConnection, Paced {
     this.#response.end();
     const cut = setTimeout(() => this.#response.destroy(), FAREWELL_MS);
     this.#response.once('close', () => clearTimeout(cut));
+  }
+
+  get watches(): Watch[] {
+    return this.#watch === undefined ? [] : [this.#watch];
   }
 
   revoke(): void {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keysOfCommand, readsKeysByPattern } from './command-keys.ts';
+import { keysOfCommand, optionWithKeyPattern } from './command-keys.ts';
 import { COMMANDS } from './commands.ts';
 import { keySpecsOf } from './key-specs.ts';
 
@@ -39,8 +39,8 @@ test('a malformed request names no keys', () => {
 });
 
 test('SORT reads other keys only by a pattern with a star', () => {
-  assert.ok(readsKeysByPattern('SORT', ['a', 'get', 'b*']));
-  assert.ok(!readsKeysByPattern('SORT', ['a', 'BY', 'nosort', 'GET', '#', 'STORE', '*']));
+  assert.equal(optionWithKeyPattern('sort', ['a', 'get', 'b*']), 'GET');
+  assert.equal(optionWithKeyPattern('sort', ['a', 'BY', 'nosort', 'GET', '#', 'STORE', '*']), undefined);
 });
 
 test('every command that begins with a key or has movable keys has a specification', () => {

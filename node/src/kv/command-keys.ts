@@ -31,10 +31,10 @@ export function keysOfCommand(name: string, args: readonly string[]): KeyUse[] {
   return uses;
 }
 
-/** Whether the request also reads keys that it does not name: SORT with a pattern behind BY or GET. */
-export function readsKeysByPattern(name: string, args: readonly string[]): boolean {
-  if (!/^sort(?:_ro)?$/i.test(name)) return false;
-  return [...valuesOf('BY', args, 1), ...valuesOf('GET', args, 1)].some((at) => args[at]?.includes('*'));
+/** The option by which the request also reads keys that it does not name: BY or GET of SORT, with a pattern. `name` in lower case. */
+export function optionWithKeyPattern(name: string, args: readonly string[]): string | undefined {
+  if (name !== 'sort' && name !== 'sort_ro') return undefined;
+  return ['BY', 'GET'].find((option) => valuesOf(option, args, 1).some((at) => args[at]?.includes('*')));
 }
 
 function keysAt(place: KeyPlace, args: readonly string[]): readonly string[] {

@@ -99,7 +99,12 @@ export function command(
 }
 
 /** Commands of the log that hold others. */
-const HOLDS_COMMANDS: ReadonlySet<number> = new Set([INTERNAL.exec, INTERNAL.txn, INTERNAL.once]);
+const HOLDS_COMMANDS: ReadonlySet<number> = new Set([
+  INTERNAL.exec,
+  INTERNAL.txn,
+  INTERNAL.once,
+  INTERNAL.asUser,
+]);
 
 /** From `EVAL` to `FCALL_RO`. */
 export function runsScript(code: number): boolean {

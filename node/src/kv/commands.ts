@@ -1,6 +1,8 @@
 /** The table of all commands: what a server looks a name up in, and the log a code. */
 import assert from 'node:assert/strict';
 import type { Command } from './command.ts';
+import { decodeAsUser } from './acl/logged-requests.ts';
+import { asUserCommands } from './commands/as-user.ts';
 import { BITFIELD_COMMANDS } from './commands/bitfields.ts';
 import { BITMAP_COMMANDS } from './commands/bitmaps.ts';
 import { COUNTER_COMMANDS } from './commands/counters.ts';
@@ -35,6 +37,7 @@ import { createsInGroup, STREAM_GROUP_COMMANDS, XGROUP_CODE } from './commands/s
 import { STREAM_COMMANDS } from './commands/streams.ts';
 import { STRING_COMMANDS } from './commands/strings.ts';
 import { TXN_COMMANDS } from './commands/txn.ts';
+import { USER_COMMANDS } from './commands/users.ts';
 import { WAIT_COMMANDS } from './commands/waits.ts';
 import { INTERNAL } from './internal-codes.ts';
 import { commandOfOnce } from './session-command.ts';
@@ -86,6 +89,8 @@ const BY_CODE = indexByCode([
   ...Object.values(SCRIPT_SUBCOMMANDS),
   ...Object.values(FUNCTION_SUBCOMMANDS),
   ...TXN_COMMANDS,
+  ...USER_COMMANDS,
+  ...asUserCommands(knownCommand),
   ...WAIT_COMMANDS,
 ]);
 
@@ -119,7 +124,12 @@ export function growsData(command: Command, args: readonly string[]): boolean {
     case XGROUP_CODE:
       return createsInGroup(args);
     case INTERNAL.beginWait:
-      return knownCommand(Number(args[3])).grows;
+      return grows({ code: Number(args[3]), args: args.slice(4) });
+    case INTERNAL.asUser: {
+      // A session judges what is in it, once it knows that it was not done before.
+      const inner = decodeAsUser(args);
+      return inner.code !== INTERNAL.once && grows(inner);
+    }
     default:
       return command.grows;
   }

@@ -56,6 +56,11 @@ export class Definitions {
     return this.#tables[kind].bytes;
   }
 
+  /** Asked for each write. */
+  get hasUsers(): boolean {
+    return this.#tables.user.texts.size > 0;
+  }
+
   get(kind: DefinitionKind, name: string): string | undefined {
     return this.#tables[kind].texts.get(name);
   }

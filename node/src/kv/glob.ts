@@ -55,6 +55,11 @@ export class Glob {
     this.prefix = literalPrefix(tokens);
   }
 
+  /** Then it matches whatever begins with a text that it matches. */
+  get endsWithStar(): boolean {
+    return this.#tokens.at(-1) === ANY_RUN;
+  }
+
   /** Whether it has looked at as much as it may: what `matches` says means nothing from then on. */
   get isSpent(): boolean {
     return this.steps > this.stepsMax;

@@ -19,4 +19,10 @@ export const INTERNAL = {
   takeForWait: 313,
   endWait: 314,
   endWaitsOf: 315,
+  /** Users: see `acl/logged-requests.ts` and `commands/users.ts`. */
+  asUser: 640,
+  readAsUser: 641,
+  setUser: 642,
+  deleteUsers: 643,
+  manageUser: 644,
 } as const;

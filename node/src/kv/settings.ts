@@ -13,14 +13,15 @@ export interface Setting {
   readonly parse: (text: string) => string | { readonly rule: string };
 }
 
-/** An entry of the slow log takes up to 5 KiB. */
-const SLOW_LOG_ENTRIES_MAX = 10_000;
+/** An entry of the slow log or of `ACL LOG` takes up to 5 KiB. */
+const LOG_ENTRIES_MAX = 10_000;
 
 export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
+  ['acllog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
   ['latency-monitor-threshold', integer(0)],
   [NOTIFY_SETTING, { initial: '', parse: parseEventClasses }],
   ['slowlog-log-slower-than', integer(10_000, -1)],
-  ['slowlog-max-len', integer(128, 0, SLOW_LOG_ENTRIES_MAX)],
+  ['slowlog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
   ['stream-node-max-entries', integer(100)],
   ['tracking-table-max-keys', integer(1_000_000)],
   // These tune the insides of Redis. They are kept and shown for programs that set them, and have no effect.

@@ -12,8 +12,10 @@
  * absent, and is deleted a little later, when many end at once (`expireDue`), or by the command that makes it anew.
  */
 import assert from 'node:assert/strict';
+import { decodeAsUser, refuseLogged } from './acl/logged-requests.ts';
+import { usersOf } from './acl/users.ts';
 import type { ChangeListener } from './change-listener.ts';
-import { keysNamed, refuseArguments } from './command.ts';
+import { keysNamed, refuseArguments, runsScript } from './command.ts';
 import type { Command, Context, Walk } from './command.ts';
 import { elementPlaces, placesValue } from './collections/collection-value.ts';
 import { openHash } from './collections/hash.ts';
@@ -236,7 +238,12 @@ export class Store {
     this.#revisionOfChange = this.#revision + 1;
     // In a session the command inside is judged, once it is known that it was not done before.
     const refused = code === INTERNAL.once ? undefined : this.refuseGrowth(code, args);
-    const reply = refused ?? this.#perform(command, args, context, true);
+    const reply =
+      this.refuseAccess(code, args) ??
+      refused ??
+      (code === INTERNAL.asUser
+        ? this.#performAsUser(command, args, context)
+        : this.#perform(command, args, context, true));
     return reply instanceof PausedWrite ? reply : this.#endWrite(reply as Reply);
   }
 
@@ -363,6 +370,21 @@ export class Store {
     }
   }
 
+  /** Only scripts need their user any further. Other commands are executed as they are, so that long ones can pause. */
+  #performAsUser(
+    outer: Command,
+    outerArgs: readonly string[],
+    context: Context,
+  ): Reply | PausedRead | PausedWrite {
+    const { code, args } = decodeAsUser(outerArgs);
+    if (runsScript(code) || code === INTERNAL.exec || code === INTERNAL.once)
+      return this.#perform(outer, outerArgs, context, false);
+    const command = knownCommand(code);
+    return (
+      refuseArguments(command, args.length, this.agreedVersion) ?? this.#perform(command, args, context, true)
+    );
+  }
+
   #pause(command: Command, args: readonly string[], work: LongWork): Reply | PausedRead | PausedWrite {
     const isRead = command.access === 'read';
     const refusal = refuseCost(this, work.cost, isRead ? READ_COST_MAX : WRITE_COST_MAX);
@@ -377,6 +399,11 @@ export class Store {
     // Its keys count as read now, though its elements follow later.
     noted([]);
     return new PausedRead(work, pageHistory, this.#revision);
+  }
+
+  /** Why the sender of this write may not do it; undefined when it may. */
+  refuseAccess(code: number, args: readonly string[]): ErrorReply | undefined {
+    return this.definitions.hasUsers ? refuseLogged(usersOf(this), knownCommand, code, args) : undefined;
   }
 
   /** Why this command is not executed now, since it may make the data larger; undefined when it may be. */
@@ -546,8 +573,9 @@ export class Store {
 
   /** A command that waits has taken elements: see `ExecutedCommand`. */
   noteServed(code: number, args: readonly string[], reply: Reply): void {
-    if (this.effects.recordsKeys)
-      this.effects.add({ kind: 'command', command: knownCommand(code), args, reply });
+    if (!this.effects.recordsKeys) return;
+    const served = code === INTERNAL.asUser ? decodeAsUser(args) : { code, args };
+    this.effects.add({ kind: 'command', command: knownCommand(served.code), args: served.args, reply });
   }
 
   /** A place in the order of all who wait: behind those who do already. */

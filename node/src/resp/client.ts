@@ -1,5 +1,6 @@
 /** What the server knows about one client: its name, its addresses, and the modes that it has switched on. */
-import type { Secret } from '../auth/secret.ts';
+import type { ClientLogin } from '../auth/passwords.ts';
+import { ANONYMOUS } from '../kv/acl/users.ts';
 import type { CutReason } from '../events/replica-events.ts';
 import type { Reply } from '../kv/reply.ts';
 import type { Protocol } from './client-reply.ts';
@@ -33,8 +34,7 @@ export class Client {
   readOnly = false;
   /** False until the client has given a password, if the server requires one. */
   authenticated = true;
-  /** The password that the client has given. */
-  password: Secret | undefined;
+  login: ClientLogin = ANONYMOUS;
   lastCommand = '';
   /** Wall clock. */
   lastRequestAtMs: number;
@@ -95,4 +95,12 @@ export interface ClientHandle {
   kill(): void;
   /** Closes it at once for a limit of the server; `why` goes to the log. */
   cut(reason: CutReason, why?: string): void;
+}
+
+/** The connection, as far as its requests may touch it. */
+export interface DispatcherOwner extends ClientHandle {
+  /** Takes no more requests, and closes when all replies are sent. */
+  endAfterReplies(): void;
+  /** The replica has answered a request. */
+  replied(): void;
 }

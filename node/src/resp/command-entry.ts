@@ -36,6 +36,8 @@ export interface CommandEntry {
   readonly isPubSub: boolean;
   /** A client may send it before it has given a password. */
   readonly open: boolean;
+  /** `ClientAccess` judges it even for a client that may do everything. */
+  readonly guarded: boolean;
 }
 
 /** Lines are the reply, an error refuses the request, a submission goes to the log. */

@@ -6,6 +6,7 @@
  */
 import { COMMANDS } from '../kv/commands.ts';
 import type { CommandEntry } from './command-entry.ts';
+import { aclCommand } from './connection-commands/acl-command.ts';
 import { CLIENT_COMMAND } from './connection-commands/client-command.ts';
 import { CLUSTER_COMMANDS } from './connection-commands/cluster-command.ts';
 import { commandCommand } from './connection-commands/command-command.ts';
@@ -33,6 +34,7 @@ export function commandEntry(name: string): CommandEntry | undefined {
 
 const CONNECTION_COMMANDS = [
   ...HANDSHAKE_COMMANDS,
+  aclCommand(BY_LOWER_NAME),
   CLIENT_COMMAND,
   commandCommand(() => BY_LOWER_NAME),
   CONFIG_COMMAND,
@@ -46,6 +48,9 @@ const CONNECTION_COMMANDS = [
 
 /** Commands of `CONNECTION_COMMANDS` that MULTI does not queue. */
 const UNQUEUED = new Set(['QUIT', 'RESET']);
+
+/** Commands about users, and those by which messages come and go. */
+const GUARDED = /^(?:auth|hello|acl|monitor|s?publish|[ps]?subscribe)$/;
 
 for (const command of COMMANDS) {
   const { name, arity, flags, keys } = command;
@@ -117,6 +122,7 @@ function add(command: Partial<CommandEntry> & Pick<CommandEntry, 'name' | 'arity
     unqueued: command.unqueued ?? false,
     isPubSub: command.flags.includes('pubsub'),
     open: command.open ?? false,
+    guarded: GUARDED.test(command.name),
   };
   BY_LOWER_NAME.set(entry.name, entry);
   BY_NAME.set(entry.name, entry);

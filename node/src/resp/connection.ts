@@ -12,8 +12,8 @@ import type { Reply } from '../kv/reply.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../pubsub/limits.ts';
 import { readWithSharedBuffer } from '../shared-read-buffer.ts';
 import { Backpressure } from './backpressure.ts';
-import type { Client, ConnectionUsage } from './client.ts';
-import { Dispatcher, type DispatcherOwner } from './dispatcher.ts';
+import type { Client, ConnectionUsage, DispatcherOwner } from './client.ts';
+import { Dispatcher } from './dispatcher.ts';
 import { endSocket, Linger } from './linger.ts';
 import { OutputBuffer } from './output-buffer.ts';
 import { RequestParser } from './parser.ts';
@@ -115,6 +115,11 @@ export class Connection implements DispatcherOwner {
       'slow-subscriber',
       `more than ${UNREAD_PUSHES_BYTES_MAX} bytes of messages wait for it: read them faster`,
     );
+  }
+
+  /** See `ClientAccess.review`. */
+  reviewAccess(): boolean {
+    return !this.#closed && this.#dispatcher.access.review();
   }
 
   endAfterReplies(): void {

@@ -2,21 +2,23 @@
  * Decides who answers a request: the connection itself, its transaction, or the replica. It opens a place in the reply queue for each
  * request, and fills it when the reply is known. `command-table.ts` says which command is answered in which way.
  */
-import type { Secret } from '../auth/secret.ts';
+import type { ClientLogin } from '../auth/passwords.ts';
 import type { Command } from '../kv/command.ts';
 import { keysOfCommand } from '../kv/command-keys.ts';
 import { messageOf } from '../kv/commands/publish.ts';
 import type { ChannelMessage } from '../kv/effects.ts';
 import { INTERNAL } from '../kv/internal-codes.ts';
 import { ErrorReply, OK, Status } from '../kv/reply.ts';
-import type { Outcome, ReplySink } from '../replica/replica-api.ts';
+import type { Failure, Outcome, ReplySink } from '../replica/replica-api.ts';
 import type { Backpressure } from './backpressure.ts';
-import type { Client, ClientHandle } from './client.ts';
+import type { Client, ClientHandle, DispatcherOwner } from './client.ts';
+import { ClientAccess } from './client-access.ts';
 import { type ClientReply, Confirmations, NO_REPLY } from './client-reply.ts';
 import { subscriberOf } from './client-subscriber.ts';
 import type { CommandEntry, Submit } from './command-entry.ts';
 import { isHttp, refusalOf, refusalOfTooLarge, unknownCommand } from './command-refusal.ts';
 import { commandEntry } from './command-table.ts';
+import { withHashes } from './connection-commands/acl-command.ts';
 import { type Caller, fullName, type Run } from './connection-commands/connection-command.ts';
 import type { RequestParser } from './parser.ts';
 import { mustWaitForEarlier } from './program-order.ts';
@@ -29,17 +31,10 @@ import type { PausedRead } from '../kv/paused-command.ts';
 const SUBSCRIBES = /^[ps]?subscribe$/;
 const QUEUED = new Status('QUEUED');
 
-/** The connection, as far as its requests may touch it. */
-export interface DispatcherOwner extends ClientHandle {
-  /** Takes no more requests, and closes when all replies are sent. */
-  endAfterReplies(): void;
-  /** The replica has answered a request. */
-  replied(): void;
-}
-
 export class Dispatcher implements ReplySink, Caller {
   readonly client: Client;
   readonly server: ServerContext;
+  readonly access: ClientAccess;
   /** When the bytes of the present request came; monotonic. */
   arrivedMs = 0;
   readonly #connection: DispatcherOwner;
@@ -71,7 +66,7 @@ export class Dispatcher implements ReplySink, Caller {
     this.#backpressure = backpressure;
     this.#transaction = new Transaction(server.replica);
     this.client.transaction = this.#transaction;
-    this.#requirePassword();
+    this.access = new ClientAccess(connection, server, parser, replies, this.#transaction);
   }
 
   get connection(): ClientHandle {
@@ -89,7 +84,7 @@ export class Dispatcher implements ReplySink, Caller {
 
   /** Whether any request may be dispatched now. */
   mayDispatch(): boolean {
-    if (!this.#awaitsOutcome) return true;
+    if (!this.#awaitsOutcome) return !this.access.isCatchingUp;
     this.#awaitsOutcome = this.#replies.unsettled > 0;
     return !this.#awaitsOutcome;
   }
@@ -112,17 +107,20 @@ export class Dispatcher implements ReplySink, Caller {
     if (refusal !== undefined) return this.#refuseCommand(entry, refusal);
     if (mustWaitForEarlier(entry, this.#replies, this.#transaction)) return false;
     if (entry.isPubSub && this.#mustCatchUp(entry)) return false;
-    this.server.statistics.commandsProcessed += 1;
     this.client.lastCommand = fullName(entry, args);
+    if (this.access.needsChecks || entry.guarded) {
+      const verdict = this.access.judge(entry, args, this.arrivedMs);
+      if (verdict !== undefined) return verdict !== 'later' && this.#refuseAccess(entry, verdict);
+    }
+    this.server.statistics.commandsProcessed += 1;
     if (this.server.mode === 'cluster') {
       const redirection = this.#redirectionOf(entry, args);
       if (redirection !== undefined) return this.#refuse(entry.name, redirection);
     }
     if (entry.submit !== undefined) return this.#submit(entry.name, entry.submit, args);
-    const data = entry.data ?? entry.delegate?.(this, args);
-    if (this.#transaction.open && !entry.unqueued) {
-      return this.#queue(data === entry.data ? entry : { ...entry, data }, args);
-    }
+    const { data } = entry;
+    if (entry.delegate !== undefined && this.#delegate(entry, args)) return true;
+    if (this.#transaction.open && !entry.unqueued) return this.#queue(entry, args);
     if (entry.isPubSub && data !== undefined) this.#publish(entry.name, data, args);
     else if (data !== undefined) this.#execute(entry.name, data, args);
     else if (entry.run === undefined) this.#transact(entry, args);
@@ -219,22 +217,16 @@ export class Dispatcher implements ReplySink, Caller {
   reset(): void {
     this.#transaction.reset();
     this.client.reset();
-    this.#requirePassword();
+    this.access.logOut();
   }
 
-  admit(password: Secret | undefined): void {
-    this.server.unauthenticated.admit(this.#connection, this.#parser, password);
-  }
-
-  #requirePassword(): void {
-    if (this.server.passwords !== undefined) {
-      this.server.unauthenticated.requirePassword(this.#connection, this.#parser);
-    }
+  admit(login: ClientLogin): void {
+    this.access.logIn(login);
   }
 
   /** The replica executes a command about keys. */
   #execute(name: string, { access, code, walk, waiting, watching }: Command, args: readonly string[]): void {
-    const { replica } = this.server;
+    const { replica } = this.access;
     // A client that waits has no further request executed, as in Redis.
     this.#awaitsOutcome = waiting !== undefined || watching?.(args) !== undefined;
     const asRead = access === 'read' && this.#replies.writes === 0;
@@ -257,7 +249,7 @@ export class Dispatcher implements ReplySink, Caller {
   #publish(name: string, { code }: Command, args: readonly string[]): void {
     const { replica } = this.server;
     if (this.#replies.writes > 0)
-      replica.write(code, args, this, this.#openCounted(name, messageOf(code, args)));
+      this.access.replica.write(code, args, this, this.#openCounted(name, messageOf(code, args)));
     else replica.publish(messageOf(code, args), this, this.#open(name, 'message').token);
   }
 
@@ -285,6 +277,22 @@ export class Dispatcher implements ReplySink, Caller {
     });
   }
 
+  /** The replica executes a command about the cluster; false if the connection answers it. */
+  #delegate(entry: CommandEntry, given: readonly string[]): boolean {
+    const data = entry.delegate?.(this, given);
+    if (data === undefined) return false;
+    const args = data.code === INTERNAL.setUser ? withHashes(given) : given;
+    if (this.#transaction.open) return this.#queue({ ...entry, data }, args);
+    if (data.code === INTERNAL.setUser) {
+      const reply = this.#open(entry.name, 'write');
+      reply.finish = this.access.beginChange(args[1] as string);
+      this.access.replica.write(data.code, args, this, reply.token);
+    } else this.#execute(entry.name, data, args);
+    // Later requests may depend on it, and be answered by the connection.
+    this.#awaitsOutcome = true;
+    return true;
+  }
+
   /** The connection answers the command itself. */
   #run(name: string, run: Run, args: readonly string[]): void {
     // Run first: the replies to HELLO and CLIENT REPLY are sent in the mode that these commands switch to.
@@ -303,7 +311,7 @@ export class Dispatcher implements ReplySink, Caller {
       this.#awaitsOutcome = submission.local;
       const reply = this.#open(name, 'write');
       reply.finish = submission.finish;
-      this.server.replica.write(submission.code, submission.args, this, reply.token);
+      this.access.replica.write(submission.code, submission.args, this, reply.token);
     }
     return true;
   }
@@ -339,8 +347,8 @@ export class Dispatcher implements ReplySink, Caller {
     if (refusal !== undefined) return this.#reply('watch', refusal);
     const reply = this.#open('watch', this.#replies.writes > 0 ? 'write' : 'read');
     reply.finish = this.#transaction.watch(keys, bytes);
-    if (reply.route === 'read') this.server.replica.read(INTERNAL.watch, keys, this, reply.token);
-    else this.server.replica.write(INTERNAL.watch, keys, this, reply.token);
+    if (reply.route === 'read') this.access.replica.read(INTERNAL.watch, keys, this, reply.token);
+    else this.access.replica.write(INTERNAL.watch, keys, this, reply.token);
   }
 
   #exec(): void {
@@ -354,7 +362,7 @@ export class Dispatcher implements ReplySink, Caller {
     this.#awaitsOutcome = execution.local;
     const reply = this.#open('exec', 'write');
     reply.finish = execution.finish;
-    this.server.replica.write(INTERNAL.exec, execution.args, this, reply.token);
+    this.access.replica.write(INTERNAL.exec, execution.args, this, reply.token);
   }
 
   /** The error that sends a client of the cluster port to the leader; undefined if the request may be served here. */
@@ -378,6 +386,13 @@ export class Dispatcher implements ReplySink, Caller {
   /** A refused EXEC ends its transaction. */
   #refuseCommand(entry: CommandEntry, error: ErrorReply): true {
     return this.#refuse(entry.name, entry.transaction === 'exec' ? this.#transaction.abort(error) : error);
+  }
+
+  #refuseAccess(entry: CommandEntry, verdict: ErrorReply | Failure): true {
+    if (verdict instanceof ErrorReply) return this.#refuseCommand(entry, verdict);
+    this.#transaction.spoil();
+    this.#replyUnexecuted(entry.name, verdict);
+    return true;
   }
 
   #refuseUnknown(name: string, args: readonly string[]): true {

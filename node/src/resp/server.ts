@@ -93,6 +93,7 @@ export class RespServer implements ServerContext {
     this.topology = new Topology(options.replica);
     this.passwords = options.passwords;
     this.passwords?.onChange((current) => this.#closeRevokedClients(current));
+    this.replica.definitions.onChange('user', () => this.#reviewAccess());
     const { places = new ConnectionPlaces(), tls } = options;
     this.clientsMax = Math.min(CLIENTS_MAX, places.max);
     this.unauthenticated = new UnauthenticatedClients(this.clientsMax);
@@ -166,7 +167,7 @@ export class RespServer implements ServerContext {
   #closeRevokedClients(current: readonly Secret[]): void {
     let closed = 0;
     for (const connection of this.clients.values()) {
-      const { password } = connection.client;
+      const password = connection.client.login.secret;
       if (password === undefined || current.includes(password)) continue;
       this.observer?.({ kind: 'clientCut', reason: 'password-revoked' });
       connection.drain();
@@ -175,6 +176,12 @@ export class RespServer implements ServerContext {
     if (closed > 0) {
       const text = `closed connections of Redis clients whose password is no longer valid: ${closed}`;
       this.observer?.({ kind: 'notice', name: 'clients-closed', text });
+    }
+  }
+
+  #reviewAccess(): void {
+    for (const connection of this.clients.values()) {
+      if (connection.reviewAccess()) this.observer?.({ kind: 'clientCut', reason: 'password-revoked' });
     }
   }
 

@@ -2,6 +2,7 @@
  * MULTI, EXEC and WATCH of one connection. Commands are queued here. EXEC sends them as one command, with the revisions of the watched
  * keys: it has the same result on any leader.
  */
+import type { Request } from '../kv/acl/selector.ts';
 import { type Command, keysNamed } from '../kv/command.ts';
 import { isPublish, messageOf } from '../kv/commands/publish.ts';
 import { TRANSACTION_COMMANDS_MAX } from '../kv/limits.ts';
@@ -27,6 +28,7 @@ const TOO_LARGE = new ErrorReply(
 /** A command that can be queued: the replica executes `data`, the connection calls `run`. */
 export interface QueuedCommand {
   readonly name: string;
+  readonly open: boolean;
   readonly subcommands: readonly string[];
   readonly data: Command | undefined;
   readonly run: Run | undefined;
@@ -75,6 +77,13 @@ export class Transaction {
   /** Roughly what the queue and the watched keys hold in memory. */
   get bytes(): number {
     return this.#queueBytes + this.#queue.length * QUEUED_COMMAND_BYTES + this.#watchBytes;
+  }
+
+  /** The queued commands that need a permission. */
+  get requests(): Request[] {
+    return this.#queue
+      .filter(({ entry }) => !entry.open)
+      .map(({ entry, args }) => ({ name: entry.name, args }));
   }
 
   get watchedKeys(): number {

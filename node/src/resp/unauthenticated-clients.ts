@@ -2,7 +2,6 @@
  * The connections of one port whose clients must give a password and have not done so yet. Their number and time are limited, so that
  * they can't use up the connections that other clients need.
  */
-import type { Secret } from '../auth/secret.ts';
 import type { ClientHandle } from './client.ts';
 import { UNAUTHENTICATED_MAX, UNAUTHENTICATED_MS_MAX } from './limits.ts';
 import type { RequestParser } from './parser.ts';
@@ -24,7 +23,6 @@ export class UnauthenticatedClients {
   requirePassword(connection: ClientHandle, parser: RequestParser): void {
     if (this.#timers.has(connection)) return;
     if (this.#timers.size >= this.#max) this.#cutOldest();
-    connection.client.password = undefined;
     connection.client.authenticated = false;
     parser.unauthenticated = true;
     this.#timers.set(
@@ -33,9 +31,8 @@ export class UnauthenticatedClients {
     );
   }
 
-  /** The client has given this password, or needs none. */
-  admit(connection: ClientHandle, parser: RequestParser, password: Secret | undefined): void {
-    connection.client.password = password;
+  /** The client has given a password, or needs none. */
+  admit(connection: ClientHandle, parser: RequestParser): void {
     connection.client.authenticated = true;
     parser.unauthenticated = false;
     this.forget(connection);

@@ -3,6 +3,8 @@
  * handed over and when it was answered, and finds out afterwards, from the slot that it was answered in, when that slot
  * got how far. So the driver knows nothing of traces, and requests that are not sampled cost one draw.
  */
+import { decodeAsUser } from '../kv/acl/logged-requests.ts';
+import { INTERNAL } from '../kv/internal-codes.ts';
 import { commandByCode } from '../kv/commands.ts';
 import type { ReadonlyDefinitions } from '../kv/definitions.ts';
 import { ErrorReply } from '../kv/reply.ts';
@@ -193,7 +195,12 @@ class TracedReplica implements ReplicaApi {
   }
 
   write(code: number, args: readonly string[], sink: ReplySink, token: number): void {
-    const traced = this.#tracing.begin('write', code, sink, token);
+    const traced = this.#tracing.begin(
+      'write',
+      code === INTERNAL.asUser ? decodeAsUser(args).code : code,
+      sink,
+      token,
+    );
     if (traced === undefined) this.#replica.write(code, args, sink, token);
     else this.#replica.write(code, args, this.#tracing, traced);
   }

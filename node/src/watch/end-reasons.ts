@@ -34,7 +34,7 @@ export interface Revoked {
 }
 
 export function revoked(resumeFrom: number): Revoked {
-  const detail = `the password that opened this watch is not in force any more: watch from revision ${resumeFrom} with one that is`;
+  const detail = `the password or permission that opened this watch is not in force any more: watch from revision ${resumeFrom} with one that is`;
   return { code: 'unauthorized', detail, resumeFrom };
 }
 

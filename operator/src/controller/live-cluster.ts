@@ -29,6 +29,7 @@ import {
   PAXOS_CLUSTER,
 } from './cluster-objects.ts';
 import { dropMisroutedReports } from './drop-misrouted-reports.ts';
+import { applyUsers } from './managed-users.ts';
 import { missingMonitor } from './optional-kinds.ts';
 import type { ObjectWriter } from './object-writer.ts';
 import type { PodUserResolver } from './pod-user-resolver.ts';
@@ -261,6 +262,26 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     return refusals.map(({ kind, name, message }) => ({ kind, name, message }));
   }
 
+  async applyUsers(status: RecordedStatus): Promise<RecordedStatus> {
+    const { objects, credentials, observed } = await this.#lastObservation();
+    const cluster = this.#clusterOf(objects);
+    const { users: before = [], ...rest } = status;
+    const isUnused = cluster.spec.users === undefined && before.length === 0;
+    if (isUnused || cluster.spec.paused || observed.deleting) return status;
+    const leader = this.#endpoint(status.leader ?? '', objects, credentials);
+    const users = await applyUsers({ ...cluster, ...credentials }, before, async (wanted) => {
+      if (leader === undefined) throw new ReplicaFailure('not-leader', 'the cluster has no leader');
+      return await this.#dependencies.replicas.setUsers(leader, wanted);
+    });
+    for (const { name, message } of users) {
+      const isNews =
+        leader !== undefined && !before.some((user) => user.name === name && user.message === message);
+      if (message !== undefined && isNews)
+        this.recordEvent({ type: 'Warning', reason: 'UserNotReady', message: `${name}: ${message}` });
+    }
+    return users.length === 0 ? rest : { ...rest, users };
+  }
+
   async writeStatus(status: RecordedStatus, resourceVersion: string): Promise<void> {
     const { objects } = await this.#lastObservation();
     const { name, namespace, uid } = this.#cluster.metadata;
@@ -399,6 +420,7 @@ type Decided = Pick<
   | 'orders'
   | 'clusterSecret'
   | 'password'
+  | 'userPasswords'
   | 'podUser'
 >;
 
@@ -411,5 +433,6 @@ const NOTHING_DECIDED: Decided = {
   orders: {},
   clusterSecret: '',
   password: '',
+  userPasswords: new Map(),
   podUser: IMAGE_USER,
 };

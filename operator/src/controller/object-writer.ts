@@ -1,6 +1,11 @@
 /** Creates, updates and deletes the objects of a cluster. It writes only those that differ from the desired ones. */
-import { desiredObjects, type ObjectReference, surplusObjects } from '../desired/desired-objects.ts';
-import { CLUSTER_LABEL } from '../desired/labels.ts';
+import {
+  desiredObjects,
+  type ObjectReference,
+  surplusObjects,
+  surplusUserSecrets,
+} from '../desired/desired-objects.ts';
+import { CLUSTER_LABEL, USER_LABEL } from '../desired/labels.ts';
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
 import type { ServerSideApplier } from '../kube/server-side-apply.ts';
 import { backoffMs } from '../kube/backoff.ts';
@@ -118,7 +123,10 @@ export class ObjectWriter {
         ),
       );
     }
-    for (const reference of surplusObjects(input)) {
+    const users = this.#tools.cached
+      .retained(input.metadata)
+      .flatMap(({ metadata }) => metadata.labels?.[USER_LABEL] ?? []);
+    for (const reference of [...surplusObjects(input), ...surplusUserSecrets(input, users)]) {
       const { kind, name } = reference;
       const remove = async (): Promise<void> => await this.#remove(reference, input, objects);
       note(await this.#attempt(refused.objects, { kind, name }, 'removed', remove));

@@ -50,6 +50,7 @@ async function reconciled(
     observeUncached: () => Promise.resolve(current === 'gone' ? undefined : current),
   };
   const writer: ClusterWriter = {
+    applyUsers: (status) => Promise.resolve(status),
     applyObjects: ({ podCount }) => {
       recorded.podCounts.push(podCount);
       return Promise.resolve(refusals);
@@ -133,6 +134,7 @@ suite('reconcileCluster()', () => {
     const statuses: RecordedStatus[] = [];
     const denied = apiError('DELETE /pods/demo-2', 403, '{"message":"denied by a rule"}');
     const writer: ClusterWriter = {
+      applyUsers: (status) => Promise.resolve(status),
       applyObjects: () => Promise.resolve([]),
       writeStatus: (status) => Promise.resolve(void statuses.push(status)),
       execute: () => Promise.reject(denied),

@@ -19,6 +19,8 @@ export interface ClusterReader {
 export interface ClusterWriter {
   /** Applies the objects of the cluster that differ from the desired ones. Returns what the API server refuses. */
   applyObjects(decision: Decision & { readonly podCount: number }): Promise<readonly ApplyRefusal[]>;
+  /** Gives the leader the users of the spec, and returns the status with what became of them. */
+  applyUsers(status: RecordedStatus): Promise<RecordedStatus>;
   /** Fails if the cluster has another resourceVersion by now. */
   writeStatus(status: RecordedStatus, resourceVersion: string): Promise<void>;
   /** Throws `Refused` if a replica or a PodDisruptionBudget refuses. The next reconcile then decides again. */
@@ -46,9 +48,11 @@ export async function reconcileCluster(
   const podCount = await safePodCount(decision, observed, reader);
   const refusals = podCount === undefined ? [] : await writer.applyObjects({ ...decision, podCount });
   const actions = decision.actions.filter((action) => !isHeldBack(action, refusals, observed, status));
+  // Before the actions, which may restart the leader.
+  const withUsers = await writer.applyUsers(status);
   const { done, refused, failure } = await carryOut(actions, reader, writer);
   const nextStatus = withRefusals(
-    withBudget(status, refused),
+    withBudget(withUsers, refused),
     failure === undefined ? refusals : [...refusals, failure.refusal],
     observed,
   );

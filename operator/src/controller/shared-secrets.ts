@@ -6,10 +6,11 @@
 import { randomBytes } from 'node:crypto';
 import { authSecret, authSecretName, PASSWORD_KEY } from '../desired/auth-secret.ts';
 import { CLUSTER_SECRET_KEY, clusterSecret } from '../desired/cluster-secret.ts';
-import { clusterSecretName, ownAuthSecretName, tlsSecretName } from '../desired/names.ts';
+import { clusterSecretName, ownAuthSecretName, ownUserSecretName, tlsSecretName } from '../desired/names.ts';
 import { CLUSTER_LABEL } from '../desired/labels.ts';
 import type { OwnedObject } from '../desired/owned-object.ts';
-import type { DesiredStateInput } from '../desired/desired-state-input.ts';
+import { userSecret } from '../desired/user-secrets.ts';
+import type { DesiredStateInput, UserPassword } from '../desired/desired-state-input.ts';
 import { SECRET } from '../kube/builtin-kinds.ts';
 import { AlreadyExists, isRefusal } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
@@ -25,6 +26,7 @@ export interface ClusterCredentials {
   /** The content of the file that the replicas read. */
   readonly clusterSecret: string;
   readonly password: string;
+  readonly userPasswords: DesiredStateInput['userPasswords'];
   /** The authority of the replicas' certificates, in PEM; undefined without TLS. */
   readonly authority: string | undefined;
   /** A message for each missing or incomplete Secret. */
@@ -103,7 +105,33 @@ export class SharedSecrets {
       if (tls.clientAuthoritySecretName !== undefined)
         await require(tls.clientAuthoritySecretName, ['ca.crt']);
     }
-    return { clusterSecret: shared, password, authority, missing };
+    // The pods do not need these, so a missing one holds nothing up.
+    const userPasswords = new Map<string, UserPassword>();
+    for (const user of cluster.spec.users ?? [])
+      userPasswords.set(user.name, await this.#userPassword(cluster, user.name, user.secretName));
+    return { clusterSecret: shared, password, userPasswords, authority, missing };
+  }
+
+  async #userPassword(
+    cluster: PaxosCluster,
+    user: string,
+    secretName: string | undefined,
+  ): Promise<UserPassword> {
+    const { namespace, name } = cluster.metadata;
+    if (secretName !== undefined) {
+      const data = await this.#namedData(namespace, secretName);
+      const found = data?.[PASSWORD_KEY];
+      return found === undefined
+        ? { lacking: lackingText(secretName, PASSWORD_KEY, data) }
+        : { password: decoded(found) };
+    }
+    const { value, lacking } = await this.#generatedValue(cluster, {
+      secretName: ownUserSecretName(name, user),
+      key: PASSWORD_KEY,
+      generate: randomPassword,
+      build: (password) => userSecret(cluster, user, password),
+    });
+    return lacking === undefined ? { password: value } : { lacking };
   }
 
   /** The existing value, or a generated one. It is stored unless the cluster is paused or being deleted. */
@@ -180,7 +208,7 @@ export class SharedSecrets {
   }
 }
 
-function lackingText(name: string, key: string, live: LooseObject | undefined): string {
+function lackingText(name: string, key: string, live: object | undefined): string {
   return live === undefined ? `the Secret ${name} does not exist` : `the Secret ${name} lacks the key ${key}`;
 }
 

@@ -30,6 +30,7 @@ export function readStatus(status: PaxosClusterStatus): RecordedStatus {
     replicas: status.replicas ?? 0,
     readyReplicas: status.readyReplicas ?? 0,
     updatedReplicas: status.updatedReplicas ?? 0,
+    ...(status.users === undefined ? {} : { users: status.users }),
     conditions: (status.conditions ?? []).map((condition) => ({
       type: condition.type,
       status: condition.status,
@@ -71,6 +72,7 @@ export function writtenStatus(
     updatedReplicas: status.updatedReplicas,
     ready: `${status.readyReplicas}/${spec.replicas}`,
     selector: podSelectorText(metadata.name),
+    users: status.users,
     binding: secretName === undefined ? undefined : { name: secretName },
     conditions: status.conditions.map(({ sinceMs, ...condition }) => ({
       ...condition,

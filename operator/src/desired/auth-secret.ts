@@ -22,6 +22,16 @@ export function authSecretName({
 export function authSecret(input: DesiredStateInput): OwnedObject | undefined {
   const { metadata, spec, password } = input;
   if (!spec.auth.enabled || spec.auth.secretName !== undefined) return undefined;
+  return bindingSecret(input, ownAuthSecretName(metadata.name), 'default', password);
+}
+
+export function bindingSecret(
+  input: Pick<DesiredStateInput, 'metadata' | 'spec'>,
+  name: string,
+  username: string,
+  password: string,
+): OwnedObject {
+  const { metadata, spec } = input;
   const host = serviceHost(metadata.name, metadata.namespace);
   const [first = ''] = password.split('\n');
   const scheme = spec.tls === undefined ? 'redis' : 'rediss';
@@ -30,14 +40,14 @@ export function authSecret(input: DesiredStateInput): OwnedObject | undefined {
     provider: 'paxoskv',
     host,
     port: String(PORTS.redis),
-    username: 'default',
+    username,
     [PASSWORD_KEY]: password,
-    uri: `${scheme}://default:${encodeURIComponent(first)}@${host}:${PORTS.redis}`,
+    uri: `${scheme}://${username}:${encodeURIComponent(first)}@${host}:${PORTS.redis}`,
   };
   return {
     apiVersion: 'v1',
     kind: 'Secret',
-    metadata: retainedMetadata(input, ownAuthSecretName(metadata.name)),
+    metadata: retainedMetadata(input, name),
     type: 'servicebinding.io/redis',
     data: Object.fromEntries(Object.entries(entries).map(([key, value]) => [key, base64(value)])),
   };

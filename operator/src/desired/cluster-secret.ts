@@ -19,10 +19,13 @@ export function clusterSecret(input: DesiredStateInput): OwnedObject {
 /** Replicas ignore these lines. */
 const COMMENT = /^\uFEFF?#(?:[ \t]|$)/;
 
+export function secretsIn(text: string): string[] {
+  return text.split(/\r\n|\r|\n/).filter((line) => line.trim() !== '' && !COMMENT.test(line));
+}
+
 /** The first secret in the file, as the value of an HTTP header: one character per byte. Replicas accept each secret in the file. */
 export function firstSecret(text: string): string | undefined {
-  const lines = text.split(/\r\n|\r|\n/);
-  const first = lines.find((line) => line.trim() !== '' && !COMMENT.test(line));
+  const [first] = secretsIn(text);
   return first === undefined ? undefined : Buffer.from(first).toString('latin1');
 }
 

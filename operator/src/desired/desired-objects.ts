@@ -5,7 +5,7 @@ import { clientService } from './client-service.ts';
 import { CLUSTER_SECRET_KEY, clusterSecret } from './cluster-secret.ts';
 import { leaderService } from './leader-service.ts';
 import { monitor } from './monitor.ts';
-import { ownAuthSecretName, tlsSecretName } from './names.ts';
+import { ownAuthSecretName, ownUserSecretName, tlsSecretName, userSecretName } from './names.ts';
 import { networkPolicy } from './network-policy.ts';
 import { orders } from './orders.ts';
 import type { OwnedObject } from './owned-object.ts';
@@ -13,6 +13,7 @@ import { peerService } from './peer-service.ts';
 import { podDisruptionBudget } from './pod-disruption-budget.ts';
 import { serviceAccount } from './service-account.ts';
 import { statefulSet } from './stateful-set.ts';
+import { userSecrets } from './user-secrets.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
 /** In the order of creation: pods come after the objects that they need and the policy that protects them. */
@@ -31,6 +32,8 @@ export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
     leaderService(input),
     podDisruptionBudget(input),
     statefulSet(input),
+    // For clients.
+    ...userSecrets(input).map((secret) => withoutGenerated(secret, PASSWORD_KEY)),
     // For Prometheus.
     monitor(input),
   ];
@@ -78,7 +81,19 @@ export function surplusObjects(input: DesiredStateInput): ObjectReference[] {
   );
 }
 
-/** Secrets that the spec names. The operator never deletes them. */
-function namedSecrets({ spec: { auth, tls } }: DesiredStateInput): (string | undefined)[] {
-  return [auth.secretName, tls?.secretName, tls?.clientAuthoritySecretName];
+/** The same for the Secrets that were generated for these users. */
+export function surplusUserSecrets(input: DesiredStateInput, users: readonly string[]): ObjectReference[] {
+  return users
+    .map((user) => ownUserSecretName(input.metadata.name, user))
+    .filter((name) => !namedSecrets(input).includes(name))
+    .map((name) => ({ apiVersion: 'v1', kind: 'Secret', name }));
+}
+
+/** Secrets that the spec names or its users need. The operator never deletes them. */
+function namedSecrets({
+  metadata,
+  spec: { auth, tls, users = [] },
+}: DesiredStateInput): (string | undefined)[] {
+  const ofUsers = users.map((user) => userSecretName(metadata.name, user));
+  return [auth.secretName, tls?.secretName, tls?.clientAuthoritySecretName, ...ofUsers];
 }

@@ -22,6 +22,8 @@ export interface DesiredStateInput {
   readonly clusterSecret: string;
   /** The generated password. */
   readonly password: string;
+  /** Of the users in the spec, by name. */
+  readonly userPasswords: ReadonlyMap<string, UserPassword>;
   /** The size in the immutable claim template of the existing StatefulSet. */
   readonly templateSize: string | undefined;
   readonly podUser: PodUser;
@@ -29,6 +31,12 @@ export interface DesiredStateInput {
   readonly operator: OperatorPods | undefined;
   /** Which optional kinds exist. */
   readonly served: ServedKinds;
+}
+
+/** What the Secret of a user holds, or why it holds nothing. */
+export interface UserPassword {
+  readonly password?: string;
+  readonly lacking?: string;
 }
 
 export interface OperatorPods {

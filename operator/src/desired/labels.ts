@@ -2,6 +2,8 @@
 
 export const CLUSTER_LABEL = 'paxoskv.dev/cluster';
 export const ROLE_LABEL = 'paxoskv.dev/role';
+/** On the generated Secret of a user: its name. */
+export const USER_LABEL = 'paxoskv.dev/user';
 export const LEADER_ROLE = 'leader';
 
 /** By default, Argo CD tracks its objects by this label. It deletes objects that have it, have no owner and are not in git. */

@@ -7,6 +7,9 @@ export const tlsSecretName = (cluster: string): string => `${cluster}-tls`;
 export const ordersName = (cluster: string): string => `${cluster}-orders`;
 /** Unless the spec names another one. */
 export const ownAuthSecretName = (cluster: string): string => `${cluster}-auth`;
+export const ownUserSecretName = (cluster: string, user: string): string => `${cluster}-user-${user}`;
+export const userSecretName = (cluster: string, user: { name: string; secretName?: string }): string =>
+  user.secretName ?? ownUserSecretName(cluster, user.name);
 
 /** The name of the claim template, with which the names of claims begin. */
 export const DATA_VOLUME = 'data';

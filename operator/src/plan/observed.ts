@@ -2,6 +2,7 @@
  * The observed state as plain values: objects of the API server, and the status that each replica has just reported.
  * A replica without a report did not answer the operator. It may still serve clients.
  */
+import type { UserStatus } from '../resource/status/users.ts';
 import type { Condition as ResourceCondition, ConditionType } from '../resource/status/conditions.ts';
 
 /** The part of a `PaxosCluster`'s spec that decisions depend on. */
@@ -169,6 +170,8 @@ export interface RecordedStatus {
   readonly readyReplicas: number;
   readonly updatedReplicas: number;
   readonly conditions: readonly RecordedCondition[];
+  /** Absent without any. The plan leaves them to the controller. */
+  readonly users?: readonly UserStatus[];
 }
 
 export interface Observed {

@@ -27,6 +27,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     replicas: pods.length,
     readyReplicas: pods.filter(({ ready }) => ready).length,
     updatedReplicas: updated.length,
+    ...(status.users === undefined ? {} : { users: status.users }),
     conditions: conditions.map((condition) => dated(condition, observed)),
   };
 }

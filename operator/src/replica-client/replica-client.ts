@@ -1,7 +1,7 @@
 /** The client of the replicas' admin ports. It keeps connections open, and gives up a request when a replica does not answer in time. */
 import http from 'node:http';
 import https from 'node:https';
-import { MalformedAnswer } from '../../../node/src/admin-api/answer-fields.ts';
+import { AnswerFields, MalformedAnswer } from '../../../node/src/admin-api/answer-fields.ts';
 import { parseProblem } from '../../../node/src/admin-api/problem.ts';
 import {
   type MemberAddresses,
@@ -33,6 +33,12 @@ export interface ReplicaEndpoint {
 }
 
 export type NewMember = MemberAddresses & { readonly id: string };
+
+export interface ManagedUser {
+  readonly name: string;
+  /** As in `ACL SETUSER`. */
+  readonly rules: string;
+}
 
 /** Another operator process leads, so this one must not change anything. The request was not sent. */
 export class MayNotAct extends Error {
@@ -106,15 +112,24 @@ export class ReplicaClient {
     await this.#change(endpoint, 'POST', '/v1/transfer', { to });
   }
 
+  /**
+   * Replaces all managed users. Returns why some were refused, by their names.
+   * @throws {ReplicaFailure | MayNotAct}
+   */
+  async setUsers(endpoint: ReplicaEndpoint, users: readonly ManagedUser[]): Promise<Map<string, string>> {
+    const answer = new AnswerFields(await this.#change(endpoint, 'PUT', '/v1/users', { users }));
+    return new Map(answer.objects('refused').map((user) => [user.text('name'), user.text('detail')]));
+  }
+
   close(): void {
     this.#plain.destroy();
     this.#secured.destroy();
   }
 
-  async #change(endpoint: ReplicaEndpoint, method: string, path: string, content: unknown): Promise<void> {
+  async #change(endpoint: ReplicaEndpoint, method: string, path: string, content: unknown): Promise<unknown> {
     if (!this.#mayAct()) throw new MayNotAct(`${method} ${path} at ${endpoint.host}: another process leads`);
     const { status, body } = await this.#ask(endpoint, method, path, content, CHANGE_TIMEOUT_MS);
-    if (status >= 200 && status < 300) return;
+    if (status >= 200 && status < 300) return body;
     const { name, detail } = parseProblem(status, body);
     throw new ReplicaFailure(name, `${endpoint.host}: ${detail}`);
   }

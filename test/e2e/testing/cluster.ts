@@ -1,4 +1,5 @@
 /** A PaxosCluster and the status of its replicas. */
+import type { UserStatus } from '../../../operator/src/resource/status/users.ts';
 import { type KubeObject, type Namespace, isReady, type Pod } from './kube.ts';
 import { until } from './waiting.ts';
 
@@ -30,6 +31,7 @@ export interface PaxosCluster extends KubeObject {
     readonly ready?: string;
     readonly leader?: string;
     readonly members?: readonly Member[];
+    readonly users?: readonly UserStatus[];
     readonly selector?: string;
     readonly binding?: { readonly name: string };
   };

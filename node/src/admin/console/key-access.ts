@@ -4,11 +4,12 @@
  */
 import type { NextFunction, Request, Response } from 'express';
 import type { SecretFile } from '../../auth/secret-file.ts';
-import { guard } from '../../http/authorization.ts';
+import { clientGuard } from '../../http/client-guard.ts';
 import { BodyReader } from '../../http/body.ts';
 import { RequestQueue } from '../../http/request-queue.ts';
 import { KvRoutes } from '../../http/kv-routes.ts';
 import { methodNotAllowed, sendProblem } from '../../http/problem.ts';
+import { ANONYMOUS, usersOf } from '../../kv/acl/users.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 
@@ -37,21 +38,22 @@ const READS: readonly string[] = ['GET', 'HEAD'];
 
 export class KeyAccess {
   readonly #options: KeyAccessOptions;
-  readonly #guard: ReturnType<typeof guard>;
+  readonly #guard: ReturnType<typeof clientGuard>;
   readonly #routes: KvRoutes;
 
   constructor(options: KeyAccessOptions) {
     const { replica, passwords, secrets, observer } = options;
     this.#options = options;
-    this.#guard = guard({ secrets: passwords ?? secrets, server: 'admin', open: new Set(), observer });
+    this.#guard = clientGuard(replica, { secrets: passwords ?? secrets, server: 'admin', observer });
     this.#routes = new KvRoutes(new RequestQueue(replica, observer), new BodyReader(observer));
   }
 
   get terms(): KeyTerms {
-    const { passwords, secrets, clientsShowCertificates, writes } = this.#options;
+    const { replica, passwords, secrets, clientsShowCertificates, writes } = this.#options;
+    const wantsPassword = passwords !== undefined || usersOf(replica).of(ANONYMOUS) === undefined;
     return {
       open: !clientsShowCertificates,
-      wants: passwords !== undefined ? 'password' : secrets !== undefined ? 'cluster secret' : null,
+      wants: wantsPassword ? 'password' : secrets !== undefined ? 'cluster secret' : null,
       writes,
     };
   }

@@ -116,6 +116,12 @@ export function categoriesOf(name: string): readonly string[] {
   return BY_NAME.get(name) ?? ['slow'];
 }
 
+/** `category` in any case. */
+export function commandsIn(category: string): string[] {
+  const names = [...new Set([...BY_NAME.keys(), ...CONTAINERS])];
+  return names.filter((name) => categoriesOf(name).includes(category.toLowerCase()));
+}
+
 export function isCommandName(name: string): boolean {
   return BY_NAME.has(name) || CONTAINERS.has(name);
 }

@@ -6,7 +6,7 @@ import { OK, type Reply } from '../reply.ts';
 import { settingName, SETTINGS } from '../settings.ts';
 import type { Store } from '../store.ts';
 
-export const CONFIGURE = command(512, 'kv.configure', -4, 'write', '', configure);
+export const CONFIGURE = command(512, 'kv.config.set', -4, 'write', '', configure);
 export const MEMORY_USAGE = command(513, 'kv.memory.usage', 2, 'readonly', '1 1 1', memoryUsage);
 
 export const SERVER_COMMANDS: readonly Command[] = [CONFIGURE, MEMORY_USAGE];

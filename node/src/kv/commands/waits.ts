@@ -80,7 +80,7 @@ function begin(
   // Sent again, because its process did not hear of the first one.
   if (store.waits.get(process as string, number as string) !== undefined) return WAITING;
   const code = Number(codeText);
-  const plan = store.planWait(code, args);
+  const plan = store.refuseAccess(code, args) ?? store.planWait(code, args);
   if (plan instanceof ErrorReply) return plan;
   const isNew = place === '0';
   const reply = attempt(store, plan, isNew ? NEWEST : Number(place), context);
@@ -105,7 +105,7 @@ function begin(
 function take(store: Store, [process, number]: readonly string[], context: Context): Reply {
   const wait = store.waits.get(process as string, number as string);
   if (wait === undefined) return 0;
-  const reply = replyTo(store, wait, context);
+  const reply = store.refuseAccess(wait.code, wait.args) ?? replyTo(store, wait, context);
   if (reply === undefined) {
     store.waits.withdraw(wait);
     return WAITING;

@@ -1,4 +1,5 @@
 /** CLIENT: lists, names and closes connections, and sets their modes. */
+import { usersOf } from '../../kv/acl/users.ts';
 import { parseInteger } from '../../kv/integer.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, quotable } from '../../kv/error-replies.ts';
 import { ErrorReply, NULL_ARRAY, OK } from '../../kv/reply.ts';
@@ -6,7 +7,7 @@ import { type ClientReply, NO_REPLY, Verbatim } from '../client-reply.ts';
 import type { Client, ClientHandle } from '../client.ts';
 import type { Caller } from './connection-command.ts';
 import { containerCommand } from './connection-command.ts';
-import { refuseName } from './handshake-commands.ts';
+import { refuseName } from './client-name.ts';
 import { TRACKING_SUBCOMMANDS } from './tracking-subcommands.ts';
 
 export const CLIENT_COMMAND = containerCommand('CLIENT', 'noscript loading stale', [
@@ -141,7 +142,7 @@ function list({ server }: Caller, args: readonly string[]): ClientReply {
 }
 
 /** One line of CLIENT LIST, with all of Redis's fields, since clients insist on them. Buffers that do not exist here have size 0. */
-function clientLine(handle: ClientHandle, nowMs: number): string {
+export function clientLine(handle: ClientHandle, nowMs: number): string {
   const { client } = handle;
   const usage = handle.usage();
   const age = Math.max(0, Math.floor((nowMs - client.connectedAtMs) / 1000));
@@ -165,7 +166,7 @@ function clientLine(handle: ClientHandle, nowMs: number): string {
     `multi=${transaction.queuedCommands} qbuf=${usage.request} qbuf-free=0 argv-mem=${usage.input} ` +
     `multi-mem=${usage.transaction} rbs=0 rbp=0 obl=0 oll=${usage.replies} omem=${usage.output} ` +
     `tot-mem=${usage.input + usage.transaction + usage.output} events=r ` +
-    `cmd=${client.lastCommand === '' ? 'NULL' : client.lastCommand} user=default redir=${tracking?.options.redirect ?? -1} ` +
+    `cmd=${client.lastCommand === '' ? 'NULL' : client.lastCommand} user=${client.login.user} redir=${tracking?.options.redirect ?? -1} ` +
     `resp=${client.protocol} lib-name=${client.libraryName} lib-ver=${client.libraryVersion} watch=${transaction.watchedKeys}`
   );
 }
@@ -185,7 +186,7 @@ function kill(caller: Caller, args: readonly string[]): ClientReply {
   let skipMe = true;
   for (let i = 1; i < args.length; i += 2) {
     const value = args[i + 1] as string;
-    const filter = killFilter((args[i] as string).toUpperCase(), value);
+    const filter = killFilter(caller, (args[i] as string).toUpperCase(), value);
     if (filter instanceof ErrorReply) return filter;
     if (filter === 'skipMe') skipMe = value.toLowerCase() === 'yes';
     else filters.push(filter);
@@ -197,7 +198,11 @@ function kill(caller: Caller, args: readonly string[]): ClientReply {
   return chosen.length;
 }
 
-function killFilter(name: string, value: string): ((client: Client) => boolean) | 'skipMe' | ErrorReply {
+function killFilter(
+  { server }: Caller,
+  name: string,
+  value: string,
+): ((client: Client) => boolean) | 'skipMe' | ErrorReply {
   switch (name) {
     case 'ID': {
       const id = parseInteger(value);
@@ -211,7 +216,9 @@ function killFilter(name: string, value: string): ((client: Client) => boolean) 
     case 'LADDR':
       return (client) => client.localAddress === value;
     case 'USER':
-      return value === 'default' ? () => true : new ErrorReply(`ERR No such user '${quotable(value)}'`);
+      return usersOf(server.replica).get(value) !== undefined
+        ? (client) => client.login.user === value
+        : new ErrorReply(`ERR No such user '${quotable(value)}'`);
     case 'TYPE':
       return refuseType(value) ?? ((client) => typeOf(client) === value.toLowerCase());
     case 'SKIPME':

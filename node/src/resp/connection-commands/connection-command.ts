@@ -1,5 +1,5 @@
 /** What the commands in this folder have in common: the connection answers them itself, since they are not about keys. */
-import type { Secret } from '../../auth/secret.ts';
+import type { ClientLogin } from '../../auth/passwords.ts';
 import { type Command, wrongArity } from '../../kv/command.ts';
 import { quotable } from '../../kv/error-replies.ts';
 import { ErrorReply, Status } from '../../kv/reply.ts';
@@ -16,8 +16,8 @@ export interface Caller {
   endAfterReplies(): void;
   /** RESET: ends the transaction, and forgets the client's modes and its password. */
   reset(): void;
-  /** The client has given this password, or needs none. */
-  admit(password: Secret | undefined): void;
+  /** The client has authenticated. */
+  admit(login: ClientLogin): void;
 }
 
 /** `args` are without the command's name; their number fits the arity. */

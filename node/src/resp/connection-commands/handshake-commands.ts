@@ -1,12 +1,16 @@
 /** The commands that begin and end a connection, and small ones that need nothing else. */
+import { authenticate } from '../../auth/passwords.ts';
+import { NOT_AUTHENTICATED } from '../../kv/acl/denial.ts';
+import { DEFAULT_USER, usersOf } from '../../kv/acl/users.ts';
 import { parseInteger } from '../../kv/integer.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, quotable } from '../../kv/error-replies.ts';
 import { wrongArity } from '../../kv/command.ts';
 import { ErrorReply, MapReply, OK, Status } from '../../kv/reply.ts';
 import type { Reply } from '../../kv/reply.ts';
 import type { ClientReply } from '../client-reply.ts';
-import { CLIENT_NAME_BYTES_MAX } from '../limits.ts';
 import { REDIS_VERSION } from '../release.ts';
+import { logDenial } from './acl-log.ts';
+import { refuseName } from './client-name.ts';
 import type { Caller, ConnectionCommand } from './connection-command.ts';
 import { connectionCommand } from './connection-command.ts';
 
@@ -22,12 +26,6 @@ const HELLO_FIRST = new ErrorReply(
   'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> ' +
     'option can be used to authenticate the client and select the RESP protocol version at the same time',
 );
-
-/** The only user. */
-const USER = 'default';
-
-/** A name with such bytes would break the lines of CLIENT LIST. */
-const UNPRINTABLE = /[^!-~]/;
 
 export const HANDSHAKE_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand('PING', -1, 'fast', ping),
@@ -63,7 +61,7 @@ function hello(caller: Caller, args: readonly string[]): ClientReply {
     const left = args.length - i - 1;
     if (option === 'AUTH' && left >= 2) {
       // As in Redis, the client is authenticated even if a later option is wrong.
-      if (!authenticate(caller, args[i + 1] as string, args[i + 2] as string)) return WRONG_PASSWORD;
+      if (!logIn(caller, args[i + 1] as string, args[i + 2] as string)) return WRONG_PASSWORD;
       i += 3;
     } else if (option === 'SETNAME' && left >= 1) {
       name = args[i + 1] as string;
@@ -89,33 +87,33 @@ function hello(caller: Caller, args: readonly string[]): ClientReply {
   return new MapReply(entries);
 }
 
-/** The error if the name is not allowed; `what` is the subject of its text. */
-export function refuseName(what: string, name: string): ErrorReply | undefined {
-  if (UNPRINTABLE.test(name)) {
-    return new ErrorReply(`ERR ${what} cannot contain spaces, newlines or special characters.`);
-  }
-  if (name.length > CLIENT_NAME_BYTES_MAX) {
-    return new ErrorReply(`ERR ${what} cannot be longer than ${CLIENT_NAME_BYTES_MAX} bytes.`);
-  }
-  return undefined;
-}
-
 function auth(caller: Caller, args: readonly string[]): ClientReply {
   if (args.length > 2) return SYNTAX_ERROR;
-  if (args.length === 1 && caller.server.passwords === undefined) return NO_PASSWORD_SET;
-  const [user, password] = (args.length === 1 ? [USER, ...args] : args) as [string, string];
-  return authenticate(caller, user, password) ? OK : WRONG_PASSWORD;
+  const { replica, passwords } = caller.server;
+  const needsNone = passwords === undefined && usersOf(replica).get(DEFAULT_USER)?.record.nopass === true;
+  if (args.length === 1 && needsNone) return NO_PASSWORD_SET;
+  return logIn(caller, ...(credentialsIn('auth', args) as Credentials)) ? OK : WRONG_PASSWORD;
 }
 
-/** Without a configured password any will do for the default user, as in Redis. A client that fails keeps its rights. */
-function authenticate(caller: Caller, user: string, given: string): boolean {
-  const { passwords, observer } = caller.server;
-  // Compared for every user name, so that the time does not show which user exists.
-  const password = passwords?.match(given);
-  if (user === USER && (passwords === undefined || password !== undefined)) {
-    caller.admit(password);
+type Credentials = [user: string, password: string];
+
+/** What a request of that name would authenticate with. */
+export function credentialsIn(name: string, args: readonly string[]): Credentials | undefined {
+  if (name === 'auth') return [DEFAULT_USER, ...args].slice(-2) as Credentials;
+  let at = 1;
+  while (args[at]?.toUpperCase() === 'SETNAME') at += 2;
+  return at + 3 <= args.length ? (args.slice(at + 1, at + 3) as Credentials) : undefined;
+}
+
+/** A client that fails keeps its rights. */
+function logIn(caller: Caller, user: string, password: string): boolean {
+  const { replica, passwords, observer } = caller.server;
+  const login = authenticate(usersOf(replica), passwords, user, password);
+  if (login !== undefined) {
+    caller.admit(login);
     return true;
   }
+  logDenial(caller, user, NOT_AUTHENTICATED, 'toplevel');
   observer?.({ kind: 'refusedAccess', door: 'redis', from: caller.client.remoteAddress });
   return false;
 }

@@ -7,6 +7,7 @@ import type { ClientReply } from '../client-reply.ts';
 import type { Client } from '../client.ts';
 import { type Call, shownWords } from './call.ts';
 import { CommandStatistics } from './command-statistics.ts';
+import { DenialLog } from './denial-log.ts';
 import { LatencyHistory } from './latency-history.ts';
 import { Monitors } from './monitors.ts';
 import { SlowLog } from './slow-log.ts';
@@ -20,6 +21,7 @@ export class Diagnostics {
   readonly errors = new Map<string, number>();
   readonly slowLog = new SlowLog();
   readonly monitors: Monitors;
+  readonly denials = new DenialLog();
   /** By the name of the event. */
   readonly spikes = new Map<string, LatencyHistory>();
   errorReplies = 0;

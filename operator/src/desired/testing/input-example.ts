@@ -21,6 +21,7 @@ export function inputExample(spec: object = {}, more: Partial<DesiredStateInput>
     orders: { removedReplicas: [] },
     clusterSecret: 'c'.repeat(43),
     password: 'open sesame',
+    userPasswords: new Map(),
     templateSize: undefined,
     podUser: IMAGE_USER,
     operator: { namespace: 'paxoskv-system', labels: { 'app.kubernetes.io/name': 'paxoskv-operator' } },

@@ -21,6 +21,7 @@ import { SCHEDULING } from './scheduling.ts';
 import { SERVICE } from './service.ts';
 import { STORAGE } from './storage.ts';
 import { TLS } from './tls.ts';
+import { USERS } from './users.ts';
 
 /** A volume holds the log, the current snapshot and the next one while it is written. */
 const COPIES_ON_DISK = 3n;
@@ -75,6 +76,7 @@ export const SPEC = record(
     monitoring: section(MONITORING),
     networkPolicy: section(NETWORK_POLICY),
     auth: section(AUTH),
+    users: optional(USERS),
     tls: optional(TLS),
     pod: section(POD),
     engine: section(ENGINE),
@@ -91,6 +93,12 @@ export const SPEC = record(
           COPIES_ON_DISK * (parseQuantity(engine.dataQuota) ?? 0n) <= (parseQuantity(storage.size) ?? 0n),
         must: 'must be at most a third of storage.size, since a volume holds the log and up to two snapshots: lower the quota or enlarge the volume',
         field: 'engine.dataQuota',
+      },
+      {
+        cel: 'self.auth.enabled || !has(self.users) || size(self.users) == 0',
+        holds: ({ auth, users = [] }) => auth.enabled || users.length === 0,
+        must: 'must be empty while auth is not enabled, since everybody may do everything then: set auth.enabled to true',
+        field: 'users',
       },
     ],
     transitions: [

@@ -12,6 +12,7 @@ import {
   type ValueOf,
 } from '../schema/description.ts';
 import { CONDITION, type Condition } from './conditions.ts';
+import { USER_STATUSES } from './users.ts';
 
 const CONDITIONS_MAX = 32;
 /** The maximum size of a configuration. */
@@ -93,6 +94,7 @@ export const STATUS = record(
     members: optional(
       list('The members, voters and learners.', MEMBER, { itemsMax: MEMBERS_MAX, keys: ['id'] }),
     ),
+    users: optional(USER_STATUSES),
     binding: optional(
       record('The Secret with everything that a client needs to connect (servicebinding.io).', {
         name: required(text('Its name.', { charactersMax: 253 })),

@@ -119,6 +119,15 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
       podDisruptionBudget: { enabled: false },
     },
   },
+  {
+    what: 'users',
+    spec: {
+      users: [
+        { name: 'shop', rules: '~a#* +@all' },
+        { name: 'b', rules: '', secretName: 'mine' },
+      ],
+    },
+  },
   { what: 'a password of its own', spec: { auth: { secretName: 'mine' } } },
   {
     what: 'a certificate of its own',

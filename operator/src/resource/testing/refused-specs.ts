@@ -390,6 +390,30 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     must: 'must be absent while auth is not enabled',
   },
   {
+    what: 'users while auth is off',
+    spec: { auth: { enabled: false }, users: [{ name: 'a', rules: '+get' }] },
+    path: 'spec.users',
+    must: 'must be empty while auth is not enabled',
+  },
+  {
+    what: 'a user named default',
+    spec: { users: [{ name: 'default', rules: '+get' }] },
+    path: 'spec.users[0].name',
+    must: 'must not be default',
+  },
+  {
+    what: 'a user whose name fits no Secret',
+    spec: { users: [{ name: 'A_b', rules: '+get' }] },
+    path: 'spec.users[0].name',
+    must: 'must consist of lower-case letters',
+  },
+  {
+    what: 'a password among the rules',
+    spec: { users: [{ name: 'a', rules: '+get >secret' }] },
+    path: 'spec.users[0].rules',
+    must: 'must say nothing about passwords',
+  },
+  {
     what: 'a Secret that is no name',
     spec: { auth: { secretName: 'mine/theirs' } },
     path: 'spec.auth.secretName',

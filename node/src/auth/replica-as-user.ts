@@ -1,0 +1,122 @@
+/**
+ * The replica as one user may use it. A request is judged by the permissions of the moment at which it takes effect, however far this
+ * replica is behind: a write takes the login into the log, and a read is judged when it has been executed.
+ */
+import { type Denial, denialError } from '../kv/acl/denial.ts';
+import { encodeAsUser, requestsIn } from '../kv/acl/logged-requests.ts';
+import { withoutDenials } from '../kv/acl/script-permissions.ts';
+import { type Login, usersOf } from '../kv/acl/users.ts';
+import { runsScript } from '../kv/command.ts';
+import { knownCommand } from '../kv/commands.ts';
+import { INTERNAL } from '../kv/internal-codes.ts';
+import type { QueuedCommand } from '../kv/multi-exec.ts';
+import type { PausedRead } from '../kv/paused-command.ts';
+import { Failure, type Outcome, type ReplicaApi, type ReplySink } from '../replica/replica-api.ts';
+
+export type RequestTarget = Pick<ReplicaApi, 'read' | 'write' | 'readStale'>;
+
+export class ReplicaAsUser implements RequestTarget {
+  readonly #replica: ReplicaApi;
+  readonly #login: Login;
+  readonly #deniedInScript: (denial: Denial) => void;
+
+  constructor(replica: ReplicaApi, login: Login, deniedInScript: (denial: Denial) => void = () => undefined) {
+    this.#replica = replica;
+    this.#login = login;
+    this.#deniedInScript = deniedInScript;
+  }
+
+  write(code: number, args: readonly string[], sink: ReplySink, token: number): void {
+    const sent = this.#withLogin(code, args);
+    this.#replica.write(
+      sent.code,
+      sent.args,
+      new JudgedSink(sink, (outcome) => this.#judge(code, args, outcome)),
+      token,
+    );
+  }
+
+  read(code: number, args: readonly string[], sink: ReplySink, token: number): void {
+    const sent = this.#withLogin(code, args);
+    this.#replica.read(
+      sent.code,
+      sent.args,
+      new JudgedSink(sink, (outcome) => this.#judge(code, args, outcome)),
+      token,
+    );
+  }
+
+  readStale(code: number, args: readonly string[]): Outcome {
+    const sent = this.#withLogin(code, args);
+    return this.#judge(code, args, this.#replica.readStale(sent.code, sent.args));
+  }
+
+  #withLogin(code: number, args: readonly string[]): QueuedCommand {
+    if (!usersOf(this.#replica).needsChecks(this.#login)) return { code, args };
+    const { access } = knownCommand(code);
+    if (access === 'read' && !runsScript(code)) return { code, args };
+    return {
+      code: access === 'read' ? INTERNAL.readAsUser : INTERNAL.asUser,
+      args: encodeAsUser(this.#login, code, args),
+    };
+  }
+
+  #judge(code: number, args: readonly string[], outcome: Outcome): Outcome {
+    if (outcome instanceof Failure) return outcome;
+    const users = usersOf(this.#replica);
+    if (knownCommand(code).access === 'read' && users.needsChecks(this.#login)) {
+      const denial = users.denialOf(this.#login, requestsIn(knownCommand, { code, args }));
+      if (denial !== undefined) return denialError(this.#login.user, denial);
+    }
+    return withoutDenials(outcome, this.#deniedInScript);
+  }
+}
+
+class JudgedSink implements Required<ReplySink> {
+  readonly #sink: ReplySink;
+  readonly #judge: (outcome: Outcome) => Outcome;
+
+  constructor(sink: ReplySink, judge: (outcome: Outcome) => Outcome) {
+    this.#sink = sink;
+    this.#judge = judge;
+  }
+
+  settle(token: number, outcome: Outcome): void {
+    this.#sink.settle(token, this.#judge(outcome));
+  }
+
+  sinceMs(token: number): number {
+    return this.#sink.sinceMs?.(token) ?? Number.POSITIVE_INFINITY;
+  }
+
+  originMs(token: number): number {
+    return this.#sink.originMs?.(token) ?? performance.now();
+  }
+
+  beginWait(token: number, leave: () => void, isTaking?: () => boolean): void {
+    this.#sink.beginWait?.(token, leave, isTaking);
+  }
+
+  /** A long read is judged before the server gets any of it. */
+  takeSteps(token: number, read: PausedRead): boolean {
+    return this.#judge(null) === null && this.#sink.takeSteps?.(token, read) === true;
+  }
+
+  traceparent(token: number): string | undefined {
+    return this.#sink.traceparent?.(token);
+  }
+}
+
+/** Calls back when the replica has applied all that was acknowledged before. By way of the log, it also waits for earlier writes. */
+export function catchUp(
+  replica: RequestTarget,
+  way: 'read' | 'write',
+  done: (failure: Failure | undefined) => void,
+): void {
+  replica[way](
+    INTERNAL.watch,
+    [''],
+    { settle: (_, outcome) => done(outcome instanceof Failure ? outcome : undefined) },
+    0,
+  );
+}

@@ -1,0 +1,36 @@
+/** Why a user may not do something, in the words of Redis 7.2. */
+import { quotable } from '../error-replies.ts';
+import { ErrorReply } from '../reply.ts';
+
+export interface Denial {
+  /** `option`: SORT would read keys that it does not name. `auth`: the password is wrong, or no longer valid. */
+  readonly reason: 'command' | 'key' | 'channel' | 'option' | 'auth';
+  /** The name of that command, key, channel or option. */
+  readonly object: string;
+}
+
+/** Where the request stood. */
+export type DenialContext = 'toplevel' | 'multi' | 'lua';
+
+export const NOT_AUTHENTICATED: Denial = { reason: 'auth', object: 'AUTH' };
+
+/** Names the key or channel: for `ACL DRYRUN`. */
+export function denialDetails(user: string, { reason, object }: Denial): string {
+  if (reason === 'auth') return 'Authentication required.';
+  if (reason === 'option') return `${object} option of SORT denied due to insufficient ACL permissions.`;
+  const verb = reason === 'command' ? 'run' : 'access';
+  return `User ${user} has no permissions to ${verb} the '${quotable(object)}' ${reason}`;
+}
+
+export function denialText(user: string, denial: Denial): string {
+  const { reason } = denial;
+  return reason === 'key' || reason === 'channel'
+    ? `No permissions to access a ${reason}`
+    : denialDetails(user, denial);
+}
+
+const ERROR_CODES = { command: 'NOPERM', key: 'NOPERM', channel: 'NOPERM', option: 'ERR', auth: 'NOAUTH' };
+
+export function denialError(user: string, denial: Denial): ErrorReply {
+  return new ErrorReply(`${ERROR_CODES[denial.reason]} ${denialText(user, denial)}`);
+}

@@ -1,0 +1,210 @@
+/** The language of `ACL SETUSER`: rules make the record of a user, and a record reads as rules again. Passwords arrive here as hashes. */
+import { quotable } from '../error-replies.ts';
+import { ErrorReply } from '../reply.ts';
+import { CATEGORIES, hasSubcommands, isCommandName } from './categories.ts';
+
+/** Each rule is compared with all that the user has: this bounds one change to milliseconds. */
+export const RULES_MAX = 1024;
+/** Of a record as JSON: each request of the user may be matched with all of its patterns. */
+export const USER_BYTES_MAX = 64 * 1024;
+
+export type KeyAccess = 'R' | 'W' | 'RW';
+
+/** One set of permissions. A request needs one selector that allows all of it. */
+export interface SelectorRecord {
+  /** `+@all` or `-@all`, then rules in lower case; the last that matches decides. */
+  commands: string[];
+  keys: [pattern: string, access: KeyAccess][];
+  channels: string[];
+}
+
+/** Kept as JSON in the definitions, and so in snapshots. */
+export interface UserRecord {
+  enabled: boolean;
+  nopass: boolean;
+  /** Only shown: payloads are always checked. */
+  payloadFlag: string;
+  /** SHA-256, hexadecimal. */
+  hashes: string[];
+  root: SelectorRecord;
+  selectors: SelectorRecord[];
+  /** It belongs to the list that the admin port has set, and goes when it is left out of that. */
+  managed?: true;
+}
+
+const SYNTAX = 'Syntax error';
+const UNKNOWN = 'Unknown command or category name in ACL';
+const TOO_LARGE = new ErrorReply(
+  `ERR the user is too large: the limits are ${RULES_MAX} rules at once, and ${USER_BYTES_MAX} bytes`,
+);
+
+/** Would break the lines of `ACL LIST`. */
+// oxlint-disable-next-line no-control-regex -- control characters are what this is about
+export const SPACE_OR_NULL = /[\0\t-\r ]/;
+
+const ALIASES: ReadonlyMap<string, string> = new Map(
+  Object.entries({ allkeys: '~*', allchannels: '&*', allcommands: '+@all', nocommands: '-@all' }),
+);
+
+function newSelector(): SelectorRecord {
+  return { commands: ['-@all'], keys: [], channels: [] };
+}
+
+export function newUser(): UserRecord {
+  return {
+    enabled: false,
+    nopass: false,
+    payloadFlag: 'sanitize-payload',
+    hashes: [],
+    root: newSelector(),
+    selectors: [],
+  };
+}
+
+/** A copy of the user with all rules applied, or the error of the first that is wrong. */
+export function withRules(before: UserRecord, words: readonly string[]): UserRecord | ErrorReply {
+  const text = words.join(' ');
+  if (text.length > USER_BYTES_MAX || text.split(' ').length > RULES_MAX) return TOO_LARGE;
+  const user = structuredClone(before);
+  for (let start = 0; start < words.length;) {
+    const first = words[start] as string;
+    // A selector may come in several words.
+    const count = first.startsWith('(') ? words.slice(start).findIndex((word) => word.endsWith(')')) + 1 : 1;
+    if (count === 0)
+      return new ErrorReply(`ERR Unmatched parenthesis in acl selector starting at '${quotable(first)}'.`);
+    const rule = words.slice(start, start + count).join(' ');
+    const fault = applyToUser(user, rule);
+    if (fault !== undefined)
+      return new ErrorReply(`ERR Error in ACL SETUSER modifier '${quotable(rule)}': ${fault}`);
+    start += count;
+  }
+  return JSON.stringify(user).length > USER_BYTES_MAX ? TOO_LARGE : user;
+}
+
+// The functions that apply a rule return what is wrong with it.
+
+function applyToUser(user: UserRecord, rule: string): string | undefined {
+  const word = rule.toLowerCase();
+  if (word === 'on' || word === 'off') user.enabled = word === 'on';
+  else if (word === 'sanitize-payload' || word === 'skip-sanitize-payload') user.payloadFlag = word;
+  else if (word === 'clearselectors') user.selectors = [];
+  else if (word === 'reset') Object.assign(user, newUser());
+  else if (word === 'nopass' || word === 'resetpass') {
+    user.nopass = word === 'nopass';
+    user.hashes = [];
+  } else if (/^[#!]/.test(rule)) return applyHash(user, rule);
+  else if (rule.startsWith('(')) return addSelector(user, rule.slice(1, -1));
+  else return applyToSelector(user.root, rule);
+  return undefined;
+}
+
+function applyHash(user: UserRecord, rule: string): string | undefined {
+  const hash = rule.slice(1);
+  if (!/^[0-9a-f]{64}$/.test(hash)) {
+    return 'The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters';
+  }
+  const index = user.hashes.indexOf(hash);
+  if (rule.startsWith('#')) {
+    if (index < 0) user.hashes.push(hash);
+    user.nopass = false;
+  } else if (index < 0) return 'The password you are trying to remove from the user does not exist';
+  else user.hashes.splice(index, 1);
+  return undefined;
+}
+
+function addSelector(user: UserRecord, rules: string): string | undefined {
+  const selector = newSelector();
+  for (const rule of rules.split(' ')) {
+    const fault = applyToSelector(selector, rule);
+    if (fault !== undefined) return fault;
+  }
+  user.selectors.push(selector);
+  return undefined;
+}
+
+function applyToSelector(selector: SelectorRecord, given: string): string | undefined {
+  const rule = ALIASES.get(given.toLowerCase()) ?? given;
+  const word = rule.toLowerCase();
+  if (SPACE_OR_NULL.test(rule)) return SYNTAX;
+  if (word === 'resetkeys') selector.keys = [];
+  else if (word === 'resetchannels') selector.channels = [];
+  else if (/^[~%]/.test(rule)) return addKeys(selector, rule);
+  else if (rule.startsWith('&')) return addChannels(selector, rule.slice(1));
+  else if (/^[+-]/.test(rule)) return addCommands(selector, word);
+  else if (rule !== '') return SYNTAX;
+  return undefined;
+}
+
+function addKeys(selector: SelectorRecord, rule: string): string | undefined {
+  if (rule === '~*') selector.keys = [];
+  if (selector.keys.length === 1 && keysText(selector) === '~*') return patternAfterAll('keys', 'patterns');
+  const [, letters = 'RW', pattern] = /^(?:%([RW]+))?~(.*)$/i.exec(rule) ?? [];
+  if (pattern === undefined) return SYNTAX;
+  const known = selector.keys.find(([other]) => other === pattern);
+  const all = `${letters.toUpperCase()}${known?.[1] ?? ''}`;
+  const access = ['R', 'W'].filter((letter) => all.includes(letter)).join('') as KeyAccess;
+  if (known === undefined) selector.keys.push([pattern, access]);
+  else known[1] = access;
+  return undefined;
+}
+
+function addChannels(selector: SelectorRecord, pattern: string): string | undefined {
+  if (pattern === '*') selector.channels = [];
+  if (selector.channels[0] === '*') return patternAfterAll('channels', 'channels');
+  if (!selector.channels.includes(pattern)) selector.channels.push(pattern);
+  return undefined;
+}
+
+function patternAfterAll(what: string, items: string): string {
+  return (
+    `Adding a pattern after the * pattern (or the 'all${what}' flag) is not valid and does not have any effect. ` +
+    `Try 'reset${what}' to start with an empty list of ${items}`
+  );
+}
+
+function addCommands(selector: SelectorRecord, rule: string): string | undefined {
+  const name = rule.slice(1);
+  const isKnown = name.startsWith('@')
+    ? name === '@all' || CATEGORIES.includes(name.slice(1))
+    : isCommandName(name);
+  const fault = isKnown ? undefined : faultOfFirstArgument(rule);
+  if (fault !== undefined) return fault;
+  const isOverridden = (other: string): boolean => name === '@all' || `${other}|`.startsWith(`${name}|`, 1);
+  selector.commands = [...selector.commands.filter((other) => !isOverridden(other)), rule];
+  return undefined;
+}
+
+/** `+select|0` allows a command without subcommands for one first argument. */
+function faultOfFirstArgument(rule: string): string | undefined {
+  const [, name = '', argument] = /^\+(.*)\|(.*)$/.exec(rule) ?? [];
+  if (!isCommandName(name)) return UNKNOWN;
+  if (name.includes('|')) return 'Allowing first-arg of a subcommand is not supported';
+  if (argument === '') return SYNTAX;
+  return hasSubcommands(name) ? UNKNOWN : undefined;
+}
+
+export function flagsOf({ enabled, nopass, payloadFlag }: UserRecord): string[] {
+  return [enabled ? 'on' : 'off', ...(nopass ? ['nopass'] : []), payloadFlag];
+}
+
+export function keysText({ keys }: SelectorRecord): string {
+  return keys.map(([pattern, access]) => `${access === 'RW' ? '' : `%${access}`}~${pattern}`).join(' ');
+}
+
+export function channelsText({ channels }: SelectorRecord): string {
+  return channels.map((pattern) => `&${pattern}`).join(' ');
+}
+
+/** The rules that make this user of a new one. */
+export function rulesText(user: UserRecord): string {
+  const hashes = user.hashes.map((hash) => `#${hash}`);
+  const selectors = user.selectors.map((selector) => `(${selectorText(selector)})`);
+  return [...flagsOf(user), ...hashes, selectorText(user.root), ...selectors].join(' ');
+}
+
+function selectorText(selector: SelectorRecord): string {
+  const reset = selector.channels[0] === '*' ? '' : 'resetchannels';
+  return [keysText(selector), reset, channelsText(selector), ...selector.commands]
+    .filter((part) => part !== '')
+    .join(' ');
+}

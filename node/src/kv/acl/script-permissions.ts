@@ -1,0 +1,52 @@
+/** Checks the calls of a user's scripts. What it denies travels with the reply to the replica that was asked, for its `ACL LOG`. */
+import type { Command, Permissions } from '../command.ts';
+import { ErrorReply, type Reply, Status } from '../reply.ts';
+import type { Store } from '../store.ts';
+import { type Denial, denialText } from './denial.ts';
+import { type Login, usersOf } from './users.ts';
+
+/** A script can be denied in a loop. */
+const REPORTED_MAX = 16;
+
+/** No other reply begins with this object. */
+const DENIED = new Status('DENIED');
+
+type ReplyWithDenials = [typeof DENIED, Reply, [Denial['reason'], string][]];
+
+export class ScriptPermissions implements Permissions {
+  readonly #store: Store;
+  readonly #login: Login;
+  readonly #denials: ReplyWithDenials[2] = [];
+
+  constructor(store: Store, login: Login) {
+    this.#store = store;
+    this.#login = login;
+  }
+
+  refuseCall(target: Command, args: readonly string[]): ErrorReply | undefined {
+    const denial = this.#denialOf(target, args);
+    if (denial === undefined) return undefined;
+    if (this.#denials.length < REPORTED_MAX) this.#denials.push([denial.reason, denial.object]);
+    return new ErrorReply(`ERR ACL failure in script: ${denialText(this.#login.user, denial)}`);
+  }
+
+  mayCall(target: Command, args: readonly string[]): boolean {
+    return this.#denialOf(target, args) === undefined;
+  }
+
+  withDenials(reply: Reply): Reply {
+    return this.#denials.length === 0 ? reply : [DENIED, reply, this.#denials];
+  }
+
+  #denialOf({ name }: Command, args: readonly string[]): Denial | undefined {
+    return usersOf(this.#store).denialOf(this.#login, [{ name: name.toLowerCase(), args }]);
+  }
+}
+
+/** Undoes `withDenials`. */
+export function withoutDenials(reply: Reply, denied: (denial: Denial) => void): Reply {
+  if (!Array.isArray(reply) || reply[0] !== DENIED) return reply;
+  const [, inner, denials] = reply as ReplyWithDenials;
+  for (const [reason, object] of denials) denied({ reason, object });
+  return inner;
+}

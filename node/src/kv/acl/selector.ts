@@ -1,0 +1,94 @@
+/** Judges requests by one set of commands, keys and channels. */
+import { keysOfCommand, optionWithKeyPattern } from '../command-keys.ts';
+import { Glob } from '../glob.ts';
+import { categoriesOf, fullName, isCommandName } from './categories.ts';
+import type { Denial } from './denial.ts';
+import type { KeyAccess, SelectorRecord } from './rules.ts';
+
+/** What a client asks for, as a Redis command. */
+export interface Request {
+  /** Lower case, without a subcommand. */
+  readonly name: string;
+  readonly args: readonly string[];
+  /** It also reads all keys that begin with this, as listings and watches of the HTTP API do. */
+  readonly prefix?: string;
+}
+
+/** Of the denials of several selectors, a client is told the one that got furthest. */
+export interface RankedDenial extends Denial {
+  readonly passed: number;
+}
+
+export class Selector {
+  readonly allowsAll: boolean;
+  readonly #record: SelectorRecord;
+  readonly #keys: readonly { readonly glob: Glob; readonly access: KeyAccess }[];
+  readonly #channels: readonly Glob[];
+  /** By full name: the index of the last rule that matches. */
+  readonly #decidingRules = new Map<string, number>();
+
+  constructor(record: SelectorRecord) {
+    this.#record = record;
+    this.#keys = record.keys.map(([pattern, access]) => ({ glob: new Glob(pattern), access }));
+    this.#channels = record.channels.map((pattern) => new Glob(pattern));
+    this.allowsAll =
+      record.commands.every((rule) => rule.startsWith('+')) &&
+      record.keys.some(([pattern, access]) => pattern === '*' && access === 'RW') &&
+      record.channels[0] === '*';
+  }
+
+  denialOf({ name, args, prefix }: Request): RankedDenial | undefined {
+    if (!this.#allowsCommand(name, args))
+      return { reason: 'command', object: fullName(name, args), passed: 0 };
+    let passed = 1;
+    for (const { key, reads, writes } of keysOfCommand(name, args)) {
+      if (!this.#allowsKey(key, `${reads ? 'R' : ''}${writes ? 'W' : ''}`))
+        return { reason: 'key', object: key, passed };
+      passed += 1;
+    }
+    for (const channel of channelsOf(name, args)) {
+      if (!this.allowsChannel(channel, name === 'psubscribe'))
+        return { reason: 'channel', object: channel, passed };
+      passed += 1;
+    }
+    if (prefix !== undefined && !this.#readsAllWith(prefix))
+      return { reason: 'key', object: `${prefix}*`, passed };
+    const option = optionWithKeyPattern(name, args);
+    return option === undefined || this.#readsAllWith('')
+      ? undefined
+      : { reason: 'option', object: option, passed };
+  }
+
+  /** A pattern is allowed only by the very same pattern, or by `*`. */
+  allowsChannel(channel: string, isPattern: boolean): boolean {
+    const { channels } = this.#record;
+    if (isPattern) return channels[0] === '*' || channels.includes(channel);
+    return this.#channels.some((glob) => glob.matches(channel));
+  }
+
+  #allowsKey(key: string, needed: string): boolean {
+    return this.#keys.some(({ glob, access }) => access.includes(needed) && glob.matches(key));
+  }
+
+  #readsAllWith(prefix: string): boolean {
+    return this.#keys.some(({ glob, access }) => access !== 'W' && glob.endsWithStar && glob.matches(prefix));
+  }
+
+  #allowsCommand(name: string, args: readonly string[]): boolean {
+    const { commands } = this.#record;
+    const full = fullName(name, args);
+    let index = this.#decidingRules.get(full);
+    if (index === undefined) {
+      const matching = new Set(['@all', name, full, ...categoriesOf(full).map((category) => `@${category}`)]);
+      index = commands.findLastIndex((rule) => matching.has(rule.slice(1)));
+      if (isCommandName(full)) this.#decidingRules.set(full, index);
+    }
+    if ((commands[index] as string).startsWith('+')) return true;
+    return args[0] !== undefined && commands.includes(`+${name}|${args[0].toLowerCase()}`, index);
+  }
+}
+
+function channelsOf(name: string, args: readonly string[]): readonly string[] {
+  if (name === 'publish' || name === 'spublish') return args.slice(0, 1);
+  return name === 'subscribe' || name === 'psubscribe' || name === 'ssubscribe' ? args : [];
+}

@@ -1,0 +1,126 @@
+/** The users of a cluster at one moment of its log. */
+import type { ReadonlyDefinitions } from '../definitions.ts';
+import { type Denial, NOT_AUTHENTICATED } from './denial.ts';
+import { newUser, type UserRecord, withRules } from './rules.ts';
+import { type RankedDenial, type Request, Selector } from './selector.ts';
+
+export const DEFAULT_USER = 'default';
+
+/** `ACL LIST` answers with all of them in one turn. */
+export const USERS_MAX = 1000;
+
+/** Who a client is. It travels with each write, and holds only while the user accepts its proof. */
+export interface Login {
+  readonly user: string;
+  /** The beginning of the hash of its password, one of `PROOF`, or `proofOfAuthor`. */
+  readonly proof: string;
+}
+
+/** Enough to tell the passwords of one user apart. Servers compare whole hashes. */
+export const PROOF_DIGITS = 12;
+
+export const PROOF = {
+  /** The user needed no password. */
+  none: '-',
+  /** A password of the replica's file, which the replica watches itself. */
+  file: 'file',
+} as const;
+
+/** A client that has not authenticated. */
+export const ANONYMOUS: Login = { user: DEFAULT_USER, proof: PROOF.none };
+
+export class User {
+  readonly record: Readonly<UserRecord>;
+  readonly mayDoAll: boolean;
+  readonly #selectors: readonly Selector[];
+
+  constructor(record: UserRecord) {
+    this.record = record;
+    this.#selectors = [record.root, ...record.selectors].map((selector) => new Selector(selector));
+    this.mayDoAll = this.#selectors.some(({ allowsAll }) => allowsAll);
+  }
+
+  /** For a client that would lock itself out by changing its own user: holds until the passwords or the switch change again. */
+  get proofOfAuthor(): string {
+    const { enabled, hashes } = this.record;
+    return `=${enabled}${hashes.map((hash) => hash.slice(0, PROOF_DIGITS)).join('')}`;
+  }
+
+  accepts(proof: string): boolean {
+    const { enabled, nopass, hashes } = this.record;
+    if (proof.startsWith('=')) return proof === this.proofOfAuthor;
+    return enabled && (nopass || proof === PROOF.file || hashes.some((hash) => hash.startsWith(proof)));
+  }
+
+  denialOf(request: Request): Denial | undefined {
+    if (this.mayDoAll) return undefined;
+    let furthest: RankedDenial | undefined;
+    for (const selector of this.#selectors) {
+      const denial = selector.denialOf(request);
+      if (denial === undefined) return undefined;
+      if (furthest === undefined || denial.passed > furthest.passed) furthest = denial;
+    }
+    return furthest;
+  }
+
+  mayHear(channel: string, isPattern: boolean): boolean {
+    return this.#selectors.some((selector) => selector.allowsChannel(channel, isPattern));
+  }
+}
+
+const INITIAL_DEFAULT = JSON.stringify(withRules(newUser(), ['on', 'nopass', '~*', '&*', '+@all']));
+
+export class Users {
+  /** `default` is as in a new cluster, so that its requests need no check and no login in the log. */
+  readonly isDefaultOpen: boolean;
+  readonly #texts: ReadonlyMap<string, string>;
+  /** Filled on demand: a change must not cost as much as all users. */
+  readonly #parsed = new Map<string, User>();
+
+  constructor(texts: ReadonlyMap<string, string>) {
+    this.#texts = texts;
+    this.isDefaultOpen = this.of(ANONYMOUS)?.mayDoAll === true;
+  }
+
+  get names(): string[] {
+    return [...new Set([DEFAULT_USER, ...this.#texts.keys()])].toSorted();
+  }
+
+  get(name: string): User | undefined {
+    const known = this.#parsed.get(name);
+    if (known !== undefined) return known;
+    const text = this.#texts.get(name) ?? (name === DEFAULT_USER ? INITIAL_DEFAULT : undefined);
+    if (text === undefined) return undefined;
+    const user = new User(JSON.parse(text) as UserRecord);
+    this.#parsed.set(name, user);
+    return user;
+  }
+
+  /** Undefined if the login holds no longer. */
+  of(login: Login): User | undefined {
+    const user = this.get(login.user);
+    return user?.accepts(login.proof) === true ? user : undefined;
+  }
+
+  needsChecks({ user }: Login): boolean {
+    return user !== DEFAULT_USER || !this.isDefaultOpen;
+  }
+
+  /** Of the first request that is not allowed. */
+  denialOf(login: Login, requests: readonly Request[]): Denial | undefined {
+    const user = this.of(login);
+    if (user === undefined) return NOT_AUTHENTICATED;
+    for (const request of requests) {
+      const denial = user.denialOf(request);
+      if (denial !== undefined) return denial;
+    }
+    return undefined;
+  }
+}
+
+const deriveUsers = (texts: ReadonlyMap<string, string>): Users => new Users(texts);
+
+/** The same object until a user changes; then ask again. */
+export function usersOf({ definitions }: { readonly definitions: ReadonlyDefinitions }): Users {
+  return definitions.derived('user', deriveUsers);
+}

@@ -1,0 +1,63 @@
+/** What this replica has refused for want of a password or a permission, as `ACL LOG` shows it. */
+import { Double, MapReply } from '../../kv/reply.ts';
+
+/** As in Redis: an event counts to an equal one among the newest entries, within a minute. */
+const GROUPED_ENTRIES = 10;
+const GROUPED_MS = 60_000;
+/** Of names and keys, which clients choose. */
+const TEXT_BYTES_MAX = 256;
+
+export type DenialEvent = Readonly<Record<'reason' | 'context' | 'object' | 'username', string>>;
+
+interface Entry {
+  /** As JSON, which also keeps no longer text alive. */
+  readonly event: string;
+  readonly id: number;
+  readonly count: number;
+  readonly createdMs: number;
+  readonly updatedMs: number;
+  readonly clientInfo: string;
+}
+
+export class DenialLog {
+  /** Since the start, by reason. */
+  readonly counts = { auth: 0, command: 0, key: 0, channel: 0 };
+  /** The newest first. */
+  #entries: Entry[] = [];
+  #nextId = 0;
+
+  add(given: DenialEvent, clientInfo: string, nowMs: number, entriesMax: number): void {
+    const event = JSON.stringify(
+      Object.entries(given).map(([name, text]) => [name, text.slice(0, TEXT_BYTES_MAX)]),
+    );
+    const index = this.#entries
+      .slice(0, GROUPED_ENTRIES)
+      .findIndex((entry) => entry.event === event && nowMs - entry.updatedMs <= GROUPED_MS);
+    const [equal] = index < 0 ? [] : this.#entries.splice(index, 1);
+    const { id, count, createdMs } = equal ?? { id: this.#nextId, count: 0, createdMs: nowMs };
+    if (equal === undefined) this.#nextId += 1;
+    this.#entries.unshift({ event, id, count: count + 1, createdMs, updatedMs: nowMs, clientInfo });
+    this.#entries.splice(entriesMax);
+  }
+
+  reset(): void {
+    this.#entries = [];
+  }
+
+  newest(count: number, nowMs: number): MapReply[] {
+    return this.#entries
+      .slice(0, count)
+      .map(
+        (entry) =>
+          new MapReply([
+            ['count', entry.count],
+            ...(JSON.parse(entry.event) as [string, string][]),
+            ['age-seconds', new Double((nowMs - entry.updatedMs) / 1000)],
+            ['client-info', entry.clientInfo],
+            ['entry-id', entry.id],
+            ['timestamp-created', entry.createdMs],
+            ['timestamp-last-updated', entry.updatedMs],
+          ]),
+      );
+  }
+}

@@ -1,0 +1,48 @@
+/** Brings the users of the spec into the cluster. The replicas get hashes only, and write nothing to their log while nothing differs. */
+import { createHash } from 'node:crypto';
+import { secretsIn } from '../desired/cluster-secret.ts';
+import type { DesiredStateInput } from '../desired/desired-state-input.ts';
+import { userSecretName } from '../desired/names.ts';
+import { type ManagedUser, ReplicaFailure } from '../replica-client/replica-client.ts';
+import {
+  USER_MESSAGE_CHARACTERS_MAX,
+  type UserStatus,
+  USERS_IN_STATUS_MAX,
+} from '../resource/status/users.ts';
+
+/** Returns the status of each user. `send` answers why users were refused, by their names. */
+export async function applyUsers(
+  { metadata, spec, userPasswords }: Pick<DesiredStateInput, 'metadata' | 'spec' | 'userPasswords'>,
+  before: readonly UserStatus[],
+  send: (users: readonly ManagedUser[]) => Promise<ReadonlyMap<string, string>>,
+): Promise<UserStatus[]> {
+  const users = (spec.users ?? []).map((user) => {
+    const { password = '', lacking } = userPasswords.get(user.name) ?? {};
+    const secretName = userSecretName(metadata.name, user);
+    const hashes = secretsIn(password.replace(/^\uFEFF/, '')).map(
+      (each) => `#${createHash('sha256').update(each).digest('hex')}`,
+    );
+    // Without a password nobody can authenticate as this user.
+    const rules = ['on', user.rules, 'resetpass', ...hashes].join(' ');
+    const fault = hashes.length > 0 ? undefined : (lacking ?? `the Secret ${secretName} holds no password`);
+    return { name: user.name, secretName, rules, fault };
+  });
+  try {
+    const refused = await send(users.map(({ name, rules }) => ({ name, rules })));
+    return users.map((user) => statusOf(user, refused.get(user.name) ?? user.fault));
+  } catch (error) {
+    if (!(error instanceof ReplicaFailure)) throw error;
+    // Users that have left the spec stay in the status until they are deleted, so that the operator tries again.
+    const leaving = before.filter(({ name }) => !users.some((user) => user.name === name));
+    const message = `the users could not be checked or changed: ${error.message}`;
+    return [...users, ...leaving].slice(0, USERS_IN_STATUS_MAX).map((user) => statusOf(user, message));
+  }
+}
+
+function statusOf(
+  { name, secretName }: Pick<UserStatus, 'name' | 'secretName'>,
+  fault: string | undefined,
+): UserStatus {
+  if (fault === undefined) return { name, secretName, ready: true };
+  return { name, secretName, ready: false, message: fault.slice(0, USER_MESSAGE_CHARACTERS_MAX) };
+}

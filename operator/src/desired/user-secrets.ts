@@ -1,0 +1,24 @@
+/** The Secrets of the users in the spec. */
+import { bindingSecret } from './auth-secret.ts';
+import type { DesiredStateInput } from './desired-state-input.ts';
+import { USER_LABEL } from './labels.ts';
+import { ownUserSecretName } from './names.ts';
+import type { OwnedObject } from './owned-object.ts';
+
+export function userSecret(
+  input: Pick<DesiredStateInput, 'metadata' | 'spec'>,
+  user: string,
+  password: string,
+): OwnedObject {
+  const secret = bindingSecret(input, ownUserSecretName(input.metadata.name, user), user, password);
+  const labels = { ...secret.metadata.labels, [USER_LABEL]: user };
+  return { ...secret, metadata: { ...secret.metadata, labels } };
+}
+
+/** Those that the operator has generated. */
+export function userSecrets(input: DesiredStateInput): OwnedObject[] {
+  return (input.spec.users ?? []).flatMap(({ name, secretName }) => {
+    const password = input.userPasswords.get(name)?.password;
+    return secretName === undefined && password !== undefined ? [userSecret(input, name, password)] : [];
+  });
+}
