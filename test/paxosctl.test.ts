@@ -414,7 +414,7 @@ test('paxosctl refuses arguments that make no sense by option, value and rule, w
 });
 
 test('paxosctl starts with whatever Node.js the machine has', () => {
-  const program = path.join(import.meta.dirname, '../node/ctl/paxosctl.mjs');
+  const program = path.join(import.meta.dirname, '../node/bin/paxosctl.mjs');
   const said = spawnSync(program, ['status', '--endpoints', '127.0.0.1:1'], { encoding: 'utf8' });
   assert.equal(said.error, undefined);
   assert.equal(said.status, 3);

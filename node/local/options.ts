@@ -58,7 +58,10 @@ export function parseLocalOptions(
 ): LocalOptions | string {
   refuseOptionsOfNpm('start', SPECS, environment);
   const line = new CommandLine(SPECS, argv);
-  const answer = line.answer('paxoskv', 'Starts a PaxosKV cluster on this machine: npm start -- [options]');
+  const answer = line.answer(
+    'paxoskv',
+    'Starts a PaxosKV cluster on this machine: paxoskv [options], or in a checkout npm start -- [options]',
+  );
   if (answer !== undefined) return answer;
   const directory = line.text('dir') ?? '';
   return Object.freeze({

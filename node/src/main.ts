@@ -42,6 +42,7 @@ import { copyingFileSystem, copyingText } from './storage/file-system.ts';
 import { lockDirectory } from './storage/lock.ts';
 import type { WriteAheadLog } from './storage/write-ahead-log.ts';
 import { LogPrinter } from './storage/log-printer.ts';
+import { missingPackagesText } from './trace/missing-packages.ts';
 import type { TracingParts } from './trace/open-tracing.ts';
 import type { TracesChoice } from './traces-options.ts';
 import { WatchHub } from './watch/watch-hub.ts';
@@ -175,7 +176,11 @@ function makeLinks(self: ReplicaId): WebSocketLinks {
 }
 
 async function traces(choice: TracesChoice): Promise<TracingParts> {
-  const { openTracing } = await import('./trace/open-tracing.ts');
+  const { openTracing } = await import('./trace/open-tracing.ts').catch((error: unknown) => {
+    const text = missingPackagesText(error);
+    if (text === undefined) throw error;
+    return end(EXIT_USAGE, 'bad-option', text);
+  });
   return openTracing({
     ...choice,
     release: PAXOSKV_VERSION,

@@ -101,6 +101,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/',
     'type node/src/paxos/',
     'node/src/paxos/ballot.ts',
+    'node:fs',
     '@opentelemetry/api',
     '@opentelemetry/core',
     '@opentelemetry/exporter-trace-otlp-http',
@@ -209,8 +210,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // Never shipped, and imported by nothing that is.
   'node/simulation': ['node/src/', 'node:'],
+  // Programs of their own, shipped with the replica.
   'node/local': ['node/src/', 'node:'],
-  // A program of its own, shipped with the replica.
   'node/ctl': ['node/src/', 'node:'],
   // Stand-ins that the operator's tests run against.
   'operator/testing': ['operator/src/', 'node:'],

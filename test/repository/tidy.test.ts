@@ -14,7 +14,7 @@ const root = path.join(import.meta.dirname, '../..');
 function filesOf(pattern: string): string[] {
   return globSync(pattern, {
     cwd: root,
-    exclude: (name) => /(?:^|\/)(?:node_modules|data|results|\.git)$/.test(name),
+    exclude: (name) => /(?:^|\/)(?:node_modules|data|dist|results|\.git)$/.test(name),
   })
     .map((file) => file.replaceAll(path.sep, '/'))
     .toSorted();

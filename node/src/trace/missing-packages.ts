@@ -1,0 +1,14 @@
+/** OpenTelemetry is most of an installation's size, so the package installs it only on request. */
+import { readFileSync } from 'node:fs';
+
+/** What to tell the user when the code for traces failed to load; undefined when no package is missing. */
+export function missingPackagesText(error: unknown): string | undefined {
+  if ((error as NodeJS.ErrnoException).code !== 'ERR_MODULE_NOT_FOUND') return undefined;
+  const manifest = readFileSync(new URL('../../../package.json', import.meta.url), 'utf8');
+  const { peerDependencies } = JSON.parse(manifest) as { peerDependencies: Record<string, string> };
+  const packages = Object.entries(peerDependencies).map(([name, range]) => `'${name}@${range}'`);
+  return (
+    'Traces are turned on by --traces-endpoint or OTEL_EXPORTER_OTLP_*, but OpenTelemetry is not installed. ' +
+    `Install it where PaxosKV is, with --global if PaxosKV is global: npm install ${packages.join(' ')}`
+  );
+}

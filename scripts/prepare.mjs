@@ -1,0 +1,19 @@
+/** npm runs this before it packs PaxosKV or installs it from git or a path. Plain JavaScript, for whatever Node.js the machine has. */
+import path from 'node:path';
+
+const { INIT_CWD = '', npm_command: command = '' } = process.env;
+/** It also runs for `npm ci` and each `npx` in a checkout, which runs its sources and needs no `dist`. */
+const isForCheckout =
+  ['ci', 'exec'].includes(command) && `${INIT_CWD}${path.sep}`.startsWith(`${process.cwd()}${path.sep}`);
+
+if (isForCheckout) process.exit(0);
+if (!process.features.typescript) {
+  console.error(
+    `Node.js ${process.versions.node} can't build PaxosKV: run "npm ci" in ${process.cwd()} first, which installs one that can.`,
+  );
+  process.exit(1);
+}
+// That stripping types is experimental.
+process.removeAllListeners('warning');
+const { writeDist } = await import('./dist.ts');
+writeDist();
