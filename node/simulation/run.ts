@@ -122,13 +122,7 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
   watchers.start();
   const listeners = new Listeners(random.fork('listeners'), () => cluster.servers, time);
   listeners.runUntil(startMs + LOAD_END_MS);
-  time.runUntil(startMs + LOAD_END_MS);
-  while (history.answered < ANSWERS_MIN) {
-    if (time.now > startMs + LOAD_END_MS + LOAD_LONGER_MS_MAX) {
-      throw new Violation(`Liveness: only ${history.answered} operations are answered`);
-    }
-    time.runUntil(time.now + 100);
-  }
+  runLoad(time, history, startMs + LOAD_END_MS);
   within(time, RECOVERY_MS_MAX, 500, () => notRecovered(cluster, history));
   time.runUntil(time.now + STEADY_MS);
   within(time, SPREAD_MS_MAX, 20, () => notRecovered(cluster, history));
@@ -174,6 +168,16 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
     slots: cluster.chosen.last,
     virtualMs: time.now - startMs,
   };
+}
+
+function runLoad(time: Time, history: History, endMs: number): void {
+  time.runUntil(endMs);
+  while (history.answered < ANSWERS_MIN) {
+    if (time.now > endMs + LOAD_LONGER_MS_MAX) {
+      throw new Violation(`Liveness: only ${history.answered} operations are answered`);
+    }
+    time.runUntil(time.now + 100);
+  }
 }
 
 function startNemesis(

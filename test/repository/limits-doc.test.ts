@@ -11,6 +11,7 @@ import { PAGE_KEYS_MAX } from '../../node/src/http/listing.ts';
 import { UNANSWERED_MAX, WAITING_MAX } from '../../node/src/http/request-scheduler.ts';
 import { UNREAD_BYTES_MAX, UNREAD_MS_MAX } from '../../node/src/http/response-memory.ts';
 import * as data from '../../node/src/kv/limits.ts';
+import { UNREAD_PUSHES_BYTES_MAX } from '../../node/src/pubsub/limits.ts';
 import * as replica from '../../node/src/replica/limits.ts';
 import * as redis from '../../node/src/resp/limits.ts';
 import { IN_FLIGHT_MS_MAX } from '../../node/src/shutdown.ts';
@@ -45,6 +46,7 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     count(redis.CLIENTS_MAX),
     `${count(redis.OUTSTANDING_REQUESTS_MAX)}, or ${bytes(redis.OUTSTANDING_BYTES_MAX)}`,
     `${bytes(redis.UNREAD_BYTES_MAX)}, then ${time(redis.UNREAD_MS_MAX)}`,
+    bytes(UNREAD_PUSHES_BYTES_MAX),
     bytes(redis.CLIENTS_BYTES_MAX),
     `${count(redis.LARGE_REQUESTS_MAX)}, for ${time(redis.LARGE_REQUEST_MS_MAX)}`,
   ],
