@@ -24,6 +24,9 @@ export const budget = { steps: UNLIMITED, bytes: UNLIMITED };
 
 const STRING_HEADER_BYTES = 32;
 const BYTES_PER_STEP_LOG2 = 5;
+const POINTER_BYTES = 8;
+/** Shorter lists of values count as part of the frame that holds them. */
+const FREE_LIST_LENGTH_MAX = 32;
 
 /** A step is about as much work as one simple operation of the language. */
 export function spendSteps(count: number): void {
@@ -43,4 +46,10 @@ export function spendScan(length: number): void {
 export function spendString(length: number): void {
   spendBytes(STRING_HEADER_BYTES + length);
   spendScan(length);
+}
+
+/** For arguments or results. */
+export function spendList(length: number): void {
+  spendSteps(length);
+  if (length > FREE_LIST_LENGTH_MAX) spendBytes(POINTER_BYTES * length);
 }

@@ -14,7 +14,7 @@ export interface Frame {
   readonly tailCalls: number;
 }
 
-/** V8 has 864 KiB or more. The rest is for the replica below a script, and for a library function or the compiler on top. */
+/** V8 has 864 KiB or more. The rest is for the replica below a script, and for a library function on top. */
 export const STACK_BYTES_MAX = 440 * 1024;
 
 /** Of the running coroutine, which may take what those that resumed it have left. */
@@ -23,7 +23,8 @@ export const callStack: { top: Frame | undefined; bytesMax: number } = {
   bytesMax: STACK_BYTES_MAX,
 };
 
-const THROW_STEPS = 400;
+const THROW_STEPS = 200;
+const UNWOUND_BYTES_PER_STEP_LOG2 = 4;
 
 /** What `error` throws and `pcall` catches. It is no `Error`, whose stack trace costs more than most scripts. */
 export class LuaError {
@@ -32,7 +33,7 @@ export class LuaError {
   readonly site: Site | undefined;
 
   constructor(value: LuaValue, site: Site | undefined = innermostSite()) {
-    spendSteps(THROW_STEPS);
+    spendSteps(THROW_STEPS + ((callStack.top?.stackBytes ?? 0) >> UNWOUND_BYTES_PER_STEP_LOG2));
     this.value = value;
     this.site = site;
   }

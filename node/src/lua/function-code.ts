@@ -28,6 +28,7 @@ export class FunctionCode {
   readonly #lines: string[] = [];
   readonly #registers = new Set<string>(['m']);
   #steps = 0;
+  #bytes = 0;
   #depth = 0;
   #depthMax = 0;
 
@@ -56,17 +57,21 @@ export class FunctionCode {
     this.#steps += steps;
   }
 
-  /** A block pays for all of its own operations when it is entered. */
+  /** A block pays for all of its own operations and captured variables when it is entered. */
   block(head: string, write: () => void): void {
     const outerSteps = this.#steps;
+    const outerBytes = this.#bytes;
     const place = this.#lines.push('') - 1;
     this.#steps = 1;
+    this.#bytes = 0;
     this.#depthMax = Math.max(this.#depthMax, ++this.#depth);
     write();
     this.#depth--;
-    this.#lines[place] = `${head}{spendSteps(${this.#steps});`;
+    this.#lines[place] =
+      `${head}{spendSteps(${this.#steps});${this.#bytes > 0 ? `spendBytes(${this.#bytes});` : ''}`;
     this.#lines.push('}');
     this.#steps = outerSteps + 1;
+    this.#bytes = outerBytes;
   }
 
   /** Evaluates into a temporary, and frees all others from `first` on. */
@@ -83,8 +88,8 @@ export class FunctionCode {
   }
 
   declare(variable: Variable, value: string): void {
-    if (variable.isCaptured) this.emit(`spendBytes(${CAPTURED_VARIABLE_BYTES});let `);
-    this.emit(`${this.use(variable)}=${value};`);
+    if (variable.isCaptured) this.#bytes += CAPTURED_VARIABLE_BYTES;
+    this.emit(`${variable.isCaptured ? 'let ' : ''}${this.use(variable)}=${value};`);
   }
 
   /** The flag that says that nothing has seen a variable since it was appended to: see `concat`. */

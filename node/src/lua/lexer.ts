@@ -140,12 +140,11 @@ export class Lexer {
     this.#takeNewline();
     const start = this.#at;
     for (;;) {
-      this.#take(/[^[\]\n\r]*/y);
+      this.#take(/[^\]\n\r]*/y);
       if (this.#takeNewline()) continue;
-      const bracket = this.#take(/[[\]]=*/y) + this.#source.charAt(this.#at);
+      const bracket = this.#take(/\]=*/y) + this.#source.charAt(this.#at);
       if (bracket === closing) break;
       if (bracket === '') throw this.error(`unfinished long ${what}`, '<eof>');
-      if (bracket === '[[' && opening === '[[') throw this.error('nesting of [[...]] is deprecated', '[');
     }
     const value = this.#source.slice(start, ++this.#at - closing.length).replace(NEWLINES, '\n');
     return tokenOf('<string>', opening + value + closing, value);

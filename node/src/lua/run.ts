@@ -17,7 +17,10 @@ let current: RunSettings | undefined;
 const cleanups: (() => void)[] = [];
 
 export function runLua<Result>(settings: RunSettings, body: () => Result): Result {
-  assert(current === undefined && settings.bytes <= BUDGET_BYTES_MAX, 'a script runs alone, within a budget');
+  assert(
+    current === undefined && settings.bytes <= BUDGET_BYTES_MAX,
+    'run-is-alone: no other run is under way, and the budget fits V8',
+  );
   current = settings;
   budget.steps = settings.steps;
   budget.bytes = settings.bytes;
@@ -33,7 +36,7 @@ export function runLua<Result>(settings: RunSettings, body: () => Result): Resul
 }
 
 export function runSettings(): RunSettings {
-  assert(current !== undefined, 'a script runs alone, within a budget');
+  assert(current !== undefined, 'run-is-alone: Lua is called only inside a run');
   return current;
 }
 

@@ -1,5 +1,5 @@
 /** All that compiled code can name. */
-import { spendBytes, spendSteps } from './budget.ts';
+import { spendBytes, spendList, spendSteps } from './budget.ts';
 import { errorAt } from './call-stack.ts';
 import type { Site } from './site.ts';
 import { call, requestCall, tailCall } from './calls.ts';
@@ -19,7 +19,6 @@ import {
 } from './operators.ts';
 import {
   allResults,
-  ELEMENT_BYTES,
   firstResult,
   type FunctionBody,
   LuaFunction,
@@ -33,8 +32,6 @@ const CLOSURE_BYTES = 128;
 /** V8 makes a prototype and a hidden class for each generator function. */
 const RESUMABLE_CLOSURE_BYTES = 512;
 const RESUMABLE_CLOSURE_STEPS = 200;
-/** Shorter lists of values count as part of the frame that holds them. */
-const FREE_LIST_LENGTH_MAX = 32;
 
 export const RUNTIME = {
   Iteration,
@@ -82,8 +79,7 @@ function withResults(list: LuaValue[], results: Results): LuaValue[] {
     list.push(results as LuaValue);
     return list;
   }
-  spendSteps(results.length);
-  if (results.length > FREE_LIST_LENGTH_MAX) spendBytes((ELEMENT_BYTES / 2) * results.length);
+  spendList(results.length);
   for (const value of results as LuaValue[]) list.push(value);
   return list;
 }

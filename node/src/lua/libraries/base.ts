@@ -10,7 +10,7 @@ import {
   tableArgument,
   VALUES_MAX,
 } from '../arguments.ts';
-import { budget, spendBytes, spendSteps, spendString } from '../budget.ts';
+import { budget, spendBytes, spendList, spendSteps, spendString } from '../budget.ts';
 import { callStack, hostError, LuaError, stackLevel, withPosition } from '../call-stack.ts';
 import { call, protectedCall } from '../calls.ts';
 import { compile, spendOnCompiling } from '../compiler.ts';
@@ -36,6 +36,8 @@ import {
 import { JSON_NULL } from './json-settings.ts';
 import { beforeZero, TextBuilder } from './text-builder.ts';
 
+/** How much more of the native stack the compiler may take than any library function. */
+const COMPILER_STACK_BYTES = 200 * 1024;
 const OBJECT_BYTES = 64;
 const SLOW_CONVERSION_STEPS = 30;
 const UINT64_MAX = 0xffff_ffff_ffff_ffffn;
@@ -107,13 +109,14 @@ export function succeeded(results: Results): Results {
   return [true, ...values];
 }
 
-/** As in Redis 7, an error reply is caught as its text. */
+/** As in Redis 7, an error reply is caught as its text, and any other table together with its field `err`. */
 function pcall(args: Arguments): Results {
+  spendList(args.length);
   const outcome = protectedCall(anyArgument(args, 0), args.slice(1));
-  spendSteps(args.length);
   if (!(outcome instanceof LuaError)) return succeeded(outcome);
-  const text = outcome.value instanceof LuaTable ? outcome.value.get('err') : undefined;
-  return [false, typeof text === 'string' || typeof text === 'number' ? text : outcome.value];
+  if (!(outcome.value instanceof LuaTable)) return [false, outcome.value];
+  const text = outcome.value.get('err');
+  return typeof text === 'string' || typeof text === 'number' ? [false, text] : [false, outcome.value, text];
 }
 
 function xpcall(args: Arguments): Results {
@@ -162,6 +165,8 @@ function load(args: Arguments): Results {
 }
 
 function loadChunk(source: string, chunkName: string): Results {
+  if ((callStack.top?.stackBytes ?? 0) + COMPILER_STACK_BYTES > callStack.bytesMax)
+    return [undefined, 'stack overflow'];
   spendOnCompiling(source);
   const isResumable = callStack.top?.caller?.callee instanceof ResumableFunction;
   try {
@@ -249,6 +254,6 @@ function unpack(args: Arguments): Results {
   if (last - first + 1 + args.length > VALUES_MAX) throw hostError('too many results to unpack');
   const values: LuaValue[] = [];
   for (let key = first; key <= last; key++) values.push(table.get(key));
-  spendSteps(values.length);
+  spendList(values.length);
   return values;
 }

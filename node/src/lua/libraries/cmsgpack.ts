@@ -1,6 +1,6 @@
 /** The library `cmsgpack`: MessagePack without the types for binary data and extensions, as in Redis. */
 import { argumentError, type Arguments, integerArgument, stringArgument, VALUES_MAX } from '../arguments.ts';
-import { spendSteps } from '../budget.ts';
+import { spendList, spendSteps } from '../budget.ts';
 import { hostError } from '../call-stack.ts';
 import { toInteger } from '../numbers.ts';
 import { checkKey } from '../operators.ts';
@@ -107,6 +107,7 @@ function unpack(args: Arguments, limit: number, offset: number): LuaValue[] {
       'stack overflow (too many return values at once; use unpack_one or unpack_limit instead.)',
     );
   }
+  spendList(values.length);
   return wantsAll ? values : [reader.at === bytes.length ? -1 : reader.at, ...values];
 }
 

@@ -9,10 +9,15 @@ import { type FunctionBody, type Library, NO_RESULTS } from '../values.ts';
 const RADIANS_PER_DEGREE = Math.PI / 180;
 const RANDOM_MAX = 0x7fff_ffff;
 const FUNCTION_STEPS = 5;
+const LONG_DIVISION_STEPS = 100;
 
 /** The 48 bits of `lrand48`. */
 const generator = perRun(() => ({ state: seeded(runSettings().seed) }));
-const remainder = ofTwo((left, right) => left % right);
+const remainder = ofTwo((left, right) => {
+  // The processor works through the quotient bit by bit.
+  if (Math.abs(left / right) > Number.MAX_SAFE_INTEGER) spendSteps(LONG_DIVISION_STEPS);
+  return left % right;
+});
 
 export const MATH: Library = {
   abs: (args) => Math.abs(numberArgument(args, 0)),

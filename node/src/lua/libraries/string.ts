@@ -8,7 +8,7 @@ import {
   stringArgument,
   VALUES_MAX,
 } from '../arguments.ts';
-import { spendBytes, spendScan, spendSteps, spendString } from '../budget.ts';
+import { spendBytes, spendList, spendScan, spendSteps, spendString } from '../budget.ts';
 import { hostError } from '../call-stack.ts';
 import { call } from '../calls.ts';
 import { isDigit, toText } from '../numbers.ts';
@@ -103,7 +103,7 @@ function byte(args: Arguments): Results {
   if (end - start + args.length > VALUES_MAX) throw hostError('stack overflow (string slice too long)');
   const codes: number[] = [];
   for (let at = start; at < end; at++) codes.push(text.charCodeAt(at));
-  spendSteps(codes.length);
+  spendList(codes.length);
   return codes;
 }
 

@@ -7,9 +7,9 @@ import {
   stringArgument,
   VALUES_MAX,
 } from '../arguments.ts';
-import { spendScan, spendSteps } from '../budget.ts';
+import { spendList, spendScan, spendSteps } from '../budget.ts';
 import { hostError } from '../call-stack.ts';
-import { isDigit, toInteger, toNumber } from '../numbers.ts';
+import { isDigit, toNumber, toUnsigned } from '../numbers.ts';
 import type { Library, LuaValue } from '../values.ts';
 import { floatBytes, floatFrom, integerBytes, integerFrom } from './binary-numbers.ts';
 import { beforeZero, substring, TextBuilder } from './text-builder.ts';
@@ -50,12 +50,13 @@ class Format {
     spendSteps(OPTION_STEPS * this.#text.length);
   }
 
-  advance(): boolean {
+  /** `struct.size` skips letters and digits that it does not know. */
+  advance(isLenient: boolean = false): boolean {
     while (this.#at < this.#text.length) {
       const letter = (this.letter = this.#text.charAt(this.#at++));
       const size = SIZES[letter];
       if (size === undefined) {
-        this.#control(letter);
+        if (!isLenient || !/[\dA-Za-z]/.test(letter)) this.#control(letter);
         continue;
       }
       this.size = 'iIc'.includes(letter) ? this.#number(size) : size;
@@ -120,7 +121,7 @@ function unpack(args: Arguments): LuaValue[] {
   let at = longArgument(args, 2, 1) - 1;
   if (at === -1) throw argumentError(2, 'offset must be 1 or greater');
   const take = (length: number): string => {
-    if (at < 0 || length < 0 || at + length > data.length) throw argumentError(1, 'data string too short');
+    if (at < 0 || at + length > data.length) throw argumentError(1, 'data string too short');
     return substring(data, at, (at += length));
   };
   const values: LuaValue[] = [];
@@ -134,7 +135,7 @@ function unpack(args: Arguments): LuaValue[] {
     else if (letter === 'f' || letter === 'd') values.push(floatFrom(bytes, isLittleEndian));
     else if (letter !== 'x') values.push(integerFrom(bytes, letter >= 'a', isLittleEndian));
   }
-  values.push(at + 1);
+  spendList(values.push(at + 1));
   return values;
 }
 
@@ -148,13 +149,13 @@ function terminatedLength(data: string, start: number): number {
 function previousSize(value: LuaValue): number {
   const size = toNumber(value);
   if (size === undefined) throw hostError("format 'c0' needs a previous size");
-  return toInteger(size);
+  return Number(toUnsigned(size));
 }
 
 function sizeOf(args: Arguments): number {
   const format = new Format(args);
   let total = 0;
-  while (format.advance()) {
+  while (format.advance(true)) {
     if (format.letter === 's') throw argumentError(0, "option 's' has no fixed size");
     if (format.letter === 'c' && format.size === 0) throw argumentError(0, "option 'c0' has no fixed size");
     total += format.padding(total) + format.size;
