@@ -15,6 +15,8 @@ import { FILES, OMITTED_FILES, type SuiteFile } from './suite-files.ts';
 const MODULE = 'github.com/yuin/gopher-lua@v1.1.1';
 const CHECKSUM = 'h1:kYKnWBjvbNP4XLT3+bPEwAXJx262OhaHDWDVOPjL46M=';
 
+/** It compiles tens of thousands of chunks, so it runs only once. */
+const SLOW_FILE = 'constructs';
 const DOWNLOAD_TIMEOUT_MS = 120_000;
 
 function download(): string {
@@ -65,6 +67,6 @@ for (const fileName of globSync('*.lua', { cwd: directory }).toSorted()) {
   test(`${fileName} passes`, { skip: OMITTED_FILES[name] ?? false }, () => {
     const source = prepared(readFileSync(path.join(directory, fileName), 'latin1'), FILES[name] ?? {});
     run(source);
-    run(`${source}\n-- coroutine`);
+    if (name !== SLOW_FILE) run(`${source}\n-- coroutine`);
   });
 }

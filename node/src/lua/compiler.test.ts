@@ -76,5 +76,7 @@ test('source and data that are too deep or too long get an error of Lua', () => 
 
 test('the limits of depth are reached first even on a native stack of 720 KiB, less than V8 has anywhere', () => {
   const program = path.join(import.meta.dirname, 'testing/deep-scripts.ts');
-  assert.doesNotThrow(() => execFileSync(process.execPath, ['--stack-size=720', program]));
+  assert.doesNotThrow(() =>
+    execFileSync(process.execPath, ['--stack-size=720', '--no-concurrent-recompilation', program]),
+  );
 });

@@ -16,8 +16,16 @@ export interface Unit {
 }
 
 /** Of the native stack: for a call of a function without variables, and for each variable. */
-const FRAME_BYTES = 352;
+const FRAME_BYTES = 288;
 const REGISTER_BYTES = 12;
+/** Optimized code keeps more in its frame: results that it uses again, and variables of the functions that it inlines. */
+const OPERATION_BYTES = 4;
+const OPTIMIZED_OPERATIONS_MAX = 32_000;
+const INLINED_OPERATION_BYTES = 8;
+const INLINED_OPERATIONS_MAX = 64;
+/** V8 may parse a function at any of its calls. The first levels fit in the room that is kept for library functions. */
+const LEVEL_BYTES = 1536;
+const FREE_LEVELS = 64;
 const CAPTURED_VARIABLE_BYTES = 48;
 const INTERNED_LENGTH_MAX = 64;
 
@@ -41,8 +49,15 @@ export class FunctionCode {
     return this.#depth;
   }
 
-  get frameBytes(): number {
-    return FRAME_BYTES + REGISTER_BYTES * (this.#registers.size + this.#depthMax);
+  /** A generous estimate of the native stack that a call takes, whichever way V8 executes it. */
+  frameBytes(levels: number): number {
+    return (
+      FRAME_BYTES +
+      REGISTER_BYTES * (this.#registers.size + this.#depthMax) +
+      OPERATION_BYTES * Math.min(this.#lines.length, OPTIMIZED_OPERATIONS_MAX) +
+      INLINED_OPERATION_BYTES * Math.min(this.#lines.length, INLINED_OPERATIONS_MAX) +
+      LEVEL_BYTES * Math.max(levels - FREE_LEVELS, 0)
+    );
   }
 
   get text(): string {

@@ -51,6 +51,7 @@ class Parser {
   readonly #lexer: Lexer;
   #scope = new Scope(undefined, 0);
   #level = 0;
+  #deepestLevel = 0;
   #variableCount = 0;
 
   constructor(lexer: Lexer) {
@@ -66,6 +67,7 @@ class Parser {
 
   #enterLevel(): void {
     if (++this.#level > LEVELS_MAX) throw this.#lexer.error('chunk has too many syntax levels');
+    this.#deepestLevel = Math.max(this.#deepestLevel, this.#level);
   }
 
   #limitError({ line }: Scope, limit: number, what: string): LuaError {
@@ -298,9 +300,21 @@ class Parser {
   }
 
   #functionBody(parameters: readonly Variable[], argumentTable: Variable | undefined): FunctionNode {
+    const deepestBefore = this.#deepestLevel;
+    this.#deepestLevel = 0;
     const body = this.#statements();
+    const levels = this.#deepestLevel - this.#level;
+    this.#deepestLevel = Math.max(this.#deepestLevel, deepestBefore);
     const { varargs, slotCount } = this.#scope;
-    return { kind: 'function', parameters, argumentTable, usesVarargs: varargs === 'used', slotCount, body };
+    return {
+      kind: 'function',
+      parameters,
+      argumentTable,
+      usesVarargs: varargs === 'used',
+      slotCount,
+      levels,
+      body,
+    };
   }
 
   #expressions(): Expression[] {

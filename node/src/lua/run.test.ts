@@ -27,7 +27,16 @@ test('a run has the same results and costs whatever ran before it', () => {
 });
 
 test('results and costs are those of the agreed version, which replicas of other releases count on', () => {
-  assert.deepEqual(evaluate(PROBE, { globals }), []);
+  assert.deepEqual(evaluate(PROBE, { globals }), [
+    '{"1":1,"2":2,"3":3,"z":0.33333333333333,"a":"__2.8"}',
+    'function: 0x000000000001',
+    170_829,
+    540,
+    undefined,
+    'Lua 5.1',
+    62_619,
+    8680,
+  ]);
 });
 
 test('the seed of the host decides the random numbers', () => {

@@ -19,7 +19,7 @@ export function closureCode(node: FunctionNode, unit: Unit): string {
   const code = new FunctionCode(unit);
   new StatementCompiler(code).functionBody(node);
   const head = unit.isResumable ? 'resumableClosure(function*' : 'closure(function';
-  return `${head}(args,self){${code.text}},self.environment,${code.frameBytes})`;
+  return `${head}(args,self){${code.text}},self.environment,${code.frameBytes(node.levels)})`;
 }
 
 class StatementCompiler {

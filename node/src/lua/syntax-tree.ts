@@ -22,6 +22,8 @@ export interface FunctionNode {
   readonly argumentTable: Variable | undefined;
   readonly usesVarargs: boolean;
   readonly slotCount: number;
+  /** How deeply blocks and expressions nest in it, with those of inner functions. */
+  readonly levels: number;
   readonly body: Block;
 }
 

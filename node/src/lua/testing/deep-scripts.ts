@@ -36,7 +36,7 @@ const nestedChunks = (unique: number): string => `
   end
   local sources = {
     nested('local function f() ', ' end', 198), nested('if a then ', ' end', 198), nested('for i = 1, 1 do ', ' end', 198),
-    nested('a{', '}', 198), nested('a(function() ', ' end)', 98),
+    nested('a{', '}', 198), nested('a(function() ', ' end)', 98), nested('local function f() ', ' end', 63),
   }
   local chunks = {}
   for at, source in ipairs(sources) do chunks[at] = assert(loadstring(source)) end`;
@@ -55,6 +55,7 @@ for (const [count, recursion] of RECURSIONS.entries()) {
     local function f()
       depth = depth + 1
       if depth == deepest - 20 then work() end
+      if depth == math.floor(deepest * 0.5) then for at = 1, #chunks - 1 do pcall(chunks[at]) end end
       if depth == math.floor(deepest * 0.52) then assert(loadstring(sources[1])) end
       ${recursion}
     end
@@ -65,3 +66,15 @@ for (const [count, recursion] of RECURSIONS.entries()) {
   assert.match(message as string, /stack overflow$/, recursion);
   assert.equal(hasWorked, true, recursion);
 }
+
+// The optimized code of this function has a much larger frame than its few variables suggest.
+const tables = Array.from(
+  { length: 100 },
+  (_, count) => `x = {a, ${count}} if a == ${count} then t.x = x end`,
+).join(' ');
+const optimized = `
+  local t = {}
+  local function f(a, n) if n == 0 then return end local x ${tables} f(a, n - 1) ${tables} return x end
+  for i = 1, 1000 do f(i + 0.5, 3) end
+  f(0.5, -1)`;
+assert.throws(() => evaluate(optimized), /stack overflow$/);
