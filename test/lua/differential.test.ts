@@ -1,11 +1,12 @@
 /**
  * The same scripts in our Lua and in that of a real Redis: results and error messages must be equal.
- * `PAXOSKV_TEST_RUNS=10000` asks more, and other scripts each time.
+ * `PAXOSKV_TEST_RUNS=10000` asks more, and other scripts each time. That can show two known differences: Redis
+ * names the variable of an operand like `(1 and b)`, and glibc drops the zeros of `%#g` for 999999.5.
  */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { evaluate } from '../../node/src/lua/testing/evaluate.ts';
 import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
 import { RespConnection, valueOf } from '../testing/resp-connection.ts';

@@ -1,5 +1,5 @@
 /** Random scripts, by the part of Lua that they exercise. All of them end. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 type Code = fc.Arbitrary<string>;
 

@@ -53,7 +53,7 @@ export class LuaOpaque {
 
 const TABLE_BYTES = 128;
 /** With room to grow, and for a number that V8 keeps in a box. */
-const ELEMENT_BYTES = 24;
+export const ELEMENT_BYTES = 24;
 const FIELD_BYTES = 80;
 /** Up to here a search through the keys is faster than a map. */
 const UNINDEXED_FIELDS_MAX = 8;
