@@ -15,6 +15,7 @@ const GET = 1;
 const SET = 2;
 const PSETEX = 5;
 const INCR = 20;
+const EVAL = 576;
 const OURS = 77;
 const THEIRS = 88;
 const FIRST: Ballot = { round: 1, replica: 1 };
@@ -281,4 +282,17 @@ test('replicas that apply the same log have the same state, whichever requests a
     }),
     { numRuns: 200 },
   );
+});
+
+test('a batch pauses between long scripts, and never within one', () => {
+  const { applier } = replica();
+  const script: Command = [
+    EVAL,
+    "redis.call('INCR', 'a') for i = 1, 7e6 do end redis.call('INCR', 'a')",
+    '0',
+  ];
+  const entry = batch(1, { bundles: [bundle(THEIRS, 1, [script, script, script])] });
+  const seen: unknown[] = [];
+  while (applier.applyStep(entry) === undefined) seen.push(get(applier, 'a'));
+  assert.deepEqual([...seen, get(applier, 'a')], ['2', '4', '6']);
 });

@@ -20,7 +20,7 @@ import { Store } from '../kv/store.ts';
 import { DEADLINES_AND_MORE_KEYS_SINCE } from '../kv/feature-versions.ts';
 import { BALLOT_NONE, type Ballot, compareBallots, type Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
-import { EXPIRE_KEYS_MAX, EXPIRE_KEYS_MAX_BEFORE } from './limits.ts';
+import { EXPIRE_KEYS_MAX, EXPIRE_KEYS_MAX_BEFORE, UNPAUSED_WORK_MAX } from './limits.ts';
 import type { Pending } from './pending-writes.ts';
 import { Failure } from './replica-api.ts';
 import { PausedRead, PausedWrite } from '../kv/paused-command.ts';
@@ -59,6 +59,7 @@ export class Applier {
   /** The last batch applied of that leadership. */
   #batchNumber = 0;
   #stampMs = 0;
+  #pauseAtWork = 0;
   /** The rest of the next slot, while a long write in it is paused. */
   #applying: Generator<undefined, AppliedBatch> | undefined;
   /** The place of that write, if it is a request of this process. */
@@ -149,10 +150,11 @@ export class Applier {
     return applied;
   }
 
-  /** The same, but undefined when a long write has paused: to be called with the same entry again. */
+  /** The same, but undefined when a long write or batch has paused: to be called with the same entry again. */
   applyStep(entry: Entry): AppliedBatch | undefined {
     assert(entry.slot === this.#applied + 1, 'ApplyInOrder: slots are applied one after the other');
     this.#applied = entry.slot;
+    this.#pauseAtWork = this.#store.work + UNPAUSED_WORK_MAX;
     const { value } = entry;
     if (value.kind === 'configuration') this.#store.agreedVersion = value.configuration.version;
     const applying =
@@ -198,6 +200,7 @@ export class Applier {
     if (this.#store.gainsByPrefetch(batch.requests)) this.#store.prefetch(batch.likelyKeys());
     let index = 0;
     while (batch.nextCommand()) {
+      if (this.#store.work > this.#pauseAtWork) yield* this.#pause(pending, index);
       // A read in the log keeps its place behind the writes of its connection. Only the replica that was asked
       // executes it.
       if (pending !== undefined || commandByCode(batch.code)?.access !== 'read') {
@@ -213,16 +216,21 @@ export class Applier {
     return index;
   }
 
-  *#complete(write: PausedWrite, pending: Pending | undefined, index: number): Generator<undefined, Reply> {
+  /** Lets the event loop run; the requests from `index` on have no reply yet. */
+  *#pause(pending: Pending | undefined, index: number): Generator<undefined, void> {
     this.#unanswered = pending === undefined ? undefined : { pending, index };
+    yield;
+    this.#unanswered = undefined;
+    // What reads have left meanwhile.
+    this.#store.effects.dropFrom(0);
+  }
+
+  *#complete(write: PausedWrite, pending: Pending | undefined, index: number): Generator<undefined, Reply> {
     let reply: Reply | undefined;
     while (reply === undefined) {
-      yield;
-      // What reads have left meanwhile.
-      this.#store.effects.dropFrom(0);
+      yield* this.#pause(pending, index);
       reply = write.step();
     }
-    this.#unanswered = undefined;
     return reply;
   }
 }

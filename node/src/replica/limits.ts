@@ -28,6 +28,9 @@ export const PENDING_READS_BYTES_MAX = 64 * 1024 * 1024;
  */
 export const BATCH_WORK_MAX = 2_500;
 
+/** A batch of scripts may take far more than was expected. After so much work, about 50 ms, it pauses before its next command. */
+export const UNPAUSED_WORK_MAX = 20_000;
+
 /** Work of what is applied, and of what is read, in one turn; then others run: about 10 ms each. */
 export const APPLY_WORK_MAX = 2_500;
 export const READ_WORK_MAX = 2_500;

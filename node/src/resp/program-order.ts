@@ -2,7 +2,7 @@
  * Keeps the requests of one connection in their order. Reads and writes overtake each other inside the replica, so a connection never
  * has both there at once: a read that follows an unanswered write goes through the log too, and a write waits for earlier reads.
  */
-import { mayTakeLong, runsScript } from '../kv/command.ts';
+import { mayTakeLong } from '../kv/command.ts';
 import type { CommandEntry } from './command-entry.ts';
 import type { ReplyQueue } from './reply-queue.ts';
 import type { Transaction } from './transaction.ts';
@@ -24,8 +24,6 @@ export function mustWaitForEarlier(
   if (entry.data !== undefined) {
     if (transaction.open) return false;
     if (entry.data.access === 'write') return reads > 0;
-    // In the log nothing would run between the scripts of a pipeline.
-    if (runsScript(entry.data.code)) return writes > 0;
     // A long read would block the log. One at a time for each client, so that other clients are served in between.
     return mayTakeLong(entry.data) && writes + reads > 0;
   }

@@ -108,7 +108,10 @@ function restore(store: Store, args: readonly string[], context: Context): Reply
   if (content === undefined) return new ErrorReply('ERR DUMP payload version or checksum are wrong');
   const codes = [...checkedTexts(content).take(FUNCTIONS_MAX + 1)];
   const added = addLibraries(store, context, codes, policy);
-  return added instanceof ErrorReply ? added : OK;
+  // Here Redis names a library without quotes.
+  return added instanceof ErrorReply
+    ? new ErrorReply(added.message.replace(/^(ERR Library) '(\w+)'/, '$1 $2'))
+    : OK;
 }
 
 function tooManyArguments([subcommand]: readonly string[]): ErrorReply {

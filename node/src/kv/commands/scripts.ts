@@ -12,7 +12,6 @@ import type { Store } from '../store.ts';
 type Find = (store: Store, argument: string) => Script | ErrorReply;
 
 const byText: Find = (store, text) => addScript(store, 'evaluated', text);
-const bySha: Find = (store, sha) => findScript(store, sha.toLowerCase());
 const byName: Find = (store, name) => findFunction(store, name.toLowerCase());
 
 const BAD_KEY_COUNT = new ErrorReply('ERR Bad number of keys provided');
@@ -21,10 +20,10 @@ const NEGATIVE_KEYS = new ErrorReply("ERR Number of keys can't be negative");
 
 export const SCRIPT_COMMANDS: readonly Command[] = [
   runningCommand(576, 'EVAL', 'write', byText),
-  runningCommand(577, 'EVALSHA', 'write', bySha),
+  runningCommand(577, 'EVALSHA', 'write', findScript),
   // It goes through the log, since all replicas must know its script afterwards.
   runningCommand(578, 'EVAL_RO', 'write', byText),
-  runningCommand(579, 'EVALSHA_RO', 'read', bySha),
+  runningCommand(579, 'EVALSHA_RO', 'read', findScript),
   runningCommand(580, 'FCALL', 'write', byName),
   runningCommand(581, 'FCALL_RO', 'read', byName),
 ];

@@ -3,7 +3,7 @@
 const MIB = 1024 * 1024;
 
 /** Steps of one script, its commands included: 0.1 to 0.3 s, and a leader is missed after 0.6 s. Over it: `ERR`, and all is undone. */
-export const SCRIPT_STEPS_MAX = 40_000_000;
+export const SCRIPT_STEPS_MAX = 32_000_000;
 
 /** All that one script allocates, adds to the data, and keeps for undoing it. Over it: `ERR`, and all is undone. */
 export const SCRIPT_MEMORY_BYTES_MAX = 256 * MIB;
@@ -12,10 +12,10 @@ export const SCRIPT_MEMORY_BYTES_MAX = 256 * MIB;
 export const STEPS_PER_WORK = 300;
 
 /** The text of a script or library, which is compiled in one piece. Over it: `ERR`. */
-export const SCRIPT_BYTES_MAX = MIB / 2;
+export const SCRIPT_BYTES_MAX = MIB / 4;
 
 /** Compiling so many bytes counts as one unit of work. */
-export const COMPILED_BYTES = 4;
+export const COMPILED_BYTES = 2;
 
 /** Scripts of `SCRIPT LOAD`; over it: `ERR`. As many of `EVAL`; over it the oldest is dropped. Each snapshot begins with a copy of the list. */
 export const STORED_SCRIPTS_MAX = 10_000;
@@ -27,7 +27,7 @@ export const STORED_SCRIPTS_BYTES_MAX = 16 * MIB;
 export const FUNCTIONS_MAX = 4096;
 
 /** All libraries together: `FUNCTION RESTORE` compiles them in one piece. Over it: `ERR`. */
-export const LIBRARIES_BYTES_MAX = MIB;
+export const LIBRARIES_BYTES_MAX = MIB / 2;
 
 /** Tables within tables in the result of a script, which may hold itself. In the place of deeper ones: `ERR`. */
 export const RESULT_DEPTH_MAX = 128;

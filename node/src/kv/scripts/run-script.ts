@@ -35,7 +35,7 @@ const AFTER_RUNAWAY = new ErrorReply(
 );
 
 /**
- * A batch of the log is applied in one piece, and may hold hundreds of runaway scripts. So each leaves a smaller share of the budget to
+ * Later writes wait for a whole batch of the log, which may hold hundreds of runaway scripts. So each leaves a smaller share of the budget to
  * the scripts behind it. The last share is still enough for a hundred commands.
  */
 const BUDGET_DIVISORS = [1, 8, 64, 512] as const;
@@ -94,9 +94,11 @@ export function withinBudget<Result extends Reply | object>(
   const outcome = store.attempt(() => {
     try {
       return runLua(settings, () => {
-        const result = body();
-        stepsLeft = budget.steps;
-        return result;
+        try {
+          return body();
+        } finally {
+          stepsLeft = Math.max(0, budget.steps);
+        }
       });
     } catch (error) {
       if (!(error instanceof BudgetExceeded)) throw error;

@@ -25,6 +25,12 @@ const FRACTION_STEPS = 200;
 /** Its multiples spread evenly over [0, 1): each command of a script gets another number by chance. */
 const GOLDEN_RATIO = 0.618_033_988_749_895;
 
+/** Work beyond that of a simple command counts three times: a unit of it takes up to 15 µs in commands that copy or scan a value. */
+const SIMPLE_WORK = 4;
+
+/** Commands by the names that scripts have used, in lower or upper case: to change the case takes longer than to look it up. */
+const spellings = new Map<string, Command>();
+
 interface Request {
   /** Undefined if no command has the name. */
   readonly command: Command | undefined;
@@ -44,7 +50,12 @@ export class ScriptClient {
 
   constructor(store: Store, context: Context, isReadOnly: boolean, growthRefusal: ErrorReply | undefined) {
     this.store = store;
-    this.#context = { ...context, isInScript: true };
+    this.#context = {
+      nowMs: context.nowMs,
+      random: context.random,
+      permissions: context.permissions,
+      isInScript: true,
+    };
     this.#isReadOnly = isReadOnly;
     this.#growthRefusal = growthRefusal;
   }
@@ -84,8 +95,12 @@ export class ScriptClient {
   }
 
   #find(name: string): Command | undefined {
+    const known = spellings.get(name);
+    if (known !== undefined) return known;
     const upper = name.toUpperCase();
-    return this.store.commandByName(upper) ?? CONNECTION_COMMANDS.get(upper);
+    const command = this.store.commandByName(upper) ?? CONNECTION_COMMANDS.get(upper);
+    if (command !== undefined) spellings.set(command.name, command).set(command.name.toLowerCase(), command);
+    return command;
   }
 
   #refuse(command: Command, args: readonly string[]): ErrorReply | undefined {
@@ -106,8 +121,9 @@ export class ScriptClient {
     context.random = (context.random + GOLDEN_RATIO) % 1;
     const { bytes, undoBytes, workCounted } = store;
     const reply = store.executeWithin(command.code, args, context);
-    const steps = Math.ceil((store.workCounted - workCounted) * STEPS_PER_WORK);
-    this.storeSteps += steps;
+    const work = store.workCounted - workCounted;
+    const steps = Math.ceil((work + 2 * Math.max(0, work - SIMPLE_WORK)) * STEPS_PER_WORK);
+    this.storeSteps += work * STEPS_PER_WORK;
     spendSteps(steps);
     spendBytes(Math.max(0, store.bytes - bytes) + store.undoBytes - undoBytes);
     return reply;

@@ -33,7 +33,8 @@ export function scriptText({ definitions }: Store, sha: string): string | undefi
 
 export function findScript(store: Store, sha: string): Script | ErrorReply {
   const text = scriptText(store, sha);
-  return text === undefined ? NO_SCRIPT : scriptOf(sha, text);
+  if (text !== undefined) return scriptOf(sha, text);
+  return sha === sha.toLowerCase() ? NO_SCRIPT : findScript(store, sha.toLowerCase());
 }
 
 export function addScript(store: Store, kind: ScriptKind, text: string): Script | ErrorReply {
