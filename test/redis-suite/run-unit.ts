@@ -1,11 +1,11 @@
 /** Runs one unit of Redis's suite against one server, and reads what it prints. */
 import { spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
-import { freePort } from '../../node/src/testing/free-port.ts';
 import { DENIED_TAGS, ISOLATED_UNITS } from './units.ts';
 
 export interface UnitRun {
@@ -26,8 +26,8 @@ export interface UnitResult {
   readonly failures: readonly string[];
 }
 
-/** The suite wants a free port for itself, and another one so far above it. */
-const BUS_PORT_OFFSET = 10_000;
+/** The suite looks for a free port for itself near this one: below those of clusters and of the kernel. */
+const BASE_PORTS = [11_000, 16_000] as const;
 /** Behind the name of a test and its error comes Tcl's stack. */
 const FAILURE_LINES_MAX = 5;
 const FAILURE_CHARACTERS_MAX = 700;
@@ -41,7 +41,7 @@ export async function runUnit(run: UnitRun): Promise<UnitResult> {
       const file = path.join(cwd, `tests/unit/${run.unit}.tcl`);
       writeFileSync(file, readFileSync(file, 'latin1').replace(' external:skip', ''), 'latin1');
     }
-    const suite = spawn('tclsh', argumentsOf(run, (await freePort()) - BUS_PORT_OFFSET), {
+    const suite = spawn('tclsh', argumentsOf(run, randomInt(...BASE_PORTS)), {
       cwd,
       env: { ...process.env, TERM: 'dumb' },
       stdio: ['ignore', 'pipe', 'inherit'],

@@ -10,6 +10,7 @@ import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { Broker } from '../pubsub/broker.ts';
 import type { PausedRead } from '../kv/paused-command.ts';
+import type { Handovers } from './handovers.ts';
 
 /**
  * `notDone`: this request is certainly not executed, and never will be. `unknown`: it may have been executed,
@@ -76,6 +77,7 @@ export interface ReplicaApi {
   readonly staleness: Staleness;
   /** As far as this replica has applied the log. A snapshot replaces them: ask anew each time. */
   readonly definitions: ReadonlyDefinitions;
+  readonly handovers: Pick<Handovers, 'involves' | 'after'>;
   /** Sends a message to the subscribers of all replicas, without the log. Answers with their number when it is delivered here. */
   publish(message: ChannelMessage, sink: ReplySink, token: number): void;
   readonly broker: Broker;

@@ -307,6 +307,10 @@ export class Replica implements ReplicaApi {
     return this.#staleReads.staleness;
   }
 
+  get handovers(): ReplicaApi['handovers'] {
+    return this.#waitingClients.handovers;
+  }
+
   get definitions(): ReadonlyDefinitions {
     return this.#applier.store.definitions;
   }

@@ -10,11 +10,14 @@
  * sent again until they are done.
  */
 import type { Applier } from './applier.ts';
+import { keysOfCommand } from '../kv/command-keys.ts';
+import { knownCommand } from '../kv/commands.ts';
 import { INTERNAL } from '../kv/internal-codes.ts';
 import { ErrorReply, NULL_ARRAY } from '../kv/reply.ts';
 import type { Reply } from '../kv/reply.ts';
 import type { Store } from '../kv/store.ts';
 import { type Wait, WAITING, type WaitListener, type WaitPlan } from '../kv/waits.ts';
+import { Handovers } from './handovers.ts';
 import { OFFER_MS_MAX, WAIT_RETRY_MS } from './limits.ts';
 import { Failure, type Outcome, type ReplySink } from './replica-api.ts';
 
@@ -47,6 +50,7 @@ interface Task {
 }
 
 export class WaitingClients implements WaitListener {
+  readonly handovers = new Handovers();
   readonly #options: WaitingClientsOptions;
   /** The name of this process in the state; others of the same replica begin alike. */
   readonly #process: string;
@@ -119,6 +123,7 @@ export class WaitingClients implements WaitListener {
 
   /** Nobody waits here any more: the replica shuts down. */
   refuseAll(reason: string): void {
+    this.handovers.endAll();
     for (const client of this.#clients.values()) {
       // Without a ticket its first attempt is still on its way through the log.
       const mayBeDone = client.ticket === 0 || isTaking(client);
@@ -149,7 +154,9 @@ export class WaitingClients implements WaitListener {
     if (wait.process !== this.#process) return;
     const client = this.#clientOf(wait);
     if (client === undefined) return this.#end(wait.number);
-    this.#later(0, () => this.#take(client));
+    const keys = keysOfCommand(knownCommand(client.code).name, client.args).map(({ key }) => key);
+    const end = this.handovers.begin(keys);
+    this.#later(0, () => this.#take(client, end));
   }
 
   ended(wait: Wait, reply: Reply | undefined): void {
@@ -177,11 +184,12 @@ export class WaitingClients implements WaitListener {
   }
 
   /** The reply comes by way of `ended`, however long it takes until the command is applied. */
-  #take(client: WaitingClient): void {
-    if (!this.#isHere(client)) return;
+  #take(client: WaitingClient, endHandover?: () => void): void {
+    if (!this.#isHere(client)) return endHandover?.();
     client.takesSent += 1;
     const take = client.takesSent;
     this.#write(INTERNAL.takeForWait, [this.#process, client.number], (outcome) => {
+      endHandover?.();
       // Commands of one process are applied in their order: with this one, all before it are known.
       const isKnown = !(outcome instanceof Failure);
       if (isKnown || (outcome.kind === 'notDone' && client.takesKnown === take - 1)) client.takesKnown = take;

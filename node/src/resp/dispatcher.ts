@@ -238,12 +238,21 @@ export class Dispatcher implements ReplySink, Caller {
       this.#replies.keepAheadOfPushes(reply);
       this.client.tracking?.answeredAtOnce(name, args, outcome);
       this.#backpressure.repliedLocally();
+    } else if (asRead && this.server.replica.handovers.involves(args[0] ?? '')) {
+      this.#readAfterHandover(name, code, args);
     } else if (asRead) {
       replica.read(code, args, this, this.#open(name, 'read').token);
     } else {
       const route = access === 'read' ? 'readInLog' : 'write';
       replica.write(code, args, this, this.#open(name, route).token);
     }
+  }
+
+  #readAfterHandover(name: string, code: number, args: readonly string[]): void {
+    const { replica } = this.access;
+    const { token } = this.#open(name, 'read');
+    this.#awaitsOutcome = true;
+    this.server.replica.handovers.after(args[0] ?? '', () => replica.read(code, args, this, token));
   }
 
   #publish(name: string, { code }: Command, args: readonly string[]): void {

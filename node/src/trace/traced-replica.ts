@@ -227,6 +227,10 @@ class TracedReplica implements ReplicaApi {
     return this.#replica.staleness;
   }
 
+  get handovers(): ReplicaApi['handovers'] {
+    return this.#replica.handovers;
+  }
+
   get definitions(): ReadonlyDefinitions {
     return this.#replica.definitions;
   }

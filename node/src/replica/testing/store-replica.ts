@@ -4,6 +4,7 @@ import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
 import { Broker } from '../../pubsub/broker.ts';
 import type { Outcome, PeerStatus, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from '../replica-api.ts';
+import { Handovers } from '../handovers.ts';
 
 export const SELF = 0x3f9a00c1d2e4;
 export const OTHER = 0x0000000000aa;
@@ -22,6 +23,7 @@ export function member(id: number, clusterPort: number): PeerStatus {
 
 export class StoreReplica implements ReplicaApi {
   readonly store = new Store();
+  readonly handovers = new Handovers();
   readonly definitions = this.store.definitions;
   readonly broker = new Broker(
     this.store,

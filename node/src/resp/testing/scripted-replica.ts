@@ -2,6 +2,7 @@
 import type { ChannelMessage } from '../../kv/effects.ts';
 import type { Outcome, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from '../../replica/replica-api.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
+import { Handovers } from '../../replica/handovers.ts';
 
 const DEADLINE_MS = 10_000;
 
@@ -16,6 +17,7 @@ export class ScriptedReplica implements ReplicaApi {
   readonly calls: Call[] = [];
   readonly broker = new StoreReplica().broker;
   readonly congested = false;
+  readonly handovers = new Handovers();
   readonly definitions = new StoreReplica().definitions;
   #changed: () => void = () => undefined;
 
