@@ -20,6 +20,7 @@ import { flipBit } from './testing/flip-bit.ts';
 import { addressesFor, jsonOf, paxosctl, paxosctlAt, succeeded } from './testing/paxosctl.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { temporaryDirectory } from '../node/src/storage/testing/temporary-directory.ts';
+import { RespConnection } from './testing/resp-connection.ts';
 
 interface Recovered {
   readonly cluster: string;
@@ -52,6 +53,20 @@ async function assertKeys(cluster: RealCluster, count: number): Promise<void> {
   }
 }
 
+/** One of each type, in pages. */
+const COLLECTIONS = ['HSET hash field', 'RPUSH list', 'SADD set', 'ZADD zset 1', 'XADD stream * field'].map(
+  (line) => [...line.split(' '), 'long'.repeat(500)],
+);
+
+async function dumpCollections(cluster: RealCluster, writes: readonly string[][] = []): Promise<string> {
+  const connection = await RespConnection.open(cluster.address(0).redisPort);
+  await connection.pipeline(writes);
+  const payloads = await connection.pipeline(COLLECTIONS.map(([, key = '']) => ['DUMP', key]));
+  connection.close();
+  assert.ok(payloads.every((payload) => payload?.includes('longlong')));
+  return payloads.join();
+}
+
 /** What clients of the old cluster remember: a tag of a value that is lost, and a place to watch on from, below or above. */
 async function assertNoRevisionComesAgain(cluster: RealCluster, revision: number): Promise<void> {
   const { httpPort } = cluster.address(0);
@@ -73,6 +88,7 @@ test('a backup, restored, is a new cluster with the same data, in which every re
   const cluster = await RealCluster.start(t);
   const directory = temporaryDirectory(t, 'paxosctl');
   await writeKeys(cluster, 5);
+  const collections = await dumpCollections(cluster, COLLECTIONS);
   const file = path.join(directory, 'backup');
   succeeded(await paxosctlAt(cluster, [0], ['backup', file]));
   // After the backup: this is not in it.
@@ -105,6 +121,7 @@ test('a backup, restored, is a new cluster with the same data, in which every re
 
   const restored = await RealCluster.start(t, 3, { directory: data, portBase });
   await assertKeys(restored, 5);
+  assert.equal(await dumpCollections(restored), collections);
   assert.equal((await paxosctlAt(restored, [0], ['get', 'late'])).code, 1);
   await assertNoRevisionComesAgain(restored, rows[0]?.revision ?? 0);
   const status = await restored.status(0);

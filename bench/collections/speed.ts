@@ -1,6 +1,6 @@
 /** Processor time of the commonest commands of each type in the store alone, beside `SET` and `GET`. */
-import { Caller } from '../../node/src/kv/testing/caller.ts';
-import { commandByName } from '../../node/src/kv/commands.ts';
+import { Store } from '../../node/src/kv/store.ts';
+import { codeOf, CONTEXT, scattered, threadMs } from './execute.ts';
 
 type Arguments = (key: string, number: number) => string[];
 
@@ -24,10 +24,10 @@ export function measureSpeed(elements: number): void {
   for (let round = 0; round < ROUNDS; round += 1) {
     for (const length of [10, 100, elements]) {
       for (const commands of COMMANDS) {
-        const caller = new Caller();
+        const store = new Store();
         for (const [name, argumentsOf] of Object.entries(commands)) {
-          const us = microsecondsOf(caller, name, elements, (index) =>
-            argumentsOf(`key:${index % (elements / length)}:`, Math.imul(index, 0x9e3779b1) >>> 0),
+          const us = microsecondsOf(store, name, elements, (index) =>
+            argumentsOf(`key:${index % (elements / length)}:`, scattered(index)),
           );
           const row = (rows[name] ??= {});
           const column = `µs, up to ${length} elements`;
@@ -40,21 +40,19 @@ export function measureSpeed(elements: number): void {
 }
 
 function microsecondsOf(
-  { store, nowMs }: Caller,
+  store: Store,
   name: string,
   count: number,
   argumentsOf: (index: number) => string[],
 ): number {
-  const code = commandByName(name)?.code ?? 0;
-  const context = { nowMs, random: 0 };
+  const code = codeOf(name);
   let totalUs = 0;
   for (let first = 0; first < count; first += BATCH) {
     // Flat strings, as a parser makes them.
     const batch = structuredClone(Array.from({ length: BATCH }, (_, index) => argumentsOf(first + index)));
-    const before = process.cpuUsage();
-    for (const args of batch) store.execute(code, args, context);
-    const { user, system } = process.cpuUsage(before);
-    totalUs += user + system;
+    const beforeMs = threadMs();
+    for (const args of batch) store.execute(code, args, CONTEXT);
+    totalUs += (threadMs() - beforeMs) * 1_000;
   }
   return Number((totalUs / count).toFixed(2));
 }

@@ -13,6 +13,7 @@ import { SESSION_LIMITS, type SessionLimits } from '../src/kv/session-limits.ts'
 import { VERSION } from '../src/paxos/cluster-version.ts';
 import { NaiveScripts } from './naive-scripts.ts';
 import { NaiveSessions } from './naive-sessions.ts';
+import { COLLECTION_COMMANDS, executeOnCollection, type NaiveCollection } from './naive-collections.ts';
 
 interface Entry {
   /** Empty for a collection. */
@@ -23,6 +24,8 @@ interface Entry {
   isLarge?: boolean;
   /** Of a hash, in the order in which they came. */
   fields?: ReadonlyMap<string, string>;
+  /** Of a set, a sorted set or a stream. */
+  collection?: NaiveCollection;
   /** Milliseconds since 1970; undefined for a key that stays. */
   deadlineMs: number | undefined;
 }
@@ -75,6 +78,7 @@ const NAMES = new Map([
   [608, 'PUBLISH'],
   [292, 'LPOP'],
   [295, 'LRANGE'],
+  ...COLLECTION_COMMANDS,
 ]);
 const TRANSACTION_CODE = 200;
 const OPEN_SESSION_CODE = 210;
@@ -82,7 +86,7 @@ const END_SESSION_CODE = 211;
 const ONCE_CODE = 212;
 
 /** What may make the data larger, and is refused while nothing may. */
-const GROWING = new Set(['SET', 'APPEND', 'INCRBY', 'HINCRBY', 'RPUSH']);
+const GROWING = new Set(['SET', 'APPEND', 'INCRBY', 'HINCRBY', 'RPUSH', 'SADD', 'ZADD', 'XADD']);
 /** What each key counts for besides its name and value. */
 const KEY_BYTES = 112;
 /** The same below version 3. */
@@ -264,8 +268,17 @@ export class NaiveStore {
         this.#quotaBytes = Number(key);
         this.#diskFull = second === '1';
         return OK;
-      default:
-        return assert.fail(`the naive store does not know ${name}`);
+      default: {
+        const [reply, collection] = executeOnCollection(
+          name,
+          args.slice(1),
+          nowMs,
+          this.#find(key)?.collection,
+        );
+        if (collection?.elements.length === 0) this.#delete(key);
+        else if (collection !== undefined) this.#putCollection(key, { collection });
+        return reply;
+      }
     }
   }
 
@@ -345,7 +358,7 @@ export class NaiveStore {
   }
 
   /** Watchers get no value of a collection. */
-  #putCollection(key: string, content: Pick<Entry, 'elements' | 'isLarge' | 'fields'>): void {
+  #putCollection(key: string, content: Pick<Entry, 'elements' | 'isLarge' | 'fields' | 'collection'>): void {
     const present = this.#find(key);
     if (present === undefined) this.#drop(key, 'expire');
     this.#mark(key);
@@ -434,15 +447,15 @@ export class NaiveStore {
   }
 }
 
-function isCollection({ elements, fields }: Entry): boolean {
-  return elements !== undefined || fields !== undefined;
+function isCollection({ elements, fields, collection }: Entry): boolean {
+  return elements !== undefined || fields !== undefined || collection !== undefined;
 }
 
 /** What the value counts for in the quota. */
 function valueBytes(entry: Entry): number {
   const { value, elements, isLarge = false, fields } = entry;
   if (fields !== undefined) return 1 + packedBytes([...fields].flat());
-  if (elements === undefined) return value.length;
+  if (elements === undefined) return entry.collection?.bytes ?? value.length;
   if (!isLarge) return 1 + packedBytes(elements);
   return LARGE_LIST_BYTES + packedBytes(elements) + LARGE_ELEMENT_BYTES * elements.length;
 }

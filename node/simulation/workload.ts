@@ -16,6 +16,7 @@ import { SCRIPT, SCRIPT_ENDINGS, SCRIPT_SHA } from './naive-scripts.ts';
 import type { Random } from './random.ts';
 import { type Call, SessionClient } from './session-client.ts';
 import type { Time } from './time.ts';
+import { drawCollectionRead, drawCollectionWrite } from './collection-calls.ts';
 
 export interface WorkloadOptions {
   readonly clients: number;
@@ -270,6 +271,7 @@ export class Client implements ReplySink {
 
   #drawRead(byTheLog: boolean): Call {
     const key = this.#key();
+    if (this.#random.chance(0.15)) return drawCollectionRead(this.#random, key);
     const kind = this.#random.integer(0, byTheLog ? 6 : 5);
     if (kind === 0) return { code: CODES.mget, args: [key, this.#key()] };
     if (kind === 1) return { code: CODES.exists, args: [key] };
@@ -288,6 +290,7 @@ export class Client implements ReplySink {
 
   #drawWrite(): Call {
     const key = this.#key();
+    if (this.#random.chance(0.15)) return drawCollectionWrite(this.#random, key, this.#value());
     switch (this.#random.integer(0, 14)) {
       case 0:
         return { code: CODES.del, args: [key] };

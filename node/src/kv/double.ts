@@ -1,4 +1,5 @@
 /** Floating-point numbers as texts: those that clients send, and those that they get. */
+import { parseInteger } from './integer.ts';
 
 const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 const HEXADECIMAL = /^([+-]?)0x([\da-f]*)(?:\.([\da-f]*))?(?:p([+-]?\d+))?$/i;
@@ -10,6 +11,9 @@ const INTEGER_MAX = 2 ** 62;
 
 /** What C's `strtod` takes, less what Redis refuses: spaces in front, NaN, numbers that are too large or too small. Undefined otherwise. */
 export function parseDouble(text: string): number | undefined {
+  // Most scores are integers, which are read several times as fast.
+  const integer = parseInteger(text);
+  if (typeof integer === 'number') return integer;
   const value = parseAnyDouble(text);
   if (value === undefined) return undefined;
   if (value === 0) return ZERO.test(text) ? value : undefined;

@@ -106,7 +106,7 @@ export const MERGED_COUNTERS_MAX = 512;
 /** Elements of a list that one command finds or takes: up to 20 ms. Over it: `ERR`. */
 export const LIST_ELEMENTS_MAX = 262_144;
 
-/** Elements that `SORT` sorts: some 50 ms, the keys included that it reads for each. Over it: `ERR`. */
+/** Elements that `SORT` sorts, which it does in the JavaScript heap. Over it: `ERR`. */
 export const SORT_ELEMENTS_MAX = 65_536;
 
 /** Places that a search finds: they are sorted in the JavaScript heap. Over it: `ERR`. */
@@ -121,14 +121,14 @@ export const STEP_COST = 4096;
 /** What a command may cost that is done at once, as in a transaction: about 0.1 s. Over it: `ERR`. */
 export const COST_AT_ONCE_MAX = 524_288;
 
-/** The same for a write in steps. The log waits behind it, and must go on before clients give up: up to 0.8 s. */
-export const WRITE_COST_MAX = 4_194_304;
+/** The same for a write in steps. The log waits behind it, and must go on before clients give up: about half a second. */
+export const WRITE_COST_MAX = 2_097_152;
 
 /** The same for a read in steps, which only its own client waits for: some seconds. */
 export const READ_COST_MAX = 16_777_216;
 
 /** Elements in a payload of `DUMP`: `RESTORE` builds so many within that cost. Over it: `ERR`. */
-export const DUMP_ROWS_MAX = 250_000;
+export const DUMP_ROWS_MAX = 120_000;
 
 /** Pairs of bytes that `LCS` compares, as in Redis: about a second, and a bit of memory for each. Over it: `ERR`. */
 export const COMPARED_PAIRS_MAX = 2 ** 27;

@@ -91,7 +91,7 @@ describe('commands in steps', () => {
   it('are refused before they begin when they cost too much, sooner in a transaction', () => {
     const client = filled();
     const { revision } = client.store;
-    assertError(begin(client, `SUNIONSTORE to${' set'.repeat(100)}`), /^ERR too many elements.* 4194304;/);
+    assertError(begin(client, `SUNIONSTORE to${' set'.repeat(100)}`), /^ERR too many elements.* 2097152;/);
     assertError(begin(client, `SUNION${' set'.repeat(400)}`), /^ERR too many elements.* 16777216;/);
     const code = commandByName('SUNIONSTORE')?.code ?? 0;
     assertError(

@@ -96,6 +96,53 @@ export function* inBatches<Item>(items: Iterable<Item>, costOf: (item: Item) => 
   if (batch.length > 0) yield batch;
 }
 
+/** A write that names its elements takes steps from this cost on, some 5 ms: a pause costs a copy of each page that it changes. */
+const NAMED_COST_MIN = 4 * STEP_COST;
+
+/**
+ * Changes a collection for each of `count` elements that a command names, and saves it. The reply is `first` plus the number of elements for which
+ * `change` is true. The size of a request bounds this work, so it is never refused.
+ */
+export function changeEach(
+  collection: { save(): void },
+  count: number,
+  elementCost: number,
+  change: (index: number) => boolean,
+  first = 0,
+): number | LongWork {
+  const cost = count * elementCost;
+  if (cost > NAMED_COST_MIN)
+    return new LongWork(
+      NAMED_COST_MIN,
+      changeInSteps(collection, count, STEP_COST / elementCost, change, first),
+    );
+  const changed = countTrue(0, count, change);
+  collection.save();
+  return first + changed;
+}
+
+function* changeInSteps(
+  collection: { save(): void },
+  count: number,
+  perStep: number,
+  change: (index: number) => boolean,
+  first: number,
+): Steps {
+  let reply = first;
+  for (let from = 0; from < count; from += perStep) {
+    reply += countTrue(from, Math.min(count, from + perStep), change);
+    yield;
+  }
+  collection.save();
+  return reply;
+}
+
+function countTrue(from: number, to: number, change: (index: number) => boolean): number {
+  let count = 0;
+  for (let index = from; index < to; index += 1) if (change(index)) count += 1;
+  return count;
+}
+
 /** Elements of a reply from one position in it up to another, which is not among them. */
 type ReadPart = (from: number, to: number) => ReplyPart;
 

@@ -5,7 +5,6 @@
  * stays where it is until the view is closed.
  */
 import assert from 'node:assert/strict';
-import { textsIn } from './collections/entry-text.ts';
 import { childPages } from './collections/page-layout.ts';
 import type { SequenceRoot } from './collections/sequence.ts';
 import type { DefinitionImage } from './definitions.ts';
@@ -116,10 +115,10 @@ export class StoreView {
     if (!copies.has(id)) copies.set(id, heap.copy(id));
   }
 
-  /** The entries of a sequence that a record of this view names, as they were. Each sequence is read once. */
+  /** The entries of a sequence that a record of this view names, as they were: some at a time, with their lengths. Each sequence is read once. */
   *entriesOf({ page, height }: SequenceRoot): Generator<string> {
     const bytes = this.#takePage(page);
-    if (height === 0) yield* textsIn(bytes);
+    if (height === 0) yield bytes;
     else
       for (const child of childPages(bytes))
         yield* this.entriesOf({ page: child, height: height - 1, length: 0 });

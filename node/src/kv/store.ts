@@ -755,8 +755,8 @@ export class Store {
     this.#records.add({ ...image, value });
   }
 
-  /** The next elements of one of the sequences of a collection, in their order. */
-  restoreElements(key: string, sequence: number, entries: readonly string[]): void {
+  /** The next elements of one of the sequences of a collection, in their order, each with its length in front. */
+  restoreElements(key: string, sequence: number, entries: string): void {
     const record = this.#records.get(key);
     const places = record === undefined ? undefined : elementPlaces(record.value);
     const root = places?.roots[sequence];
@@ -765,8 +765,8 @@ export class Store {
       'snapshot-is-whole: elements belong to a collection of the snapshot',
     );
     const restored = this.sequence(root);
-    for (const entry of entries) restored.insert(restored.length, entry);
-    this.#elementsMissing -= entries.length;
+    restored.append(entries);
+    this.#elementsMissing -= restored.length - root.length;
     const roots = places.roots.with(sequence, restored.root);
     this.#records.setValue(record.id, placesValue({ ...places, roots }));
   }
@@ -850,7 +850,7 @@ export class Store {
   }
 
   #overwrite(record: KeyRecord, type: ValueType, value: string, expiresAtMs: number): void {
-    const previous = this.#listener === undefined ? undefined : record.value;
+    const previous = this.#listener === undefined || record.type !== 'string' ? undefined : record.value;
     this.#touch(record);
     this.#records.setValue(record.id, value);
     if (record.type !== type) {

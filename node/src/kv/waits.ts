@@ -29,7 +29,7 @@ export interface PopPlan {
   /** The reply where it may not wait: in a transaction. */
   readonly nothing: Reply;
   /** How many elements a key of the type has. */
-  length(store: Store, key: string): number;
+  readonly length: (store: Store, key: string) => number;
   /** Takes elements, and leaves so many at its end for those who have waited longer. The key has more of them. */
   take(store: Store, key: string, left: number): Reply;
 }

@@ -16,6 +16,7 @@ const SET = 2;
 const PSETEX = 5;
 const INCR = 20;
 const EVAL = 576;
+const SADD = 320;
 const OURS = 77;
 const THEIRS = 88;
 const FIRST: Ballot = { round: 1, replica: 1 };
@@ -295,4 +296,28 @@ test('a batch pauses between long scripts, and never within one', () => {
   const seen: unknown[] = [];
   while (applier.applyStep(entry) === undefined) seen.push(get(applier, 'a'));
   assert.deepEqual([...seen, get(applier, 'a')], ['2', '4', '6']);
+});
+
+test('a slot with a long write counts as not applied until its end, and a snapshot may take its place', () => {
+  const { applier, requests, sink } = replica();
+  requests.add(INCR, ['a'], sink, 1, 0);
+  requests.add(SADD, ['set', ...Array.from({ length: 5_000 }, (_, index) => String(index))], sink, 2, 0);
+  requests.add(INCR, ['a'], sink, 3, 0);
+  const entry = batch(1, {
+    bundles: requests.submit(FIRST, Number.POSITIVE_INFINITY, 0).map(({ bytes }) => bytes),
+  });
+  const { digest } = applier;
+  for (let step = 0; step < 3; step += 1) assert.equal(applier.applyStep(entry), undefined);
+  assert.deepEqual([applier.applied, applier.digest, applier.isWithinSlot], [0, digest, true]);
+  assert.deepEqual(sink.take(), [[1, '1']]);
+
+  const peer = replica().applier;
+  assert.equal(peer.apply(entry).commands, 3);
+  applier.takeOver(peer.state, peer.store);
+  assert.deepEqual(sink.take(), [
+    [2, 'unknown'],
+    [3, 'unknown'],
+  ]);
+  applier.apply(batch(2, { bundles: [bundle(THEIRS, 1, [[INCR, 'a']])] }));
+  assert.equal(get(applier, 'a'), '3');
 });

@@ -1,6 +1,6 @@
 /**
  * Reads of what this replica has applied, for clients that prefer an old answer to a late one or none. Each
- * read sees the state after one slot, never a mixture.
+ * read sees the state after one command or transaction, never a mixture.
  */
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Paxos } from '../paxos/paxos.ts';

@@ -65,7 +65,9 @@ function appendReply(text: string, reply: Reply, protocol: Protocol): string {
   if (reply instanceof SetReply)
     return appendElements(text, protocol === 3 ? '~' : '*', reply.elements, protocol);
   if (reply instanceof PairsReply)
-    return appendElements(text, '*', protocol === 3 ? reply.entries : reply.entries.flat(), protocol);
+    return protocol === 3
+      ? appendElements(text, '*', reply.entries, protocol)
+      : appendMap(text, reply, protocol);
   if (reply instanceof KeyedReply)
     return protocol === 3
       ? appendMap(text, reply, protocol)
@@ -89,7 +91,7 @@ function appendElements(
   return joined;
 }
 
-function appendMap(text: string, map: MapReply | KeyedReply, protocol: Protocol): string {
+function appendMap(text: string, map: MapReply | KeyedReply | PairsReply, protocol: Protocol): string {
   const { entries } = map;
   let joined = `${text}${protocol === 3 ? `%${entries.length}` : `*${entries.length * 2}`}\r\n`;
   for (const [field, value] of entries) {

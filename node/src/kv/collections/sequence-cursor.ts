@@ -112,15 +112,15 @@ export class SequenceCursor {
     return bytes.latin1Slice(at, entryAt(bytes, at, count));
   }
 
-  /** Puts an entry with its length, or an empty text, in the place of so many entries. The leaf does not become empty. */
-  splice(removed: number, inserted: string): void {
+  /** Puts `added` entries with their lengths in the place of `removed` ones. The leaf does not become empty. */
+  splice(removed: number, added: number, inserted: string): void {
     const pages = this.#pages;
     const leaf = this.#page;
     const offset = this.#offset;
     const removedBytes =
       removed === 0 ? 0 : entryAt(pages.locate(leaf), pages.start + offset, removed) - pages.start - offset;
     pages.splice(leaf, offset, removedBytes, inserted);
-    const grown = (inserted === '' ? 0 : 1) - removed;
+    const grown = added - removed;
     if (grown === 0 && offset > 0) return;
     const prefix = offset === 0 ? prefixAt(pages.locate(leaf), pages.start) : 0;
     for (let node = this.#parent; node !== undefined; node = node.parent) {

@@ -3,7 +3,7 @@
  * comparison where the order is one by content. Each change touches a few pages, and whole ranges go without being visited.
  * `page-layout.ts` has the bytes. Most changes stay within a leaf, and `sequence-cursor.ts` does them; the others divide or join pages.
  */
-import { EntryReader, textsIn, withLength } from './entry-text.ts';
+import { endIn, EntryReader, textsIn, withLength } from './entry-text.ts';
 import {
   type Child,
   CHILD_BYTES,
@@ -134,13 +134,30 @@ export class Sequence {
     this.insertAt(this.#cursorAt(position), entry);
   }
 
+  /** Adds entries, each with its length in front, behind the last one: as many at a time as a leaf has room for. */
+  append(text: string): void {
+    for (let end = 0; end < text.length;) {
+      this.insert(this.#length, new EntryReader(text, end).next());
+      const start = endIn(text, end);
+      const cursor = this.#cursorAt(this.#length);
+      let count = 0;
+      for (end = start; end < text.length && cursor.count + count < this.#sizes.leafEntries; count += 1) {
+        const next = endIn(text, end);
+        if (cursor.leafBytes + next - start > this.#sizes.leafBytes) break;
+        end = next;
+      }
+      cursor.splice(0, count, text.slice(start, end));
+      this.#length += count;
+    }
+  }
+
   insertAt(cursor: SequenceCursor, entry: string): void {
     const text = withLength(entry);
     if (
       cursor.count === 0 ||
       (cursor.count < this.#sizes.leafEntries && cursor.leafBytes + text.length <= this.#sizes.leafBytes)
     ) {
-      cursor.splice(0, text);
+      cursor.splice(0, 1, text);
       this.#length += 1;
       return;
     }
@@ -159,7 +176,7 @@ export class Sequence {
 
   replaceAt(cursor: SequenceCursor, entry: string): void {
     if (cursor.count === 1 || cursor.leafBytes + entry.length <= 2 * this.#sizes.leafBytes)
-      return cursor.splice(1, withLength(entry));
+      return cursor.splice(1, 1, withLength(entry));
     // A leaf whose entries grow is divided, too.
     const { position } = cursor;
     this.remove(position, position + 1);
@@ -177,7 +194,7 @@ export class Sequence {
       cursor.index + count <= cursor.count &&
       Math.clz32(cursor.count - count) === Math.clz32(cursor.count)
     ) {
-      cursor.splice(count, '');
+      cursor.splice(count, 0, '');
       this.#length -= count;
       return;
     }

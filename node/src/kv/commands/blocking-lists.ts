@@ -2,12 +2,12 @@
 import type { Command } from '../command.ts';
 import { ListElements } from '../collections/list.ts';
 import { SYNTAX_ERROR } from '../error-replies.ts';
-import { ErrorReply, NULL_ARRAY } from '../reply.ts';
+import { ErrorReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import type { PopPlan } from '../waits.ts';
 import { type End, endOf, moveBetween, parseMultiPop, take } from './lists.ts';
-import { parseTimeout, waitingCommand } from './waits.ts';
+import { popPlan, waitingCommand } from './waits.ts';
 
 export const BLOCKING_LIST_COMMANDS: readonly Command[] = [
   waitingCommand(305, 'BLPOP', -3, 'write noscript blocking', '1 -2 1', (args) => popOf(args, 'LEFT')),
@@ -21,62 +21,36 @@ export const BLOCKING_LIST_COMMANDS: readonly Command[] = [
   waitingCommand(309, 'BLMPOP', -5, 'write blocking movablekeys', '', multiPopOf),
 ];
 
-function length(store: Store, key: string): number {
-  return new ListElements(store, key).length;
-}
+const LISTS = {
+  type: 'list',
+  length: (store: Store, key: string): number => new ListElements(store, key).length,
+} as const;
 
 function popOf(args: readonly string[], end: End): PopPlan | ErrorReply {
-  const timeoutMs = parseTimeout(args.at(-1));
-  if (timeoutMs instanceof ErrorReply) return timeoutMs;
-  return {
-    type: 'list',
-    keys: args.slice(0, -1),
-    end,
-    count: 1,
-    timeoutMs,
-    nothing: NULL_ARRAY,
-    length,
-    take: (store, key, left) => {
-      const elements = take(store, new ListElements(store, key), end, 1, left);
-      return elements instanceof ErrorReply ? elements : [key, elements[0] as string];
-    },
-  };
+  return popPlan(LISTS, { keys: args.slice(0, -1), end, count: 1 }, args.at(-1), (store, key, left) => {
+    const elements = take(store, new ListElements(store, key), end, 1, left);
+    return elements instanceof ErrorReply ? elements : [key, elements[0] as string];
+  });
 }
 
 function moveOf(args: readonly string[], from: End | undefined, to: End | undefined): PopPlan | ErrorReply {
   if (from === undefined || to === undefined) return SYNTAX_ERROR;
-  const timeoutMs = parseTimeout(args.at(-1));
-  if (timeoutMs instanceof ErrorReply) return timeoutMs;
   const [source, target] = args as [string, string];
-  return {
-    type: 'list',
-    keys: [source],
-    end: from,
-    count: 1,
-    timeoutMs,
-    nothing: null,
-    length,
-    take: (store, _key, left): Reply => moveBetween(store, source, target, from, to, left),
-  };
+  return popPlan(
+    LISTS,
+    { keys: [source], end: from, count: 1 },
+    args.at(-1),
+    (store, _key, left): Reply => moveBetween(store, source, target, from, to, left),
+    null,
+  );
 }
 
 function multiPopOf(args: readonly string[]): PopPlan | ErrorReply {
   const request = parseMultiPop(args, 1);
   if (request instanceof ErrorReply) return request;
-  const timeoutMs = parseTimeout(args[0]);
-  if (timeoutMs instanceof ErrorReply) return timeoutMs;
-  const { keys, end, count } = request;
-  return {
-    type: 'list',
-    keys,
-    end,
-    count,
-    timeoutMs,
-    nothing: NULL_ARRAY,
-    length,
-    take: (store, key, left) => {
-      const elements = take(store, new ListElements(store, key), end, count, left);
-      return elements instanceof ErrorReply ? elements : [key, elements];
-    },
-  };
+  const { end, count } = request;
+  return popPlan(LISTS, request, args[0], (store, key, left) => {
+    const elements = take(store, new ListElements(store, key), end, count, left);
+    return elements instanceof ErrorReply ? elements : [key, elements];
+  });
 }

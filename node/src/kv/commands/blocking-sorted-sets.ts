@@ -1,12 +1,12 @@
 /** Commands about sorted sets that wait for a member. */
 import type { Command } from '../command.ts';
 import { SortedSet } from '../collections/sorted-set.ts';
-import { ErrorReply, NULL_ARRAY } from '../reply.ts';
+import { ErrorReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import type { PopPlan } from '../waits.ts';
 import { type End, parseMultiPop, take } from './sorted-sets.ts';
-import { parseTimeout, waitingCommand } from './waits.ts';
+import { popPlan, waitingCommand } from './waits.ts';
 
 export const BLOCKING_SORTED_SET_COMMANDS: readonly Command[] = [
   waitingCommand(396, 'BZPOPMIN', -3, 'write noscript fast blocking', '1 -2 1', (args) => popOf(args, 'MIN')),
@@ -14,45 +14,29 @@ export const BLOCKING_SORTED_SET_COMMANDS: readonly Command[] = [
   waitingCommand(398, 'BZMPOP', -5, 'write blocking movablekeys', '', multiPopOf),
 ];
 
-function length(store: Store, key: string): number {
-  return new SortedSet(store, key).length;
-}
+const SORTED_SETS = {
+  type: 'zset',
+  length: (store: Store, key: string): number => new SortedSet(store, key).length,
+} as const;
 
 function popOf(args: readonly string[], end: End): PopPlan | ErrorReply {
-  const timeoutMs = parseTimeout(args.at(-1));
-  if (timeoutMs instanceof ErrorReply) return timeoutMs;
-  return {
-    type: 'zset',
-    keys: args.slice(0, -1),
-    end,
-    count: 1,
-    timeoutMs,
-    nothing: NULL_ARRAY,
-    length,
-    take: (store, key, left): Reply => {
+  return popPlan(
+    SORTED_SETS,
+    { keys: args.slice(0, -1), end, count: 1 },
+    args.at(-1),
+    (store, key, left): Reply => {
       const popped = take(store, new SortedSet(store, key), 1, end, left);
       return popped instanceof ErrorReply ? popped : [key, ...popped.flat()];
     },
-  };
+  );
 }
 
 function multiPopOf(args: readonly string[]): PopPlan | ErrorReply {
   const request = parseMultiPop(args, 1);
   if (request instanceof ErrorReply) return request;
-  const timeoutMs = parseTimeout(args[0]);
-  if (timeoutMs instanceof ErrorReply) return timeoutMs;
-  const { keys, end, count } = request;
-  return {
-    type: 'zset',
-    keys,
-    end,
-    count,
-    timeoutMs,
-    nothing: NULL_ARRAY,
-    length,
-    take: (store, key, left): Reply => {
-      const popped = take(store, new SortedSet(store, key), count, end, left);
-      return popped instanceof ErrorReply ? popped : [key, popped];
-    },
-  };
+  const { end, count } = request;
+  return popPlan(SORTED_SETS, request, args[0], (store, key, left): Reply => {
+    const popped = take(store, new SortedSet(store, key), count, end, left);
+    return popped instanceof ErrorReply ? popped : [key, popped];
+  });
 }

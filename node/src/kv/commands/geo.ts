@@ -11,6 +11,7 @@ import { Double, ErrorReply, NULL_ARRAY } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { addAll } from './sorted-sets.ts';
+import type { LongWork } from '../long-work.ts';
 
 export const GEO_COMMANDS: readonly Command[] = [
   command(448, 'GEOADD', -5, 'write denyoom', '1 1 1', add),
@@ -68,7 +69,7 @@ export function distanceReply(value: number): string {
   return `${digits.slice(0, -4)}.${digits.slice(-4)}`;
 }
 
-function add(store: Store, args: readonly string[]): Reply {
+function add(store: Store, args: readonly string[]): Reply | LongWork {
   const options = new Set<AddOption>();
   let first = 1;
   for (; first < args.length; first += 1) {

@@ -1,7 +1,7 @@
 /** Hashes: fields with values below one key. */
 import { command, wrongArity } from '../command.ts';
 import type { Command, Context } from '../command.ts';
-import { answerRange, COST, type LongWork, type ReplyPart } from '../long-work.ts';
+import { answerRange, changeEach, COST, LongWork, type ReplyPart, type Steps } from '../long-work.ts';
 import type { NamedEntry } from '../collections/named-entries.ts';
 import { openHash } from '../collections/hash.ts';
 import type { NamedElements } from '../collections/named-elements.ts';
@@ -44,22 +44,28 @@ function hashOf(store: Store, args: readonly string[]): NamedElements {
   return openHash(store, args[0] as string);
 }
 
-function setFields(store: Store, args: readonly string[], name: string): Reply {
+function setFields(store: Store, args: readonly string[], name: string): Reply | LongWork {
   if (args.length % 2 === 0) return wrongArity(name);
   if (args.some((text) => text.length > STRING_BYTES_MAX)) return STRING_TOO_LONG;
   const hash = hashOf(store, args);
-  let added = 0;
-  for (let index = 1; index < args.length; index += 2) {
-    if (hash.set(args[index] as string, args[index + 1]) === undefined) added += 1;
-  }
   store.spend(args.length / 8);
-  hash.save();
-  return added;
+  return changeEach(
+    hash,
+    args.length >>> 1,
+    COST.change,
+    (index) => hash.set(args[2 * index + 1] as string, args[2 * index + 2]) === undefined,
+  );
 }
 
-function setMany(store: Store, args: readonly string[]): Reply {
+function setMany(store: Store, args: readonly string[]): Reply | LongWork {
   const reply = setFields(store, args, 'hmset');
+  if (reply instanceof LongWork) return new LongWork(reply.cost, answerOk(reply.steps));
   return reply instanceof ErrorReply ? reply : OK;
+}
+
+function* answerOk(steps: Steps): Steps {
+  yield* steps;
+  return OK;
 }
 
 function setIfAbsent(store: Store, args: readonly string[]): Reply {
@@ -82,15 +88,15 @@ function getMany(store: Store, args: readonly string[]): Reply {
   return args.slice(1).map((field) => hash.get(field) ?? null);
 }
 
-function remove(store: Store, args: readonly string[]): Reply {
+function remove(store: Store, args: readonly string[]): Reply | LongWork {
   const hash = hashOf(store, args);
-  let removed = 0;
-  for (let index = 1; index < args.length; index += 1) {
-    if (hash.remove(args[index] as string) !== undefined) removed += 1;
-  }
   store.spend(args.length / 8);
-  hash.save();
-  return removed;
+  return changeEach(
+    hash,
+    args.length - 1,
+    COST.change,
+    (index) => hash.remove(args[index + 1] as string) !== undefined,
+  );
 }
 
 function valueLength(store: Store, args: readonly string[]): Reply {

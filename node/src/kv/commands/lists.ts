@@ -8,7 +8,7 @@ import { LIST_ELEMENTS_MAX, REPLY_BYTES_MAX, STEP_COST, STRING_BYTES_MAX } from 
 import { ErrorReply, NULL_ARRAY, OK } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
-import { answerRange, COST, LongWork, REPLY_TOO_LONG, type Steps } from '../long-work.ts';
+import { answerRange, changeEach, COST, LongWork, REPLY_TOO_LONG, type Steps } from '../long-work.ts';
 
 export type End = 'LEFT' | 'RIGHT';
 
@@ -64,17 +64,18 @@ function listOf(store: Store, args: readonly string[]): ListElements {
   return new ListElements(store, args[0] as string);
 }
 
-function push(store: Store, args: readonly string[], end: End): Reply {
+function push(store: Store, args: readonly string[], end: End): Reply | LongWork {
   if (args.some((element) => element.length > STRING_BYTES_MAX)) return STRING_TOO_LONG;
   const list = listOf(store, args);
-  for (let index = 1; index < args.length; index += 1)
-    list.insert(end === 'LEFT' ? 0 : list.length, args[index] as string);
   store.spend(args.length / 4);
-  list.save();
-  return list.length;
+  const add = (index: number): true => {
+    list.insert(end === 'LEFT' ? 0 : list.length, args[index + 1] as string);
+    return true;
+  };
+  return changeEach(list, args.length - 1, COST.lookup, add, list.length);
 }
 
-function pushX(store: Store, args: readonly string[], end: End): Reply {
+function pushX(store: Store, args: readonly string[], end: End): Reply | LongWork {
   return listOf(store, args).length === 0 ? 0 : push(store, args, end);
 }
 

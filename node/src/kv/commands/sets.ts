@@ -21,7 +21,7 @@ import {
   union,
 } from './set-operations.ts';
 import { refuseChanges } from './element-limits.ts';
-import { answerRange, type LongWork } from '../long-work.ts';
+import { answerRange, changeEach, COST, type LongWork } from '../long-work.ts';
 
 export const SET_COMMANDS: readonly Command[] = [
   command(320, 'SADD', -3, 'write denyoom fast', '1 1 1', add),
@@ -49,27 +49,27 @@ function setOf(store: Store, args: readonly string[]): NamedElements {
   return openSet(store, args[0] as string);
 }
 
-function add(store: Store, args: readonly string[]): Reply {
+function add(store: Store, args: readonly string[]): Reply | LongWork {
   if (args.some((text) => text.length > STRING_BYTES_MAX)) return STRING_TOO_LONG;
   const set = setOf(store, args);
-  let added = 0;
-  for (let index = 1; index < args.length; index += 1) {
-    if (set.set(args[index] as string) === undefined) added += 1;
-  }
   store.spend(args.length / 4);
-  set.save();
-  return added;
+  return changeEach(
+    set,
+    args.length - 1,
+    COST.change,
+    (index) => set.set(args[index + 1] as string) === undefined,
+  );
 }
 
-function remove(store: Store, args: readonly string[]): Reply {
+function remove(store: Store, args: readonly string[]): Reply | LongWork {
   const set = setOf(store, args);
-  let removed = 0;
-  for (let index = 1; index < args.length; index += 1) {
-    if (set.remove(args[index] as string) !== undefined) removed += 1;
-  }
   store.spend(args.length / 4);
-  set.save();
-  return removed;
+  return changeEach(
+    set,
+    args.length - 1,
+    COST.change,
+    (index) => set.remove(args[index + 1] as string) !== undefined,
+  );
 }
 
 function allMembers(store: Store, args: readonly string[]): Reply | LongWork {

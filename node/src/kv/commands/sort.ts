@@ -7,11 +7,22 @@ import { SortedSet } from '../collections/sorted-set.ts';
 import { openSet } from '../collections/set.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../error-replies.ts';
 import { parseInteger } from '../integer.ts';
-import { LIST_ELEMENTS_MAX, SORT_ELEMENTS_MAX } from '../limits.ts';
+import { LIST_ELEMENTS_MAX, REPLY_BYTES_MAX, SORT_ELEMENTS_MAX } from '../limits.ts';
 import { ErrorReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import type { ValueType } from '../value-type.ts';
+import {
+  COST,
+  inBatches,
+  LongWork,
+  REPLY_TOO_LONG,
+  refuseCost,
+  runAtOnce,
+  type Steps,
+} from '../long-work.ts';
+import { sortInSteps } from '../sort-in-steps.ts';
+import { RefusedCommand } from '../refused-command.ts';
 
 export const SORT_COMMANDS: readonly Command[] = [
   command(310, 'SORT', -2, 'write denyoom movablekeys', '1 1 1', (store, args, context) =>
@@ -54,10 +65,6 @@ const NO_NUMBER = new ErrorReply("ERR One or more scores can't be converted into
 const TOO_MANY = new ErrorReply(`ERR too many elements: SORT sorts at most ${SORT_ELEMENTS_MAX}`);
 const TOO_LONG = new ErrorReply(`ERR SORT answers with at most ${LIST_ELEMENTS_MAX} values: use LIMIT`);
 
-/** What comparing costs for each element, and each key that is read. */
-const ELEMENT_WORK = 1 / 4;
-const LOOKUP_WORK = 1 / 2;
-
 interface SortOptions {
   isDescending: boolean;
   isAlphabetic: boolean;
@@ -71,7 +78,7 @@ interface SortOptions {
   target: string | undefined;
 }
 
-function sort(store: Store, args: readonly string[], context: Context, mayStore: boolean): Reply {
+function sort(store: Store, args: readonly string[], context: Context, mayStore: boolean): Reply | LongWork {
   const options = parseSort(args, mayStore);
   if (options instanceof ErrorReply) return options;
   const key = args[0] as string;
@@ -88,27 +95,62 @@ function sort(store: Store, args: readonly string[], context: Context, mayStore:
     options.isUnsorted = false;
     options.isAlphabetic = true;
   }
-  const chosen = open === undefined ? [] : choose(store, open(store, key), options);
-  if (chosen instanceof ErrorReply) return chosen;
-  const { patterns, target } = options;
-  if (chosen.length * patterns.length > LIST_ELEMENTS_MAX) return TOO_LONG;
-  store.spend(chosen.length * patterns.length * LOOKUP_WORK);
+  const sortable = open?.(store, key) ?? { length: 0, elements: () => [] };
+  const { length } = sortable;
+  const { by, count, offset, isUnsorted, patterns } = options;
+  const end = count < 0 ? length : Math.min(length, offset + count);
+  const lookups = Math.max(0, end - offset) * patterns.length;
+  if (!isUnsorted && length > SORT_ELEMENTS_MAX) return TOO_MANY;
+  if (Math.max(end, lookups) > LIST_ELEMENTS_MAX) return TOO_LONG;
+  const cost = (isUnsorted ? end * COST.read : length * COST.change) + lookups * COST.lookup;
+  const steps = answer(store, sortable, end, options);
+  // Keys that are found later are those of one moment only while the log waits.
+  const mayPause = mayStore || (lookups === 0 && (by === undefined || isUnsorted));
+  return mayPause ? new LongWork(cost, steps) : (refuseCost(store, cost) ?? runAtOnce(steps));
+}
+
+/** `end`: the position behind the last element that is wanted. */
+function* answer(store: Store, sortable: Sortable, end: number, options: SortOptions): Steps {
+  const { offset, isDescending, isUnsorted, patterns, target } = options;
+  const ordered = isUnsorted ? sortable.elements(isDescending) : yield* sorted(store, sortable, options);
+  if (ordered instanceof ErrorReply) return ordered;
+  const elements = yield* gather(Iterator.from(ordered).take(end));
+  const chosen = elements.slice(offset);
   const values =
     patterns.length === 0
       ? chosen
-      : chosen.flatMap((element) => patterns.map((pattern) => valueFor(store, pattern, element) ?? null));
-  return target === undefined ? values : keep(store, target, values);
-}
-
-/** The result takes the place of what the key held. */
-function keep(store: Store, target: string, values: readonly (string | null)[]): number {
-  const present = store.find(target);
-  if (present !== undefined) store.remove(present);
-  const list = new ListElements(store, target);
-  for (const value of values) list.insert(list.length, value ?? '');
-  store.spend(values.length / 4);
+      : yield* gather(
+          chosen
+            .values()
+            .flatMap((element) =>
+              patterns.values().map((pattern) => valueFor(store, pattern, element) ?? null),
+            ),
+        );
+  if (target === undefined) return values;
+  const list = new ListElements(store, target, 'new');
+  for (const batch of inBatches(values, textCost)) {
+    for (const value of batch) list.insert(list.length, value ?? '');
+    yield;
+  }
   list.save();
   return values.length;
+}
+
+function textCost(text: string | null): number {
+  return COST.lookup + (text?.length ?? 0) * COST.byte;
+}
+
+/** Refuses the command when the texts take too much of the JavaScript heap. */
+function* gather<Text extends string | null>(texts: Iterable<Text>): Steps<Text[]> {
+  const gathered: Text[] = [];
+  let bytes = 0;
+  for (const batch of inBatches(texts, textCost)) {
+    for (const text of batch) bytes += text?.length ?? 0;
+    if (bytes > REPLY_BYTES_MAX) throw new RefusedCommand(REPLY_TOO_LONG);
+    gathered.push(...batch);
+    yield;
+  }
+  return gathered;
 }
 
 function parseSort(args: readonly string[], mayStore: boolean): SortOptions | ErrorReply {
@@ -150,67 +192,39 @@ function parseSort(args: readonly string[], mayStore: boolean): SortOptions | Er
   return options;
 }
 
-/** The elements of the answer, in its order. */
-function choose(store: Store, sortable: Sortable, options: SortOptions): string[] | ErrorReply {
-  const { length } = sortable;
-  const end = options.count < 0 ? length : Math.min(length, options.offset + options.count);
-  if (options.isUnsorted) {
-    if (end > LIST_ELEMENTS_MAX) return TOO_LONG;
-    const chosen: string[] = [];
-    let position = 0;
-    for (const element of sortable.elements(options.isDescending)) {
-      if (position >= end) break;
-      if (position >= options.offset) chosen.push(element);
-      position += 1;
-    }
-    store.spend(end * ELEMENT_WORK);
-    return chosen;
-  }
-  if (length > SORT_ELEMENTS_MAX) return TOO_MANY;
-  store.spend(length * (options.by === undefined ? ELEMENT_WORK : LOOKUP_WORK));
-  const elements = Array.from(sortable.elements(false));
-  const sorted = options.isAlphabetic
-    ? sortedByText(store, elements, options)
-    : sortedByNumber(store, elements, options);
-  return sorted instanceof ErrorReply ? sorted : sorted.slice(options.offset, end);
-}
-
-function sortedByNumber(
+function* sorted(
   store: Store,
-  elements: readonly string[],
-  { by, isDescending }: SortOptions,
-): string[] | ErrorReply {
-  const weighed: { readonly element: string; readonly weight: number }[] = [];
-  for (const element of elements) {
-    const text = by === undefined ? element : (valueFor(store, by, element) ?? '0');
-    const weight = parseDouble(text);
-    if (weight === undefined) return NO_NUMBER;
-    weighed.push({ element, weight });
+  sortable: Sortable,
+  { by, isAlphabetic, isDescending }: SortOptions,
+): Steps<string[] | ErrorReply> {
+  const elements = yield* gather(sortable.elements(false));
+  const texts =
+    by === undefined
+      ? elements
+      : yield* gather(elements.values().map((element) => valueFor(store, by, element) ?? null));
+  const weights: number[] = [];
+  for (const batch of inBatches(isAlphabetic ? [] : texts, textCost)) {
+    for (const text of batch) {
+      const weight = parseDouble(text ?? '0');
+      if (weight === undefined) return NO_NUMBER;
+      weights.push(weight);
+    }
+    yield;
   }
   const sign = isDescending ? -1 : 1;
-  weighed.sort((left, right) => {
-    if (left.weight !== right.weight) return left.weight < right.weight ? -sign : sign;
-    return sign * compareTexts(left.element, right.element);
+  const order = yield* sortInSteps([...elements.keys()], (left, right) => {
+    if (isAlphabetic) return sign * compareTexts(texts[left] ?? null, texts[right] ?? null);
+    if (weights[left] === weights[right])
+      return sign * compareTexts(elements[left] as string, elements[right] as string);
+    return (weights[left] as number) < (weights[right] as number) ? -sign : sign;
   });
-  return weighed.map(({ element }) => element);
+  return order.map((position) => elements[position] as string);
 }
 
 /** An element without a key of its own comes first. */
-function sortedByText(store: Store, elements: string[], { by, isDescending }: SortOptions): string[] {
-  const sign = isDescending ? -1 : 1;
-  if (by === undefined) return elements.toSorted((left, right) => sign * compareTexts(left, right));
-  const weighed = elements.map((element) => ({ element, weight: valueFor(store, by, element) }));
-  weighed.sort((left, right) => {
-    if (left.weight === undefined || right.weight === undefined) {
-      return sign * (Number(left.weight !== undefined) - Number(right.weight !== undefined));
-    }
-    return sign * compareTexts(left.weight, right.weight);
-  });
-  return weighed.map(({ element }) => element);
-}
-
-function compareTexts(left: string, right: string): number {
+function compareTexts(left: string | null, right: string | null): number {
   if (left === right) return 0;
+  if (left === null || right === null) return left === null ? -1 : 1;
   return left < right ? -1 : 1;
 }
 

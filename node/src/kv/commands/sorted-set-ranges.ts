@@ -121,7 +121,7 @@ function remove(store: Store, args: readonly string[], by: By): Reply | LongWork
   const set = new SortedSet(store, args[0] as string);
   const { from, to } = find(set, false);
   if (from >= to) return 0;
-  return new LongWork(set.removalSize(from, to) * COST.change, removeRange(set, from, to));
+  return new LongWork(set.removalSize(from, to) * COST.sortedChange, removeRange(set, from, to));
 }
 
 function* removeRange(set: SortedSet, from: number, to: number): Steps {

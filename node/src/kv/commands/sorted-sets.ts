@@ -12,7 +12,7 @@ import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { answerChoice, parseChoice } from './random-choice.ts';
 import { NOTHING_FOUND, parseScan, refuseCursor, refuseSteps, workOf } from './scan-options.ts';
-import { COST, type LongWork, refuseCost } from '../long-work.ts';
+import { changeEach, COST, type LongWork, refuseCost } from '../long-work.ts';
 
 export const SORTED_SET_COMMANDS: readonly Command[] = [
   command(352, 'ZADD', -4, 'write denyoom fast', '1 1 1', add),
@@ -46,7 +46,7 @@ function openSorted(store: Store, args: readonly string[]): SortedSet {
   return new SortedSet(store, args[0] as string);
 }
 
-function add(store: Store, args: readonly string[]): Reply {
+function add(store: Store, args: readonly string[]): Reply | LongWork {
   let options = NO_OPTIONS;
   let first = 1;
   // Digits and signs come before all letters.
@@ -78,21 +78,17 @@ export function addAll(
   key: string,
   entries: readonly ScoredMember[],
   options: ReadonlySet<AddOption>,
-): Reply {
+): Reply | LongWork {
   if (entries.some(({ member }) => member.length > STRING_BYTES_MAX)) return STRING_TOO_LONG;
   const set = new SortedSet(store, key);
-  let added = 0;
-  let changed = 0;
-  for (const entry of entries) {
-    const before = set.scoreOf(entry.member);
-    if (!isWanted(entry.score, before, options)) continue;
-    set.put(entry, before);
-    if (before === undefined) added += 1;
-    else if (before !== entry.score) changed += 1;
-  }
   store.spend(entries.length);
-  set.save();
-  return options.has('CH') ? added + changed : added;
+  return changeEach(set, entries.length, COST.sortedChange, (index) => {
+    const entry = entries[index] as ScoredMember;
+    const before = set.scoreOf(entry.member);
+    if (!isWanted(entry.score, before, options)) return false;
+    set.put(entry, before);
+    return before === undefined || (before !== entry.score && options.has('CH'));
+  });
 }
 
 function isWanted(value: number, before: number | undefined, options: ReadonlySet<AddOption>): boolean {
@@ -126,15 +122,12 @@ function increase(
   return new Double(sum);
 }
 
-function remove(store: Store, args: readonly string[]): Reply {
+function remove(store: Store, args: readonly string[]): Reply | LongWork {
   const set = openSorted(store, args);
-  let removed = 0;
-  for (let index = 1; index < args.length; index += 1) {
-    if (set.remove(args[index] as string)) removed += 1;
-  }
   store.spend(args.length / 2);
-  set.save();
-  return removed;
+  return changeEach(set, args.length - 1, COST.sortedChange, (index) =>
+    set.remove(args[index + 1] as string),
+  );
 }
 
 function score(store: Store, args: readonly string[]): Reply {

@@ -3,7 +3,7 @@ import { command } from '../command.ts';
 import type { Command, Context } from '../command.ts';
 import { INTERNAL } from '../internal-codes.ts';
 import { parseExtended } from '../extended-float.ts';
-import { ErrorReply } from '../reply.ts';
+import { ErrorReply, NULL_ARRAY } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import type { Store } from '../store.ts';
@@ -44,7 +44,7 @@ export function waitingCommand(
 }
 
 /** Seconds, with decimals, as milliseconds; 0 is for ever. */
-export function parseTimeout(text: string | undefined): number | ErrorReply {
+function parseTimeout(text: string | undefined): number | ErrorReply {
   const seconds = parseExtended(text ?? '');
   if (seconds === undefined) return NOT_A_TIMEOUT;
   if (seconds === 'infinite') return text?.startsWith('-') === true ? TIMEOUT_NEGATIVE : TIMEOUT_OUT_OF_RANGE;
@@ -144,4 +144,26 @@ function endAllOf(store: Store, [process]: readonly string[]): Reply {
   for (const wait of waits) store.waits.end(wait);
   store.spend(store.waits.size / 32 + waits.length / 2);
   return waits.length;
+}
+
+/** The plan of a command that takes elements of one of its keys. `timeoutText` is the client's. */
+export function popPlan(
+  source: Pick<PopPlan, 'type' | 'length'>,
+  request: Pick<PopPlan, 'keys' | 'end' | 'count'>,
+  timeoutText: string | undefined,
+  takeElements: PopPlan['take'],
+  nothing: Reply = NULL_ARRAY,
+): PopPlan | ErrorReply {
+  const timeoutMs = parseTimeout(timeoutText);
+  if (timeoutMs instanceof ErrorReply) return timeoutMs;
+  return {
+    type: source.type,
+    length: source.length,
+    keys,
+    end,
+    count,
+    timeoutMs,
+    nothing,
+    take: takeElements,
+  };
 }

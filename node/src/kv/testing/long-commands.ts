@@ -31,6 +31,7 @@ export const ORDERED_READS: readonly string[] = [
   'XRANGE stream - +',
   'XREVRANGE stream + - COUNT 1200',
   'GEOSEARCH places FROMLONLAT 9 50 BYRADIUS 400 km DESC WITHHASH',
+  'SORT_RO set ALPHA DESC',
   'LCS left right IDX',
 ];
 
@@ -57,5 +58,6 @@ export const LONG_WRITES: readonly (readonly [write: string, read: string])[] = 
   ['ZREMRANGEBYRANK zset 100 2000', 'ZINTER 2 even zset'],
   ['ZREMRANGEBYRANK zset 500 -500', 'ZDIFF 2 even zset'],
   ['LINSERT list BEFORE -6000 1', 'LRANGE list 0 -1'],
+  ['SORT list LIMIT 5 9000 GET # STORE to', 'LRANGE to 0 -1'],
   ['LREM list 0 7', 'LRANGE list 0 -1'],
 ];

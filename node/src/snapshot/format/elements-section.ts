@@ -7,7 +7,7 @@
  * same slots writes the same bytes.
  */
 import { Corruption } from '../../errors.ts';
-import { textsIn, withLength } from '../../kv/collections/entry-text.ts';
+import { endIn } from '../../kv/collections/entry-text.ts';
 import type { Store } from '../../kv/store.ts';
 import type { ViewContent } from '../../kv/store-view.ts';
 import { readUint32, writeUint32 } from '../../codec/bytes.ts';
@@ -65,11 +65,15 @@ export class ElementsWriter implements SectionWriter {
     for (const { key, roots } of this.#collections) {
       for (const [sequence, root] of roots.entries()) {
         let entries = '';
-        for (const entry of this.#view.entriesOf(root)) {
-          entries += withLength(entry);
-          if (entries.length < CHUNK_FIELDS_BYTES) continue;
-          yield { key, sequence, entries };
-          entries = '';
+        for (let leaf of this.#view.entriesOf(root)) {
+          while (entries.length + leaf.length >= CHUNK_FIELDS_BYTES) {
+            let end = 0;
+            while (entries.length + end < CHUNK_FIELDS_BYTES) end = endIn(leaf, end);
+            yield { key, sequence, entries: entries + leaf.slice(0, end) };
+            entries = '';
+            leaf = leaf.slice(end);
+          }
+          entries += leaf;
         }
         if (entries !== '') yield { key, sequence, entries };
       }
@@ -87,7 +91,7 @@ export function readElements(fields: Buffer, _header: SnapshotHeader, store: Sto
     const end = entriesOffset + readUint32(fields, offset + 4);
     if (end > fields.length) throw new Corruption(`item ${index} of a chunk does not end in it`);
     const key = fields.latin1Slice(keyOffset, entriesOffset);
-    store.restoreElements(key, fields[offset + 8] as number, textsIn(fields.latin1Slice(entriesOffset, end)));
+    store.restoreElements(key, fields[offset + 8] as number, fields.latin1Slice(entriesOffset, end));
     offset = end;
   }
   if (offset !== fields.length) throw new Corruption('a chunk of elements holds more than its items');

@@ -1,0 +1,24 @@
+/** Commands for a store without a replica around it. */
+import type { Context } from '../../node/src/kv/command.ts';
+import { commandByName } from '../../node/src/kv/commands.ts';
+
+export const CONTEXT: Context = { nowMs: 1_800_000_000_000, random: 0.5 };
+
+export function codeOf(name: string): number {
+  const command = commandByName(name);
+  if (command === undefined) throw new Error(`there is no command ${name}`);
+  return command.code;
+}
+
+/** Different numbers for different indexes, in no order. */
+export function scattered(index: number): number {
+  return Math.imul(index, 0x9e3779b1) >>> 0;
+}
+
+/** Processor time of the thread of the event loop, collections of garbage included: other programs do not add to it. */
+export function threadMs(): number {
+  // Linux brings the time of a running thread up to date for this call, and not for the next.
+  process.cpuUsage();
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) / 1_000;
+}

@@ -1,0 +1,40 @@
+/** `npm run bench:collections`: pauses, memory and speed of collections, in the store of one process. */
+import { ANSWER_SPECS, CommandLine, type OptionSpec, optionsOrExit } from '../../node/src/command-line.ts';
+import { refuseOptionsOfNpm } from '../../node/src/npm-options.ts';
+import { measureHashMemory } from './hash-memory.ts';
+import { LIVES, measurePauses } from './pauses.ts';
+import { measureSpeed } from './speed.ts';
+
+/** Memory comes first, while the process holds nothing else. */
+const PARTS: readonly OptionSpec[] = [
+  { name: 'memory', help: 'memory of many small hashes, beside redis-server' },
+  { name: 'speed', help: 'processor time of common commands, at a hundredth of the size' },
+  ...Object.keys(LIVES).map((type) => ({ name: type, help: `pauses with one large ${type}` })),
+];
+
+const SPECS: readonly OptionSpec[] = [
+  { name: 'millions', value: 'N', help: 'millions of elements, or of hashes', fallback: '10' },
+  ...PARTS,
+  ...ANSWER_SPECS,
+];
+
+const { elements, parts } = optionsOrExit(() => {
+  refuseOptionsOfNpm('bench:collections', SPECS, process.env);
+  const line = new CommandLine(SPECS, process.argv.slice(2));
+  const answer = line.answer(
+    'paxoskv',
+    'Measures the named parts, or all: npm run bench:collections -- [options]',
+  );
+  if (answer !== undefined) return answer;
+  const named = PARTS.filter(({ name }) => line.has(name));
+  return {
+    elements: line.integer('millions', 1, 100) * 1_000_000,
+    parts: named.length === 0 ? PARTS : named,
+  };
+});
+
+for (const { name } of parts) {
+  if (name === 'memory') await measureHashMemory(elements);
+  else if (name === 'speed') measureSpeed(elements / 100);
+  else await measurePauses(name, elements);
+}
