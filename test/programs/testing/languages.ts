@@ -1,0 +1,58 @@
+/** Installs the programs of each language at their fixed versions, apart from the dependencies of the product. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+
+export type Language = 'node' | 'python' | 'go' | 'ruby';
+export type CommandLine = readonly [string, ...string[]];
+
+const CACHE = path.join(import.meta.dirname, '../../../node_modules/.cache/programs');
+const PYTHON_ENVIRONMENT = path.join(CACHE, 'python');
+export const PYTHON = path.join(PYTHON_ENVIRONMENT, 'bin/python');
+export const GO_APPLICATIONS = path.join(CACHE, 'go-applications');
+
+/** What must be on the machine, and a command that succeeds if it is. */
+const NEEDS: Readonly<Record<Language, readonly [string, CommandLine]>> = {
+  node: ['npm', ['npm', '--version']],
+  python: [
+    'Python 3.11 or newer with venv',
+    ['python3', '-c', 'import ensurepip, sys; assert sys.version_info >= (3, 11)'],
+  ],
+  go: ['Go', ['go', 'version']],
+  ruby: ['Ruby with Sidekiq (Debian: ruby-sidekiq)', ['sidekiq', '--version']],
+};
+
+export function folderOf(language: Language): string {
+  return path.join(import.meta.dirname, '..', language);
+}
+
+/** Returns why the programs of a language are skipped, if they are. An installation that fails throws. */
+export function install(language: Language): string | undefined {
+  const [needed, [probe, ...probeArguments]] = NEEDS[language];
+  if (spawnSync(probe, probeArguments).status !== 0) return `${needed} is not installed`;
+  const cwd = folderOf(language);
+  const run = (file: string, ...args: string[]): void =>
+    void execFileSync(file, args, { cwd, stdio: 'inherit' });
+  mkdirSync(CACHE, { recursive: true });
+  if (language === 'go') run('go', 'build', '-buildvcs=false', '-o', GO_APPLICATIONS);
+  else if (language === 'node') {
+    whenChanged(path.join(cwd, 'package-lock.json'), path.join(cwd, 'node_modules'), () =>
+      run('npm', 'ci', '--prefix', cwd, '--no-audit', '--no-fund'),
+    );
+  } else if (language === 'python') {
+    whenChanged(path.join(cwd, 'requirements.txt'), PYTHON_ENVIRONMENT, () => {
+      run('python3', '-m', 'venv', '--clear', PYTHON_ENVIRONMENT);
+      run(PYTHON, '-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '-r', 'requirements.txt');
+    });
+  }
+  return undefined;
+}
+
+/** The target keeps a copy of the list of versions from which it was made. */
+function whenChanged(list: string, target: string, make: () => void): void {
+  const versions = readFileSync(list, 'utf8');
+  const copy = path.join(target, '.installed');
+  if (existsSync(copy) && readFileSync(copy, 'utf8') === versions) return;
+  make();
+  writeFileSync(copy, versions);
+}

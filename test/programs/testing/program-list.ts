@@ -1,0 +1,70 @@
+/** The programs, how each is started, and what it promises. */
+import { BROADCAST, COUNTER, type Guarantee, LOCK, queue, RATE_LIMIT, withResults } from './guarantees.ts';
+import { type CommandLine, GO_APPLICATIONS, type Language, PYTHON } from './languages.ts';
+
+export interface Program {
+  readonly name: string;
+  readonly language: Language;
+  readonly guarantee: Guarantee;
+  /** The application that answers the requests of the test. */
+  readonly client: CommandLine;
+  /** How many of them compete; one unless given. */
+  readonly clients?: number;
+  /** The program's own command for a worker, where it has one. */
+  readonly worker?: CommandLine;
+  /** Jobs whose reply was cut off return to the queue only when their worker is gone. */
+  readonly recoversByRestart?: boolean;
+}
+
+type Application = Pick<Program, 'language' | 'client'>;
+
+const node = (file: string): Application => ({ language: 'node', client: [process.execPath, `${file}.mjs`] });
+const python = (file: string): Application => ({ language: 'python', client: [PYTHON, `${file}_app.py`] });
+const go = (name: string): Application => ({ language: 'go', client: [GO_APPLICATIONS, name] });
+const pythonModule = (line: string): CommandLine => [PYTHON, '-m', ...line.split(' ')];
+
+export const PROGRAMS: readonly Program[] = [
+  { name: 'BullMQ', ...node('bullmq'), guarantee: queue({ lostPerKill: 0, repeatedPerKill: 1 }) },
+  { name: 'bee-queue', ...node('bee-queue'), guarantee: queue({ lostPerKill: 0, repeatedPerKill: 1 }) },
+  { name: 'Socket.IO', ...node('socket-io'), guarantee: BROADCAST },
+  { name: 'connect-redis', ...node('connect-redis'), guarantee: COUNTER },
+  { name: 'rate-limiter-flexible', ...node('rate-limiter-flexible'), clients: 2, guarantee: RATE_LIMIT },
+  { name: 'redlock', ...node('redlock'), clients: 2, guarantee: LOCK },
+  {
+    name: 'Celery',
+    ...python('celery'),
+    worker: pythonModule('celery -A celery_app worker --concurrency 1'),
+    guarantee: withResults(queue({ lostPerKill: 1, repeatedPerKill: 5 })),
+  },
+  {
+    name: 'RQ',
+    ...python('rq'),
+    worker: pythonModule('rq.cli worker --config driver --quiet'),
+    guarantee: withResults(queue({ lostPerKill: 1, repeatedPerKill: 0 })),
+  },
+  {
+    name: 'Dramatiq',
+    ...python('dramatiq'),
+    worker: pythonModule('dramatiq dramatiq_app --processes 1 --threads 1'),
+    recoversByRestart: true,
+    guarantee: queue({ lostPerKill: 0, repeatedPerKill: 2 }),
+  },
+  {
+    name: 'Huey',
+    ...python('huey'),
+    worker: pythonModule('huey.bin.huey_consumer huey_app.huey --quiet'),
+    guarantee: withResults(queue({ lostPerKill: 1, repeatedPerKill: 0 })),
+  },
+  { name: 'Django', ...python('django'), guarantee: COUNTER },
+  { name: 'Flask-Limiter', ...python('flask_limiter'), clients: 2, guarantee: RATE_LIMIT },
+  { name: 'asynq', ...go('asynq'), guarantee: queue({ lostPerKill: 0, repeatedPerKill: 2 }) },
+  { name: 'redsync', ...go('redsync'), clients: 2, guarantee: LOCK },
+  { name: 'Watermill', ...go('watermill'), guarantee: queue({ lostPerKill: 0, repeatedPerKill: 3 }) },
+  {
+    name: 'Sidekiq',
+    language: 'ruby',
+    client: ['ruby', 'sidekiq_app.rb'],
+    worker: ['sidekiq', '--require', './sidekiq_app.rb', '--concurrency', '1'],
+    guarantee: queue({ lostPerKill: 1, repeatedPerKill: 1 }),
+  },
+];
