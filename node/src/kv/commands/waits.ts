@@ -159,9 +159,9 @@ export function popPlan(
   return {
     type: source.type,
     length: source.length,
-    keys,
-    end,
-    count,
+    keys: request.keys,
+    end: request.end,
+    count: request.count,
     timeoutMs,
     nothing,
     take: takeElements,
