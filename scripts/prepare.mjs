@@ -1,4 +1,5 @@
 /** npm runs this before it packs PaxosKV or installs it from git or a path. Plain JavaScript, for whatever Node.js the machine has. */
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 
 const { INIT_CWD = '', npm_command: command = '' } = process.env;
@@ -7,9 +8,9 @@ const isForCheckout =
   ['ci', 'exec'].includes(command) && `${INIT_CWD}${path.sep}`.startsWith(`${process.cwd()}${path.sep}`);
 
 if (isForCheckout) process.exit(0);
-if (!process.features.typescript) {
+if (!process.features.typescript || !existsSync('node_modules/.bin/tsc')) {
   console.error(
-    `Node.js ${process.versions.node} can't build PaxosKV: run "npm ci" in ${process.cwd()} first, which installs one that can.`,
+    `Building PaxosKV needs Node.js 24 and TypeScript: run "npm ci" in ${process.cwd()} first, which installs both.`,
   );
   process.exit(1);
 }

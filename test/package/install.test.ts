@@ -1,6 +1,6 @@
 /** Packs PaxosKV, installs it as docs/install.md says, and uses it from there. Needs the npm registry, for dependencies and for other versions of Node.js. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, test, type TestContext } from 'node:test';
@@ -37,7 +37,21 @@ async function useCluster(t: TestContext, project: Project): Promise<void> {
   const admin = `http://127.0.0.1:${addressesOf(portBase, 1).adminPort}`;
   assert.equal(project.run(`paxosctl get cart --endpoints ${admin}`), 'apples\t3');
   assert.match(await (await fetch(`${admin}/console/`)).text(), /<h1>PaxosKV/);
+  assert.equal(runClientExample(project, portBase), 'stock 9');
   assert.equal(await cluster.stop(), 0);
+}
+
+/** Compiles the example of docs/client.md against the package's types, and runs it. */
+function runClientExample(project: Project, portBase: number): string {
+  const [, example = ''] =
+    /```ts\n(.*?)```/s.exec(readFileSync(path.join(ROOT, 'docs/client.md'), 'utf8')) ?? [];
+  const moved = example.replaceAll(/(?<=127\.0\.0\.1:)\d+/g, (port) =>
+    String(addressesOf(portBase, Number(port) - 8379).httpPort),
+  );
+  writeFileSync(path.join(project.directory, 'example.ts'), moved);
+  return project.run(
+    `'${ROOT}/node_modules/.bin/tsc' --strict --module nodenext example.ts && node example.js`,
+  );
 }
 
 test('from a tarball, paxoskv runs a cluster, with a compile cache and without OpenTelemetry', async (t) => {

@@ -126,6 +126,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/http': [
+    'node/src/resp/release.ts',
     'node/src/connection-places.ts',
     'node/src/replica/replica-api.ts',
     'node/src/kv/',
@@ -213,6 +214,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // Programs of their own, shipped with the replica.
   'node/local': ['node/src/', 'node:'],
   'node/ctl': ['node/src/', 'node:'],
+  // It also runs in browsers.
+  'node/client': [],
   // Stand-ins that the operator's tests run against.
   'operator/testing': ['operator/src/', 'node:'],
   bench: ['node/src/', 'node/local/', 'node:'],
@@ -222,6 +225,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'monitoring/alerts': ['node:'],
   // Manifests are made from the same descriptions that the operator runs by.
   scripts: [
+    'node/src/',
     'operator/src/resource/',
     'operator/src/controller/permissions.ts',
     'monitoring/dashboards/',

@@ -40,6 +40,8 @@ interface Change {
   done(revision: number, fresh: boolean): void;
 }
 
+export const GET_PARAMETERS = ['consistency', 'elements', 'limit', 'cursor'] as const;
+export const PUT_PARAMETERS = ['ttl', 'expiresAtMs'] as const;
 const READS = ['GET', 'HEAD'];
 
 /** What a DELETE may carry means nothing, and is not read. */
@@ -93,7 +95,7 @@ export class KvRoutes {
   }
 
   #get(key: string, query: string, request: Request, response: Response): void {
-    const parameters = parseQuery(query, ['consistency', 'elements', 'limit', 'cursor']);
+    const parameters = parseQuery(query, GET_PARAMETERS);
     if (booleanParameter(parameters, 'elements')) {
       answerElements(this.#calls, key, parameters, response);
       return;
@@ -113,7 +115,7 @@ export class KvRoutes {
   }
 
   #put(key: string, query: string, request: Request, response: Response): void {
-    const parameters = parseQuery(query, ['ttl', 'expiresAtMs']);
+    const parameters = parseQuery(query, PUT_PARAMETERS);
     const ttlMs = ttlParameter(parameters);
     const expiresAtMs = deadlineParameter(parameters);
     const preconditions = preconditionsOf(request);

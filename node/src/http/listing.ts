@@ -15,6 +15,7 @@ import { read } from './consistency.ts';
 /** Keys on one page, at most: a page is made and sent in one piece. */
 export const PAGE_KEYS_MAX = 1000;
 const PAGE_KEYS_DEFAULT = 100;
+export const LISTING_PARAMETERS = ['prefix', 'after', 'limit', 'values', 'deadlines', 'consistency'] as const;
 
 /** What `kv.list` answers: [key, value or null, modification revision, deadline or 0 if asked for, type of a collection] each, store's revision, more. */
 type Page = readonly [
@@ -46,7 +47,7 @@ interface Listing {
 
 /** Answers a listing; throws `InvalidInput` that names the parameter when the query is not good. */
 export function answerListing(calls: RequestQueue, query: string, response: ServerResponse): void {
-  const parameters = parseQuery(query, ['prefix', 'after', 'limit', 'values', 'deadlines', 'consistency']);
+  const parameters = parseQuery(query, LISTING_PARAMETERS);
   const listing: Listing = {
     prefix: parameters.get('prefix') ?? '',
     limit: limitParameter(parameters),

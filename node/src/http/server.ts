@@ -20,6 +20,7 @@ import { TraceContexts, TracedBodyReader } from './trace-context.ts';
 import { application } from './routes.ts';
 import { WATCH_PATH, WatchRoute } from './watch-route.ts';
 import { addSessionRoutes } from './session-routes.ts';
+import { addStatusRoute } from './status-route.ts';
 import { addTxnRoute } from './txn-route.ts';
 
 export interface HttpApiServerOptions {
@@ -70,6 +71,7 @@ export class HttpApiServer {
         routes.use(refuseWhere(({ path }) => (SHORTENED.has(path) ? keyMissing() : undefined)));
         this.#watch.add(routes);
         addTxnRoute(routes, calls, bodies);
+        addStatusRoute(routes, options.replica);
         addSessionRoutes(routes, calls);
         routes.use(
           ['/log', '/crash'],

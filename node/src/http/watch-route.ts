@@ -34,6 +34,7 @@ import { type StreamRefusal, WatchStream } from './watch-stream.ts';
 import { WatchJson } from './watch-json.ts';
 
 export const WATCH_PATH = '/v1/watch';
+export const WATCH_PARAMETERS = ['key', 'prefix', 'from', 'prev'] as const;
 
 /** As many digits as a parameter has at most: far above any revision. */
 const REVISION_MAX = 10 ** 15 - 1;
@@ -179,7 +180,7 @@ export class WatchRoute {
 
 /** Throws `InvalidInput` that names the parameter. */
 function parseWatchQuery(query: string, lastEventId: string | string[] | undefined): WatchRequest {
-  const parameters = parseQuery(query, ['key', 'prefix', 'from', 'prev']);
+  const parameters = parseQuery(query, WATCH_PARAMETERS);
   const key = parameters.get('key');
   const prefix = parameters.get('prefix');
   if ((key === undefined) === (prefix === undefined)) {

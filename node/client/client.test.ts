@@ -1,0 +1,135 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { test, type TestContext } from 'node:test';
+import { runHttpServer } from '../src/http/testing/running-server.ts';
+import { Failure } from '../src/replica/replica-api.ts';
+import { eventually } from '../src/testing/eventually.ts';
+import { Client, type Transaction } from './client.ts';
+import { runProxy } from './testing/proxy.ts';
+
+async function connect(t: TestContext, timeoutMs = 30_000) {
+  // Hooks run in this order, and the client needs the server to close.
+  t.after(() => client.close());
+  const server = await runHttpServer(t);
+  const proxy = await runProxy(t, [server.port]);
+  const client = new Client({ endpoints: proxy.endpoints, timeoutMs });
+  return { client, proxy, ...server };
+}
+
+test('keys and values of any bytes are written, read, listed and deleted', async (t) => {
+  const { client, replica } = await connect(t);
+  const binary = Uint8Array.of(255, 0, 43);
+  for (const key of ['..', '', 'a +&=%ü', binary]) {
+    const revision = await client.put(key, binary, { ttlMs: 5_000 });
+    const entry = await client.get(key);
+    assert.partialDeepStrictEqual(entry, {
+      valueBytes: binary,
+      revision,
+      expiresAtMs: replica.nowMs + 5_000,
+    });
+    assert.deepEqual(await client.list(key), { entries: [entry], revision });
+    assert.deepEqual(
+      [await client.delete(key), await client.delete(key), await client.get(key)],
+      [true, false, undefined],
+    );
+  }
+  await client.transaction({
+    success: Array.from({ length: 1_010 }, (_, index) => ({ put: `k${index}`, value: '' })),
+  });
+  assert.equal((await client.list('k')).entries.length, 1_010);
+});
+
+test('a write whose response is lost is done once, and gets the result of that time', async (t) => {
+  const { client, proxy } = await connect(t);
+  await client.put('other', '');
+  const create: Transaction = {
+    compare: [{ key: 'a', revision: 0 }],
+    success: [{ put: 'a', value: '1' }],
+    failure: [{ get: 'a' }, { get: 'b' }],
+  };
+  proxy.responsesToLose = 2;
+  assert.deepEqual(await client.transaction(create), { succeeded: true, revision: 2, entries: [] });
+  assert.equal(proxy.responsesToLose, 0);
+  assert.deepEqual(await client.transaction(create), {
+    succeeded: false,
+    revision: 2,
+    entries: [await client.get('a'), undefined],
+  });
+});
+
+test('a session that is gone is replaced, unless the write may have been done in it', async (t) => {
+  const { client, proxy, url, replica } = await connect(t);
+  const endSession = () => fetch(url(`/v1/sessions/${proxy.lastSession}`), { method: 'DELETE' });
+  await client.put('a', '1');
+  assert.equal((await endSession()).status, 204);
+  assert.equal(await client.put('a', '2'), 2);
+  proxy.responsesToLose = Infinity;
+  const refused = assert.rejects(client.put('a', '3'), { code: 'session-gone', outcome: 'unknown' });
+  await eventually('it is done', () => replica.store.revision === 3);
+  await endSession();
+  proxy.responsesToLose = 0;
+  await refused;
+  assert.equal(await client.put('a', '4'), 4);
+});
+
+test('an error says whether the write may have been done', async (t) => {
+  const { client, replica } = await connect(t, 2_000);
+  await client.put('a', '');
+  const mistyped = { compere: [], success: [{ delete: 'a' }] };
+  await assert.rejects(client.transaction(mistyped), {
+    code: 'invalid-input',
+    outcome: 'not-done',
+    message: /compere/,
+  });
+  replica.failure = new Failure('unknown', 'no quorum');
+  // The second one can't even open its session.
+  await Promise.all(
+    ['unknown', 'not-done'].map((outcome) =>
+      assert.rejects(client.put('a', ''), { code: 'unavailable', outcome }),
+    ),
+  );
+  assert.throws(() => new Client({ endpoints: ['localhost:8379'] }), /endpoints must be a list of URLs/);
+});
+
+test('close waits for a burst of writes, and leaves no session, lock or watch', async (t) => {
+  const { client, replica } = await connect(t);
+  await client.lock('job');
+  const waiting = assert.rejects(client.lock('job'), { code: 'closed' });
+  const watching = Array.fromAsync(await client.watch({ key: 'quiet' }));
+  const writes = Array.from({ length: 80 }, (_, index) => client.put(`k${index}`, ''));
+  await client.close();
+  assert.deepEqual([replica.store.size, replica.store.sessions.size], [80, 0]);
+  await Promise.all([waiting, watching, ...writes]);
+  await assert.rejects(client.get('a'), { code: 'closed' });
+});
+
+test('a watch resumes after a broken connection, and throws when the changes are not there', async (t) => {
+  const { client, proxy } = await connect(t);
+  const changes = await client.watch({ prefix: 'a' });
+  proxy.cut();
+  await client.put('a', 'ü'.repeat(100_000));
+  await client.delete('a');
+  assert.partialDeepStrictEqual((await changes.next()).value, {
+    revision: 1,
+    events: [{ kind: 'put', key: 'a', value: 'ü'.repeat(100_000), created: true }],
+  });
+  proxy.cut();
+  assert.partialDeepStrictEqual((await changes.next()).value, { revision: 2, events: [{ kind: 'delete' }] });
+  await assert.rejects(client.watch({ key: 'a', from: 1_000 }), { code: 'compacted' });
+});
+
+test('a lock keeps its token through renewals, and a former holder can neither write nor release', async (t) => {
+  const { client } = await connect(t);
+  const first = await client.lock('job', { ttlMs: 3_000 });
+  const lost = once(first.signal, 'abort');
+  const write = { compare: first.conditions, success: [{ put: 'result', value: '' }] };
+  assert.equal(await client.tryLock('job'), undefined);
+  await assert.rejects(client.lock('job', { signal: AbortSignal.timeout(100) }), { name: 'TimeoutError' });
+  await eventually('it is renewed', async () => (await client.get('job'))?.revision !== first.token);
+  assert.ok((await client.transaction(write)).succeeded);
+  const [second] = await Promise.all([client.lock('job'), client.delete('job')]);
+  assert.ok(second.token > first.token);
+  assert.ok(!(await client.transaction(write)).succeeded);
+  await lost;
+  assert.deepEqual([await first.release(), await second.release()], [false, true]);
+});
