@@ -20,11 +20,12 @@ testAlerts('clients', [
     description:
       '30 commands in 15 minutes ended with an unknown outcome: the cluster may have executed them or not. This happens when a leader fails during a command. It should not continue.',
   },
-  {
-    ...cut,
+  ...['unread-answers', 'slow-subscriber', 'missed-messages'].map((reason) => ({
+    name: cut.name,
+    summary: cut.summary,
     series: [
       {
-        series: ofReplica(0, 'paxoskv_clients_closed_total', 'reason="unread-answers"'),
+        series: ofReplica(0, 'paxoskv_clients_closed_total', `reason="${reason}"`),
         well: still,
         fault: rate(1),
         below: rate(0.5),
@@ -37,10 +38,9 @@ testAlerts('clients', [
         below: rate(9),
       },
     ],
-    labels: { ...REPLICA_LABELS, reason: 'unread-answers' },
-    description:
-      '15 times in 15 minutes, the replica closed a connection or refused a request because of the limit "unread-answers".',
-  },
+    labels: { ...REPLICA_LABELS, reason },
+    description: `15 times in 15 minutes, the replica closed a connection or refused a request because of the limit "${reason}".`,
+  })),
   {
     ...cut,
     series: [

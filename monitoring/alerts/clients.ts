@@ -3,7 +3,7 @@ import { type Alert, CLUSTER, REPLICA } from './alert.ts';
 
 /** Connections that the replica closed, and HTTP requests that it refused, because of a limit. */
 const CLOSED =
-  'sum by (namespace, job, paxoskv_dev_cluster, pod, instance, reason) (increase(paxoskv_clients_closed_total{reason=~"too-many|memory|large-request|unread-answers"}[15m]))';
+  'sum by (namespace, job, paxoskv_dev_cluster, pod, instance, reason) (increase(paxoskv_clients_closed_total{reason=~"too-many|memory|large-request|unread-answers|slow-subscriber|missed-messages"}[15m]))';
 const BUSY =
   'sum by (namespace, job, paxoskv_dev_cluster, pod, instance, reason) (label_replace(increase(paxoskv_http_busy_total[15m]), "reason", "http-$1", "limit", "(.*)"))';
 

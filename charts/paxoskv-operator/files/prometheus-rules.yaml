@@ -281,7 +281,7 @@ groups:
           description: '{{ $value | printf "%.0f" }} commands in 15 minutes ended with an unknown outcome: the cluster may have executed them or not. This happens when a leader fails during a command. It should not continue.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVUnknownOutcomes.md
       - alert: PaxosKVClientsCut
-        expr: (sum by (namespace, job, paxoskv_dev_cluster, pod, instance, reason) (increase(paxoskv_clients_closed_total{reason=~"too-many|memory|large-request|unread-answers"}[15m])) or sum by (namespace, job, paxoskv_dev_cluster, pod, instance, reason) (label_replace(increase(paxoskv_http_busy_total[15m]), "reason", "http-$1", "limit", "(.*)"))) > 10
+        expr: (sum by (namespace, job, paxoskv_dev_cluster, pod, instance, reason) (increase(paxoskv_clients_closed_total{reason=~"too-many|memory|large-request|unread-answers|slow-subscriber|missed-messages"}[15m])) or sum by (namespace, job, paxoskv_dev_cluster, pod, instance, reason) (label_replace(increase(paxoskv_http_busy_total[15m]), "reason", "http-$1", "limit", "(.*)"))) > 10
         for: 0m
         labels:
           severity: warning

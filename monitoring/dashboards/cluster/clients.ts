@@ -27,7 +27,7 @@ export const clients: PanelRow = {
       shows: 'Connections that the selected pods closed or refused in each step, by reason.',
       normal: 'None.',
       ifNot:
-        'too-many, memory, large-request, unread-answers: a client exceeds a limit (docs/limits.md). unauthenticated, password-revoked: a client uses a wrong or an old password.',
+        'too-many, memory, large-request, unread-answers, slow-subscriber: a client exceeds a limit (docs/limits.md). missed-messages: the pod was behind or cut off. unauthenticated, password-revoked: a client uses a wrong or an old password.',
       queries: [
         { expression: sum(increase(ofPods('paxoskv_clients_closed_total')), 'reason'), legend: '{{reason}}' },
       ],

@@ -15,6 +15,7 @@ import { commitLatency } from './commit-latency.ts';
 import { data } from './data.ts';
 import { disk } from './disk.ts';
 import { leadership } from './leadership.ts';
+import { messages } from './messages.ts';
 import { overview } from './overview.ts';
 import { replication } from './replication.ts';
 
@@ -64,6 +65,7 @@ export const cluster: DashboardLayout = {
     replication,
     disk,
     clients,
+    messages,
     data,
     { title: 'Processes', panels: [...processPanels(ofPods, 'paxoskv_memory_limit_bytes'), heap] },
   ],
