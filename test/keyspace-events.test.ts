@@ -7,20 +7,42 @@ import { StoreReplica } from '../node/src/replica/testing/store-replica.ts';
 import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
 import { runServer } from '../node/src/resp/testing/running-server.ts';
 import { BITMAPS } from './testing/families/bitmaps.ts';
-import type { Words } from './testing/families/family.ts';
+import type { Family, Words } from './testing/families/family.ts';
 import { HASHES } from './testing/families/hashes.ts';
 import { HYPERLOGLOGS } from './testing/families/hyperloglogs.ts';
 import { LISTS } from './testing/families/lists.ts';
 import { PLACES } from './testing/families/places.ts';
 import { SETS } from './testing/families/sets.ts';
 import { SORTED_SETS } from './testing/families/sorted-sets.ts';
+import { STREAM_GROUPS } from './testing/families/stream-groups.ts';
 import { STREAMS } from './testing/families/streams.ts';
 import { PushClient } from './testing/push-client.ts';
 import { dataRequestArbitrary } from './testing/requests.arbitrary.ts';
 
 const STRINGS = { requests: dataRequestArbitrary };
-const FAMILIES = { STRINGS, BITMAPS, HASHES, HYPERLOGLOGS, LISTS, PLACES, SETS, SORTED_SETS, STREAMS };
+const FAMILIES: Record<string, Pick<Family, 'requests' | 'prepare'>> = {
+  STRINGS,
+  BITMAPS,
+  HASHES,
+  HYPERLOGLOGS,
+  LISTS,
+  PLACES,
+  SETS,
+  SORTED_SETS,
+  STREAMS,
+  STREAM_GROUPS,
+};
 const REQUESTS = Number(process.env['PAXOSKV_TEST_RUNS'] ?? 600);
+const ROUND_REQUESTS = 60;
+
+/** Each round begins without keys. */
+function* inRounds(requests: readonly Words[], prepare: Family['prepare']): Generator<Words> {
+  for (let start = 0; start < requests.length; start += ROUND_REQUESTS) {
+    const round = requests.slice(start, start + ROUND_REQUESTS);
+    yield ['FLUSHALL'];
+    yield* prepare?.(round) ?? round;
+  }
+}
 
 /** In a transaction, where no command waits. */
 async function eventsOf(
@@ -42,9 +64,9 @@ function mayDiffer(words: Words, ours: readonly string[]): boolean {
   return words[0] === 'LTRIM' ? ours.length === 0 : words[0] === 'BITFIELD' && words.includes('FAIL');
 }
 
-for (const [title, { requests }] of Object.entries(FAMILIES)) {
+for (const [title, { requests, prepare }] of Object.entries(FAMILIES)) {
   test(
-    `commands about ${title.toLowerCase()} have the events of a real Redis`,
+    `commands about ${title.toLowerCase().replace('_', ' ')} have the events of a real Redis`,
     { skip: !existsSync(REDIS) },
     async (t) => {
       const replica = new StoreReplica();
@@ -56,8 +78,7 @@ for (const [title, { requests }] of Object.entries(FAMILIES)) {
       for (const [, client] of clients)
         await client.ask('CONFIG SET notify-keyspace-events EAn', 'PSUBSCRIBE *');
       let compared = 0;
-      for (const [index, request] of fc.sample(requests, { numRuns: REQUESTS, seed: 1 }).entries()) {
-        const words = index % 60 === 0 ? ['FLUSHALL'] : request;
+      for (const words of inRounds(fc.sample(requests, { numRuns: REQUESTS, seed: 1 }), prepare)) {
         const [ours = [], redis = []] = await Promise.all(clients.map((client) => eventsOf(client, words)));
         compared += redis.length;
         if (!mayDiffer(words, ours)) assert.deepEqual(ours, redis, JSON.stringify(words));

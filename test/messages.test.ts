@@ -101,6 +101,13 @@ test('messages at three replicas', async (suite) => {
     await expect('restore');
     await writer.ask(`SADD many ${MANY}`, 'SUNIONSTORE k many');
     await expect('sunionstore');
+    await writer.ask('DEL k', 'XGROUP CREATE k g $ MKSTREAM');
+    await expect('del', 'xgroup-create');
+    const reading = waiter.connection.pipeline(['XREADGROUP GROUP g c BLOCK 0 STREAMS k >'.split(' ')]);
+    await expect('xgroup-createconsumer');
+    await Promise.all([reading, writer.ask('XADD k * f v')]);
+    await writer.ask('DEL k');
+    await expect('xadd', 'del');
   });
 
   await suite.test(
@@ -134,8 +141,8 @@ test('messages at three replicas', async (suite) => {
     await cluster.allReady();
     const subscriber = await PushClient.open(t, cluster.address(leader).redisPort);
     await subscriber.ask('SUBSCRIBE again', 'SUBSCRIBE __keyspace@0__:k');
-    await survivor.ask('PUBLISH again after', 'DEL k');
-    const last = 'message __keyspace@0__:k del';
+    await survivor.ask('PUBLISH again after', 'SET k v');
+    const last = 'message __keyspace@0__:k set';
     assert.deepEqual(await subscriber.through(last), ['message again after', last]);
   });
 });

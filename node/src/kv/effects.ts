@@ -41,6 +41,8 @@ export class Effects {
   /** Whether the store adds commands and changes of keys. Only while a client of this replica needs them. */
   recordsKeys = false;
   #gathered: Effect[] = [];
+  /** So many are of a write that has ended and is being answered. */
+  #kept = 0;
 
   /** Of the present command, so far. */
   get gathered(): readonly Effect[] {
@@ -66,11 +68,22 @@ export class Effects {
     this.#gathered.length = mark;
   }
 
+  /** A write has ended. Its effects stay until `release`, also if whoever gets its reply reads the store. */
+  keep(): void {
+    this.#kept = this.#gathered.length;
+  }
+
+  /** Nobody releases what reads have left. */
+  dropReads(): void {
+    this.dropFrom(this.#kept);
+  }
+
   /** A command of the log has ended, and its client has the reply. */
   release(): void {
     if (this.#gathered.length === 0) return;
     const effects = this.#gathered;
     this.#gathered = [];
+    this.#kept = 0;
     this.listener?.(effects);
   }
 }

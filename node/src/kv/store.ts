@@ -229,8 +229,7 @@ export class Store {
   begin(code: number, args: readonly string[], context: Context): Reply | PausedRead | PausedWrite {
     const command = knownCommand(code);
     this.#work += 1;
-    // What a read before it has left.
-    if (this.effects.recordsKeys) this.effects.dropFrom(0);
+    if (this.effects.recordsKeys) this.effects.dropReads();
     const refusal = refuseArguments(command, args.length, this.agreedVersion);
     if (refusal !== undefined) return refusal;
     this.#access = command.access;
@@ -253,6 +252,7 @@ export class Store {
   }
 
   #endWrite(reply: Reply): Reply {
+    this.effects.keep();
     this.waits.offer(this);
     this.#digest.mixReply(reply);
     this.#digest.mix(this.#revision);

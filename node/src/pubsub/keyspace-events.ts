@@ -58,6 +58,9 @@ const SILENT: ReadonlySet<string> = new Set([
   'XCLAIM',
   'XAUTOCLAIM',
   'XADD',
+  // An `XREADGROUP` that finds nothing still changes its consumer.
+  'kv.wait.begin',
+  'kv.wait.take',
 ]);
 
 /** The messages of one command of the log, in order: those that it has published, and its notifications of these classes. */

@@ -112,9 +112,8 @@ export class TrackingTable {
       if (effect.kind === 'cleared') this.invalidateAll();
       else if ('key' in effect) changed.add(effect.key);
     }
-    for (const key of changed) {
-      this.#invalidateKey(key, author);
-    }
+    if (changed.size === 0) return;
+    for (const key of changed) this.#invalidateKey(key, author);
     for (const [prefix, caches] of this.#byPrefix) {
       const keys = [...changed].filter((key) => key.startsWith(prefix));
       if (keys.length === 0) continue;

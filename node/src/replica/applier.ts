@@ -221,8 +221,7 @@ export class Applier {
     this.#unanswered = pending === undefined ? undefined : { pending, index };
     yield;
     this.#unanswered = undefined;
-    // What reads have left meanwhile.
-    this.#store.effects.dropFrom(0);
+    this.#store.effects.dropReads();
   }
 
   *#complete(write: PausedWrite, pending: Pending | undefined, index: number): Generator<undefined, Reply> {

@@ -26,8 +26,10 @@ export class ClientTracking implements Cache, TrackingMode {
   /** By token: the keys of tracked requests that the replica has not answered. */
   readonly #reads = new Map<number, readonly string[]>();
   #isRedirectRemote = false;
-  /** Whether the client may cache the reply to the present request. */
-  #isWanted = false;
+  /** Whether the client may cache the reply to the present request; undefined before the first. */
+  #isWanted: boolean | undefined;
+  /** The open transaction has a `CLIENT` command. It runs too late to choose among the reads, so all are tracked. */
+  #isChangeQueued = false;
 
   constructor(caller: Caller) {
     this.#caller = caller;
@@ -54,7 +56,8 @@ export class ClientTracking implements Cache, TrackingMode {
 
   /** For each request of the connection, in order. */
   opened({ token, name, route }: PendingReply, args: readonly string[], isInTransaction: boolean): void {
-    this.#isWanted = (this.options.mode === 'optin') === this.isException;
+    this.#isWanted = this.#isChangeQueued || (this.options.mode === 'optin') === this.isException;
+    this.#isChangeQueued = isInTransaction && (this.#isChangeQueued || name === 'client');
     if (name !== 'client' && !isInTransaction) this.isException = false;
     if (route === 'server' || !this.#isWanted) return;
     const command = commandByName(name.toUpperCase());
@@ -65,6 +68,8 @@ export class ClientTracking implements Cache, TrackingMode {
   answered({ token, name }: PendingReply, outcome: Outcome): void {
     const { tracking, effects } = this.#broker;
     if (this.options.noLoop && effects.some((effect) => 'key' in effect)) tracking.author = this;
+    // A transaction has switched tracking on, after its reads.
+    if (this.#isWanted === undefined) this.invalidate(null);
     const keys = this.#reads.get(token);
     if (keys === undefined) return;
     this.#reads.delete(token);
@@ -73,7 +78,8 @@ export class ClientTracking implements Cache, TrackingMode {
 
   /** The same for the present request, if it is a stale read. */
   answeredAtOnce(name: string, args: readonly string[], outcome: Outcome): void {
-    if (this.#isWanted) this.#remember(name, keysRead(commandByName(name.toUpperCase()), args), outcome);
+    if (this.#isWanted === true)
+      this.#remember(name, keysRead(commandByName(name.toUpperCase()), args), outcome);
   }
 
   invalidate(keys: readonly string[] | null): void {

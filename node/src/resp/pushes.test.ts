@@ -10,6 +10,7 @@ import { runServer } from './testing/running-server.ts';
 import { ScriptedReplica } from './testing/scripted-replica.ts';
 
 const SUBSCRIBED = '3\r\n$9\r\nsubscribe\r\n$1\r\nc\r\n:1\r\n';
+const INVALIDATION_OF_ALL = '>2\r\n$10\r\ninvalidate\r\n_\r\n';
 const invalidation = (...keys: string[]): string => `>2\r\n$10\r\ninvalidate\r\n${request(...keys)}`;
 
 /** Two clients; the first speaks RESP3 and has sent this request. */
@@ -114,7 +115,7 @@ test('a snapshot of a peer empties caches and disconnects subscribers', async (t
   const [client, subscriber] = await clientsOf(t, replica, 'client tracking on');
   await subscriber.ask('subscribe c\r\n', `*${SUBSCRIBED}`);
   replica.broker.attach(replica.store.emptyOne());
-  await client.expect('>2\r\n$10\r\ninvalidate\r\n_\r\n');
+  await client.expect(INVALIDATION_OF_ALL);
   await subscriber.expectClosed();
 });
 
@@ -126,4 +127,30 @@ test('a script that is undone publishes nothing and invalidates nothing', async 
   await client.ask('ping\r\n', '+PONG\r\n');
   await writer.ask(request('eval', script, '0'), '$-1\r\n');
   await client.expect(`${invalidation('a')}>${request('message', 'c', 'm').slice(1)}`);
+});
+
+test('a transaction with MEMORY USAGE publishes and invalidates like any other', async (t) => {
+  const [client, writer] = await clientsOf(t, new StoreReplica(), 'client tracking on bcast\r\nsubscribe c');
+  writer.send('multi\r\nset a 1\r\npublish c m\r\nmemory usage a\r\nexec\r\nping\r\n');
+  await writer.expectMatch(/PONG\r\n$/);
+  await client.ask('ping\r\n', `${invalidation('a')}>${request('message', 'c', 'm').slice(1)}+PONG\r\n`);
+});
+
+test('CLIENT CACHING inside of a transaction leaves no cached key untracked, and ends with it', async (t) => {
+  for (const [mode, answer, told] of [
+    ['optin', 'yes', 'a'],
+    ['optout', 'no', 'ab'],
+  ] as const) {
+    const [client, writer] = await clientsOf(t, new StoreReplica(), `client tracking on ${mode}`);
+    client.send(`multi\r\nclient caching ${answer}\r\nget a\r\nexec\r\nget b\r\nping\r\n`);
+    await client.expectMatch(/PONG\r\n$/);
+    await writer.ask('mset a 1 b 1\r\n', '+OK\r\n');
+    await client.ask('ping\r\n', `${Array.from(told, (key) => invalidation(key)).join('')}+PONG\r\n`);
+  }
+});
+
+test('what a transaction reads while it switches tracking on is invalidated at once', async (t) => {
+  const [client] = await clientsOf(t, new StoreReplica(), 'ping');
+  await client.ask('multi\r\nclient tracking on\r\nget a\r\n', '+OK\r\n+QUEUED\r\n+QUEUED\r\n');
+  await client.ask('exec\r\nping\r\n', `*2\r\n+OK\r\n_\r\n${INVALIDATION_OF_ALL}+PONG\r\n`);
 });

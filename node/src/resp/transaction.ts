@@ -232,6 +232,9 @@ function combine(queue: readonly Queued[], outcome: ClientReply, caller: Caller)
     const call = { command: fullName(entry, args), spelling: entry.name, args };
     caller.server.diagnostics.executedWithin(caller.client, call, replies.at(-1) as Reply);
   }
+  const { tracking } = caller.client;
+  // A `CLIENT CACHING` among them ends with the transaction.
+  if (tracking !== undefined && next < queue.length) tracking.isException = false;
   return replies;
 }
 
