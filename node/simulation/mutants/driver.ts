@@ -163,8 +163,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'read before its index is applied',
     file: READ_QUEUE,
-    replace: 'if (batch.index > applied) waiting.push(batch);',
-    by: 'if (batch.index > applied + 1_000_000) waiting.push(batch);',
+    replace: 'if (batch.index > applied) {',
+    by: 'if (batch.index > applied + 1_000_000) {',
     why: 'a follower answers with a state before writes that were acknowledged',
   },
   {
