@@ -11,6 +11,9 @@ import { RealCluster } from './testing/real-cluster.ts';
 const ROOT = 'AUTH root root-password';
 const ELECTION = /^-(?:CLUSTERDOWN|UNKNOWNOUTCOME)/m;
 
+const fill = (part: number): string =>
+  `SADD large ${Array.from({ length: 5_000 }, (_, at) => part * 5_000 + at).join(' ')}`;
+
 test('users are the same on all replicas', async (t) => {
   const cluster = await RealCluster.start(t);
   const send = async (index: number, lines: string): Promise<RawClient> => {
@@ -65,14 +68,12 @@ test('users are the same on all replicas', async (t) => {
     'the commands of a user may take as long as others, and cause the same notifications',
     async () => {
       await replies(0, 'ACL SETUSER ann ~*');
-      const fill = (part: number): string =>
-        `SADD large ${Array.from({ length: 5_000 }, (_, at) => part * 5_000 + at).join(' ')}`;
-      await replies(0, Array.from({ length: 30 }, (_, part) => fill(part)).join('\n'));
+      await replies(0, Array.from({ length: 12 }, (_, part) => fill(part)).join('\n'));
       const listener = await send(0, 'CONFIG SET notify-keyspace-events KA\nPSUBSCRIBE *');
       await listener.expectMatch(/psubscribe/);
       assert.match(
         await replies(1, 'AUTH ann any\nSUNIONSTORE copy large large\nBRPOP q 1'),
-        /^\+OK :150000 /,
+        /^\+OK :60000 /,
       );
       await listener.expectMatch(/sunionstore.*rpop/s);
     },

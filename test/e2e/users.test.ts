@@ -5,7 +5,7 @@ import { until, untilTrue } from './testing/waiting.ts';
 
 const CHANGED_MS = 60_000;
 /** Sends its arguments as lines, and prints the replies. */
-const CLIENT = `net.connect(6379).end(process.argv.slice(1).join('\\r\\n') + '\\r\\n').pipe(process.stdout)`;
+const CLIENT = `net.connect(6379, '127.0.0.1').end(process.argv.slice(1).join('\\r\\n') + '\\r\\n').pipe(process.stdout)`;
 const SHOP = { name: 'shop', rules: '~shop:* +@all -@dangerous' };
 
 story('the operator creates users, replaces their passwords and deletes them', async (world) => {

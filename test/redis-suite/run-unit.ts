@@ -39,7 +39,11 @@ export async function runUnit(run: UnitRun): Promise<UnitResult> {
     cpSync(path.join(run.sources, 'tests'), path.join(cwd, 'tests'), { recursive: true });
     if (ISOLATED_UNITS.includes(run.unit)) {
       const file = path.join(cwd, `tests/unit/${run.unit}.tcl`);
-      writeFileSync(file, readFileSync(file, 'latin1').replace(' external:skip', ''), 'latin1');
+      writeFileSync(
+        file,
+        withEitherWording(readFileSync(file, 'latin1').replace(' external:skip', '')),
+        'latin1',
+      );
     }
     const suite = spawn('tclsh', argumentsOf(run, randomInt(...BASE_PORTS)), {
       cwd,
@@ -51,6 +55,13 @@ export async function runUnit(run: UnitRun): Promise<UnitResult> {
   } finally {
     rmSync(cwd, { recursive: true });
   }
+}
+
+/** Redis 7.2, which PaxosKV follows, words denials otherwise than 7.0. */
+function withEitherWording(tests: string): string {
+  return tests
+    .replaceAll(/(NOPERM\*(?:key|channel))s/g, '$1')
+    .replaceAll('assert_equal "This user has', 'assert_match "* has');
 }
 
 function argumentsOf({ unit, port, skips, only, timeoutSeconds }: UnitRun, basePort: number): string[] {

@@ -1,6 +1,16 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
+import { eventually } from '../../../node/src/testing/eventually.ts';
+import { FakeApiServer } from '../../testing/fake-api-server.ts';
+import { SECRET } from '../kube/builtin-kinds.ts';
+import { Informer } from '../kube/informer.ts';
+import { KubeApi } from '../kube/kube-api.ts';
+import { ServerSideApplier } from '../kube/server-side-apply.ts';
+import type { PaxosCluster } from '../resource/paxos-cluster.ts';
+import { CachedObjects, type ClusterObjects } from './cluster-objects.ts';
+import { ObjectWriter } from './object-writer.ts';
+import { SharedSecrets } from './shared-secrets.ts';
 import { surplusUserSecrets } from '../desired/desired-objects.ts';
 import { inputExample } from '../desired/testing/input-example.ts';
 import { ReplicaFailure } from '../replica-client/replica-client.ts';
@@ -49,4 +59,37 @@ test('a generated Secret is surplus once no user needs it and the spec does not 
     surplus.map(({ name }) => name),
     ['demo-user-audit', 'demo-user-gone'],
   );
+});
+
+test('the Secret of a user is generated, generated anew when it is deleted, and goes with the user', async (t) => {
+  const server = new FakeApiServer();
+  const api = new KubeApi({ transport: server.transport(), fieldManager: 'paxoskv-operator' });
+  const { namespace } = input.metadata;
+  const informer = new Informer({
+    api,
+    kind: SECRET,
+    selection: { namespace, labels: {} },
+    onChange: () => {},
+    observer: () => {},
+  });
+  informer.start();
+  t.after(async () => {
+    await informer.stop();
+    server.close();
+  });
+  const cached = new CachedObjects(new Map([[SECRET, [informer]]]));
+  const secrets = new SharedSecrets(api, cached);
+  const name = { namespace, name: 'demo-user-shop' };
+  const password = async (): Promise<string | undefined> =>
+    (await secrets.credentialsOf(input as unknown as PaxosCluster, input)).userPasswords.get('shop')
+      ?.password;
+  const first = await password();
+  const { uid } = (await eventually('the Secret is there', () => cached.find(SECRET, name))).metadata;
+  assert.equal(await password(), first);
+  await api.delete(SECRET, { ...name, uid });
+  await eventually('there is another password', async () => (await password()) !== first || undefined);
+  await eventually('the new Secret is there', () => cached.find(SECRET, name));
+  const writer = new ObjectWriter({ api, applier: new ServerSideApplier(api), cached });
+  await writer.write(inputExample({}), { pods: [], claims: [] } as unknown as ClusterObjects);
+  assert.equal(server.find(SECRET, name), undefined);
 });
