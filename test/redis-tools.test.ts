@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { StoreReplica } from '../node/src/replica/testing/store-replica.ts';
+import { RawClient } from '../node/src/resp/testing/raw-client.ts';
 import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
 import { runServer } from '../node/src/resp/testing/running-server.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
@@ -93,3 +94,18 @@ test(
     }
   },
 );
+
+test('MONITOR shows a command once, when it begins to wait, and CLIENT UNBLOCK ends the wait', async (t) => {
+  const { redisPort } = (await RealCluster.start(t, 1)).address(0);
+  const monitor = await RawClient.open(redisPort);
+  const waiter = await RawClient.open(redisPort);
+  const other = await RawClient.open(redisPort);
+  await monitor.ask('monitor\r\n', '+OK\r\n');
+  waiter.send('client id\r\nblpop queue 0\r\n');
+  const id = (await waiter.expectMatch(/\r\n/)).slice(1, -2);
+  await monitor.expectMatch(/"blpop" "queue" "0"\r\n/);
+  await other.ask(`client unblock ${id}\r\nrpush queue a\r\nllen queue\r\n`, ':1\r\n:1\r\n:1\r\n');
+  await waiter.expect('*-1\r\n');
+  assert.doesNotMatch(await monitor.expectMatch(/"llen"/), /blpop/);
+  for (const client of [monitor, waiter, other]) client.close();
+});

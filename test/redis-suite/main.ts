@@ -57,8 +57,9 @@ const results: { unit: string; ours: UnitResult; theirs: UnitResult | undefined 
 async function runOnOneCluster(t: TestContext, group: readonly string[]): Promise<void> {
   const cluster = await RealCluster.start(t, values.single === true ? 1 : 3);
   const port = cluster.address(await cluster.leader()).redisPort;
-  const redisPort = values.baseline ? await startRedis(t) : undefined;
   for (const unit of group) {
+    // Some units leave limits changed, on which others rely.
+    const redisPort = values.baseline ? await startRedis(t) : undefined;
     const run = { sources, unit, only: values.only, timeoutSeconds };
     const startMs = performance.now();
     const [ours, theirs] = await Promise.all([

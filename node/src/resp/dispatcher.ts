@@ -145,6 +145,7 @@ export class Dispatcher implements ReplySink, Caller {
   beginWait(token: number, leave: () => void, isTaking?: () => boolean): void {
     this.#wait = { token, leave, isTaking };
     this.server.statistics.blockedClients += 1;
+    this.server.diagnostics.monitors.showWaiting(this.client, this.#replies.at(token));
     if (this.#hasLeft) this.leave();
   }
 

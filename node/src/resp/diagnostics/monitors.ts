@@ -23,6 +23,8 @@ const RUNS_SCRIPT = /^(?:eval|fcall)/i;
 
 export class Monitors {
   readonly #connections = new Set<ClientHandle>();
+  /** The arguments of requests that were shown when they began to wait. */
+  readonly #shown = new WeakSet<Call['args']>();
   readonly #replica: ReplicaApi;
   /** Wall clock. */
   readonly #clock: () => number;
@@ -48,7 +50,14 @@ export class Monitors {
 
   /** Commands of administration are left out, as in Redis. */
   show(client: Client, call: Call): void {
+    if (this.#shown.has(call.args)) return;
     if (!categoriesOf(call.command).includes('admin')) this.#send(client.remoteAddress, shownWords(call));
+  }
+
+  showWaiting(client: Client, call: Call): void {
+    if (this.size === 0) return;
+    this.show(client, call);
+    this.#shown.add(call.args);
   }
 
   /** To be called while the replica answers a request. */
