@@ -31,6 +31,11 @@ const FILLINGS: Readonly<Record<string, readonly Words[]>> = {
   lists: [['RPUSH', 'a', ...PAIRS]],
   sets: [['SADD', 'a', ...PAIRS]],
   'sorted sets': [['ZADD', 'a', ...PAIRS]],
+  'consumer groups': [
+    ['XGROUP', 'CREATE', 'a', 'g', '0', 'MKSTREAM'],
+    ...NUMBERS.map((number) => ['XADD', 'a', '1-*', 'field', number]),
+    ['XREADGROUP', 'GROUP', 'g', 'x', 'COUNT', '300', 'STREAMS', 'a', '>'],
+  ],
   streams: NUMBERS.map((_, index) => ['XADD', 'a', `1-${index}`, 'field', 'x'.repeat(70)]),
 };
 

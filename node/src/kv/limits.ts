@@ -139,8 +139,8 @@ export const KEPT_PAGE_BYTES_MAX = 256 * 1024 * 1024;
 /** Entries of streams that one command reads: about 20 ms. Over it: `ERR`. */
 export const STREAM_ENTRIES_READ_MAX = 32_768;
 
-/** Entries that one command hands to a consumer of a group: about 50 ms. The next command gets the rest. */
-export const STREAM_ENTRIES_DELIVERED_MAX = 10_000;
+/** Entries that one command hands to a consumer of a group: 40 ms to read them, up to 0.1 s to claim them. The next command gets the rest. */
+export const STREAM_ENTRIES_DELIVERED_MAX = 2_000;
 
 /** Keys that one `SCAN` visits, whatever its `COUNT` says: a hint, as in Redis. It takes some milliseconds. */
 export const SCAN_KEYS_MAX = 10_000;
