@@ -121,7 +121,7 @@ export const STEP_COST = 4096;
 /** What a command may cost that is done at once, as in a transaction: about 0.1 s. Over it: `ERR`. */
 export const COST_AT_ONCE_MAX = 524_288;
 
-/** The same for a write in steps. The log waits behind it, and must go on before clients give up: about half a second. */
+/** The same for a write in steps. The log waits behind it, and must go on before clients give up: 0.5 to 1.5 s. */
 export const WRITE_COST_MAX = 2_097_152;
 
 /** The same for a read in steps, which only its own client waits for: some seconds. */
