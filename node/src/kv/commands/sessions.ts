@@ -53,7 +53,8 @@ function once(store: Store, args: readonly string[], context: Context): Reply {
   const refusal = store.refuseGrowth(inner.code, inner.args);
   if (refusal !== undefined) return refusal;
   const reply = store.executeWithin(inner.code, inner.args, context);
-  const kept = replyText(reply, store.sessions.limits.replyBytesMax);
+  // A copy: the result of a script may be a slice of a far longer string, which it would keep in memory.
+  const kept = structuredClone(replyText(reply, store.sessions.limits.replyBytesMax));
   store.sessions.replace({ id, sequence, fingerprint, reply: kept });
   return [0, reply];
 }

@@ -3,7 +3,7 @@
 const MIB = 1024 * 1024;
 
 /** Steps of one script, its commands included: 0.1 to 0.3 s, and a leader is missed after 0.6 s. Over it: `ERR`, and all is undone. */
-export const SCRIPT_STEPS_MAX = 32_000_000;
+export const SCRIPT_STEPS_MAX = 24_000_000;
 
 /** All that one script allocates, adds to the data, and keeps for undoing it. Over it: `ERR`, and all is undone. */
 export const SCRIPT_MEMORY_BYTES_MAX = 256 * MIB;

@@ -36,7 +36,7 @@ const AFTER_RUNAWAY = new ErrorReply(
 
 /**
  * Later writes wait for a whole batch of the log, which may hold hundreds of runaway scripts. So each leaves a smaller share of the budget to
- * the scripts behind it. The last share is still enough for a hundred commands.
+ * the scripts behind it. The last share is still enough for fifty commands.
  */
 const BUDGET_DIVISORS = [1, 8, 64, 512] as const;
 
