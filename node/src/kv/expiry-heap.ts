@@ -109,6 +109,6 @@ export class ExpiryHeap {
   #isDueBefore(id: number, deadline: number, other: number): boolean {
     const otherDeadline = this.#deadlines.get(other);
     if (deadline !== otherDeadline) return deadline < otherDeadline;
-    return this.#heap.compareKey(id, this.#heap.keyOf(this.#ids.get(other))) < 0;
+    return this.#heap.compareKeys(id, this.#ids.get(other)) < 0;
   }
 }

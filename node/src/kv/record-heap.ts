@@ -314,6 +314,22 @@ export class RecordHeap {
     return length - key.length;
   }
 
+  /** The same with the key of another record. */
+  compareKeys(id: number, otherId: number): number {
+    const other = this.#slabOf(otherId);
+    const otherUnit = this.#unit;
+    const otherLength = other.words[otherUnit * 2 + KEY_BYTES] as number;
+    const { bytes, words } = this.#slabOf(id);
+    const length = words[this.#unit * 2 + KEY_BYTES] as number;
+    const end = HEADER_BYTES + Math.min(length, otherLength);
+    for (let at = HEADER_BYTES; at < end; at += 1) {
+      const difference =
+        (bytes[this.#unit * UNIT + at] as number) - (other.bytes[otherUnit * UNIT + at] as number);
+      if (difference !== 0) return difference;
+    }
+    return length - otherLength;
+  }
+
   hasKey(id: number, key: string): boolean {
     const slab = this.#slabOf(id);
     if (slab.words[this.#unit * 2 + KEY_BYTES] !== key.length) return false;

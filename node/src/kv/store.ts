@@ -698,7 +698,7 @@ export class Store {
 
   /** 0 takes the deadline away. */
   setDeadline(record: KeyRecord, expiresAtMs: number): void {
-    const value = this.#listener === undefined ? '' : record.value;
+    const value = this.#listener === undefined || record.type !== 'string' ? '' : record.value;
     const fieldsFromMs = deadlinesIn(record)?.firstMs ?? 0;
     this.#touch(record);
     this.#records.setDeadline(record.id, expiresAtMs, fieldsFromMs);
