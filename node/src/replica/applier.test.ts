@@ -289,7 +289,7 @@ test('a batch pauses between long scripts, and never within one', () => {
   const { applier } = replica();
   const script: Command = [
     EVAL,
-    "redis.call('INCR', 'a') for i = 1, 7e6 do end redis.call('INCR', 'a')",
+    "redis.call('INCR', 'a') for i = 1, 11e6 do end redis.call('INCR', 'a')",
     '0',
   ];
   const entry = batch(1, { bundles: [bundle(THEIRS, 1, [script, script, script])] });

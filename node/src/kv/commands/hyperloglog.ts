@@ -25,7 +25,7 @@ const NO_KEY = new ErrorReply('ERR The specified key does not exist');
 const NOT_SPARSE = new ErrorReply('ERR HLL encoding is not sparse');
 
 /** To read all registers: some tens of microseconds. */
-const WORK_OF_REGISTERS = 10;
+const WORK_OF_REGISTERS = 20;
 
 /** Undefined when the key is absent. */
 function open(store: Store, key: string): HyperLogLog | undefined {

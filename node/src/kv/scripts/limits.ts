@@ -2,14 +2,14 @@
 
 const MIB = 1024 * 1024;
 
-/** Steps of one script, its commands included: 0.1 to 0.3 s, and a leader is missed after 0.6 s. Over it: `ERR`, and all is undone. */
-export const SCRIPT_STEPS_MAX = 24_000_000;
+/** Steps of one script, its commands included: 0.1 to 0.4 s, and a leader is missed after 0.6 s. Over it: `ERR`, and all is undone. */
+export const SCRIPT_STEPS_MAX = 40_000_000;
 
 /** All that one script allocates, adds to the data, and keeps for undoing it. Over it: `ERR`, and all is undone. */
 export const SCRIPT_MEMORY_BYTES_MAX = 256 * MIB;
 
 /** A unit of `Store.work` takes as long as so many steps. */
-export const STEPS_PER_WORK = 300;
+export const STEPS_PER_WORK = 500;
 
 /** The text of a script or library, which is compiled in one piece. Over it: `ERR`. */
 export const SCRIPT_BYTES_MAX = MIB / 4;
