@@ -24,6 +24,7 @@ export const budget = { steps: UNLIMITED, bytes: UNLIMITED };
 
 const STRING_HEADER_BYTES = 32;
 const BYTES_PER_STEP_LOG2 = 5;
+/** A place in an array of V8. */
 const POINTER_BYTES = 8;
 /** Shorter lists of values count as part of the frame that holds them. */
 const FREE_LIST_LENGTH_MAX = 32;

@@ -10,6 +10,7 @@ import type { LuaFunction, LuaTable } from './values.ts';
 export type Chunk = (globals: LuaTable) => LuaFunction;
 
 const CHUNK_STEPS = 20_000;
+/** About what V8 takes for the code of an empty chunk. */
 const CHUNK_BYTES = 4096;
 const STEPS_PER_SOURCE_BYTE = 100;
 const BYTES_PER_SOURCE_BYTE = 100;

@@ -6,7 +6,9 @@ import type { LuaValue } from './values.ts';
 /** What `strtod` takes. The groups are the parts of a hexadecimal number, infinity and NaN. */
 const NUMERAL =
   /[+-]?(?:0x(?=\.?[\da-f])([\da-f]*)\.?([\da-f]*)(?:p([+-]?\d+))?|(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?|(inf(?:inity)?)|(nan))/iy;
+/** A double holds every integer of so many digits. */
 const EXACT_DIGITS_MAX = 15;
+/** More than twice the bits of a double: further digits only scale it. */
 const HEXADECIMAL_DIGITS_MAX = 30;
 const CONVERSION_STEPS = 8;
 const FRACTION_STEPS = 60;

@@ -28,6 +28,7 @@ import {
   type Results,
 } from './values.ts';
 
+/** About what V8 takes for a function and its context. */
 const CLOSURE_BYTES = 128;
 /** V8 makes a prototype and a hidden class for each generator function. */
 const RESUMABLE_CLOSURE_BYTES = 512;

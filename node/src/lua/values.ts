@@ -51,6 +51,7 @@ export class LuaOpaque {
   }
 }
 
+/** About what V8 takes for an empty table. */
 const TABLE_BYTES = 128;
 /** With room to grow, and for a number that V8 keeps in a box. */
 export const ELEMENT_BYTES = 24;

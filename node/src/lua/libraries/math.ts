@@ -7,6 +7,7 @@ import { perRun, runSettings } from '../run.ts';
 import { type FunctionBody, type Library, NO_RESULTS } from '../values.ts';
 
 const RADIANS_PER_DEGREE = Math.PI / 180;
+/** The generator gives 31 bits, as that of Redis. */
 const RANDOM_MAX = 0x7fff_ffff;
 const FUNCTION_STEPS = 5;
 const LONG_DIVISION_STEPS = 100;

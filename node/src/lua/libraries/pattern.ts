@@ -4,6 +4,7 @@ import { hostError } from '../call-stack.ts';
 import { isDigit } from '../numbers.ts';
 import { beforeZero, substring } from './text-builder.ts';
 
+/** As in Lua 5.1. */
 const CAPTURES_MAX = 32;
 /** Of captures and repetitions in one match, each of which takes native stack. */
 const DEPTH_MAX = 500;

@@ -13,6 +13,7 @@ interface Conversion {
 }
 
 const CONVERSION = /([-+ #0]{0,6})(\d{0,2})(?:\.(\d{0,2}))?([^]?)/y;
+/** As in Lua 5.1: as many as there are different flags. */
 const FLAGS_MAX = 5;
 const CONVERSION_STEPS = 30;
 /** From here on, Lua does not hand a string without a precision to C. */

@@ -27,6 +27,7 @@ import { Matcher, NO_MATCH } from './pattern.ts';
 import { format } from './string-format.ts';
 import { beforeZero, substring, TextBuilder } from './text-builder.ts';
 
+/** The function that `gmatch` returns, with the state of its match. */
 const ITERATOR_BYTES = 512;
 const BUFFER_STEPS = 30;
 /** V8 may compare a needle at each place of a text, so it gets only this much of one. */

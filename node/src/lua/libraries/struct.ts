@@ -30,6 +30,7 @@ const SIZES: Readonly<Record<string, number>> = {
   c: 1,
   s: 0,
 };
+/** In bytes, as in the `struct` of Redis. */
 const INTEGER_SIZE_MAX = 32;
 const NATIVE_ALIGNMENT = 8;
 const OPTION_STEPS = 5;
