@@ -94,7 +94,7 @@ export class Store {
   /** The log's time: the stamp of the newest batch that is applied, or is being applied. */
   timeMs = 0;
   #work = 0;
-  /** What was done before `countWork`. */
+  /** What was done before `countWork`, or by this replica alone. */
   #workBefore = 0;
   #listener: ChangeListener | undefined;
   #journal: UndoJournal | undefined;
@@ -587,6 +587,11 @@ export class Store {
   /** Accounts for work that the store does not see. */
   spend(units: number): void {
     this.#work += units;
+  }
+
+  /** For work that other replicas may not have, as after a miss in a cache: it is no part of `workCounted`. */
+  spendLocally(units: number): void {
+    this.#workBefore += units;
   }
 
   /** See `Records.byCreation`. */

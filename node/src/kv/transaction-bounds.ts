@@ -2,12 +2,13 @@
 import { loggedKeysMax, runsScript } from './command.ts';
 import { TRANSACTION_WORK_MAX, WORK_OF_KEY } from './limits.ts';
 import { ErrorReply } from './reply.ts';
-import { SCRIPT_STEPS_MAX, STEPS_PER_WORK } from './scripts/limits.ts';
+import { SCRIPT_STEPS_MAX, STEPS_PER_WORK, TRANSACTION_SCRIPTS_BYTES_MAX } from './scripts/limits.ts';
+import { scriptText } from './scripts/stored-scripts.ts';
 import type { Store } from './store.ts';
 import type { QueuedCommand } from './multi-exec.ts';
 import { DEADLINES_AND_MORE_KEYS_SINCE } from './feature-versions.ts';
 
-/** Undefined unless there are more commands, or keys in them, or keys that are compared, than are allowed: nothing is done then. */
+/** Undefined unless there are more commands, or keys or scripts in them, or keys that are compared, than are allowed: nothing is done then. */
 export function refuseTransaction(
   store: Store,
   keysCompared: number,
@@ -15,11 +16,28 @@ export function refuseTransaction(
 ): ErrorReply | undefined {
   const keysMax = loggedKeysMax(store.agreedVersion);
   const isTooMuch = commands.length > keysMax || keysCompared > keysMax || keysOf(store, commands) > keysMax;
-  if (!isTooMuch) return undefined;
+  if (!isTooMuch) return refuseScripts(store, commands);
   // Replies are a part of what replicas agree on: an older release says just this.
   return new ErrorReply(
     `ERR a transaction has at most ${keysMax} commands, with at most ${keysMax} keys in all`,
   );
+}
+
+function refuseScripts(store: Store, commands: readonly QueuedCommand[]): ErrorReply | undefined {
+  const seen = new Set<string>();
+  let bytes = 0;
+  for (const { code, args } of commands) {
+    const shaOrText = args[0] ?? '';
+    if (!runsScript(code) || seen.has(shaOrText)) continue;
+    seen.add(shaOrText);
+    bytes += (scriptText(store, shaOrText.toLowerCase()) ?? shaOrText).length;
+    if (bytes > TRANSACTION_SCRIPTS_BYTES_MAX) {
+      return new ErrorReply(
+        `ERR the different scripts of a transaction have at most ${TRANSACTION_SCRIPTS_BYTES_MAX} bytes in all: nothing was done, send it in parts`,
+      );
+    }
+  }
+  return undefined;
 }
 
 /** How much work a transaction may take: see `TRANSACTION_WORK_MAX`. */

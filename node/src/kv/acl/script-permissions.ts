@@ -1,4 +1,5 @@
 /** Checks the calls of a user's scripts. What it denies travels with the reply to the replica that was asked, for its `ACL LOG`. */
+import { spendSteps } from '../../lua/budget.ts';
 import type { Command, Permissions } from '../command.ts';
 import { ErrorReply, type Reply, Status } from '../reply.ts';
 import type { Store } from '../store.ts';
@@ -39,7 +40,9 @@ export class ScriptPermissions implements Permissions {
   }
 
   #denialOf({ name }: Command, args: readonly string[]): Denial | undefined {
-    return usersOf(this.#store).denialOf(this.#login, [{ name: name.toLowerCase(), args }]);
+    return usersOf(this.#store).denialOf(this.#login, [
+      { name: name.toLowerCase(), args, spend: spendSteps },
+    ]);
   }
 }
 

@@ -12,7 +12,15 @@ export interface Request {
   readonly args: readonly string[];
   /** It also reads all keys that begin with this, as listings and watches of the HTTP API do. */
   readonly prefix?: string;
+  /** Gets what judging costs, in steps of a script, and may end it by throwing. */
+  readonly spend?: Spend;
 }
+
+type Spend = (steps: number) => void;
+
+/** To find the keys of a request. */
+const SELECTOR_STEPS = 100;
+const CHARACTER_STEPS = 2;
 
 /** Of the denials of several selectors, a client is told the one that got furthest. */
 export interface RankedDenial extends Denial {
@@ -37,17 +45,18 @@ export class Selector {
       record.channels[0] === '*';
   }
 
-  denialOf({ name, args, prefix }: Request): RankedDenial | undefined {
+  denialOf({ name, args, prefix, spend }: Request): RankedDenial | undefined {
+    spend?.(SELECTOR_STEPS);
     if (!this.#allowsCommand(name, args))
       return { reason: 'command', object: fullName(name, args), passed: 0 };
     let passed = 1;
     for (const { key, reads, writes } of keysOfCommand(name, args)) {
-      if (!this.#allowsKey(key, `${reads ? 'R' : ''}${writes ? 'W' : ''}`))
+      if (!this.#allowsKey(key, `${reads ? 'R' : ''}${writes ? 'W' : ''}`, spend))
         return { reason: 'key', object: key, passed };
       passed += 1;
     }
     for (const channel of channelsOf(name, args)) {
-      if (!this.allowsChannel(channel, name === 'psubscribe'))
+      if (!this.allowsChannel(channel, name === 'psubscribe', spend))
         return { reason: 'channel', object: channel, passed };
       passed += 1;
     }
@@ -60,14 +69,14 @@ export class Selector {
   }
 
   /** A pattern is allowed only by the very same pattern, or by `*`. */
-  allowsChannel(channel: string, isPattern: boolean): boolean {
+  allowsChannel(channel: string, isPattern: boolean, spend?: Spend): boolean {
     const { channels } = this.#record;
     if (isPattern) return channels[0] === '*' || channels.includes(channel);
-    return this.#channels.some((glob) => glob.matches(channel));
+    return this.#channels.some((glob) => matches(glob, channel, spend));
   }
 
-  #allowsKey(key: string, needed: string): boolean {
-    return this.#keys.some(({ glob, access }) => access.includes(needed) && glob.matches(key));
+  #allowsKey(key: string, needed: string, spend: Spend | undefined): boolean {
+    return this.#keys.some(({ glob, access }) => access.includes(needed) && matches(glob, key, spend));
   }
 
   #readsAllWith(prefix: string): boolean {
@@ -86,6 +95,13 @@ export class Selector {
     if ((commands[index] as string).startsWith('+')) return true;
     return args[0] !== undefined && commands.includes(`+${name}|${args[0].toLowerCase()}`, index);
   }
+}
+
+function matches(glob: Glob, text: string, spend: Spend | undefined): boolean {
+  glob.steps = 0;
+  const isMatch = glob.matches(text);
+  spend?.(CHARACTER_STEPS * (1 + glob.steps));
+  return isMatch;
 }
 
 function channelsOf(name: string, args: readonly string[]): readonly string[] {

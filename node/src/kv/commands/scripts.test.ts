@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { encodeAsUser } from '../acl/logged-requests.ts';
+import { withoutDenials } from '../acl/script-permissions.ts';
+import { PROOF } from '../acl/users.ts';
 import { queued } from '../commands.arbitrary.ts';
 import { INTERNAL } from '../internal-codes.ts';
 import { encodeTransaction } from '../multi-exec.ts';
@@ -42,6 +45,7 @@ describe('a script', () => {
     'loops under pcall': 'while true do pcall(function() while true do end end) end',
     'writes without end': "for i = 1, 1e9 do redis.pcall('SET', i, i) end",
     'makes long values': "for i = 1, 40 do redis.call('SETRANGE', i, 8e6, 'x') end",
+    'passes long arguments': "local s = ('x'):rep(4e6) for i = 1, 20 do redis.pcall('SET', 'a', 1, s) end",
     'returns a tree without end': 'local t = {} t[1] = t t[2] = t return t',
   })) {
     it(`is undone when it ${title}`, () => {
@@ -104,6 +108,16 @@ describe('a script', () => {
     assert.deepEqual(caller.run(`#!lua flags=allow-oom\n${set}`), OK);
   });
 
+  it("pays for matching its keys against its user's patterns", () => {
+    const caller = new ScriptCaller();
+    const patterns = Array.from({ length: 500 }, (_, index) => `~*:${index}`);
+    caller.store.execute(INTERNAL.setUser, ['SETUSER', 'ann', 'on', 'nopass', '+@all', ...patterns], caller);
+    const { code, args } = queued(['EVAL', "for i = 1, 100 do redis.pcall('GET', ('k'):rep(1000)) end", '0']);
+    const asUser = encodeAsUser({ user: 'ann', proof: PROOF.none }, code, args);
+    const reply = withoutDenials(caller.store.execute(INTERNAL.asUser, asUser, caller), () => undefined);
+    assertError(reply, /ran out of its budget/);
+  });
+
   it('is held to the limits of keys and values', () => {
     const caller = new ScriptCaller();
     assertError(caller.run("redis.call('SET', string.rep('k', 65537), 1)"), /key is too long/);
@@ -118,6 +132,42 @@ describe('a script', () => {
 });
 
 describe('stored scripts', () => {
+  it('count compiling as work of this replica alone', () => {
+    const caller = new ScriptCaller();
+    const { store } = caller;
+    store.definitions.set('script', 'restored', 'return 1'.padEnd(10_000));
+    const measure = (): { own: number; agreed: number } => {
+      const before = store.work;
+      store.countWork();
+      caller.call('EVALSHA restored 0');
+      return { own: store.work - before, agreed: store.workCounted };
+    };
+    const [first, second] = [measure(), measure()];
+    assert.ok(first.own > 100 * second.own);
+    assert.equal(first.agreed, second.agreed);
+  });
+
+  it('count a long first line at each call', () => {
+    const caller = new ScriptCaller();
+    const sha = caller.load(`#!lua ${'flags= '.repeat(1000)}\nreturn 1`) as string;
+    caller.store.countWork();
+    assert.equal(caller.call(`EVALSHA ${sha} 0`), 1);
+    assert.ok(caller.store.workCounted > 100);
+  });
+
+  it('are refused in a transaction that could have too many of them to compile', () => {
+    const caller = new ScriptCaller();
+    const run = (...keys: string[]): Reply => {
+      const shas = keys.map(
+        (key) => caller.load(`return redis.call('INCR', '${key}')`.padEnd(SCRIPT_BYTES_MAX)) as string,
+      );
+      const commands = shas.map((sha) => queued(['EVALSHA', sha, '0']));
+      return caller.store.execute(INTERNAL.exec, encodeTransaction([], 0, commands), caller);
+    };
+    assertError(run('a', 'b', 'c'), /different scripts/);
+    assert.deepEqual(run('a', 'b', 'a'), [1, 1, 2]);
+  });
+
   it('of EVAL make room for newer ones, and loaded ones never do', () => {
     const caller = new ScriptCaller();
     for (let index = 0; index < STORED_SCRIPTS_MAX; index += 1) {

@@ -2,7 +2,8 @@
 import { hash } from 'node:crypto';
 import { type Chunk, compile } from '../../lua/compiler.ts';
 import { ErrorReply } from '../reply.ts';
-import { SCRIPT_BYTES_MAX } from './limits.ts';
+import type { Store } from '../store.ts';
+import { COMPILED_BYTES, SCRIPT_BYTES_MAX } from './limits.ts';
 import { withoutShebang } from './shebang.ts';
 
 /** Of the texts. Compiled they take some tens of times as much. */
@@ -21,9 +22,10 @@ export class CompiledChunks {
   }
 
   /** Throws a `LuaError` if the text is not Lua. */
-  get(text: string): Chunk {
+  get(store: Store, text: string): Chunk {
     const known = this.#byText.get(text);
     if (known !== undefined) return known;
+    store.spendLocally(text.length / COMPILED_BYTES);
     const chunk = compile(withoutShebang(text), this.#chunkName);
     this.#byText.set(text, chunk);
     this.#bytes += ENTRY_BYTES + text.length;

@@ -13,7 +13,7 @@ import type { Store } from '../store.ts';
 import { CompiledChunks, refuseLength } from './compiled-chunks.ts';
 import { FUNCTION_GLOBALS, type FunctionInfo, runBody } from './library-body.ts';
 import { COMPILED_BYTES, FUNCTIONS_MAX, LIBRARIES_BYTES_MAX } from './limits.ts';
-import { errorText, excessText, type Script, withinBudget } from './run-script.ts';
+import { errorText, excessText, runningClient, type Script, withinBudget } from './run-script.ts';
 import { ScriptClient } from './script-client.ts';
 import { parseLibraryName } from './shebang.ts';
 
@@ -88,7 +88,7 @@ function loadAll(codes: readonly string[]): Library[] | ErrorReply {
 function functionsOf(code: string): FunctionInfo[] | ErrorReply {
   let isCompiled = false;
   try {
-    const chunk = chunks.get(code);
+    const chunk = chunks.get(runningClient().store, code);
     isCompiled = true;
     return Array.from(runBody(chunk, 'load').values(), ({ name, description, flags }) => ({
       name,
@@ -140,7 +140,7 @@ function indexFunctions(texts: ReadonlyMap<string, string>): Map<string, Script>
     for (const { name, flags } of functions) {
       const lower = name.toLowerCase();
       const run: Script['run'] = (keys, args) => {
-        const registration = runBody(chunks.get(code), 'call').get(lower);
+        const registration = runBody(chunks.get(runningClient().store, code), 'call').get(lower);
         assert(
           registration !== undefined,
           'library-is-constant: a library registers the same functions each time',

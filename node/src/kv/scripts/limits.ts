@@ -14,6 +14,9 @@ export const STEPS_PER_WORK = 500;
 /** The text of a script or library, which is compiled in one piece. Over it: `ERR`. */
 export const SCRIPT_BYTES_MAX = MIB / 4;
 
+/** The different scripts of a transaction: a replica may have to compile all of them in one piece. Over it: `ERR`. */
+export const TRANSACTION_SCRIPTS_BYTES_MAX = MIB / 2;
+
 /** Compiling so many bytes counts as one unit of work. */
 export const COMPILED_BYTES = 2;
 

@@ -91,6 +91,8 @@ export class ScriptClient {
       bytes += text.length;
     }
     spendString(bytes);
+    // A command may parse any argument, or change its case.
+    spendSteps(bytes);
     return { command: this.#find(name), args, bytes };
   }
 

@@ -14,7 +14,7 @@ import { CompiledChunks, refuseLength, sha1 } from './compiled-chunks.ts';
 import { COMPILED_BYTES, STORED_SCRIPTS_BYTES_MAX, STORED_SCRIPTS_MAX } from './limits.ts';
 import { SCRIPT_FIELDS } from './redis-library.ts';
 import type { Script } from './run-script.ts';
-import { parseScriptFlags } from './shebang.ts';
+import { parseScriptFlags, withoutShebang } from './shebang.ts';
 
 type ScriptKind = 'script' | 'evaluated';
 
@@ -22,6 +22,9 @@ const NO_SCRIPT = new ErrorReply('NOSCRIPT No matching script. Please use EVAL.'
 const NO_ROOM = new ErrorReply(
   `ERR too many scripts are loaded: the limit is ${STORED_SCRIPTS_MAX} with ${STORED_SCRIPTS_BYTES_MAX} bytes in all, remove them with SCRIPT FLUSH`,
 );
+
+/** The first line is parsed at each call. */
+const SHEBANG_BYTES_PER_WORK = 32;
 
 const globals = createGlobals({ redis: tableOf(SCRIPT_FIELDS), KEYS: false, ARGV: false });
 const chunks = new CompiledChunks('@user_script');
@@ -33,7 +36,7 @@ export function scriptText({ definitions }: Store, sha: string): string | undefi
 
 export function findScript(store: Store, sha: string): Script | ErrorReply {
   const text = scriptText(store, sha);
-  if (text !== undefined) return scriptOf(sha, text);
+  if (text !== undefined) return scriptOf(store, sha, text);
   return sha === sha.toLowerCase() ? NO_SCRIPT : findScript(store, sha.toLowerCase());
 }
 
@@ -43,12 +46,12 @@ export function addScript(store: Store, kind: ScriptKind, text: string): Script 
   const { definitions } = store;
   const sha = sha1(text);
   const known = definitions.get('script', sha) ?? definitions.get(kind, sha);
-  if (known !== undefined) return scriptOf(sha, known);
+  if (known !== undefined) return scriptOf(store, sha, known);
   if (kind === 'script' && !hasRoom(definitions, kind, text)) return NO_ROOM;
   store.spend(text.length / COMPILED_BYTES);
   // An argument may be a slice of its whole batch, which it would keep in memory.
   const copy = Buffer.from(text, 'latin1').toString('latin1');
-  const script = scriptOf(sha, copy);
+  const script = scriptOf(store, sha, copy);
   if (script instanceof ErrorReply) return script;
   for (const oldest of definitions.all(kind).keys()) {
     if (hasRoom(definitions, kind, text)) break;
@@ -71,11 +74,12 @@ function hasRoom(definitions: Definitions, kind: ScriptKind, text: string): bool
   );
 }
 
-function scriptOf(sha: string, text: string): Script | ErrorReply {
+function scriptOf(store: Store, sha: string, text: string): Script | ErrorReply {
+  store.spend((text.length - withoutShebang(text).length) / SHEBANG_BYTES_PER_WORK);
   const flags = parseScriptFlags(text);
   if (flags instanceof ErrorReply) return flags;
   try {
-    const chunk = chunks.get(text);
+    const chunk = chunks.get(store, text);
     const run: Script['run'] = (keys, args) => {
       globals.set('KEYS', keys);
       globals.set('ARGV', args);
