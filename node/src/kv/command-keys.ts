@@ -1,5 +1,9 @@
 /** The keys that a request names. Arguments may be anything that a client sends: nothing here throws. */
+import type { Command } from './command.ts';
+import { KEY_TOO_LONG } from './error-replies.ts';
 import { type KeyPlace, type KeySpec, keySpecsOf } from './key-specs.ts';
+import { CREATED_KEY_BYTES_MAX } from './limits.ts';
+import type { ErrorReply } from './reply.ts';
 
 export interface KeyUse {
   readonly key: string;
@@ -29,6 +33,23 @@ export function keysOfCommand(name: string, args: readonly string[]): KeyUse[] {
     for (const key of keysAt(spec.place, args)) uses.push({ key, flags, reads, writes });
   }
   return uses;
+}
+
+/** Undefined unless a key that the command may create is too long. Longer keys from an older release can be read and deleted. */
+export function refuseLongKey(command: Command, args: readonly string[]): ErrorReply | undefined {
+  return command.access === 'write' && args.some(isTooLong) && createsLongKey(command, args)
+    ? KEY_TOO_LONG
+    : undefined;
+}
+
+function createsLongKey({ name, grows }: Command, args: readonly string[]): boolean {
+  const creates = (flag: string): boolean =>
+    flag === 'OW' || flag === 'insert' || (grows && flag === 'update');
+  return keysOfCommand(name, args).some(({ key, flags }) => isTooLong(key) && flags.some(creates));
+}
+
+function isTooLong(key: string): boolean {
+  return key.length > CREATED_KEY_BYTES_MAX;
 }
 
 /** The option by which the request also reads keys that it does not name: BY or GET of SORT, with a pattern. `name` in lower case. */

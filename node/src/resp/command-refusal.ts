@@ -1,8 +1,8 @@
 /** Why a request is refused before it is executed or queued. */
 import { keysNamed, wrongArity } from '../kv/command.ts';
 import type { Command } from '../kv/command.ts';
-import { KEY_TOO_LONG, quotable } from '../kv/error-replies.ts';
-import { CREATED_KEY_BYTES_MAX } from '../kv/limits.ts';
+import { refuseLongKey } from '../kv/command-keys.ts';
+import { quotable } from '../kv/error-replies.ts';
 import { ErrorReply } from '../kv/reply.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
@@ -52,25 +52,7 @@ export function refuseData(
     keysNamed(command, args.length),
     replica,
   );
-  if (refusal !== undefined) return refusal;
-  // Longer keys from an older release can be read and deleted.
-  return makesKeys(command) && hasLongKey(command, args) ? KEY_TOO_LONG : undefined;
-}
-
-/** RENAME creates a key, too. It has no `denyoom`, as in Redis, since the value exists already. */
-function makesKeys({ grows, name }: Command): boolean {
-  return grows || name === 'RENAME' || name === 'RENAMENX';
-}
-
-/** Whether a key that the command may create is too long. The first of several keys may be one that it reads. */
-function hasLongKey({ keys, grows }: Command, args: readonly string[]): boolean {
-  if (keys.last === keys.first) return (args[keys.first - 1] as string).length > CREATED_KEY_BYTES_MAX;
-  const last = keys.last < 0 ? args.length : keys.last;
-  const first = keys.last < 0 && grows ? keys.first : keys.first + 1;
-  for (let position = first; position <= last; position += keys.step) {
-    if ((args[position - 1] as string).length > CREATED_KEY_BYTES_MAX) return true;
-  }
-  return false;
+  return refusal ?? refuseLongKey(command, args);
 }
 
 /** How much of its arguments the error quotes, as in Redis. */

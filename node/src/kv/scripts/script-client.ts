@@ -1,10 +1,10 @@
 /** What a connection is to a client, this is to one run of a script: it checks the script's commands, and has the store execute them. */
 import { spendBytes, spendSteps, spendString } from '../../lua/budget.ts';
 import type { LuaValue } from '../../lua/values.ts';
-import { keysOfCommand } from '../command-keys.ts';
+import { refuseLongKey } from '../command-keys.ts';
 import { arityIsRight, type Command, type Context } from '../command.ts';
 import { doubleText } from '../double.ts';
-import { KEY_TOO_LONG, STRING_TOO_LONG } from '../error-replies.ts';
+import { STRING_TOO_LONG } from '../error-replies.ts';
 import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from '../limits.ts';
 import { ErrorReply, type Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
@@ -142,18 +142,11 @@ function argumentText(value: LuaValue): string | undefined {
 }
 
 /** The limits that a server enforces for the requests of clients. */
-function refuseSize(
-  { name, access }: Command,
-  args: readonly string[],
-  bytes: number,
-): ErrorReply | undefined {
+function refuseSize(command: Command, args: readonly string[], bytes: number): ErrorReply | undefined {
   if (bytes <= CREATED_KEY_BYTES_MAX) return undefined;
   if (args.some((arg) => arg.length > STRING_BYTES_MAX)) return STRING_TOO_LONG;
   if (bytes > 2 * STRING_BYTES_MAX) return TOO_LARGE;
-  if (access === 'read') return undefined;
-  return keysOfCommand(name, args).some(({ key }) => key.length > CREATED_KEY_BYTES_MAX)
-    ? KEY_TOO_LONG
-    : undefined;
+  return refuseLongKey(command, args);
 }
 
 function refuseBlock({ name }: Command, args: readonly string[]): ErrorReply | undefined {
