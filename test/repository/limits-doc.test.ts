@@ -36,6 +36,7 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     time(replica.LONG_READ_MS_MAX),
     count(data.KEYS_IN_TRANSACTION_MAX),
     count(data.SCAN_KEYS_MAX),
+    bytes(data.LIST_BYTES_MAX),
     bytes(data.PATTERN_BYTES_MAX),
     count(data.MATCH_STEPS_MAX),
     bytes(data.COMBINED_BYTES_MAX),

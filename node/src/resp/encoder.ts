@@ -14,6 +14,7 @@ import {
   SetReply,
   Status,
 } from '../kv/reply.ts';
+import { REPLY_TOO_LARGE } from '../kv/reply-size.ts';
 import type { Reply } from '../kv/reply.ts';
 import { Failure } from '../replica/replica-api.ts';
 import { Confirmations, NoReply, Pushes, Verbatim } from './client-reply.ts';
@@ -21,10 +22,6 @@ import type { ClientReply, Protocol } from './client-reply.ts';
 import { REPLY_BYTES_MAX } from './limits.ts';
 
 const LINE_ENDS = /[\r\n]/g;
-
-export const REPLY_TOO_LARGE = new ErrorReply(
-  `ERR the reply is too large: the limit is ${REPLY_BYTES_MAX} bytes, request it in parts`,
-);
 
 /** The beginning of an array, before its elements. */
 export function encodeArrayHeader(length: number): string {

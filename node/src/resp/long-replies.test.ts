@@ -71,3 +71,16 @@ for (const [name, text, answersBytes] of PIPELINES) {
     assert.equal(bytes, answersBytes);
   });
 }
+
+test('many popped elements arrive although one of them is long', async (t) => {
+  const { port } = await runServer(t, new StoreReplica());
+  const client = await RawClient.open(port);
+  const short = Array.from({ length: 10_000 }, () => 'e');
+  await client.ask(request('RPUSH', 'list', LONG), ':1\r\n');
+  for (let round = 1; round <= 8; round += 1)
+    await client.ask(request('RPUSH', 'list', ...short), `:${round * short.length + 1}\r\n`);
+  const socket = connect(port, '127.0.0.1');
+  t.after(() => socket.destroy());
+  socket.write(request('LPOP', 'list', '80001'));
+  assert.equal(String(await once(socket, 'data')).slice(0, 6), '*80001');
+});

@@ -5,8 +5,9 @@
 import { elementsOf, type ReplyPart } from '../kv/long-work.ts';
 import type { PausedRead } from '../kv/paused-command.ts';
 import { ErrorReply, type Reply } from '../kv/reply.ts';
+import { REPLY_TOO_LARGE } from '../kv/reply-size.ts';
 import type { Protocol } from './client-reply.ts';
-import { encodeElement, REPLY_TOO_LARGE } from './encoder.ts';
+import { encodeElement } from './encoder.ts';
 import { LONG_REPLIES_MADE_MAX, REPLIES_AHEAD_BYTES_MAX, REPLY_BYTES_MAX } from './limits.ts';
 
 /** A guess at what an element takes on the wire. */

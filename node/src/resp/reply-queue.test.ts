@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { MapReply, SetReply } from '../kv/reply.ts';
 import { ReplyQueue } from './reply-queue.ts';
 
 const ROUTES = ['server', 'read', 'write', 'readInLog'] as const;
@@ -52,4 +53,19 @@ test('to settle a request twice, or one whose reply was sent, is a bug', () => {
   assert.throws(() => replies.at(reply.token), /settled once/);
   replies.shift();
   assert.throws(() => replies.at(reply.token), /settled once/);
+});
+
+test('maps, sets and popped elements count as memory, and the next such reply is expected to be as long', () => {
+  const long = 'x'.repeat(1_000_000);
+  for (const [name, route, value] of [
+    ['hgetall', 'read', new MapReply([['field', long]])],
+    ['spop', 'write', new SetReply([long])],
+    ['rpop', 'write', long],
+  ] as const) {
+    const replies = new ReplyQueue();
+    replies.settle(replies.open(name, route, 2, 0, 10), value);
+    assert.ok(replies.heldBytes >= long.length, name);
+    replies.open(name, route, 2, 0, 10);
+    assert.ok(replies.expectedBytes >= long.length, name);
+  }
 });

@@ -3,6 +3,7 @@
  * requests. A ring of reused records: it starts small, so that an idle connection is cheap.
  */
 import assert from 'node:assert/strict';
+import { KeyedReply, MapReply, OK, PairsReply, SetReply } from '../kv/reply.ts';
 import { NO_REPLY, Pushes, Verbatim } from './client-reply.ts';
 import type { ClientReply, Protocol } from './client-reply.ts';
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, REPLIES_AHEAD_BYTES_MAX } from './limits.ts';
@@ -21,7 +22,12 @@ const TOKEN_MASK = 0x3fff_ffff;
 export type Route = 'server' | 'read' | 'write' | 'readInLog' | 'message' | 'messageInLog';
 
 /** Writes whose reply holds values. `SET` with `GET` is not among them: its own value is counted with the request. */
-const WRITES_WITH_VALUES: ReadonlySet<string> = new Set(['exec', 'getdel', 'getex', 'getset', 'pxkv.once']);
+const WRITES_WITH_VALUES: ReadonlySet<string> = new Set(
+  [
+    'exec getdel getex getset pxkv.once eval evalsha fcall sort',
+    'lpop rpop lmpop lmove rpoplpush spop zpopmin zpopmax zmpop xclaim xautoclaim',
+  ].flatMap((names) => names.split(' ')),
+);
 
 function mayBeLong(name: string, route: Route): boolean {
   return route === 'read' || route === 'readInLog' || (route === 'write' && WRITES_WITH_VALUES.has(name));
@@ -272,12 +278,16 @@ export class ReplyQueue {
 
 /** Each element of an array costs some bytes beside its own, in memory as on the wire. */
 const ELEMENT_BYTES = 16;
-/** The size of a longer array, which only `KEYS` makes, is estimated: to look at each of a million names takes 0.1 s. */
+/** The size of a longer array is estimated: to look at each of a million names takes 0.1 s. */
 const COUNTED_ELEMENTS_MAX = 10_000;
 
 function bytesOf(value: ClientReply): number {
   if (typeof value === 'string') return value.length;
+  if (value === OK || typeof value === 'number') return 0;
   if (value instanceof Verbatim) return value.text.length;
+  if (value instanceof SetReply) return bytesOf(value.elements);
+  if (value instanceof MapReply || value instanceof PairsReply || value instanceof KeyedReply)
+    return bytesOf(value.entries);
   if (!Array.isArray(value)) return 0;
   const elements = value as readonly ClientReply[];
   const stride = Math.ceil(elements.length / COUNTED_ELEMENTS_MAX);

@@ -1,10 +1,11 @@
 /** Encodes the replies that are next in the queue, in order, and no more of them than the socket has room for. */
 import { ErrorReply } from '../kv/reply.ts';
+import { REPLY_TOO_LARGE, textBytes } from '../kv/reply-size.ts';
 import type { Reply } from '../kv/reply.ts';
 import type { Observer } from '../events/replica-events.ts';
 import { Failure } from '../replica/replica-api.ts';
 import type { ClientReply } from './client-reply.ts';
-import { encodeArrayHeader, encodeElement, encodeReply, REPLY_TOO_LARGE } from './encoder.ts';
+import { encodeArrayHeader, encodeElement, encodeReply } from './encoder.ts';
 import { REPLY_BYTES_MAX, WHOLE_REPLY_BYTES_MAX } from './limits.ts';
 import type { PendingReply, ReplyQueue } from './reply-queue.ts';
 
@@ -44,7 +45,8 @@ export function takeReplies(replies: ReplyQueue, room: number, observer: Observe
 function encodePart(reply: PendingReply, elements: readonly Reply[], room: number): string {
   let text = '';
   if (reply.encoded < 0) {
-    if (reply.valueBytes > REPLY_BYTES_MAX) {
+    // The first is an estimate, and the elements may have been popped.
+    if (reply.valueBytes > REPLY_BYTES_MAX && textBytes(elements) > REPLY_BYTES_MAX) {
       reply.encoded = elements.length;
       return encodeReply(REPLY_TOO_LARGE, reply.protocol);
     }

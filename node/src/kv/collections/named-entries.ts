@@ -6,6 +6,7 @@
  *     entry    hash 4 · name, with its length in front · payload
  */
 import { keyHash } from '../key-hash.ts';
+import { LIST_BYTES_MAX } from '../limits.ts';
 import { EntryReader, lengthAt, lengthBytes, withLength } from './entry-text.ts';
 import type { CompareEntry, Sequence } from './sequence.ts';
 import type { SequenceCursor } from './sequence-cursor.ts';
@@ -99,18 +100,21 @@ export class NamedEntries {
   }
 
   /**
-   * The next elements of a scan, about `count`, and the cursor to go on with: 0 at the end. Who is there from the beginning of a scan to its end
+   * The next elements of a scan, about `count` or fewer long ones, and the cursor to go on with: 0 at the end. Who is there from the beginning of a scan to its end
    * is found once, whatever comes and goes meanwhile.
    */
   scan(cursor: number, count: number): { readonly cursor: number; readonly entries: NamedEntry[] } {
     const entries: NamedEntry[] = [];
     const { position } = this.#sequence.find(() => 1, prefixOf(cursor));
     let last = -1;
+    let bytes = 0;
     for (const entry of this.#sequence.from(position)) {
       const hash = wordIn(entry, 0) >>> 0;
       // Elements with the same hash go together: a cursor has no place between them.
-      if (entries.length >= count && hash !== last) return { cursor: hash, entries };
+      if ((entries.length >= count || bytes >= LIST_BYTES_MAX) && hash !== last)
+        return { cursor: hash, entries };
       last = hash;
+      bytes += entry.length;
       entries.push(readEntry(entry));
     }
     return { cursor: 0, entries };

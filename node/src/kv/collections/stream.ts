@@ -150,8 +150,8 @@ export class Stream {
 
   /** Returns whether there was such an entry. */
   delete(id: StreamId): boolean {
+    if (!this.has(id)) return false;
     const position = this.countBefore(id);
-    if (this.at(position)?.id !== id) return false;
     this.remove(position, position + 1);
     if (id > this.highestDeletedId) this.highestDeletedId = id;
     return true;

@@ -14,6 +14,7 @@ import { addIntegers, parseInteger } from '../integer.ts';
 import { STRING_BYTES_MAX } from '../limits.ts';
 import { ErrorReply, MapReply, OK, PairsReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
+import { readTexts } from '../reply-size.ts';
 import type { Store } from '../store.ts';
 
 export const HASH_COMMANDS: readonly Command[] = [
@@ -85,7 +86,7 @@ function get(store: Store, args: readonly string[]): Reply {
 function getMany(store: Store, args: readonly string[]): Reply {
   const hash = hashOf(store, args);
   store.spend(args.length / 8);
-  return args.slice(1).map((field) => hash.get(field) ?? null);
+  return readTexts(store, args.slice(1), (field) => hash.get(field) ?? null);
 }
 
 function remove(store: Store, args: readonly string[]): Reply | LongWork {

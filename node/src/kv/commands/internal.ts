@@ -9,12 +9,13 @@ import { COPIED_BYTES, LIST_BYTES_MAX, LIST_KEYS_MAX, STRING_BYTES_MAX } from '.
 import { STRING_TOO_LONG, SYNTAX_ERROR } from '../error-replies.ts';
 import { ErrorReply, OK } from '../reply.ts';
 import type { Reply } from '../reply.ts';
+import { textBytes } from '../reply-size.ts';
 import type { Store } from '../store.ts';
 import { decodeTransaction } from '../multi-exec.ts';
 import type { Transaction } from '../multi-exec.ts';
 import { refuseTransaction, transactionWorkMax } from '../transaction-bounds.ts';
 import { DEADLINE_KINDS, positiveDeadlineMs } from './deadline.ts';
-import { BOUNDED_SINCE } from '../feature-versions.ts';
+import { BOUNDED_SINCE, DEADLINES_AND_MORE_KEYS_SINCE } from '../feature-versions.ts';
 
 export const INTERNAL_COMMANDS: readonly Command[] = [
   // Whether it grows depends on what is in it: see `growsData`.
@@ -43,6 +44,8 @@ function executeTransaction(store: Store, args: readonly string[], context: Cont
   if (!watchesHold(store, transaction)) return null;
   const replies: Reply[] = [];
   const workMax = isBounded ? transactionWorkMax(store, transaction.commands) : Number.POSITIVE_INFINITY;
+  // The texts are held until the whole reply has gone out, and looked at for the digest.
+  const bytesOf = store.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE ? outerTextBytes : textBytes;
   store.countWork();
   for (const { code, args: own } of transaction.commands) {
     if (code === INTERNAL.exec) replies.push(NESTED);
@@ -51,15 +54,15 @@ function executeTransaction(store: Store, args: readonly string[], context: Cont
       // Those before it may have used up the quota.
       const refused = isBounded ? store.refuseGrowth(code, own) : undefined;
       const reply = refused ?? store.executeWithin(code, own, context);
-      store.spend(lengthOf(reply) / COPIED_BYTES);
+      store.spend(bytesOf(reply) / COPIED_BYTES);
       replies.push(reply);
     }
   }
   return replies;
 }
 
-/** Of the texts in it: they are held until the whole reply has gone out, and looked at for the digest. */
-function lengthOf(reply: Reply): number {
+/** As an older release counts: without the texts of nested replies. */
+function outerTextBytes(reply: Reply): number {
   if (typeof reply === 'string') return reply.length;
   if (!Array.isArray(reply)) return 0;
   let length = 0;

@@ -136,6 +136,12 @@ describe('lists', () => {
     assert.equal(client.store.bytes, 0);
   });
 
+  it('are not sorted as numbers when a million digits end in a letter', () => {
+    const client = new Caller();
+    client.words('RPUSH', 'l', `${'1'.repeat(1_000_000)}x`);
+    assert.match((client.call('SORT l') as ErrorReply).message, /can't be converted into double/);
+  });
+
   it('are sorted by their elements, or by keys named after them', () => {
     const client = new Caller();
     client.call('RPUSH l 3 1 2');

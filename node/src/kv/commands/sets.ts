@@ -8,6 +8,7 @@ import { parseInteger } from '../integer.ts';
 import { STRING_BYTES_MAX } from '../limits.ts';
 import { ErrorReply, SetReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
+import { readTexts } from '../reply-size.ts';
 import type { Store } from '../store.ts';
 import { answerChoice, chosenPositions, parseChoice } from './random-choice.ts';
 import { NOTHING_FOUND, parseScan, refuseCursor, refuseSteps, workOf } from './scan-options.ts';
@@ -96,7 +97,8 @@ function pop(store: Store, args: readonly string[], context: Context): Reply {
   const refusal = refuseChanges(store, Math.min(set.length, Number(count)));
   if (refusal !== undefined) return refusal;
   const positions = chosenPositions(set.length, Number(count), context.random);
-  const members = positions.map((position) => set.at(position).name);
+  const members = readTexts(store, positions, (position) => set.at(position).name);
+  if (members instanceof ErrorReply) return members;
   for (const member of members) set.remove(member);
   set.save();
   return args.length === 1 ? (members[0] ?? null) : new SetReply(members);

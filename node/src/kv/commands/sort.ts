@@ -243,7 +243,7 @@ function valueFor(store: Store, pattern: string, element: string): string | unde
   return store.find(key)?.type === 'hash' ? openHash(store, key).get(pattern.slice(arrow + 2)) : undefined;
 }
 
-const DECIMAL = /^\s*[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
+const DECIMAL = /^\s*[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 const INFINITE = /^\s*([+-]?)inf(?:inity)?$/i;
 
 /** What C's `strtod` takes whole, apart from hexadecimal numbers; an empty text counts as 0. */

@@ -6,13 +6,13 @@ import type { ScoredMember } from '../collections/sorted-members.ts';
 import { doubleText, parseDouble } from '../double.ts';
 import { NOT_A_FLOAT, STRING_TOO_LONG, SYNTAX_ERROR } from '../error-replies.ts';
 import { parseInteger } from '../integer.ts';
-import { STRING_BYTES_MAX } from '../limits.ts';
+import { REPLY_BYTES_MAX, STRING_BYTES_MAX } from '../limits.ts';
 import { Double, ErrorReply, NULL_ARRAY, PairsReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { answerChoice, parseChoice } from './random-choice.ts';
 import { NOTHING_FOUND, parseScan, refuseCursor, refuseSteps, workOf } from './scan-options.ts';
-import { changeEach, COST, type LongWork, refuseCost } from '../long-work.ts';
+import { changeEach, COST, type LongWork, refuseCost, REPLY_TOO_LONG } from '../long-work.ts';
 
 export const SORTED_SET_COMMANDS: readonly Command[] = [
   command(352, 'ZADD', -4, 'write denyoom fast', '1 1 1', add),
@@ -216,11 +216,11 @@ export function take(
 ): [Reply, Reply][] | ErrorReply {
   const count = Math.min(countMax, set.length - left);
   const from = end === 'MIN' ? left : set.length - left - count;
+  const bytes = set.bytesBetween(from, from + count);
+  if (bytes > REPLY_BYTES_MAX) return REPLY_TOO_LONG;
   const refusal = refuseCost(
     store,
-    count * COST.read +
-      set.removalSize(from, from + count) * COST.change +
-      set.bytesBetween(from, from + count) * COST.byte,
+    count * COST.read + set.removalSize(from, from + count) * COST.change + bytes * COST.byte,
   );
   if (refusal !== undefined) return refusal;
   const taken = set.slice(from, from + count, end === 'MIN' ? 1 : -1).map(pairReply);

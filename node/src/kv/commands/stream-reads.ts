@@ -136,7 +136,8 @@ export function read(store: Store, args: readonly string[]): Reply {
     streams.push({ key, stream, id });
   }
   store.spend(keys.length);
-  const found: [string, Reply][] = [];
+  const found: { key: string; stream: Stream; position: number; length: number }[] = [];
+  let bytes = 0;
   let left = STREAM_ENTRIES_READ_MAX;
   for (const { key, stream, id } of streams) {
     const position = stream.countThrough(id);
@@ -144,9 +145,14 @@ export function read(store: Store, args: readonly string[]): Reply {
     if (length === 0) continue;
     left -= length;
     if (left < 0) throw TOO_MANY_ENTRIES;
-    found.push([key, entriesOf(store, stream, position, length, 1)]);
+    bytes += stream.bytesBetween(position, position + length);
+    if (bytes > REPLY_BYTES_MAX) throw TOO_MANY_BYTES;
+    found.push({ key, stream, position, length });
   }
-  return found.length === 0 ? NULL_ARRAY : new KeyedReply(found);
+  if (found.length === 0) return NULL_ARRAY;
+  return new KeyedReply(
+    found.map(({ key, stream, position, length }) => [key, entriesOf(store, stream, position, length, 1)]),
+  );
 }
 
 /** With `BLOCK`, what the read waits for when nothing has come yet. */

@@ -5,10 +5,11 @@ import { KEYS_UNSORTED_MAX, STRING_BYTES_MAX } from '../limits.ts';
 import { STRING_TOO_LONG, SYNTAX_ERROR } from '../error-replies.ts';
 import { ErrorReply, OK } from '../reply.ts';
 import type { Reply } from '../reply.ts';
+import { readTexts } from '../reply-size.ts';
 import type { Store } from '../store.ts';
 import { DEADLINE_KINDS, positiveDeadlineMs } from './deadline.ts';
 import type { DeadlineKind } from './deadline.ts';
-import { BOUNDED_SINCE } from '../feature-versions.ts';
+import { BOUNDED_SINCE, DEADLINES_AND_MORE_KEYS_SINCE } from '../feature-versions.ts';
 
 export const STRING_COMMANDS: readonly Command[] = [
   command(1, 'GET', 2, 'readonly fast', '1 1 1', get),
@@ -130,7 +131,11 @@ function getAndExpire(store: Store, args: readonly string[], context: Context): 
 
 function getMany(store: Store, args: readonly string[]): Reply {
   store.spend(args.length / 4);
-  return args.map((key) => store.stringOf(key) ?? null);
+  if (store.agreedVersion >= DEADLINES_AND_MORE_KEYS_SINCE)
+    return readTexts(store, args, (key) => store.stringOf(key) ?? null);
+  // Replies are a part of what replicas agree on, and an older release has no limit here. It holds each value once.
+  const values = new Map([...new Set(args)].map((key) => [key, store.stringOf(key)]));
+  return args.map((key) => values.get(key) ?? null);
 }
 
 function setMany(store: Store, args: readonly string[]): Reply {

@@ -1,0 +1,43 @@
+/** Each text of a reply is a copy in the JavaScript heap, so commands count their bytes while they read. */
+import { COPIED_BYTES, REPLY_BYTES_MAX } from './limits.ts';
+import { ErrorReply, KeyedReply, MapReply, PairsReply, type Reply, SetReply } from './reply.ts';
+import type { Store } from './store.ts';
+
+export const REPLY_TOO_LARGE = new ErrorReply(
+  `ERR the reply is too large: the limit is ${REPLY_BYTES_MAX} bytes, request it in parts`,
+);
+
+/** Of the bulk strings in a reply, at any depth. */
+export function textBytes(reply: Reply): number {
+  if (typeof reply === 'string') return reply.length;
+  if (typeof reply !== 'object') return 0;
+  if (Array.isArray(reply)) {
+    let bytes = 0;
+    for (const element of reply as readonly Reply[]) bytes += textBytes(element);
+    return bytes;
+  }
+  if (reply instanceof SetReply) return textBytes(reply.elements);
+  const hasEntries = reply instanceof MapReply || reply instanceof PairsReply || reply instanceof KeyedReply;
+  return hasEntries ? textBytes(reply.entries) : 0;
+}
+
+/** A text for each item, or an error as soon as they exceed one reply. */
+export function readTexts<Item, Text extends string | null>(
+  store: Store,
+  items: readonly Item[],
+  read: (item: Item) => Text,
+): Text[] | ErrorReply {
+  const texts: Text[] = [];
+  let bytes = 0;
+  for (const item of items) {
+    const text = read(item);
+    bytes += text?.length ?? 0;
+    if (bytes > REPLY_BYTES_MAX) {
+      // A transaction or a script can't tell from the error how much was copied.
+      store.spend(bytes / COPIED_BYTES);
+      return REPLY_TOO_LARGE;
+    }
+    texts.push(text);
+  }
+  return texts;
+}
