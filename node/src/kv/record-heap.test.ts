@@ -70,7 +70,7 @@ test('RecordHeap holds what a map holds through a million changes of any size, a
   assertDense(heap, expected);
 });
 
-/** Gaps are an eighth at most, but for slabs that are in use, and each record has a header of 64 bytes. */
+/** Gaps are a twelfth at most, but for slabs that are in use, and each record has a header of 64 bytes. */
 function assertDense(heap: RecordHeap, expected: Map<number, { key: string; value: string }>): void {
   let bytes = 0;
   for (const [id, { key, value }] of expected) {

@@ -3,7 +3,7 @@
  *
  * A record has an id while it is present, and `places` says where its bytes lie. They lie one behind the other in slabs, as in a log: a
  * new one comes to the end of the newest slab. What was deleted or has outgrown its place leaves a gap there. When the gaps are more
- * than an eighth of everything, the records of the slab with the largest gaps are moved to the end of the newest, a few with each change, and the
+ * than a twelfth of everything, the records of the slab with the largest gaps are moved to the end of the newest, a few with each change, and the
  * slab is given back. So memory is used again whatever the sizes, no step takes long, and a store that shrinks returns what it took.
  */
 import assert from 'node:assert/strict';
@@ -50,11 +50,13 @@ const OWN_SLAB_SHARE = 16;
 const OWN_SLAB_UNITS = SLAB_UNITS_MAX / OWN_SLAB_SHARE;
 
 /** Gaps up to this share of everything are left as they are. */
-const GAPS_SHARE = 8;
+const GAPS_SHARE = 12;
+/** A value that grows gets this share of its size as room for more. */
+const ROOM_SHARE = 8;
 /** A value that needs less than half of its place gets a smaller one. */
 const SHRUNK_SHARE = 2;
 /** With a change of so many units, this many times as many are moved: more than gaps can come up meanwhile. */
-const MOVED_PER_CHANGE = 8;
+const MOVED_PER_CHANGE = GAPS_SHARE;
 /** But no more than half a mebibyte: some tenths of a millisecond. Longer values have slabs of their own, and leave no gaps. */
 const MOVED_UNITS_MAX = 65_536;
 
@@ -360,7 +362,7 @@ export class RecordHeap {
     const valueBytes = slab.words[this.#unit * 2 + VALUE_BYTES] as number;
     const units = unitsFor(keyBytes + valueBytes + tail.length);
     const fits = units <= (slab.words[this.#unit * 2 + UNITS] as number);
-    const room = units + Math.floor((units - HEADER_UNITS) / GAPS_SHARE);
+    const room = units + Math.floor((units - HEADER_UNITS) / ROOM_SHARE);
     const target = fits ? slab : this.#resize(id, slab, room, keyBytes + valueBytes);
     const unit = this.#unit;
     target.words[unit * 2 + VALUE_BYTES] = valueBytes + tail.length;
@@ -376,7 +378,7 @@ export class RecordHeap {
     const bytes = valueBytes - removed + inserted.length;
     const units = unitsFor(keyBytes + bytes);
     const room = slab.words[this.#unit * 2 + UNITS] as number;
-    const grown = units + Math.floor((units - HEADER_UNITS) / GAPS_SHARE);
+    const grown = units + Math.floor((units - HEADER_UNITS) / ROOM_SHARE);
     if (units > room) slab = this.#resize(id, slab, grown, keyBytes + valueBytes);
     const start = this.#unit * UNIT + HEADER_BYTES + keyBytes;
     if (removed !== inserted.length) {
