@@ -14,9 +14,9 @@ const [MAJOR, MINOR] = [24, 12];
 /**
  * @param {string} name of the command, for errors
  * @param {string} program its file below `node`, without the extension
- * @param {string} [heapFlag] limits the heap, unless the user has done so
+ * @param {readonly string[]} [heapFlags] limit the heap, unless the user has done so
  */
-export async function launch(name, program, heapFlag) {
+export async function launch(name, program, heapFlags) {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   const args = [...process.execArgv, ...process.argv.slice(1)];
   if (major < MAJOR || (major === MAJOR && minor < MINOR)) {
@@ -24,9 +24,9 @@ export async function launch(name, program, heapFlag) {
     return;
   }
   const flags = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
-  if (heapFlag !== undefined && !/--max.old.space.size/.test(flags)) {
-    // Node.js takes the flag only at its start. The process stays the same, so signals and exit codes need no forwarding.
-    process.execve(process.execPath, [process.execPath, heapFlag, ...args], process.env);
+  if (heapFlags !== undefined && !/--max.(?:old|semi).space.size/.test(flags)) {
+    // Node.js takes the flags only at its start. The process stays the same, so signals and exit codes need no forwarding.
+    process.execve(process.execPath, [process.execPath, ...heapFlags, ...args], process.env);
   }
   enableCompileCache();
   // Checkouts and images have the sources, an installed package has `dist`.

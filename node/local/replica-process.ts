@@ -17,7 +17,7 @@ export type ReplicaProcessEvent =
 
 export interface ReplicaProcessOptions {
   readonly index: number;
-  /** The file of the program and its arguments, for Node.js. */
+  /** The arguments of Node.js: its options, the file of the program, and that program's arguments. */
   readonly command: readonly string[];
   readonly restart: boolean;
   /** Added to the environment of this process. */

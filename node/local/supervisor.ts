@@ -86,6 +86,8 @@ function commandOf(options: SupervisorOptions, all: readonly Addresses[], index:
     ...(options.join === true ? {} : { peers: all.map(peerOf).join(',') }),
   };
   return [
+    // As in the image. Only requests are young objects: V8's default would take 100 MB more for them.
+    '--max-semi-space-size=16',
     options.program,
     ...Object.entries(values).map(([name, value]) => `--${name}=${value}`),
     ...credentialArguments(options.access),

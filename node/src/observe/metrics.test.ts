@@ -6,7 +6,7 @@ import { totalmem } from 'node:os';
 import { test } from 'node:test';
 import { SELF, StoreReplica } from '../replica/testing/store-replica.ts';
 import { DigestCheckpoints } from './digest-checkpoints.ts';
-import { memoryLimitBytes, YOUNG_BYTES } from './process-gauges.ts';
+import { memoryLimitBytes, youngBytes } from './process-gauges.ts';
 import { type MetricSources, ReplicaMetrics } from './metrics.ts';
 import { metricsTable } from './metrics-table.ts';
 
@@ -92,9 +92,11 @@ test('metrics include disk, heap, clock and certificate', async () => {
 
 test('the limit of the heap is what --max-old-space-size gives, without young objects', () => {
   const program = "console.log(require('node:v8').getHeapStatistics().heap_size_limit)";
-  const args = ['--max-old-space-size=300', '--eval', program];
-  const { stdout } = spawnSync(process.execPath, args, { encoding: 'utf8', env: {} });
-  assert.equal(Number(stdout) - YOUNG_BYTES, 300 * 1024 * 1024);
+  for (const young of [[], ['--max-semi-space-size=4', '--max-semi-space-size=16']]) {
+    const args = ['--max-old-space-size=300', ...young, '--eval', program];
+    const { stdout } = spawnSync(process.execPath, args, { encoding: 'utf8', env: {} });
+    assert.equal(Number(stdout) - youngBytes(args), 300 * 1024 * 1024);
+  }
 });
 
 test("the memory limit of a process is its container's, or the machine's if the system names none", (t) => {

@@ -16,11 +16,17 @@ export interface MachineSources {
   certificateEndMs(): number | undefined;
 }
 
+/** In Node.js 24 without an option. */
+const SEMI_SPACE_MIB = 64;
+
 /**
- * Of the limit that V8 tells: three semi-spaces for what is young, in Node.js 24 without options of their own. Data does not stay
- * there, and the process ends when the rest is full.
+ * Of the limit that V8 tells: three semi-spaces for what is young. Data does not stay there, and the process ends when the rest is full.
+ * Of the options of Node.js the last one counts.
  */
-export const YOUNG_BYTES = 3 * 64 * 1024 * 1024;
+export function youngBytes(nodeOptions: readonly string[]): number {
+  const given = /.*--max.semi.space.size=(\d+)/.exec(nodeOptions.join(' '))?.[1];
+  return 3 * Number(given ?? SEMI_SPACE_MIB) * 1024 * 1024;
+}
 
 /** Precision of the event loop's delay: coarser than prom-client's 10 ms, since each sample is a wake-up. */
 const EVENT_LOOP_SAMPLE_MS = 20;
@@ -45,7 +51,10 @@ export function registerMachineGauges(registry: Registry, sources: MachineSource
     name: 'paxoskv_heap_limit_bytes',
     help: 'Limit of nodejs_heap_size_used_bytes without young objects; above it the process ends',
     registers,
-  }).set(getHeapStatistics().heap_size_limit - YOUNG_BYTES);
+  }).set(
+    getHeapStatistics().heap_size_limit -
+      youngBytes([process.env['NODE_OPTIONS'] ?? '', ...process.execArgv]),
+  );
   const memory: Gauge = new Gauge({
     name: 'paxoskv_memory_limit_bytes',
     help: "Limit of process_resident_memory_bytes: the container's, or the memory of the machine",
