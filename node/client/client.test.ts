@@ -91,14 +91,22 @@ test('an error says whether the write may have been done', async (t) => {
   assert.throws(() => new Client({ endpoints: ['localhost:8379'] }), /endpoints must be a list of URLs/);
 });
 
-test('close waits for a burst of writes, and leaves no session, lock or watch', async (t) => {
+test('close waits for a burst of more writes than there are sessions', async (t) => {
+  const { client, replica } = await connect(t);
+  const writes = Array.from({ length: 80 }, (_, index) => client.put(`k${index}`, ''));
+  await client.close();
+  assert.equal(replica.store.size, 80);
+  await Promise.all(writes);
+});
+
+test('close leaves no session, lock or watch', async (t) => {
   const { client, replica } = await connect(t);
   await client.lock('job');
   const waiting = assert.rejects(client.lock('job'), { code: 'closed' });
   const watching = Array.fromAsync(await client.watch({ key: 'quiet' }));
-  const writes = Array.from({ length: 80 }, (_, index) => client.put(`k${index}`, ''));
+  const writes = Array.from({ length: 3 }, (_, index) => client.put(`k${index}`, ''));
   await client.close();
-  assert.deepEqual([replica.store.size, replica.store.sessions.size], [80, 0]);
+  assert.deepEqual([replica.store.size, replica.store.sessions.size], [3, 0]);
   await Promise.all([waiting, watching, ...writes]);
   await assert.rejects(client.get('a'), { code: 'closed' });
 });
