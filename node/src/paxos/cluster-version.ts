@@ -8,7 +8,7 @@
  * | --- | --- |
  * | 1 | one configuration for ever, a log that is kept whole |
  * | 2 | snapshots and a log that loses its oldest segments, changes of membership, transfers, leases, sessions, transactions with conditions, a data quota |
- * | 3 | keys past their deadline are absent for every command, commands and transactions may name more keys, errors speak of the present request alone, leaders tell the time of the log, messages between clients, `GETBIT`, `SETBIT` |
+ * | 3 | keys past their deadline are absent for every command, commands and transactions may name more keys, errors speak of the present request alone, leaders tell the time of the log, requests for reads name a ballot, `GETBIT`, `SETBIT`, and all command codes from 256 on: Redis's data types, clients that wait, scripts, messages between clients, users, settings |
  */
 
 /**
