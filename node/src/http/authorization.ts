@@ -13,7 +13,7 @@ export function bearerOf(request: IncomingMessage): string | undefined {
 }
 
 /** Whether a request has one of these secrets; undefined: none is required. */
-export function isAuthorized(request: IncomingMessage, secrets: SecretFile | undefined): boolean {
+function isAuthorized(request: IncomingMessage, secrets: SecretFile | undefined): boolean {
   return secrets === undefined || secretOf(request, secrets) !== undefined;
 }
 

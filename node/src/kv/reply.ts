@@ -56,6 +56,13 @@ export class MapReply {
   }
 }
 
+/** Leaves out what is undefined. */
+export function mapOf(fields: Readonly<Record<string, Reply | undefined>>): MapReply {
+  return new MapReply(
+    Object.entries(fields).filter((field): field is [string, Reply] => field[1] !== undefined),
+  );
+}
+
 /** Elements without an order: a set in RESP3, an array in RESP2. */
 export class SetReply {
   readonly elements: readonly Reply[];

@@ -26,7 +26,7 @@ export function toText(value: LuaValue): string | undefined {
   return typeof value === 'number' ? numberText(value) : undefined;
 }
 
-export function isSpace(code: number): boolean {
+function isSpace(code: number): boolean {
   return code === 32 || (code >= 9 && code <= 13);
 }
 

@@ -49,9 +49,3 @@ export const EVENT: Kind = {
   plural: 'events',
   namespaced: true,
 };
-export const CUSTOM_RESOURCE_DEFINITION: Kind = {
-  apiVersion: 'apiextensions.k8s.io/v1',
-  kind: 'CustomResourceDefinition',
-  plural: 'customresourcedefinitions',
-  namespaced: false,
-};

@@ -6,7 +6,7 @@ import { CATEGORIES, hasSubcommands, isCommandName } from './categories.ts';
 /** Each rule is compared with all that the user has: this bounds one change to milliseconds. */
 export const RULES_MAX = 1024;
 /** Of a record as JSON: each request of the user may be matched with all of its patterns. */
-export const USER_BYTES_MAX = 64 * 1024;
+const USER_BYTES_MAX = 64 * 1024;
 
 export type KeyAccess = 'R' | 'W' | 'RW';
 

@@ -36,7 +36,7 @@ export interface PageSizes {
 }
 
 /** A search reads half of a leaf on average, and a change moves as much. */
-export const PAGE_SIZES: PageSizes = { leafBytes: 4096, leafEntries: 64, children: 128 };
+const PAGE_SIZES: PageSizes = { leafBytes: 4096, leafEntries: 64, children: 128 };
 
 export class Sequence {
   readonly #pages: Pages;

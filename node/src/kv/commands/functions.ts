@@ -5,7 +5,7 @@ import { checkedTexts, openPayload, sealPayload } from '../dump/payload.ts';
 import { quotable } from '../error-replies.ts';
 import { Glob } from '../glob.ts';
 import { COPIED_BYTES, MATCH_STEPS, MATCH_STEPS_MAX, PATTERN_BYTES_MAX } from '../limits.ts';
-import { ErrorReply, MapReply, OK, type Reply, SetReply, Status } from '../reply.ts';
+import { ErrorReply, mapOf, OK, type Reply, SetReply, Status } from '../reply.ts';
 import { addLibraries, allLibraries, functionCount, type Library } from '../scripts/libraries.ts';
 import { FUNCTIONS_MAX } from '../scripts/limits.ts';
 import type { Store } from '../store.ts';
@@ -118,8 +118,4 @@ function tooManyArguments([subcommand]: readonly string[]): ErrorReply {
   return new ErrorReply(
     `ERR unknown subcommand or wrong number of arguments for '${subcommand}'. Try FUNCTION HELP.`,
   );
-}
-
-function mapOf(fields: Readonly<Record<string, Reply>>): MapReply {
-  return new MapReply(Object.entries(fields));
 }

@@ -12,6 +12,7 @@ import { type ElementPlaces, elementPlaces, placesValue } from '../collections/c
 import type { SequenceRoot } from '../collections/sequence.ts';
 import type { KeyRecord } from '../key-record.ts';
 import { COST, LongWork, type Steps } from '../long-work.ts';
+import { nextRandom } from './random-choice.ts';
 
 export const KEY_COMMANDS: readonly Command[] = [
   command(30, 'DEL', -2, 'write', '1 -1 1', remove),
@@ -40,7 +41,6 @@ export const KEY_COMMANDS: readonly Command[] = [
 
 /** Positions that `RANDOMKEY` looks at, each far from those before it, until it finds a key that has not ended. */
 const RANDOM_KEY_ATTEMPTS = 100;
-const GOLDEN_RATIO = 0.618_033_988_749_895;
 
 const TYPE_NONE = new Status('none');
 const NO_SUCH_DATABASE = new ErrorReply('ERR DB index is out of range');
@@ -162,7 +162,7 @@ function randomKey(store: Store, _args: readonly string[], context: Context): Re
     const record = store.createdAt(Math.floor(random * store.size));
     if (record === undefined) return null;
     if (!store.hasEnded(record)) return record.key;
-    random = (random + GOLDEN_RATIO) % 1;
+    random = nextRandom(random);
   }
   // Nearly all have ended together, and are deleted within a second or so.
   for (const record of store.from('')) {

@@ -18,6 +18,14 @@ const TOO_MANY = new ErrorReply(
   `ERR value is out of range, at most ${RANDOM_ELEMENTS_MAX} elements at a time`,
 );
 
+/** Its multiples spread evenly over [0, 1). */
+const GOLDEN_RATIO = 0.618_033_988_749_895;
+
+/** Another number in [0, 1), for a further attempt or the next command of a script. */
+export function nextRandom(random: number): number {
+  return (random + GOLDEN_RATIO) % 1;
+}
+
 export interface Choice {
   /** Below 0 elements may come more than once. */
   readonly count: Integer;

@@ -3,6 +3,7 @@ import { spendBytes, spendSteps, spendString } from '../../lua/budget.ts';
 import type { LuaValue } from '../../lua/values.ts';
 import { refuseLongKey } from '../command-keys.ts';
 import { arityIsRight, type Command, type Context } from '../command.ts';
+import { nextRandom } from '../commands/random-choice.ts';
 import { doubleText } from '../double.ts';
 import { STRING_TOO_LONG } from '../error-replies.ts';
 import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from '../limits.ts';
@@ -22,8 +23,6 @@ const TOO_LARGE = new ErrorReply(`ERR the arguments of a command take at most ${
 
 const ARGUMENT_STEPS = 20;
 const FRACTION_STEPS = 200;
-/** Its multiples spread evenly over [0, 1): each command of a script gets another number by chance. */
-const GOLDEN_RATIO = 0.618_033_988_749_895;
 
 /** Work beyond that of a simple command counts three times: a unit of it takes up to 15 µs in commands that copy or scan a value. */
 const SIMPLE_WORK = 4;
@@ -120,7 +119,7 @@ export class ScriptClient {
     const context = this.#context;
     if (command.code === NO_CODE) return connectionReply(command.name, args);
     if (this.#growthRefusal !== undefined && command.flags.includes('write')) this.#growthRefusal = undefined;
-    context.random = (context.random + GOLDEN_RATIO) % 1;
+    context.random = nextRandom(context.random);
     const { bytes, undoBytes, workCounted } = store;
     const reply = store.executeWithin(command.code, args, context);
     const work = store.workCounted - workCounted;

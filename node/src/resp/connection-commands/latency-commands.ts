@@ -1,7 +1,7 @@
 /** SLOWLOG and LATENCY: what was slow at this replica. */
 import { quotable } from '../../kv/error-replies.ts';
 import { parseInteger } from '../../kv/integer.ts';
-import { ErrorReply, MapReply, OK, type Reply } from '../../kv/reply.ts';
+import { ErrorReply, mapOf, MapReply, OK, type Reply } from '../../kv/reply.ts';
 import { settingOf } from '../../kv/settings.ts';
 import { type ClientReply, Verbatim } from '../client-reply.ts';
 import { type Caller, type ConnectionCommand, containerCommand } from './connection-command.ts';
@@ -90,7 +90,7 @@ function histograms({ server }: Caller, [, ...names]: readonly string[]): Client
     const isWanted = wanted.size === 0 || wanted.has(command) || wanted.has(command.replace(/\|.*/, ''));
     if (!isWanted || statistics.calls === 0) continue;
     const fields = { calls: statistics.calls, histogram_usec: new MapReply(statistics.histogram()) };
-    entries.push([command, new MapReply(Object.entries(fields))]);
+    entries.push([command, mapOf(fields)]);
   }
   return new MapReply(entries);
 }

@@ -1,4 +1,5 @@
 /** Subscribing, and asking who has subscribed. `PUBLISH` is in `kv/commands/publish.ts`, since the log can hold it. */
+import { PATTERN_TOO_LONG } from '../../kv/commands/scan-options.ts';
 import { quotable } from '../../kv/error-replies.ts';
 import { Glob } from '../../kv/glob.ts';
 import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';
@@ -15,7 +16,6 @@ import {
 } from './connection-command.ts';
 
 const FLAGS = 'pubsub noscript loading stale';
-const PATTERN_TOO_LONG = new ErrorReply(`ERR pattern is longer than ${PATTERN_BYTES_MAX} bytes`);
 
 export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
   subscribeCommand('SUBSCRIBE', 'channel'),

@@ -1,19 +1,12 @@
 /** A page of the manual in the shapes of `COMMAND INFO` and `COMMAND DOCS`. */
 import { categoriesOf } from '../../kv/acl/categories.ts';
 import { type KeyPlace, type KeySpec, keySpecsOf } from '../../kv/key-specs.ts';
-import { MapReply, type Reply, SetReply, Status } from '../../kv/reply.ts';
+import { mapOf, MapReply, type Reply, SetReply, Status } from '../../kv/reply.ts';
 import type { ManualPage } from './manual.ts';
 import { type Argument, parseSyntax } from './syntax.ts';
 
 export function statuses(words: readonly string[]): SetReply {
   return new SetReply(words.map((word) => new Status(word)));
-}
-
-/** Leaves out what is undefined. */
-function mapOf(fields: Readonly<Record<string, Reply | undefined>>): MapReply {
-  return new MapReply(
-    Object.entries(fields).filter((field): field is [string, Reply] => field[1] !== undefined),
-  );
 }
 
 /** Name, arity, flags, first key, last key, step, ACL categories, tips, key specifications, subcommands. */
