@@ -71,6 +71,10 @@ export class LargeElements {
     return this.#hasEnded(name) ? undefined : this.#entries.get(name);
   }
 
+  has(name: string): boolean {
+    return !this.#hasEnded(name) && this.#entries.has(name);
+  }
+
   set(name: string, payload: string, keepsDeadline: boolean): string | undefined {
     const deadlineMs = this.#deadlines?.scoreOf(name) ?? 0;
     const hasEnded = isPast(deadlineMs, this.#atMs);

@@ -63,7 +63,7 @@ export class NamedElements {
   }
 
   has(name: string): boolean {
-    return this.get(name) !== undefined;
+    return this.#elements.has(name);
   }
 
   /** Returns the payload that the element had; undefined when it is new. */

@@ -47,6 +47,11 @@ export class NamedEntries {
     return cursor.isFound ? cursor.entry(HASH_BYTES + lengthBytes(name.length) + name.length) : undefined;
   }
 
+  /** Does not copy the payload, which may be long. */
+  has(name: string): boolean {
+    return this.#find(name).isFound;
+  }
+
   /** Returns the payload that the element had; undefined when it is new. */
   set(name: string, payload: string): string | undefined {
     const before = this.get(name);

@@ -88,6 +88,10 @@ export class PackedElements {
     return this.#rules.hasPayload ? partAt(this.#text, at + 1 + name.length) : '';
   }
 
+  has(name: string): boolean {
+    return this.#find(name) >= 0;
+  }
+
   set(name: string, payload: string, keepsDeadline: boolean): string | undefined {
     const at = this.#find(name);
     const before = at < 0 ? undefined : this.#read(at);

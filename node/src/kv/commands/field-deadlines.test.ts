@@ -181,3 +181,17 @@ describe('deadlines of fields', () => {
     }
   });
 });
+
+it('commands on deadlines do not copy the values of the fields', (t) => {
+  const client = new Caller();
+  const value = 'v'.repeat(100_000);
+  client.words('HSET', 'h', 'f', value);
+  const copies = t.mock.method(Buffer.prototype as Buffer, 'latin1Slice');
+  const valueCopies = (): number =>
+    copies.mock.calls.filter(({ result = '' }) => result.length >= value.length).length;
+  for (const line of ['HEXPIRE h 1', 'HTTL h', 'HPERSIST h'])
+    assert.deepEqual(client.call(`${line} FIELDS 1 f`), [1]);
+  assert.equal(valueCopies(), 0);
+  client.call('HGET h f');
+  assert.equal(valueCopies(), 1);
+});
