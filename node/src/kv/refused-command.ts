@@ -9,7 +9,11 @@ export class RefusedCommand extends Error {
   readonly reply: ErrorReply;
 
   constructor(reply: ErrorReply) {
+    // A stack trace takes longer than most commands, and nobody reads this one.
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
     super(reply.message);
+    Error.stackTraceLimit = stackTraceLimit;
     this.reply = reply;
   }
 }

@@ -56,6 +56,21 @@ describe('a script', () => {
     });
   }
 
+  for (const [call, times] of [
+    ["'PFCOUNT', 'p'", 1_000],
+    ["'PFMERGE', 'p'", 300],
+    ["'XGROUP', 'CREATE', 'x', i, 0, 'MKSTREAM'", 5_000],
+    ["'HEXPIRE', 'h', i, 'FIELDS', 1, 'f'", 25_000],
+    ["'UNKNOWN'", 80_000],
+  ] as const) {
+    it(`has the budget for ${times / 4} calls of ${call}, but not for ${times}`, () => {
+      const caller = new ScriptCaller();
+      const loop = (count: number): Reply => caller.run(`for i = 1, ${count} do redis.pcall(${call}) end`);
+      assert.equal(loop(times / 4), null);
+      assertError(loop(times), /ran out of its budget/);
+    });
+  }
+
   it('has less budget behind runaway scripts of its batch, but not behind those that one replica reads with', () => {
     const caller = new ScriptCaller();
     const long = 'for i = 1, 1e6 do end return 1';

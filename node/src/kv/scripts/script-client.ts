@@ -22,10 +22,17 @@ const READ_ONLY = new ErrorReply('ERR Write commands are not allowed from read-o
 const TOO_LARGE = new ErrorReply(`ERR the arguments of a command take at most ${2 * STRING_BYTES_MAX} bytes`);
 
 const ARGUMENT_STEPS = 20;
+const ERROR_STEPS = 1500;
 const FRACTION_STEPS = 200;
 
 /** Work beyond that of a simple command counts three times: a unit of it takes up to 15 µs in commands that copy or scan a value. */
 const SIMPLE_WORK = 4;
+
+/** Commands that take longer for a unit of work than others: their steps count so many times, so that loops over them end as soon. */
+const STEP_FACTORS: ReadonlyMap<string, number> = new Map([
+  ...['COPY', 'PFADD', 'PFCOUNT', 'SISMEMBER', 'XGROUP', 'XREADGROUP'].map((name) => [name, 2] as const),
+  ...['HEXPIRE', 'HPEXPIRE', 'HEXPIREAT', 'HPEXPIREAT', 'PFMERGE'].map((name) => [name, 4] as const),
+]);
 
 /** Commands by the names that scripts have used, in lower or upper case: to change the case takes longer than to look it up. */
 const spellings = new Map<string, Command>();
@@ -61,6 +68,12 @@ export class ScriptClient {
 
   /** `words`: the name of a command and its arguments. */
   call(words: readonly LuaValue[]): Reply {
+    const reply = this.#answer(words);
+    if (reply instanceof ErrorReply) spendSteps(ERROR_STEPS);
+    return reply;
+  }
+
+  #answer(words: readonly LuaValue[]): Reply {
     const request = this.#parse(words);
     if (request instanceof ErrorReply) return request;
     const { command, args, bytes } = request;
@@ -125,7 +138,7 @@ export class ScriptClient {
     const work = store.workCounted - workCounted;
     const steps = Math.ceil((work + 2 * Math.max(0, work - SIMPLE_WORK)) * STEPS_PER_WORK);
     this.storeSteps += work * STEPS_PER_WORK;
-    spendSteps(steps);
+    spendSteps(steps * (STEP_FACTORS.get(command.name) ?? 1));
     spendBytes(Math.max(0, store.bytes - bytes) + store.undoBytes - undoBytes);
     return reply;
   }
