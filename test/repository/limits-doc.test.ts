@@ -42,7 +42,7 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     bytes(data.COMBINED_BYTES_MAX),
     count(data.MERGED_COUNTERS_MAX),
     count(data.STREAM_ENTRIES_READ_MAX),
-    `${count(data.STREAM_ENTRIES_DELIVERED_MAX)}, or ${bytes(data.REPLY_BYTES_MAX)}`,
+    `${count(data.STREAM_ENTRIES_DELIVERED_MAX)}, or ${bytes(data.REPLY_BYTES_MAX / 2)}`,
     `${count(data.COST_AT_ONCE_MAX / 16)}; any number if the consumer has all of its group`,
     count(redis.CLIENTS_MAX),
     `${count(redis.OUTSTANDING_REQUESTS_MAX)}, or ${bytes(redis.OUTSTANDING_BYTES_MAX)}`,

@@ -81,3 +81,17 @@ test('a scan returns long values over several calls, whatever its count', () => 
   } while (cursor !== '0');
   assert.equal(fields, 17);
 });
+
+for (const [add, pop, count] of [
+  ['SADD k', 'SPOP k 16', 'SCARD k'],
+  ['ZADD k 0.1234567', 'ZMPOP 1 k MIN COUNT 16', 'ZCARD k'],
+  ['RPUSH k', 'LMPOP 1 k LEFT COUNT 16', 'LLEN k'],
+] as const) {
+  test(`${pop} takes no elements that fit into a reply only without their framing`, () => {
+    const client = new Caller();
+    const text = LONG.slice(count === 'ZCARD k' ? 20 : 8);
+    for (let index = 0; index < 16; index += 1) client.call(`${add} ${index}${text}`);
+    assert.ok(isRefused(client.call(pop)));
+    assert.equal(client.call(count), 16);
+  });
+}

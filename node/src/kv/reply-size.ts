@@ -1,11 +1,19 @@
 /** Each text of a reply is a copy in the JavaScript heap, so commands count their bytes while they read. */
-import { COPIED_BYTES, REPLY_BYTES_MAX } from './limits.ts';
+import { COPIED_BYTES, CREATED_KEY_BYTES_MAX, REPLY_BYTES_MAX } from './limits.ts';
 import { ErrorReply, KeyedReply, MapReply, PairsReply, type Reply, SetReply } from './reply.ts';
 import type { Store } from './store.ts';
 
 export const REPLY_TOO_LARGE = new ErrorReply(
   `ERR the reply is too large: the limit is ${REPLY_BYTES_MAX} bytes, request it in parts`,
 );
+
+/** The most that RESP adds to a popped element: lengths, line ends and a score. */
+const FRAMING_BYTES = 64;
+
+/** What the texts of so many popped elements may take, so that the reply can be sent with its framing and the key. */
+export function poppedBytesMax(count: number): number {
+  return REPLY_BYTES_MAX - CREATED_KEY_BYTES_MAX - (count + 1) * FRAMING_BYTES;
+}
 
 /** Of the bulk strings in a reply, at any depth. */
 export function textBytes(reply: Reply): number {
@@ -26,13 +34,14 @@ export function readTexts<Item, Text extends string | null>(
   store: Store,
   items: readonly Item[],
   read: (item: Item) => Text,
+  bytesMax = REPLY_BYTES_MAX,
 ): Text[] | ErrorReply {
   const texts: Text[] = [];
   let bytes = 0;
   for (const item of items) {
     const text = read(item);
     bytes += text?.length ?? 0;
-    if (bytes > REPLY_BYTES_MAX) {
+    if (bytes > bytesMax) {
       // A transaction or a script can't tell from the error how much was copied.
       store.spend(bytes / COPIED_BYTES);
       return REPLY_TOO_LARGE;

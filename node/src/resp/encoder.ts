@@ -14,12 +14,16 @@ import {
   SetReply,
   Status,
 } from '../kv/reply.ts';
-import { REPLY_TOO_LARGE } from '../kv/reply-size.ts';
 import type { Reply } from '../kv/reply.ts';
 import { Failure } from '../replica/replica-api.ts';
 import { Confirmations, NoReply, Pushes, Verbatim } from './client-reply.ts';
 import type { ClientReply, Protocol } from './client-reply.ts';
 import { REPLY_BYTES_MAX } from './limits.ts';
+
+/** Unlike a refusal by the store, this comes when a write has taken effect. */
+export const REPLY_NOT_SENT = new ErrorReply(
+  `ERR the reply is too large: the limit is ${REPLY_BYTES_MAX} bytes; this request was executed, read its result in parts`,
+);
 
 const LINE_ENDS = /[\r\n]/g;
 
@@ -48,7 +52,7 @@ export function encodeReply(reply: ClientReply, protocol: Protocol): string {
   if (reply instanceof Verbatim) return encodeVerbatim(reply.text, protocol);
   const text = appendReply('', reply, protocol);
   if (text.length <= REPLY_BYTES_MAX) return text;
-  return encodeError(REPLY_TOO_LARGE.message);
+  return encodeError(REPLY_NOT_SENT.message);
 }
 
 function appendReply(text: string, reply: Reply, protocol: Protocol): string {

@@ -1,11 +1,11 @@
 /** Encodes the replies that are next in the queue, in order, and no more of them than the socket has room for. */
 import { ErrorReply } from '../kv/reply.ts';
-import { REPLY_TOO_LARGE, textBytes } from '../kv/reply-size.ts';
+import { textBytes } from '../kv/reply-size.ts';
 import type { Reply } from '../kv/reply.ts';
 import type { Observer } from '../events/replica-events.ts';
 import { Failure } from '../replica/replica-api.ts';
 import type { ClientReply } from './client-reply.ts';
-import { encodeArrayHeader, encodeElement, encodeReply } from './encoder.ts';
+import { encodeArrayHeader, encodeReply, REPLY_NOT_SENT } from './encoder.ts';
 import { REPLY_BYTES_MAX, WHOLE_REPLY_BYTES_MAX } from './limits.ts';
 import type { PendingReply, ReplyQueue } from './reply-queue.ts';
 
@@ -48,13 +48,13 @@ function encodePart(reply: PendingReply, elements: readonly Reply[], room: numbe
     // The first is an estimate, and the elements may have been popped.
     if (reply.valueBytes > REPLY_BYTES_MAX && textBytes(elements) > REPLY_BYTES_MAX) {
       reply.encoded = elements.length;
-      return encodeReply(REPLY_TOO_LARGE, reply.protocol);
+      return encodeReply(REPLY_NOT_SENT, reply.protocol);
     }
     text = encodeArrayHeader(elements.length);
     reply.encoded = 0;
   }
   while (reply.encoded < elements.length && text.length < room) {
-    text += encodeElement(elements[reply.encoded] as Reply, reply.protocol);
+    text += encodeReply(elements[reply.encoded] as Reply, reply.protocol);
     reply.encoded += 1;
   }
   return text;

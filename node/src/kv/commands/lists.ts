@@ -4,9 +4,10 @@ import type { Command } from '../command.ts';
 import { ListElements } from '../collections/list.ts';
 import { NOT_AN_INTEGER, NO_SUCH_KEY, STRING_TOO_LONG, SYNTAX_ERROR } from '../error-replies.ts';
 import { parseInteger } from '../integer.ts';
-import { LIST_ELEMENTS_MAX, REPLY_BYTES_MAX, STEP_COST, STRING_BYTES_MAX } from '../limits.ts';
+import { LIST_ELEMENTS_MAX, STEP_COST, STRING_BYTES_MAX } from '../limits.ts';
 import { ErrorReply, NULL_ARRAY, OK } from '../reply.ts';
 import type { Reply } from '../reply.ts';
+import { poppedBytesMax } from '../reply-size.ts';
 import type { Store } from '../store.ts';
 import { answerRange, changeEach, COST, LongWork, REPLY_TOO_LONG, type Steps } from '../long-work.ts';
 
@@ -123,7 +124,7 @@ export function take(
 function elementsBetween(store: Store, list: ListElements, from: number, to: number): string[] | ErrorReply {
   if (from >= to) return [];
   if (to - from > LIST_ELEMENTS_MAX) return TOO_MANY_ELEMENTS;
-  if (list.bytesBetween(from, to) > REPLY_BYTES_MAX) return REPLY_TOO_LONG;
+  if (list.bytesBetween(from, to) > poppedBytesMax(to - from)) return REPLY_TOO_LONG;
   if (to - from === 1) return [list.get(from)];
   store.spend((to - from) / READ_ELEMENTS);
   return list.slice(from, to);

@@ -8,7 +8,7 @@ import { parseInteger } from '../integer.ts';
 import { STRING_BYTES_MAX } from '../limits.ts';
 import { ErrorReply, SetReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
-import { readTexts } from '../reply-size.ts';
+import { poppedBytesMax, readTexts } from '../reply-size.ts';
 import type { Store } from '../store.ts';
 import { answerChoice, chosenPositions, parseChoice } from './random-choice.ts';
 import { NOTHING_FOUND, parseScan, refuseCursor, refuseSteps, workOf } from './scan-options.ts';
@@ -97,7 +97,12 @@ function pop(store: Store, args: readonly string[], context: Context): Reply {
   const refusal = refuseChanges(store, Math.min(set.length, Number(count)));
   if (refusal !== undefined) return refusal;
   const positions = chosenPositions(set.length, Number(count), context.random);
-  const members = readTexts(store, positions, (position) => set.at(position).name);
+  const members = readTexts(
+    store,
+    positions,
+    (position) => set.at(position).name,
+    poppedBytesMax(positions.length),
+  );
   if (members instanceof ErrorReply) return members;
   for (const member of members) set.remove(member);
   set.save();

@@ -6,9 +6,10 @@ import type { ScoredMember } from '../collections/sorted-members.ts';
 import { doubleText, parseDouble } from '../double.ts';
 import { NOT_A_FLOAT, STRING_TOO_LONG, SYNTAX_ERROR } from '../error-replies.ts';
 import { parseInteger } from '../integer.ts';
-import { REPLY_BYTES_MAX, STRING_BYTES_MAX } from '../limits.ts';
+import { STRING_BYTES_MAX } from '../limits.ts';
 import { Double, ErrorReply, NULL_ARRAY, PairsReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
+import { poppedBytesMax } from '../reply-size.ts';
 import type { Store } from '../store.ts';
 import { answerChoice, parseChoice } from './random-choice.ts';
 import { NOTHING_FOUND, parseScan, refuseCursor, refuseSteps, workOf } from './scan-options.ts';
@@ -217,7 +218,7 @@ export function take(
   const count = Math.min(countMax, set.length - left);
   const from = end === 'MIN' ? left : set.length - left - count;
   const bytes = set.bytesBetween(from, from + count);
-  if (bytes > REPLY_BYTES_MAX) return REPLY_TOO_LONG;
+  if (bytes > poppedBytesMax(count)) return REPLY_TOO_LONG;
   const refusal = refuseCost(
     store,
     count * COST.read + set.removalSize(from, from + count) * COST.change + bytes * COST.byte,

@@ -50,7 +50,8 @@ export function oneMoreDelivery({ deliveries }: Pick<PendingEntry, 'deliveries'>
 export class DeliveryBudget {
   readonly #store: Store;
   #entries = STREAM_ENTRIES_DELIVERED_MAX;
-  #bytes = REPLY_BYTES_MAX;
+  /** The other half is for the entry that exceeds it: what is delivered must fit into the reply. */
+  #bytes = REPLY_BYTES_MAX / 2;
 
   constructor(store: Store) {
     this.#store = store;

@@ -67,9 +67,9 @@ describe('consumer groups', () => {
   });
 
   it('end a reply of long entries early, and leave the others unread', () => {
-    const client = withGroup(17, 'x'.repeat(REPLY_BYTES_MAX / 16));
-    assert.equal(idsIn(client.call('XREADGROUP GROUP g a STREAMS s >')).length, 16);
-    assert.deepEqual(idsIn(client.call('XREADGROUP GROUP g a STREAMS s >')), ['1-16']);
+    const client = withGroup(9, 'x'.repeat(REPLY_BYTES_MAX / 16));
+    assert.equal(idsIn(client.call('XREADGROUP GROUP g a STREAMS s >')).length, 8);
+    assert.deepEqual(idsIn(client.call('XREADGROUP GROUP g a STREAMS s >')), ['1-8']);
   });
 
   it('count in the size of the data until they are destroyed', () => {
