@@ -1,9 +1,10 @@
 /**
- * At the end of a run: without further writes every key with a deadline expires, whatever happened to the
+ * At the end of a run: without further writes every key and field with a deadline expires, whatever happened to the
  * clocks.
  */
 import { commandByName } from '../src/kv/commands.ts';
 import type { Outcome } from '../src/replica/replica-api.ts';
+import { FIELDS } from './collection-calls.ts';
 import type { Machine } from './machine.ts';
 
 /** The first key that is still there and has a deadline; undefined when none has. */
@@ -16,11 +17,18 @@ export function endlessKey(machines: readonly Machine[]): string | undefined {
       const leftMs = Number(ask(machine, 'PTTL', key));
       return `Liveness: key ${key} does not end at replica ${machine.place}, it has ${leftMs} ms left`;
     }
+    const hash = (keys as string[]).find((each) => hasFieldDeadline(machine, each));
+    if (hash !== undefined) return `Liveness: a field of ${hash} does not end at replica ${machine.place}`;
   }
   return undefined;
 }
 
-function ask({ replica }: Machine, name: string, argument: string): Outcome | undefined {
+function hasFieldDeadline(machine: Machine, key: string): boolean {
+  const deadlines = ask(machine, 'HPEXPIRETIME', key, 'FIELDS', String(FIELDS.length), ...FIELDS);
+  return Array.isArray(deadlines) && deadlines.some((deadline) => Number(deadline) > 0);
+}
+
+function ask({ replica }: Machine, name: string, ...args: string[]): Outcome | undefined {
   const command = commandByName(name);
-  return command === undefined ? undefined : replica?.readStale(command.code, [argument]);
+  return command === undefined ? undefined : replica?.readStale(command.code, args);
 }

@@ -1,31 +1,40 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { knownCommand } from '../src/kv/commands.ts';
-import { RECORD_BYTES } from '../src/kv/limits.ts';
 import { Store } from '../src/kv/store.ts';
 import { drawCollectionRead, drawCollectionWrite } from './collection-calls.ts';
-import { executeOnCollection, type NaiveCollection } from './naive-collections.ts';
+import { BIT_COMMANDS } from './naive-bits.ts';
+import { COLLECTION_COMMANDS } from './naive-collections.ts';
+import { HASH_COMMANDS } from './naive-hashes.ts';
+import { NaiveStore } from './naive-store.ts';
 import { Random } from './random.ts';
 
-test('naive collections answer as the store does, and count as much in the quota', () => {
+test('the naive types answer, expire and count in the quota as those of the store do', () => {
   const random = new Random(1);
-  for (let run = 0; run < 30; run += 1) {
+  const unused = new Map([...BIT_COMMANDS, ...COLLECTION_COMMANDS, ...HASH_COMMANDS]);
+  for (let run = 0; run < 40; run += 1) {
     const store = new Store();
-    const twins = new Map<string, NaiveCollection>();
-    for (let call = 0, nowMs = 1; call < 100; call += 1, nowMs += Number(random.chance(0.2))) {
+    const twin = new NaiveStore();
+    for (let call = 0, nowMs = 1; call < 400; call += 1, nowMs += random.pick([0, 0, 0, 1, 200])) {
+      store.timeMs = nowMs;
+      twin.nowMs = nowMs;
+      if (random.chance(0.03)) {
+        const keysMax = random.integer(1, 5);
+        assert.equal(store.expireDue(nowMs, keysMax), twin.expireDue(nowMs, keysMax));
+      }
+      const key = random.pick(['a', 'b']);
       const value = 'v'.repeat(random.pick([1, 1, 110, 20_000]));
       const { code, args } = random.chance(0.3)
-        ? drawCollectionRead(random, 'k')
-        : drawCollectionWrite(random, 'k', value);
-      const [key = '', ...rest] = args;
-      const [reply, changed] = executeOnCollection(knownCommand(code).name, rest, nowMs, twins.get(key));
-      if (changed?.elements.length === 0) twins.delete(key);
-      else if (changed !== undefined) twins.set(key, changed);
-      assert.deepEqual(store.execute(code, args, { nowMs, random: 0 }), reply);
-      assert.equal(
-        store.bytes,
-        [...twins].reduce((sum, [name, { bytes }]) => sum + name.length + bytes + RECORD_BYTES, 0),
+        ? drawCollectionRead(random, key)
+        : drawCollectionWrite(random, key, value);
+      unused.delete(code);
+      const { name } = knownCommand(code);
+      assert.deepEqual(
+        [name, store.execute(code, args, { nowMs, random: 0 }), store.bytes, store.revision],
+        [name, twin.execute(code, args, nowMs), twin.bytes, twin.revision],
       );
     }
+    for (const { key, value } of twin.contents()) assert.equal(store.stringOf(key) ?? '', value);
   }
+  assert.deepEqual([...unused.values()], []);
 });

@@ -1,4 +1,4 @@
-/** Sets, sorted sets and streams of the naive store, for the commands that the workload sends. */
+/** Sets, sorted sets, geo indexes and streams of the naive store, for the commands that the workload sends. */
 import assert from 'node:assert/strict';
 import type { Reply } from '../src/kv/reply.ts';
 
@@ -22,7 +22,15 @@ export const COLLECTION_COMMANDS: ReadonlyMap<number, string> = new Map([
   [368, 'ZRANGE'],
   [400, 'XADD'],
   [402, 'XRANGE'],
+  [448, 'GEOADD'],
+  [452, 'GEOSEARCH'],
 ]);
+
+/** Longitude and latitude, with the score that Redis gives them. A search around one does not reach the other. */
+export const PLACES = [
+  { position: ['13.361389', '38.115556'], score: '3479099956230698' },
+  { position: ['15.087269', '37.502669'], score: '3479447370796909' },
+];
 
 const EMPTY: NaiveCollection = { elements: [], isLarge: false, bytes: 0 };
 
@@ -53,12 +61,11 @@ export function executeOnCollection(
     case 'SMISMEMBER':
       return [args.map((each) => Number(values.has(each)))];
     case 'ZRANGE':
-      return [
-        elements
-          .map(([each, score]) => score + each)
-          .toSorted()
-          .map((text) => text.slice(1)),
-      ];
+      return [inOrder(elements)];
+    case 'GEOADD':
+      return executeOnCollection('ZADD', [scoreAt(args[0]), member], nowMs, present);
+    case 'GEOSEARCH':
+      return [inOrder(elements.filter(([, score]) => score === scoreAt(args[1])))];
     case 'XADD':
       return addEntry(present, Number(args[1]), member, nowMs);
     case 'XRANGE':
@@ -68,13 +75,28 @@ export function executeOnCollection(
   }
 }
 
-/** Scores are from 3 to 9, each of which takes two bytes. */
+function scoreAt(longitude: string | undefined): string {
+  return PLACES.find(({ position }) => position[0] === longitude)?.score ?? assert.fail('an unknown place');
+}
+
+function inOrder(elements: readonly Element[]): string[] {
+  return elements
+    .toSorted((a, b) => Number(a[1]) - Number(b[1]) || (a[0] < b[0] ? -1 : 1))
+    .map(([member]) => member);
+}
+
+/** Packed, a score from 3 to 9 takes two bytes, and that of a place eight. */
 function members(command: string, elements: readonly Element[], isLarge: boolean): NaiveCollection {
   const count = elements.length;
   const text = elements.map(([member]) => member).join('').length;
   if (command.startsWith('S'))
     return { elements, isLarge, bytes: isLarge ? 17 + text + 8 * count : 1 + text + count };
-  return { elements, isLarge, bytes: isLarge ? 26 + 2 * text + 24 * count : 2 + text + 4 * count };
+  const places = elements.filter(([, score]) => score.length > 1).length;
+  return {
+    elements,
+    isLarge,
+    bytes: isLarge ? 26 + 2 * text + 24 * count : 2 + text + 4 * count + 6 * places,
+  };
 }
 
 /** `XADD key MAXLEN lengthMax * f value` */

@@ -11,6 +11,8 @@ import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../src/kv/error-repli
 import { ErrorReply, OK, type Reply } from '../src/kv/reply.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../src/kv/session-limits.ts';
 import { VERSION } from '../src/paxos/cluster-version.ts';
+import { BIT_COMMANDS, executeOnBits } from './naive-bits.ts';
+import { executeOnHash, HASH_COMMANDS, hashBytes, type NaiveHash, withoutExpired } from './naive-hashes.ts';
 import { NaiveScripts } from './naive-scripts.ts';
 import { NaiveSessions } from './naive-sessions.ts';
 import { COLLECTION_COMMANDS, executeOnCollection, type NaiveCollection } from './naive-collections.ts';
@@ -22,8 +24,7 @@ interface Entry {
   elements?: readonly string[];
   /** The list was longer than small lists may be: it is kept otherwise from then on. */
   isLarge?: boolean;
-  /** Of a hash, in the order in which they came. */
-  fields?: ReadonlyMap<string, string>;
+  hash?: NaiveHash;
   /** Of a set, a sorted set or a stream. */
   collection?: NaiveCollection;
   /** Milliseconds since 1970; undefined for a key that stays. */
@@ -72,12 +73,12 @@ const NAMES = new Map([
   [576, 'EVAL'],
   [577, 'EVALSHA'],
   [584, 'kv.script.flush'],
-  [260, 'HMGET'],
-  [268, 'HINCRBY'],
   [289, 'RPUSH'],
   [608, 'PUBLISH'],
   [292, 'LPOP'],
   [295, 'LRANGE'],
+  ...BIT_COMMANDS,
+  ...HASH_COMMANDS,
   ...COLLECTION_COMMANDS,
 ]);
 const TRANSACTION_CODE = 200;
@@ -86,7 +87,9 @@ const END_SESSION_CODE = 211;
 const ONCE_CODE = 212;
 
 /** What may make the data larger, and is refused while nothing may. */
-const GROWING = new Set(['SET', 'APPEND', 'INCRBY', 'HINCRBY', 'RPUSH', 'SADD', 'ZADD', 'XADD']);
+const GROWING = new Set(
+  'SET APPEND INCRBY HINCRBY HPEXPIRE RPUSH SADD ZADD XADD GEOADD SETBIT BITFIELD PFADD'.split(' '),
+);
 /** What each key counts for besides its name and value. */
 const KEY_BYTES = 112;
 /** The same below version 3. */
@@ -163,10 +166,15 @@ export class NaiveStore {
   #refuseGrowth(commands: readonly NaiveCommand[]): Reply | undefined {
     if (!commands.some(({ name }) => GROWING.has(name))) return undefined;
     if (this.#diskFull) return this.agreedVersion < 3 ? OLDER_DISK_FULL : DISK_FULL;
+    return this.#quotaBytes !== 0 && this.bytes > this.#quotaBytes ? OUT_OF_MEMORY : undefined;
+  }
+
+  /** What the quota is compared with. */
+  get bytes(): number {
     let { bytes } = this.scripts;
     const keyBytes = this.agreedVersion < 3 ? OLDER_KEY_BYTES : KEY_BYTES;
     for (const [key, entry] of this.#entries) bytes += key.length + valueBytes(entry) + keyBytes;
-    return this.#quotaBytes !== 0 && bytes > this.#quotaBytes ? OUT_OF_MEMORY : undefined;
+    return bytes;
   }
 
   /** A command of the log with its batch's stamp, or a read; changes take one revision. */
@@ -201,14 +209,21 @@ export class NaiveStore {
 
   /** Deletes what is due at the stamp, earliest deadline first, then by key; each takes a revision. Returns how many. */
   expireDue(stampMs: number, keysMax = Infinity): number {
-    const due = this.contents().filter((entry) => (entry.deadlineMs ?? Infinity) <= stampMs);
-    // Stable, so that equal deadlines stay in key order.
-    due.sort((a, b) => (a.deadlineMs ?? 0) - (b.deadlineMs ?? 0));
-    for (const { key } of due.slice(0, keysMax)) {
+    const due = [...this.#entries].filter(([, entry]) => dueMs(entry) <= stampMs);
+    due.sort((a, b) => dueMs(a[1]) - dueMs(b[1]) || compareBytes(a[0], b[0]));
+    let keys = 0;
+    let fields = 0;
+    for (const [key, entry] of due) {
+      if (keys + 3 * fields >= keysMax) break;
       this.#changed = false;
-      this.#drop(key, 'expire');
+      if (entry.hash === undefined || endMs(entry) <= stampMs) keys += Number(this.#drop(key, 'expire'));
+      else {
+        const hash = withoutExpired(entry.hash, stampMs);
+        fields += entry.hash.fields.length - hash.fields.length;
+        this.#putCollection(key, { hash });
+      }
     }
-    return Math.min(due.length, keysMax);
+    return keys + fields;
   }
 
   #execute({ name, args }: NaiveCommand, nowMs: number): Reply {
@@ -247,10 +262,6 @@ export class NaiveStore {
       case 'LRANGE':
         assert.deepEqual(args.slice(1), ['0', '-1'], 'other ranges are not modelled');
         return [...(this.#find(key)?.elements ?? [])];
-      case 'HINCRBY':
-        return this.#increaseField(key, second, args[2] ?? '');
-      case 'HMGET':
-        return args.slice(1).map((field) => this.#find(key)?.fields?.get(field) ?? null);
       case 'kv.watch':
         return [this.#revision, ...args.map((each) => this.#revisionOf(each))];
       case 'EVAL':
@@ -268,18 +279,28 @@ export class NaiveStore {
         this.#quotaBytes = Number(key);
         this.#diskFull = second === '1';
         return OK;
-      default: {
-        const [reply, collection] = executeOnCollection(
-          name,
-          args.slice(1),
-          nowMs,
-          this.#find(key)?.collection,
-        );
-        if (collection?.elements.length === 0) this.#delete(key);
-        else if (collection !== undefined) this.#putCollection(key, { collection });
-        return reply;
-      }
+      default:
+        return this.#executeOnType(name, key, args.slice(1), nowMs);
     }
+  }
+
+  #executeOnType(name: string, key: string, args: readonly string[], nowMs: number): Reply {
+    const present = this.#find(key);
+    if ([...BIT_COMMANDS.values()].includes(name)) {
+      const before = present?.value ?? '';
+      const [reply, value] = executeOnBits(name, args, before);
+      if (value !== before) this.#put(key, value, present?.deadlineMs);
+      return reply;
+    }
+    if ([...HASH_COMMANDS.values()].includes(name)) {
+      const [reply, hash] = executeOnHash(name, args, nowMs, present?.hash);
+      if (hash !== undefined) this.#putCollection(key, { hash });
+      return reply;
+    }
+    const [reply, collection] = executeOnCollection(name, args, nowMs, present?.collection);
+    if (collection?.elements.length === 0) this.#delete(key);
+    else if (collection !== undefined) this.#putCollection(key, { collection });
+    return reply;
   }
 
   // Reading.
@@ -287,7 +308,7 @@ export class NaiveStore {
   /** A key past its deadline is absent, whether it is deleted or not. */
   #find(key: string): Entry | undefined {
     const entry = this.#entries.get(key);
-    return this.agreedVersion >= 3 && (entry?.deadlineMs ?? Infinity) <= this.nowMs ? undefined : entry;
+    return this.agreedVersion >= 3 && entry !== undefined && endMs(entry) <= this.nowMs ? undefined : entry;
   }
 
   #value(key: string): string | null {
@@ -349,16 +370,8 @@ export class NaiveStore {
     return first;
   }
 
-  #increaseField(key: string, field: string, by: string): Reply {
-    const fields = new Map(this.#find(key)?.fields);
-    const sum = Number(fields.get(field) ?? '0') + Number(by);
-    fields.set(field, String(sum));
-    this.#putCollection(key, { fields });
-    return sum;
-  }
-
   /** Watchers get no value of a collection. */
-  #putCollection(key: string, content: Pick<Entry, 'elements' | 'isLarge' | 'fields' | 'collection'>): void {
+  #putCollection(key: string, content: Pick<Entry, 'elements' | 'isLarge' | 'hash' | 'collection'>): void {
     const present = this.#find(key);
     if (present === undefined) this.#drop(key, 'expire');
     this.#mark(key);
@@ -447,14 +460,24 @@ export class NaiveStore {
   }
 }
 
-function isCollection({ elements, fields, collection }: Entry): boolean {
-  return elements !== undefined || fields !== undefined || collection !== undefined;
+/** When the key or the first of its fields expires. */
+function dueMs({ deadlineMs = Infinity, hash }: Entry): number {
+  return Math.min(deadlineMs, hash?.fields[0]?.deadlineMs ?? Infinity);
+}
+
+/** When the key or the last of its fields expires. */
+function endMs({ deadlineMs = Infinity, hash }: Entry): number {
+  return Math.min(deadlineMs, hash?.fields.at(-1)?.deadlineMs ?? Infinity);
+}
+
+function isCollection({ elements, hash, collection }: Entry): boolean {
+  return elements !== undefined || hash !== undefined || collection !== undefined;
 }
 
 /** What the value counts for in the quota. */
 function valueBytes(entry: Entry): number {
-  const { value, elements, isLarge = false, fields } = entry;
-  if (fields !== undefined) return 1 + packedBytes([...fields].flat());
+  const { value, elements, isLarge = false, hash } = entry;
+  if (hash !== undefined) return hashBytes(hash);
   if (elements === undefined) return entry.collection?.bytes ?? value.length;
   if (!isLarge) return 1 + packedBytes(elements);
   return LARGE_LIST_BYTES + packedBytes(elements) + LARGE_ELEMENT_BYTES * elements.length;
