@@ -8,7 +8,7 @@ import { parseInteger } from '../integer.ts';
 import { ErrorReply, OK, type Reply, Status } from '../reply.ts';
 
 /** The Redis whose scripting this is. Scripts can read it, so it may change only with the agreed version. */
-export const SCRIPTING_VERSION = { text: '7.0.15', number: 0x07_00_0f } as const;
+export const SCRIPTING_VERSION = { text: '7.2.0', number: 0x07_02_00 } as const;
 
 export const NOT_ALLOWED = new ErrorReply('ERR This Redis command is not allowed from script');
 
