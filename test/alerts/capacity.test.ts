@@ -1,7 +1,7 @@
 /** Full disks, quotas, memory and containers, and logs that no snapshot trims. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -72,6 +72,8 @@ test('a disk that fills', { skip }, async (t) => {
   const ballast = path.join(disk, 'ballast');
   writeFileSync(ballast, Buffer.alloc(70 * MIB, 1));
   await prometheus.fires('PaxosKVDiskNearlyFull');
+  // With room for a snapshot the replicas would remove their logs, and go on before the alert fires.
+  assert.throws(() => appendFileSync(ballast, Buffer.alloc(DISK_MIB * MIB)), { code: 'ENOSPC' });
   let reply: string | undefined;
   for (let round = 0; round < 100 && reply?.startsWith('-MISCONF') !== true; round += 1) {
     reply = await fill(cluster, 100);
