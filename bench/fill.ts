@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { encodeCommands, type RedisCommand } from '../node/ctl/redis-connection.ts';
 import { VALUE_BYTES } from './load.ts';
 
 /** Commands sent before their answers are awaited: few enough for any server's limits. */
@@ -17,7 +18,7 @@ export async function fill(port: number, keys: number): Promise<void> {
     const chunks: AsyncIterator<Buffer> = socket[Symbol.asyncIterator]();
     for (let first = 0; first < keys; first += BATCH) {
       const count = Math.min(BATCH, keys - first);
-      socket.write(Array.from({ length: count }, (_, index) => setCommand(first + index)).join(''));
+      socket.write(encodeCommands(Array.from({ length: count }, (_, index) => setCommand(first + index))));
       await expectOk(chunks, count);
     }
   } finally {
@@ -37,7 +38,6 @@ async function expectOk(chunks: AsyncIterator<Buffer>, count: number): Promise<v
 }
 
 /** redis-benchmark writes a random number of twelve digits into its keys. */
-function setCommand(index: number): string {
-  const key = `key:${index.toString().padStart(12, '0')}`;
-  return `*3\r\n$3\r\nSET\r\n$${key.length}\r\n${key}\r\n$${VALUE_BYTES}\r\n${'x'.repeat(VALUE_BYTES)}\r\n`;
+function setCommand(index: number): RedisCommand {
+  return ['SET', `key:${index.toString().padStart(12, '0')}`, 'x'.repeat(VALUE_BYTES)];
 }

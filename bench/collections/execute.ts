@@ -14,11 +14,3 @@ export function codeOf(name: string): number {
 export function scattered(index: number): number {
   return Math.imul(index, 0x9e3779b1) >>> 0;
 }
-
-/** Processor time of the thread of the event loop, collections of garbage included: other programs do not add to it. */
-export function threadMs(): number {
-  // Linux brings the time of a running thread up to date for this call, and not for the next.
-  process.cpuUsage();
-  const { user, system } = process.threadCpuUsage();
-  return (user + system) / 1_000;
-}

@@ -1,8 +1,9 @@
-/** `npm run bench:collections`: pauses, memory and speed of collections, in the store of one process. */
+/** `npm run bench:collections`: pauses, memory and speed of collections. */
 import { ANSWER_SPECS, CommandLine, type OptionSpec, optionsOrExit } from '../../node/src/command-line.ts';
 import { refuseOptionsOfNpm } from '../../node/src/npm-options.ts';
 import { measureHashMemory } from './hash-memory.ts';
 import { LIVES, measurePauses } from './pauses.ts';
+import { measureReplicaPauses } from './replica-pauses.ts';
 import { measureSpeed } from './speed.ts';
 
 /** Memory comes first, while the process holds nothing else. */
@@ -14,11 +15,12 @@ const PARTS: readonly OptionSpec[] = [
 
 const SPECS: readonly OptionSpec[] = [
   { name: 'millions', value: 'N', help: 'millions of elements, or of hashes', fallback: '10' },
+  { name: 'replicas', help: 'measure pauses at real replicas, not in a store alone; needs redis-cli' },
   ...PARTS,
   ...ANSWER_SPECS,
 ];
 
-const { elements, parts } = optionsOrExit(() => {
+const { elements, parts, atReplicas } = optionsOrExit(() => {
   refuseOptionsOfNpm('bench:collections', SPECS, process.env);
   const line = new CommandLine(SPECS, process.argv.slice(2));
   const answer = line.answer(
@@ -30,11 +32,13 @@ const { elements, parts } = optionsOrExit(() => {
   return {
     elements: line.integer('millions', 1, 100) * 1_000_000,
     parts: named.length === 0 ? PARTS : named,
+    atReplicas: line.has('replicas'),
   };
 });
 
 for (const { name } of parts) {
   if (name === 'memory') await measureHashMemory(elements);
   else if (name === 'speed') measureSpeed(elements / 100);
+  else if (atReplicas) await measureReplicaPauses(name, elements);
   else await measurePauses(name, elements);
 }

@@ -9,38 +9,45 @@ import { LongReply } from '../../node/src/resp/long-reply.ts';
 import { SnapshotWriter } from '../../node/src/snapshot/format/snapshot.ts';
 import { SNAPSHOT_PIECE_BYTES } from '../../node/src/snapshot/limits.ts';
 import { SnapshotRestore } from '../../node/src/snapshot/restore.ts';
-import { codeOf, CONTEXT, scattered, threadMs } from './execute.ts';
+import { codeOf, CONTEXT, scattered } from './execute.ts';
+import { threadMs } from './thread-time.ts';
 
 /** Commands in one turn, each of which adds an element. */
 const BATCH = 500;
 /** Of the key `part`: what commands about whole collections are given beside `all`. */
 const PART_ELEMENTS = 100_000;
-const STEP_MS_WANTED = 20;
+export const STEP_MS_WANTED = 20;
 
-interface Life {
+export interface Life {
   readonly add: string;
   readonly element: (number: number) => string[];
+  /** A long read of a part. */
+  readonly range: string;
   readonly commands: readonly string[];
 }
 
 export const LIVES: Readonly<Record<string, Life>> = {
   hash: {
     add: 'HSET',
+    range: 'HSCAN all 7 COUNT 10000',
     element: (number) => [`f${number}`, 'value'],
     commands: ['HGETALL all', 'HGETALL part', 'HSCAN all 7 COUNT 1000', 'HRANDFIELD all 100000', 'DUMP part'],
   },
   list: {
     add: 'RPUSH',
+    range: 'LRANGE all 500000 599999',
     element: (number) => [String(number)],
     commands: ['LRANGE all -2000000 -1', 'LPOS all none', 'LTRIM part 0 60000', 'SORT part STORE to'],
   },
   set: {
     add: 'SADD',
+    range: 'SSCAN all 7 COUNT 10000',
     element: (number) => [`m${number}`],
     commands: ['SMEMBERS all', 'SINTER all part', 'SUNION part part', 'SUNIONSTORE to part part'],
   },
   zset: {
     add: 'ZADD',
+    range: 'ZRANGE all 500000 599999 WITHSCORES',
     element: (number) => [String(number), `m${number}`],
     commands: [
       'ZRANGEBYSCORE all -inf +inf WITHSCORES LIMIT 0 1000000',
@@ -51,6 +58,7 @@ export const LIVES: Readonly<Record<string, Life>> = {
   },
   stream: {
     add: 'XADD',
+    range: 'XRANGE all - + COUNT 100000',
     element: (number) => ['*', 'f', String(number)],
     commands: ['XRANGE all - + COUNT 1000000'],
   },

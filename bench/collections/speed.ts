@@ -1,6 +1,7 @@
 /** Processor time of the commonest commands of each type in the store alone, beside `SET` and `GET`. */
 import { Store } from '../../node/src/kv/store.ts';
-import { codeOf, CONTEXT, scattered, threadMs } from './execute.ts';
+import { codeOf, CONTEXT, scattered } from './execute.ts';
+import { threadMs } from './thread-time.ts';
 
 type Arguments = (key: string, number: number) => string[];
 

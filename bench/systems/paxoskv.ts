@@ -72,6 +72,8 @@ class Cluster {
   }
 
   async start(directory: string): Promise<void> {
+    // As under `npm start`, replicas do not compile their sources again when they restart.
+    process.env['NODE_COMPILE_CACHE'] ??= `${directory}-compiled`;
     this.#options = {
       replicas: REPLICAS,
       directory,

@@ -16,7 +16,7 @@ const POLL_MS = 250;
 export async function clusterStatus(
   addresses: readonly Addresses[],
   client = new AdminClient(),
-): Promise<ClusterStatus> {
+): Promise<(ReplicaStatus | undefined)[]> {
   return await Promise.all(
     addresses.map(async (each) => {
       const answer = await client.get(each, '/v1/status');

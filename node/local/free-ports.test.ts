@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
-import { requireFreePorts } from './free-ports.ts';
+import { freePortBase, requireFreePorts } from './free-ports.ts';
+import { addressesOf } from './options.ts';
 import { localSetup } from './testing/local-setup.ts';
 
 test('requireFreePorts() names the port, its replica and the option that moves it', async (t) => {
@@ -21,4 +22,13 @@ test('requireFreePorts() names the port, its replica and the option that moves i
     return true;
   });
   await requireFreePorts(portBase, 1);
+});
+
+test('freePortBase() gives no port twice, although nobody listens on it yet', async () => {
+  const replicas = 7;
+  const bases = await Promise.all(Array.from({ length: 60 }, () => freePortBase(replicas)));
+  const ports = bases
+    .flatMap((base) => Array.from({ length: replicas }, (_, index) => addressesOf(base, index)))
+    .flatMap((each) => [each.redisPort, each.clusterPort, each.peerPort, each.httpPort, each.adminPort]);
+  assert.equal(new Set(ports).size, ports.length);
 });

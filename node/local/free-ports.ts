@@ -1,4 +1,5 @@
 /** Checks the ports before the replicas start, so that the error message can name the option that changes them. */
+import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 import { InvalidInput } from '../src/errors.ts';
 import { addressesOf } from './options.ts';
@@ -19,14 +20,22 @@ export async function requireFreePorts(portBase: number, replicas: number): Prom
   }
 }
 
-/** Away from the default ports, and below those that the kernel assigns to clients. */
-const RANDOM_BASE_FIRST = 16_000;
-const RANDOM_BASES = 12_000;
+/**
+ * No two of them share a port: a cluster has up to ten ports in each of five thousands. They are away from the
+ * default ports, and below those that the kernel assigns to clients.
+ */
+const PORT_BASES = [17_000, 22_000, 27_000].flatMap((first) =>
+  Array.from({ length: 100 }, (_, index) => first + 10 * index),
+);
 
-/** A random port base whose ports are free now. */
+/**
+ * A random port base whose ports are free. No other caller, in any process, gets them until this process ends:
+ * the ports of a replica that is starting, or was killed, only look free.
+ */
 export async function freePortBase(replicas: number): Promise<number> {
-  for (;;) {
-    const portBase = RANDOM_BASE_FIRST + Math.floor(Math.random() * RANDOM_BASES);
+  const first = Math.floor(Math.random() * PORT_BASES.length);
+  for (const portBase of [...PORT_BASES.slice(first), ...PORT_BASES.slice(0, first)]) {
+    if (!(await reserve(portBase))) continue;
     try {
       await requireFreePorts(portBase, replicas);
       return portBase;
@@ -34,6 +43,20 @@ export async function freePortBase(replicas: number): Promise<number> {
       if (!(error instanceof InvalidInput)) throw error;
     }
   }
+  throw new Error(`all ${PORT_BASES.length} port bases are taken: end other tests or benchmarks`);
+}
+
+/** The UDP port of the same number is the lock, so the kernel releases it however the process ends. */
+function reserve(portBase: number): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const lock = createSocket('udp4').unref();
+    lock.once('error', (error: NodeJS.ErrnoException) => {
+      lock.close();
+      if (error.code === 'EADDRINUSE') resolve(false);
+      else reject(error);
+    });
+    lock.bind(portBase, '127.0.0.1', () => resolve(true));
+  });
 }
 
 function whyTaken(host: string, port: number): Promise<string | undefined> {

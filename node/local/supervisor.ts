@@ -21,6 +21,7 @@ export interface SupervisorOptions {
   readonly dataQuota?: string | undefined;
   /** See `--drain-time` of the replica. */
   readonly drainTime?: string | undefined;
+  readonly loadBalancer?: string | undefined;
   /** The file of the program that is one replica. */
   readonly program: string;
   /** They don't bootstrap a cluster by themselves, but wait to be added to one. */
@@ -95,6 +96,7 @@ function commandOf(options: SupervisorOptions, all: readonly Addresses[], index:
     ...(options.join === true ? ['--join'] : []),
     ...(options.verbose ? ['--verbose'] : []),
     ...(options.dataQuota === undefined ? [] : [`--data-quota=${options.dataQuota}`]),
+    ...(options.loadBalancer === undefined ? [] : [`--load-balancer=${options.loadBalancer}`]),
     ...(options.drainTime === undefined ? [] : [`--drain-time=${options.drainTime}`]),
     ...(options.consoleWrites === true ? ['--console-writes'] : []),
     ...(options.crashRoute ? ['--enable-crash-route'] : []),

@@ -23,7 +23,7 @@ const REVISION_BYTES_CHOICES = [50, WATCH_LIMITS.revisionBytesMax, WATCH_LIMITS.
 const QUEUE_EVENTS_CHOICES = [3, 20, WATCH_LIMITS.queueEventsMax];
 /** From "one at a time", so that keys that end together are there long after, to what the load of a run never reaches. */
 const EXPIRE_KEYS_CHOICES = [1, 2, 2_500];
-/** From "one slot in each turn" to what the load of a run never reaches. */
+/** From "one command in each turn" to what the load of a run never reaches. */
 const APPLY_WORK_CHOICES = [1, 2, 2_500];
 /** From a slot or two to what the load of a run never reaches. */
 const UNWRITTEN_BYTES_CHOICES = [300, 5_000, 64 * 1024 * 1024];
@@ -59,8 +59,11 @@ const LONG_LEASE: Timing = {
   electionMaxMs: 3_500,
   repeatMs: 200,
   leaseMs: 2_000,
+  quickRoundsMin: 0,
 };
 const LEASE_TIMINGS: readonly Timing[] = [TIMING, LONG_LEASE, LONG_LEASE];
+/** Simulated rounds are seldom quick, so some leaders defer proposals whatever their pace. */
+const TIMINGS: readonly Timing[] = [TIMING, TIMING, { ...TIMING, quickRoundsMin: 0 }];
 
 export interface ClusterOptions {
   /** The version that its founders know. */
@@ -94,7 +97,7 @@ export function drawClusterOptions(random: Random): ClusterOptions {
     version: random.pick(VERSION_CHOICES),
     alpha: random.pick(ALPHA_CHOICES),
     segmentBytes: random.pick(SEGMENT_BYTES_CHOICES),
-    timing: lease ? random.pick(LEASE_TIMINGS) : TIMING,
+    timing: random.pick(lease ? LEASE_TIMINGS : TIMINGS),
     lease,
     batchEagerBytes: random.pick(BATCH_EAGER_BYTES_CHOICES),
     watchLimits: {

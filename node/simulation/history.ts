@@ -18,6 +18,8 @@ export interface Operation {
   outcome: Outcome | undefined;
   /** What the replica had applied when it answered. */
   slotAtReturn: Slot;
+  /** That of its store, which may hold some commands of the next slot. */
+  revisionAtReturn?: number | undefined;
 }
 
 export class History {

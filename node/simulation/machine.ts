@@ -153,7 +153,7 @@ export class Machine {
         addresses: this.addresses,
         clock: { nowMs: () => this.clock.monotonicMs(), clockMs: () => this.clock.wallMs() },
         random: () => coreRandom.next(),
-        defer: (turn) => process.after(0, turn),
+        defer: deferOnce(process),
         rest: (resume) => resume(),
         observe: this.#owner.observe(this),
         timing: this.#owner.options.timing,
@@ -205,6 +205,7 @@ export class Machine {
     return {
       send: (peer, frame) => send(frame, () => links.send(peer, frame)),
       sendBulk: (peer, frame, sent) => send(frame, () => links.sendBulk(peer, frame, sent)),
+      flush: () => links.flush(),
       roundTripMs: () => undefined,
     };
   }
@@ -332,4 +333,17 @@ export function newestLeader(machines: readonly Machine[]): Machine | undefined 
 
 function ballotOf({ replica }: Machine): Ballot {
   return replica?.core.promised ?? BALLOT_NONE;
+}
+
+/** Turns that pile up would run one after the other, and keep a real event loop from its sockets. */
+function deferOnce(process: Process): (turn: () => void) => void {
+  const queued = new Set<() => void>();
+  return (turn) => {
+    assert(!queued.has(turn), 'OneTurnQueued: a replica queues its next turn only once');
+    queued.add(turn);
+    process.after(0, () => {
+      queued.delete(turn);
+      turn();
+    });
+  };
 }

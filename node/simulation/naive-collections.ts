@@ -90,12 +90,12 @@ function members(command: string, elements: readonly Element[], isLarge: boolean
   const count = elements.length;
   const text = elements.map(([member]) => member).join('').length;
   if (command.startsWith('S'))
-    return { elements, isLarge, bytes: isLarge ? 17 + text + 8 * count : 1 + text + count };
+    return { elements, isLarge, bytes: isLarge ? 17 + inRoomyPages(text + 8 * count) : 1 + text + count };
   const places = elements.filter(([, score]) => score.length > 1).length;
   return {
     elements,
     isLarge,
-    bytes: isLarge ? 26 + 2 * text + 24 * count : 2 + text + 4 * count + 6 * places,
+    bytes: isLarge ? 26 + inRoomyPages(2 * text + 24 * count) : 2 + text + 4 * count + 6 * places,
   };
 }
 
@@ -111,10 +111,19 @@ function addEntry(
   const all = [...present.elements, [id, value] as const];
   const sizes = all.map(([, text]) => 18 + withLength(text.length));
   const isLarge = present.isLarge || sizes.reduce((sum, size) => sum + size) > 512;
-  const bytes = sizes
-    .slice(-lengthMax)
-    .reduce((sum, size) => sum + withLength(size) + (isLarge ? 7 : 0), isLarge ? 57 : 41);
+  const kept = sizes.slice(-lengthMax);
+  const text = kept.reduce((sum, size) => sum + withLength(size), 0);
+  const bytes = isLarge ? 57 + inFullPages(text + 7 * kept.length, kept.length) : 41 + text;
   return [id, { elements: all.slice(-lengthMax), isLarge, bytes }];
+}
+
+function inRoomyPages(bytes: number): number {
+  return Math.floor((bytes * 6) / 5);
+}
+
+/** What the elements of a large list or stream count as. */
+export function inFullPages(bytes: number, count: number): number {
+  return Math.floor((bytes * 12) / 11) - 6 * count;
 }
 
 function withLength(bytes: number): number {

@@ -15,7 +15,12 @@ import { BIT_COMMANDS, executeOnBits } from './naive-bits.ts';
 import { executeOnHash, HASH_COMMANDS, hashBytes, type NaiveHash, withoutExpired } from './naive-hashes.ts';
 import { NaiveScripts } from './naive-scripts.ts';
 import { NaiveSessions } from './naive-sessions.ts';
-import { COLLECTION_COMMANDS, executeOnCollection, type NaiveCollection } from './naive-collections.ts';
+import {
+  COLLECTION_COMMANDS,
+  executeOnCollection,
+  inFullPages,
+  type NaiveCollection,
+} from './naive-collections.ts';
 
 interface Entry {
   /** Empty for a collection. */
@@ -480,7 +485,10 @@ function valueBytes(entry: Entry): number {
   if (hash !== undefined) return hashBytes(hash);
   if (elements === undefined) return entry.collection?.bytes ?? value.length;
   if (!isLarge) return 1 + packedBytes(elements);
-  return LARGE_LIST_BYTES + packedBytes(elements) + LARGE_ELEMENT_BYTES * elements.length;
+  return (
+    LARGE_LIST_BYTES +
+    inFullPages(packedBytes(elements) + LARGE_ELEMENT_BYTES * elements.length, elements.length)
+  );
 }
 
 /** Texts one behind the other, each with its length in front: in one byte up to 127, in two up to 16,383. */

@@ -94,6 +94,8 @@ export class Network {
         if (sent !== undefined) process.after(0, sent);
         return true;
       },
+      // Nothing is queued here.
+      flush: () => undefined,
       roundTripMs: () => undefined,
     };
   }

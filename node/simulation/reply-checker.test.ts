@@ -110,6 +110,18 @@ test('a history that fits the log passes, and every answer in it was checked', (
   assert.equal(story.check(), 2);
 });
 
+test('Replies: a read may not see the whole of a slot that its replica has not applied', () => {
+  const story = new Story();
+  story.choose(1, undefined);
+  const read = story.read(getA);
+  story.answer(read, '1');
+  read.revisionAtReturn = 1;
+  story.write(setA);
+  story.choose(1, setA);
+  story.choose(2, undefined);
+  violates(story, /^Replies: .* answered "1", the naive store null/);
+});
+
 test('Replies: a write or a read that was answered otherwise than the naive store would', () => {
   const wrongWrite = new Story();
   const increased = wrongWrite.write({ name: 'INCRBY', args: ['n', '2'] });

@@ -32,6 +32,8 @@ export class ReplyChecker {
   readonly #byRequest = new Map<string, Operation>();
   readonly #refused = new Map<string, Operation[]>();
   readonly #readsAt = new Map<Slot, Operation[]>();
+  /** Reads that did not see the end of their slot: they must have been done between two commands of the next. */
+  readonly #unexplained = new Map<Operation, Violation>();
   readonly #executed = new Set<string>();
   #epoch = BALLOT_NONE;
   #batchNumber = 0;
@@ -69,9 +71,11 @@ export class ReplyChecker {
       this.#store.agreedVersion = this.#chosen.configurations.chosenBy(slot)?.version ?? VERSION;
       const bytes = this.#chosen.batch(slot);
       if (bytes !== undefined) this.#checkBatch(slot, bytes);
+      this.#requireExplained();
       for (const read of this.#readsAt.get(slot) ?? []) this.#checkRead(slot, read);
       this.#revisions.push(this.#store.revision);
     }
+    this.#requireExplained();
     for (const [request, operation] of this.#byRequest) this.#checkFate(request, operation);
   }
 
@@ -99,6 +103,7 @@ export class ReplyChecker {
     if (batch.header.expire) this.#store.expireDue(this.#stampMs, this.#limits.expireKeysMax);
     while (batch.nextBundle()) {
       for (let request = batch.firstRequest; batch.nextCommand(); request += 1) {
+        this.#explainReads();
         const { process, code, args } = batch;
         const reply = this.#store.execute(code, args, this.#stampMs);
         // What a leader has agreed on is nobody's request.
@@ -122,7 +127,9 @@ export class ReplyChecker {
         `RealTime: ${describe(operation)} got slot ${slot}, but slot ${operation.slotAtCall} was answered before it was sent`,
       );
     }
-    this.#compare(slot, operation, reply);
+    this.checked += 1;
+    const violation = difference(slot, operation, reply);
+    if (violation !== undefined) throw violation;
   }
 
   #checkRead(slot: Slot, operation: Operation): void {
@@ -132,18 +139,25 @@ export class ReplyChecker {
         `ReadAfterRound: ${describe(operation)} read slot ${slot}, but slot ${operation.slotAtCall} was answered before it was sent`,
       );
     }
-    this.#compare(slot, operation, this.#store.execute(operation.code, operation.args, this.#stampMs));
+    this.checked += 1;
+    const violation = this.#readDifference(operation);
+    if (violation !== undefined) this.#unexplained.set(operation, violation);
   }
 
-  #compare(slot: Slot, operation: Operation, reply: unknown): void {
-    this.checked += 1;
-    const seen = text(operation.outcome);
-    const expected = text(reply);
-    if (seen !== expected) {
-      throw new Violation(
-        `Replies: ${describe(operation)} at slot ${slot} answered ${seen}, the naive store ${expected}`,
-      );
+  #readDifference(read: Operation): Violation | undefined {
+    return difference(read.slotAtReturn, read, this.#store.execute(read.code, read.args, this.#stampMs));
+  }
+
+  #explainReads(): void {
+    for (const read of this.#unexplained.keys()) {
+      if (read.revisionAtReturn === this.#store.revision && this.#readDifference(read) === undefined)
+        this.#unexplained.delete(read);
     }
+  }
+
+  #requireExplained(): void {
+    const [violation] = this.#unexplained.values();
+    if (violation !== undefined) throw violation;
   }
 
   #checkFate(request: string, operation: Operation): void {
@@ -155,6 +169,15 @@ export class ReplyChecker {
       );
     }
   }
+}
+
+function difference(slot: Slot, operation: Operation, reply: unknown): Violation | undefined {
+  const seen = text(operation.outcome);
+  const expected = text(reply);
+  if (seen === expected) return undefined;
+  return new Violation(
+    `Replies: ${describe(operation)} at slot ${slot} answered ${seen}, the naive store ${expected}`,
+  );
 }
 
 function isSame(operation: Operation, command: Command): boolean {

@@ -1,4 +1,6 @@
 /** An open file of a simulated disk: its operations complete in their order, each after the latency that was drawn for it. */
+import assert from 'node:assert/strict';
+import { isZero } from '../src/storage/zeros.ts';
 import type { Done, File } from '../src/storage/files.ts';
 import type { Disk, Mount } from './disk.ts';
 import { type Inode, totalBytes } from './inode.ts';
@@ -12,6 +14,9 @@ interface Operation {
   /** Does it, and returns the call that completes it. */
   readonly effect: () => () => void;
 }
+
+/** A real file overwrites so much with zeros. */
+const PADDING_BYTES_MAX = 4096;
 
 /** A queue of operations, of which the first one is under way. */
 export class SimulatedFile implements File {
@@ -56,6 +61,12 @@ export class SimulatedFile implements File {
     };
     const write = { offset, chunks };
     this.#ask({ kind: 'access', bytes: totalBytes(chunks), effect, moment: 'written', write });
+  }
+
+  append(offset: number, chunks: readonly Uint8Array[], done: Done): void {
+    const behind = this.inode.read(offset + totalBytes(chunks), PADDING_BYTES_MAX);
+    assert(isZero(behind, 0, behind.length), `${this.name} holds data behind what is appended at ${offset}`);
+    this.write(offset, chunks, done);
   }
 
   sync(done: Done): void {

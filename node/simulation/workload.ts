@@ -140,7 +140,9 @@ export class Client implements ReplySink {
     if (operation === undefined) throw new Error(`AnsweredOnce: request ${token} of client ${this.#number}`);
     this.#open.delete(token);
     operation.outcome = outcome;
-    operation.slotAtReturn = this.#machine?.replica?.status().applied ?? 0;
+    const status = this.#machine?.replica?.status();
+    operation.slotAtReturn = status?.applied ?? 0;
+    operation.revisionAtReturn = status?.revision;
     this.#session.settled(operation, outcome);
     if (outcome instanceof Failure) {
       if (outcome.kind === 'notDone') this.#noteRefused(operation);
@@ -226,6 +228,7 @@ export class Client implements ReplySink {
     const operation = this.#history.call({ ...request, request: 0, calledAtMs: this.#time.now });
     operation.outcome = replica.readStale(code, args);
     operation.slotAtReturn = replica.staleness.slot;
+    operation.revisionAtReturn = replica.status().revision;
     if (operation.outcome instanceof Failure) return this.#noteRefused(operation);
     this.#history.answered += 1;
     this.#history.stale += 1;

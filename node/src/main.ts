@@ -377,6 +377,7 @@ function makeClientServers(served: ReplicaApi): (RespServer | HttpApiServer)[] {
     diagnostics,
     passwords: access.passwords,
     memory: new ClientMemory(),
+    loadBalancer: options.loadBalancer,
     clock: Date.now,
   };
   return [

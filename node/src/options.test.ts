@@ -41,6 +41,7 @@ test('parseOptions() gives a replica on its own the default ports', () => {
       clusterPort: 5379,
     },
     announces: false,
+    loadBalancer: undefined,
     listenHost: '127.0.0.1',
     listenPorts: { redisPort: 6379, peerPort: 7379, httpPort: 8379, adminPort: 9379, clusterPort: 5379 },
     peers: [{ host: '127.0.0.1', peerPort: 7379 }],
@@ -195,4 +196,11 @@ test('parseOptions() answers --help with a text that names every option', () => 
   for (const name of ['--dir DIR', '--peers LIST', '--exit-with-parent', '--cluster-port PORT']) {
     assert.ok(help.includes(name), name);
   }
+});
+
+test('--load-balancer takes a host that clients can reach, by default with the cluster port', () => {
+  assert.deepEqual(parse('--dir=d', '--load-balancer=kv').loadBalancer, { host: 'kv', clusterPort: 5379 });
+  assert.deepEqual(parse('--dir=d', '--load-balancer=[::1]:7').loadBalancer, { host: '::1', clusterPort: 7 });
+  for (const address of ['0.0.0.0', 'kv:0', '::1'])
+    refuses(['--dir=d', `--load-balancer=${address}`], /--load-balancer/);
 });

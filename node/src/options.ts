@@ -23,6 +23,8 @@ export interface Options extends TracesSettings {
   readonly addresses: Addresses;
   /** An `--announce-…` option is given. */
   readonly announces: boolean;
+  /** The one address at which Redis Cluster clients reach all replicas. */
+  readonly loadBalancer: Pick<Addresses, 'host' | 'clusterPort'> | undefined;
   /** The address that the sockets bind to. */
   readonly listenHost: string;
   readonly listenPorts: Ports;
@@ -57,6 +59,8 @@ const DATA_QUOTA_BYTES_MAX = 2 ** 50;
 const DRAIN_MS_MAX = 600_000;
 /** The maximum of DNS. */
 const HOST_CHARACTERS_MAX = 253;
+/** An IPv6 address is in brackets, to separate it from the port. */
+const HOST_AND_PORT = /^(?:\[([^\]\s]+)\]|([^:[\]\s]+))(?::(.*))?$/;
 
 const PORT_NAMES = ['redis-port', 'peer-port', 'http-port', 'admin-port', 'cluster-port'] as const;
 type PortName = (typeof PORT_NAMES)[number];
@@ -85,6 +89,11 @@ const SPECS: readonly OptionSpec[] = [
     value: 'PORT',
     help: `port to announce instead of --${name}`,
   })),
+  {
+    name: 'load-balancer',
+    value: 'ADDRESS',
+    help: 'HOST[:CLUSTERPORT] to give Redis clients instead of the addresses of all replicas',
+  },
   {
     name: 'peers',
     value: 'LIST',
@@ -146,6 +155,7 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
     directory,
     addresses,
     announces: ['host', ...PORT_NAMES].some((name) => line.text(`announce-${name}`) !== undefined),
+    loadBalancer: parseLoadBalancer(line, addresses.clusterPort),
     listenHost: requireHost('--listen-host', line.text('listen-host') ?? host),
     listenPorts,
     peers: parsePeers(line, addresses, listenPorts.peerPort),
@@ -210,6 +220,22 @@ function announcedPorts(line: CommandLine, ports: Ports): Ports {
   });
 }
 
+function parseLoadBalancer(line: CommandLine, defaultPort: number): Options['loadBalancer'] {
+  const text = line.text('load-balancer');
+  if (text === undefined) return undefined;
+  const [, bracketed, plain, port] = HOST_AND_PORT.exec(text) ?? [];
+  const host = bracketed ?? plain;
+  if (host === undefined) throw new InvalidInput('--load-balancer', text, 'must be HOST or HOST:PORT');
+  return {
+    host: requireReachable(
+      '--load-balancer',
+      requireHost('--load-balancer', host),
+      'the one that clients connect to',
+    ),
+    clusterPort: port === undefined ? defaultPort : parseInteger('--load-balancer (port)', port, 1, 65_535),
+  };
+}
+
 function parseLog(line: CommandLine, surroundings: Surroundings): LoggingOptions {
   const level = line.text('log-level');
   if (line.has('verbose') && level !== undefined)
@@ -260,8 +286,7 @@ function hostLines(file: string): string[] {
 }
 
 function parsePeer(option: string, text: string, defaultPort: number): PeerAddress {
-  // An IPv6 address is in brackets, to separate it from the port.
-  const [, bracketed, plain, port] = /^(?:\[([^\]\s]+)\]|([^:[\]\s]+))(?::(.*))?$/.exec(text) ?? [];
+  const [, bracketed, plain, port] = HOST_AND_PORT.exec(text) ?? [];
   const host = bracketed ?? plain;
   if (host === undefined) throw new InvalidInput(option, text, 'must be a list of HOST or HOST:PORT');
   return Object.freeze({

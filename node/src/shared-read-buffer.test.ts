@@ -4,7 +4,7 @@ import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { test } from 'node:test';
 import type { TestContext } from 'node:test';
-import { readWithSharedBuffer } from './shared-read-buffer.ts';
+import { readIntoSlabs, readWithSharedBuffer } from './shared-read-buffer.ts';
 
 /** Both ends of a connection, the accepted one first. */
 async function openPair(context: TestContext): Promise<[Socket, Socket]> {
@@ -53,4 +53,22 @@ test('a socket with the shared buffer can be paused, goes on where it stopped, a
   accepted.end('a reply after the end of the requests');
   const [reply] = (await once(client, 'data')) as [Buffer];
   assert.equal(reply.latin1Slice(), 'a reply after the end of the requests');
+});
+
+test('chunks in slabs share memory and keep their bytes, also while the socket is paused now and then', async (t) => {
+  const [accepted, client] = await openPair(t);
+  assert.ok(readIntoSlabs(accepted), 'Node.js has the fields of `onread`');
+  const chunks: Buffer[] = [];
+  accepted.on('data', (chunk: Buffer) => {
+    chunks.push(chunk);
+    accepted.pause();
+    setImmediate(() => accepted.resume());
+  });
+  const sent = Buffer.alloc(4 * 1024 * 1024, 'a frame of a peer, ');
+  client.write(sent.subarray(0, 10));
+  await once(accepted, 'data');
+  client.end(sent.subarray(10));
+  await once(accepted, 'end');
+  assert.ok(Buffer.concat(chunks).equals(sent));
+  assert.ok(chunks[0]?.buffer === chunks[1]?.buffer);
 });

@@ -1,5 +1,5 @@
 /**
- * Reads sockets into one buffer that they share. By default Node.js allocates memory outside of V8's heap for each read, which costs more
+ * Reads sockets into memory that many reads share. By default Node.js allocates memory outside of V8's heap for each read, which costs more
  * than to parse a short request.
  *
  * Node.js documents this for sockets that a program opens (`onread` of `net.Socket`), but has no such option for those that a server accepts.
@@ -14,6 +14,10 @@ const BUFFER = Buffer.allocUnsafeSlow(BUFFER_BYTES);
 const FIELDS = Object.getOwnPropertySymbols(new Socket());
 const BUFFER_FIELD = FIELDS.find(({ description }) => description === 'kBuffer');
 const CALLBACK_FIELD = FIELDS.find(({ description }) => description === 'kBufferCb');
+const NEXT_BUFFER_FIELD = FIELDS.find(({ description }) => description === 'kBufferGen');
+
+/** So that no more than an eighth of one stays unused. */
+const SLAB_BYTES = 8 * BUFFER_BYTES;
 
 interface SocketInternals {
   readonly _handle?: { useUserBuffer?(buffer: Buffer): void } | null;
@@ -37,5 +41,27 @@ export function readWithSharedBuffer(socket: Socket, receive: (chunk: Buffer) =>
     receive(BUFFER.subarray(0, bytes));
   };
   handle.useUserBuffer(BUFFER);
+  return true;
+}
+
+/**
+ * For a reader that keeps its chunks for a while: they come as 'data' events as usual, but lie one behind the other in larger buffers.
+ * Returns false when this Node.js allocates memory for each read all the same.
+ */
+export function readIntoSlabs(socket: Socket): boolean {
+  const internals = socket as unknown as SocketInternals;
+  const handle = internals._handle;
+  if (BUFFER_FIELD === undefined || CALLBACK_FIELD === undefined || NEXT_BUFFER_FIELD === undefined)
+    return false;
+  if (handle?.useUserBuffer === undefined) return false;
+  let free = Buffer.allocUnsafeSlow(SLAB_BYTES);
+  internals[BUFFER_FIELD] = free;
+  internals[NEXT_BUFFER_FIELD] = () => free;
+  internals[CALLBACK_FIELD] = (bytes: number) => {
+    const chunk = free.subarray(0, bytes);
+    free = free.length - bytes < BUFFER_BYTES ? Buffer.allocUnsafeSlow(SLAB_BYTES) : free.subarray(bytes);
+    return socket.push(chunk);
+  };
+  handle.useUserBuffer(free);
   return true;
 }

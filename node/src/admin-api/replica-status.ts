@@ -45,7 +45,7 @@ export interface ReplicaStatus {
   readonly promised: string;
   readonly chosen: number;
   readonly applied: number;
-  /** The highest slot that the replica has accepted in the present ballot and has on disk. */
+  /** The highest slot that the replica has accepted in the present ballot and has on disk, or knows to be chosen. */
   readonly durable: number;
   readonly revision: number;
   readonly keys: number;

@@ -10,6 +10,7 @@ test('a client that takes a backup too slowly is cut, and the backup is closed',
   let closed = 0;
   const endless = {
     slot: 5,
+    stampMs: 1,
     cluster: '00'.repeat(16),
     keys: 1,
     estimatedBytes: 1,

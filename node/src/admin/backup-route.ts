@@ -52,6 +52,7 @@ function send(backup: OpenBackup, response: Response, windowMs: number): void {
     'Content-Type': 'application/octet-stream',
     'Cache-Control': 'no-store',
     'PaxosKV-Slot': String(backup.slot),
+    'PaxosKV-Time': String(backup.stampMs),
     'PaxosKV-Cluster': backup.cluster,
     'PaxosKV-Estimated-Bytes': String(backup.estimatedBytes),
   });

@@ -16,6 +16,7 @@ import type { ReplicaApi } from '../replica/replica-api.ts';
 export interface ReadableLog {
   /** The lowest slot that the log still holds; 0 when it holds none. */
   readonly firstSlot: Slot;
+  whenDurable(done: () => void): void;
   read(
     from: Slot,
     through: Slot,
@@ -29,7 +30,7 @@ const ENTRIES_MAX = 1_000;
 /** Read from disk for one answer: one piece of a catch-up. */
 const READ_BYTES_MAX = 1024 * 1024;
 /** As many digits as a parameter has at most: far above any slot. */
-const SLOT_MAX = 10 ** 15 - 1;
+export const SLOT_MAX = 10 ** 15 - 1;
 
 export function addLogRoute(routes: Express, log: ReadableLog, replica: Pick<ReplicaApi, 'status'>): void {
   routes
@@ -54,15 +55,30 @@ export function addLogRoute(routes: Express, log: ReadableLog, replica: Pick<Rep
           next: next <= end ? next : null,
         });
       };
-      if (from > end) return answer([]);
-      if (log.firstSlot === 0 || from < log.firstSlot) return sendNotHeld(response, from, log.firstSlot);
-      log.read(from, Math.min(end, from + limit - 1), READ_BYTES_MAX, (error, entries) => {
-        if (error === undefined) answer(entries);
-        else if (from < log.firstSlot) sendNotHeld(response, from, log.firstSlot);
-        else sendUnreadable(response, error);
-      });
+      readEntries(
+        log,
+        { from, through: Math.min(end, from + limit - 1), bytesMax: READ_BYTES_MAX },
+        response,
+        answer,
+      );
     })
     .all(onlyMethods('GET', 'HEAD'));
+}
+
+/** Calls `answer`, or sends the problem. */
+export function readEntries(
+  log: ReadableLog,
+  { from, through, bytesMax }: { readonly from: Slot; readonly through: Slot; readonly bytesMax: number },
+  response: Response,
+  answer: (entries: readonly Entry[]) => void,
+): void {
+  if (from > through) return answer([]);
+  if (log.firstSlot === 0 || from < log.firstSlot) return sendNotHeld(response, from, log.firstSlot);
+  log.read(from, through, bytesMax, (error, entries) => {
+    if (error === undefined) answer(entries);
+    else if (from < log.firstSlot) sendNotHeld(response, from, log.firstSlot);
+    else sendUnreadable(response, error);
+  });
 }
 
 /** Older slots went away when a snapshot had them. */

@@ -52,6 +52,7 @@ class ScriptedAdmin implements ReplicaAdmin {
 /** Slots 5 to 9 of a log whose oldest slots are gone; the store's status says that 7 are chosen. */
 class FakeLog implements ReadableLog {
   readonly firstSlot = 5;
+  readonly whenDurable = setImmediate;
   read(from: number, through: number, _bytesMax: number, done: Parameters<ReadableLog['read']>[3]): void {
     const count = through - from + 1;
     done(
@@ -283,6 +284,7 @@ test('a backup is what its source gives, chunk by chunk, one at a time, and is c
   const backups = {
     openBackup: () => ({
       slot: 5,
+      stampMs: 1,
       cluster: '00'.repeat(16),
       keys: 1,
       estimatedBytes: 11,

@@ -21,6 +21,7 @@ import { refusedBrowser } from './browser-guard.ts';
 import { Console, type ConsoleParts } from './console/console.ts';
 import { type Exposition, MetricsPage } from './metrics-page.ts';
 import { type AdjustableLog, addLogLevelRoute } from './log-level-route.ts';
+import { addLogEntriesRoute } from './log-entries-route.ts';
 import { addLogRoute, type ReadableLog } from './log-route.ts';
 import { addSnapshotRoute, type SnapshotTaking } from './snapshot-route.ts';
 import { addMemberRoutes } from './member-routes.ts';
@@ -80,6 +81,7 @@ export class AdminServer {
         this.#console.add(routes);
         routes.use(guard({ secrets, server: 'admin', open: OPEN, observer }));
         addRoutes(routes, options);
+        addLogEntriesRoute(routes, options.log, options.console.replica);
         addUsersRoute(routes, options.console.replica, observer);
       }),
       {

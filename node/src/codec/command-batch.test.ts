@@ -175,16 +175,27 @@ test('what has been sealed stays as it is while the writer goes on, also beyond 
   assert.deepEqual([commands, reader.args], [30, [large]]);
 });
 
-test('looking ahead finds the short first arguments of a bundle, and leaves its commands to be read', () => {
+test('looking ahead finds the short keys of all bundles, part by part, and leaves the commands to be read', () => {
   const writer = new BundleWriter(1);
-  writer.add(2, ['a', 'value']);
-  writer.add(3, []);
-  writer.add(300, ['b']);
-  writer.add(2, ['c'.repeat(1_000), 'value']);
+  const commands: [number, string[]][] = [
+    [2, ['a', 'value']],
+    [3, []],
+    [300, ['name', 'b']],
+    [2, ['c'.repeat(1_000), 'value']],
+  ];
+  const bundles = Array.from({ length: 50 }, () => {
+    for (const [code, args] of commands) writer.add(code, args);
+    return writer.seal(1);
+  });
   const header = { tag: { round: 1, replica: 1 }, stampMs: 1, number: 1, expire: false };
-  const reader = new BatchReader(encodeBatch(header, [writer.seal(1)]));
-  reader.nextBundle();
-  assert.deepEqual(reader.likelyKeys(), ['a', 'b']);
-  reader.nextCommand();
-  assert.deepEqual(reader.args, ['a', 'value']);
+  const reader = new BatchReader(encodeBatch(header, bundles));
+  const keys: string[] = [];
+  while (reader.nextBundle()) {
+    for (const command of commands) {
+      if (reader.hasUnseenKeys) keys.push(...reader.likelyKeys((code) => (code === 300 ? 1 : 0)));
+      reader.nextCommand();
+      assert.deepEqual([reader.code, reader.args], command);
+    }
+  }
+  assert.equal(keys.join(''), 'ab'.repeat(50));
 });

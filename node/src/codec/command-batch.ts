@@ -27,8 +27,10 @@ const INITIAL_BYTES = 64 * 1024;
 const LONG_CODE = 0;
 const LONG_CODE_BYTES = 3;
 const ONE_BYTE_CODES = 256;
-/** To copy a longer key once more costs what looking ahead saves. */
+/** A longer argument is hardly a key. */
 const LIKELY_KEY_BYTES_MAX = 128;
+/** The records of so many commands fit into the processor's first cache. */
+const LOOK_AHEAD_COMMANDS = 64;
 
 export interface BatchHeader {
   readonly tag: Ballot;
@@ -176,6 +178,11 @@ export class BatchReader {
   readonly #source: Buffer;
   #offset = BATCH_HEADER_BYTES;
   #bundleEnd = BATCH_HEADER_BYTES;
+  /** What `likelyKeys` has found, and where: these arguments are not copied again. */
+  #keys: string[] = [];
+  #keyStarts: number[] = [];
+  #nextKey = 0;
+  #lookedTo = 0;
 
   constructor(bytes: Uint8Array) {
     this.#source = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -220,30 +227,50 @@ export class BatchReader {
       const start = this.#offset + 4;
       this.#offset = start;
       this.#requireBytes(length, this.#bundleEnd);
-      args.push(source.latin1Slice(start, start + length));
+      if (this.#nextKey < this.#keys.length && this.#keyStarts[this.#nextKey] === start) {
+        args.push(this.#keys[this.#nextKey] as string);
+        this.#nextKey += 1;
+      } else args.push(source.latin1Slice(start, start + length));
       this.#offset = start + length;
     }
     this.args = args;
     return true;
   }
 
-  /** Looks ahead through the rest of the bundle: the first argument of each command, where it is short. As a rule that is its key. */
-  likelyKeys(): string[] {
+  /** Whether commands follow that `likelyKeys` has not looked at. */
+  get hasUnseenKeys(): boolean {
+    return this.#offset >= this.#lookedTo && this.#offset < this.#source.length;
+  }
+
+  /** Looks ahead through the next commands, of later bundles too: the argument of each that is its key as a rule, where it is short. */
+  likelyKeys(keyIndexOf: (code: number) => number): readonly string[] {
     const source = this.#source;
     const keys: string[] = [];
+    const starts: number[] = [];
     let offset = this.#offset;
-    while (offset < this.#bundleEnd) {
+    let bundleEnd = this.#bundleEnd;
+    // What reaches beyond the batch is reported by `nextCommand`.
+    for (let left = LOOK_AHEAD_COMMANDS; left > 0 && offset < source.length; left -= 1) {
+      if (offset === bundleEnd) {
+        bundleEnd += BUNDLE_HEADER_BYTES + readUint32(source, offset);
+        offset += BUNDLE_HEADER_BYTES;
+        continue;
+      }
+      const keyIndex = keyIndexOf(codeAt(source, offset));
       offset += codeBytesAt(source, offset) + 4;
       const count = readUint32(source, offset - 4);
-      for (let index = 0; index < count; index += 1) {
+      for (let index = 0; index < count && offset < source.length; index += 1) {
         const start = offset + 4;
         offset = start + readUint32(source, offset);
-        // `nextCommand` reports it.
-        if (offset > this.#bundleEnd) return keys;
-        if (index === 0 && offset - start <= LIKELY_KEY_BYTES_MAX)
-          keys.push(source.latin1Slice(start, offset));
+        if (index !== keyIndex || offset > Math.min(source.length, start + LIKELY_KEY_BYTES_MAX)) continue;
+        keys.push(source.latin1Slice(start, offset));
+        starts.push(start);
       }
     }
+    this.#keys = keys;
+    this.#keyStarts = starts;
+    this.#nextKey = 0;
+    this.#lookedTo = offset;
     return keys;
   }
 

@@ -29,6 +29,7 @@ import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import { type Entry, NOOP, type Value } from '../paxos/entry.ts';
 import { readUint16, readUint32, readUint48, writeUint16, writeUint32, writeUint48 } from './bytes.ts';
 import { decodeConfiguration, encodeConfiguration } from './configuration.ts';
+import { Slab } from './slab.ts';
 
 export const FORMAT_VERSION = 1;
 export const RECORD_HEADER_BYTES = 8;
@@ -57,6 +58,8 @@ const EMPTY = new Uint8Array(0);
 
 /** Bytes on disk of a batch record. */
 export const BATCH_RECORD_BYTES = recordBytes(BATCH_BODY_BYTES);
+const RECORDS = new Slab();
+
 /** Bytes on disk of a start record. */
 export const START_RECORD_BYTES = recordBytes(7);
 
@@ -327,8 +330,8 @@ function decodeValue(kind: number | undefined, payload: Uint8Array): Value {
 
 function allocate(bodyBytes: number): Uint8Array {
   const bytes = recordBytes(bodyBytes);
-  const record = Buffer.allocUnsafeSlow(bytes);
-  record.fill(0, RECORD_HEADER_BYTES + bodyBytes);
+  const record = RECORDS.take(bytes);
+  for (let at = RECORD_HEADER_BYTES + bodyBytes; at < bytes; at += 1) record[at] = 0;
   return record;
 }
 

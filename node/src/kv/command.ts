@@ -111,6 +111,11 @@ export function runsScript(code: number): boolean {
   return code >= 576 && code <= 581;
 }
 
+/** Which argument is a key as a rule: that of a script follows its name and the number of keys. */
+export function likelyKeyIndex(code: number): number {
+  return runsScript(code) ? 2 : 0;
+}
+
 /** A usual script calls some commands. */
 const SCRIPT_WORK = 10;
 

@@ -16,7 +16,7 @@ import { GEO_COMMANDS } from './commands/geo.ts';
 import { FIELD_DEADLINE_COMMANDS } from './commands/field-deadlines.ts';
 import { HASH_COMMANDS } from './commands/hashes.ts';
 import { HYPERLOGLOG_COMMANDS } from './commands/hyperloglog.ts';
-import { INTERNAL_COMMANDS } from './commands/internal.ts';
+import { INTERNAL_COMMANDS, STOP_ON_ERROR } from './commands/internal.ts';
 import { KEY_COMMANDS } from './commands/keys.ts';
 import { BLOCKING_LIST_COMMANDS } from './commands/blocking-lists.ts';
 import { BLOCKING_SORTED_SET_COMMANDS } from './commands/blocking-sorted-sets.ts';
@@ -74,6 +74,7 @@ export const COMMANDS: readonly Command[] = [
   ...GEO_SEARCH_COMMANDS,
   ...STREAM_COMMANDS,
   ...STREAM_GROUP_COMMANDS,
+  STOP_ON_ERROR,
 ];
 
 /** Two bytes could hold more. */

@@ -84,7 +84,11 @@ export class Digest {
   mixString(text: string): void {
     const length = text.length;
     this.mix(length);
-    const stride = length <= STRING_SAMPLES_MAX ? 1 : length / STRING_SAMPLES_MAX;
+    if (length <= STRING_SAMPLES_MAX) {
+      for (let index = 0; index < length; index += 1) this.mix(text.charCodeAt(index));
+      return;
+    }
+    const stride = length / STRING_SAMPLES_MAX;
     for (let position = 0; position < length; position += stride) {
       this.mix(text.charCodeAt(Math.floor(position)));
     }

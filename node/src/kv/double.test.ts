@@ -52,3 +52,13 @@ describe('floating-point numbers', () => {
     assert.equal(parseAnyDouble('1e-999'), 0);
   });
 });
+
+it('a plain decimal is read as the nearest double, whatever its length and its leading zeros', () => {
+  fc.assert(
+    fc.property(fc.stringMatching(/^-?\d{1,12}(?:\.\d{0,9})?$/), (text) => {
+      assert.equal(parseDouble(text), Number(text));
+    }),
+    { numRuns: 2_000, examples: [['-0'], ['007']] },
+  );
+  for (const text of ['', '-', '.', '-.', '1..', '1.2.3', '1-']) assert.equal(parseDouble(text), undefined);
+});

@@ -1,5 +1,4 @@
 /** Floating-point numbers as texts: those that clients send, and those that they get. */
-import { parseInteger } from './integer.ts';
 
 const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 const HEXADECIMAL = /^([+-]?)0x([\da-f]*)(?:\.([\da-f]*))?(?:p([+-]?\d+))?$/i;
@@ -9,11 +8,15 @@ const ZERO = /^[+-]?(?:0x[0.]*(?:p.*)?|[0.]*(?:e.*)?)$/i;
 /** Redis prints integers up to here digit by digit. */
 const INTEGER_MAX = 2 ** 62;
 
+/** So many digits are a safe integer whatever they are. */
+const DIGITS_SAFE = 15;
+const DIGIT_ZERO = 48;
+const POINT = 46;
+
 /** What C's `strtod` takes, less what Redis refuses: spaces in front, NaN, numbers that are too large or too small. Undefined otherwise. */
 export function parseDouble(text: string): number | undefined {
-  // Most scores are integers, which are read several times as fast.
-  const integer = parseInteger(text);
-  if (typeof integer === 'number') return integer;
+  const plain = parsePlainDecimal(text);
+  if (plain !== undefined) return plain;
   const value = parseAnyDouble(text);
   if (value === undefined) return undefined;
   if (value === 0) return ZERO.test(text) ? value : undefined;
@@ -27,6 +30,24 @@ export function parseAnyDouble(text: string): number | undefined {
   if (infinite !== null) return infinite[1] === '-' ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
   const hexadecimal = HEXADECIMAL.exec(text);
   return hexadecimal === null ? undefined : hexadecimalValue(hexadecimal);
+}
+
+/** Most scores are a few digits, perhaps with a point. They and their power of ten are exact, so the division rounds as `strtod` does. */
+function parsePlainDecimal(text: string): number | undefined {
+  const start = text.startsWith('-') ? 1 : 0;
+  if (text.length === start || text.length - start > DIGITS_SAFE) return undefined;
+  let digits = 0;
+  // 0 until the point.
+  let divisor = 0;
+  for (let index = start; index < text.length; index += 1) {
+    const code = text.charCodeAt(index);
+    if (code >= DIGIT_ZERO && code <= DIGIT_ZERO + 9) {
+      digits = digits * 10 + (code - DIGIT_ZERO);
+      divisor *= 10;
+    } else if (code === POINT && divisor === 0 && index > start) divisor = 1;
+    else return undefined;
+  }
+  return (start === 0 ? digits : -digits) / Math.max(1, divisor);
 }
 
 /**

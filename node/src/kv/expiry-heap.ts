@@ -54,7 +54,7 @@ export class ExpiryHeap {
       position = this.#ids.length;
       this.#ids.push(id);
       this.#deadlines.push(deadline);
-    }
+    } else if (this.#deadlines.get(position) === deadline) return;
     this.#sink(id, deadline, this.#rise(id, deadline, position));
   }
 
@@ -68,7 +68,7 @@ export class ExpiryHeap {
     if (last !== id) this.#sink(last, deadline, this.#rise(last, deadline, hole));
   }
 
-  /** Returns the position that it comes to. */
+  /** Makes room for it further up, and returns that position. */
   #rise(id: number, deadline: number, from: number): number {
     let position = from;
     while (position > 0) {
@@ -77,7 +77,6 @@ export class ExpiryHeap {
       this.#put(this.#ids.get(parent), this.#deadlines.get(parent), position);
       position = parent;
     }
-    this.#put(id, deadline, position);
     return position;
   }
 
@@ -97,7 +96,7 @@ export class ExpiryHeap {
       this.#put(this.#ids.get(child), this.#deadlines.get(child), position);
       position = child;
     }
-    if (position !== from) this.#put(id, deadline, position);
+    this.#put(id, deadline, position);
   }
 
   #put(id: number, deadline: number, position: number): void {

@@ -25,6 +25,7 @@ class Numbered {
     return {
       placeOf,
       compare: (id, place) => placeOf(id) - place,
+      isBefore: (one, other) => one < other,
       common: Math.min,
       mark,
       markOf: (id, common) => mark(placeOf(id), common),
@@ -137,7 +138,7 @@ test('IdOrder keeps keys in the order of their bytes, whatever they begin with',
     fc.property(fc.uniqueArray(key, { maxLength: 1_500, size: 'max' }), fc.uniqueArray(key), (keys, gone) => {
       const heap = new RecordHeap();
       const order = new IdOrder<string>(new KeyPlaces(heap), (id) => heap.remove(id));
-      const ids = new Map(keys.map((each) => [each, heap.add(each, '', 0, 1, 1, 1, 0, 0)]));
+      const ids = new Map(keys.map((each) => [each, heap.allocate(each, 0, 0, 1, 1, 1, 0, 0)]));
       for (const [each, id] of ids) order.add(each, id);
       const removed = [...gone, ...keys.slice(keys.length / 3)].filter((each) => ids.has(each));
       for (const each of new Set(removed)) {

@@ -21,6 +21,8 @@ const TIES_MAX = 8;
 export interface Places<Place> {
   placeOf(id: number): Place;
   compare(id: number, place: Place): number;
+  /** The operator `<`, which is much faster where it meets one type alone. */
+  isBefore(one: Place, other: Place): boolean;
   /** What two places, and all between them, have in common: a number that is the smaller the less it is. */
   common(one: Place, other: Place): number;
   /** Ascends with the places that have so much in common. Equal marks tell nothing. */
@@ -36,6 +38,8 @@ export class IdOrder<Place extends string | number> {
   /** The numbers of the blocks in order, and of each a place that is not behind its first record, nor before the last record of the block before it. */
   #order: number[] = [];
   #starts: Place[] = [];
+  /** No record has ever had a higher place. */
+  #highest: Place | undefined;
   /** Oldest first. */
   readonly #generations: Generation[] = [];
 
@@ -45,10 +49,13 @@ export class IdOrder<Place extends string | number> {
   }
 
   add(place: Place, id: number): void {
+    // New records come last by creation, and those of a snapshot by key.
+    const isLast = this.#highest === undefined || this.#places.isBefore(this.#highest, place);
+    if (isLast) this.#highest = place;
     if (this.#order.length === 0) return this.#append(place, id);
-    let index = Math.max(0, this.#indexAt(place));
-    let position = this.#countBefore(index, place);
+    let index = isLast ? this.#order.length - 1 : Math.max(0, this.#indexAt(place));
     const count = this.#blocks.count(this.#order[index] as number);
+    let position = isLast ? count : this.#countBefore(index, place);
     if (count === BLOCK) {
       // Whatever comes in order fills each block.
       if (position === count && index === this.#order.length - 1) return this.#append(place, id);
@@ -187,12 +194,10 @@ export class IdOrder<Place extends string | number> {
   #indexAt(place: Place): number {
     let low = 0;
     let high = this.#starts.length;
-    // New records come last by creation, and those of a snapshot by key.
-    if (high > 0 && (this.#starts[high - 1] as Place) <= place) return high - 1;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((this.#starts[middle] as Place) <= place) low = middle + 1;
-      else high = middle;
+      if (this.#places.isBefore(place, this.#starts[middle] as Place)) high = middle;
+      else low = middle + 1;
     }
     return low - 1;
   }
@@ -205,8 +210,6 @@ export class IdOrder<Place extends string | number> {
     let high = this.#blocks.count(block);
     if (this.#places.common(start, place) < common) return place < start ? 0 : high;
     const mark = this.#places.mark(place, common);
-    // What comes in order comes behind the last one.
-    if (high > 0 && this.#isBefore(block, high - 1, place, mark)) return high;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.#isBefore(block, middle, place, mark)) low = middle + 1;

@@ -15,6 +15,9 @@ const MOVED_PER_CHANGE = 40;
 /** The number comes from a file, which may turn out to be wrong. Beyond this one the table grows as the keys come. */
 const RESERVED_KEYS_MAX = 50_000_000;
 
+/** The records of more keys would push each other out of the processor's cache. */
+const PREFETCHED_KEYS_MAX = 512;
+
 /** An entry is a hash and an id, counted from 1. */
 const EMPTY = 0;
 /** Something was here: whoever searches goes on behind it. */
@@ -30,9 +33,15 @@ export class KeyIndex {
   #before: Int32Array | undefined;
   #moved = 0;
   #size = 0;
-  /** A command asks for one key several times. */
-  #hashedKey: string | undefined;
+  /** What was asked for last: a command asks for one key several times. */
+  #key: string | undefined;
   #hash = 0;
+  #id: number | undefined;
+  /** The keys that were prefetched, with their hashes, and the one that is likely to be asked for next. */
+  #expectedKeys: readonly string[] = [];
+  readonly #expectedHashes = new Int32Array(PREFETCHED_KEYS_MAX);
+  #expected = 0;
+  readonly #guesses = new Int32Array(PREFETCHED_KEYS_MAX);
 
   constructor(heap: RecordHeap, seed: number) {
     this.#heap = heap;
@@ -44,10 +53,13 @@ export class KeyIndex {
   }
 
   hash(key: string): number {
-    if (key !== this.#hashedKey) {
-      this.#hashedKey = key;
-      this.#hash = seededHash(key, this.#seed);
-    }
+    if (key === this.#key) return this.#hash;
+    this.#key = key;
+    this.#id = undefined;
+    if (this.#expected < this.#expectedKeys.length && key === this.#expectedKeys[this.#expected]) {
+      this.#hash = this.#expectedHashes[this.#expected] as number;
+      this.#expected += 1;
+    } else this.#hash = seededHash(key, this.#seed);
     return this.#hash;
   }
 
@@ -56,30 +68,69 @@ export class KeyIndex {
     this.#entries = entriesFor(Math.min(keys, RESERVED_KEYS_MAX) / FULL);
   }
 
-  /** The id that stands where the search for a hash begins, or just behind; negative for none. Without a branch: see `Records.prefetch`. */
-  guess(hash: number): number {
+  /**
+   * Brings the records of these keys into the processor's cache. To find a key among millions misses the cache three times, each miss
+   * waiting for the one before. Here each step is taken for all keys in a short loop, so the processor waits for many misses at once.
+   */
+  prefetch(keys: readonly string[]): void {
+    const expected = keys.filter(
+      (key, index) => index === 0 || (index < PREFETCHED_KEYS_MAX && key !== keys[index - 1]),
+    );
+    const count = expected.length;
+    const hashes = this.#expectedHashes;
+    const ids = this.#guesses;
     const entries = this.#entries;
     const mask = entries.length - 1;
-    const at = (hash << 1) & mask;
-    return (entries[((at + 2 * Number(entries[at] !== hash)) & mask) + 1] as number) - 1;
+    for (let index = 0; index < count; index += 1)
+      hashes[index] = seededHash(expected[index] as string, this.#seed);
+    // Without a branch that depends on what is read.
+    for (let index = 0; index < count; index += 1)
+      ids[index] = entries[((hashes[index] as number) << 1) & mask] as number;
+    for (let index = 0; index < count; index += 1) {
+      const hash = hashes[index] as number;
+      let at = (hash << 1) & mask;
+      while (entries[at + 1] !== EMPTY && entries[at] !== hash) at = (at + 2) & mask;
+      ids[index] = (entries[at + 1] as number) - 1;
+    }
+    this.#heap.prefetch(ids, count);
+    this.#expectedKeys = expected;
+    this.#expected = 0;
+    this.#key = undefined;
   }
 
-  /** −1 when there is none. `hash` is that of the key. */
-  find(key: string, hash: number): number {
+  /** −1 when there is none. */
+  find(key: string): number {
+    const hash = this.hash(key);
+    if (this.#id !== undefined) return this.#id;
     const id = this.#search(this.#entries, key, hash);
-    return id !== GONE || this.#before === undefined ? id : this.#search(this.#before, key, hash);
+    this.#id = id !== GONE || this.#before === undefined ? id : this.#search(this.#before, key, hash);
+    return this.#id;
   }
 
   /** The key must not be there yet. */
   add(id: number, hash: number): void {
+    this.#id = undefined;
     this.#moveSome();
     this.#insert(id, hash);
     this.#size += 1;
     if (this.#used > (this.#entries.length / 2) * FULL) this.#replace();
   }
 
+  /** Faster than one by one: see `prefetch`. */
+  addAll(ids: readonly number[]): void {
+    const hashes = ids.map((id) => this.#heap.hashOf(id));
+    const entries = this.#entries;
+    let read = 0;
+    for (const hash of hashes) read ^= entries[(hash << 1) & (entries.length - 1)] as number;
+    // The compiler leaves out reads whose result goes nowhere.
+    this.#guesses[0] = read;
+    for (let index = 0; index < ids.length; index += 1)
+      this.add(ids[index] as number, hashes[index] as number);
+  }
+
   /** The record must be there. */
   remove(id: number, hash: number): void {
+    this.#id = undefined;
     const end = this.#end(this.#entries, id, hash);
     if (end === EMPTY) this.#used -= 1;
     else if (end === undefined && this.#before !== undefined) this.#end(this.#before, id, hash);
@@ -156,7 +207,7 @@ function entriesFor(placesMin: number): Int32Array<ArrayBuffer> {
  * HalfSipHash-1-3 of a key's bytes: whoever chooses the keys and does not know the seed can't make many of them meet in one place. It is
  * no part of the state: each process has a seed of its own.
  */
-export function seededHash(key: string, seed: number): number {
+function seededHash(key: string, seed: number): number {
   let v0 = seed;
   let v1 = ~seed;
   let v2 = 0x6c796765 ^ seed;

@@ -23,6 +23,14 @@ export interface RecordImage {
   readonly createSequence: number;
 }
 
+export type RecordHead = Omit<RecordImage, 'value'>;
+
+/** A record whose value lies among other bytes, as in a snapshot. */
+export interface LocatedRecord extends RecordHead {
+  readonly valueStart: number;
+  readonly valueEnd: number;
+}
+
 /**
  * A record as it was when it was found. Its value is read when somebody asks for it, which must be before the record
  * changes or is deleted.
@@ -93,10 +101,14 @@ export function hasEnded({ expiresAtMs }: Pick<RecordImage, 'expiresAtMs'>, atMs
 }
 
 export function imageOf(record: RecordImage): RecordImage {
+  return withValue(record, record.value);
+}
+
+export function withValue(record: RecordHead, value: string): RecordImage {
   return {
     key: record.key,
     type: record.type,
-    value: record.value,
+    value,
     createRevision: record.createRevision,
     modifyRevision: record.modifyRevision,
     version: record.version,

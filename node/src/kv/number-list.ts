@@ -1,7 +1,8 @@
 /** A list of numbers that grows and shrinks at its end, in chunks outside of the JavaScript heap: it is never copied as a whole. */
 
 /** 32 KiB: little enough for a store of a few keys, and a thousand chunks for four million. */
-const CHUNK = 4096;
+const CHUNK_SHIFT = 12;
+const CHUNK = 1 << CHUNK_SHIFT;
 
 export class NumberList {
   readonly #chunks: Float64Array[] = [];
@@ -12,11 +13,11 @@ export class NumberList {
   }
 
   get(index: number): number {
-    return (this.#chunks[Math.floor(index / CHUNK)] as Float64Array)[index % CHUNK] as number;
+    return (this.#chunks[index >>> CHUNK_SHIFT] as Float64Array)[index & (CHUNK - 1)] as number;
   }
 
   set(index: number, value: number): void {
-    (this.#chunks[Math.floor(index / CHUNK)] as Float64Array)[index % CHUNK] = value;
+    (this.#chunks[index >>> CHUNK_SHIFT] as Float64Array)[index & (CHUNK - 1)] = value;
   }
 
   push(value: number): void {

@@ -31,7 +31,8 @@ test('RecordHeap holds what a map holds through a million changes of any size, a
     if (ids.length < 2_000 || (isFilling && kind < 8) || (!isEmptying && kind === 0)) {
       sequence += 1;
       const record = { key: `key ${sequence}`, value: textOf(length, step) };
-      const id = heap.add(record.key, record.value, 0, 1, 1, 1, 0, 0);
+      const id = heap.allocate(record.key, length, 0, 1, 1, 1, 0, 0);
+      heap.setValue(id, record.value);
       assert.ok(!expected.has(id));
       expected.set(id, record);
       ids.push(id);
@@ -85,7 +86,7 @@ function assertDense(heap: RecordHeap, expected: Map<number, { key: string; valu
 test('RecordHeap gives back the memory of what is deleted', () => {
   const heap = new RecordHeap();
   const ids = Array.from({ length: 50_000 }, (_, index) =>
-    heap.add(`${index}`, 'x'.repeat(200), 0, 1, 1, 1, 0, index),
+    heap.allocate(`${index}`, 200, 0, 1, 1, 1, 0, index),
   );
   const full = heap.capacityBytes;
   for (const [index, id] of ids.entries()) if (index % 20 !== 0) heap.remove(id);
@@ -98,7 +99,7 @@ test('what a large store gives back leaves the process', () => {
   const program = `
     import { RecordHeap } from ${JSON.stringify(import.meta.resolve('./record-heap.ts'))};
     const heap = new RecordHeap();
-    const ids = Array.from({ length: 12_000 }, (_, index) => heap.add('' + index, 'x'.repeat(30_000), 0, 1, 1, 1, 0, index));
+    const ids = Array.from({ length: 12_000 }, () => heap.addPage('x'.repeat(30_000), 1));
     const full = process.memoryUsage.rss();
     for (const [index, id] of ids.entries()) if (index % 20 !== 0) heap.remove(id);
     while (heap.tidy());

@@ -8,6 +8,7 @@
  */
 import assert from 'node:assert/strict';
 import { KeyRecord } from './key-record.ts';
+import { RecentGaps } from './recent-gaps.ts';
 import { VALUE_TYPES, type ValueType } from './value-type.ts';
 
 /** Everything is aligned to units of 8 bytes. */
@@ -53,14 +54,16 @@ const OWN_SLAB_UNITS = SLAB_UNITS_MAX / OWN_SLAB_SHARE;
 const GAPS_SHARE = 12;
 /** A value that grows gets this share of its size as room for more. */
 const ROOM_SHARE = 8;
-/** A value that needs less than half of its place gets a smaller one. */
-const SHRUNK_SHARE = 2;
+/** A value that shrinks moves when its place is so much larger than a new one would be: the size of the data does not count that room. */
+const SHRUNK_SHARE = 1.125;
 /** With a change of so many units, this many times as many are moved: more than gaps can come up meanwhile. */
 const MOVED_PER_CHANGE = GAPS_SHARE;
 /** But no more than half a mebibyte: some tenths of a millisecond. Longer values have slabs of their own, and leave no gaps. */
 const MOVED_UNITS_MAX = 65_536;
 
-const CACHE_LINE_WORDS = 16;
+/** On x64 and most arm64 processors. */
+const CACHE_LINE_BYTES = 64;
+const CACHE_LINE_WORDS = CACHE_LINE_BYTES / 4;
 /** A header, a key and a short value. The processor reads ahead in longer ones by itself. */
 const PREFETCHED_WORDS = 6 * CACHE_LINE_WORDS;
 
@@ -70,11 +73,14 @@ const NONE = -1;
 
 class Slab {
   readonly bytes: Buffer;
+  readonly view: DataView;
   readonly numbers: Float64Array;
   readonly words: Int32Array;
   readonly units: number;
   /** It was made for one record. */
   readonly isOwn: boolean;
+  /** See `Gap`. */
+  serial = 0;
   /** Where the next record comes. */
   end = 0;
   /** What the records in it take that are present. */
@@ -83,6 +89,7 @@ class Slab {
   constructor(units: number, isOwn: boolean) {
     const memory = new ArrayBuffer(units * UNIT);
     this.bytes = Buffer.from(memory);
+    this.view = new DataView(memory);
     this.numbers = new Float64Array(memory);
     this.words = new Int32Array(memory);
     this.units = units;
@@ -94,6 +101,8 @@ export class RecordHeap {
   #slabs: (Slab | undefined)[] = [];
   readonly #freeSlabs: number[] = [];
   #newest = NONE;
+  #serial = 0;
+  readonly #gaps = new RecentGaps();
   /** Of each id the number of its slab, counted from 1, and the unit at which it begins there; of a free one 0, and the next free one. */
   readonly #places: Int32Array[] = [];
   #freeId = NONE;
@@ -117,9 +126,10 @@ export class RecordHeap {
     return (this.#taken + (this.#spare?.units ?? 0)) * UNIT;
   }
 
-  add(
+  /** A record whose value is still to be written: by `setValue`, or where `locate` says. */
+  allocate(
     key: string,
-    value: string,
+    valueBytes: number,
     hash: number,
     createRevision: number,
     modifyRevision: number,
@@ -128,7 +138,7 @@ export class RecordHeap {
     createSequence: number,
   ): number {
     const id = this.#takeId();
-    const units = unitsFor(key.length + value.length);
+    const units = unitsFor(key.length + valueBytes);
     const slab = this.#reserve(id, units);
     const unit = this.#unit;
     slab.numbers[unit + CREATE_REVISION] = createRevision;
@@ -139,12 +149,19 @@ export class RecordHeap {
     const word = unit * 2;
     slab.words[word + TYPE_AND_DUE] = 0;
     slab.words[word + KEY_BYTES] = key.length;
-    slab.words[word + VALUE_BYTES] = value.length;
+    slab.words[word + VALUE_BYTES] = valueBytes;
     slab.words[word + HASH] = hash;
-    const start = unit * UNIT + HEADER_BYTES;
-    slab.bytes.latin1Write(key, start, key.length);
-    slab.bytes.latin1Write(value, start + key.length, value.length);
+    slab.bytes.latin1Write(key, unit * UNIT + HEADER_BYTES, key.length);
     this.#moveSome(units);
+    return id;
+  }
+
+  /** A record without a key. Its value can grow to `roomBytes` without being moved. */
+  addPage(value: string, revision: number, roomBytes = value.length): number {
+    const id = this.allocate('', Math.max(roomBytes, value.length), 0, revision, revision, 1, 0, 0);
+    const slab = this.#slabOf(id);
+    slab.words[this.#unit * 2 + VALUE_BYTES] = value.length;
+    slab.bytes.latin1Write(value, this.#unit * UNIT + HEADER_BYTES, value.length);
     return id;
   }
 
@@ -186,17 +203,31 @@ export class RecordHeap {
     );
   }
 
-  /** Reads the places of records, then their first bytes: see `Records.prefetch`. Negative ids are skipped. */
-  prefetch(ids: readonly number[]): void {
+  /** Reads the places of records, then their first bytes: see `KeyIndex.prefetch`. Negative ids are skipped. */
+  prefetch(ids: Int32Array, count: number): void {
     let read = 0;
-    for (const id of ids) if (id >= 0) read ^= this.#slabNumberOf(id);
-    for (const id of ids) {
+    for (let index = 0; index < count; index += 1) {
+      const id = ids[index] as number;
+      if (id >= 0) read ^= this.#slabNumberOf(id);
+    }
+    for (let index = 0; index < count; index += 1) {
+      const id = ids[index] as number;
       if (id < 0) continue;
       const { words } = this.#slabOf(id);
       const end = Math.min(words.length, this.#unit * 2 + PREFETCHED_WORDS);
       for (let word = this.#unit * 2; word < end; word += CACHE_LINE_WORDS) read ^= words[word] as number;
     }
     // The compiler leaves out reads whose result goes nowhere.
+    this.#unit = read;
+  }
+
+  /** The same for a value that consists of so many parts, each of which says where the next one begins. */
+  prefetchParts(id: number, parts: number): void {
+    const bytes = this.locate(id);
+    const { start, end } = this;
+    const step = Math.max(CACHE_LINE_BYTES, ((end - start) / parts) | 0);
+    let read = 0;
+    for (let at = start; at < end; at += step) read ^= bytes[at] as number;
     this.#unit = read;
   }
 
@@ -245,6 +276,11 @@ export class RecordHeap {
   modifyRevisionOf(id: number): number {
     const slab = this.#slabOf(id);
     return slab.numbers[this.#unit + MODIFY_REVISION] as number;
+  }
+
+  versionOf(id: number): number {
+    const slab = this.#slabOf(id);
+    return slab.numbers[this.#unit + VERSION] as number;
   }
 
   createSequenceOf(id: number): number {
@@ -378,30 +414,39 @@ export class RecordHeap {
     const bytes = valueBytes - removed + inserted.length;
     const units = unitsFor(keyBytes + bytes);
     const room = slab.words[this.#unit * 2 + UNITS] as number;
-    const grown = units + Math.floor((units - HEADER_UNITS) / ROOM_SHARE);
+    const grown = withRoom(units);
     if (units > room) slab = this.#resize(id, slab, grown, keyBytes + valueBytes);
     const start = this.#unit * UNIT + HEADER_BYTES + keyBytes;
-    if (removed !== inserted.length) {
+    if (removed !== inserted.length && position + removed < valueBytes) {
       slab.bytes.copyWithin(
         start + position + inserted.length,
         start + position + removed,
         start + valueBytes,
       );
     }
-    slab.bytes.latin1Write(inserted, start + position, inserted.length);
+    if (inserted !== '') slab.bytes.latin1Write(inserted, start + position, inserted.length);
     slab.words[this.#unit * 2 + VALUE_BYTES] = bytes;
-    const isRoomy = grown * SHRUNK_SHARE < room;
+    const isRoomy = removed > inserted.length && grown * SHRUNK_SHARE < room;
     if (isRoomy) this.#resize(id, slab, grown, keyBytes + bytes);
     if (isRoomy || units > room) this.#moveSome(grown);
   }
 
   /** The memory in which the value lies, for those who read it byte by byte: from `start` to `end`, until something changes. */
   locate(id: number): Buffer {
+    return this.#locate(id).bytes;
+  }
+
+  /** The same for those who read it word by word. */
+  locateWords(id: number): DataView {
+    return this.#locate(id).view;
+  }
+
+  #locate(id: number): Slab {
     const slab = this.#slabOf(id);
     const word = this.#unit * 2;
     this.start = this.#unit * UNIT + HEADER_BYTES + (slab.words[word + KEY_BYTES] as number);
     this.end = this.start + (slab.words[word + VALUE_BYTES] as number);
-    return slab.bytes;
+    return slab;
   }
 
   /** A record like this one, under an id of its own, that no index knows. */
@@ -455,11 +500,23 @@ export class RecordHeap {
       slab = this.#slabs[number] as Slab;
       if (!isOwn) this.#changeNewest(number);
     }
-    const unit = slab.end;
     slab.end += units;
+    this.#taken += units;
+    return this.#occupy(id, units, number, slab.end - units);
+  }
+
+  /** The same, in a gap if one of that size is known. */
+  #reserveGap(id: number, units: number): Slab {
+    const gap = this.#gaps.take(units);
+    if (gap === undefined || gap.slab === this.#emptying || this.#slabs[gap.slab]?.serial !== gap.serial)
+      return this.#reserve(id, units);
+    return this.#occupy(id, units, gap.slab, gap.unit);
+  }
+
+  #occupy(id: number, units: number, number: number, unit: number): Slab {
+    const slab = this.#slabs[number] as Slab;
     slab.live += units;
     this.#live += units;
-    this.#taken += units;
     slab.words[unit * 2 + ID] = id;
     slab.words[unit * 2 + UNITS] = units;
     const places = this.#places[id >>> PLACES_SHIFT] as Int32Array;
@@ -474,10 +531,11 @@ export class RecordHeap {
     const from = this.#unit;
     const number = this.#slabNumberOf(id);
     const unitsBefore = slab.words[from * 2 + UNITS] as number;
-    const target = this.#reserve(id, units);
+    const target = this.#reserveGap(id, units);
     const to = this.#unit;
     slab.bytes.copy(target.bytes, to * UNIT, from * UNIT, from * UNIT + HEADER_BYTES + contentBytes);
     target.words[to * 2 + UNITS] = units;
+    this.#gaps.add(unitsBefore, { slab: number, serial: slab.serial, unit: from });
     this.#release(number, unitsBefore);
     return target;
   }
@@ -486,7 +544,10 @@ export class RecordHeap {
     const number = this.#freeSlabs.pop() ?? this.#slabs.length;
     const spare = units === LARGE_SLAB_UNITS ? this.#spare : undefined;
     if (spare !== undefined) this.#spare = undefined;
-    this.#slabs[number] = spare ?? new Slab(units, isOwn);
+    const slab = spare ?? new Slab(units, isOwn);
+    this.#serial += 1;
+    slab.serial = this.#serial;
+    this.#slabs[number] = slab;
     return number;
   }
 
@@ -562,6 +623,12 @@ export class RecordHeap {
 
 function unitsFor(contentBytes: number): number {
   return HEADER_UNITS + Math.ceil(contentBytes / UNIT);
+}
+
+/** About an eighth more, and one of eight sizes between two powers of two, so that gaps fit. */
+function withRoom(units: number): number {
+  const shift = 28 - Math.clz32(units);
+  return (((units + (units >>> 4)) >>> shift) + 1) << shift;
 }
 
 function copyUnits(source: Slab, from: number, target: Slab, to: number, units: number): void {

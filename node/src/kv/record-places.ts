@@ -22,6 +22,10 @@ export class KeyPlaces implements Places<string> {
     return this.#heap.compareKey(id, key);
   }
 
+  isBefore(one: string, other: string): boolean {
+    return one < other;
+  }
+
   common(one: string, other: string): number {
     const end = Math.min(one.length, other.length);
     let index = 0;
@@ -56,6 +60,10 @@ export class CreationPlaces implements Places<number> {
 
   compare(id: number, sequence: number): number {
     return this.#heap.createSequenceOf(id) - sequence;
+  }
+
+  isBefore(one: number, other: number): boolean {
+    return one < other;
   }
 
   common(one: number, other: number): number {

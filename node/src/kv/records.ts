@@ -8,13 +8,15 @@ import { childPages } from './collections/page-layout.ts';
 import { ExpiryHeap } from './expiry-heap.ts';
 import { IdOrder } from './id-order.ts';
 import { KeyIndex } from './key-index.ts';
-import type { KeyRecord, RecordImage } from './key-record.ts';
+import type { KeyRecord, LocatedRecord, RecordHead, RecordImage } from './key-record.ts';
 import { RecordHeap } from './record-heap.ts';
 import { CreationPlaces, KeyPlaces } from './record-places.ts';
 import type { ValueType } from './value-type.ts';
 
 /** What was kept for readers that are closed is given back in such parts: some microseconds with each change. */
 const FORGOTTEN_PER_CHANGE = 4;
+
+const NONE = -1;
 
 export class Records {
   readonly heap = new RecordHeap();
@@ -38,6 +40,9 @@ export class Records {
   readonly #collections = { list: 0, set: 0, zset: 0, hash: 0, stream: 0 };
   /** Parts of sequences that are not in use any more, each with its height. */
   readonly #abandoned: (readonly [page: number, height: number])[] = [];
+  /** The collection whose value was read or written last, and that value: commands about one key often follow each other. */
+  #openId = NONE;
+  #openValue = '';
 
   /** The seed of the hash table is no part of the state. */
   constructor(hashSeed: number) {
@@ -79,7 +84,7 @@ export class Records {
 
   /** −1 when there is none. */
   idOf(key: string): number {
-    return this.#index.find(key, this.#index.hash(key));
+    return this.#index.find(key);
   }
 
   get(key: string): KeyRecord | undefined {
@@ -87,14 +92,17 @@ export class Records {
     return id < 0 ? undefined : this.heap.read(id, key);
   }
 
-  /**
-   * Brings the records of these keys into the processor's cache. To find a key among millions misses the cache three times, each miss
-   * waiting for the one before. Here each step is taken for all keys in a short loop, so the processor waits for many misses at once.
-   */
+  collectionValueOf(id: number): string {
+    if (id !== this.#openId) {
+      this.#openId = id;
+      this.#openValue = this.heap.valueOf(id);
+    }
+    return this.#openValue;
+  }
+
+  /** See `KeyIndex.prefetch`. */
   prefetch(keys: readonly string[]): void {
-    const ids = keys.map((key) => this.#index.hash(key));
-    for (let at = 0; at < ids.length; at += 1) ids[at] = this.#index.guess(ids[at] as number);
-    this.heap.prefetch(ids);
+    this.#index.prefetch(keys);
   }
 
   /** See `KeyIndex.reserve`. */
@@ -104,8 +112,48 @@ export class Records {
 
   /** The key and the creation sequence must be new; in the order of keys it is the fastest. */
   add(image: RecordImage): void {
-    const { key, type, value, createRevision, modifyRevision, version, expiresAtMs, createSequence } = image;
-    this.create(key, type, value, createRevision, modifyRevision, version, expiresAtMs, createSequence);
+    const { key, type, value } = image;
+    const id = this.#enter(image, value.length);
+    this.heap.setValue(id, value);
+    this.#index.add(id, this.#index.hash(key));
+    if (type !== 'string') this.setType(id, type);
+    const deadlines = hashDeadlines(type, value);
+    if (deadlines !== undefined) this.#noteDue(id, image.expiresAtMs, deadlines.firstMs);
+    this.byKey.forgetSome(FORGOTTEN_PER_CHANGE);
+  }
+
+  /** The same for many strings whose values lie in `source`. */
+  addStrings(records: readonly LocatedRecord[], source: Buffer): void {
+    const ids = records.map((record) => {
+      const id = this.#enter(record, record.valueEnd - record.valueStart);
+      source.copy(this.heap.locate(id), this.heap.start, record.valueStart, record.valueEnd);
+      return id;
+    });
+    this.#index.addAll(ids);
+  }
+
+  /** Makes a record whose value is still to be written, and which the hash table does not know yet. */
+  #enter(head: RecordHead, valueBytes: number): number {
+    const { key, expiresAtMs, createSequence } = head;
+    const hash = this.#index.hash(key);
+    const id = this.heap.allocate(
+      key,
+      valueBytes,
+      hash,
+      head.createRevision,
+      head.modifyRevision,
+      head.version,
+      expiresAtMs,
+      createSequence,
+    );
+    this.byKey.add(key, id);
+    this.byCreation.add(createSequence, id);
+    this.#contentBytes += key.length + valueBytes;
+    if (expiresAtMs !== 0) {
+      this.#expiring += 1;
+      this.#expiry.place(id, expiresAtMs);
+    }
+    return id;
   }
 
   /** The elements of a collection, which lie outside of its value, take so much more or less. */
@@ -135,38 +183,8 @@ export class Records {
     }
   }
 
-  create(
-    key: string,
-    type: ValueType,
-    value: string,
-    createRevision: number,
-    modifyRevision: number,
-    version: number,
-    expiresAtMs: number,
-    createSequence: number,
-  ): void {
-    const hash = this.#index.hash(key);
-    const id = this.heap.add(
-      key,
-      value,
-      hash,
-      createRevision,
-      modifyRevision,
-      version,
-      expiresAtMs,
-      createSequence,
-    );
-    if (type !== 'string') this.setType(id, type);
-    this.byKey.add(key, id);
-    this.byCreation.add(createSequence, id);
-    this.#index.add(id, hash);
-    if (expiresAtMs !== 0) this.#expiring += 1;
-    this.#noteDue(id, expiresAtMs, hashDeadlines(type, value)?.firstMs ?? 0);
-    this.#contentBytes += key.length + value.length;
-    this.byKey.forgetSome(FORGOTTEN_PER_CHANGE);
-  }
-
   remove(id: number, key: string): void {
+    this.#openId = NONE;
     this.#count(this.heap.typeOf(id), -1);
     this.#contentBytes -= key.length + this.heap.valueBytesOf(id);
     this.#index.remove(id, this.heap.hashOf(id));
@@ -179,6 +197,7 @@ export class Records {
   }
 
   setType(id: number, type: ValueType): void {
+    this.#openId = NONE;
     this.#count(this.heap.typeOf(id), -1);
     this.#count(type, 1);
     this.heap.setType(id, type);
@@ -189,6 +208,7 @@ export class Records {
   }
 
   setValue(id: number, value: string): void {
+    if (id === this.#openId) this.#openValue = value;
     this.#contentBytes += value.length - this.heap.valueBytesOf(id);
     this.heap.setValue(id, value);
   }

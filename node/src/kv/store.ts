@@ -17,7 +17,7 @@ import { usersOf } from './acl/users.ts';
 import type { ChangeListener } from './change-listener.ts';
 import { keysNamed, refuseArguments, runsScript } from './command.ts';
 import type { Command, Context, Walk } from './command.ts';
-import { elementPlaces, placesValue } from './collections/collection-value.ts';
+import { elementMemory, elementPlaces, placesValue } from './collections/collection-value.ts';
 import { openHash } from './collections/hash.ts';
 import { hashDeadlines, VALUE_HEAD_BYTES, type HashDeadlines } from './collections/hash-deadlines.ts';
 import { Pages } from './collections/pages.ts';
@@ -33,7 +33,7 @@ import type { GrowthBounds } from './space-limits.ts';
 import { INTERNAL } from './internal-codes.ts';
 import { keyHash } from './key-hash.ts';
 import { isPast } from './key-record.ts';
-import type { KeyRecord, RecordImage } from './key-record.ts';
+import type { KeyRecord, LocatedRecord, RecordImage } from './key-record.ts';
 import {
   COPIED_BYTES,
   FORGOTTEN_PER_TURN,
@@ -45,6 +45,7 @@ import {
   WRITE_COST_MAX,
 } from './limits.ts';
 import { LongWork, refuseCost, runAtOnce } from './long-work.ts';
+import { MemoryReturn } from './memory-return.ts';
 import { PausedRead, PausedWrite } from './paused-command.ts';
 import { Records } from './records.ts';
 import { REFUSED_TYPE, RefusedCommand } from './refused-command.ts';
@@ -61,9 +62,8 @@ import { type WaitImage, type WaitPlan, Waits } from './waits.ts';
 
 /** To delete a field of a large hash with its deadline takes as long as to delete so many keys. */
 const KEYS_PER_FIELD = 3;
-/** Fewer keys stay in the processor's cache, and fewer commands have no misses to wait for together. */
+/** Fewer keys stay in the processor's cache. */
 const PREFETCH_KEYS_MIN = 20_000;
-const PREFETCH_COMMANDS_MIN = 4;
 
 export class Store {
   /** For statistics; no part of the state. */
@@ -81,6 +81,7 @@ export class Store {
   #views: StoreView[] = [];
   /** What they have kept is given back in parts. */
   readonly #closedViews: StoreView[] = [];
+  readonly #memoryReturn = new MemoryReturn();
   #revision = 0;
   /** The revision that the present command takes if it changes something. */
   #revisionOfChange = 0;
@@ -259,11 +260,11 @@ export class Store {
     return reply;
   }
 
-  gainsByPrefetch(commands: number): boolean {
-    return commands >= PREFETCH_COMMANDS_MIN && this.size >= PREFETCH_KEYS_MIN;
+  get gainsByPrefetch(): boolean {
+    return this.size >= PREFETCH_KEYS_MIN;
   }
 
-  /** Commands about these keys are next: see `Records.prefetch`. */
+  /** Commands about these keys are next: see `KeyIndex.prefetch`. */
   prefetch(keys: readonly string[]): void {
     this.#records.prefetch(keys);
   }
@@ -277,9 +278,10 @@ export class Store {
     if (mayRemove) this.#records.removeAbandoned(FORGOTTEN_PER_TURN);
     const hasCopies = this.#records.pageHistory.forgetSome(FORGOTTEN_PER_TURN);
     const isUntidy = this.#records.heap.tidy();
-    return (
-      hasCopies || isUntidy || mayRemove || this.#closedViews.length > 0 || this.#records.byKey.hasToForget
-    );
+    const isMoreKept =
+      hasCopies || isUntidy || mayRemove || this.#closedViews.length > 0 || this.#records.byKey.hasToForget;
+    this.#memoryReturn.note(this.#records.heap.capacityBytes, !isMoreKept && this.#views.length === 0);
+    return isMoreKept;
   }
 
   /** Executes a command as part of the present one: its changes share the revision. */
@@ -522,9 +524,14 @@ export class Store {
     return record;
   }
 
+  /** The `value` of a collection that has just been found, often without copying it. */
+  collectionValueOf(record: KeyRecord): string {
+    return this.#records.collectionValueOf(record.id);
+  }
+
   /** Elements of a large collection; without a root a new sequence. */
   sequence(root?: SequenceRoot): Sequence {
-    return new Sequence(this.#pages, (page, height) => this.#abandon(page, height), root);
+    return new Sequence(this.#pages, this.#abandon, root);
   }
 
   find(key: string): KeyRecord | undefined {
@@ -639,31 +646,35 @@ export class Store {
     const revision = this.#takeRevision();
     this.#createSequence += 1;
     this.#journal?.keyCreated(this.#records, key);
-    this.#records.create(key, type, value, revision, revision, 1, expiresAtMs, this.#createSequence);
+    this.#records.add({
+      key,
+      type,
+      value,
+      createRevision: revision,
+      modifyRevision: revision,
+      version: 1,
+      expiresAtMs,
+      createSequence: this.#createSequence,
+    });
     if (this.effects.recordsKeys) this.effects.add({ kind: 'created', key, type });
     if (this.#listener !== undefined)
       this.#listener.put(key, textFor(type, value), undefined, revision, revision, 1, expiresAtMs, type);
   }
 
   /** Gives a collection another value, and leaves its deadline. `grownBytes`: what its elements in sequences take more or less than before. */
-  changeCollection({ id, key }: KeyRecord, value: string, grownBytes: number): void {
-    const record = this.#records.heap.read(id, key);
+  changeCollection(found: KeyRecord, value: string, grownBytes: number): void {
+    const { heap } = this.#records;
+    const record = heap.versionOf(found.id) === found.version ? found : heap.read(found.id, found.key);
     this.#work += 1 + value.length / COPIED_BYTES;
     this.#records.addElementBytes(grownBytes);
     this.waits.noteChange(record.key);
     this.#overwrite(record, record.type, value, record.expiresAtMs);
   }
 
-  /** Gives a key a new collection in the place of what is there, a deadline included. `elementBytes`: what its elements take in sequences. */
-  replaceCollection(
-    key: string,
-    type: ValueType,
-    value: string,
-    elementBytes: number,
-    expiresAtMs = 0,
-  ): void {
+  /** Gives a key a new collection in the place of what is there, a deadline included. */
+  replaceCollection(key: string, type: ValueType, value: string, expiresAtMs = 0): void {
     this.#work += 1 + value.length / COPIED_BYTES;
-    this.#records.addElementBytes(elementBytes);
+    this.#records.addElementBytes(elementMemory(type, value));
     this.#put(key, type, value, expiresAtMs);
   }
 
@@ -704,7 +715,8 @@ export class Store {
   /** 0 takes the deadline away. */
   setDeadline(record: KeyRecord, expiresAtMs: number): void {
     const value = this.#listener === undefined || record.type !== 'string' ? '' : record.value;
-    const fieldsFromMs = deadlinesIn(record)?.firstMs ?? 0;
+    const fieldsFromMs =
+      record.type === 'hash' ? (hashDeadlines('hash', this.collectionValueOf(record))?.firstMs ?? 0) : 0;
     this.#touch(record);
     this.#records.setDeadline(record.id, expiresAtMs, fieldsFromMs);
     this.#tellPut(record, record.type, value, value, expiresAtMs);
@@ -751,13 +763,17 @@ export class Store {
 
   /** In any order, though a view's order, by keys, is the fastest. The elements of a large collection follow with `restoreElements`. */
   restoreRecord(image: RecordImage): void {
-    assert(this.#records.idOf(image.key) < 0, 'snapshot-is-whole: a snapshot holds each key once');
     const places = image.type === 'string' ? undefined : elementPlaces(image.value);
     if (places === undefined) return this.#records.add(image);
     for (const { length } of places.roots) this.#elementsMissing += length;
-    this.#records.addElementBytes(places.bytes);
+    this.#records.addElementBytes(elementMemory(image.type, image.value));
     const value = placesValue({ ...places, roots: places.roots.map(() => this.sequence().root) });
     this.#records.add({ ...image, value });
+  }
+
+  /** The same for many strings whose values lie in `source`. */
+  restoreStrings(records: readonly LocatedRecord[], source: Buffer): void {
+    this.#records.addStrings(records, source);
   }
 
   /** The next elements of one of the sequences of a collection, in their order, each with its length in front. */
@@ -816,14 +832,14 @@ export class Store {
   #releaseElements(record: KeyRecord): void {
     const places = record.type === 'string' ? undefined : elementPlaces(record.value);
     if (places === undefined) return;
-    this.#records.addElementBytes(-places.bytes);
+    this.#records.addElementBytes(-elementMemory(record.type, record.value));
     for (const { page, height } of places.roots) this.#abandon(page, height);
   }
 
-  #abandon(page: number, height: number): void {
+  readonly #abandon = (page: number, height: number): void => {
     const records = this.#records;
     this.afterCommit(() => records.abandon(page, height));
-  }
+  };
 
   /** Before a record changes or goes. */
   #keepForUndo(record: KeyRecord): void {

@@ -55,6 +55,21 @@ test('a transaction that changes long values by a little is cut short', () => {
   }
 });
 
+test('behind PXKV.STOPONERROR the first error ends a transaction', () => {
+  const store = new Store();
+  const [counts, fails] = [
+    ['INCR', 'n'],
+    ['LPOP', 'n'],
+  ];
+  const replies = execute(store, [counts, fails, ['PXKV.STOPONERROR'], counts, fails, counts, counts]);
+  assert.deepEqual(
+    replies.map((reply) => (reply instanceof ErrorReply ? reply.message.split(' ')[0] : reply)),
+    [1, 'WRONGTYPE', OK, 2, 'WRONGTYPE', 'ERR', 'ERR'],
+  );
+  assert.equal(run(store, 'GET', 'n'), '2');
+  assert.deepEqual(run(store, 'PXKV.STOPONERROR'), new ErrorReply('ERR PXKV.STOPONERROR without MULTI'));
+});
+
 /** A pattern that goes back at each character of such a key. */
 const SLOW_PATTERN = `*${'a'.repeat(3_990)}b`;
 

@@ -5,7 +5,7 @@
  * It lives within one command of the log, so no view is opened or read meanwhile.
  */
 import type { ChangeListener } from './change-listener.ts';
-import { imageOf, type KeyRecord } from './key-record.ts';
+import { type KeyRecord, withValue } from './key-record.ts';
 import type { RecordHeap } from './record-heap.ts';
 import type { Records } from './records.ts';
 
@@ -47,14 +47,15 @@ export class UndoJournal implements ChangeListener {
     // For the listener, the value before and after.
     if (record.type === 'string') this.bytes += 2 * record.valueBytes;
     if (records.heap.modifyRevisionOf(record.id) > this.#revision) return 0;
-    const image = imageOf(records.heap.read(record.id, record.key));
+    const kept = records.heap.read(record.id, record.key);
+    const value = kept.type === 'string' ? kept.value : records.collectionValueOf(kept.id);
     this.#onUndo.push(() => {
       // It comes back under another id. Open views keep the old one, as after any deletion.
-      removeKey(records, image.key);
-      records.add(image);
+      removeKey(records, kept.key);
+      records.add(withValue(kept, value));
     });
-    this.bytes += image.value.length;
-    return image.value.length;
+    this.bytes += value.length;
+    return value.length;
   }
 
   pageCreated(heap: RecordHeap, page: number): void {

@@ -244,15 +244,18 @@ test('a peer that sends no proof, or sends it byte by byte, is disconnected at t
   const one = await start(context, {
     id: 1,
     secrets: secretFile(context, SECRET),
-    timing: { ...QUICK, handshakeMsMax: 200 },
+    timing: { ...QUICK, handshakeMsMax: 1_000 },
   });
   const silent = await dialRaw(one, hello());
   await silent.frame(1);
   const slow = connect(one.port, '127.0.0.1');
-  const drip = setInterval(() => slow.write('G'), 20);
+  slow.write('GET /');
+  const drip = setInterval(() => slow.write('a'), 20);
+  context.after(() => clearInterval(drip));
   slow.on('error', () => undefined);
-  await Promise.all([silent.closed(), once(slow, 'close')]);
-  clearInterval(drip);
+  await silent.closed();
+  // With a byte unread, the end is a reset, at which once() would reject.
+  await eventually('it is cut off', () => slow.closed);
   assert.deepEqual(one.story, []);
 });
 

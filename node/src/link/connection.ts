@@ -1,6 +1,5 @@
 /**
- * One WebSocket between two replicas, after the handshake: frames in order, a bounded queue, and pings. The frames of one turn of the event
- * loop leave in one system call.
+ * One WebSocket between two replicas, after the handshake: frames in order, a bounded queue, and pings.
  */
 import assert from 'node:assert/strict';
 import type { Socket } from 'node:net';
@@ -11,6 +10,8 @@ import type { RawData } from 'ws';
 import type { Secret } from '../auth/secret.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { NodeError } from '../errors.ts';
+import { readIntoSlabs } from '../shared-read-buffer.ts';
+import { FrameSender } from './frame-sender.ts';
 import { parseFirstFrame } from './hello.ts';
 import type { Purpose, Refusal } from './hello.ts';
 import type { LinkTiming } from './link-timing.ts';
@@ -22,7 +23,6 @@ import { FRAME_BYTES_MAX } from './web-socket-options.ts';
  */
 export const QUEUE_BYTES_MAX = 2 * FRAME_BYTES_MAX;
 
-const SEND_OPTIONS = { binary: true, compress: false, fin: true } as const;
 const PING_BYTES = 8;
 /** RFC 6455: data of a kind that this end can't accept. */
 const CLOSE_UNSUPPORTED = 1003;
@@ -55,10 +55,10 @@ export class Connection {
   readonly sinceMs = performance.now();
   readonly #webSocket: WebSocket;
   readonly #socket: Socket;
+  readonly #sender: FrameSender;
   readonly #owner: ConnectionOwner;
   readonly #timing: LinkTiming;
   #ended = false;
-  #corked = false;
   #bytesHeard = 0;
   #silentBeats = 0;
 
@@ -72,8 +72,10 @@ export class Connection {
     this.facts = facts;
     this.#webSocket = webSocket;
     this.#socket = socket;
+    this.#sender = new FrameSender(webSocket, socket, facts.dialledHere);
     this.#owner = owner;
     this.#timing = timing;
+    readIntoSlabs(socket);
     webSocket.on('message', (data, isBinary) => {
       this.#received(data, isBinary);
     });
@@ -103,19 +105,12 @@ export class Connection {
   send(frame: Uint8Array, sent?: () => void): boolean {
     assert.ok(frame.length <= FRAME_BYTES_MAX, 'a frame fits FRAME_BYTES_MAX');
     if (!this.open || this.#webSocket.bufferedAmount > QUEUE_BYTES_MAX) return false;
-    if (!this.#corked) {
-      this.#corked = true;
-      this.#socket.cork();
-      process.nextTick(uncork, this);
-    }
-    this.#webSocket.send(frame, SEND_OPTIONS, sent);
+    this.#sender.send(frame, sent);
     return true;
   }
 
-  /** Lets go what `send` has gathered in this turn. */
-  uncork(): void {
-    this.#corked = false;
-    this.#socket.uncork();
+  flush(): void {
+    this.#sender.flush();
   }
 
   /**
@@ -170,10 +165,6 @@ export class Connection {
     // The payload came over the network: an invalid one is ignored.
     if (durationMs >= 0 && durationMs < Number.MAX_SAFE_INTEGER) this.#owner.roundTrip(this, durationMs);
   }
-}
-
-function uncork(connection: Connection): void {
-  connection.uncork();
 }
 
 function refusalIn(text: string): Refusal | undefined {

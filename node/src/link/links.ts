@@ -15,6 +15,8 @@ export interface Links {
   send(peer: ReplicaId, frame: Uint8Array): boolean;
   /** As `send`; with `sent` given the bytes stay the caller's, to be changed when it is called, after true only. */
   sendBulk(peer: ReplicaId, frame: Uint8Array, sent?: () => void): boolean;
+  /** Sends now what `send` has queued; otherwise it leaves when the caller has returned to the event loop. */
+  flush(): void;
   /** The last round trip that was measured, in milliseconds; undefined while none was. */
   roundTripMs(peer: ReplicaId): number | undefined;
 }

@@ -104,6 +104,10 @@ export class PeerLink implements ConnectionOwner {
     return this.#bulk !== undefined && this.#bulk.send(frame, sent);
   }
 
+  flush(): void {
+    this.#consensus?.flush();
+  }
+
   beat(): void {
     this.#consensus?.beat();
     this.#bulk?.beat();

@@ -96,7 +96,7 @@ const UPGRADE =
   'Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n';
 
 test('PeerServer closes hostile connections and goes on serving', async (context) => {
-  const { port, greeted } = await open(context, 300);
+  const { port, greeted } = await open(context, 1_000);
   const oversized = Buffer.concat([
     Buffer.from(UPGRADE),
     // A frame that announces 16 MiB, and then a part of it.

@@ -1,6 +1,5 @@
 /** Links over TLS: who is let in, who is not, and what is said to whom. */
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { copyFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { test } from 'node:test';
@@ -185,7 +184,7 @@ test(
       // Half of them begin a record and go no further.
       if (index % 2 === 0) socket.write(Buffer.from('1603010200', 'hex'));
     }
-    await Promise.all(sockets.map((socket) => once(socket, 'close')));
+    await eventually('all are cut off', () => sockets.every(({ closed }) => closed));
     const two = await start(context, { id: 2, tls: tlsOf(context, authority.replicaFiles()) });
     introduce(one, two);
     await eventually('peers get through', () => linked(one, two));

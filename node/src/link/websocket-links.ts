@@ -159,6 +159,10 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     return link !== undefined && link.sendBulk(frame, sent);
   }
 
+  flush(): void {
+    for (const link of this.#links.values()) link.flush();
+  }
+
   /** Dials a member at another address until the members change. */
   redirect(peer: ReplicaId, target: PeerTarget): void {
     if (this.#members.has(peer)) this.#links.get(peer)?.aim(target);

@@ -162,6 +162,7 @@ export class Leader {
 
   proposeOwn(value: Value, urgent: boolean, nowMs: number, out: StepBuilder): Slot {
     assert(this.roomToPropose, 'AlphaWindow: nothing is proposed beyond the chosen mark + alpha');
+    if (urgent) this.#stream.stopDeferring(this.#last, out);
     const slot = this.#propose(value, nowMs, out);
     if (this.#barrier === 0) this.#barrier = slot;
     if (urgent) this.#announceAt = slot;
@@ -190,6 +191,7 @@ export class Leader {
       'OneTransfer: a leader transfers leadership to one member at a time',
     );
     this.#transfer = { to, untilMs: nowMs + TRANSFER_MS_MAX, told: false };
+    this.#stream.stopDeferring(this.#last, out);
     this.#reviewTransfer(nowMs, out);
   }
 
@@ -228,6 +230,7 @@ export class Leader {
     nowMs: number,
     out: StepBuilder,
   ): void {
+    this.#stream.stopDeferring(this.#last, out);
     if (!this.barrierChosen || !sameBallot(promised, this.ballot) || !this.#isQuorumWith([from])) {
       this.reads.add(id, from);
       return this.startReadRound(nowMs, out);
@@ -261,6 +264,7 @@ export class Leader {
   }
 
   announce(nowMs: number, out: StepBuilder): void {
+    this.#stream.stopDeferring(this.#last, out);
     if (this.#announced >= this.#acceptor.chosen) return;
     this.#round += 1;
     this.#sendHeartbeats(nowMs, out);
@@ -372,6 +376,7 @@ export class Leader {
       this.#acceptor.learnChosenMark(through, out);
     }
     if (this.#acceptor.chosen === before) return;
+    this.#stream.noteChosen();
     this.#stream.syncMembers(nowMs);
     this.proposeRecovered(nowMs, out);
     this.#fill(nowMs, out);
@@ -438,6 +443,8 @@ export class Leader {
   }
 
   #sendRound(members: Iterable<ReplicaId>, nowMs: number, out: StepBuilder): void {
+    // A member could not use a chosen mark without the entries below it.
+    this.#stream.sendDeferred(this.#last, out);
     this.#round += 1;
     const message = {
       kind: 'heartbeat',

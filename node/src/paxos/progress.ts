@@ -14,6 +14,9 @@ export interface Progress {
   next: Slot;
   /** False until the member has reported its mark, and while it is further behind than the window reaches. */
   streaming: boolean;
+  /** The proposals from `next` on that are deferred, to be sent together: see `ReplicationStream`. */
+  deferredSlots: number;
+  deferredBytes: number;
   /** When the member last answered at all. */
   heardAtMs: number;
   /** When `reported` last grew, or the stream was last rewound. */
@@ -36,6 +39,8 @@ export function newProgress(id: ReplicaId, nowMs: number, repeatMs: number): Pro
     reported: 0,
     next: 0,
     streaming: false,
+    deferredSlots: 0,
+    deferredBytes: 0,
     heardAtMs: nowMs,
     advancedAtMs: nowMs,
     repeatMs,

@@ -1,6 +1,9 @@
 /**
  * Phase 2a: sends the entries of one leadership to each member, in slot order and at the member's own pace.
  * After a new link or a gap the stream begins again behind the last mark that the member has reported.
+ *
+ * While rounds follow each other quickly, only the members that formed the last quorum get each proposal at once. The others get
+ * several in one message, with the next tick at the latest, and sync them with one write (docs/decisions/0042).
  */
 import assert from 'node:assert/strict';
 import type { Acceptor } from './acceptor.ts';
@@ -24,6 +27,13 @@ const ACCEPT_BYTES_MAX = 1024 * 1024;
 /** The stream to a member that does not advance is repeated less and less often, down to this. */
 const REPEAT_MS_MAX = 5_000;
 
+/** Half a tick: of slower rounds hardly two would go in one message. */
+export const QUICK_ROUND_MS = 5;
+
+/** More in one message would save little. */
+export const DEFERRED_SLOTS_MAX = UNANSWERED_SLOTS_MAX / 4;
+export const DEFERRED_BYTES_MAX = 60 * 1024;
+
 export class ReplicationStream {
   readonly #self: ReplicaId;
   readonly #ballot: Ballot;
@@ -32,6 +42,10 @@ export class ReplicationStream {
   readonly #progress = new Map<ReplicaId, Progress>();
   /** The first slot of this ballot: older entries in the window are of other ballots. */
   readonly #first: Slot;
+  /** The other members whose votes were there when the last slot was chosen. */
+  #quorum: readonly Progress[] = [];
+  #proposedAtMs = 0;
+  #quickRounds = 0;
 
   constructor(self: ReplicaId, ballot: Ballot, acceptor: Acceptor, timing: Timing, nowMs: number) {
     this.#self = self;
@@ -67,29 +81,59 @@ export class ReplicationStream {
     }
   }
 
-  /** Sends a new proposal at once to every member that was sent everything before it. */
+  /** Sends a new proposal to every member that was sent everything before it, or defers it. */
   push(entry: Entry, nowMs: number, out: StepBuilder): void {
+    this.#quickRounds = nowMs - this.#proposedAtMs < QUICK_ROUND_MS ? this.#quickRounds + 1 : 0;
+    this.#proposedAtMs = nowMs;
     const message = this.#acceptMessage([entry]);
+    const bytes = valueBytes(entry.value);
     for (const progress of this.#progress.values()) {
-      if (!progress.streaming || progress.next !== entry.slot) continue;
-      if (entry.slot - progress.reported > UNANSWERED_SLOTS_MAX) continue;
-      progress.next = entry.slot + 1;
-      if (progress.reported === entry.slot - 1) progress.advancedAtMs = nowMs;
-      out.send(progress.id, message);
+      if (!progress.streaming || progress.next + progress.deferredSlots !== entry.slot) continue;
+      if (progress.reported === progress.next - 1) progress.advancedAtMs = nowMs;
+      if (this.#mayDefer(progress, bytes)) {
+        progress.deferredSlots += 1;
+        progress.deferredBytes += bytes;
+      } else if (progress.deferredSlots > 0) {
+        this.#sendNow(progress, entry.slot, out);
+      } else if (entry.slot - progress.reported <= UNANSWERED_SLOTS_MAX) {
+        progress.next = entry.slot + 1;
+        out.send(progress.id, message);
+      }
     }
+  }
+
+  /** The chosen mark has advanced. */
+  noteChosen(): void {
+    const quorum: Progress[] = [];
+    for (const progress of this.#progress.values()) {
+      if (progress.mark >= this.#acceptor.chosen) quorum.push(progress);
+    }
+    this.#quorum = quorum;
+  }
+
+  sendDeferred(last: Slot, out: StepBuilder): void {
+    for (const progress of this.#progress.values()) {
+      if (progress.deferredSlots > 0) this.#sendNow(progress, last, out);
+    }
+  }
+
+  /** Somebody waits at another member: all get what was deferred, and the next proposals at once. */
+  stopDeferring(last: Slot, out: StepBuilder): void {
+    this.#quickRounds = 0;
+    this.sendDeferred(last, out);
   }
 
   /** Sends many new proposals in few frames. */
   pushAll(last: Slot, nowMs: number, out: StepBuilder): void {
     for (const progress of this.#progress.values()) {
       if (progress.reported === progress.next - 1) progress.advancedAtMs = nowMs;
-      this.send(progress, last, out);
+      this.#sendNow(progress, last, out);
     }
   }
 
   /** Sends a member what it lacks up to `last`, from the window, until enough is unanswered. */
   send(progress: Progress, last: Slot, out: StepBuilder): void {
-    if (!progress.streaming) return;
+    if (!progress.streaming || progress.deferredSlots > 0) return;
     if (progress.next < this.from) {
       progress.streaming = false;
       return;
@@ -112,6 +156,8 @@ export class ReplicationStream {
   /** Begins the stream again behind the last mark that the member has reported, if the window reaches there. */
   rewind(progress: Progress, nowMs: number): void {
     progress.next = progress.reported + 1;
+    progress.deferredSlots = 0;
+    progress.deferredBytes = 0;
     progress.streaming = progress.next >= this.from;
     progress.advancedAtMs = nowMs;
   }
@@ -134,7 +180,7 @@ export class ReplicationStream {
         // A slow disk looks like a lost frame: repeating at the same pace would only add to its load.
         progress.repeatMs = Math.min(2 * progress.repeatMs, REPEAT_MS_MAX);
       }
-      this.send(progress, last, out);
+      this.#sendNow(progress, last, out);
     }
   }
 
@@ -164,6 +210,22 @@ export class ReplicationStream {
     progress.streaming = false;
     // A removed member gets the stream as long as it is connected, so that it learns of its removal.
     if (!this.#members().some(({ id }) => id === peer)) this.#progress.delete(peer);
+  }
+
+  #mayDefer(progress: Progress, bytes: number): boolean {
+    return (
+      this.#quickRounds >= this.#timing.quickRoundsMin &&
+      this.#quorum.length > 0 &&
+      !this.#quorum.includes(progress) &&
+      progress.deferredSlots < DEFERRED_SLOTS_MAX &&
+      progress.deferredBytes + bytes <= DEFERRED_BYTES_MAX
+    );
+  }
+
+  #sendNow(progress: Progress, last: Slot, out: StepBuilder): void {
+    progress.deferredSlots = 0;
+    progress.deferredBytes = 0;
+    this.send(progress, last, out);
   }
 
   #members(): readonly Member[] {

@@ -17,6 +17,8 @@ export interface Timing {
    * heartbeats, so that a lost one costs nothing.
    */
   readonly leaseMs: number;
+  /** After so many quick rounds in a row a leader defers proposals to members outside of the quorum: see `ReplicationStream`. */
+  readonly quickRoundsMin: number;
 }
 
 export const TIMING: Timing = {
@@ -25,4 +27,5 @@ export const TIMING: Timing = {
   electionMaxMs: 1200,
   repeatMs: 300,
   leaseMs: 500,
+  quickRoundsMin: 4,
 };

@@ -13,7 +13,7 @@ import assert from 'node:assert/strict';
 import { batchChecksum, BatchReader } from '../codec/command-batch.ts';
 import type { ApplierState } from '../snapshot/format/header.ts';
 import { commandByCode } from '../kv/commands.ts';
-import type { Context } from '../kv/command.ts';
+import { type Context, likelyKeyIndex } from '../kv/command.ts';
 import type { DigestHistory } from '../kv/digest-history.ts';
 import type { SessionLimits } from '../kv/session-limits.ts';
 import { Store } from '../kv/store.ts';
@@ -60,9 +60,10 @@ export class Applier {
   #batchNumber = 0;
   #stampMs = 0;
   #pauseAtWork = 0;
-  /** The rest of the next slot, while a long write in it is paused. */
+  #isTurnOver: (() => boolean) | undefined;
+  /** The rest of the next slot, while it is paused. */
   #applying: Generator<undefined, AppliedBatch> | undefined;
-  /** The place of that write, if it is a request of this process. */
+  /** The place of the pause, if it is at a request of this process. */
   #unanswered: { readonly pending: Pending; readonly index: number } | undefined;
 
   /** `takePending` returns the requests of the bundle of this process that begins with that number. */
@@ -138,7 +139,7 @@ export class Applier {
     return this.#digests?.told(digest) ?? digest;
   }
 
-  /** Answers the requests that wait for a paused write. */
+  /** Answers the requests that wait in a paused bundle. */
   giveUpReplies(): void {
     this.#unanswered?.pending.settleFrom(this.#unanswered.index, GIVEN_UP);
     this.#unanswered = undefined;
@@ -150,11 +151,15 @@ export class Applier {
     return applied;
   }
 
-  /** The same, but undefined when a long write or batch has paused: to be called with the same entry again. */
-  applyStep(entry: Entry): AppliedBatch | undefined {
+  /**
+   * The same, but undefined when a long write or batch has paused: to be called with the same entry again. `isTurnOver` is asked before each
+   * command.
+   */
+  applyStep(entry: Entry, isTurnOver?: () => boolean): AppliedBatch | undefined {
     assert(entry.slot === this.#applied + 1, 'ApplyInOrder: slots are applied one after the other');
     this.#applied = entry.slot;
     this.#pauseAtWork = this.#store.work + UNPAUSED_WORK_MAX;
+    this.#isTurnOver = isTurnOver;
     const { value } = entry;
     if (value.kind === 'configuration') this.#store.agreedVersion = value.configuration.version;
     const applying =
@@ -197,10 +202,10 @@ export class Applier {
     const pending = batch.process === this.#incarnation ? this.#takePending(batch.firstRequest) : undefined;
     const context = this.#context;
     context.nowMs = this.#stampMs;
-    if (this.#store.gainsByPrefetch(batch.requests)) this.#store.prefetch(batch.likelyKeys());
     let index = 0;
-    while (batch.nextCommand()) {
-      if (this.#store.work > this.#pauseAtWork) yield* this.#pause(pending, index);
+    while (this.#nextCommand(batch)) {
+      if (this.#store.work > this.#pauseAtWork || this.#isTurnOver?.() === true)
+        yield* this.#pause(pending, index);
       // A read in the log keeps its place behind the writes of its connection. Only the replica that was asked
       // executes it.
       if (pending !== undefined || commandByCode(batch.code)?.access !== 'read') {
@@ -214,6 +219,12 @@ export class Applier {
       index += 1;
     }
     return index;
+  }
+
+  #nextCommand(batch: BatchReader): boolean {
+    if (this.#store.gainsByPrefetch && batch.hasUnseenKeys)
+      this.#store.prefetch(batch.likelyKeys(likelyKeyIndex));
+    return batch.nextCommand();
   }
 
   /** Lets the event loop run; the requests from `index` on have no reply yet. */

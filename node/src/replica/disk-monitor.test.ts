@@ -13,7 +13,6 @@ function monitorUnderTest(full: boolean, unwrittenBytes = 0) {
   const links = {
     send: (peer: number, frame: Uint8Array) => sent.push(`${peer} ${decodeMessage(frame).kind}`) > 0,
     sendBulk: () => true,
-    roundTripMs: () => undefined,
   };
   const replica = new CoreUnderTest(A, restored());
   const log = { full, exhausted: false, unwrittenBytes, retrySpace: () => undefined };

@@ -23,17 +23,28 @@ export const PENDING_READS_MAX = 200_000;
 export const PENDING_READS_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
- * Work (`Store.work`) that is expected of one batch. A batch is applied in one piece, and one of tiny commands would
+ * Work (`Store.work`) that is expected of one batch. One of tiny commands would
  * take 0.2 s if its bytes alone were bounded. A command that costs more by itself goes alone.
  */
 export const BATCH_WORK_MAX = 2_500;
 
-/** A batch of scripts may take far more than was expected. After so much work, about 50 ms, it pauses before its next command. */
+/** After so much work, about 50 ms, a batch pauses before its next command, even beyond `APPLY_BACKLOG_BYTES_MAX`. */
 export const UNPAUSED_WORK_MAX = 20_000;
 
 /** Work of what is applied, and of what is read, in one turn; then others run: about 10 ms each. */
 export const APPLY_WORK_MAX = 2_500;
 export const READ_WORK_MAX = 2_500;
+
+/** Applying ends its turn after this time, too: in a large collection or on a slow processor the same work takes ten times as long. */
+export const APPLY_MS_MAX = 4;
+/** When a chosen slot has waited so long, turns grow with the time that others take: well before `WRITE_DEADLINE_MS`. */
+export const APPLY_LATE_MS = 200;
+/** Such a turn stays short against the election timeout. */
+export const LATE_APPLY_MS_MAX = 100;
+/** A follower that is late lets a proposal wait until the first tick after this time: its vote may be needed, and after 300 ms the leader repeats it. */
+export const ACCEPT_DELAY_MS_MAX = 250;
+/** Work between two looks at the clock. */
+export const UNTIMED_WORK_MAX = 32;
 
 /**
  * Turns without a step of a long read (`KEYS`) after one with a step, which takes a millisecond or two. A command goes through several
@@ -41,8 +52,10 @@ export const READ_WORK_MAX = 2_500;
  */
 export const REST_TURNS = 3;
 
-/** Chosen and not applied yet: over it applying goes on to the end, for others can wait and memory can't. */
+/** Chosen and not applied yet: what is over it is applied at once, for others can wait and memory can't. */
 export const APPLY_BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
+/** From so much on catch-up fetches no more. It lasts until the request is repeated. */
+export const FETCH_BACKLOG_BYTES_MAX = APPLY_BACKLOG_BYTES_MAX / 2;
 
 /** Bundles that followers have forwarded and that wait for their slot; more are dropped and come again. */
 export const FORWARDED_WAITING_BYTES_MAX = 64 * 1024 * 1024;

@@ -107,7 +107,7 @@ export class MessageRelay {
     }
   }
 
-  /** In each turn, between applying and proposing. */
+  /** After applying, and each time before proposing. */
   work(): void {
     const { self, applier, connected } = this.#options;
     const { leader, leadership, promised } = this.#core;

@@ -16,13 +16,15 @@ import { messageText } from './message-text.ts';
  */
 const BULK: ReadonlySet<PeerMessage['kind']> = new Set(['chosen', 'snapshotChunk', 'snapshotOffer']);
 
+type Sending = Pick<Links, 'send' | 'sendBulk'>;
+
 export class Outbox {
-  readonly #links: Links;
+  readonly #links: Sending;
   readonly #observe: Observer;
   #encoded: PeerMessage | undefined;
   #frame: Uint8Array = new Uint8Array(0);
 
-  constructor(links: Links, observe: Observer) {
+  constructor(links: Sending, observe: Observer) {
     this.#links = links;
     this.#observe = observe;
   }

@@ -144,7 +144,7 @@ export class PendingReads {
         continue;
       }
       for (const read of batch.reads) this.#running.push(read);
-      if (store.gainsByPrefetch(batch.reads.length))
+      if (store.gainsByPrefetch && batch.reads.length > 1)
         store.prefetch(batch.reads.slice(0, READ_WORK_MAX).map(({ args }) => args[0] ?? ''));
     }
     this.#ready = waiting;

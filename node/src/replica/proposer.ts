@@ -28,7 +28,7 @@ import type { Pending, PendingWrites } from './pending-writes.ts';
 import type { TimeKeeper } from './time-keeper.ts';
 
 /**
- * Looks at how far the core is, twice in every turn: after events were processed, and after proposals. Between
+ * Looks at how far the core is, at least twice in every turn: after events were processed, and after proposals. Between
  * two calls each mark may pass over many slots. The hook must be quick, and change nothing.
  */
 export type TraceHook = (core: Pick<Paxos, 'window' | 'durableThrough' | 'chosen'>) => void;

@@ -88,9 +88,9 @@ export interface ReplicaApi {
 }
 
 export interface Staleness {
-  /** What is read is the state after this slot. */
+  /** What is read is the state after this slot, and maybe after some commands of the next. */
   readonly slot: Slot;
-  /** Since this replica last held all that its leader was known to have; a leader asks its quorum. */
+  /** This replica holds all that its leader was known to have so long ago; a leader asks its quorum. */
   readonly ageMs: number;
 }
 

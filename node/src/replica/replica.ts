@@ -1,8 +1,8 @@
 /**
  * The only loop of a replica. Events gather in an inbox. One turn drains it, steps the core, and performs each
- * step in its order (send, write, send what must wait for the write, apply). Then it proposes the writes that clients
- * have sent, and starts one write to disk for everything. Meanwhile the next events gather. A turn ends early when nothing
- * has come of its events, as of most votes.
+ * step in its order (send, write, send what must wait for the write). It proposes the writes that clients have sent, and
+ * starts one write to disk for everything. Then it applies what is chosen, and proposes what has come of that. Meanwhile the
+ * next events gather. A turn ends early when nothing has come of its events, as of most votes.
  *
  *     servers ──► pending ───┐                                    ┌──► applier ──► servers
  *     links ────► inbox ─────┼──► core.step ──► messages, writes ─┤
@@ -50,6 +50,7 @@ import { Readiness } from './readiness.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 import type { PendingWrites } from './pending-writes.ts';
 import { SNAPSHOT_SIZES, SnapshotKeeper } from '../snapshot/keeper.ts';
+import { DelayedAccepts } from './delayed-accepts.ts';
 import { DiskMonitor } from './disk-monitor.ts';
 import { StaleReads } from './stale-reads.ts';
 import { statusOf } from './status.ts';
@@ -72,6 +73,7 @@ export class Replica implements ReplicaApi {
   readonly #catchUpServer: CatchUpServer;
   readonly snapshots: SnapshotKeeper;
   readonly #applying: ApplyLoop;
+  readonly #delayedAccepts: DelayedAccepts;
   readonly #readiness = new Readiness();
   readonly #staleReads: StaleReads;
   readonly #messages: MessageRelay;
@@ -138,6 +140,7 @@ export class Replica implements ReplicaApi {
     const { broker, deliveries } = this.#messages;
     this.broker = broker;
     this.#applying = new ApplyLoop(this.#core, this.#proposer, this.snapshots, { ...options, deliveries });
+    this.#delayedAccepts = new DelayedAccepts(this.#applying, () => options.clock.nowMs());
     this.#ballot = this.#core.promised;
     this.#staleReads = new StaleReads(this.#core, this.#applier, this.#readiness, timed);
     this.versionUpgrade = new ClusterVersionUpgrade(options.self, this.#core);
@@ -174,6 +177,7 @@ export class Replica implements ReplicaApi {
   tick(): void {
     const { clock } = this.#options;
     this.#inbox.push({ kind: 'tick', nowMs: clock.nowMs(), clockMs: Math.floor(clock.clockMs()) });
+    this.#inbox.push(...this.#delayedAccepts.takeDue());
     this.#logTime.tick();
     this.#pendingReads.retry();
     this.drain.review();
@@ -195,6 +199,8 @@ export class Replica implements ReplicaApi {
   linkDown(peer: ReplicaId): void {
     this.#connected.delete(peer);
     this.#messages.linkDown(peer);
+    // Later they would pass for a sign of life of a dead leader.
+    this.#inbox.push(...this.#delayedAccepts.takeAll());
     this.#receive({ kind: 'linkDown', peer });
     this.#wake();
   }
@@ -232,9 +238,11 @@ export class Replica implements ReplicaApi {
     } else if (message.kind === 'logTime') {
       this.#logTime.hear(peer, message.timeMs);
     } else {
-      this.#staleReads.noteMessage(peer);
       this.peerRegistry.hear(peer, message);
-      this.#receive({ kind: 'message', from: peer, message });
+      const event = { kind: 'message', from: peer, message } as const;
+      if (this.#delayedAccepts.delay(event)) return;
+      this.#staleReads.noteMessage(peer);
+      this.#receive(event);
     }
   }
 
@@ -398,11 +406,15 @@ export class Replica implements ReplicaApi {
   #defer(): void {
     if (this.#turnPending || this.#closed) return;
     this.#turnPending = true;
-    this.#options.defer(this.#turn);
+    this.#options.defer(this.#deferredTurn);
   }
 
-  readonly #turn = (): void => {
+  readonly #deferredTurn = (): void => {
     this.#turnPending = false;
+    this.#turn();
+  };
+
+  #turn(): void {
     if (this.#closed) return;
     if (this.#inbox.length > 0) this.#step({ kind: 'time', nowMs: this.#options.clock.nowMs() });
     while (this.#inbox.length > 0) {
@@ -413,7 +425,9 @@ export class Replica implements ReplicaApi {
     // Many votes change nothing: those for what is chosen already, and those that are not enough yet.
     if (!this.#isDue && this.#core.leader === this.#leader) return;
     this.#isDue = false;
-    if (this.#applying.run()) this.#wake();
+    if (this.#applier.applied < this.#core.chosen) this.#startNextRound();
+    // A tick leaves applying to the turn that is queued: once for each pass of the event loop.
+    if (this.#turnPending || this.#applying.run()) this.#wake();
     this.#reviewWaitingClients();
     this.#logTime.noteApplied();
     this.peerRegistry.review();
@@ -440,13 +454,21 @@ export class Replica implements ReplicaApi {
     if (this.#relieved.length > 0 && this.#pendingWrites.isRelieved && this.#pendingReads.isRelieved) {
       for (const wake of this.#relieved.splice(0)) wake();
     }
-  };
+  }
+
+  /** So that disks and peers work on the next batch while this replica applies the last one. */
+  #startNextRound(): void {
+    this.versionUpgrade.review(this.#step);
+    this.#messages.work();
+    this.#proposer.submit(this.#disk, this.#step);
+    this.#sendAfterSync();
+    this.#options.links.flush();
+  }
 
   /** True when something is left for the rest of the turn. */
   readonly #step = (event: Event): boolean => {
     const step: Step = this.#core.step(event);
-    for (const { to, message } of step.messages)
-      if (!this.#disk.mustWait(message)) this.#outbox.send(to, message);
+    for (const { to, message } of step.messages) this.#send(to, message);
     for (const write of step.writes) this.#log.append(write);
     for (const envelope of step.messagesAfterSync) this.#messagesAfterSync.push(envelope);
     for (const ready of step.reads) {
@@ -455,6 +477,12 @@ export class Replica implements ReplicaApi {
     }
     return step.writes.length + step.messagesAfterSync.length + step.reads.length > 0;
   };
+
+  /** A `fetch` is dropped while this replica is busy with what it has. The core repeats it. */
+  #send(to: ReplicaId, message: PeerMessage): void {
+    if (this.#disk.mustWait(message) || (message.kind === 'fetch' && this.#applying.isBehind)) return;
+    this.#outbox.send(to, message);
+  }
 
   #sendAfterSync(): void {
     const envelopes = this.#messagesAfterSync;
@@ -467,7 +495,7 @@ export class Replica implements ReplicaApi {
         this.#chosenDurable = Math.max(this.#chosenDurable, chosen);
         for (const { to, message } of withoutSuperseded(envelopes)) {
           if (to === this.#options.self) this.#receive({ kind: 'message', from: to, message });
-          else if (message.kind === 'fetch') this.#options.rest(() => this.#outbox.send(to, message));
+          else if (message.kind === 'fetch') this.#options.rest(() => this.#send(to, message));
           else this.#outbox.send(to, message);
         }
       });

@@ -2,7 +2,7 @@
  * Reads of what this replica has applied, for clients that prefer an old answer to a late one or none. Each
  * read sees the state after one command or transaction, never a mixture.
  */
-import type { ReplicaId } from '../paxos/ballot.ts';
+import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Paxos } from '../paxos/paxos.ts';
 import type { Applier } from './applier.ts';
 import { Failure, handOver, type Outcome, type ReplySink, type Staleness } from './replica-api.ts';
@@ -11,26 +11,33 @@ import type { Readiness } from './readiness.ts';
 import type { TimeKeeper } from './time-keeper.ts';
 import { PausedRead } from '../kv/paused-command.ts';
 
+/** One for each tick: a lag of more than 5 s is reported as longer than it is. */
+const REPORTS_MAX = 500;
+
+type Core = Pick<Paxos, 'role' | 'leader' | 'leadership' | 'lastHeard'>;
+
 export interface StaleReadsOptions {
   readonly clock: Clock;
   readonly random: () => number;
-  readonly time: TimeKeeper;
+  readonly time: Pick<TimeKeeper, 'nowMs'>;
 }
 
 export class StaleReads {
-  readonly #core: Paxos;
+  readonly #core: Core;
   readonly #applier: Applier;
   readonly #readiness: Readiness;
-  readonly #time: TimeKeeper;
+  readonly #time: StaleReadsOptions['time'];
   readonly #clock: Clock;
   readonly #random: () => number;
   /** When the leader last said how far the cluster is. */
   #heardAtMs: number;
   /** When it was heard last of what is all applied here by now. */
   #caughtUpAtMs: number;
+  /** What the leader has reported and is not applied yet, oldest first: under load the newest hardly ever is. */
+  readonly #reports: { readonly slot: Slot; readonly heardAtMs: number }[] = [];
 
   constructor(
-    core: Paxos,
+    core: Core,
     applier: Applier,
     readiness: Readiness,
     { clock, random, time }: StaleReadsOptions,
@@ -52,10 +59,14 @@ export class StaleReads {
 
   /** At the end of a turn: what was heard of by then has been stepped through. */
   noteTurn(): void {
-    const { leadership } = this.#core;
+    const { leadership, lastHeard } = this.#core;
     // A leader that no quorum answers may have been replaced without knowing.
     if (leadership !== undefined) this.#heardAtMs = leadership.quorumHeardAtMs(this.#clock.nowMs());
-    if (this.#applier.applied >= this.#core.lastHeard) this.#caughtUpAtMs = this.#heardAtMs;
+    const reports = this.#reports;
+    if (reports.length === REPORTS_MAX) reports.pop();
+    reports.push({ slot: lastHeard, heardAtMs: this.#heardAtMs });
+    const reached = reports.findLastIndex(({ slot }) => slot <= this.#applier.applied);
+    this.#caughtUpAtMs = reports.splice(0, reached + 1).at(-1)?.heardAtMs ?? this.#caughtUpAtMs;
   }
 
   get staleness(): Staleness {

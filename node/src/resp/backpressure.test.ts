@@ -53,16 +53,15 @@ test('a request that waited for a full replica is handed over with the time when
     sink.settle(token, 1);
   });
   const client = await RawClient.open((await runServer(t, replica)).port);
+  const fullMs = performance.now();
+  const clock = t.mock.method(performance, 'now', () => fullMs);
   replica.congested = true;
   client.send(request('INCR', 'n'));
   while (replica.waiting === 0) await new Promise((resolve) => setImmediate(resolve));
-  const fullMs = performance.now();
-  while (performance.now() - fullMs < 2 * RESUMED_MS_MAX) {
-    await new Promise((resolve) => setImmediate(resolve));
-  }
+  clock.mock.mockImplementation(() => fullMs + 2 * RESUMED_MS_MAX);
   replica.relieve();
   await client.ask('', ':1\r\n');
-  assert.ok((sinceMs[0] ?? Infinity) <= fullMs, `${sinceMs[0]} is after ${fullMs}`);
+  assert.deepEqual(sinceMs, [fullMs]);
 });
 
 test('the time for queueing commands ends within one turn of the event loop, and begins again in the next', async () => {

@@ -10,6 +10,7 @@ import type { Client } from './client.ts';
 import type { CommandEntry } from './command-entry.ts';
 import { fitsArity } from './connection-commands/connection-command.ts';
 import { refuseKeyCount } from './key-bound.ts';
+import { MISSING_COMMANDS } from './missing-commands.ts';
 
 const NO_PASSWORD = new ErrorReply('NOAUTH Authentication required.');
 
@@ -60,6 +61,8 @@ const QUOTED_BYTES = 128;
 
 /** Redis 7.0's text, with the blank at its end. */
 export function unknownCommand(name: string, args: readonly string[]): ErrorReply {
+  const advice = MISSING_COMMANDS.get(name.toLowerCase());
+  if (advice !== undefined) return new ErrorReply(`ERR unknown command '${name}': ${advice}`);
   let quoted = '';
   for (const arg of args) {
     if (quoted.length >= QUOTED_BYTES) break;

@@ -175,6 +175,7 @@ export class Connection implements DispatcherOwner {
     if (this.#ending) return;
     this.#dispatcher.arrivedMs = performance.now();
     this.client.lastRequestAtMs = this.#server.clock();
+    this.#server.diagnostics.input.bytes += chunk.length;
     this.#parser.feed(chunk);
     this.#backpressure.received(chunk.length);
     if (this.#stalled) {

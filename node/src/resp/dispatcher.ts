@@ -23,6 +23,7 @@ import { type Caller, fullName, type Run } from './connection-commands/connectio
 import type { RequestParser } from './parser.ts';
 import { mustWaitForEarlier } from './program-order.ts';
 import type { PendingReply, ReplyQueue, Route } from './reply-queue.ts';
+import { OUTSTANDING_ARGUMENT_BYTES } from './limits.ts';
 import type { ServerContext } from './server-context.ts';
 import { Transaction } from './transaction.ts';
 import { LongReply } from './long-reply.ts';
@@ -430,7 +431,8 @@ export class Dispatcher implements ReplySink, Caller {
   /** Opens the place of the present request in the reply queue. */
   #open(name: string, route: Route): PendingReply {
     const { client } = this;
-    const reply = this.#replies.open(name, route, client.protocol, this.arrivedMs, this.#parser.bytes);
+    const bytes = this.#parser.bytes + this.#parser.args.length * OUTSTANDING_ARGUMENT_BYTES;
+    const reply = this.#replies.open(name, route, client.protocol, this.arrivedMs, bytes);
     reply.command = client.lastCommand;
     reply.spelling = this.#parser.name;
     reply.args = this.#parser.args;

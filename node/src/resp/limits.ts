@@ -31,6 +31,9 @@ export const OUTSTANDING_REQUESTS_MAX = 1024;
 /** Bytes of those requests that are at the replica: several connections at this limit fit in its queue. */
 export const OUTSTANDING_BYTES_MAX = 4 * MIB;
 
+/** Each argument counts as so many bytes more: 4 MiB of short members would take longer to apply than a write may wait. */
+export const OUTSTANDING_ARGUMENT_BYTES = 128;
+
 /** Replies that the socket has not sent yet. Beyond this, no more are encoded, and no requests are read from a client that reads as it writes. */
 export const UNSENT_BYTES_MAX = MIB;
 

@@ -8,7 +8,7 @@
  */
 import type { Socket } from 'node:net';
 import type { CutReason } from '../events/replica-events.ts';
-import { DirectWriter } from './direct-writer.ts';
+import { DirectWriter } from '../direct-writer.ts';
 import {
   OUTSTANDING_REQUESTS_MAX,
   READING_PAUSE_MS,
@@ -99,14 +99,20 @@ export class OutputBuffer {
     }
     const room = UNSENT_BYTES_MAX - this.#socket.writableLength;
     if (room > 0) {
-      const text = takeReplies(this.#replies, room, this.#server.observer);
+      const text = this.#take(room);
       if (text !== '') this.#writer.write(text);
       return this.#replies.ready() !== undefined && this.#socket.writableLength < UNSENT_BYTES_MAX;
     }
     // Replies stay in the queue as they are, which costs no copy, until the queue is full and keeps further requests out.
     if (!this.#readsLater || !this.#isQueueFull || this.#isOverLimit) return false;
-    this.#encoded.add(takeReplies(this.#replies, WHOLE_REPLY_BYTES_MAX, this.#server.observer));
+    this.#encoded.add(this.#take(WHOLE_REPLY_BYTES_MAX));
     return this.#isQueueFull;
+  }
+
+  #take(bytesMax: number): string {
+    const text = takeReplies(this.#replies, bytesMax, this.#server.observer);
+    this.#server.diagnostics.output.bytes += text.length;
+    return text;
   }
 
   get #isQueueFull(): boolean {

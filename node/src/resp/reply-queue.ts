@@ -47,7 +47,7 @@ export class PendingReply {
   /** The client has switched replies off. */
   silent = false;
   arrivedMs = 0;
-  /** What the request took on the wire. */
+  /** What the request counts as: see `OUTSTANDING_ARGUMENT_BYTES`. */
   requestBytes = 0;
   /** The reply may hold long values. */
   mayBeLong = false;

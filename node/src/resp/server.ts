@@ -15,7 +15,7 @@ import { Connection } from './connection.ts';
 import { Diagnostics } from './diagnostics/diagnostics.ts';
 import { CLIENTS_MAX, CLOSE_TIMEOUT_MS, LINGER_MS, SENDING_MS_MAX } from './limits.ts';
 import type { Mode, ServerContext, Statistics } from './server-context.ts';
-import { Topology } from './topology.ts';
+import { type LoadBalancer, Topology } from './topology.ts';
 import { UnauthenticatedClients } from './unauthenticated-clients.ts';
 
 /** Redis's default of `tcp-keepalive`: finds connections whose client has vanished. */
@@ -48,6 +48,7 @@ export interface RespServerOptions {
   readonly diagnostics?: Diagnostics;
   /** The connections that all ports for clients may have together; unlimited by default. */
   readonly places?: ConnectionPlaces;
+  readonly loadBalancer?: LoadBalancer | undefined;
   readonly listenHost: string;
   /** 0 lets the kernel choose. */
   readonly listenPort: number;
@@ -90,7 +91,7 @@ export class RespServer implements ServerContext {
     this.memory = options.memory ?? new ClientMemory();
     this.diagnostics = options.diagnostics ?? new Diagnostics(options.replica, options.clock);
     this.observer = options.observer;
-    this.topology = new Topology(options.replica);
+    this.topology = new Topology(options.replica, options.loadBalancer);
     this.passwords = options.passwords;
     this.passwords?.onChange((current) => this.#closeRevokedClients(current));
     this.replica.definitions.onChange('user', () => this.#reviewAccess());

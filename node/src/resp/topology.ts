@@ -33,12 +33,20 @@ export function isHealthy(status: ReplicaStatus, member: PeerStatus): boolean {
   return member.connected || member.id === status.id || status.role !== 'leader';
 }
 
+/** One address that leads to the cluster port of any replica. */
+export type LoadBalancer = Pick<PeerStatus['addresses'], 'host' | 'clusterPort'>;
+
+/** The same at all replicas: to clients, the node behind a load balancer never changes. */
+const BALANCED_ID = 1 as ReplicaId;
+
 export class Topology {
   readonly #replica: ReplicaApi;
+  readonly #loadBalancer: LoadBalancer | undefined;
   #status: ReplicaStatus | undefined;
   #statusAtMs = 0;
 
-  constructor(replica: ReplicaApi) {
+  constructor(replica: ReplicaApi, loadBalancer: LoadBalancer | undefined) {
+    this.#loadBalancer = loadBalancer;
     this.#replica = replica;
   }
 
@@ -47,10 +55,22 @@ export class Topology {
     return this.#replica.status();
   }
 
+  /** The status with the members that clients can reach: behind a load balancer, a single master. */
+  announced(): ReplicaStatus {
+    const status = this.status();
+    const [member] = status.members;
+    if (this.#loadBalancer === undefined || member === undefined) return status;
+    const id = BALANCED_ID;
+    const addresses = { ...member.addresses, ...this.#loadBalancer };
+    const leader = status.leader === undefined ? undefined : id;
+    return { ...status, id, leader, members: [{ ...member, id, addresses, voter: true }] };
+  }
+
   /** The error that sends a request for this key to the leader; undefined if this replica leads. `nowMs` is a monotonic time. */
   redirectionOf(key: string, nowMs: number): ErrorReply | undefined {
     const status = this.#recent(nowMs);
-    if (status.role === 'leader') return undefined;
+    // Behind a load balancer, a client cannot choose a replica. This one forwards the request.
+    if (status.role === 'leader' || this.#loadBalancer !== undefined) return undefined;
     const leader = leaderOf(status);
     if (leader === undefined || leader.addresses.clusterPort === 0) return NO_LEADER;
     return new ErrorReply(`MOVED ${keySlot(key)} ${leader.addresses.host}:${leader.addresses.clusterPort}`);

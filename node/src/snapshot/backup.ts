@@ -7,6 +7,8 @@ import type { AppliedState } from './parts.ts';
 /** A snapshot that is being read. */
 export interface OpenBackup {
   readonly slot: Slot;
+  /** Of the newest batch in it. */
+  readonly stampMs: number;
   readonly cluster: string;
   readonly keys: number;
   /** About how long it will be. */
@@ -21,7 +23,7 @@ export interface OpenBackup {
 export interface BackupSource {
   /** Undefined while this replica belongs to no cluster, or has applied nothing. */
   openBackup(): OpenBackup | undefined;
-  /** While a long write is applied, none may be opened. */
+  /** While a slot is applied in part, none may be opened. */
   readonly mustWait?: boolean;
 }
 
@@ -53,6 +55,7 @@ export class Backups implements BackupSource {
     );
     return {
       slot,
+      stampMs: applier.state.stampMs,
       cluster,
       keys: view.header.keys,
       estimatedBytes: applier.store.bytes,

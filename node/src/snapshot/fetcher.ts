@@ -20,6 +20,7 @@ import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { SnapshotPart } from './snapshot-part.ts';
 import {
   RESTORE_BYTES,
+  RESTORE_STEP_BYTES,
   SNAPSHOT_GIVE_UP_MS,
   SNAPSHOT_PIECES_IN_FLIGHT_MAX,
   SNAPSHOT_REPEAT_MS,
@@ -215,9 +216,11 @@ export class SnapshotFetcher {
   #restore(fetching: Fetching, part: SnapshotPart, bytes: Uint8Array): void {
     if (this.#fetching !== fetching || fetching.isOver) return;
     const { restore } = fetching;
-    const damage = restore.add(bytes);
+    const damage = restore.add(bytes.subarray(0, RESTORE_STEP_BYTES));
     const fault = damage?.message ?? (restore.header && this.#faultOf(fetching, restore.header));
     if (fault !== undefined) return this.#discard(fetching, part, fault);
+    if (bytes.length > RESTORE_STEP_BYTES)
+      return this.#parts.defer(() => this.#restore(fetching, part, bytes.subarray(RESTORE_STEP_BYTES)));
     this.#parts.rest(() => {
       // Other work gets a turn, even when `rest` resumes at once.
       this.#parts.defer(() => {

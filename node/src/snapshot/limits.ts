@@ -20,6 +20,8 @@ export const RESTORE_BYTES = 1024 * 1024;
 
 /** One piece of a snapshot on its way to a peer: 5 ms of a disk's and a link's time, and 3 ms until it is part of the new state. */
 export const SNAPSHOT_PIECE_BYTES = 512 * 1024;
+/** So much of a piece is restored in one turn: a new process takes 30 ms for a whole one, until V8 has compiled the code. */
+export const RESTORE_STEP_BYTES = 128 * 1024;
 /**
  * Pieces that are asked for at once, and that wait for their place: the link is busy while one is written and another one
  * restored, and 8 MiB are all that a snapshot of any size takes up on its way.

@@ -60,7 +60,7 @@ class Cluster {
           configurations: [{ from: 1, configuration: configuration(MEMBERS) }],
         },
       ),
-      outbox: new Outbox({ send: lost, sendBulk: lost, roundTripMs: () => undefined }, observe),
+      outbox: new Outbox({ send: lost, sendBulk: lost }, observe),
       clock: { nowMs: () => 0 },
       observe,
       rest: (resume: () => void) => resume(),

@@ -91,10 +91,11 @@ export class SnapshotTaker {
     if (this.#requests.length >= REQUESTS_MAX) {
       return done(new Error(`${REQUESTS_MAX} requests are waiting, which is the limit: try again later`), 0);
     }
-    this.#requests.push({ slot: applier.applied, done });
+    // Writes of a slot that is applied in part may have been acknowledged.
+    this.#requests.push({ slot: applier.applied + Number(applier.isWithinSlot), done });
   }
 
-  /** At the end of a turn, when everything chosen is applied. */
+  /** At the end of a turn. */
   takeIfDue(nowMs: number): void {
     if (this.#requests.length > 0) this.#answer();
     // A replica of an older release could not catch up with a log that has lost its beginning.

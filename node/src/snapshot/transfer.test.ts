@@ -72,7 +72,7 @@ class World {
       snapshots,
       applier: new Applier(self, () => undefined),
       core: this.core,
-      outbox: new Outbox({ send, sendBulk, roundTripMs: () => undefined }, observe),
+      outbox: new Outbox({ send, sendBulk }, observe),
       clock: { nowMs: () => this.nowMs },
       observe,
       rest: (resume) => resume(),

@@ -4,11 +4,12 @@
  * A file that is opened (not one that is created) is opened with O_DSYNC: a write returns from the
  * kernel when it is on disk, so that the pair "write, then sync" costs one trip through the thread
  * pool instead of two. On an idle event loop that gains nothing; with turns of 0.2 ms it doubles the
- * batches per second, because each completion waits for the turn that runs to end. Created files are
- * filled with megabytes of zeros first, where one sync for many writes is what is wanted.
+ * batches per second, because each completion waits for the turn that runs to end. A created file, such as
+ * a snapshot, has one sync for many writes. Appends bypass the page cache where they can: see `direct-appender.ts`.
  */
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { DirectAppender } from './direct-appender.ts';
 import type { Done, File, Files } from './files.ts';
 
 /** Chunks per system call: the kernel takes 1,024 (IOV_MAX), and fewer keep short writes a prefix. */
@@ -104,6 +105,9 @@ class DiskFile implements File {
   /** Operations that wait for the one under way: they complete in the order of the calls. */
   readonly #waiting: (() => void)[] = [];
   #busy = false;
+  /** Opened by the first append. */
+  #appender: DirectAppender | undefined;
+  #hasAppended = false;
 
   constructor(name: string, descriptor: number, writesAreDurable: boolean) {
     this.name = name;
@@ -132,6 +136,17 @@ class DiskFile implements File {
     this.#inTurn(() => this.#write(offset, chunks, done));
   }
 
+  append(offset: number, chunks: readonly Uint8Array[], done: Done): void {
+    this.#inTurn(() => {
+      if (this.#hasAppended) return this.#append(offset, chunks, done);
+      this.#hasAppended = true;
+      DirectAppender.open(this.#descriptor, (appender) => {
+        this.#appender = appender;
+        this.#append(offset, chunks, done);
+      });
+    });
+  }
+
   sync(done: Done): void {
     this.#inTurn(() => {
       if (this.#writesAreDurable && this.#synced) {
@@ -147,7 +162,19 @@ class DiskFile implements File {
 
   close(done: Done): void {
     this.#inTurn(() => {
-      fs.close(this.#descriptor, (error) => this.#finish(done, error ?? null, undefined));
+      const close = (earlier: Error | null): void =>
+        fs.close(this.#descriptor, (error) => this.#finish(done, earlier ?? error ?? null, undefined));
+      if (this.#appender === undefined) close(null);
+      else this.#appender.close(close);
+    });
+  }
+
+  #append(offset: number, chunks: readonly Uint8Array[], done: Done): void {
+    if (this.#appender === undefined) return this.#write(offset, chunks, done);
+    this.#appender.append(offset, chunks, (error, isWritten) => {
+      if (error === undefined && !isWritten) return this.#write(offset, chunks, done);
+      if (error !== undefined) this.#synced = false;
+      this.#finish(done, error ?? null, undefined);
     });
   }
 
@@ -162,6 +189,7 @@ class DiskFile implements File {
   }
 
   #write(offset: number, chunks: readonly Uint8Array[], done: Done): void {
+    this.#appender?.forget();
     const [first] = chunks;
     if (first === undefined) {
       queueMicrotask(() => this.#finish(done, null, undefined));

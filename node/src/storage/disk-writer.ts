@@ -39,7 +39,7 @@ export class DiskWriter {
   write(file: File, batch: WriteBatch): void {
     this.#file = file;
     this.#batch = batch;
-    file.write(batch.writeStart, batch.chunks, this.#onWritten);
+    file.append(batch.writeStart, batch.chunks, this.#onWritten);
   }
 
   /** Looks whether there is space by now. */

@@ -1,4 +1,4 @@
-/** Which file system a directory is on, as far as that matters to a log: whether files hold the space that they have. */
+/** Which file system a directory is on, as far as that matters to a log. */
 import { statfsSync } from 'node:fs';
 
 /**
@@ -10,6 +10,14 @@ const COPYING: ReadonlyMap<number, string> = new Map([
   [0x2f_c1_2f_c1, 'ZFS'],
   [0xca_45_1a_4e, 'bcachefs'],
 ]);
+
+/** ext4 and XFS: they keep the page cache coherent with direct writes. */
+const DIRECT_IO: ReadonlySet<number> = new Set([0xef_53, 0x58_46_53_42]);
+
+/** `type` is that of `statfs`. */
+export function hasDirectIo(type: number): boolean {
+  return DIRECT_IO.has(type);
+}
 
 /** The name of a file system that copies on write; undefined for every other. An overlay does not tell what is below it. */
 export function copyingFileSystem(directory: string): string | undefined {

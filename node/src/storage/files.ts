@@ -42,6 +42,8 @@ export interface File {
   readInto(offset: number, target: Uint8Array, done: Done<number>): void;
   /** Writes the chunks one after the other, from `offset` on; the file grows as needed. */
   write(offset: number, chunks: readonly Uint8Array[], done: Done): void;
+  /** A `write` behind whose end the file holds nothing but zeros, or ends. That may be quicker, if a `sync` follows each. */
+  append(offset: number, chunks: readonly Uint8Array[], done: Done): void;
   /** fdatasync: every completed write to this file survives a loss of power. */
   sync(done: Done): void;
   close(done: Done): void;

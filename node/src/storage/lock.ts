@@ -9,7 +9,7 @@ import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { NodeError } from '../errors.ts';
 
-const LOCK_NAME = 'lock';
+export const LOCK_NAME = 'lock';
 /** Exit status of flock when another process holds the lock; its own failures have others. */
 const STATUS_HELD = 11;
 

@@ -186,6 +186,7 @@ class FaultyFiles implements Files {
       read: (offset, length, done) => file.read(offset, length, done),
       readInto: (offset, target, done) => file.readInto(offset, target, done),
       write: (offset, chunks, done) => file.write(offset, chunks, failing('write', done)),
+      append: (offset, chunks, done) => file.append(offset, chunks, failing('write', done)),
       sync: (done) => file.sync(failing('sync', done)),
       close: (done) => file.close(done),
     };

@@ -107,6 +107,10 @@ class MemoryFile implements File {
     });
   }
 
+  append(offset: number, chunks: readonly Uint8Array[], done: Done): void {
+    this.write(offset, chunks, done);
+  }
+
   sync(done: Done): void {
     queueMicrotask(() => done(undefined));
   }

@@ -76,6 +76,8 @@ class Recoverer {
   #sequence: number | undefined;
   #current: Segment | undefined;
   #end = 0;
+  /** Holds one segment after the other. */
+  #image: Uint8Array = new Uint8Array(0);
   /** The bytes of the last intact batch, and where they were read. */
   #lastBatch: Uint8Array = new Uint8Array(0);
   #lastBatchStart = 0;
@@ -130,9 +132,10 @@ class Recoverer {
       if (openError !== undefined) return this.#fail(openError);
       file.size((sizeError, size) => {
         if (sizeError !== undefined) return this.#fail(sizeError);
-        file.read(0, size, (readError, image) => {
+        if (size > this.#image.length) this.#image = Buffer.allocUnsafeSlow(size);
+        file.readInto(0, this.#image.subarray(0, size), (readError, bytes) => {
           if (readError !== undefined) return this.#fail(readError);
-          this.#take({ number, file, bytes: size - (size % SECTOR_BYTES) }, image);
+          this.#take({ number, file, bytes: size - (size % SECTOR_BYTES) }, this.#image.subarray(0, bytes));
         });
       });
     });
@@ -155,7 +158,7 @@ class Recoverer {
     const previous = this.#current;
     this.#current = segment;
     this.#end = scan.end;
-    this.#lastBatch = image.subarray(scan.lastBatchStart, scan.end);
+    this.#lastBatch = Buffer.from(image.subarray(scan.lastBatchStart, scan.end));
     this.#lastBatchStart = scan.lastBatchStart;
     if (previous === undefined) return this.#read(segment.number + 1);
     this.#full.push({ number: previous.number, bytes: previous.bytes });
@@ -239,11 +242,11 @@ class Recoverer {
     }
   }
 
-  /** Gives the entries that are left bytes of their own, so that they don't keep the image in memory. */
+  /** Gives the entries that are left bytes of their own, since the image is used again. */
   #detachEntries(image: Uint8Array): void {
     for (const [slot, entry] of this.#entries) {
       if (entry.record?.buffer !== image.buffer) continue;
-      const copy = decodeRecord(Uint8Array.from(entry.record), 0);
+      const copy = decodeRecord(new Uint8Array(entry.record), 0);
       if (copy.kind === 'entry') this.#entries.set(slot, copy.entry);
     }
   }

@@ -20,7 +20,11 @@ export async function runningAdmin(
     replica,
     admin: {} as ReplicaAdmin,
     metrics: { contentType: 'text/plain', text: () => Promise.resolve('') },
-    log: { firstSlot: 0, read: (_from, _through, _bytesMax, done) => done(undefined, []) },
+    log: {
+      firstSlot: 0,
+      whenDurable: setImmediate,
+      read: (_from, _through, _bytesMax, done) => done(undefined, []),
+    },
     logger: new QuietLog(),
     digests: new DigestHistory(),
     backups: { openBackup: () => undefined },

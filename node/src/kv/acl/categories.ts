@@ -95,6 +95,7 @@ const COMMANDS_OF: Readonly<Record<string, string>> = {
   'write string fast': 'append decr decrby getdel getex getset incr incrby incrbyfloat setnx',
   'fast transaction': 'discard multi unwatch watch',
   transaction: 'exec pxkv.session|help',
+  'write fast transaction': 'pxkv.stoponerror',
   'write transaction': 'pxkv.once pxkv.session|end pxkv.session|open',
 };
 

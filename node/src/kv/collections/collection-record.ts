@@ -3,7 +3,7 @@ import type { KeyRecord } from '../key-record.ts';
 import { RecordHeap } from '../record-heap.ts';
 import type { Store } from '../store.ts';
 import type { ValueType } from '../value-type.ts';
-import { type ElementPlaces, elementPlaces } from './collection-value.ts';
+import { elementMemory, type ElementPlaces, elementPlaces } from './collection-value.ts';
 import { Pages } from './pages.ts';
 import { Sequence, type SequenceRoot } from './sequence.ts';
 
@@ -31,7 +31,7 @@ export class CollectionRecord {
     this.#type = type;
     this.#opening = opening;
     this.#record = opening === 'present' ? store.findOf(type, key) : undefined;
-    this.value = this.#record?.value;
+    this.value = this.#record === undefined ? undefined : store.collectionValueOf(this.#record);
     this.places = this.value === undefined ? undefined : elementPlaces(this.value);
   }
 
@@ -49,15 +49,20 @@ export class CollectionRecord {
     );
   }
 
-  /** Ends the work. `elementBytes`: what the elements in sequences count as. */
-  save(value: string, elementBytes: number): void {
-    if (this.#record === undefined) this.store.replaceCollection(this.key, this.#type, value, elementBytes);
-    else this.store.changeCollection(this.#record, value, elementBytes - (this.places?.bytes ?? 0));
+  /** Ends the work. */
+  save(value: string): void {
+    if (this.#record === undefined) this.store.replaceCollection(this.key, this.#type, value);
+    else
+      this.store.changeCollection(this.#record, value, elementMemory(this.#type, value) - this.#memoryBefore);
+  }
+
+  get #memoryBefore(): number {
+    return this.value === undefined ? 0 : elementMemory(this.#type, this.value);
   }
 
   /** Ends the work when no element is left, and all sequences are abandoned. */
   remove(): void {
-    if (this.#record !== undefined) return this.store.removeEmptied(this.#record, -(this.places?.bytes ?? 0));
+    if (this.#record !== undefined) return this.store.removeEmptied(this.#record, -this.#memoryBefore);
     const replaced = this.store.find(this.key);
     if (replaced !== undefined) this.store.remove(replaced);
   }

@@ -7,6 +7,7 @@
  *
  * Pages mean nothing outside of this process: a snapshot has zeros there, and the elements in a section of their own.
  */
+import type { ValueType } from '../value-type.ts';
 import type { SequenceRoot } from './sequence.ts';
 
 const PACKED = '\0';
@@ -16,10 +17,12 @@ const COUNT_AT = 7;
 const ROOTS_AT = 8;
 /** Page, height and length. */
 const ROOT_BYTES = 9;
+/** Of the 7 or 8 bytes that lists and streams count for an element besides its own. */
+const FULL_PAGE_SAVING_BYTES = 6;
 
 /** What a collection with sequences consists of. */
 export interface ElementPlaces {
-  /** What the elements count as in the size of the data. */
+  /** Of the elements, with a fixed part for each: see `elementMemory`. */
   readonly bytes: number;
   readonly roots: readonly SequenceRoot[];
   /** What the type keeps besides, if anything. */
@@ -92,16 +95,31 @@ export function ownPartAt(sequences: number): number {
 /** Undefined when the collection is packed. */
 export function elementPlaces(value: string): ElementPlaces | undefined {
   if (!value.startsWith(SEQUENCES)) return undefined;
-  const roots: SequenceRoot[] = [];
-  const end = ROOTS_AT + value.charCodeAt(COUNT_AT) * ROOT_BYTES;
-  for (let at = ROOTS_AT; at < end; at += ROOT_BYTES) {
-    roots.push({
-      page: integerAt(value, at, 4),
-      height: integerAt(value, at + 4, 1),
-      length: integerAt(value, at + 5, 4),
-    });
-  }
+  const roots = [rootAt(value, ROOTS_AT)];
+  const end = ownPartAt(value.charCodeAt(COUNT_AT));
+  for (let at = ROOTS_AT + ROOT_BYTES; at < end; at += ROOT_BYTES) roots.push(rootAt(value, at));
   return { bytes: integerAt(value, 1, 6), roots, own: value.slice(end) };
+}
+
+/**
+ * The memory of the pages of a collection, as it counts in the size of the data; 0 when it is packed. The pages themselves differ between
+ * replicas, so it is an estimate, which `element-memory.test.ts` holds against them.
+ */
+export function elementMemory(type: ValueType, value: string): number {
+  if (!value.startsWith(SEQUENCES)) return 0;
+  const bytes = integerAt(value, 1, 6);
+  // Where elements come in at any place, each page keeps room to grow.
+  if (type !== 'list' && type !== 'stream') return bytes + Math.floor(bytes / 5);
+  // Full pages take less than the fixed part for each element.
+  return bytes + Math.floor(bytes / 11) - integerAt(value, ROOTS_AT + 5, 4) * FULL_PAGE_SAVING_BYTES;
+}
+
+function rootAt(value: string, at: number): SequenceRoot {
+  return {
+    page: integerAt(value, at, 4),
+    height: value.charCodeAt(at + 4),
+    length: integerAt(value, at + 5, 4),
+  };
 }
 
 export function integerText(value: number, bytes: number): string {

@@ -107,7 +107,7 @@ export class ListElements {
       this.#sequence === undefined
         ? packedValue((this.#packed as PackedEntries).text)
         : placesValue({ bytes: this.#bytes, roots: [this.#sequence.root] });
-    this.#record.save(value, this.#bytes);
+    this.#record.save(value);
   }
 
   get #entries(): PackedEntries | Sequence {

@@ -132,7 +132,7 @@ export class NamedElements {
     const elements = this.#elements;
     if (!elements.isChanged) return;
     const isEmpty = elements instanceof PackedElements ? elements.isEmpty : elements.length === 0;
-    if (!isEmpty) return this.#record.save(elements.value, this.bytes);
+    if (!isEmpty) return this.#record.save(elements.value);
     if (elements instanceof LargeElements) elements.abandon();
     this.#record.remove();
   }

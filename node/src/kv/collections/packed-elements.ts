@@ -94,17 +94,20 @@ export class PackedElements {
 
   set(name: string, payload: string, keepsDeadline: boolean): string | undefined {
     const at = this.#find(name);
-    const before = at < 0 ? undefined : this.#read(at);
-    const keepsPlace = before !== undefined && (before.deadlineMs === 0 || keepsDeadline);
-    if (keepsPlace && before.payload === payload) return payload;
+    if (at >= 0 && (!this.#hasDeadlines || keepsDeadline || this.#read(at).deadlineMs === 0))
+      return this.#rules.hasPayload ? this.#replacePayload(at + 1 + name.length, payload) : '';
     this.isChanged = true;
-    if (keepsPlace)
-      this.#splice(at, this.#endOf(at), this.#textOf({ name, payload, deadlineMs: before.deadlineMs }));
-    else {
-      if (before !== undefined) this.#removeAt(at);
-      this.#add({ name, payload, deadlineMs: 0 });
-    }
-    return before?.payload;
+    const before = at < 0 ? undefined : this.#removeAt(at).payload;
+    this.#add({ name, payload, deadlineMs: 0 });
+    return before;
+  }
+
+  #replacePayload(at: number, payload: string): string {
+    const before = partAt(this.#text, at);
+    if (before === payload) return before;
+    this.isChanged = true;
+    this.#splice(at, at + 1 + before.length, String.fromCharCode(payload.length) + payload);
+    return before;
   }
 
   remove(name: string): string | undefined {

@@ -42,13 +42,22 @@ export class Pages {
     return this.#heap.locate(this.#history.idOf(id));
   }
 
+  locateWords(id: number): DataView {
+    return this.#heap.locateWords(this.#history.idOf(id));
+  }
+
   bytesOf(id: number): string {
     return this.#heap.valueOf(this.#history.idOf(id));
   }
 
-  create(bytes: string): number {
-    const revision = this.#revision();
-    const id = this.#heap.add('', bytes, 0, revision, revision, 1, 0, 0);
+  /** Before a search among the entries of a leaf. */
+  prefetch(id: number, entries: number): void {
+    this.#heap.prefetchParts(this.#history.idOf(id), entries);
+  }
+
+  /** `roomBytes`: how long it is expected to become. */
+  create(bytes: string, roomBytes?: number): number {
+    const id = this.#heap.addPage(bytes, this.#revision(), roomBytes);
     this.journal?.pageCreated(this.#heap, id);
     return id;
   }
@@ -59,10 +68,10 @@ export class Pages {
     this.#heap.splice(id, position, removed, inserted);
   }
 
-  /** As `locate`, for bytes to be overwritten. */
-  change(id: number): Buffer {
+  /** As `locateWords`, for words to be overwritten. */
+  change(id: number): DataView {
     this.#touch(id);
-    return this.#heap.locate(id);
+    return this.#heap.locateWords(id);
   }
 
   #touch(id: number): void {

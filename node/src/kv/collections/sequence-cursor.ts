@@ -1,16 +1,6 @@
 /** A place in a sequence, with the way down to it: a change that stays within one leaf needs no second descent. */
 import { lengthAt, lengthBytes } from './entry-text.ts';
-import {
-  CHILD_BYTES,
-  COUNT,
-  entryAt,
-  FIRST_LEAF,
-  PREFIX,
-  prefixAt,
-  prefixOf,
-  setWord,
-  wordAt,
-} from './page-layout.ts';
+import { CHILD_BYTES, COUNT, entryAt, FIRST_LEAF, PREFIX, prefixAt, prefixOf } from './page-layout.ts';
 import type { Pages } from './pages.ts';
 import type { CompareEntry } from './sequence.ts';
 
@@ -46,19 +36,19 @@ export class SequenceCursor {
     const pages = this.#pages;
     let left = position;
     for (let level = height; level > 0; level -= 1) {
-      const bytes = pages.locate(this.#page);
+      const words = pages.locateWords(this.#page);
       let at = pages.start;
       if (left * 2 < this.count) {
-        for (; left >= wordAt(bytes, at + COUNT); at += CHILD_BYTES) left -= wordAt(bytes, at + COUNT);
+        for (; left >= words.getInt32(at + COUNT); at += CHILD_BYTES) left -= words.getInt32(at + COUNT);
       } else {
         at = pages.end;
         left -= this.count;
         do {
           at -= CHILD_BYTES;
-          left += wordAt(bytes, at + COUNT);
+          left += words.getInt32(at + COUNT);
         } while (left < 0);
       }
-      this.#descend(bytes, pages.start, at);
+      this.#descend(words, pages.start, at);
     }
     const bytes = pages.locate(this.#page);
     return this.#arrive(left === this.count ? pages.end : entryAt(bytes, pages.start, left), left);
@@ -67,15 +57,27 @@ export class SequenceCursor {
   /** Goes to the first entry that does not come before what is looked for. With its prefix, `compare` gets only entries that have the same. */
   seek(height: number, compare: CompareEntry, prefix: number | undefined): this {
     for (let level = height; level > 0; level -= 1) this.#seekChild(compare, prefix);
+    this.#pages.prefetch(this.#page, this.count);
     const bytes = this.#pages.locate(this.#page);
+    const words = this.#pages.locateWords(this.#page);
     const { end } = this.#pages;
     let at = this.#pages.start;
     let index = 0;
+    if (prefix !== undefined) {
+      // Most of the time goes here: short entries whose first word is lower.
+      const wanted = prefixOf(prefix) >>> 0;
+      for (; at < end; index += 1) {
+        const length = words.getInt8(at);
+        if (length < 0 || words.getUint32(at + 1) >= wanted) break;
+        at += 1 + length;
+      }
+    }
     for (; at < end; index += 1) {
       const length = lengthAt(bytes, at);
       const start = at + lengthBytes(length);
       const order =
-        comparePrefix(prefixOf(wordAt(bytes, start)), prefix) || compare(bytes, start, start + length);
+        (prefix === undefined ? 0 : comparePrefix(prefixOf(words.getInt32(start)), prefix)) ||
+        compare(bytes, start, start + length);
       if (order >= 0) {
         this.isFound = order === 0;
         break;
@@ -89,9 +91,10 @@ export class SequenceCursor {
   get position(): number {
     let position = this.index;
     for (let node = this.#parent; node !== undefined; node = node.parent) {
-      const bytes = this.#pages.locate(node.page);
+      const words = this.#pages.locateWords(node.page);
       const { start } = this.#pages;
-      for (let at = start; at < start + node.offset; at += CHILD_BYTES) position += wordAt(bytes, at + COUNT);
+      for (let at = start; at < start + node.offset; at += CHILD_BYTES)
+        position += words.getInt32(at + COUNT);
     }
     return position;
   }
@@ -120,29 +123,30 @@ export class SequenceCursor {
     const removedBytes =
       removed === 0 ? 0 : entryAt(pages.locate(leaf), pages.start + offset, removed) - pages.start - offset;
     pages.splice(leaf, offset, removedBytes, inserted);
+    this.leafBytes += inserted.length - removedBytes;
     const grown = added - removed;
     if (grown === 0 && offset > 0) return;
     const prefix = offset === 0 ? prefixAt(pages.locate(leaf), pages.start) : 0;
     for (let node = this.#parent; node !== undefined; node = node.parent) {
-      const bytes = pages.change(node.page);
+      const words = pages.change(node.page);
       const at = pages.start + node.offset;
-      setWord(bytes, at + COUNT, wordAt(bytes, at + COUNT) + grown);
-      if (offset === 0 && wordAt(bytes, at + FIRST_LEAF) === leaf) setWord(bytes, at + PREFIX, prefix);
+      words.setInt32(at + COUNT, words.getInt32(at + COUNT) + grown);
+      if (offset === 0 && words.getInt32(at + FIRST_LEAF) === leaf) words.setInt32(at + PREFIX, prefix);
     }
   }
 
   /** Goes to the last child whose first entry does not come behind what is looked for. */
   #seekChild(compare: CompareEntry, prefix: number | undefined): void {
-    const node = this.#pages.locate(this.#page);
+    const node = this.#pages.locateWords(this.#page);
     const { start, end } = this.#pages;
     let low = 1;
-    let high = (end - start) / CHILD_BYTES;
+    let high = ((end - start) / CHILD_BYTES) | 0;
     while (low < high) {
       const middle = (low + high) >>> 1;
       const at = start + middle * CHILD_BYTES;
       const order =
-        comparePrefix(wordAt(node, at + PREFIX), prefix) ||
-        this.#compareFirst(wordAt(node, at + FIRST_LEAF), compare);
+        comparePrefix(node.getInt32(at + PREFIX), prefix) ||
+        this.#compareFirst(node.getInt32(at + FIRST_LEAF), compare);
       if (order <= 0) low = middle + 1;
       else high = middle;
     }
@@ -156,10 +160,10 @@ export class SequenceCursor {
     return compare(bytes, start, start + length);
   }
 
-  #descend(node: Buffer, start: number, at: number): void {
+  #descend(node: DataView, start: number, at: number): void {
     this.#parent = { page: this.#page, offset: at - start, parent: this.#parent };
-    this.#page = wordAt(node, at);
-    this.count = wordAt(node, at + COUNT);
+    this.#page = node.getInt32(at);
+    this.count = node.getInt32(at + COUNT);
   }
 
   #arrive(at: number, index: number): this {

@@ -13,16 +13,17 @@ const SIZES = { leafBytes: 60, leafEntries: 5, children: 4 };
 /** A sequence in a heap of its own, of which each abandoned part is given back at once. */
 function emptySequence(sizes = SIZES) {
   const heap = new RecordHeap();
+  const changed = new Set<number>();
   const pages = new Pages(
     heap,
     () => 1,
-    () => undefined,
+    (page) => changed.add(page),
   );
   const giveBack = (page: number, height: number): void => {
     if (height > 0) for (const child of childPages(pages.bytesOf(page))) giveBack(child, height - 1);
     pages.remove(page);
   };
-  return { sequence: new Sequence(pages, giveBack, undefined, sizes) };
+  return { sequence: new Sequence(pages, giveBack, undefined, sizes), changed };
 }
 
 const entry = fc
@@ -115,6 +116,20 @@ describe('Sequence', () => {
       assert.equal(found.position, sorted.filter((number) => number < wanted).length);
       assert.equal(found.isFound, sorted.includes(wanted));
     }
+  });
+
+  it('leaves the page of a long entry alone while short ones come, shrink and go in front of it', () => {
+    const { sequence, changed } = emptySequence();
+    const long = 'x'.repeat(10 * SIZES.leafBytes);
+    sequence.insert(0, long);
+    const { page } = sequence.root;
+    changed.clear();
+    sequence.insert(0, 'processing');
+    sequence.replace(0, 'ok');
+    sequence.insert(1, 'next');
+    sequence.remove(0, 1);
+    assert.deepEqual([...sequence.from(0)], ['next', long]);
+    assert.ok(!changed.has(page));
   });
 
   it('becomes one leaf again when one entry is left', () => {

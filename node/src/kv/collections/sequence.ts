@@ -38,6 +38,9 @@ export interface PageSizes {
 /** A search reads half of a leaf on average, and a change moves as much. */
 const PAGE_SIZES: PageSizes = { leafBytes: 4096, leafEntries: 64, children: 128 };
 
+/** A sequence of so many leaves that grows at one of its ends is likely to go on: the new leaf gets all its room at once, and is not moved as it fills. */
+const ROOMY_LEAVES_MIN = 16;
+
 export class Sequence {
   readonly #pages: Pages;
   readonly #sizes: PageSizes;
@@ -137,21 +140,36 @@ export class Sequence {
   /** Adds entries, each with its length in front, behind the last one: as many at a time as a leaf has room for. */
   append(text: string): void {
     for (let end = 0; end < text.length;) {
-      this.insert(this.#length, new EntryReader(text, end).next());
+      // A leaf that had to grow would leave a gap, and to close gaps costs many times as much as this.
+      const roomBytes = this.#fitting(text, end, { count: 0, leafBytes: 0 }).end - end;
+      this.insertAt(this.#cursorAt(this.#length), new EntryReader(text, end).next(), roomBytes);
       const start = endIn(text, end);
       const cursor = this.#cursorAt(this.#length);
-      let count = 0;
-      for (end = start; end < text.length && cursor.count + count < this.#sizes.leafEntries; count += 1) {
-        const next = endIn(text, end);
-        if (cursor.leafBytes + next - start > this.#sizes.leafBytes) break;
-        end = next;
-      }
-      cursor.splice(0, count, text.slice(start, end));
-      this.#length += count;
+      const fitting = this.#fitting(text, start, cursor);
+      end = fitting.end;
+      cursor.splice(0, fitting.count, text.slice(start, end));
+      this.#length += fitting.count;
     }
   }
 
-  insertAt(cursor: SequenceCursor, entry: string): void {
+  /** The entries of a text, from `start` on, that a leaf has room for. */
+  #fitting(
+    text: string,
+    start: number,
+    leaf: Pick<SequenceCursor, 'count' | 'leafBytes'>,
+  ): { readonly count: number; readonly end: number } {
+    let count = 0;
+    let end = start;
+    for (; end < text.length && leaf.count + count < this.#sizes.leafEntries; count += 1) {
+      const next = endIn(text, end);
+      if (leaf.leafBytes + next - start > this.#sizes.leafBytes) break;
+      end = next;
+    }
+    return { count, end };
+  }
+
+  /** `roomBytes`: what a new leaf at an end of the sequence is expected to hold; as much as its neighbour unless given. */
+  insertAt(cursor: SequenceCursor, entry: string, roomBytes = cursor.leafBytes): void {
     const text = withLength(entry);
     if (
       cursor.count === 0 ||
@@ -161,12 +179,22 @@ export class Sequence {
       this.#length += 1;
       return;
     }
-    const added = this.#insert(this.#root, this.#height, this.#length, cursor.position, text);
+    const { position } = cursor;
+    const isAtEnd = position === 0 || position === this.#length;
+    const endLeafBytes = isAtEnd ? Math.min(roomBytes, this.#sizes.leafBytes) : undefined;
+    if (this.#height === 0) this.#addLevel();
+    const added = this.#insert(this.#root, this.#height, this.#length, position, text, endLeafBytes);
     this.#length += 1;
-    if (added === undefined) return;
+    if (added !== undefined) this.#addLevel(added);
+  }
+
+  /** A new root above the old one, and above what was divided from that. */
+  #addLevel(added?: Child): void {
     const first = this.#firstLeaf(this.#root, this.#height);
-    const left = { page: this.#root, firstLeaf: first, count: this.#length - added.count };
-    this.#root = this.#pages.create(this.#childText(left) + this.#childText(added));
+    const left = { page: this.#root, firstLeaf: first, count: this.#length - (added?.count ?? 0) };
+    this.#root = this.#pages.create(
+      this.#childText(left) + (added === undefined ? '' : this.#childText(added)),
+    );
     this.#height += 1;
   }
 
@@ -175,8 +203,14 @@ export class Sequence {
   }
 
   replaceAt(cursor: SequenceCursor, entry: string): void {
-    if (cursor.count === 1 || cursor.leafBytes + entry.length <= 2 * this.#sizes.leafBytes)
-      return cursor.splice(1, 1, withLength(entry));
+    if (cursor.count === 1 || cursor.leafBytes + entry.length <= 2 * this.#sizes.leafBytes) {
+      const before = cursor.leafBytes;
+      cursor.splice(1, 1, withLength(entry));
+      // Whether it can be joined is asked each time that it falls below a power of two.
+      if (this.#height > 0 && Math.clz32(cursor.leafBytes) > Math.clz32(before))
+        this.#joinLeaf(this.#root, this.#height, this.#length, cursor.position);
+      return;
+    }
     // A leaf whose entries grow is divided, too.
     const { position } = cursor;
     this.remove(position, position + 1);
@@ -292,18 +326,37 @@ export class Sequence {
   }
 
   /** `count` entries are below the page before. Returns what was divided from it to its right, if it was too large. */
-  #insert(page: number, height: number, count: number, position: number, text: string): Child | undefined {
+  #insert(
+    page: number,
+    height: number,
+    count: number,
+    position: number,
+    text: string,
+    endLeafBytes: number | undefined,
+  ): Child | undefined {
     if (height === 0) return this.#insertIntoLeaf(page, count, position, text);
     const { index, child, before } = this.#childAt(page, count, position);
-    const added = this.#insert(child.page, height - 1, child.count, position - before, text);
-    const kept = { ...child, count: child.count + 1 - (added?.count ?? 0) };
-    this.#pages.splice(
-      page,
-      index * CHILD_BYTES,
-      CHILD_BYTES,
-      this.#childText(kept) + (added === undefined ? '' : this.#childText(added)),
-    );
-    if (added === undefined) return undefined;
+    const roomBytes = this.#length >= ROOMY_LEAVES_MIN * child.count ? endLeafBytes : undefined;
+    // To divide a leaf in front of a long entry would copy that entry.
+    const isBeforeLong = position === before && this.#bytesOf(child.page) > this.#sizes.leafBytes;
+    if (height === 1 && (roomBytes !== undefined || isBeforeLong)) {
+      const leaf = this.#pages.create(text, roomBytes);
+      const at = (position === before ? index : index + 1) * CHILD_BYTES;
+      this.#pages.splice(page, at, 0, this.#childText({ page: leaf, firstLeaf: leaf, count: 1 }));
+    } else {
+      const added = this.#insert(child.page, height - 1, child.count, position - before, text, endLeafBytes);
+      const kept = this.#childText({
+        page: child.page,
+        firstLeaf: this.#firstLeaf(child.page, height - 1),
+        count: child.count + 1 - (added?.count ?? 0),
+      });
+      this.#pages.splice(
+        page,
+        index * CHILD_BYTES,
+        CHILD_BYTES,
+        added === undefined ? kept : kept + this.#childText(added),
+      );
+    }
     this.#pages.locate(page);
     const children = (this.#pages.end - this.#pages.start) / CHILD_BYTES;
     if (children <= this.#sizes.children) return undefined;
@@ -386,12 +439,23 @@ export class Sequence {
       }
     }
     if (changed >= 0) this.#join(kept, changed, height - 1);
-    this.#pages.splice(
-      page,
-      firstIndex * CHILD_BYTES,
-      children.length * CHILD_BYTES,
-      kept.map((child) => this.#childText(child)).join(''),
-    );
+    this.#replaceChildren(page, firstIndex, children.length, kept);
+  }
+
+  /** The leaf that holds a position. Only its parent changes with it, since the left one of two leaves stays. */
+  #joinLeaf(page: number, height: number, length: number, position: number): void {
+    const { index, child, before } = this.#childAt(page, length, position);
+    if (height > 1) return this.#joinLeaf(child.page, height - 1, child.count, position - before);
+    const firstIndex = Math.max(0, index - 1);
+    const children = this.#childrenOf(page, firstIndex, index + 2);
+    const count = children.length;
+    this.#join(children, index - firstIndex, 0);
+    if (children.length < count) this.#replaceChildren(page, firstIndex, count, children);
+  }
+
+  #replaceChildren(page: number, firstIndex: number, count: number, children: readonly Child[]): void {
+    const text = children.map((child) => this.#childText(child)).join('');
+    this.#pages.splice(page, firstIndex * CHILD_BYTES, count * CHILD_BYTES, text);
   }
 
   /** Joins a child that has become small with a neighbour, if both together are no large page. */

@@ -173,7 +173,7 @@ export class SortedSet {
   save(): void {
     if (!this.#isChanged) return;
     const members = this.#members;
-    if (members.length > 0) return this.#record.save(valueOf(members), this.bytes);
+    if (members.length > 0) return this.#record.save(valueOf(members));
     if (members instanceof ManyMembers) members.abandon();
     this.#record.remove();
   }

@@ -197,7 +197,7 @@ export class Stream {
       this.#packed = [];
     }
     const bytes = this.#bytes + (this.#groupRows?.bytes ?? 0);
-    this.#record.save(this.#value(bytes), bytes);
+    this.#record.save(this.#value(bytes));
   }
 
   #value(bytes: number): string {

@@ -130,7 +130,7 @@ function testItself(store: Store): Reply {
   for (const counter of [sparse, dense]) counter.noteChange();
   for (let added = 1; added <= TESTED_ELEMENTS; added += 1) {
     for (const counter of [sparse, dense]) counter.add(`element ${added}`);
-    if (!Number.isInteger(Math.log10(added))) continue;
+    if (!/^10*$/.test(String(added))) continue;
     const counted = Number(dense.count());
     if (counted !== sparse.count()) return new ErrorReply('ERR TESTFAILED dense/sparse disagree');
     const error = Math.abs(counted - added);

@@ -29,11 +29,27 @@ export const INTERNAL_COMMANDS: readonly Command[] = [
   command(INTERNAL.growth, 'kv.growth', 3, 'write', '', setGrowth),
 ];
 
+/** `executeTransaction` gives it its meaning. */
+export const STOP_ON_ERROR: Command = command(
+  485,
+  'PXKV.STOPONERROR',
+  1,
+  'write noscript fast',
+  '',
+  () => WITHOUT_MULTI,
+);
+
+const WITHOUT_MULTI = new ErrorReply('ERR PXKV.STOPONERROR without MULTI');
+const STOPPED = new ErrorReply(
+  'ERR an earlier command of the transaction failed: this command was not executed',
+);
 const NESTED = new ErrorReply('ERR a transaction holds no transaction');
-const TOO_LONG = new ErrorReply('ERR the transaction takes too long: this command was not executed');
+export const TRANSACTION_TOO_LONG = new ErrorReply(
+  'ERR the transaction takes too long: this command was not executed',
+);
 const LIST_LIMIT = new ErrorReply(`ERR limit must be an integer from 1 to ${LIST_KEYS_MAX}`);
 
-/** Replies in order; an error of one command leaves the others be. Nil when something watched has changed. */
+/** Replies in order; an error of one command leaves the others be, except behind `STOP_ON_ERROR`. Nil when something watched has changed. */
 function executeTransaction(store: Store, args: readonly string[], context: Context): Reply {
   const transaction = decodeTransaction(args);
   const isBounded = store.agreedVersion >= BOUNDED_SINCE;
@@ -47,10 +63,15 @@ function executeTransaction(store: Store, args: readonly string[], context: Cont
   // The texts are held until the whole reply has gone out, and looked at for the digest.
   const bytesOf = store.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE ? outerTextBytes : textBytes;
   store.countWork();
+  let stopsOnError = false;
   for (const { code, args: own } of transaction.commands) {
-    if (code === INTERNAL.exec) replies.push(NESTED);
-    else if (store.workCounted > workMax) replies.push(TOO_LONG);
-    else {
+    if (stopsOnError && replies.at(-1) instanceof ErrorReply) replies.push(STOPPED);
+    else if (code === INTERNAL.exec) replies.push(NESTED);
+    else if (store.workCounted > workMax) replies.push(TRANSACTION_TOO_LONG);
+    else if (code === STOP_ON_ERROR.code) {
+      stopsOnError = true;
+      replies.push(OK);
+    } else {
       // Those before it may have used up the quota.
       const refused = isBounded ? store.refuseGrowth(code, own) : undefined;
       const reply = refused ?? store.executeWithin(code, own, context);

@@ -130,13 +130,7 @@ function* copyPages(store: Store, record: KeyRecord, places: ElementPlaces, targ
     }
     roots.push(copied.value);
   }
-  store.replaceCollection(
-    target,
-    record.type,
-    placesValue({ ...places, roots }),
-    places.bytes,
-    record.expiresAtMs,
-  );
+  store.replaceCollection(target, record.type, placesValue({ ...places, roots }), record.expiresAtMs);
   return 1;
 }
 

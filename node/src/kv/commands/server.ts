@@ -1,5 +1,5 @@
 /** What the store does for CONFIG SET and MEMORY USAGE. */
-import { elementPlaces } from '../collections/collection-value.ts';
+import { elementMemory } from '../collections/collection-value.ts';
 import { command, type Command } from '../command.ts';
 import { RECORD_BYTES } from '../limits.ts';
 import { OK, type Reply } from '../reply.ts';
@@ -24,6 +24,6 @@ function configure(store: Store, args: readonly string[]): Reply {
 function memoryUsage(store: Store, [key = '']: readonly string[]): Reply {
   const record = store.find(key);
   if (record === undefined) return null;
-  const places = record.type === 'string' ? undefined : elementPlaces(record.value);
-  return RECORD_BYTES + key.length + record.valueBytes + (places?.bytes ?? 0);
+  const elements = record.type === 'string' ? 0 : elementMemory(record.type, record.value);
+  return RECORD_BYTES + key.length + record.valueBytes + elements;
 }

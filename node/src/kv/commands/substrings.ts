@@ -52,7 +52,7 @@ function append(store: Store, args: readonly string[]): Reply {
 
 /** A power of two, so that the steps of a value that grows hardly move. */
 function piecesBytes(length: number): number {
-  return Math.max(PIECES_BYTES_MIN, 2 ** Math.floor(Math.log2(length * PIECES_SHARE)));
+  return Math.max(PIECES_BYTES_MIN, 2 ** (31 - Math.clz32(length * PIECES_SHARE)));
 }
 
 function stringLength(store: Store, args: readonly string[]): Reply {

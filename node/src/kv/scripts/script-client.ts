@@ -35,11 +35,18 @@ const STEP_FACTORS: ReadonlyMap<string, number> = new Map([
 ]);
 
 /** Commands by the names that scripts have used, in lower or upper case: to change the case takes longer than to look it up. */
-const spellings = new Map<string, Command>();
+const spellings = new Map<string, Callable>();
+
+/** With what each call would look up. */
+interface Callable {
+  readonly command: Command;
+  readonly isAllowed: boolean;
+  readonly stepFactor: number;
+}
 
 interface Request {
   /** Undefined if no command has the name. */
-  readonly command: Command | undefined;
+  readonly callable: Callable | undefined;
   readonly args: readonly string[];
   readonly bytes: number;
 }
@@ -76,17 +83,21 @@ export class ScriptClient {
   #answer(words: readonly LuaValue[]): Reply {
     const request = this.#parse(words);
     if (request instanceof ErrorReply) return request;
-    const { command, args, bytes } = request;
-    if (command === undefined) return UNKNOWN;
-    return this.#refuse(command, args) ?? refuseSize(command, args, bytes) ?? this.#execute(command, args);
+    const { callable, args, bytes } = request;
+    if (callable === undefined) return UNKNOWN;
+    return (
+      this.#refuse(callable, args) ??
+      refuseSize(callable.command, args, bytes) ??
+      this.#execute(callable, args)
+    );
   }
 
   mayCall(words: readonly LuaValue[]): boolean | ErrorReply {
     const request = this.#parse(words);
     if (request instanceof ErrorReply) return request;
-    if (request.command === undefined) return UNKNOWN_TO_CHECK;
+    if (request.callable === undefined) return UNKNOWN_TO_CHECK;
     spendSteps(STEPS_PER_WORK);
-    return this.#context.permissions?.mayCall(request.command, request.args) ?? true;
+    return this.#context.permissions?.mayCall(request.callable.command, request.args) ?? true;
   }
 
   #parse(words: readonly LuaValue[]): Request | ErrorReply {
@@ -94,32 +105,38 @@ export class ScriptClient {
     spendSteps(ARGUMENT_STEPS * words.length);
     const name = argumentText(words[0]);
     if (name === undefined) return NOT_TEXT;
-    const args: string[] = [];
+    const args = words.slice(1) as string[];
     let bytes = name.length;
     for (let index = 1; index < words.length; index += 1) {
       const text = argumentText(words[index]);
       if (text === undefined) return NOT_TEXT;
-      args.push(text);
+      args[index - 1] = text;
       bytes += text.length;
     }
     spendString(bytes);
     // A command may parse any argument, or change its case.
     spendSteps(bytes);
-    return { command: this.#find(name), args, bytes };
+    return { callable: this.#find(name), args, bytes };
   }
 
-  #find(name: string): Command | undefined {
+  #find(name: string): Callable | undefined {
     const known = spellings.get(name);
     if (known !== undefined) return known;
     const upper = name.toUpperCase();
     const command = this.store.commandByName(upper) ?? CONNECTION_COMMANDS.get(upper);
-    if (command !== undefined) spellings.set(command.name, command).set(command.name.toLowerCase(), command);
-    return command;
+    if (command === undefined) return undefined;
+    const callable = {
+      command,
+      isAllowed: !command.flags.includes('noscript'),
+      stepFactor: STEP_FACTORS.get(command.name) ?? 1,
+    };
+    spellings.set(command.name, callable).set(command.name.toLowerCase(), callable);
+    return callable;
   }
 
-  #refuse(command: Command, args: readonly string[]): ErrorReply | undefined {
+  #refuse({ command, isAllowed }: Callable, args: readonly string[]): ErrorReply | undefined {
     if (!arityIsRight(command, args.length)) return WRONG_ARITY;
-    if (command.flags.includes('noscript')) return NOT_ALLOWED;
+    if (!isAllowed) return NOT_ALLOWED;
     const denied = this.#context.permissions?.refuseCall(command, args);
     if (denied !== undefined) return denied;
     if (this.#isReadOnly && (command.access === 'write' || command.flags.includes('may_replicate')))
@@ -127,7 +144,7 @@ export class ScriptClient {
     return command.grows ? this.#growthRefusal : refuseBlock(command, args);
   }
 
-  #execute(command: Command, args: readonly string[]): Reply {
+  #execute({ command, stepFactor }: Callable, args: readonly string[]): Reply {
     const { store } = this;
     const context = this.#context;
     if (command.code === NO_CODE) return connectionReply(command.name, args);
@@ -138,7 +155,7 @@ export class ScriptClient {
     const work = store.workCounted - workCounted;
     const steps = Math.ceil((work + 2 * Math.max(0, work - SIMPLE_WORK)) * STEPS_PER_WORK);
     this.storeSteps += work * STEPS_PER_WORK;
-    spendSteps(steps * (STEP_FACTORS.get(command.name) ?? 1));
+    spendSteps(steps * stepFactor);
     spendBytes(Math.max(0, store.bytes - bytes) + store.undoBytes - undoBytes);
     return reply;
   }

@@ -28,6 +28,8 @@ const SHEBANG_BYTES_PER_WORK = 32;
 
 const globals = createGlobals({ redis: tableOf(SCRIPT_FIELDS), KEYS: false, ARGV: false });
 const chunks = new CompiledChunks('@user_script');
+/** What ran last is likely to run next. */
+let last: { readonly text: string; readonly script: Script } | undefined;
 
 /** `sha` in lower case. */
 export function scriptText({ definitions }: Store, sha: string): string | undefined {
@@ -35,8 +37,10 @@ export function scriptText({ definitions }: Store, sha: string): string | undefi
 }
 
 export function findScript(store: Store, sha: string): Script | ErrorReply {
-  const text = scriptText(store, sha);
-  if (text !== undefined) return scriptOf(store, sha, text);
+  // The same name as a string whose hash is known.
+  const name = sha === last?.script.name ? last.script.name : sha;
+  const text = scriptText(store, name);
+  if (text !== undefined) return scriptOf(store, name, text);
   return sha === sha.toLowerCase() ? NO_SCRIPT : findScript(store, sha.toLowerCase());
 }
 
@@ -76,6 +80,7 @@ function hasRoom(definitions: Definitions, kind: ScriptKind, text: string): bool
 
 function scriptOf(store: Store, sha: string, text: string): Script | ErrorReply {
   store.spend((text.length - withoutShebang(text).length) / SHEBANG_BYTES_PER_WORK);
+  if (text === last?.text) return last.script;
   const flags = parseScriptFlags(text);
   if (flags instanceof ErrorReply) return flags;
   try {
@@ -85,7 +90,8 @@ function scriptOf(store: Store, sha: string, text: string): Script | ErrorReply 
       globals.set('ARGV', args);
       return call(chunk(globals), []);
     };
-    return { name: sha, flags, globals, run };
+    last = { text, script: { name: sha, flags, globals, run } };
+    return last.script;
   } catch (error) {
     if (!(error instanceof LuaError)) throw error;
     return new ErrorReply(`ERR Error compiling script (new function): ${toText(error.value)}`);

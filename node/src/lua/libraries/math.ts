@@ -2,6 +2,7 @@
 import { argumentError, type Arguments, integerArgument, numberArgument } from '../arguments.ts';
 import { spendSteps } from '../budget.ts';
 import { hostError } from '../call-stack.ts';
+import * as elementary from '../elementary-functions.ts';
 import { fractionAndExponent, power, timesPowerOfTwo } from '../power.ts';
 import { perRun, runSettings } from '../run.ts';
 import { type FunctionBody, type Library, NO_RESULTS } from '../values.ts';
@@ -10,6 +11,7 @@ const RADIANS_PER_DEGREE = Math.PI / 180;
 /** The generator gives 31 bits, as that of Redis. */
 const RANDOM_MAX = 0x7fff_ffff;
 const FUNCTION_STEPS = 5;
+const SERIES_STEPS = 150;
 const LONG_DIVISION_STEPS = 100;
 
 /** The 48 bits of `lrand48`. */
@@ -22,22 +24,22 @@ const remainder = ofTwo((left, right) => {
 
 export const MATH: Library = {
   abs: (args) => Math.abs(numberArgument(args, 0)),
-  acos: ofOne(Math.acos),
-  asin: ofOne(Math.asin),
-  atan: ofOne(Math.atan),
-  atan2: ofTwo(Math.atan2),
+  acos: ofOne(elementary.acos, SERIES_STEPS),
+  asin: ofOne(elementary.asin, SERIES_STEPS),
+  atan: ofOne(elementary.atan, SERIES_STEPS),
+  atan2: ofTwo(elementary.atan2, SERIES_STEPS),
   ceil: (args) => Math.ceil(numberArgument(args, 0)),
-  cos: ofOne(Math.cos),
-  cosh: ofOne(Math.cosh),
+  cos: ofOne(elementary.cos, SERIES_STEPS),
+  cosh: ofOne(elementary.cosh, SERIES_STEPS),
   deg: ofOne((radians) => radians / RADIANS_PER_DEGREE),
-  exp: ofOne(Math.exp),
+  exp: ofOne(elementary.exp, SERIES_STEPS),
   floor: (args) => Math.floor(numberArgument(args, 0)),
   fmod: remainder,
   frexp: (args) => fractionAndExponent(numberArgument(args, 0)),
   huge: Infinity,
   ldexp: (args) => timesPowerOfTwo(numberArgument(args, 0), integerArgument(args, 1)),
-  log: ofOne(Math.log),
-  log10: ofOne(Math.log10),
+  log: ofOne(elementary.log, SERIES_STEPS),
+  log10: ofOne(elementary.log10, SERIES_STEPS),
   max: (args) => extreme(args, 1),
   min: (args) => extreme(args, -1),
   mod: remainder,
@@ -53,23 +55,26 @@ export const MATH: Library = {
     generator().state = seeded(integerArgument(args, 0));
     return NO_RESULTS;
   },
-  sin: ofOne(Math.sin),
-  sinh: ofOne(Math.sinh),
+  sin: ofOne(elementary.sin, SERIES_STEPS),
+  sinh: ofOne(elementary.sinh, SERIES_STEPS),
   sqrt: ofOne(Math.sqrt),
-  tan: ofOne(Math.tan),
-  tanh: ofOne(Math.tanh),
+  tan: ofOne(elementary.tan, SERIES_STEPS),
+  tanh: ofOne(elementary.tanh, SERIES_STEPS),
 };
 
-function ofOne(compute: (value: number) => number): FunctionBody {
+function ofOne(compute: (value: number) => number, steps: number = FUNCTION_STEPS): FunctionBody {
   return (args) => {
-    spendSteps(FUNCTION_STEPS);
+    spendSteps(steps);
     return compute(numberArgument(args, 0));
   };
 }
 
-function ofTwo(compute: (left: number, right: number) => number): FunctionBody {
+function ofTwo(
+  compute: (left: number, right: number) => number,
+  steps: number = FUNCTION_STEPS,
+): FunctionBody {
   return (args) => {
-    spendSteps(FUNCTION_STEPS);
+    spendSteps(steps);
     return compute(numberArgument(args, 0), numberArgument(args, 1));
   };
 }

@@ -6,6 +6,7 @@ import { ErrorReply, Status } from '../../kv/reply.ts';
 import type { ClientReply } from '../client-reply.ts';
 import type { Client, ClientHandle } from '../client.ts';
 import type { ServerContext } from '../server-context.ts';
+import { MISSING_COMMANDS } from '../missing-commands.ts';
 
 /** The connection that has received the command, as far as a command may touch it. */
 export interface Caller {
@@ -102,6 +103,8 @@ export function fitsArity(arity: number, argumentCount: number): boolean {
 }
 
 export function unknownSubcommand(name: string, given: string): ErrorReply {
+  const advice = MISSING_COMMANDS.get(`${name}|${given}`.toLowerCase());
+  if (advice !== undefined) return new ErrorReply(`ERR unknown subcommand '${given}': ${advice}`);
   return new ErrorReply(`ERR unknown subcommand '${quotable(given)}'. Try ${name} HELP.`);
 }
 

@@ -128,6 +128,10 @@ function statsFields({ statistics, diagnostics, replica }: ServerContext, status
     total_connections_received: statistics.connectionsReceived,
     total_commands_processed: statistics.commandsProcessed,
     instantaneous_ops_per_sec: diagnostics.callsPerSecond,
+    total_net_input_bytes: diagnostics.input.bytes,
+    total_net_output_bytes: diagnostics.output.bytes,
+    instantaneous_input_kbps: diagnostics.input.kibibytesPerSecond().toFixed(2),
+    instantaneous_output_kbps: diagnostics.output.kibibytesPerSecond().toFixed(2),
     keyspace_hits: diagnostics.hits,
     keyspace_misses: diagnostics.misses,
     pubsub_channels: subscriptions.nameCount('channel'),
@@ -170,7 +174,8 @@ function latencyFields({ diagnostics }: ServerContext): Fields {
 }
 
 /** Every replica accepts writes, so each is a master to clients that choose a server by its role. */
-function replicationFields(_service: ServerContext, status: ReplicaStatus): Fields {
+function replicationFields({ topology }: ServerContext): Fields {
+  const status = topology.announced();
   const others = status.members.filter((member) => member.id !== status.id);
   return {
     role: 'master',

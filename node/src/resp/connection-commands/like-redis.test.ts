@@ -82,7 +82,9 @@ const EXCHANGES: readonly (readonly string[])[] = [
     'config resetstat',
   ],
   ['wait', 'wait 0 -1', 'wait x 1'],
-  ['slowlog len', 'slowlog reset', 'slowlog get', 'latency latest', 'latency reset'],
+  // On a busy machine any command may be slow.
+  ['config set slowlog-log-slower-than -1', 'slowlog reset', 'slowlog len', 'slowlog get'],
+  ['latency latest', 'latency reset'],
   [
     'command getkeys set a b',
     'command getkeys mset a 1 b 2',

@@ -115,7 +115,7 @@ function acknowledging(status: ReplicaStatus): number {
 
 /** Every replica accepts writes: to its clients it is a master, and the other members are its replicas. */
 function role({ server }: Caller): ClientReply {
-  const status = server.topology.status();
+  const status = server.topology.announced();
   const others = status.members.filter((member) => member.id !== status.id);
   const replicas = others.map(({ addresses }): Reply => [
     addresses.host,

@@ -6,6 +6,7 @@ import { Client } from '../client.ts';
 import { RawClient, request } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { SlowLog } from './slow-log.ts';
+import { Traffic } from './traffic.ts';
 
 async function connected(context: TestContext) {
   const server = await runServer(context, new StoreReplica());
@@ -86,4 +87,22 @@ test('when every command is slow, the slow log still takes one that is much slow
   const log = new SlowLog();
   for (let count = 0; count < 256; count += 1) log.add(1, 20_000, ['get'], new Client(1, '', '', 0));
   assert.deepEqual([log.wants(1, 21_000), log.wants(1, 90_000), log.wants(2, 20_000)], [false, true, true]);
+});
+
+test('INFO counts the bytes of requests and replies', async (context) => {
+  const { client } = await connected(context);
+  await client.ask('ping\r\n', '+PONG\r\n');
+  client.send('info stats\r\n');
+  await client.expectMatch(/total_net_input_bytes:18\r\ntotal_net_output_bytes:7\r\n/);
+});
+
+test('the rate of traffic is the mean since an earlier look, at least a second ago', () => {
+  let nowMs = 0;
+  const traffic = new Traffic(() => nowMs);
+  const rates = [2_000, 2_100, 3_000].map((atMs) => {
+    nowMs = atMs;
+    traffic.bytes += 4_096;
+    return traffic.kibibytesPerSecond();
+  });
+  assert.deepEqual(rates, [2, 2, 8]);
 });

@@ -11,6 +11,7 @@ import { DenialLog } from './denial-log.ts';
 import { LatencyHistory } from './latency-history.ts';
 import { Monitors } from './monitors.ts';
 import { SlowLog } from './slow-log.ts';
+import { Traffic } from './traffic.ts';
 
 /** Scripts can make up any number of them. */
 const ERROR_CODES_MAX = 128;
@@ -28,6 +29,8 @@ export class Diagnostics {
   /** Reads that returned something else than nil, and those that returned nil. */
   hits = 0;
   misses = 0;
+  input: Traffic;
+  output: Traffic;
   /** Wall clock. */
   readonly #clock: () => number;
   /** Infinite while nothing is to be noted. */
@@ -39,6 +42,8 @@ export class Diagnostics {
 
   constructor(replica: ReplicaApi, clock: () => number) {
     this.#clock = clock;
+    this.input = new Traffic(clock);
+    this.output = new Traffic(clock);
     this.monitors = new Monitors(replica, clock);
     const setting = (name: string): number => Number(settingOf(replica.definitions, name));
     const configure = (): void => {
@@ -114,6 +119,8 @@ export class Diagnostics {
     this.errorReplies = 0;
     this.hits = 0;
     this.misses = 0;
+    this.input = new Traffic(this.#clock);
+    this.output = new Traffic(this.#clock);
   }
 
   #advanceTo(nowMs: number): void {

@@ -270,6 +270,7 @@ EXEC -- Execute the queue atomically -- Commands about the connection or the ser
 DISCARD -- Drop the queue and the watches
 WATCH key ... -- Let EXEC fail if a key changes
 UNWATCH -- Drop the watches
+PXKV.STOPONERROR -- Skip the rest of a transaction after its next error -- Not in Redis
 PXKV.SESSION -- Manage sessions for PXKV.ONCE -- Not in Redis
 PXKV.SESSION|OPEN -- Return the id of a new session
 PXKV.SESSION|END session -- End a session

@@ -8,7 +8,7 @@ import { RawClient } from './raw-client.ts';
 import { freePort } from '../../testing/free-port.ts';
 
 /** Tests that need it are skipped if it is not installed. */
-export const REDIS = '/usr/bin/redis-server';
+export const REDIS = process.env['PAXOSKV_TEST_REDIS'] ?? '/usr/bin/redis-server';
 const START_DEADLINE_MS = 10_000;
 
 /** Returns the port. `options` are those of redis-server. */
@@ -22,10 +22,10 @@ export async function startRedis(context: TestContext, ...options: readonly stri
       stdio: 'ignore',
     },
   );
+  const ended = new Promise((resolve) => {
+    redis.once('exit', resolve);
+  });
   context.after(async () => {
-    const ended = new Promise((resolve) => {
-      redis.once('exit', resolve);
-    });
     redis.kill('SIGKILL');
     await ended;
     rmSync(directory, { recursive: true });

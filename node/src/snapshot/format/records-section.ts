@@ -9,7 +9,7 @@
  */
 import { elementPlaces, withoutPages } from '../../kv/collections/collection-value.ts';
 import { Corruption } from '../../errors.ts';
-import type { RecordImage } from '../../kv/key-record.ts';
+import { type LocatedRecord, type RecordHead, type RecordImage, withValue } from '../../kv/key-record.ts';
 import { VALUE_TYPES } from '../../kv/value-type.ts';
 import type { SequenceRoot } from '../../kv/collections/sequence.ts';
 import type { Store } from '../../kv/store.ts';
@@ -83,6 +83,7 @@ function writeRecord(target: Buffer, offset: number, image: RecordImage): number
 
 export function readRecords(fields: Buffer, header: SnapshotHeader, store: Store): void {
   const count = countOf(fields);
+  const strings: LocatedRecord[] = [];
   let offset = COUNT_BYTES;
   for (let index = 0; index < count; index += 1) {
     const keyOffset = offset + RECORD_FIXED_BYTES;
@@ -92,25 +93,32 @@ export function readRecords(fields: Buffer, header: SnapshotHeader, store: Store
     const valueOffset = keyOffset + (typeAndLength % TYPE_FACTOR);
     const end = valueOffset + readUint32(fields, offset + 4);
     if (end > fields.length) throw new Corruption(`record ${index} of a chunk does not end in it`);
-    const image: RecordImage = {
+    const record: LocatedRecord = {
       key: fields.latin1Slice(keyOffset, valueOffset),
       type,
-      value: fields.latin1Slice(valueOffset, end),
+      valueStart: valueOffset,
+      valueEnd: end,
       createRevision: readUint48(fields, offset + 8),
       modifyRevision: readUint48(fields, offset + 14),
       version: readUint48(fields, offset + 20),
       createSequence: readUint48(fields, offset + 26),
       expiresAtMs: fields.readDoubleLE(offset + 32),
     };
-    if (!isPlausible(image, header))
+    if (!isPlausible(record, header))
       throw new Corruption(`record ${index} of a chunk contradicts the header`);
-    store.restoreRecord(image);
+    if (type === 'string') strings.push(record);
+    else {
+      // In the order of the keys, which fills the blocks of that order.
+      if (strings.length > 0) store.restoreStrings(strings.splice(0), fields);
+      store.restoreRecord(withValue(record, fields.latin1Slice(valueOffset, end)));
+    }
     offset = end;
   }
   if (offset !== fields.length) throw new Corruption('a chunk of records holds more than its records');
+  store.restoreStrings(strings, fields);
 }
 
-function isPlausible(image: RecordImage, { store }: SnapshotHeader): boolean {
+function isPlausible(image: RecordHead, { store }: SnapshotHeader): boolean {
   return (
     image.createRevision <= image.modifyRevision &&
     image.modifyRevision <= store.revision &&

@@ -156,6 +156,12 @@ export class SnapshotVerifier {
     return this.next() !== undefined;
   }
 
+  /** Takes the next bytes, and checks every chunk that they complete. Throws `Corruption`. */
+  verify(bytes: Uint8Array): void {
+    this.push(bytes);
+    while (this.step());
+  }
+
   /** As `step`, and returns the chunk. */
   next(): SnapshotChunk | undefined {
     if (this.ended) {
