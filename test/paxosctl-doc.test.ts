@@ -20,7 +20,11 @@ class Reader {
   constructor(t: TestContext) {
     this.#t = t;
     this.#cwd = mkdtempSync(path.join(tmpdir(), 'paxosctl-doc-'));
-    t.after(() => rmSync(this.#cwd, { recursive: true, force: true }));
+    t.after(async () => {
+      // A restored cluster writes in this folder.
+      await this.#clusters.at(-1)?.end();
+      rmSync(this.#cwd, { recursive: true, force: true });
+    });
   }
 
   async start(): Promise<void> {

@@ -27,12 +27,7 @@ test('paxosctl import restores an export: bytes, deadlines and keys of any name;
     const { items } = (await (await fetch(`${base}values=true&deadlines=true`)).json()) as {
       items: { revision?: number; expiresAtMs?: number }[];
     };
-    return items.map(({ expiresAtMs, ...item }) => ({
-      ...item,
-      revision: undefined,
-      // A request takes some time, and the machine may be slow.
-      expires: expiresAtMs === undefined ? null : Math.round((expiresAtMs - Date.now()) / 100_000),
-    }));
+    return items.map((item) => ({ ...item, revision: undefined }));
   };
   const before = await listing();
   const file = path.join(temporaryDirectory(t, 'export'), 'keys');

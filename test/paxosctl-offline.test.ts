@@ -15,9 +15,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
 import { freePortBase } from '../node/local/free-ports.ts';
-import { eventually } from '../node/src/testing/eventually.ts';
 import { flipBit } from './testing/flip-bit.ts';
-import { addressesFor, jsonOf, paxosctl, paxosctlAt, succeeded } from './testing/paxosctl.ts';
+import { addressesFor, allOnDisk, jsonOf, paxosctl, paxosctlAt, succeeded } from './testing/paxosctl.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { temporaryDirectory } from '../node/src/storage/testing/temporary-directory.ts';
 import { RespConnection } from './testing/resp-connection.ts';
@@ -165,10 +164,7 @@ test('recover makes a new cluster of what is left of one without a quorum, and l
   const leader = await cluster.leader();
   const survivor = (leader + 1) % 3;
   const status = await cluster.status(survivor);
-  await eventually('the survivor knows of everything', async () => {
-    const [mine, theirs] = [await cluster.status(survivor), await cluster.status(leader)];
-    return mine?.applied === theirs?.applied || undefined;
-  });
+  await allOnDisk(cluster, 'value:4');
   const running = await paxosctl(['recover', '--dir', cluster.directoryOf(survivor)]);
   assert.equal(running.code, 4);
   assert.match(running.error, /is in use by another process[^]*first stop all replicas of the old cluster/);

@@ -1,6 +1,15 @@
 /** `paxosctl prepare`: what the pods of a cluster do to their directories by the operator's orders. */
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import http from 'node:http';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -9,7 +18,7 @@ import { freePortBase } from '../node/local/free-ports.ts';
 import { startupActionOf } from '../node/ctl/offline/startup-instructions.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { flipBit } from './testing/flip-bit.ts';
-import { paxosctl, paxosctlAt, type Said } from './testing/paxosctl.ts';
+import { allOnDisk, paxosctl, paxosctlAt, type Said } from './testing/paxosctl.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 
 const NOTHING = { removedReplicas: [], retiredClusters: [], recovery: undefined };
@@ -125,6 +134,7 @@ async function recovered(t: TestContext, harm: (seed: string, survivor: string) 
   }
   const status = await cluster.status(0);
   await cluster.assertSameState();
+  await allOnDisk(cluster, 'value:4');
   await cluster.kill(...cluster.indexes);
   const volumes = [temporaryDirectory(t), temporaryDirectory(t)] as const;
   const directories = [path.join(volumes[0], 'replica-0'), path.join(volumes[1], 'replica-0')] as const;
@@ -161,7 +171,9 @@ async function recovered(t: TestContext, harm: (seed: string, survivor: string) 
     ['orders.json', 'replica-0', 'secret'],
   );
 
-  writeFileSync(file, JSON.stringify({ ...NOTHING, retiredClusters: [fromCluster] }));
+  // As a whole: the survivor reads it at any moment.
+  writeFileSync(`${file}.next`, JSON.stringify({ ...NOTHING, retiredClusters: [fromCluster] }));
+  renameSync(`${file}.next`, file);
   succeeded(await survivor);
   const next = await RealCluster.start(t, 1, { directory: volumes[0], portBase });
   await eventually('the data is back', async () => {
@@ -169,6 +181,8 @@ async function recovered(t: TestContext, harm: (seed: string, survivor: string) 
     return read.out === 'value:4';
   });
   assert.equal((await next.status(0))?.cluster, NEW_CLUSTER);
+  // Before the earlier hook removes its volume.
+  await next.end();
   return {
     said: said.error,
     left: readdirSync(volumes[1]).map((name) => name.replace(/-[0-9a-f]{12}$/, '')),

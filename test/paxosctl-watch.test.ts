@@ -124,7 +124,9 @@ test('paxosctl watch continues after a proxy was without a backend', async (t) =
     }
     void fetch(`http://127.0.0.1:${cluster.address(0).adminPort}${request.url}`)
       .then((answer) => answer.text())
-      .then((text) => response.end(text));
+      .then((text) => response.end(text))
+      // After the test the cluster ends first, while the watch still asks.
+      .catch(() => response.writeHead(502).end());
   });
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
   t.after(() => {

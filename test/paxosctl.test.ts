@@ -25,15 +25,14 @@ interface StatusRow {
 
 test('paxosctl status finds all replicas from one endpoint, names the leader, and shows who is silent', async (t) => {
   const cluster = await RealCluster.start(t);
-  const rows = jsonOf(
-    await statusOnceLed(() => paxosctlAt(cluster, [1], ['status', '--output', 'json'])),
-  ) as StatusRow[];
+  const rows = await eventually('no replica lags', async () => {
+    const found = jsonOf(await paxosctlAt(cluster, [1], ['status', '--output', 'json'])) as StatusRow[];
+    return found.every(({ lagSlots }) => lagSlots === 0) && found;
+  });
   assert.equal(rows.length, 3);
   assert.equal(rows.filter(({ role }) => role === 'leader').length, 1);
   assert.equal(rows.filter(({ role }) => role === 'follower').length, 2);
-  assert.ok(
-    rows.every(({ ready, release, lagSlots }) => ready === true && release === '0.1.0' && lagSlots === 0),
-  );
+  assert.ok(rows.every(({ ready, release }) => ready === true && release === '0.1.0'));
 
   const { httpPort, peerPort, redisPort } = cluster.address(0);
   for (const port of [httpPort, peerPort, redisPort]) {
@@ -183,8 +182,8 @@ test('paxosctl load counts what it did, through RESP and HTTP, and finds every a
     assert.deepEqual(summary.lost, []);
   }
   // Nothing of it is left, and the replicas agree.
-  assert.equal((await cluster.status(0))?.keys, 0);
   await cluster.assertSameState();
+  assert.equal((await cluster.status(0))?.keys, 0);
 
   const underWay = paxosctlAt(
     cluster,
@@ -246,7 +245,7 @@ test('paxosctl snapshot and backup: from any serving replica, checked, and never
   assert.deepEqual(readdirSync(directory).toSorted(), ['one', 'other']);
 });
 
-test('paxosctl backup leaves no file behind when what comes in is damaged, or breaks off', async (t) => {
+test('paxosctl backup leaves no file behind when what comes in is damaged, breaks off or stalls', async (t) => {
   const directory = temporaryDirectory(t, 'paxosctl');
   const id = '0'.repeat(11);
   const addresses = {
@@ -280,9 +279,11 @@ test('paxosctl backup leaves no file behind when what comes in is damaged, or br
     changeUnderWay: false,
   };
   let breaksOff = false;
+  let freezes = false;
   const server = createServer((request, response) => {
     if (request.url === '/v1/status') return void response.end(JSON.stringify(status));
     response.writeHead(200);
+    if (freezes) return response.flushHeaders();
     response.write('this is no snapshot');
     if (breaksOff) setImmediate(() => response.destroy());
     else response.end();
@@ -297,6 +298,9 @@ test('paxosctl backup leaves no file behind when what comes in is damaged, or br
   breaksOff = true;
   const broken = await paxosctl(['backup', file, '--endpoints', endpoints]);
   assert.ok(broken.code === 3 || broken.code === 1, broken.error);
+  freezes = true;
+  const frozen = await paxosctl(['backup', file, '--endpoints', endpoints, '--timeout', '500ms']);
+  assert.equal(frozen.code, 3, frozen.error);
   assert.deepEqual(readdirSync(directory), []);
 });
 

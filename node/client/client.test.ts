@@ -141,3 +141,63 @@ test('a lock keeps its token through renewals, and a former holder can neither w
   await lost;
   assert.deepEqual([await first.release(), await second.release()], [false, true]);
 });
+
+test('an endpoint that has fallen silent costs one request with a short timeoutMs, and no lock', async (t) => {
+  const { proxy, url } = await connect(t);
+  const endpoints = [...proxy.endpoints, url('')];
+  const [hasty, holder] = [new Client({ endpoints, timeoutMs: 2_000 }), new Client({ endpoints })];
+  const lock = await holder.lock('job', { ttlMs: 6_000 });
+  try {
+    proxy.ignores = /./;
+    await assert.rejects(hasty.get('job'), { code: 'unavailable' });
+    await eventually('it is renewed', async () => (await hasty.get('job'))?.revision !== lock.token);
+    assert.ok(!lock.signal.aborted);
+  } finally {
+    await holder.close();
+  }
+});
+
+test('writes that wait hold up no renewal, and close releases the lock only after them', async (t) => {
+  const { client, proxy, url } = await connect(t);
+  const lock = await client.lock('job', { ttlMs: 4_000 });
+  proxy.ignores = /key=slow/;
+  const writes = Array.from({ length: 64 }, () => client.put('slow', ''));
+  const last = client.transaction({ compare: lock.conditions, success: [{ put: 'result', value: '' }] });
+  const closed = client.close();
+  const other = new Client({ endpoints: [url('')] });
+  await eventually('it is renewed', async () => (await other.get('job'))?.revision !== lock.token);
+  proxy.ignores = undefined;
+  proxy.cut();
+  await Promise.all([closed, ...writes]);
+  assert.ok((await last).succeeded);
+});
+
+test('a signal ends the wait for a lock or a leader during an outage, too', async (t) => {
+  const { client, replica } = await connect(t, 3_000);
+  replica.failure = new Failure('unknown', 'no quorum');
+  await assert.rejects(client.lock('job', { signal: AbortSignal.timeout(50) }), { name: 'TimeoutError' });
+  assert.deepEqual(await Array.fromAsync(client.observe('job', { signal: AbortSignal.timeout(50) })), []);
+  replica.failure = undefined;
+});
+
+test('reading the leader needs no session, which a user who only reads may not open', async (t) => {
+  const { client, replica } = await connect(t);
+  assert.equal(await client.leader('job'), undefined);
+  assert.equal(replica.store.sessions.size, 0);
+});
+
+test("a web server's page is not taken for a value", async (t) => {
+  const { proxy } = await connect(t);
+  const client = new Client({ endpoints: [proxy.origin] });
+  await assert.rejects(client.get('a'), { code: 'bad-response' });
+  await assert.rejects(client.put('a', ''), { code: 'bad-response', outcome: 'not-done' });
+  assert.partialDeepStrictEqual(await client.status(), [{ ready: false }]);
+});
+
+test('a password that no request can carry is refused at once, and not shown', () => {
+  for (const options of [
+    { endpoints: ['http://me:sesame@127.0.0.1'] },
+    { endpoints: ['http://127.0.0.1'], password: 'sesame\nother' },
+  ])
+    assert.throws(() => new Client(options), /^TypeError(?![^]*sesame)/);
+});

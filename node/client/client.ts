@@ -40,11 +40,13 @@ export type EndpointStatus = { readonly endpoint: string } & (
 export class Client {
   readonly #endpoints: Endpoints;
   readonly #sessions: Sessions;
+  /** Apart, so that a renewal does not wait behind a burst of writes. */
+  readonly #lockSessions: Sessions;
   readonly #closed = new AbortController();
   readonly #locks = new Set<Lock>();
   /** Works while the client closes, so that locks can be released. */
   readonly #store: LockStore = {
-    transaction: (transaction) => transact(this.#sessions, transaction),
+    transaction: (transaction, attemptMs) => transact(this.#lockSessions, transaction, attemptMs),
     watch: (options) => watch(this.#endpoints, options),
   };
 
@@ -52,6 +54,7 @@ export class Client {
   constructor(options: ClientOptions) {
     this.#endpoints = new Endpoints(options);
     this.#sessions = new Sessions(this.#endpoints);
+    this.#lockSessions = new Sessions(this.#endpoints);
   }
 
   /** A string; undefined when the key does not exist. */
@@ -98,7 +101,7 @@ export class Client {
 
   async transaction(transaction: Transaction): Promise<TransactionResult> {
     this.#requireOpen();
-    return await this.#store.transaction(transaction);
+    return await transact(this.#sessions, transaction);
   }
 
   /** Resolves when the watch has begun. Each change comes once and in order; when no replica has the next one, it throws `compacted`. */
@@ -110,16 +113,16 @@ export class Client {
   async lock(name: string, options: LockOptions = {}): Promise<Lock> {
     const own = this.#untilClosed(options);
     for (;;) {
-      const taken = await takeLock(this.#store, name, own);
-      if (typeof taken !== 'number') return this.#keep(taken);
+      const taken = await this.#take(name, own);
+      if (typeof taken !== 'number') return taken;
       await holderChanged(this.#store, name, taken, own.signal);
     }
   }
 
   /** Undefined when the lock is held. */
   async tryLock(name: string, options: LockOptions = {}): Promise<Lock | undefined> {
-    const taken = await takeLock(this.#store, name, this.#untilClosed(options));
-    return typeof taken === 'number' ? undefined : this.#keep(taken);
+    const taken = await this.#take(name, this.#untilClosed(options));
+    return typeof taken === 'number' ? undefined : taken;
   }
 
   /** Resolves when this candidate leads. It leads while it holds the lock. */
@@ -140,7 +143,9 @@ export class Client {
     const { signal } = this.#untilClosed(options);
     let reported: number | undefined = -1;
     while (!signal.aborted) {
-      const { holder, revision } = await readHolder(this.#store, election);
+      const found = await unlessAborted(readHolder(this.#store, election), signal);
+      if (found === undefined) return;
+      const { holder, revision } = found;
       if (holder?.token !== reported) yield holder;
       reported = holder?.token;
       await holderChanged(this.#store, election, revision, signal);
@@ -159,11 +164,12 @@ export class Client {
     return await Promise.all(asking);
   }
 
-  /** Ends watches, releases locks, waits for writes, and ends the sessions. A lock that can't be released expires. */
+  /** Ends watches, waits for writes, releases locks, and ends the sessions. A lock that can't be released expires. */
   async close(): Promise<void> {
     this.#closed.abort(new PaxosKVError('closed', 'the client is closed'));
-    await Promise.allSettled([...this.#locks].map((lock) => lock.release()));
     await this.#sessions.close();
+    await Promise.allSettled([...this.#locks].map((lock) => lock.release()));
+    await this.#lockSessions.close();
   }
 
   #requireOpen(): void {
@@ -178,7 +184,11 @@ export class Client {
     return { ...options, signal: AbortSignal.any([this.#closed.signal, ...signals]) };
   }
 
-  #keep(lock: Lock): Lock {
+  /** `takeLock` releases a lock that it gets after the signal. */
+  async #take(name: string, options: LockOptions & { readonly signal: AbortSignal }): Promise<Lock | number> {
+    const lock = await unlessAborted(takeLock(this.#store, name, options), options.signal);
+    if (lock === undefined) throw options.signal.reason;
+    if (typeof lock === 'number') return lock;
     this.#locks.add(lock);
     lock.signal.addEventListener('abort', () => this.#locks.delete(lock));
     return lock;
@@ -202,4 +212,16 @@ async function unlessAbsent(asking: Promise<Answer>): Promise<Answer | undefined
     if (hasCode(error, 'not-found') && error.message.endsWith('no such key')) return undefined;
     throw error;
   }
+}
+
+/** Undefined as soon as the signal aborts. The work goes on. */
+async function unlessAborted<Result>(
+  work: Promise<Result>,
+  signal: AbortSignal,
+): Promise<Result | undefined> {
+  return await new Promise((resolve, reject) => {
+    const abort = (): void => resolve(undefined);
+    signal.addEventListener('abort', abort);
+    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
 }

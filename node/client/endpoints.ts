@@ -16,6 +16,8 @@ export interface Question {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array<ArrayBuffer> | string;
+  /** When to try the next endpoint, if that is to be sooner than usual. */
+  readonly attemptMs?: number | undefined;
 }
 
 export interface Answer {
@@ -47,6 +49,11 @@ export class Endpoints {
   #current = 0;
 
   constructor({ endpoints, user, password, timeoutMs = TIMEOUT_MS }: ClientOptions) {
+    // `fetch` would refuse both, with the password in its error.
+    if (/\/\/[^/]*@/.test(String(endpoints)))
+      throw new TypeError('endpoints must have no user or password: give these as options');
+    if (user === undefined && /[\r\n]./.test(password ?? ''))
+      throw new TypeError('password must be one line: take the first line of a password file');
     const isValid =
       Array.isArray(endpoints) &&
       endpoints.length > 0 &&
@@ -67,9 +74,15 @@ export class Endpoints {
 
   /** Pauses, and returns the endpoint to try after this one. */
   async after(url: string): Promise<string> {
+    const next = this.#leave(url);
+    await new Promise((resolve) => setTimeout(resolve, PAUSE_MS * (0.5 + Math.random())));
+    return next;
+  }
+
+  /** Returns the next endpoint, at which later requests begin. */
+  #leave(url: string): string {
     const next = (this.urls.indexOf(url) + 1) % this.urls.length;
     if (this.current === url) this.#current = next;
-    await new Promise((resolve) => setTimeout(resolve, PAUSE_MS * (0.5 + Math.random())));
     return this.urls[next] as string;
   }
 
@@ -81,6 +94,7 @@ export class Endpoints {
       if (!(answer instanceof PaxosKVError)) return answer;
       if (answer.outcome === 'done') throw answer;
       const isUnavailable = answer.code === 'unavailable';
+      if (isUnavailable) this.#leave(url);
       if (
         isUnavailable &&
         answer.outcome === 'unknown' &&
@@ -92,12 +106,15 @@ export class Endpoints {
     }
   }
 
-  async attempt(url: string, question: Question): Promise<Answer | PaxosKVError> {
+  async attempt(
+    url: string,
+    { attemptMs = ATTEMPT_MS, ...question }: Question,
+  ): Promise<Answer | PaxosKVError> {
     try {
       const response = await this.open(
         url,
         question,
-        AbortSignal.timeout(Math.min(ATTEMPT_MS, this.timeoutMs)),
+        AbortSignal.timeout(Math.min(ATTEMPT_MS, this.timeoutMs, attemptMs)),
       );
       return { headers: response.headers, body: new Uint8Array(await response.arrayBuffer()) };
     } catch (error) {
@@ -113,7 +130,9 @@ export class Endpoints {
   /** Resolves when the head of a successful response has come. */
   async open(url: string, { path, headers, ...rest }: Question, signal: AbortSignal): Promise<Response> {
     const response = await fetch(url + path, { ...rest, headers: { ...this.#headers, ...headers }, signal });
-    if (response.ok) return response;
+    // A web server may answer every unknown path with its start page.
+    if (response.ok && response.headers.get('Content-Type')?.startsWith('text/html') !== true)
+      return response;
     const { status } = response;
     const text = await response.text();
     if (response.headers.get('Content-Type') !== 'application/problem+json') {

@@ -23,7 +23,7 @@ export interface Holder {
 
 /** What locks need of a client. */
 export interface LockStore {
-  transaction(transaction: Transaction): Promise<TransactionResult>;
+  transaction(transaction: Transaction, attemptMs?: number): Promise<TransactionResult>;
   watch(options: WatchOptions): Promise<AsyncIterableIterator<Change>>;
 }
 
@@ -81,11 +81,16 @@ export class Lock {
 
   async #renew(): Promise<void> {
     const askedAtMs = performance.now();
+    // Leaves time for another replica if this one is silent.
+    const attemptMs = Math.max(TTL_MS_MIN, Math.round(this.#lease.ttlMs / 4));
     try {
-      const { succeeded } = await this.#store.transaction({
-        compare: this.conditions,
-        success: [this.#lease],
-      });
+      const { succeeded } = await this.#store.transaction(
+        {
+          compare: this.conditions,
+          success: [this.#lease],
+        },
+        attemptMs,
+      );
       if (!succeeded) this.#end('it has expired or was deleted');
       else if (!this.signal.aborted) this.#holdFrom(askedAtMs);
     } catch (error) {

@@ -21,6 +21,11 @@ export class Sessions {
     this.#endpoints = endpoints;
   }
 
+  /** Can be repeated without a session. */
+  async read(question: Question): Promise<Answer> {
+    return await this.#endpoints.ask(question);
+  }
+
   async write(question: Question): Promise<Answer> {
     const deadlineMs = performance.now() + this.#endpoints.timeoutMs;
     const session = await this.#take();
@@ -52,7 +57,12 @@ export class Sessions {
   /** Undefined when the session was gone before any attempt could have been executed. */
   async #writeIn(session: Session, question: Question, deadlineMs: number): Promise<Answer | undefined> {
     session.id ??= (
-      jsonOf(await this.#endpoints.ask({ method: 'POST', path: '/v1/sessions' }, deadlineMs)) as {
+      jsonOf(
+        await this.#endpoints.ask(
+          { method: 'POST', path: '/v1/sessions', attemptMs: question.attemptMs },
+          deadlineMs,
+        ),
+      ) as {
         id: string;
       }
     ).id;

@@ -32,7 +32,11 @@ interface ResultJson extends Omit<TransactionResult, 'entries'> {
   readonly results: readonly { readonly get?: EntryJson | { readonly revision: null } }[];
 }
 
-export async function transact(sessions: Sessions, transaction: Transaction): Promise<TransactionResult> {
+export async function transact(
+  sessions: Sessions,
+  transaction: Transaction,
+  attemptMs?: number,
+): Promise<TransactionResult> {
   // Unknown fields go along, for the replica to refuse: a mistyped `compare` must not make a write unconditional.
   const body = JSON.stringify({
     ...transaction,
@@ -40,8 +44,12 @@ export async function transact(sessions: Sessions, transaction: Transaction): Pr
     success: transaction.success?.map(operationJson),
     failure: transaction.failure?.map(operationJson),
   });
+  const question = { method: 'POST', path: '/v1/txn', body, attemptMs };
+  const onlyReads = [...(transaction.success ?? []), ...(transaction.failure ?? [])].every(
+    (operation) => 'get' in operation,
+  );
   const { succeeded, revision, results } = jsonOf(
-    await sessions.write({ method: 'POST', path: '/v1/txn', body }),
+    await (onlyReads ? sessions.read(question) : sessions.write(question)),
   ) as ResultJson;
   const entries = results
     .flatMap(({ get }) => get ?? [])

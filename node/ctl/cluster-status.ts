@@ -28,6 +28,8 @@ export interface Unreached {
 
 export interface Survey {
   readonly reached: readonly Reached[];
+  /** By endpoint: a replica may have several. */
+  readonly answers: ReadonlyMap<Endpoint, ReplicaStatus>;
   readonly unreached: readonly Unreached[];
   /** The leader in the highest ballot: a deposed leader may not know yet that it is deposed. */
   readonly leader: Reached | undefined;
@@ -125,6 +127,7 @@ function put(
     .toSorted((a, b) => compareBallotTexts(b.status.ballot, a.status.ballot));
   return {
     reached,
+    answers,
     // An endpoint that fails may be another name of a member that answered.
     unreached: [
       ...unreached.filter(
@@ -171,5 +174,6 @@ function noReplicaAnswers(failures: ReadonlyMap<Endpoint, CommandFailure>): Comm
     telling?.exitCode ?? EXIT.unreachable,
     `no replica answers with its status:\n  ${lines.join('\n  ')}`,
     telling?.hint,
+    telling?.problem === undefined ? {} : { problem: telling.problem },
   );
 }

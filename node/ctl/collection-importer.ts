@@ -4,10 +4,12 @@
  */
 import { randomBytes } from 'node:crypto';
 import { ErrorReply, type Reply } from '../src/kv/reply.ts';
-import { type CollectionPart, digitsOf, type Step } from './collection-line.ts';
+import { type CollectionPart, CollectionSteps, digitsOf, type Step, VARIADIC } from './collection-line.ts';
+import { executeAll } from './command-batch.ts';
 import { EXIT } from './exit-code.ts';
 import { CommandFailure } from './failure.ts';
-import type { ImportedKey } from './import-lines.ts';
+import { type ImportedKey, originOf } from './import-lines.ts';
+import { bytesOf } from './key-commands.ts';
 import type { RedisSession } from './redis-session.ts';
 
 /** Of one transaction: it holds up other clients for some milliseconds, and a session can keep its reply. */
@@ -17,16 +19,12 @@ const BYTES_MAX = 1024 * 1024;
 /** Of a temporary key, from its last change on: what a killed import leaves goes by itself. */
 const LIFETIME_MS = 3_600_000;
 
-/** They take any number of elements. */
-const VARIADIC: ReadonlySet<string> = new Set(['RPUSH', 'SADD', 'ZADD', 'HSET']);
-
 export type ImportCounts = Record<'created' | 'replaced' | 'skipped' | 'expired', number>;
 
 /** A collection under its temporary key. */
 interface Draft {
   readonly key: string;
-  readonly groups: Set<string>;
-  isEmpty: boolean;
+  readonly steps: CollectionSteps;
   /** Its newest line. */
   imported: ImportedKey;
   writtenAtMs?: number;
@@ -40,7 +38,7 @@ export class CollectionImporter {
   #open: Draft | undefined;
   /** Those whose commands are all in the batch or done, by their final key. */
   readonly #complete = new Map<string, Draft>();
-  #batch: { readonly draft: Draft; readonly line: number; readonly words: string[] }[] = [];
+  #batch: { readonly draft: Draft; readonly imported: ImportedKey; readonly words: string[] }[] = [];
   #steps = 0;
   #bytes = 0;
 
@@ -55,24 +53,16 @@ export class CollectionImporter {
     return this.#complete.has(key);
   }
 
-  async add(imported: ImportedKey, { type, more, groups, steps, lastStep }: CollectionPart): Promise<void> {
+  async add(imported: ImportedKey, part: CollectionPart): Promise<void> {
     this.#open ??= {
       key: `paxosctl-import:${randomBytes(8).toString('hex')}`,
-      groups: new Set(),
-      isEmpty: true,
+      steps: new CollectionSteps(),
       imported,
     };
     const draft = this.#open;
     draft.imported = imported;
-    draft.isEmpty &&= steps.length === 0;
-    for (const [name, step] of groups) {
-      if (!draft.groups.has(name)) await this.#queue(draft, step);
-      draft.groups.add(name);
-    }
-    for (const step of steps) await this.#queue(draft, step);
-    if (more) return;
-    if (type === 'stream' && draft.isEmpty) await this.#queue(draft, ['XADD', 'MAXLEN', '0', '0-1', '', '']);
-    if (lastStep !== undefined) await this.#queue(draft, lastStep);
+    for (const step of draft.steps.of(part)) await this.#queue(draft, step);
+    if (part.more) return;
     this.#complete.set(imported.key, draft);
     this.#open = undefined;
     // For its commands in `#publish`.
@@ -101,25 +91,28 @@ export class CollectionImporter {
   }
 
   async #queue(draft: Draft, [name, ...args]: Step): Promise<void> {
-    const bytes = args.reduce((sum, arg) => sum + arg.length, 0);
+    const bytes = bytesOf(args);
     if (this.#steps >= STEPS_MAX || this.#bytes + bytes > BYTES_MAX) await this.flush();
     this.#steps += 1;
     this.#bytes += bytes;
-    const { line } = draft.imported;
+    const { imported } = draft;
     const last = this.#batch.at(-1);
-    if (last?.line === line && last.words[0] === name && VARIADIC.has(name)) last.words.push(...args);
-    else this.#batch.push({ draft, line, words: [...name.split(' '), draft.key, ...args] });
+    if (last?.imported === imported && last.words[0] === name && VARIADIC.has(name)) last.words.push(...args);
+    else this.#batch.push({ draft, imported, words: [...name.split(' '), draft.key, ...args] });
   }
 
   async #write(): Promise<void> {
     const batch = this.#batch;
     this.#batch = [];
     for (const draft of new Set(batch.map((command) => command.draft))) {
-      batch.push({ draft, line: draft.imported.line, words: ['PEXPIRE', draft.key, String(LIFETIME_MS)] });
+      batch.push({ draft, imported: draft.imported, words: ['PEXPIRE', draft.key, String(LIFETIME_MS)] });
       draft.writtenAtMs = Date.now();
     }
-    const replies = await this.#session.transaction(batch.map(({ words }) => words));
-    for (const [index, { line }] of batch.entries()) check(line, replies[index]);
+    const replies = await executeAll(
+      this.#session,
+      batch.map(({ words }) => words),
+    );
+    for (const [index, { imported }] of batch.entries()) checkReply(imported, replies[index]);
   }
 
   async #publish(): Promise<void> {
@@ -130,14 +123,14 @@ export class CollectionImporter {
       [this.#replaces ? 'RENAME' : 'RENAMENX', key, target],
       ['DEL', key],
     ]);
-    const replies = await this.#session.transaction(commands);
+    const replies = await executeAll(this.#session, commands);
     for (const [index, { imported }] of drafts.entries()) {
       const [dated, existed, renamed] = replies.slice(4 * index, 4 * index + 3);
-      check(imported.line, dated);
+      checkReply(imported, dated);
       // Its deadline has passed, or those of all its fields.
       if (renamed instanceof ErrorReply && renamed.message === 'ERR no such key') this.#counts.expired += 1;
       else {
-        check(imported.line, renamed);
+        checkReply(imported, renamed);
         this.#counts[existed === 0 ? 'created' : this.#replaces ? 'replaced' : 'skipped'] += 1;
       }
     }
@@ -145,7 +138,7 @@ export class CollectionImporter {
   }
 }
 
-function check(line: number, reply: Reply | undefined): void {
+export function checkReply(imported: ImportedKey, reply: Reply | undefined): void {
   if (reply instanceof ErrorReply)
-    throw new CommandFailure(EXIT.refused, `line ${line} can't be imported: ${reply.message}`);
+    throw new CommandFailure(EXIT.refused, `${originOf(imported)} can't be imported: ${reply.message}`);
 }

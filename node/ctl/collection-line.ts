@@ -13,8 +13,31 @@ export interface CollectionPart {
   /** Those that create the consumer groups of a stream, by name. Several lines may name the same group. */
   readonly groups: ReadonlyMap<string, Step>;
   readonly steps: readonly Step[];
-  /** Restores what a stream remembers of deleted entries; it must follow all entries. */
-  readonly lastStep: Step | undefined;
+  /** They restore the counters of a stream and its groups, and must follow all entries. */
+  readonly lastSteps: readonly Step[];
+}
+
+/** They take any number of elements. */
+export const VARIADIC: ReadonlySet<string> = new Set(['RPUSH', 'SADD', 'ZADD', 'HSET']);
+
+export const EMPTY_STREAM: Step = ['XADD', 'MAXLEN', '0', '0-1', '', ''];
+
+/** Puts the steps of the parts of one collection in order. */
+export class CollectionSteps {
+  readonly #groups = new Set<string>();
+  #isEmpty = true;
+
+  *of({ type, more, groups, steps, lastSteps }: CollectionPart): Generator<Step> {
+    this.#isEmpty &&= steps.length === 0;
+    for (const [name, step] of groups) {
+      if (!this.#groups.has(name)) yield step;
+      this.#groups.add(name);
+    }
+    yield* steps;
+    if (more) return;
+    if (type === 'stream' && this.#isEmpty) yield EMPTY_STREAM;
+    yield* lastSteps;
+  }
 }
 
 const STEPS: Readonly<Record<CollectionType, (element: LineFields) => Step[]>> = {
@@ -26,12 +49,7 @@ const STEPS: Readonly<Record<CollectionType, (element: LineFields) => Step[]>> =
       throw element.bad('score', 'must be a number, "inf" or "-inf"');
     return [['ZADD', String(score), element.bytes('member')]];
   },
-  hash(element) {
-    const field = element.bytes('field');
-    const set: Step = ['HSET', field, element.bytes('value')];
-    const deadline = element.deadline();
-    return deadline === undefined ? [set] : [set, ['HPEXPIREAT', digitsOf(deadline), 'FIELDS', '1', field]];
-  },
+  hash: (element) => fieldSteps(element.bytes('field'), element.bytes('value'), element.deadline() ?? 0),
   stream(entry) {
     const id = idIn(entry, 'id');
     const pairs = entry.list('fields', (pair) => [pair.bytes('field'), pair.bytes('value')]);
@@ -50,7 +68,7 @@ export function parseCollection(fields: LineFields): CollectionPart {
   const state =
     type === 'stream' && fields.has('stream')
       ? fields.object('stream', parseStream)
-      : { groups: new Map<string, Step>(), lastStep: undefined };
+      : { groups: new Map<string, Step>(), lastSteps: [] };
   return { type, more, steps: fields.list('elements', STEPS[type]).flat(), ...state };
 }
 
@@ -59,37 +77,50 @@ export function digitsOf(integer: number): string {
   return String(integer < 2 ** 63 ? BigInt(integer) : 2n ** 63n - 1n);
 }
 
-function parseStream(stream: LineFields): Pick<CollectionPart, 'groups' | 'lastStep'> {
+function parseStream(stream: LineFields): Pick<CollectionPart, 'groups' | 'lastSteps'> {
   const history = [
     'ENTRIESADDED',
     countIn(stream, 'entriesAdded'),
     'MAXDELETEDID',
     idIn(stream, 'maxDeletedId'),
   ];
+  const groups = stream.has('groups') ? stream.list('groups', groupOf) : [];
   return {
-    groups: new Map(stream.has('groups') ? stream.list('groups', groupOf) : []),
-    lastStep: ['XSETID', idIn(stream, 'lastId'), ...history],
+    groups: new Map(groups.map((args) => [args[0], ['XGROUP CREATE', ...args, 'MKSTREAM']])),
+    // Once more, since Redis 8 lets no group have read more entries than the stream has had.
+    lastSteps: [
+      ['XSETID', idIn(stream, 'lastId'), ...history],
+      ...groups.map((args): Step => ['XGROUP SETID', ...args]),
+    ],
   };
 }
 
-function groupOf(group: LineFields): [string, Step] {
-  const name = group.bytes('name');
+function groupOf(group: LineFields): [name: string, ...position: string[]] {
   const read = group.has('entriesRead') ? ['ENTRIESREAD', countIn(group, 'entriesRead')] : [];
-  return [name, ['XGROUP CREATE', name, idIn(group, 'lastId'), 'MKSTREAM', ...read]];
+  return [group.bytes('name'), idIn(group, 'lastId'), ...read];
 }
 
 function claimOf(pending: LineFields, id: string): Step {
-  const delivery = ['TIME', countIn(pending, 'deliveredAtMs'), 'RETRYCOUNT', countIn(pending, 'deliveries')];
-  return [
-    'XCLAIM',
-    pending.bytes('group'),
-    pending.bytes('consumer'),
-    '0',
-    id,
-    ...delivery,
-    'FORCE',
-    'JUSTID',
-  ];
+  return claimStep(id, {
+    group: pending.bytes('group'),
+    consumer: pending.bytes('consumer'),
+    deliveredAtMs: countIn(pending, 'deliveredAtMs'),
+    deliveries: countIn(pending, 'deliveries'),
+  });
+}
+
+export function claimStep(
+  id: string,
+  pending: Readonly<Record<'group' | 'consumer' | 'deliveredAtMs' | 'deliveries', string>>,
+): Step {
+  const delivery = ['TIME', pending.deliveredAtMs, 'RETRYCOUNT', pending.deliveries];
+  return ['XCLAIM', pending.group, pending.consumer, '0', id, ...delivery, 'FORCE', 'JUSTID'];
+}
+
+/** A deadline below 1 is none. */
+export function fieldSteps(field: string, value: string, deadlineMs: number): Step[] {
+  const set: Step = ['HSET', field, value];
+  return deadlineMs >= 1 ? [set, ['HPEXPIREAT', digitsOf(deadlineMs), 'FIELDS', '1', field]] : [set];
 }
 
 function idIn(fields: LineFields, name: string): string {

@@ -1,9 +1,11 @@
 /** All commands of paxosctl, in the order of the help. */
 import type { Command } from './command.ts';
+import { ARCHIVE, ARCHIVE_LIST } from './commands/archive.ts';
 import { BACKUP } from './commands/backup.ts';
 import { BOOTSTRAP } from './commands/bootstrap.ts';
 import { COMPLETION } from './commands/completion.ts';
 import { EXPORT } from './commands/export.ts';
+import { HEAL } from './commands/heal.ts';
 import { IMPORT } from './commands/import.ts';
 import { DEL, GET, PUT } from './commands/keys.ts';
 import { DIFF } from './commands/diff.ts';
@@ -33,11 +35,14 @@ export const COMMANDS: readonly Command[] = [
   MEMBER_ADD,
   MEMBER_PROMOTE,
   MEMBER_REMOVE,
+  HEAL,
   TRANSFER,
   BOOTSTRAP,
   LOG_LEVEL,
   SNAPSHOT,
   BACKUP,
+  ARCHIVE,
+  ARCHIVE_LIST,
   RESTORE,
   RECOVER,
   PREPARE,

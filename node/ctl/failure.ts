@@ -23,6 +23,14 @@ export class CommandFailure extends NodeError {
   }
 }
 
+/** Caused by input, a disk, a network or an interruption, not by a bug. */
+export function isExpected(error: unknown): error is Error {
+  return (
+    error instanceof NodeError ||
+    (error instanceof Error && ('syscall' in error || error.name === 'AbortError'))
+  );
+}
+
 /** An endpoint did not answer, or not in time. */
 export function unreachable(endpoint: string, reason: string, hint: string): CommandFailure {
   return new CommandFailure(EXIT.unreachable, `${endpoint} does not answer: ${reason}`, hint);
@@ -31,4 +39,14 @@ export function unreachable(endpoint: string, reason: string, hint: string): Com
 /** Nothing was changed. */
 export function refused(message: string, hint?: string): CommandFailure {
   return new CommandFailure(EXIT.refused, message, hint);
+}
+
+export class Interrupted extends CommandFailure {
+  constructor() {
+    super(EXIT.unknown, 'interrupted', 'run it again');
+  }
+}
+
+export function throwIfInterrupted(signal: AbortSignal): void {
+  if (signal.aborted) throw new Interrupted();
 }

@@ -1,10 +1,12 @@
-/** Parses the file of `paxosctl import`. Errors name the line and the reason. */
+/** Parses the JSON lines of `paxosctl import`. Errors name the line and the reason. */
 import { isUtf8 } from 'node:buffer';
 import { type CollectionPart, parseCollection } from './collection-line.ts';
+import { quoted } from './json-bytes.ts';
 import { badLine, LineFields } from './line-fields.ts';
 
 export interface ImportedKey {
-  readonly line: number;
+  /** Absent if it comes from a Redis. */
+  readonly line?: number;
   /** As bytes, one per character. */
   readonly key: string;
   /** The bytes of a string, or elements. */
@@ -16,27 +18,22 @@ export interface ImportedKey {
 const LINE_BYTES_MAX = 6 * 18 * 1024 * 1024;
 
 const NEWLINE = 10;
-const RETURN = 13;
+const BLANKS = Buffer.from(' \t\r');
 
-/** The first bytes of files that are not UTF-8. */
-const FOREIGN: readonly (readonly [number[], string])[] = [
-  [[0xff, 0xfe], 'it is UTF-16: save it as UTF-8'],
-  [[0xfe, 0xff], 'it is UTF-16: save it as UTF-8'],
-  [[0x1f, 0x8b], 'it is compressed by gzip: gzip -dc FILE | paxosctl import'],
-];
-const BYTE_ORDER_MARK = Buffer.from([0xef, 0xbb, 0xbf]);
+/** For messages. */
+export function originOf({ line, key }: Pick<ImportedKey, 'line' | 'key'>): string {
+  return line === undefined ? `key ${quoted(key)}` : `line ${line}`;
+}
 
 /** Throws `CommandFailure` at the first invalid line. */
 export async function* importedKeys(chunks: AsyncIterable<Buffer>): AsyncGenerator<ImportedKey> {
   let line = 0;
   /** Type and key of the collection that the next line must continue. */
   let open: string | undefined;
-  for await (const raw of linesOf(chunks)) {
+  for await (const bytes of linesOf(chunks)) {
     line += 1;
-    const bytes = line === 1 ? withoutMark(raw) : raw;
-    const text = bytes.at(-1) === RETURN ? bytes.subarray(0, -1) : bytes;
-    if (text.length === 0) continue;
-    const imported = parseLine(line, text);
+    if (bytes.every((byte) => BLANKS.includes(byte))) continue;
+    const imported = parseLine(line, bytes);
     const part = typeof imported.value === 'string' ? undefined : imported.value;
     const name = `${part?.type} ${imported.key}`;
     if (open !== undefined && open !== name)
@@ -68,13 +65,6 @@ async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   if (bytes > 0) yield Buffer.concat(begun);
 }
 
-function withoutMark(bytes: Buffer): Buffer {
-  for (const [start, reason] of FOREIGN) {
-    if (bytes.subarray(0, start.length).equals(Buffer.from(start))) throw badLine(1, reason);
-  }
-  return bytes.subarray(0, 3).equals(BYTE_ORDER_MARK) ? bytes.subarray(3) : bytes;
-}
-
 function parseLine(line: number, bytes: Buffer): ImportedKey {
   if (!isUtf8(bytes)) throw badLine(line, 'it is not valid UTF-8');
   let record: unknown;
@@ -83,6 +73,10 @@ function parseLine(line: number, bytes: Buffer): ImportedKey {
   } catch (error) {
     throw badLine(line, `it must be JSON such as {"key":"a","value":"b"}: ${(error as Error).message}`);
   }
+  return parseRecord(line, record);
+}
+
+export function parseRecord(line: number, record: unknown): ImportedKey {
   return LineFields.read(line, record, (fields) => {
     // It may come from a listing, and is ignored.
     fields.get('revision');

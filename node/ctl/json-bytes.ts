@@ -23,3 +23,8 @@ export function printable(record: Readonly<Record<string, unknown>>, name: strin
   if (record[`${name}Encoding`] === 'base64') return `base64:${text}`;
   return UNPRINTABLE.test(text) || /^(?:"|base64:|$)/.test(text) ? JSON.stringify(text) : text;
 }
+
+/** The beginning of bytes, one per character, for a message. */
+export function quoted(bytes: string): string {
+  return JSON.stringify(Buffer.from(bytes.slice(0, 100), 'latin1').toString('utf8'));
+}

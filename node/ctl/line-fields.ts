@@ -17,7 +17,7 @@ export class LineFields {
     this.line = line;
     this.#fields = fields as Readonly<Record<string, unknown>>;
     this.#path = path;
-    this.#unread = new Set(Object.keys(fields));
+    this.#unread = new Set(Object.keys(fields).filter((name) => this.#fields[name] !== undefined));
   }
 
   /** A field that `parse` does not read is refused: a mistyped one must not pass for absent. */

@@ -11,6 +11,7 @@ import { InvalidInput } from '../src/errors.ts';
 import { EXIT } from './exit-code.ts';
 import { refused } from './failure.ts';
 import type { Output, Row } from './output.ts';
+import { syncDirectory } from './sync-directory.ts';
 
 /** Standard output or input, instead of a file. */
 export const STANDARD = '-';
@@ -95,12 +96,7 @@ class NewFile implements Target {
     await this.#handle.sync();
     await rename(this.#part, this.#file);
     await this.#handle.close();
-    const directory = await open(path.dirname(this.#file), 'r');
-    try {
-      await directory.sync();
-    } finally {
-      await directory.close();
-    }
+    syncDirectory(path.dirname(this.#file));
   }
 
   async discard(): Promise<void> {

@@ -59,6 +59,11 @@ export class Output {
     if (!this.json) this.streams.error(`${text}\n`);
   }
 
+  /** Unlike a note, it concerns scripts too. */
+  warn(message: string): void {
+    this.streams.error(`${this.json ? JSON.stringify({ warning: { message } }) : `warning: ${message}`}\n`);
+  }
+
   value(value: unknown): void {
     this.streams.out(`${JSON.stringify(value, undefined, 2)}\n`);
   }

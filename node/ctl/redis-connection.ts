@@ -58,14 +58,9 @@ export class RedisConnection {
   /** A reply for each command; undefined when the connection broke. */
   async send(commands: readonly RedisCommand[]): Promise<Reply[] | undefined> {
     if (this.#socket === undefined) return undefined;
-    let request = '';
-    for (const words of commands) {
-      request += `*${words.length}\r\n`;
-      for (const word of words) request += `$${word.length}\r\n${word}\r\n`;
-    }
     this.#replies = [];
     this.#expected = commands.length;
-    this.#socket.write(request, 'latin1');
+    this.#socket.write(encodeCommands(commands), 'latin1');
     return await new Promise((resolve) => {
       this.#settle = resolve;
     });
@@ -83,6 +78,15 @@ export class RedisConnection {
     }
     if (this.#replies.length >= this.#expected) this.#settle?.(this.#replies);
   }
+}
+
+export function encodeCommands(commands: readonly RedisCommand[]): string {
+  let text = '';
+  for (const words of commands) {
+    text += `*${words.length}\r\n`;
+    for (const word of words) text += `$${word.length}\r\n${word}\r\n`;
+  }
+  return text;
 }
 
 /** RESP2. Undefined while a part of the reply is missing. */

@@ -23,11 +23,21 @@ export class RedisSession {
     this.#client = client;
   }
 
+  /** Opens the session, unless it is open. */
+  async id(): Promise<string> {
+    this.#id ??= (await this.repeatable(['PXKV.SESSION', 'OPEN'])) as string;
+    return this.#id;
+  }
+
+  /** For a command that may be executed twice. Throws `CommandFailure` when its reply is an error. */
+  async repeatable(command: RedisCommand): Promise<Reply> {
+    return await this.#ask([command]);
+  }
+
   /** The reply of each command, errors included. One call at a time. Throws `CommandFailure` when the transaction is refused. */
   async transaction(commands: readonly RedisCommand[]): Promise<readonly Reply[]> {
-    this.#id ??= (await this.#ask([['PXKV.SESSION', 'OPEN']])) as string;
     this.#sequence += 1;
-    const execute = ['PXKV.ONCE', this.#id, String(this.#sequence), 'EXEC'];
+    const execute = ['PXKV.ONCE', await this.id(), String(this.#sequence), 'EXEC'];
     return (await this.#ask([['MULTI'], ...commands, execute])) as readonly Reply[];
   }
 
@@ -55,11 +65,11 @@ export class RedisSession {
       const message = replies.find((reply) => reply instanceof ErrorReply)?.message;
       if (message === undefined) return replies.at(-1) as Reply;
       if (TRANSIENT.test(message)) return new CommandFailure(EXIT.unknown, `${address} answered: ${message}`);
-      throw new CommandFailure(
-        EXIT.refused,
-        `${address} refused: ${message}`,
-        message.startsWith('NOAUTH') ? PASSWORD_HINT : undefined,
-      );
+      const [problem = ''] = message.split(' ');
+      if (problem === 'REPLYNOTKEPT')
+        throw new CommandFailure(EXIT.unknown, `${address} answered: ${message}`);
+      const hint = problem === 'NOAUTH' ? PASSWORD_HINT : undefined;
+      throw new CommandFailure(EXIT.refused, `${address} refused: ${message}`, hint, { problem });
     });
   }
 }

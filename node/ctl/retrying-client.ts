@@ -4,7 +4,7 @@ import { type ClientEndpoint, clientEndpoints } from './client-endpoint.ts';
 import type { Answer, Connections, Question } from './connections.ts';
 import type { Endpoint } from './endpoint.ts';
 import { EXIT } from './exit-code.ts';
-import { CommandFailure } from './failure.ts';
+import { CommandFailure, throwIfInterrupted } from './failure.ts';
 import { failureOf, jsonObject, problemOf } from './problem.ts';
 
 /** Longer than an election or the restart of a cluster. */
@@ -55,7 +55,7 @@ export class RetryingClient {
       const endpoints = (this.#endpoints ??= clientEndpoints(this.#connections));
       const answer = await this.#try(endpoints, attempt);
       if (!(answer instanceof CommandFailure)) return answer;
-      if (this.#signal.aborted) throw new CommandFailure(EXIT.unknown, 'interrupted', 'run it again');
+      throwIfInterrupted(this.#signal);
       if (performance.now() > deadline) throw answer;
       if (this.#endpoints === endpoints) {
         this.#endpoints = undefined;

@@ -11,6 +11,8 @@ export interface RunningProxy {
   readonly origin: string;
   readonly endpoints: readonly string[];
   responsesToLose: number;
+  /** Requests for these paths get no response. */
+  ignores?: RegExp | undefined;
   lastSession?: string | undefined;
   /** Breaks all connections. */
   cut(): void;
@@ -19,6 +21,7 @@ export interface RunningProxy {
 export async function runProxy(t: TestContext, ports: readonly number[]): Promise<RunningProxy> {
   const server = createServer((request, response) => {
     const { url = '', method, headers } = request;
+    if (proxy.ignores?.test(url) === true) return;
     const port = ports[Number(url[1])];
     if (/^\/\w+\.ts$/.test(url)) {
       const source = readFileSync(new URL(`..${url}`, import.meta.url), 'utf8');

@@ -12,12 +12,15 @@ import { Progress } from '../progress.ts';
 import { bodyOf } from '../response-body.ts';
 import { type Reached, survey } from '../cluster-status.ts';
 
+/** A replica sends without pauses. One that is silent for so many times `--timeout` is gone. */
+const SILENT_TIMEOUTS = 6;
+
 export const BACKUP: Command = {
   name: 'backup',
   operands: [{ name: 'FILE', isFile: true }],
   summary: 'Write a consistent backup of all data while the cluster serves',
   notes:
-    'Includes every write that was acknowledged before the command started. FILE appears when it is complete and synced; until then it is FILE.part. If FILE is -, writes to standard output.',
+    'Includes every write that was acknowledged before the command started, or warns that no leader answers. FILE appears when it is complete and synced; until then it is FILE.part. If FILE is -, writes to standard output.',
   options: [
     {
       name: 'replica',
@@ -59,10 +62,11 @@ export const BACKUP: Command = {
 };
 
 /** Prefers a follower, which has less load. The replica must have applied every write that is acknowledged by now. */
-async function sourceOf({ line, connections, signal }: Invocation): Promise<Reached> {
+async function sourceOf({ line, connections, output, signal }: Invocation): Promise<Reached> {
   const wanted = line.text('replica');
   const found = await survey(connections, signal);
-  const target = found.leader?.status.chosen ?? 0;
+  const target =
+    found.leader?.status.chosen ?? Math.max(...found.reached.map(({ status }) => status.applied));
   const candidates = found.reached
     .filter(({ status }) =>
       wanted === undefined ? status.role !== 'stranger' : status.id.startsWith(wanted),
@@ -73,7 +77,11 @@ async function sourceOf({ line, connections, signal }: Invocation): Promise<Reac
     const ids = found.reached.map(({ status }) => status.id).join(', ');
     throw refused(`no replica ${wanted ?? 'of a cluster'} answers`, `use one of ${ids}`);
   }
-  if (found.leader === undefined || source.status.applied >= target) return source;
+  if (found.leader === undefined) {
+    output.warn(`no leader answers, so the backup from ${source.status.id} may lack acknowledged writes`);
+    return source;
+  }
+  if (source.status.applied >= target) return source;
   // The requested replica lags: wait until it has caught up.
   const deadline = performance.now() + connections.timeoutMs;
   while (performance.now() < deadline && !signal.aborted) {
@@ -105,18 +113,23 @@ async function receive(
   response: IncomingMessage,
   target: Target,
   { endpoint }: Reached,
-  { output }: Invocation,
+  { output, connections }: Invocation,
 ): Promise<SnapshotSummary> {
   const estimatedBytes = Number(response.headers['paxoskv-estimated-bytes'] ?? 0);
   const progress = new Progress(output.streams, 'backup');
   const verifier = new SnapshotVerifier();
+  const silenceMs = SILENT_TIMEOUTS * connections.timeoutMs;
+  const watch = (): NodeJS.Timeout =>
+    setTimeout(() => response.destroy(new Error(`silent for ${silenceMs} ms`)), silenceMs);
+  let silence = watch();
   let bytes = 0;
   try {
     for await (const chunk of response as AsyncIterable<Buffer>) {
-      verifier.push(chunk);
-      while (verifier.step());
+      clearTimeout(silence);
+      verifier.verify(chunk);
       bytes += chunk.length;
       await target.write(chunk);
+      silence = watch();
       progress.show(
         estimatedBytes === 0 ? undefined : Math.min(0.99, bytes / estimatedBytes),
         bytesText(bytes),
@@ -145,6 +158,7 @@ async function receive(
       { cause: error },
     );
   } finally {
+    clearTimeout(silence);
     progress.end();
   }
 }

@@ -1,9 +1,13 @@
-/** `paxosctl export`: writes keys, values and expiry times as JSON lines. */
+/** `paxosctl export`: writes keys, values and expiry times as JSON lines or Redis commands. */
+import { InvalidInput } from '../../src/errors.ts';
 import { percentEncode } from '../../src/http/percent-encoding.ts';
 import type { CollectionPage } from '../../src/http/collection-page.ts';
 import { CollectionReader } from '../collection-reader.ts';
 import type { Command } from '../command.ts';
 import { EXIT, type ExitCode } from '../exit-code.ts';
+import { parseRecord } from '../import-lines.ts';
+import { KeyCommands } from '../key-commands.ts';
+import { encodeCommands } from '../redis-connection.ts';
 import { bytesIn, printable } from '../json-bytes.ts';
 import { BASE64, keyOf } from '../key-argument.ts';
 import { openTarget, requireTarget, STANDARD, tellBeside } from '../new-file.ts';
@@ -15,15 +19,23 @@ const READS_MAX = 32;
 /** Lines are written together, up to about this length. */
 const UNWRITTEN_CHARS_MAX = 1024 * 1024;
 
+interface Format {
+  readonly encoding: BufferEncoding;
+  /** `record` is a string or a part of a collection, as in a JSON line. */
+  textOf(record: object): string;
+}
+
 class Exporter {
   keys = 0;
   /** See `CollectionReader.isTorn`. */
   readonly torn: string[] = [];
   readonly #server: RetryingClient;
-  readonly #write: (text: string) => Promise<void>;
+  readonly #format: Format;
+  readonly #write: (bytes: Buffer) => Promise<void>;
   #unwritten = '';
 
-  constructor(server: RetryingClient, write: (text: string) => Promise<void>) {
+  constructor(server: RetryingClient, format: Format, write: (bytes: Buffer) => Promise<void>) {
+    this.#format = format;
     this.#server = server;
     this.#write = write;
   }
@@ -39,7 +51,7 @@ class Exporter {
         return { item, reader, first: await reader.next() };
       });
       for (const { item, reader, first } of await Promise.all(begun)) {
-        if (reader === undefined) this.#unwritten += lineOf(item);
+        if (reader === undefined) this.#unwritten += this.#format.textOf(recordOf(item));
         else await this.#addCollection(item, reader, first);
         if (reader === undefined || first !== undefined) this.keys += 1;
       }
@@ -56,14 +68,14 @@ class Exporter {
       const { type, elements, stream, expiresAtMs } = page;
       page = await reader.next();
       const more = page === undefined ? undefined : true;
-      this.#unwritten += `${JSON.stringify({ key, keyEncoding, type, elements, stream, expiresAtMs, more })}\n`;
+      this.#unwritten += this.#format.textOf({ key, keyEncoding, type, elements, stream, expiresAtMs, more });
       if (this.#unwritten.length > UNWRITTEN_CHARS_MAX) await this.#flush();
     }
     if (reader.isTorn) this.torn.push(printable({ key, keyEncoding }, 'key'));
   }
 
   async #flush(): Promise<void> {
-    if (this.#unwritten !== '') await this.#write(this.#unwritten);
+    if (this.#unwritten !== '') await this.#write(Buffer.from(this.#unwritten, this.#format.encoding));
     this.#unwritten = '';
   }
 }
@@ -71,18 +83,23 @@ class Exporter {
 export const EXPORT: Command = {
   name: 'export',
   operands: [{ name: 'FILE', optional: true, isFile: true }],
-  summary: 'Write keys, values and expiry times as JSON lines',
+  summary: 'Write keys, values and expiry times as JSON lines or Redis commands',
   notes:
     'Writes keys of all types to FILE or to standard output. Reads up to 1000 keys or elements at a time, so they may differ in age; for a consistent copy, use backup. Exits with 1, and names the keys, if a change between two pages may have moved elements. Scripts, functions and users are not keys: only a backup has them.\n' +
-    'Format: {"key":…,"value":…}, with "expiresAtMs" if the key expires, and with "keyEncoding":"base64" or "valueEncoding":"base64" for bytes that are not UTF-8. A collection has "type" and "elements" as in the HTTP API, and "more":true if the next line continues it. Streams keep their groups and pending entries, but not consumers without pending entries, or pending entries that were deleted.',
-  options: [{ name: 'prefix', value: 'PREFIX', help: 'export only the keys with this prefix' }, BASE64],
+    'JSON: {"key":…,"value":…}, with "expiresAtMs" if the key expires, and with "keyEncoding":"base64" or "valueEncoding":"base64" for bytes that are not UTF-8. A collection has "type" and "elements" as in the HTTP API, and "more":true if the next line continues it. Streams keep their groups and pending entries, but not consumers without pending entries, or pending entries that were deleted.',
+  options: [
+    { name: 'prefix', value: 'PREFIX', help: 'export only the keys with this prefix' },
+    BASE64,
+    { name: 'format', value: 'FORMAT', help: 'json, or resp for redis-cli --pipe', fallback: 'json' },
+  ],
   async run({ operands: [file = STANDARD], line, output, connections, signal }): Promise<ExitCode> {
+    const format = formatNamed(line.text('format'));
     requireTarget(file);
     const prefix = percentEncode(keyOf(line, line.text('prefix') ?? ''));
     const server = new RetryingClient(connections, signal);
     const target = await openTarget(file);
     const progress = new Progress(output.streams, 'export');
-    const exporter = new Exporter(server, (text) => target.write(Buffer.from(text)));
+    const exporter = new Exporter(server, format, (bytes) => target.write(bytes));
     try {
       for await (const items of server.pages(prefix, '&values=true&deadlines=true')) {
         await exporter.add(items);
@@ -106,6 +123,13 @@ export const EXPORT: Command = {
   },
 };
 
-function lineOf({ key, keyEncoding, value, valueEncoding, expiresAtMs }: ListedItem): string {
-  return `${JSON.stringify({ key, keyEncoding, value, valueEncoding, expiresAtMs })}\n`;
+function recordOf({ key, keyEncoding, value, valueEncoding, expiresAtMs }: ListedItem): object {
+  return { key, keyEncoding, value, valueEncoding, expiresAtMs };
+}
+
+function formatNamed(name: string | undefined): Format {
+  if (name === 'json') return { encoding: 'utf8', textOf: (record) => `${JSON.stringify(record)}\n` };
+  if (name !== 'resp') throw new InvalidInput('--format', name, 'must be json or resp');
+  const commands = new KeyCommands({ replaces: true });
+  return { encoding: 'latin1', textOf: (record) => encodeCommands(commands.of(parseRecord(0, record))) };
 }

@@ -1,120 +1,35 @@
-/** `paxosctl import`: sets the keys that `paxosctl export` has written. */
+/** `paxosctl import`: sets the keys of a file, or copies a running Redis. */
 import { createReadStream, statSync } from 'node:fs';
 import { InvalidInput } from '../../src/errors.ts';
-import { CollectionImporter, type ImportCounts } from '../collection-importer.ts';
-import type { Connections } from '../connections.ts';
+import { importCommands } from '../command-importer.ts';
 import type { Command, Invocation } from '../command.ts';
 import { EXIT, type ExitCode } from '../exit-code.ts';
-import { CommandFailure } from '../failure.ts';
-import { type ImportedKey, importedKeys } from '../import-lines.ts';
-import { keyAddress } from '../key-argument.ts';
+import { CommandFailure, Interrupted, throwIfInterrupted } from '../failure.ts';
+import { openImportFile } from '../import-file.ts';
+import { importKeys } from '../key-importer.ts';
+import { Copy } from '../migration/copy.ts';
+import { Follower } from '../migration/follower.ts';
+import { Reporter } from '../migration/reporter.ts';
+import { readOnce } from '../migration/single-copy.ts';
+import {
+  chosenDatabase,
+  parseSource,
+  type Source,
+  SOURCE_OPTIONS,
+  SourceConnection,
+} from '../migration/source.ts';
 import { STANDARD } from '../new-file.ts';
 import { RedisSession } from '../redis-session.ts';
 import { RetryingClient } from '../retrying-client.ts';
-import { failureOf, problemOf } from '../problem.ts';
-import { Progress } from '../progress.ts';
-
-/** Concurrent requests, which share disk writes. */
-const REQUESTS_MAX = 32;
-/** Of the values in concurrent requests: two of the longest. */
-const REQUESTS_BYTES_MAX = 16 * 1024 * 1024;
-
-class Importer {
-  readonly counts: ImportCounts = { created: 0, replaced: 0, skipped: 0, expired: 0 };
-  readonly #server: RetryingClient;
-  readonly #collections: CollectionImporter;
-  readonly #replaces: boolean;
-  /** By key, so that the last of two lines with the same key wins. */
-  readonly #requests = new Map<string, Promise<void>>();
-  #bytes = 0;
-  #failure: unknown;
-
-  constructor(connections: Connections, signal: AbortSignal, replaces: boolean) {
-    this.#server = new RetryingClient(connections, signal);
-    this.#collections = new CollectionImporter(
-      new RedisSession(connections, this.#server),
-      replaces,
-      this.counts,
-    );
-    this.#replaces = replaces;
-  }
-
-  /** Resolves when there is room for more; rejects with the first failure. */
-  async add(imported: ImportedKey): Promise<void> {
-    const { key, value } = imported;
-    if (this.#collections.holds(key)) await this.#collections.flush();
-    if (typeof value !== 'string') {
-      await this.#requests.get(key);
-      this.#throwFailure();
-      await this.#collections.add(imported, value);
-      return;
-    }
-    while (
-      this.#requests.has(key) ||
-      this.#requests.size >= REQUESTS_MAX ||
-      (this.#requests.size > 0 && this.#bytes + value.length > REQUESTS_BYTES_MAX)
-    ) {
-      await Promise.race(this.#requests.values());
-    }
-    this.#throwFailure();
-    this.#bytes += value.length;
-    this.#requests.set(key, this.#carryOut(imported, value));
-  }
-
-  async finish(): Promise<void> {
-    await Promise.all(this.#requests.values());
-    this.#throwFailure();
-    await this.#collections.flush();
-  }
-
-  /** Waits for open requests, so that they are counted. */
-  async close(): Promise<void> {
-    await Promise.all(this.#requests.values());
-    await this.#collections.close();
-  }
-
-  #throwFailure(): void {
-    if (this.#failure !== undefined) throw this.#failure;
-  }
-
-  async #carryOut(imported: ImportedKey, value: string): Promise<void> {
-    try {
-      await this.#put(imported, value);
-    } catch (error) {
-      this.#failure ??= error;
-    }
-    this.#requests.delete(imported.key);
-    this.#bytes -= value.length;
-  }
-
-  async #put({ line, key, expiresAtMs }: ImportedKey, value: string): Promise<void> {
-    if (expiresAtMs !== undefined && expiresAtMs <= Date.now()) {
-      this.counts.expired += 1;
-      return;
-    }
-    const { status, endpoint, body } = await this.#server.ask({
-      method: 'PUT',
-      path: keyAddress(key, expiresAtMs === undefined ? undefined : `expiresAtMs=${expiresAtMs}`),
-      headers: this.#replaces ? {} : { 'If-None-Match': '*' },
-      body: Buffer.from(value, 'latin1'),
-    });
-    if (status === 201) this.counts.created += 1;
-    else if (status === 204) this.counts.replaced += 1;
-    else if (status === 412 && !this.#replaces) this.counts.skipped += 1;
-    else {
-      const { exitCode, message, hint } = failureOf(endpoint, problemOf(status, body));
-      throw new CommandFailure(exitCode, `line ${line} can't be imported: ${message}`, hint);
-    }
-  }
-}
 
 export const IMPORT: Command = {
   name: 'import',
   operands: [{ name: 'FILE', optional: true, isFile: true }],
-  summary: 'Set the keys that export has written',
+  summary: 'Set the keys of a file, or copy a running Redis',
   notes:
-    'Reads FILE or standard input. Checks all of a file before it sets the first key. Skips keys that have expired. After an interruption, run it again.\n' +
-    'Collections need the Redis port. Each is built under a key paxosctl-import:… and renamed when it is complete; a killed import leaves such keys for an hour.',
+    "Reads FILE or standard input: what export has written, an RDB file of Redis, or Redis commands, one on each line or in Redis's protocol. Checks all of a file before it sets the first key. Skips keys that have expired. After an interruption, run it again; commands are then executed again.\n" +
+    'All but strings in JSON lines need the Redis port. A collection in JSON or RDB is built under a key paxosctl-import:… and renamed when it is complete; a killed import leaves such keys for an hour.\n' +
+    'With --from it copies a Redis into an empty cluster and follows its writes until Ctrl-C; run again, it continues. Keys expire only by order of that Redis until a run with --switch ends the copy. See docs/migration.md.',
   options: [
     {
       name: 'existing',
@@ -122,45 +37,112 @@ export const IMPORT: Command = {
       help: 'what to do with keys that exist: replace or skip',
       fallback: 'replace',
     },
+    {
+      name: 'database',
+      value: 'NUMBER',
+      help: 'the database to take from a Redis or an RDB file that has several',
+    },
+    {
+      name: 'from',
+      value: 'URL',
+      help: 'copy and follow redis[s]://[USER[:PASSWORD]@]HOST[:PORT][/DATABASE]',
+    },
+    ...SOURCE_OPTIONS,
+    { name: 'switch', help: 'with --from: follow until the writes have stopped, then end the copy' },
+    { name: 'once', help: 'with --from: copy without following, also into a cluster with keys' },
+    { name: 'keep', help: 'end a copy as it is, when its Redis is lost' },
   ],
-  async run({
-    operands: [file = STANDARD],
-    line,
-    output,
-    connections,
-    signal,
-  }: Invocation): Promise<ExitCode> {
+  async run(invocation): Promise<ExitCode> {
+    const {
+      operands: [file = STANDARD],
+      line,
+      connections,
+      signal,
+    } = invocation;
     const existing = line.text('existing');
     if (existing !== 'replace' && existing !== 'skip')
       throw new InvalidInput('--existing', existing, 'must be replace or skip');
-    if (isRegularFile(file)) for await (const _ of importedKeys(createReadStream(file)));
-    const importer = new Importer(connections, signal, existing === 'replace');
-    const { counts } = importer;
-    const progress = new Progress(output.streams, 'import');
-    const summary = (): string =>
-      `${counts.created} keys created, ${counts.replaced} replaced, ${counts.skipped} skipped, ${counts.expired} expired`;
-    try {
-      for await (const imported of importedKeys(file === STANDARD ? process.stdin : createReadStream(file))) {
-        await importer.add(imported);
-        progress.show(undefined, summary());
-      }
-      await importer.finish();
-      await importer.close();
-    } catch (error) {
-      await importer.close();
-      if (!(error instanceof CommandFailure)) throw error;
-      throw new CommandFailure(
-        error.exitCode,
-        `${error.message} (so far: ${summary()})`,
-        error.hint ?? 'repeat the command',
-      );
-    } finally {
-      progress.end();
-    }
-    output.result({ ...counts }, summary());
+    const replaces = existing === 'replace';
+    checkCombination(invocation);
+    const source = line.has('from') ? parseSource(line, connections.timeoutMs) : undefined;
+    if (source !== undefined && line.has('once')) {
+      await SourceConnection.with(source, signal, async (connection) => {
+        await importKeys(await readOnce(source, connection), replaces, invocation);
+      });
+    } else if (source !== undefined || line.has('keep')) await migrate(source, invocation);
+    else await importFile(file, replaces, invocation);
     return EXIT.ok;
   },
 };
+
+function checkCombination({ operands: [file], line }: Invocation): void {
+  if (/^(?:redis|valkey)s?:\/\//.test(file ?? '')) throw usage('the URL of a Redis must follow --from');
+  if ([file !== undefined, line.has('from'), line.has('keep')].filter(Boolean).length > 1)
+    throw usage('only one of FILE, --from and --keep may be given');
+  if (line.has('once') && line.has('switch')) throw usage('only one of --once and --switch may be given');
+  const dependent = ['once', 'switch', ...SOURCE_OPTIONS.map(({ name }) => name)].find((name) =>
+    line.has(name),
+  );
+  if (dependent !== undefined && !line.has('from')) throw usage(`--${dependent} needs --from`);
+}
+
+function usage(message: string): CommandFailure {
+  return new CommandFailure(EXIT.usage, message, 'paxosctl import --help');
+}
+
+async function importFile(file: string, replaces: boolean, invocation: Invocation): Promise<void> {
+  const database = chosenDatabase(invocation.line);
+  if (isRegularFile(file)) {
+    const { items } = await openImportFile(createReadStream(file), database);
+    for await (const _ of items) throwIfInterrupted(invocation.signal);
+  }
+  const chunks = file === STANDARD ? process.stdin : createReadStream(file);
+  // A terminal or a pipe may stay silent.
+  invocation.signal.addEventListener('abort', () => chunks.destroy(new Interrupted()));
+  try {
+    const content = await openImportFile(chunks, database);
+    if (database !== undefined && content.format !== 'rdb')
+      throw usage('--database needs an RDB file or --from');
+    if (content.format !== 'commands') await importKeys(content, replaces, invocation);
+    else if (replaces) await importCommands(content.items, invocation);
+    else throw usage('--existing skip needs JSON lines or an RDB file: commands are executed as they are');
+  } finally {
+    chunks.destroy();
+  }
+}
+
+/** Without a source it ends the copy that the cluster has. */
+async function migrate(
+  source: Source | undefined,
+  { line, connections, output, signal }: Invocation,
+): Promise<void> {
+  // Ctrl-C does not abort writes: what was read is stored first.
+  const copy = new Copy(
+    new RedisSession(connections, new RetryingClient(connections, new AbortController().signal)),
+    connections.timeoutMs,
+  );
+  const reporter = new Reporter(output);
+  const switches = line.has('switch');
+  try {
+    const checkpoint = await (source === undefined
+      ? copy.takeOver()
+      : new Follower({ source, copy, reporter, signal, switches }).run());
+    if (checkpoint === undefined) {
+      reporter.show(
+        'stopped',
+        'the cluster is not ready for clients; run again to continue, with --switch to end the copy',
+      );
+      return;
+    }
+    reporter.show('switching', 'restoring deadlines');
+    await copy.finish(checkpoint, signal);
+    const keys = await copy.keyCount();
+    reporter.show('switched', `the cluster has ${keys} keys and is ready for clients`, { keys });
+  } finally {
+    reporter.end();
+    await copy.close();
+  }
+}
 
 /** A regular file can be read twice. Throws `InvalidInput` when there is no file. */
 function isRegularFile(file: string): boolean {

@@ -9,6 +9,7 @@ import { endpointOf } from '../endpoint.ts';
 import { EXIT, type ExitCode } from '../exit-code.ts';
 import { CommandFailure, refused, unreachable } from '../failure.ts';
 import { ADDRESS_HELP, parseMemberAddress } from '../member-address.ts';
+import { addition, promotion, removal } from '../member-requests.ts';
 import { jsonObject } from '../problem.ts';
 import { Progress } from '../progress.ts';
 import { survey } from '../cluster-status.ts';
@@ -40,10 +41,7 @@ export const MEMBER_ADD: Command = {
     const addresses = parseMemberAddress('ADDRESS', operands[1] ?? '');
     await requireIdentity(invocation, id, addresses);
     const done = await askLeader(connections, {
-      method: 'POST',
-      path: '/v1/members',
-      headers: { 'Content-Type': 'application/json' },
-      body: JSON.stringify({ id, ...addresses }),
+      ...addition(id, addresses),
       timeoutMs: changeTimeoutMs(invocation),
       signal,
     });
@@ -70,8 +68,7 @@ export const MEMBER_REMOVE: Command = {
   async run(invocation: Invocation): Promise<ExitCode> {
     const { connections, operands, signal } = invocation;
     const done = await askLeader(connections, {
-      method: 'DELETE',
-      path: `/v1/members/${parseId(operands[0])}`,
+      ...removal(parseId(operands[0])),
       timeoutMs: changeTimeoutMs(invocation),
       signal,
     });
@@ -117,8 +114,7 @@ async function promote(invocation: Invocation, id: string): Promise<Done> {
     for (;;) {
       try {
         return await askLeader(connections, {
-          method: 'POST',
-          path: `/v1/members/${id}/promote`,
+          ...promotion(id),
           timeoutMs: changeTimeoutMs(invocation),
           signal,
         });

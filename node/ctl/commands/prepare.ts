@@ -2,7 +2,7 @@
  * `paxosctl prepare`: prepares the directory of a replica by the operator's instructions. It runs in the pod before the replica starts, since only
  * the pod has access to its volume. Each change is one rename, so it can be interrupted at any point and repeated.
  */
-import { existsSync, fsyncSync, closeSync, openSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Corruption, InvalidInput } from '../../src/errors.ts';
@@ -25,6 +25,7 @@ import {
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';
 import { ReplicaDirectory } from '../offline/replica-directory.ts';
 import { Progress } from '../progress.ts';
+import { syncDirectory } from '../sync-directory.ts';
 import { examine, lockOrRefuse, make } from './recover.ts';
 
 /** A directory of this name replaces the replica's. A recovery has created it, or a user who has restored a backup. */
@@ -253,15 +254,6 @@ function setAside(directory: string, name: string): void {
   for (let count = 2; existsSync(place); count += 1) place = path.join(parent, `${name}-${count}`);
   renameSync(directory, place);
   syncDirectory(parent);
-}
-
-function syncDirectory(directory: string): void {
-  const descriptor = openSync(directory, 'r');
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
 }
 
 function placeOf(address: string, pod: string): string {

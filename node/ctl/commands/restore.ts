@@ -1,23 +1,31 @@
-/** `paxosctl restore FILE`: creates the directories of a new cluster from a backup. */
+/** `paxosctl restore`: creates the directories of a new cluster from a backup, or from any moment of an archive. */
 import { randomBytes, randomInt } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import path from 'node:path';
 import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
 import { Corruption, InvalidInput } from '../../src/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
 import type { Addresses, Configuration, Member } from '../../src/paxos/configuration.ts';
 import { DiskFiles } from '../../src/storage/disk-files.ts';
+import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
+import { stateAt } from '../archive/point-in-time.ts';
+import { TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
 import type { Command, Invocation } from '../command.ts';
 import { EXIT, type ExitCode } from '../exit-code.ts';
 import { CommandFailure, refused } from '../failure.ts';
 import { localAddress, parseMemberAddress } from '../member-address.ts';
 import { STANDARD } from '../new-file.ts';
-import { makeDirectory, requireEmptyDirectory } from '../offline/empty-directory.ts';
 import { revisionBehind } from '../offline/new-revisions.ts';
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';
 import { ReplicaState } from '../offline/replica-state.ts';
+import {
+  beginRestore,
+  finishRestore,
+  holdsReplica,
+  requireRestorable,
+} from '../offline/restore-directory.ts';
 import { writeSeed } from '../offline/seed.ts';
-import { StandardInput } from '../offline/standard-input.ts';
+import { StreamedFile } from '../offline/streamed-file.ts';
 import { bytesText } from '../output.ts';
 import { Progress } from '../progress.ts';
 
@@ -26,10 +34,10 @@ const REPLICA_ID_MAX = 2 ** 48 - 1;
 
 export const RESTORE: Command = {
   name: 'restore',
-  operands: [{ name: 'FILE', isFile: true }],
-  summary: 'Create the directories of a new cluster from a backup',
+  operands: [{ name: 'FILE', isFile: true, optional: true }],
+  summary: 'Create the directories of a new cluster from a backup or an archive',
   notes:
-    'Reads standard input if FILE is -. The directories must be empty. The cluster and its replicas, all voters, get new IDs. Start each replica with the address that you give here, without --peers.',
+    'Reads standard input if FILE is -. The directories must be empty, or left by an interrupted restore. The cluster and its replicas, all voters, get new IDs. Start each replica with the address that you give here, without --peers.',
   options: [
     {
       name: 'dir',
@@ -43,29 +51,40 @@ export const RESTORE: Command = {
       help: 'its address, as for member add; repeat it for each (default: as npm start does)',
       repeatable: true,
     },
+    { name: 'if-empty', help: 'succeed without a change if the directories already hold replicas' },
+    {
+      name: 'from',
+      value: 'URL',
+      help: 'archive to read instead of FILE: s3://BUCKET/PREFIX or a directory',
+    },
+    ...TARGET_OPTIONS,
+    ...S3_OPTIONS,
   ],
-  async run({ line, operands, output }: Invocation): Promise<ExitCode> {
-    const [file = ''] = operands;
+  async run(invocation: Invocation): Promise<ExitCode> {
+    const { line, output, signal } = invocation;
     const directories = line.texts('dir');
     const addresses = memberAddresses(directories, line.texts('address'));
-    if (file !== STANDARD && !existsSync(file))
-      throw new InvalidInput('FILE', file, 'must be a backup that paxosctl backup made');
-    for (const directory of directories) requireEmptyDirectory(directory);
-
     const progress = new Progress(output.streams, 'restore');
-    progress.show(undefined, `reading ${file}`);
-    const state = new ReplicaState();
-    // The whole backup is checked before the first directory is created.
-    const header = await headerOf(state, file);
+    const read = line.has('from') ? archiveReader(invocation, progress) : fileReader(invocation, progress);
+    if (line.has('if-empty') && directories.every(holdsReplica)) {
+      if (output.json) output.value([]);
+      output.note('The directories already hold replicas: nothing was restored.');
+      return EXIT.ok;
+    }
+    for (const directory of directories) requireRestorable(directory);
+
+    // All data is checked before the first directory is created.
+    const { state, origin, time } = await read().finally(() => progress.end());
     const cluster = randomBytes(CLUSTER_ID_BYTES).toString('hex');
     const members = addresses.map((each): Member => ({ id: newReplicaId(), voter: true, addresses: each }));
     const configuration = bootstrapConfiguration(state, members);
-    const { round } = header.applier.epoch;
-    const { keys, revision } = header.store;
+    const { round } = state.applier.epoch;
+    const { size: keys, revision } = state.applier.store;
     const revisions = { certain: revision, next: revisionBehind(revision, Date.now()) };
+    for (const directory of directories) beginRestore(directory);
     for (const [index, directory] of directories.entries()) {
       const { id: replica } = members[index] as Member;
-      makeDirectory(directory);
+      signal.throwIfAborted();
       await writeSeed(
         new DiskFiles(directory),
         { replica, cluster, configuration, round, revisions },
@@ -73,6 +92,7 @@ export const RESTORE: Command = {
         (bytes) => progress.show(undefined, `${directory} ${bytesText(bytes)}`),
       );
     }
+    finishRestore(directories);
     progress.end();
     const rows = members.map((member, index) => ({
       directory: directories[index],
@@ -81,7 +101,7 @@ export const RESTORE: Command = {
       peerPort: member.addresses.peerPort,
     }));
     output.rows(
-      rows.map((row) => ({ ...row, cluster, revision: revisions.next })),
+      rows.map((row) => ({ ...row, cluster, revision: revisions.next, time })),
       [
         { field: 'directory' },
         { field: 'replica' },
@@ -90,16 +110,57 @@ export const RESTORE: Command = {
       ],
     );
     output.note(
-      `Cluster ${cluster}: ${keys} keys at slot ${header.applier.applied} (revision ${revision}), from a backup of cluster ${header.cluster}.\n` +
+      `Cluster ${cluster}: ${keys} keys at slot ${state.applier.applied} (revision ${revision}), from ${origin}.\n` +
         `Its revisions continue at ${revisions.next}, so that no revision known to clients is reused.`,
     );
     return EXIT.ok;
   },
 };
 
+/** Reads the data of the new cluster; `origin` describes it for people, and `time` is the moment of an archive. */
+type Reader = () => Promise<{
+  readonly state: ReplicaState;
+  readonly origin: string;
+  readonly time?: string;
+}>;
+
+function archiveReader({ line, operands: [file], output, signal }: Invocation, progress: Progress): Reader {
+  if (file !== undefined) throw new InvalidInput('FILE', file, 'must not be given with --from');
+  const [destination, target] = [destinationOf(line, 'from', signal), targetOf(line)];
+  return async () => {
+    const { state, cluster, time, backup } = await stateAt(
+      destination,
+      target,
+      (message) => output.warn(message),
+      (text) => progress.show(undefined, text),
+    );
+    return { state, time, origin: `cluster ${cluster} as it was at ${time} (backup ${backup})` };
+  };
+}
+
+function fileReader({ line, operands: [file] }: Invocation, progress: Progress): Reader {
+  if (file === undefined) throw new CommandFailure(EXIT.usage, 'FILE must be given, or an archive by --from');
+  for (const { name } of [...TARGET_OPTIONS, ...S3_OPTIONS]) {
+    if (line.has(name))
+      throw new InvalidInput(`--${name}`, line.text(name), 'needs an archive, given by --from');
+  }
+  if (file !== STANDARD && statSync(file, { throwIfNoEntry: false })?.isDirectory() !== false) {
+    throw new InvalidInput(
+      'FILE',
+      file,
+      'must be a backup that paxosctl backup made (for an archive, use --from)',
+    );
+  }
+  return async () => {
+    progress.show(undefined, `reading ${file}`);
+    const state = new ReplicaState();
+    return { state, origin: `a backup of cluster ${(await headerOf(state, file)).cluster}` };
+  };
+}
+
 async function headerOf(state: ReplicaState, file: string): Promise<SnapshotHeader> {
   try {
-    if (file === STANDARD) return await state.takeSnapshotFrom(new StandardInput());
+    if (file === STANDARD) return await state.takeSnapshotFrom(new StreamedFile(process.stdin));
     return await state.takeSnapshot(new ReadOnlyFiles(path.dirname(file)), path.basename(file));
   } catch (cause) {
     if (!(cause instanceof Corruption)) throw cause;

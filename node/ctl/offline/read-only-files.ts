@@ -86,6 +86,10 @@ class ReadOnlyFile implements File {
     queueMicrotask(() => done(undefined));
   }
 
+  append(offset: number, chunks: readonly Uint8Array[], done: Done): void {
+    this.write(offset, chunks, done);
+  }
+
   sync(done: Done): void {
     queueMicrotask(() => done(undefined));
   }

@@ -148,6 +148,7 @@ function zerosFrom(file: File, end: number): File {
         done(error, bytes);
       }),
     write: (offset, chunks, done) => file.write(offset, chunks, done),
+    append: (offset, chunks, done) => file.append(offset, chunks, done),
     sync: (done) => file.sync(done),
     close: (done) => file.close(done),
   };

@@ -20,8 +20,7 @@ export async function checkSnapshot(
     for (let offset = 0; offset < size;) {
       const bytes = await toPromise<Uint8Array>((done) => file.read(offset, READ_BYTES, done));
       if (bytes.length === 0) break;
-      verifier.push(bytes);
-      while (verifier.step());
+      verifier.verify(bytes);
       offset += bytes.length;
       progress(offset, size);
     }

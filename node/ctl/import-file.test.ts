@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { importedKeys } from './import-lines.ts';
+import { openImportFile } from './import-file.ts';
 
 /** In pieces of that many bytes, as a file or a pipe gives them. */
 async function* pieces(bytes: Buffer, length: number): AsyncGenerator<Buffer> {
@@ -10,7 +10,13 @@ async function* pieces(bytes: Buffer, length: number): AsyncGenerator<Buffer> {
 
 async function read(content: string | Buffer, length = 7): Promise<string[]> {
   const found: string[] = [];
-  for await (const { line, key, value } of importedKeys(pieces(Buffer.from(content as string), length))) {
+  const file = await openImportFile(pieces(Buffer.from(content as string), length));
+  if (file.format === 'commands') {
+    for await (const commands of file.items)
+      found.push(commands.map(({ line, words }) => `${line} ${words.join('|')}`).join(', '));
+    return found;
+  }
+  for await (const { line, key, value } of file.items) {
     found.push(`${line} ${key}=${typeof value === 'string' ? value : value.type}`);
   }
   return found;
@@ -48,6 +54,35 @@ test('what can not be read is refused by line and reason', async () => {
       `{"key":"a","type":"set","elements":[],"more":true}\n${good}`,
       /line 2 .*key and type of the line before/,
     ],
+  ];
+  for (const [content, reason] of cases) await assert.rejects(read(content), reason);
+});
+
+test("import reads commands as people type them and in Redis's protocol, and keeps transactions together", async () => {
+  const text = `\ufeff# it's a comment\r\n\r\n  set a "x y\\xff"\r\n*3\r\n$3\r\nset\r\n$1\r\nb\r\n$2\r\n\r\n\r\nMULTI\nincr c\nincr d\nexec\nmulti\ndel a\ndiscard\nDEL 'é'`;
+  for (const length of [1, 7, 1_000])
+    assert.deepEqual(await read(text, length), [
+      '3 SET|a|x y\xff',
+      '4 SET|b|\r\n',
+      '13 INCR|c, 14 INCR|d',
+      '19 DEL|\xc3\xa9',
+    ]);
+});
+
+test('a command that can not be executed is refused by line and reason', async () => {
+  const cases: [string | Buffer, RegExp][] = [
+    ['SET a 1\nSTE b 2', /line 2 .*begins with "STE"/],
+    ['SET a', /SET does not take 1 arguments/],
+    ['SET a "b', /quote is not closed/],
+    ['RPUSH a 1\rRPUSH a 2\r', /end lines with LF or CRLF/],
+    [Buffer.from('SET a 1', 'utf16le'), /UTF-16/],
+    [Buffer.from('SET a é', 'latin1'), /not valid UTF-8/],
+    ['SELECT 2', /only database 0/],
+    ['SUBSCRIBE a', /not a command about data/],
+    ['SET a 1\nMULTI\nSET b 1', /line 2 .*MULTI has no EXEC/],
+    ['EXEC', /EXEC has no MULTI/],
+    ['*2\r\n$3\r\nDEL\r\n$2\r\na', /line 1 .*cut off/],
+    ['*2\r\n$3\r\nDEL\r\n$1\r\nab\r\n', /does not end after the 1 bytes/],
   ];
   for (const [content, reason] of cases) await assert.rejects(read(content), reason);
 });

@@ -1,9 +1,13 @@
-/** Standard input as a file that is read once, from its beginning on: for a backup that comes out of another program. */
+/** A stream as a file that is read once, from its beginning on: for a backup that comes out of another program or an archive. */
 import type { Done, File } from '../../src/storage/files.ts';
 
-export class StandardInput implements Pick<File, 'readInto' | 'close'> {
-  readonly #chunks: AsyncIterator<Buffer> = process.stdin[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
+export class StreamedFile implements Pick<File, 'readInto' | 'close'> {
+  readonly #chunks: AsyncIterator<Buffer>;
   #rest: Uint8Array = new Uint8Array();
+
+  constructor(chunks: AsyncIterable<Buffer>) {
+    this.#chunks = chunks[Symbol.asyncIterator]();
+  }
 
   /** Fills `target` unless the end comes first. */
   readInto(_offset: number, target: Uint8Array, done: Done<number>): void {
@@ -14,8 +18,10 @@ export class StandardInput implements Pick<File, 'readInto' | 'close'> {
   }
 
   close(done: Done): void {
-    process.stdin.destroy();
-    queueMicrotask(() => done(undefined));
+    Promise.resolve(this.#chunks.return?.()).then(
+      () => done(undefined),
+      (error: unknown) => done(error as Error),
+    );
   }
 
   async #fill(target: Uint8Array): Promise<number> {

@@ -1,0 +1,270 @@
+/** The three tasks of `paxosctl archive`: log, backups and retention. Each is repeated after a failure, and none waits for another. */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { ArchiveStatus, ArchiveTask, RunningBackup } from '../../src/admin-api/archive-status.ts';
+import type { Logger } from '../../src/logging/logger.ts';
+import type { Slot } from '../../src/paxos/ballot.ts';
+import type { Connections } from '../connections.ts';
+import { EXIT } from '../exit-code.ts';
+import { CommandFailure, isExpected } from '../failure.ts';
+import { bytesText } from '../output.ts';
+import { type Catalog, type LogSpan, openGap, type Retention, timeText, windowsOf } from './catalog.ts';
+import { ClusterArchive, clustersAt } from './cluster-archive.ts';
+import type { Destination } from './destination.ts';
+import { LogFollower } from './log-follower.ts';
+import { findReplicas, type ReplicaReader } from './replica-reader.ts';
+import type { Schedule } from './schedule.ts';
+import { takeBackup } from './take-backup.ts';
+
+/** Far less than a busy replica takes to trim its log. */
+const POLL_MS = 250;
+/** The delay after a failure doubles up to this. A backup costs a replica much, a look at its log little. */
+const RETRY_MS_MAX: Readonly<Record<ArchiveTask, number>> = {
+  log: 2_000,
+  backup: 120_000,
+  retention: 600_000,
+};
+/** Retention lists the archive, and so notices files that have vanished. */
+const PRUNE_MS = 3_600_000;
+/** After this, a backup counts even though the log has not reached it. */
+const HURRY_MS = 5_000;
+/** Their ids are stored with the backup. */
+const REQUESTS_MAX = 100;
+
+export interface ArchiverOptions {
+  readonly destination: Destination;
+  readonly schedule: Schedule;
+  readonly retention: Retention;
+  readonly logIntervalMs: number;
+  /** With the secrets and certificates that the files have now. */
+  readonly connect: () => Connections;
+  readonly logger: Logger;
+  /** Ends all but the last log file. */
+  readonly stop: AbortSignal;
+  /** Ends that too. */
+  readonly abort: AbortSignal;
+}
+
+export class Archiver {
+  readonly totals = { logBytes: 0, gaps: 0, failures: { backup: 0, log: 0, retention: 0 } };
+  readonly #options: ArchiverOptions;
+  readonly #errors: Record<ArchiveTask, string | null> = { backup: null, log: null, retention: null };
+  readonly #requests = new Set<string>();
+  #follower: LogFollower | undefined;
+  /** The archive whose log has been continued, so that it is known to have the cluster's history. */
+  #continued: ClusterArchive | undefined;
+  #otherClusters: readonly string[] = [];
+  #running: RunningBackup | null = null;
+  /** By our clock, which may differ from the time of the log. */
+  #backupBeganMs: number | undefined;
+  /** Since when a backup is needed outside of the schedule. */
+  #neededSinceMs: number | undefined;
+  #flushAtMs = 0;
+  #pruneAtMs = 0;
+  #superseded: LogSpan[] = [];
+
+  constructor(options: ArchiverOptions) {
+    this.#options = options;
+  }
+
+  /** Ends after `stop`. Throws `CommandFailure` if the archive may lack writes from before that. */
+  async run(): Promise<void> {
+    const [isComplete] = await Promise.all([
+      this.#repeat('log', () => this.#followLog()).then(() => this.#attempt('log', () => this.#followLog())),
+      this.#repeat('backup', () => this.#backUp()),
+      this.#repeat('retention', () => this.#prune()),
+    ]);
+    if (!isComplete)
+      throw new CommandFailure(
+        EXIT.no,
+        `stopped before the end of the log was archived: ${this.#errors.log}`,
+      );
+    const catalog = this.#catalog;
+    if (catalog.backups.length === 0 || openGap(catalog) !== undefined)
+      throw new CommandFailure(EXIT.no, 'stopped before the backup was made that the newest writes need');
+  }
+
+  /** Asks for a backup that begins after now, unless one has answered this id. False if too many wait. */
+  requestBackup(id: string): boolean {
+    if (this.#requests.size < REQUESTS_MAX) this.#requests.add(id);
+    return this.#requests.has(id);
+  }
+
+  status(): ArchiveStatus {
+    const archive = this.#follower?.archive;
+    const catalog = this.#catalog;
+    const end = catalog.log.at(-1);
+    const dueMs = this.#backupDueMs();
+    return {
+      destination: this.#options.destination.url,
+      cluster: archive?.cluster ?? null,
+      otherClusters: this.#otherClusters,
+      backups: catalog.backups,
+      running: this.#running,
+      nextBackupAt: Number.isFinite(dueMs) ? timeText(dueMs) : null,
+      log: end === undefined ? null : { slot: end.last, time: timeText(end.timeMs) },
+      windows: windowsOf(catalog),
+      errors: { ...this.#errors },
+    };
+  }
+
+  get #catalog(): Catalog {
+    return this.#follower?.archive.known ?? { backups: [], log: [] };
+  }
+
+  async #repeat(task: ArchiveTask, work: () => Promise<void>): Promise<void> {
+    const { stop, logIntervalMs } = this.#options;
+    const pollMs = Math.min(POLL_MS, logIntervalMs);
+    let delayMs = pollMs;
+    while (!stop.aborted) {
+      delayMs = (await this.#attempt(task, work)) ? pollMs : Math.min(2 * delayMs, RETRY_MS_MAX[task]);
+      await Promise.allSettled([pause(delayMs, undefined, { signal: stop })]);
+    }
+  }
+
+  async #attempt(task: ArchiveTask, work: () => Promise<void>): Promise<boolean> {
+    const { logger, stop } = this.#options;
+    try {
+      await work();
+      return true;
+    } catch (error) {
+      if (!isExpected(error)) throw error;
+      if (stop.aborted && task !== 'log') return false;
+      const hint = error instanceof CommandFailure ? error.hint : undefined;
+      const message = hint === undefined ? error.message : `${error.message}; ${hint}`;
+      if (message !== this.#errors[task])
+        logger.tell('error', 'archive-failed', `${task}: ${message}`, { task });
+      this.#errors[task] = message;
+      this.totals.failures[task] += 1;
+      return false;
+    }
+  }
+
+  #succeeded(task: ArchiveTask): void {
+    if (this.#errors[task] !== null)
+      this.#options.logger.tell('info', 'archive-recovered', `${task}: works again`, { task });
+    this.#errors[task] = null;
+  }
+
+  async #followLog(): Promise<void> {
+    const { logIntervalMs, stop } = this.#options;
+    if (this.#follower === undefined) await this.#findLogSources();
+    for (let isAtEnd = false; !isAtEnd && this.#follower !== undefined;) {
+      const follower = this.#follower;
+      if (follower.isFull) await follower.flush();
+      isAtEnd = await follower.read(() => this.#findLogSources());
+      if (performance.now() < this.#flushAtMs && !stop.aborted) continue;
+      const beganMs = performance.now();
+      await follower.flush();
+      if (this.#continued !== undefined) this.#flushAtMs = beganMs + logIntervalMs;
+    }
+  }
+
+  /** None if the endpoints belong to a new cluster, which gets a follower of its own. */
+  async #findLogSources(): Promise<readonly ReplicaReader[]> {
+    const { connect, abort } = this.#options;
+    // The cluster may be gone for good.
+    await this.#follower?.flush();
+    this.#continued = undefined;
+    this.#flushAtMs = 0;
+    const known = this.#follower?.archive.cluster;
+    const replicas = await findReplicas(connect(), known, abort);
+    if (replicas[0].cluster === known) return replicas;
+    await this.#beginCluster(replicas[0].cluster);
+    return [];
+  }
+
+  async #beginCluster(cluster: string): Promise<void> {
+    const { destination, logger } = this.#options;
+    this.#otherClusters = (await clustersAt(destination)).filter((other) => other !== cluster);
+    const others =
+      this.#otherClusters.length === 0
+        ? ''
+        : `; the archives of ${this.#otherClusters.join(', ')} stay as they are`;
+    logger.tell('info', 'archive-started', `archiving cluster ${cluster} to ${destination.url}${others}`, {
+      cluster,
+    });
+    const archive = new ClusterArchive(destination, cluster, (message) =>
+      logger.tell('warn', 'archive-damaged', message),
+    );
+    this.#superseded = [];
+    this.#follower = new LogFollower(archive, {
+      written: (bytes) => {
+        this.totals.logBytes += bytes;
+        this.#continued = archive;
+        this.#succeeded('log');
+      },
+      gap: (first, last) => {
+        this.totals.gaps += 1;
+        const message = `the replicas trimmed their log before slot ${first} was archived: it goes on after slot ${last}, with a new backup`;
+        logger.tell('warn', 'archive-gap', message, { first, last });
+      },
+      damaged: (first) => this.requestBackup(`damage-at-slot-${first}`),
+      superseded: (span) => this.#superseded.push(span),
+    });
+  }
+
+  #backupDueMs(): number {
+    const catalog = this.#catalog;
+    for (const id of catalog.backups.flatMap(({ requests }) => requests)) this.#requests.delete(id);
+    const newest = catalog.backups.at(-1);
+    const isNeeded = newest === undefined || this.#requests.size > 0 || openGap(catalog) !== undefined;
+    this.#neededSinceMs = isNeeded ? (this.#neededSinceMs ?? Date.now()) : undefined;
+    if (newest !== undefined) this.#backupBeganMs ??= Math.min(Date.now(), Date.parse(newest.time));
+    const scheduledMs = this.#options.schedule(this.#backupBeganMs ?? Date.now());
+    return Math.min(this.#neededSinceMs ?? Infinity, scheduledMs ?? Infinity);
+  }
+
+  async #backUp(): Promise<void> {
+    const { connect, stop, logger } = this.#options;
+    const archive = this.#continued;
+    if (this.#backupDueMs() > Date.now()) return this.#succeeded('backup');
+    if (archive === undefined) return;
+    const beganMs = Date.now();
+    const replicas = await findReplicas(connect(), archive.cluster, stop);
+    if (replicas[0].cluster !== archive.cluster) return;
+    // After a failure, the next replica.
+    const turn = this.#errors.backup === null ? 0 : this.totals.failures.backup;
+    const replica = replicas[turn % replicas.length] as ReplicaReader;
+    try {
+      const backup = await takeBackup(replica, archive, [...this.#requests], (progress) => {
+        this.#running = progress;
+      });
+      const { name, slot, keys, bytes } = backup;
+      await this.#hurryLog(archive, slot);
+      await archive.publishBackup(backup);
+      logger.tell(
+        'info',
+        'backup-verified',
+        `backup ${name} is verified: ${keys} keys, ${bytesText(bytes)}`,
+        { name, keys, bytes },
+      );
+      this.#backupBeganMs = beganMs;
+      this.#succeeded('backup');
+    } finally {
+      this.#running = null;
+      // Also after a failure: unfinished files may have filled the destination.
+      this.#pruneAtMs = 0;
+    }
+  }
+
+  /** A backup that is ahead of the archived log would look like the end of a gap. */
+  async #hurryLog(archive: ClusterArchive, slot: Slot): Promise<void> {
+    const deadlineMs = performance.now() + HURRY_MS;
+    while ((archive.known.log.at(-1)?.last ?? 0) < slot && performance.now() < deadlineMs) {
+      this.#flushAtMs = 0;
+      await pause(POLL_MS);
+    }
+  }
+
+  async #prune(): Promise<void> {
+    const { retention, logger } = this.#options;
+    const archive = this.#continued;
+    if (archive === undefined) return;
+    for (const span of this.#superseded.splice(0)) await archive.removeLog(span);
+    if (performance.now() < this.#pruneAtMs && this.#errors.retention === null) return;
+    this.#pruneAtMs = performance.now() + PRUNE_MS;
+    const { backups } = await archive.prune(retention);
+    for (const { name } of backups) logger.tell('info', 'backup-removed', `removed backup ${name}`, { name });
+    this.#succeeded('retention');
+  }
+}

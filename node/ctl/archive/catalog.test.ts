@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import * as fc from 'fast-check';
+import type { ArchivedBackup } from '../../src/admin-api/archive-status.ts';
+import { backupsFor, type Catalog, expired, timeText, windowsOf } from './catalog.ts';
+
+/** In these tests, slot n is chosen on day n. */
+const DAY_MS = 86_400_000;
+const DAYS = Array.from({ length: 40 }, (_, day) => day);
+
+function backupAt(slot: number): ArchivedBackup {
+  return {
+    name: `${slot}`,
+    time: timeText(slot * DAY_MS),
+    slot,
+    revision: 0,
+    keys: 0,
+    bytes: 0,
+    durationMs: 0,
+    requests: [],
+  };
+}
+
+const slots = fc.integer({ min: 1, max: 30 });
+/** With gaps, overlaps and empty files. */
+const catalogs = fc
+  .tuple(fc.uniqueArray(slots, { maxLength: 6 }), fc.array(fc.tuple(slots, fc.nat(6))))
+  .map(([backups, files]): Catalog => ({
+    backups: backups.toSorted((a, b) => a - b).map(backupAt),
+    log: files
+      .toSorted(([a], [b]) => a - b)
+      .map(([first, count]) => ({ first, last: first + count - 1, timeMs: (first + count - 1) * DAY_MS })),
+  }));
+
+function isRestorable(catalog: Catalog, day: number): boolean {
+  if (catalog.backups.some(({ slot }) => slot === day)) return true;
+  return catalog.log.some(({ first, last }) => first <= day && day <= last) && isRestorable(catalog, day - 1);
+}
+
+test('the windows have just the moments to which a backup and every slot behind it lead', () => {
+  fc.assert(
+    fc.property(catalogs, (catalog) => {
+      const windows = windowsOf(catalog);
+      for (const day of DAYS) {
+        const time = timeText(day * DAY_MS);
+        assert.equal(
+          windows.some(({ from, to }) => from <= time && time <= to),
+          isRestorable(catalog, day),
+        );
+        assert.equal(backupsFor(catalog, day * DAY_MS).length > 0, isRestorable(catalog, day));
+      }
+    }),
+    { numRuns: 300 },
+  );
+});
+
+test('retention keeps the newest backups, every moment since, and those of the last days', () => {
+  fc.assert(
+    fc.property(catalogs, fc.integer({ min: 1, max: 4 }), fc.nat(10), (catalog, backups, days) => {
+      const old = expired(catalog, { backups, days });
+      const kept = {
+        backups: catalog.backups.filter((each) => !old.backups.includes(each)),
+        log: catalog.log.filter((each) => !old.log.includes(each)),
+      };
+      const newest = catalog.backups.slice(-backups);
+      assert.deepEqual(days === 0 ? kept.backups : kept.backups.slice(-backups), newest);
+      const since = Math.min(newest[0]?.slot ?? 0, (newest.at(-1)?.slot ?? 0) - days);
+      for (const day of DAYS.filter((each) => each >= since))
+        assert.equal(isRestorable(kept, day), isRestorable(catalog, day));
+      assert.ok(kept.log.every(({ last }) => last >= (kept.backups[0]?.slot ?? 0)));
+    }),
+    { numRuns: 300 },
+  );
+});

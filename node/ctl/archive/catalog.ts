@@ -1,0 +1,100 @@
+/** What the files of one cluster can restore, and which of them are needed no more. Pure. */
+import type { ArchivedBackup, RestorableWindow } from '../../src/admin-api/archive-status.ts';
+import type { Slot } from '../../src/paxos/ballot.ts';
+
+/** Every write that was acknowledged before `timeMs` is in a slot up to `last`. */
+export interface LogPosition {
+  readonly last: Slot;
+  readonly timeMs: number;
+}
+
+/** The slots of one log file, or of several without a gap. If it only tells that time has passed, `last` is `first` - 1. */
+export interface LogSpan extends LogPosition {
+  readonly first: Slot;
+}
+
+export interface Catalog {
+  /** Oldest first. */
+  readonly backups: readonly ArchivedBackup[];
+  /** By first slot. They overlap where two archivers have run. */
+  readonly log: readonly LogSpan[];
+}
+
+export interface Retention {
+  /** At least 1. */
+  readonly backups: number;
+  readonly days: number;
+}
+
+const DAY_MS = 86_400_000;
+
+export function timeText(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}
+
+export function isEmpty({ first, last }: LogSpan): boolean {
+  return last < first;
+}
+
+/** The fewest spans with the same slots. */
+export function joined(spans: readonly LogSpan[]): LogSpan[] {
+  const result: LogSpan[] = [];
+  for (const span of spans.toSorted((a, b) => a.first - b.first)) {
+    const before = result.at(-1);
+    if (before === undefined || span.first > before.last + 1) result.push(span);
+    else
+      result[result.length - 1] = {
+        first: before.first,
+        last: Math.max(before.last, span.last),
+        timeMs: Math.max(before.timeMs, span.timeMs),
+      };
+  }
+  return result;
+}
+
+/** How far the log leads from a backup. */
+export function reachOf({ backups, log }: Catalog, { slot }: ArchivedBackup): LogPosition {
+  const span = joined(log).find(({ first, last }) => first <= slot + 1 && slot <= last);
+  const last = span?.last ?? slot;
+  const passed = backups.filter((backup) => backup.slot <= last);
+  return { last, timeMs: Math.max(span?.timeMs ?? 0, ...passed.map(({ time }) => Date.parse(time))) };
+}
+
+export function windowsOf({ backups, log }: Catalog): RestorableWindow[] {
+  const catalog = { backups, log: joined(log) };
+  const windows: RestorableWindow[] = [];
+  let reached = 0;
+  for (const backup of backups) {
+    if (backup.slot <= reached) continue;
+    const { last, timeMs } = reachOf(catalog, backup);
+    windows.push({ from: backup.time, to: timeText(timeMs) });
+    reached = last;
+  }
+  return windows;
+}
+
+/** The first slots that are missing between the newest backup and the end of the log, and the last time before them. */
+export function openGap(catalog: Catalog): LogSpan | undefined {
+  const newest = catalog.backups.at(-1);
+  if (newest === undefined) return undefined;
+  const { last, timeMs } = reachOf(catalog, newest);
+  const behind = catalog.log.find(({ first }) => first > last + 1);
+  return behind && { first: last + 1, last: behind.first - 1, timeMs };
+}
+
+/** The backups from which the log leads to that moment, newest first. */
+export function backupsFor({ backups, log }: Catalog, timeMs: number): ArchivedBackup[] {
+  const catalog = { backups, log: joined(log) };
+  return backups
+    .filter((backup) => Date.parse(backup.time) <= timeMs && timeMs <= reachOf(catalog, backup).timeMs)
+    .toReversed();
+}
+
+/** What no kept moment needs. Days count back from the newest backup, so the archiver's clock deletes nothing. */
+export function expired({ backups, log }: Catalog, retention: Retention): Catalog {
+  const sinceMs = Date.parse(backups.at(-1)?.time ?? '') - retention.days * DAY_MS;
+  const oldestByDays = backups.findLastIndex(({ time }) => Date.parse(time) <= sinceMs);
+  const count = Math.max(0, Math.min(backups.length - retention.backups, oldestByDays));
+  const slot = backups[count]?.slot ?? 0;
+  return { backups: backups.slice(0, count), log: log.filter(({ last }) => last < slot) };
+}

@@ -1,0 +1,173 @@
+/** The files of one cluster at a destination. No file is ever changed, so any number of processes may work on them. */
+import { buffer } from 'node:stream/consumers';
+import type { ArchivedBackup } from '../../src/admin-api/archive-status.ts';
+import { Corruption } from '../../src/errors.ts';
+import type { Entry } from '../../src/paxos/entry.ts';
+import { type Catalog, expired, joined, type LogSpan, type Retention } from './catalog.ts';
+import { type Chunks, type Destination, MissingFile } from './destination.ts';
+import {
+  backupNameOf,
+  decodeLog,
+  decodeManifest,
+  encodeLog,
+  encodeManifest,
+  logName,
+  logSpanOf,
+} from './format.ts';
+import { inOrder } from './in-order.ts';
+
+/** Hears of a file that is left out because it is damaged or missing. */
+export type Warn = (message: string) => void;
+
+type Change = (catalog: Catalog) => Catalog;
+
+export async function clustersAt(destination: Destination): Promise<string[]> {
+  return (await destination.list('')).filter((name) => /^[0-9a-f]{32}$/.test(name)).toSorted();
+}
+
+export class ClusterArchive {
+  readonly cluster: string;
+  readonly #destination: Destination;
+  readonly #warn: Warn;
+  readonly #backups: string;
+  readonly #log: string;
+  #known: Catalog = { backups: [], log: [] };
+  /** For each listing under way: the changes that it may have missed. */
+  readonly #changedMeanwhile = new Set<Change[]>();
+
+  constructor(destination: Destination, cluster: string, warn: Warn) {
+    this.cluster = cluster;
+    this.#destination = destination;
+    this.#warn = warn;
+    this.#backups = `${cluster}/backups/`;
+    this.#log = `${cluster}/log/`;
+  }
+
+  /** The last listing and what this process has changed since, with the log joined. */
+  get known(): Catalog {
+    return this.#known;
+  }
+
+  /** Has a span for each log file. */
+  async list(): Promise<Catalog> {
+    const changes: Change[] = [];
+    this.#changedMeanwhile.add(changes);
+    try {
+      const log = (await this.#destination.list(this.#log))
+        .toSorted()
+        .flatMap((file) => logSpanOf(file) ?? []);
+      const backups = await this.#listBackups();
+      this.#known = changes.reduce<Catalog>((catalog, change) => change(catalog), {
+        backups,
+        log: joined(log),
+      });
+      return { backups, log };
+    } finally {
+      this.#changedMeanwhile.delete(changes);
+    }
+  }
+
+  /** Resolves with the size of the file. */
+  async writeLog(span: LogSpan, records: readonly Uint8Array[]): Promise<number> {
+    const bytes = encodeLog(this.cluster, span, records);
+    await this.#destination.write(this.#log + logName(span), [bytes]);
+    this.#change(({ backups, log }) => ({ backups, log: joined([...log, span]) }));
+    return bytes.length;
+  }
+
+  /** Undefined if it is damaged or missing. */
+  async readLog(span: LogSpan): Promise<Entry[] | undefined> {
+    return await this.#read(this.#log + logName(span), async (chunks) =>
+      decodeLog(this.cluster, span, await buffer(chunks)),
+    );
+  }
+
+  async removeLog(span: LogSpan): Promise<void> {
+    await this.#destination.remove(this.#log + logName(span));
+  }
+
+  /** It counts only after `publishBackup`. */
+  async writeBackup(name: string, chunks: Chunks, estimatedBytes: number): Promise<void> {
+    await this.#destination.write(`${this.#backups}${name}.backup`, chunks, estimatedBytes);
+  }
+
+  /** Undefined if it is missing or `take` throws `Corruption`. */
+  async readBackup<Result>(
+    name: string,
+    take: (chunks: AsyncIterable<Buffer>) => Promise<Result>,
+  ): Promise<Result | undefined> {
+    return await this.#read(`${this.#backups}${name}.backup`, take);
+  }
+
+  async publishBackup(backup: ArchivedBackup): Promise<void> {
+    await this.#destination.write(`${this.#backups}${backup.name}.json`, [
+      encodeManifest(this.cluster, backup),
+    ]);
+    this.#change(({ backups, log }) => ({
+      backups: oldestFirst([...backups.filter(({ name }) => name !== backup.name), backup]),
+      log,
+    }));
+  }
+
+  async removeBackup(name: string): Promise<void> {
+    await this.#destination.remove(`${this.#backups}${name}.json`);
+    this.#change(({ backups, log }) => ({ backups: backups.filter((backup) => backup.name !== name), log }));
+    await this.#destination.remove(`${this.#backups}${name}.backup`);
+  }
+
+  /** Removes backups before the log that they need, so that it can stop anywhere. Resolves with what it has removed. */
+  async prune(retention: Retention): Promise<Catalog> {
+    const catalog = await this.list();
+    const old = expired(catalog, retention);
+    for (const { name } of old.backups) await this.removeBackup(name);
+    await Array.fromAsync(inOrder(old.log, (span) => this.removeLog(span)));
+    // Backups that were never published. Another archiver may still be verifying a newer one.
+    const [oldestKept = ''] = catalog.backups
+      .slice(old.backups.length)
+      .map(({ name }) => name)
+      .toSorted();
+    for (const file of await this.#destination.list(this.#backups)) {
+      const name = backupNameOf(file);
+      if (name !== undefined && name < oldestKept) await this.removeBackup(name);
+    }
+    for (const folder of [this.#backups, this.#log]) await this.#destination.removeUnfinished(folder);
+    return old;
+  }
+
+  #change(change: Change): void {
+    this.#known = change(this.#known);
+    for (const changes of this.#changedMeanwhile) changes.push(change);
+  }
+
+  async #listBackups(): Promise<ArchivedBackup[]> {
+    const files = await this.#destination.list(this.#backups);
+    const names = files.filter((file) => file.endsWith('.json')).flatMap((file) => backupNameOf(file) ?? []);
+    const manifests = inOrder(names, (name) =>
+      this.#read(`${this.#backups}${name}.json`, async (chunks) => {
+        if (!files.includes(`${name}.backup`))
+          throw new MissingFile(this.#destination, `${this.#backups}${name}.backup`);
+        return decodeManifest(this.cluster, name, await buffer(chunks));
+      }),
+    );
+    return oldestFirst((await Array.fromAsync(manifests)).filter((backup) => backup !== undefined));
+  }
+
+  async #read<Result>(
+    file: string,
+    take: (chunks: AsyncIterable<Buffer>) => Promise<Result>,
+  ): Promise<Result | undefined> {
+    try {
+      return await take(this.#destination.read(file));
+    } catch (error) {
+      if (error instanceof MissingFile) this.#warn(error.message);
+      else if (error instanceof Corruption)
+        this.#warn(`${this.#destination.url}/${file} is damaged: ${error.message}`);
+      else throw error;
+      return undefined;
+    }
+  }
+}
+
+function oldestFirst(backups: readonly ArchivedBackup[]): ArchivedBackup[] {
+  return backups.toSorted((a, b) => a.slot - b.slot || Date.parse(a.time) - Date.parse(b.time));
+}

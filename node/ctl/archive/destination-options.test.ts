@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { CommandLine } from '../../src/command-line.ts';
+import { bucketAddress, destinationOf, S3_OPTIONS } from './destination-options.ts';
+import { objectUrl } from './s3/bucket.ts';
+
+const lineOf = (argv: readonly string[]): CommandLine =>
+  new CommandLine([{ name: 'to', value: 'URL', help: '' }, ...S3_OPTIONS], argv);
+const urlOf = (bucket: string, ...argv: readonly string[]): string =>
+  objectUrl(bucketAddress(bucket, lineOf(argv), { AWS_REGION: 'eu-west-1' }), 'a/b c', {}).href;
+
+test('a bucket is part of the host at AWS, and of the path elsewhere', () => {
+  assert.equal(urlOf('shop'), 'https://shop.s3.eu-west-1.amazonaws.com/a/b%20c');
+  assert.equal(
+    urlOf('my.shop', '--s3-region=us-east-2'),
+    'https://s3.us-east-2.amazonaws.com/my.shop/a/b%20c',
+  );
+  assert.equal(
+    urlOf('shop', '--s3-endpoint=http://s3.test:9000/api/'),
+    'http://s3.test:9000/api/shop/a/b%20c',
+  );
+  assert.equal(
+    urlOf('shop', '--s3-endpoint=https://s3.test', '--s3-addressing=virtual'),
+    'https://shop.s3.test/a/b%20c',
+  );
+  assert.throws(() => urlOf('shop', '--s3-endpoint=s3.test:9000'), /--s3-endpoint must be a URL/);
+});
+
+test('an error does not repeat the keys in a URL', () => {
+  assert.throws(
+    () => destinationOf(lineOf(['--to', 's3://key:se/cret@shop/a']), 'to', AbortSignal.abort(), {}),
+    /it is "s3:\/\/\*{3}@shop\/a"/,
+  );
+  assert.throws(() => urlOf('shop', '--s3-endpoint=key:secret@s3.test'), /it is "\*{3}@s3.test"/);
+});
+
+test('a mistyped URL or a file is not taken for a directory', () => {
+  for (const text of ['s3:/shop', 'gs://shop', 's3://', 's3://shop/../other', '-', import.meta.filename]) {
+    assert.throws(
+      () => destinationOf(lineOf(['--to', text]), 'to', AbortSignal.abort(), {}),
+      /--to must be s3:/,
+    );
+  }
+});

@@ -1,0 +1,106 @@
+/** The names and bytes of an archive's files: see docs/backups.md. */
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { AnswerFields, MalformedAnswer } from '../../src/admin-api/answer-fields.ts';
+import { type ArchivedBackup, parseArchivedBackup } from '../../src/admin-api/archive-status.ts';
+import { bodyLength, decodeRecord, isIntact, recordBytes } from '../../src/codec/wal-record.ts';
+import { Corruption } from '../../src/errors.ts';
+import type { Slot } from '../../src/paxos/ballot.ts';
+import type { Entry } from '../../src/paxos/entry.ts';
+import { refused } from '../failure.ts';
+import { jsonObject } from '../problem.ts';
+import { type LogSpan, timeText } from './catalog.ts';
+
+const FORMAT = 1;
+/** Of a slot, which has 48 bits. */
+const SLOT_DIGITS = 15;
+const LOG_NAME = /^(\d{15})-(\d{15})-(\d{8}T\d{6}\.\d{3}Z)\.log$/;
+const BACKUP_FILE = /^(\d{8}T\d{6}\.\d{3}Z-\d+)\.(?:backup|json)$/;
+/** The fastest: it must keep up with the cluster. */
+const GZIP_LEVEL = 1;
+
+export function backupName(timeMs: number, slot: Slot): string {
+  return `${compactTime(timeMs)}-${slot}`;
+}
+
+/** Of the backup that a file belongs to; undefined for other files. */
+export function backupNameOf(file: string): string | undefined {
+  return BACKUP_FILE.exec(file)?.[1];
+}
+
+export function logName({ first, last, timeMs }: LogSpan): string {
+  return `${[first, last].map((slot) => String(slot).padStart(SLOT_DIGITS, '0')).join('-')}-${compactTime(timeMs)}.log`;
+}
+
+/** Undefined for other files. */
+export function logSpanOf(file: string): LogSpan | undefined {
+  const [, first, last, time = ''] = LOG_NAME.exec(file) ?? [];
+  const timeMs = Date.parse(time.replace(/(....)(..)(..T..)(..)/, '$1-$2-$3:$4:'));
+  return Number.isNaN(timeMs) ? undefined : { first: Number(first), last: Number(last), timeMs };
+}
+
+function compactTime(timeMs: number): string {
+  return timeText(timeMs).replaceAll(/[-:]/g, '');
+}
+
+export function encodeManifest(cluster: string, backup: ArchivedBackup): Buffer {
+  return Buffer.from(`${JSON.stringify({ format: FORMAT, cluster, ...backup }, undefined, 2)}\n`);
+}
+
+/** Throws `Corruption`. */
+export function decodeManifest(cluster: string, name: string, bytes: Buffer): ArchivedBackup {
+  try {
+    const backup = parseArchivedBackup(new AnswerFields(checkedHeader(cluster, name, bytes)));
+    const timeMs = Date.parse(backup.time);
+    if (Number.isNaN(timeMs) || backupName(timeMs, backup.slot) !== name)
+      throw new Corruption('its time or slot is not that of its name');
+    return backup;
+  } catch (cause) {
+    throw cause instanceof MalformedAnswer ? new Corruption(cause.message, { cause }) : cause;
+  }
+}
+
+export function encodeLog(cluster: string, span: LogSpan, records: readonly Uint8Array[]): Buffer {
+  const header = Buffer.from(`${JSON.stringify({ format: FORMAT, cluster, name: logName(span) })}\n`);
+  return gzipSync(Buffer.concat([header, ...records]), { level: GZIP_LEVEL });
+}
+
+/** Throws `Corruption`. */
+export function decodeLog(cluster: string, span: LogSpan, file: Buffer): Entry[] {
+  let bytes: Buffer;
+  try {
+    bytes = gunzipSync(file);
+  } catch (cause) {
+    throw new Corruption((cause as Error).message, { cause });
+  }
+  const headerBytes = bytes.indexOf('\n') + 1;
+  checkedHeader(cluster, logName(span), bytes.subarray(0, headerBytes));
+  const entries = decodeEntries(bytes.subarray(headerBytes), span.first);
+  if (span.first + entries.length !== span.last + 1) throw new Corruption(`it has ${entries.length} entries`);
+  return entries;
+}
+
+/** Records of the log, one for each slot from `first` on. Throws `Corruption`. */
+export function decodeEntries(records: Uint8Array, first: Slot): Entry[] {
+  const entries: Entry[] = [];
+  for (let offset = 0; offset < records.length; offset += recordBytes(bodyLength(records, offset))) {
+    const slot = first + entries.length;
+    const record = isIntact(records, offset) ? decodeRecord(records, offset) : undefined;
+    if (record?.kind !== 'entry' || record.entry.slot !== slot)
+      throw new Corruption(`the record of slot ${slot} is damaged`);
+    entries.push(record.entry);
+  }
+  return entries;
+}
+
+function checkedHeader(cluster: string, name: string, bytes: Buffer): Record<string, unknown> {
+  const header = jsonObject(bytes) ?? {};
+  const { format } = header;
+  if (typeof format === 'number' && format > FORMAT) {
+    throw refused(
+      `${name} has format ${format}, and this program reads format ${FORMAT}`,
+      'use a newer paxosctl',
+    );
+  }
+  if (format === FORMAT && header['cluster'] === cluster && header['name'] === name) return header;
+  throw new Corruption('it does not begin with its name and cluster');
+}

@@ -1,0 +1,159 @@
+/** Copies the chosen log of one cluster to its archive. It keeps nothing that a restart needs: the archive says where to go on. */
+import { BatchReader } from '../../src/codec/command-batch.ts';
+import { valueSummary } from '../../src/codec/value-checksum.ts';
+import { NodeError } from '../../src/errors.ts';
+import type { Slot } from '../../src/paxos/ballot.ts';
+import type { Entry } from '../../src/paxos/entry.ts';
+import { isEmpty, type LogSpan } from './catalog.ts';
+import type { ClusterArchive } from './cluster-archive.ts';
+import type { LogPiece, ReplicaReader } from './replica-reader.ts';
+
+/** A log file ends with the piece that passes this. While the destination fails, the rest waits on the replicas. */
+const FILE_BYTES = 8 * 1024 * 1024;
+
+export interface LogEvents {
+  written(bytes: number): void;
+  gap(first: Slot, last: Slot): void;
+  /** The last file, which begins at that slot. It is written again only if the replicas still have it. */
+  damaged(first: Slot): void;
+  /** An empty file that a later one has replaced. */
+  superseded(span: LogSpan): void;
+}
+
+/** The cluster has another history than its archive. */
+export class Diverged extends NodeError {
+  readonly code = 'DIVERGED';
+  constructor(slot: Slot) {
+    super(
+      `the cluster's log differs from its archive at slot ${slot}, as after all disks were set back: archive it to another place`,
+    );
+  }
+}
+
+/** The time of the log at which an entry was proposed; 0 if it has none. */
+export function stampOf({ value }: Entry): number {
+  return value.kind === 'commands' ? new BatchReader(value.bytes).header.stampMs : 0;
+}
+
+export class LogFollower {
+  readonly archive: ClusterArchive;
+  readonly #events: LogEvents;
+  /** Of the next file; undefined until it is known where the log goes on. */
+  #span: LogSpan | undefined;
+  #records: Buffer[] = [];
+  #bytes = 0;
+  #hasNews = false;
+  #written: LogSpan | undefined;
+  /** The newest entry, by which a replica shows that it has the same history. */
+  #newest: Entry | undefined;
+  #source: ReplicaReader | undefined;
+
+  constructor(archive: ClusterArchive, events: LogEvents) {
+    this.archive = archive;
+    this.#events = events;
+  }
+
+  get isFull(): boolean {
+    return this.#bytes >= FILE_BYTES;
+  }
+
+  /** Reads the next entries, from the replica of last time or else from any of `findReplicas`. True if it has reached the end of the log. */
+  async read(findReplicas: () => Promise<readonly ReplicaReader[]>): Promise<boolean> {
+    const source = this.#source;
+    this.#source = undefined;
+    const outcome = source && (await this.#readFrom(source, false));
+    if (typeof outcome === 'boolean') return outcome;
+    const replicas = await findReplicas();
+    if (this.#span === undefined) await this.#resume();
+    let failure: NodeError | undefined;
+    let trimmed: ReplicaReader | undefined;
+    for (const replica of replicas) {
+      const next = await this.#readFrom(replica, true);
+      if (typeof next === 'boolean') return next;
+      if (next === 'trimmed') trimmed ??= replica;
+      else failure ??= next;
+    }
+    if (trimmed !== undefined) await this.#skipGap(trimmed);
+    else if (failure !== undefined) throw failure;
+    return false;
+  }
+
+  /** Writes what was read as one file. After a failure it is still there. */
+  async flush(): Promise<void> {
+    const [span, before] = [this.#span, this.#written];
+    if (span === undefined || !this.#hasNews) return;
+    const bytes = await this.archive.writeLog(span, this.#records);
+    this.#written = span;
+    this.#beginAfter(span.last, span.timeMs);
+    this.#events.written(bytes);
+    if (before?.first === span.first && before.timeMs < span.timeMs) this.#events.superseded(before);
+  }
+
+  async #readFrom(replica: ReplicaReader, isNew: boolean): Promise<boolean | 'trimmed' | NodeError> {
+    try {
+      const span = this.#span ?? this.#beginAfter((await replica.end()).last, 0);
+      if (isNew) await this.#requireSameHistory(replica);
+      const piece = await replica.read(span.last + 1);
+      if (piece === undefined) return 'trimmed';
+      const isAtEnd = this.#add(span, piece);
+      this.#source = replica;
+      return isAtEnd;
+    } catch (error) {
+      if (error instanceof NodeError && !(error instanceof Diverged)) return error;
+      throw error;
+    }
+  }
+
+  #add(span: LogSpan, { records, entries, end }: LogPiece): boolean {
+    if (end !== undefined && end.last < span.last) throw new Diverged(end.last + 1);
+    const last = span.last + entries.length;
+    const isAtEnd = end !== undefined && end.last <= last;
+    let timeMs = Math.max(span.timeMs, isAtEnd ? end.timeMs : 0);
+    for (const entry of entries) timeMs = Math.max(timeMs, stampOf(entry));
+    this.#span = { first: span.first, last, timeMs };
+    this.#records.push(records);
+    this.#bytes += records.length;
+    this.#hasNews ||= last > span.last || timeMs > span.timeMs;
+    this.#newest = entries.at(-1) ?? this.#newest;
+    return isAtEnd;
+  }
+
+  async #requireSameHistory(replica: ReplicaReader): Promise<void> {
+    const ours = this.#newest;
+    if (ours === undefined) return;
+    const theirs = (await replica.read(ours.slot))?.entries[0];
+    if (theirs !== undefined && valueSummary(theirs).checksum !== valueSummary(ours).checksum)
+      throw new Diverged(ours.slot);
+  }
+
+  /** Goes on where the archive ends, if it has anything. */
+  async #resume(): Promise<void> {
+    const { backups, log } = await this.archive.list();
+    const file = log.findLast((span) => !isEmpty(span));
+    this.#newest = file && (await this.archive.readLog(file))?.at(-1);
+    const isDamaged = file !== undefined && this.#newest === undefined;
+    if (isDamaged) this.#events.damaged(file.first);
+    const last = isDamaged ? file.first - 1 : (this.archive.known.log.at(-1)?.last ?? backups.at(-1)?.slot);
+    if (last !== undefined) this.#beginAfter(last, 0);
+  }
+
+  /** Goes on at once, not after the backup that the gap calls for: during a long one, the log might be trimmed again. */
+  async #skipGap(replica: ReplicaReader): Promise<void> {
+    await this.flush();
+    const first = (this.#span?.last ?? 0) + 1;
+    await this.archive.list();
+    const byAnother = this.archive.known.log.find((span) => span.first <= first && first <= span.last);
+    const { last } = byAnother ?? (await replica.end());
+    if (byAnother === undefined) this.#events.gap(first, last);
+    this.#newest = undefined;
+    this.#beginAfter(last, 0);
+  }
+
+  #beginAfter(last: Slot, timeMs: number): LogSpan {
+    this.#span = { first: last + 1, last, timeMs };
+    this.#records = [];
+    this.#bytes = 0;
+    this.#hasNews = false;
+    return this.#span;
+  }
+}

@@ -1,0 +1,187 @@
+/** The state of a cluster at a past moment: a backup, and the archived log up to the first batch of a later time. */
+import type { ArchivedBackup } from '../../src/admin-api/archive-status.ts';
+import { Corruption } from '../../src/errors.ts';
+import { VERSION } from '../../src/paxos/cluster-version.ts';
+import { EXIT } from '../exit-code.ts';
+import { CommandFailure, refused } from '../failure.ts';
+import { ReplicaState } from '../offline/replica-state.ts';
+import { StreamedFile } from '../offline/streamed-file.ts';
+import { backupsFor, type Catalog, isEmpty, openGap, reachOf, timeText, windowsOf } from './catalog.ts';
+import { ClusterArchive, clustersAt, type Warn } from './cluster-archive.ts';
+import type { Destination } from './destination.ts';
+import { inOrder } from './in-order.ts';
+import { stampOf } from './log-follower.ts';
+import type { RestoreTarget } from './restore-target.ts';
+
+export interface ListedArchive {
+  readonly archive: ClusterArchive;
+  readonly catalog: Catalog;
+}
+
+export interface PastState {
+  readonly state: ReplicaState;
+  readonly cluster: string;
+  readonly backup: string;
+  readonly time: string;
+}
+
+/** The clusters with a backup or a log whose ids begin with `cluster`. */
+export async function listArchives(
+  destination: Destination,
+  warn: Warn,
+  cluster = '',
+): Promise<ListedArchive[]> {
+  const listed: ListedArchive[] = [];
+  for (const id of await clustersAt(destination)) {
+    if (!id.startsWith(cluster)) continue;
+    const archive = new ClusterArchive(destination, id, warn);
+    const catalog = await archive.list();
+    if (catalog.backups.length + catalog.log.length > 0) listed.push({ archive, catalog });
+  }
+  return listed;
+}
+
+export function hasBackup({ catalog }: ListedArchive): boolean {
+  return catalog.backups.length > 0;
+}
+
+export function windowsText({ archive, catalog }: ListedArchive): string {
+  if (catalog.backups.length === 0) return `cluster ${archive.cluster} has a log but no backup`;
+  return `cluster ${archive.cluster} can be restored ${windowsOf(catalog)
+    .map(({ from, to }) => `from ${from} to ${to}`)
+    .join(', and ')}`;
+}
+
+/** Throws `CommandFailure` rather than give another moment than the target. */
+export async function stateAt(
+  destination: Destination,
+  target: RestoreTarget,
+  warn: Warn,
+  progress: (text: string) => void,
+): Promise<PastState> {
+  const listed = await archiveFor(destination, target, warn);
+  const { archive, catalog } = listed;
+  const gap = isNewest(target) ? openGap(catalog) : undefined;
+  if (gap !== undefined) throw logEnds(gap.first, gap.timeMs);
+  for (const backup of startsFor(catalog, target)) {
+    progress(`reading backup ${backup.name}`);
+    const state = await archive.readBackup(backup.name, (chunks) =>
+      loadBackup(chunks, archive.cluster, backup),
+    );
+    if (state === undefined) continue;
+    const past = { state, cluster: archive.cluster, backup: backup.name };
+    if (target.backup !== undefined) return { ...past, time: backup.time };
+    await replay(listed, backup, state, target.timeMs ?? Infinity, progress);
+    return { ...past, time: timeText(target.timeMs ?? reachOf(catalog, backup).timeMs) };
+  }
+  throw new CommandFailure(
+    EXIT.no,
+    'every backup that leads to that moment is damaged or missing',
+    'choose another moment: paxosctl archive list shows the backups',
+  );
+}
+
+async function archiveFor(
+  destination: Destination,
+  target: RestoreTarget,
+  warn: Warn,
+): Promise<ListedArchive> {
+  const all = await listArchives(destination, warn, target.cluster);
+  if (!all.some(hasBackup)) {
+    const of = target.cluster === undefined ? '' : ` of cluster ${target.cluster}`;
+    throw refused(`${destination.url} has no backup${of}`, 'give --from what paxosctl archive got as --to');
+  }
+  // The newest moment may be that of a cluster without a backup: its predecessor must not pass for it.
+  const fitting = isNewest(target) ? all : all.filter(({ catalog }) => startsFor(catalog, target).length > 0);
+  if (fitting.length > 1)
+    throw refused(
+      `${destination.url} has several clusters: ${fitting.map(windowsText).join('; ')}`,
+      'choose one by --cluster',
+    );
+  if (fitting[0] !== undefined) return fitting[0];
+  if (target.timeMs === undefined)
+    throw refused(
+      `${destination.url} has no backup ${target.backup}`,
+      'paxosctl archive list shows the names',
+    );
+  throw refused(
+    `${timeText(target.timeMs)} is not in the archive: ${all.map(windowsText).join('; ')}`,
+    'choose a --time within that, or none for the newest moment',
+  );
+}
+
+function isNewest({ timeMs, backup }: RestoreTarget): boolean {
+  return timeMs === undefined && backup === undefined;
+}
+
+/** The backups that lead to the target, the best first. */
+function startsFor(catalog: Catalog, { timeMs, backup }: RestoreTarget): ArchivedBackup[] {
+  if (backup !== undefined) return catalog.backups.filter(({ name }) => name === backup);
+  return backupsFor(catalog, timeMs ?? Date.parse(windowsOf(catalog).at(-1)?.to ?? ''));
+}
+
+async function loadBackup(
+  chunks: AsyncIterable<Buffer>,
+  cluster: string,
+  { slot }: ArchivedBackup,
+): Promise<ReplicaState> {
+  const state = new ReplicaState();
+  const header = await state.takeSnapshotFrom(new StreamedFile(chunks));
+  if (header.cluster !== cluster || header.applier.applied !== slot) {
+    throw new Corruption(`it holds slot ${header.applier.applied} of cluster ${header.cluster}`);
+  }
+  requireKnownVersion(state);
+  return state;
+}
+
+async function replay(
+  { archive, catalog }: ListedArchive,
+  backup: ArchivedBackup,
+  state: ReplicaState,
+  untilMs: number,
+  progress: (text: string) => void,
+): Promise<void> {
+  const { applier } = state;
+  let reachedMs = Date.parse(backup.time);
+  if (reachedMs >= untilMs) return;
+  const behind = catalog.log.filter(({ last }) => last >= backup.slot);
+  const needed = behind.reduce(
+    (slot, { last, timeMs }) => (timeMs >= untilMs ? Math.min(slot, last) : slot),
+    reachOf(catalog, backup).last,
+  );
+  // Only a later stamp ends it: a file's time may be ahead of the stamps behind it, if clocks were set back and the cluster restarted.
+  const files = behind.filter((span) => span.last > backup.slot && !isEmpty(span));
+  for await (const { span, entries } of inOrder(files, async (file) => ({
+    span: file,
+    entries: await archive.readLog(file),
+  }))) {
+    if (span.first > applier.applied + 1) break;
+    // A file of another archiver may have the same slots.
+    if (entries === undefined) continue;
+    for (const entry of entries.slice(applier.applied + 1 - span.first)) {
+      if (stampOf(entry) > untilMs) return;
+      state.apply(entry);
+      requireKnownVersion(state);
+    }
+    reachedMs = Math.max(reachedMs, span.timeMs);
+    progress(`applied the log up to ${timeText(reachedMs)}`);
+  }
+  if (applier.applied < needed) throw logEnds(applier.applied + 1, reachedMs);
+}
+
+function requireKnownVersion({ applier }: ReplicaState): void {
+  const version = applier.store.agreedVersion;
+  if (version > VERSION)
+    throw refused(
+      `the cluster had agreed on version ${version}, and this program knows ${VERSION}`,
+      'use a newer paxosctl',
+    );
+}
+
+function logEnds(slot: number, timeMs: number): CommandFailure {
+  return new CommandFailure(
+    EXIT.no,
+    `the archived log is damaged or missing at slot ${slot}`,
+    `restore the last moment before it by --time ${timeText(timeMs)}`,
+  );
+}

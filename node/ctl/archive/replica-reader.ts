@@ -1,0 +1,111 @@
+/** What the archiver asks of replicas. Failures are `CommandFailure`s. */
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { Slot } from '../../src/paxos/ballot.ts';
+import type { Entry } from '../../src/paxos/entry.ts';
+import { survey } from '../cluster-status.ts';
+import type { Connections } from '../connections.ts';
+import type { Endpoint } from '../endpoint.ts';
+import { type CommandFailure, refused } from '../failure.ts';
+import { failureOf, problemOf } from '../problem.ts';
+import { bodyOf } from '../response-body.ts';
+import type { LogPosition } from './catalog.ts';
+import { decodeEntries } from './format.ts';
+
+/** A replica sends a backup without pauses, and itself gives up on a reader that pauses for less. */
+const SILENCE_MS = 60_000;
+
+export interface LogPiece {
+  readonly records: Buffer;
+  readonly entries: readonly Entry[];
+  /** Of the whole log; undefined unless a quorum has confirmed it. */
+  readonly end: LogPosition | undefined;
+}
+
+/**
+ * The replicas of one cluster, the best to read from first: ready followers, which have less load. They are of the cluster `known` as long as
+ * any replica of it answers.
+ */
+export async function findReplicas(
+  connections: Connections,
+  known: string | undefined,
+  signal: AbortSignal,
+): Promise<[ReplicaReader, ...ReplicaReader[]]> {
+  const { reached, leader } = await survey(connections, signal);
+  const remains = known !== undefined && reached.some(({ status }) => status.cluster === known);
+  const cluster = remains ? known : (leader ?? reached.find(({ status }) => status.ready))?.status.cluster;
+  if (cluster === undefined) throw refused('no replica that answers is ready', 'paxosctl status shows why');
+  return reached
+    .filter(({ status }) => status.cluster === cluster)
+    .toSorted(
+      (a, b) =>
+        Number(b.status.ready) - Number(a.status.ready) || Number(a === leader) - Number(b === leader),
+    )
+    .map(({ endpoint }) => new ReplicaReader(connections, endpoint, cluster, signal)) as [ReplicaReader];
+}
+
+export class ReplicaReader {
+  readonly endpoint: Endpoint;
+  readonly cluster: string;
+  readonly #connections: Connections;
+  readonly #signal: AbortSignal;
+
+  constructor(connections: Connections, endpoint: Endpoint, cluster: string, signal: AbortSignal) {
+    this.#connections = connections;
+    this.endpoint = endpoint;
+    this.cluster = cluster;
+    this.#signal = signal;
+  }
+
+  /** Chosen entries from that slot on, or none without a slot. Undefined if the replica has trimmed them. */
+  async read(from?: Slot): Promise<LogPiece | undefined> {
+    const path = `/v1/log/entries${from === undefined ? '' : `?from=${from}`}`;
+    const { status, headers, body } = await this.#connections.ask('admin', this.endpoint, {
+      path,
+      signal: this.#signal,
+    });
+    if (status === 404)
+      throw refused(`${this.endpoint} runs a release that does not send its log`, 'upgrade it');
+    if (status !== 200 && status !== 410) throw failureOf(this.endpoint, problemOf(status, body));
+    this.#requireCluster(headers);
+    if (status === 410) return undefined;
+    const time = headers['paxoskv-time'];
+    if (time === undefined && body.length === 0) throw this.#withoutQuorum();
+    const end =
+      time === undefined ? undefined : { last: Number(headers['paxoskv-slot']), timeMs: Number(time) };
+    return { records: body, entries: decodeEntries(body, from ?? 0), end };
+  }
+
+  /** The present end of the log, which the replica has applied. */
+  async end(): Promise<LogPosition> {
+    const end = (await this.read())?.end;
+    if (end === undefined) throw this.#withoutQuorum();
+    return end;
+  }
+
+  /** The caller destroys the response. */
+  async openBackup(): Promise<IncomingMessage> {
+    const response = await this.#connections.open('admin', this.endpoint, {
+      path: '/v1/backup',
+      signal: this.#signal,
+    });
+    response.setTimeout(SILENCE_MS, () => response.destroy(new Error(`silent for ${SILENCE_MS} ms`)));
+    try {
+      if (response.statusCode !== 200)
+        throw failureOf(this.endpoint, problemOf(response.statusCode ?? 0, await bodyOf(response)));
+      this.#requireCluster(response.headers);
+      return response;
+    } catch (error) {
+      response.destroy();
+      throw error;
+    }
+  }
+
+  #requireCluster(headers: IncomingHttpHeaders): void {
+    if (headers['paxoskv-cluster'] !== this.cluster)
+      throw refused(`${this.endpoint} has left cluster ${this.cluster}`);
+  }
+
+  #withoutQuorum(): CommandFailure {
+    return refused(`${this.endpoint} has no contact with a quorum`, 'paxosctl status shows the replicas');
+  }
+}

@@ -1,0 +1,40 @@
+/** Which moment of an archive is to be restored, and the options that say so. */
+import type { CommandLine, OptionSpec } from '../../src/command-line.ts';
+import { InvalidInput } from '../../src/errors.ts';
+
+export const TARGET_OPTIONS: readonly OptionSpec[] = [
+  {
+    name: 'time',
+    value: 'TIME',
+    help: 'moment to restore, such as 2030-01-31T14:05:00Z (default: the newest)',
+  },
+  { name: 'backup', value: 'NAME', help: 'restore this backup of the archive, without the log' },
+  { name: 'cluster', value: 'ID', help: 'which cluster, if the archive has several' },
+];
+
+export interface RestoreTarget {
+  readonly timeMs?: number | undefined;
+  readonly backup?: string | undefined;
+  /** The beginning of its id. */
+  readonly cluster?: string | undefined;
+}
+
+const RFC_3339 = /^(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/i;
+
+/** Throws `InvalidInput`. */
+export function targetOf(line: CommandLine): RestoreTarget {
+  const [time, backup, cluster] = [line.text('time'), line.text('backup'), line.text('cluster')];
+  if (time === undefined) return { backup, cluster };
+  if (backup !== undefined) throw new InvalidInput('--backup', backup, 'must not be given with --time');
+  const [, day] = RFC_3339.exec(time) ?? [];
+  const timeMs = Date.parse(time);
+  // JavaScript takes February 30 for a day in March.
+  if (day === undefined || Number.isNaN(timeMs) || new Date(day).getUTCDate() !== Number(day.slice(-2))) {
+    throw new InvalidInput(
+      '--time',
+      time,
+      'must be a date and time with its zone, such as 2030-01-31T14:05:00Z or 2030-01-31T15:05:00+01:00',
+    );
+  }
+  return { timeMs, cluster };
+}

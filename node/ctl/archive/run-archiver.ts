@@ -1,0 +1,87 @@
+/** Starts and stops the archiver and its server. */
+import { once } from 'node:events';
+import { SecretFile } from '../../src/auth/secret-file.ts';
+import type { CommandLine } from '../../src/command-line.ts';
+import { InvalidInput } from '../../src/errors.ts';
+import type { Logger } from '../../src/logging/logger.ts';
+import { loggingOptions } from '../../src/logging/logging-options.ts';
+import { processLogger } from '../../src/logging/process-logger.ts';
+import type { Invocation } from '../command.ts';
+import { Connections } from '../connections.ts';
+import { Archiver } from './archiver.ts';
+import { destinationOf } from './destination-options.ts';
+import { parseSchedule } from './schedule.ts';
+import { statusServer } from './status-server.ts';
+
+/** For the last log file: less than the 10 s after which Docker kills. */
+const STOP_MS = 8_000;
+/** A listing reads a file for each. */
+const KEEP_MAX = 1_000;
+const KEEP_DAYS_MAX = 3_650;
+const LOG_INTERVAL_MS_MAX = 600_000;
+const TOKEN_BYTES_MIN = 16;
+
+export async function runArchiver({ line, connections, signal }: Invocation): Promise<void> {
+  const logger = processLogger(
+    loggingOptions(
+      { format: line.text('log-format'), level: line.text('log-level') },
+      process,
+      (field, value, rule) => {
+        throw new InvalidInput(field, value, rule);
+      },
+    ),
+  );
+  const late = new AbortController();
+  signal.addEventListener('abort', () => setTimeout(() => late.abort(), STOP_MS).unref());
+  let current = connections;
+  const archiver = new Archiver({
+    destination: destinationOf(line, 'to', late.signal),
+    schedule: parseSchedule(line.text('schedule') ?? ''),
+    retention: {
+      backups: line.integer('keep', 1, KEEP_MAX),
+      days: line.integer('keep-days', 0, KEEP_DAYS_MAX),
+    },
+    logIntervalMs: line.durationMs('log-interval', 1, LOG_INTERVAL_MS_MAX) ?? 0,
+    connect: () => (current = renewed(current, line, logger)),
+    logger,
+    stop: signal,
+    abort: late.signal,
+  });
+  const host = line.text('listen-host') ?? '';
+  const tokens = tokensOf(line.text('token-file'), logger);
+  const server = statusServer(archiver, host, tokens);
+  try {
+    if (line.has('port')) await once(server.listen(line.integer('port', 1, 65_535), host), 'listening');
+    await archiver.run();
+  } finally {
+    server.close().closeAllConnections();
+    tokens?.close();
+    current.close();
+  }
+}
+
+/** Connections with what the files hold now. The old ones may be in use: replicas close them when they are idle. */
+function renewed(old: Connections, line: CommandLine, logger: Logger): Connections {
+  try {
+    const next = new Connections(line, process.env);
+    const isSame =
+      next.secretFor('admin') === old.secretFor('admin') &&
+      JSON.stringify(next.tls) === JSON.stringify(old.tls);
+    return isSame ? old : next;
+  } catch (error) {
+    if (!(error instanceof InvalidInput)) throw error;
+    logger.tell('warn', 'archive-credentials', `keeping what was read before, since ${error.message}`);
+    return old;
+  }
+}
+
+function tokensOf(name: string | undefined, logger: Logger): SecretFile | undefined {
+  if (name === undefined) return undefined;
+  return new SecretFile({
+    option: '--token-file',
+    name,
+    noun: 'token',
+    bytesMin: TOKEN_BYTES_MIN,
+    report: (text, isValid) => logger.tell(isValid ? 'info' : 'warn', 'archive-credentials', text),
+  });
+}

@@ -1,0 +1,51 @@
+/** The archiver's HTTP server: status, metrics, and requests for a backup. It reveals no data. */
+import { randomUUID } from 'node:crypto';
+import { createServer, type Server } from 'node:http';
+import { refusedBrowser } from '../../src/admin/browser-guard.ts';
+import type { SecretFile } from '../../src/auth/secret-file.ts';
+import { InvalidInput } from '../../src/errors.ts';
+import { guard } from '../../src/http/authorization.ts';
+import { refuseWhere } from '../../src/http/cross-origin.ts';
+import { busy, sendProblem } from '../../src/http/problem.ts';
+import { parseQuery, splitTarget } from '../../src/http/query.ts';
+import { sendJson } from '../../src/http/responses.ts';
+import { application, onlyMethods } from '../../src/http/routes.ts';
+import type { Archiver } from './archiver.ts';
+import { metricsOf } from './metrics.ts';
+
+const OPEN = new Set(['/livez', '/metrics', '/v1/status']);
+const REQUEST_ID = /^[ -~]{1,128}$/;
+
+/** It does not listen yet. */
+export function statusServer(archiver: Archiver, host: string, tokens: SecretFile | undefined): Server {
+  const terms = { ownHost: host, hasSecret: tokens !== undefined, nameless: OPEN };
+  return createServer(
+    application((routes) => {
+      routes.use(
+        refuseWhere(({ method, originalUrl, headers }) =>
+          refusedBrowser({ method, target: originalUrl, headers }, terms),
+        ),
+      );
+      routes.use(guard({ secrets: tokens, server: 'admin', open: OPEN, observer: undefined }));
+      routes.get('/livez', (_request, response) => sendJson(response, 200, { live: true }));
+      routes.get('/v1/status', (_request, response) => sendJson(response, 200, archiver.status()));
+      routes.get('/metrics', (_request, response, next) => {
+        const registry = metricsOf(archiver.status(), archiver.totals);
+        registry
+          .metrics()
+          .then((text) => response.setHeader('Content-Type', registry.contentType).end(text), next);
+      });
+      routes
+        .route('/v1/backups')
+        .post((request, response) => {
+          const id = parseQuery(splitTarget(request.url).query, ['request']).get('request') ?? randomUUID();
+          if (!REQUEST_ID.test(id))
+            throw new InvalidInput('request', id, 'must be 1 to 128 printable ASCII characters');
+          if (archiver.requestBackup(id)) sendJson(response, 202, { request: id, ...archiver.status() });
+          else
+            sendProblem(response, busy('too many requests wait for the next backup: /v1/status shows why'));
+        })
+        .all(onlyMethods('POST'));
+    }),
+  );
+}

@@ -1,0 +1,77 @@
+/** `paxosctl archive` keeps backups and the log of a cluster at a destination; `paxosctl archive list` shows them. */
+import { LOG_OPTIONS } from '../../src/logging/logging-options.ts';
+import { windowsOf } from '../archive/catalog.ts';
+import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
+import { hasBackup, listArchives, type ListedArchive, windowsText } from '../archive/point-in-time.ts';
+import type { Command, Invocation } from '../command.ts';
+import { EXIT, type ExitCode } from '../exit-code.ts';
+import { bytesText, tableOf } from '../output.ts';
+
+export const ARCHIVE: Command = {
+  name: 'archive',
+  operands: [],
+  summary: 'Keep scheduled backups and the log in a bucket or directory',
+  notes:
+    'Runs until it is stopped, and retries whatever fails. Makes the first backup at once. paxosctl restore --from restores any moment since the oldest backup. See docs/backups.md.',
+  options: [
+    { name: 'to', value: 'URL', help: 's3://BUCKET/PREFIX or a directory' },
+    { name: 'schedule', value: 'CRON', help: 'when to make backups, in UTC', fallback: '0 0 * * *' },
+    { name: 'keep', value: 'N', help: 'keep this many backups, and the log since the oldest', fallback: '7' },
+    { name: 'keep-days', value: 'N', help: 'also keep what the last N days need', fallback: '0' },
+    { name: 'log-interval', value: 'TIME', help: 'how often to write a log file', fallback: '5s' },
+    {
+      name: 'port',
+      value: 'PORT',
+      help: 'serve status, metrics and requests for a backup (default: no server)',
+    },
+    { name: 'listen-host', value: 'ADDRESS', help: 'address of that server', fallback: '127.0.0.1' },
+    { name: 'token-file', value: 'FILE', help: 'bearer token that a request for a backup needs' },
+    ...S3_OPTIONS,
+    LOG_OPTIONS.format,
+    LOG_OPTIONS.level,
+  ],
+  async run(invocation: Invocation): Promise<ExitCode> {
+    // Its libraries would slow down the start of every other command.
+    const { runArchiver } = await import('../archive/run-archiver.ts');
+    await runArchiver(invocation);
+    return EXIT.ok;
+  },
+};
+
+export const ARCHIVE_LIST: Command = {
+  name: 'archive list',
+  operands: [],
+  summary: 'Show the backups of an archive and the times that it can restore',
+  notes: 'Needs no cluster. Exits with 1 if there is no backup.',
+  options: [{ name: 'from', value: 'URL', help: 's3://BUCKET/PREFIX or a directory' }, ...S3_OPTIONS],
+  async run({ line, output, signal }: Invocation): Promise<ExitCode> {
+    const destination = destinationOf(line, 'from', signal);
+    const all = await listArchives(destination, (message) => output.warn(message));
+    if (output.json) {
+      output.value(
+        all.map(({ archive, catalog }) => ({
+          cluster: archive.cluster,
+          backups: catalog.backups,
+          windows: windowsOf(catalog),
+        })),
+      );
+    } else output.streams.out(all.map(archiveText).join('\n'));
+    if (all.some(hasBackup)) return EXIT.ok;
+    output.note(`${destination.url} has no backup.`);
+    return EXIT.no;
+  },
+};
+
+function archiveText(listed: ListedArchive): string {
+  if (!hasBackup(listed)) return `${windowsText(listed)}\n`;
+  const table = tableOf(
+    listed.catalog.backups.map((backup) => ({ ...backup, size: bytesText(backup.bytes) })),
+    [
+      { field: 'name', heading: 'BACKUP' },
+      { field: 'time' },
+      { field: 'keys', align: 'right' },
+      { field: 'size', align: 'right' },
+    ],
+  );
+  return `${windowsText(listed)}\n${table}`;
+}

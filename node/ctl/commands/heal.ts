@@ -1,0 +1,91 @@
+/** `paxosctl heal`: replaces members that have lost their disk, where no operator does it. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { askFollowing } from '../admin-call.ts';
+import { survey } from '../cluster-status.ts';
+import type { Command, Invocation } from '../command.ts';
+import { endpointOf, isSameEndpoint } from '../endpoint.ts';
+import { EXIT, type ExitCode } from '../exit-code.ts';
+import { CommandFailure } from '../failure.ts';
+import { healingStep, type Seat } from '../healing-step.ts';
+import { addition, promotion, removal } from '../member-requests.ts';
+import { changeTimeoutMs } from './member.ts';
+
+/** Between two looks at the cluster. */
+const INTERVAL_MS = 1_000;
+const HEALED = 'all members answer, and none needs replacing';
+
+export const HEAL: Command = {
+  name: 'heal',
+  operands: [],
+  summary: 'Replace members that have lost their disk',
+  notes:
+    'Name all replicas that should vote in --endpoints. If one of them is empty and has the address of a member, it is added, that member is removed, and it becomes a voter. Any other learner among them becomes a voter, too.\n' +
+    'Needs a quorum. Never removes a member that only does not answer. Exits with 1 if the cluster is not whole after --wait.',
+  options: [
+    { name: 'wait', value: 'TIME', help: 'how long to try', fallback: '60s' },
+    { name: 'watch', help: 'keep healing until Ctrl-C' },
+  ],
+  async run(invocation: Invocation): Promise<ExitCode> {
+    const { line, output, signal } = invocation;
+    const watches = line.has('watch');
+    const deadlineMs = watches ? Infinity : performance.now() + (line.durationMs('wait') ?? 0);
+    let reported: string | undefined;
+    do {
+      const detail = await takeStep(invocation).catch((error: unknown) => {
+        // A secret may have been replaced: the supervisor's restart reads the new one.
+        if (!(error instanceof CommandFailure) || error.problem === 'unauthorized') throw error;
+        return error.hint === undefined ? error.message : `${error.message} (try: ${error.hint})`;
+      });
+      if (signal.aborted) break;
+      if (detail !== reported) output.result({ detail, healed: detail === HEALED }, detail);
+      reported = detail;
+      if (detail === HEALED && !watches) return EXIT.ok;
+      // An aborted pause is the normal end after Ctrl-C.
+      await pause(INTERVAL_MS, undefined, { signal }).catch(() => undefined);
+    } while (!signal.aborted && performance.now() < deadlineMs);
+    return watches ? EXIT.ok : EXIT.no;
+  },
+};
+
+/** Returns what it did, or what it waits for. */
+async function takeStep(invocation: Invocation): Promise<string> {
+  const { connections, signal } = invocation;
+  const { leader, reached, unreached, answers } = await survey(connections, signal);
+  const clusters = new Set(reached.flatMap(({ status }) => status.cluster ?? []));
+  if (clusters.size > 1)
+    return `the replicas belong to ${clusters.size} clusters, so nothing is changed: check --endpoints and paxosctl status`;
+  if (leader === undefined)
+    return 'no replica leads. If a majority of the disks is lost, see paxosctl recover --help';
+  const named = new Set(connections.endpoints.map((endpoint) => answers.get(endpoint)?.id));
+  const seats = leader.status.members.map((member): Seat => {
+    const address = endpointOf(leader.endpoint, member.addresses, member.addresses.adminPort);
+    const occupant =
+      reached.find(({ status }) => status.id === member.id)?.status ??
+      [...answers].find(([endpoint]) => isSameEndpoint(endpoint, address))?.[1];
+    return { ...member, occupant, isNamed: named.has(occupant?.id) };
+  });
+  const step = healingStep(seats);
+  if (step.kind === 'none') {
+    const outsider = reached.find(
+      ({ status }) => named.has(status.id) && !seats.some(({ id }) => id === status.id),
+    );
+    if (outsider !== undefined)
+      return `the replica at ${outsider.endpoint} is not a member, and replaces none (try: paxosctl member add ${outsider.status.id} HOST:PEERPORT --promote)`;
+    return (
+      unreached.find(({ endpoint }) => connections.endpoints.includes(endpoint))?.failure.message ?? HEALED
+    );
+  }
+  if (step.kind === 'wait') return step.reason;
+  const question =
+    step.kind === 'add'
+      ? addition(step.id, step.addresses)
+      : step.kind === 'remove'
+        ? removal(step.id)
+        : promotion(step.id);
+  const { body } = await askFollowing(connections, leader.endpoint, {
+    ...question,
+    timeoutMs: changeTimeoutMs(invocation),
+    signal,
+  });
+  return String(body['detail']);
+}

@@ -1,0 +1,187 @@
+/**
+ * The copy of a Redis in the cluster. Each transaction stores how far the copy has come together with its writes, so that another paxosctl can
+ * continue exactly there.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import { ErrorReply, type Reply } from '../../src/kv/reply.ts';
+import { CommandBatch, executeAll } from '../command-batch.ts';
+import { EXIT } from '../exit-code.ts';
+import { CommandFailure, refused } from '../failure.ts';
+import type { RedisCommand } from '../redis-connection.ts';
+import type { RedisSession } from '../redis-session.ts';
+import { releaseDeadlines } from './held-deadlines.ts';
+import type { Position } from './replication-link.ts';
+import { START_OVER, type TranslatorState, unfollowable } from './translator.ts';
+
+/** A hash: `session` is that of the paxosctl that writes; `checkpoint` is absent while the copy is no state of the source. */
+const STATE_KEY = 'paxosctl-import:state';
+const DELETED = 'ERR the state of the copy is deleted';
+const TAKEN_OVER = 'ERR the copy has another session';
+const REQUIRE_SESSION = `local session = redis.call('HGET', KEYS[1], 'session')
+if session ~= ARGV[1] then return {err = session and '${TAKEN_OVER}' or '${DELETED}'} end`;
+/** Only at a checkpoint: nobody else could complete a write of which the paxosctl before has applied a part. */
+const REPLACE_SESSION = `local state = redis.call('HMGET', KEYS[1], 'session', 'checkpoint')
+if state[2] then redis.call('HSET', KEYS[1], 'session', ARGV[1]) end
+return state`;
+/** Between two looks for a checkpoint. */
+const POLL_MS = 10;
+
+export interface Checkpoint {
+  readonly position: Position;
+  readonly translator: TranslatorState;
+  readonly database: number;
+  /** Deadlines are being set back, so the source can't be followed any more. */
+  readonly isSwitching?: true;
+}
+
+interface State {
+  readonly session: string;
+  readonly checkpoint: Checkpoint;
+}
+
+export class Copy {
+  /** The newest that the cluster has. */
+  stored: Checkpoint | undefined;
+  readonly #session: RedisSession;
+  readonly #timeoutMs: number;
+  #batch = new CommandBatch();
+  /** Behind the last command of the batch. */
+  #reached: Checkpoint | undefined;
+  #isChanged = false;
+  /** The batch before; the next one is filled meanwhile. */
+  #writing: Promise<void> = Promise.resolve();
+
+  constructor(session: RedisSession, timeoutMs: number) {
+    this.#session = session;
+    this.#timeoutMs = timeoutMs;
+  }
+
+  /** Undefined if the cluster has no copy. Throws `CommandFailure` if it has one that stays incomplete. */
+  async read(): Promise<Checkpoint | undefined> {
+    const state = await this.#awaitCheckpoint(() =>
+      this.#session.repeatable(['HMGET', STATE_KEY, 'session', 'checkpoint']),
+    );
+    return state?.checkpoint;
+  }
+
+  async keyCount(): Promise<number> {
+    return (await this.#session.repeatable(['DBSIZE'])) as number;
+  }
+
+  async begin(): Promise<void> {
+    const [isFirst] = await this.#session.transaction([
+      ['HSETNX', STATE_KEY, 'session', await this.#session.id()],
+    ]);
+    if (isFirst !== 1) throw refused('another paxosctl has begun a copy into this cluster');
+  }
+
+  /** No write of the paxosctl before can follow, but it can complete a switch that it has begun. */
+  async takeOver(): Promise<Checkpoint> {
+    const replace = ['EVAL', REPLACE_SESSION, '1', STATE_KEY, await this.#session.id()];
+    const state = await this.#awaitCheckpoint(async () => (await this.#session.transaction([replace]))[0]);
+    if (state === undefined) throw refused('the cluster holds no unfinished copy of a Redis');
+    // An idle one may write next after the switch, and would take the deleted state for lost data.
+    await this.#session.repeatable(['PXKV.SESSION', 'END', state.session]);
+    this.stored = state.checkpoint;
+    return this.stored;
+  }
+
+  /** The commands stay in one transaction if they fit. `reached` is behind them. */
+  async add(commands: readonly RedisCommand[], reached?: Checkpoint): Promise<void> {
+    if (!this.#batch.hasRoomFor(commands)) await this.#send();
+    this.#reached = undefined;
+    for (const command of commands) {
+      if (commands.length > 1 && !this.#batch.hasRoomFor([command])) await this.#send();
+      this.#batch.add(command);
+    }
+    this.#reached = reached;
+    this.#isChanged = true;
+  }
+
+  async flush(): Promise<void> {
+    if (this.#isChanged) await this.#send();
+    await this.#writing;
+  }
+
+  /** Makes the copy the cluster's own data. */
+  async finish(checkpoint: Checkpoint, signal: AbortSignal): Promise<void> {
+    // Else the paxosctl that began the switch may have deleted the state by now, which a write would take for lost data.
+    if (checkpoint.isSwitching !== true) {
+      await this.add([], { ...checkpoint, isSwitching: true });
+      await this.flush();
+    }
+    await releaseDeadlines(this.#session, checkpoint.translator.held, signal);
+    await this.#session.repeatable(['DEL', STATE_KEY]);
+  }
+
+  async close(): Promise<void> {
+    await Promise.allSettled([this.#writing]);
+    await this.#session.close([]);
+  }
+
+  /** There is none while another paxosctl is between the parts of a large write. */
+  async #awaitCheckpoint(readState: () => Promise<Reply | undefined>): Promise<State | undefined> {
+    const deadline = performance.now() + this.#timeoutMs;
+    do {
+      const state = await readState();
+      if (state instanceof ErrorReply) throw refused(`the cluster refused ${STATE_KEY}: ${state.message}`);
+      const [session, text] = state as Reply[];
+      if (typeof text === 'string')
+        return { session: session as string, checkpoint: JSON.parse(text) as Checkpoint };
+      if (session === null) return undefined;
+      await pause(POLL_MS);
+    } while (performance.now() < deadline);
+    throw refused(
+      'the cluster holds an incomplete copy',
+      `wait for the paxosctl that copies; if it has ended: ${START_OVER}`,
+    );
+  }
+
+  async #send(): Promise<void> {
+    await this.#writing;
+    this.#writing = this.#write(this.#batch.commands, this.#reached);
+    // The next `#send` or `flush` throws it.
+    this.#writing.catch(() => undefined);
+    this.#batch = new CommandBatch();
+    this.#isChanged = false;
+  }
+
+  async #write(writes: readonly RedisCommand[], reached: Checkpoint | undefined): Promise<void> {
+    const checkpoint = reached === undefined ? [] : ['checkpoint', JSON.stringify(reached)];
+    // The session is set again because the source's FLUSHALL deletes it.
+    const id = await this.#session.id();
+    const commands = [
+      ['EVAL', REQUIRE_SESSION, '1', STATE_KEY, id],
+      // It stays away if a write fails, even if we die before we learn of that.
+      ['HDEL', STATE_KEY, 'checkpoint'],
+      ...writes,
+      ['HSET', STATE_KEY, 'session', id, ...checkpoint],
+    ];
+    const replies = await executeAll(this.#session, commands, 'stop').catch((error: unknown) => {
+      if (!(error instanceof CommandFailure) || error.exitCode !== EXIT.refused) throw error;
+      // A write that is too large for a request is alone in its batch.
+      if (error.problem === 'ERR' && writes.length === 1)
+        throw unfollowable(writes[0] as RedisCommand, error.message);
+      if (error.problem === 'NOSESSION')
+        throw new CommandFailure(
+          EXIT.no,
+          'another paxosctl has taken over the copy, or the cluster has evicted our session',
+        );
+      throw new CommandFailure(EXIT.no, error.message, error.hint);
+    });
+    const failed = replies.findIndex((reply) => reply instanceof ErrorReply);
+    if (failed < 0) {
+      this.stored = reached ?? this.stored;
+      return;
+    }
+    const { message } = replies[failed] as ErrorReply;
+    if (message === TAKEN_OVER) throw new CommandFailure(EXIT.no, 'another paxosctl has taken over the copy');
+    if (message === DELETED)
+      throw new CommandFailure(
+        EXIT.no,
+        `a client of the cluster has deleted ${STATE_KEY}, and maybe other keys`,
+        START_OVER,
+      );
+    throw unfollowable(commands[failed] as RedisCommand, message);
+  }
+}

@@ -1,0 +1,239 @@
+/** Copies a running Redis as its replica, and follows its writes until Ctrl-C or the switch. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { ErrorReply } from '../../src/kv/reply.ts';
+import { EXIT } from '../exit-code.ts';
+import { CommandFailure, Interrupted, refused } from '../failure.ts';
+import { KeyCommands, loadCommand } from '../key-commands.ts';
+import { bytesText } from '../output.ts';
+import { RdbReader } from '../rdb/rdb-reader.ts';
+import type { RedisCommand } from '../redis-connection.ts';
+import type { Checkpoint, Copy } from './copy.ts';
+import { ReplicationLink, SILENCE_MS_MAX } from './replication-link.ts';
+import type { Reporter } from './reporter.ts';
+import { canContinue, checkSource, isShard, requireMaster } from './source-checks.ts';
+import { type Source, SourceConnection, SourceLost } from './source.ts';
+import { START_OVER, Translator } from './translator.ts';
+
+/** Between two acknowledgements, and between two looks at the source's offset. The switch needs a whole such time without writes. */
+const TICK_MS = 1_000;
+const RECONNECT_MS = 200;
+/** Commands wait for at most about this time for others to share their transaction. */
+const GATHER_MS = 100;
+/** An idle link is looked at so often. */
+const IDLE_MS = 50;
+/** Progress is shown in such steps. */
+const REPORTED_KEYS = 100;
+/** Expiry causes them, also when clients have stopped writing. */
+const DELETIONS: ReadonlySet<string | undefined> = new Set(['DEL', 'UNLINK', 'HDEL']);
+
+export interface FollowerParts {
+  readonly source: Source;
+  readonly copy: Copy;
+  readonly reporter: Reporter;
+  readonly signal: AbortSignal;
+  /** Ends when the source's clients have stopped writing. */
+  readonly switches: boolean;
+}
+
+/** Where the source stood at a time. */
+interface Sample {
+  readonly offset: number;
+  readonly atMs: number;
+}
+
+export class Follower {
+  readonly #parts: FollowerParts;
+  #translator: Translator;
+  /** Those that the copy has not reached, oldest first. */
+  #samples: Sample[] = [];
+  #writes = 0;
+  /** Behind the last write that is surely a client's. */
+  #writtenOffset = 0;
+
+  constructor(parts: FollowerParts) {
+    this.#parts = parts;
+    this.#translator = new Translator(parts.source.database);
+  }
+
+  /** Returns the checkpoint to switch at; undefined after Ctrl-C. Throws `CommandFailure`. */
+  async run(): Promise<Checkpoint | undefined> {
+    const { source, copy, reporter, signal, switches } = this.#parts;
+    const found = await copy.read();
+    if (found?.isSwitching === true) {
+      if (switches) return await copy.takeOver();
+      throw switchHasBegun();
+    }
+    const keys = await this.#check(found);
+    if (found !== undefined) {
+      const taken = await copy.takeOver();
+      // The paxosctl before may have begun it meanwhile.
+      if (taken.isSwitching === true) {
+        if (switches) return taken;
+        throw switchHasBegun();
+      }
+      this.#translator = new Translator(source.database, taken.translator);
+    }
+    for (;;) {
+      try {
+        await SourceConnection.with(source, signal, (connection) => this.#replicate(connection, keys));
+        return copy.stored;
+      } catch (error) {
+        if (copy.stored === undefined || !(error instanceof SourceLost || error instanceof Interrupted))
+          throw error;
+        await copy.flush();
+        if (signal.aborted && switches) throw new Interrupted();
+        if (signal.aborted) return undefined;
+        reporter.show('reconnecting', error.message, { reason: error.message });
+        await pause(RECONNECT_MS);
+      }
+    }
+  }
+
+  /** Before anything changes, for a paxosctl that follows at the moment, too. Returns the source's number of keys. */
+  async #check(found: Checkpoint | undefined): Promise<number> {
+    const { source, copy, signal, switches } = this.#parts;
+    const info = await SourceConnection.with(source, signal, (connection) => connection.info());
+    const keys = checkSource(source, info);
+    if (isShard(info))
+      throw refused(
+        `${source.name} is a node of a Redis Cluster, which can't be followed`,
+        'stop the writes, and copy each master with --once',
+      );
+    if (switches) requireMaster(source, info);
+    if (found === undefined) {
+      const existing = await copy.keyCount();
+      if (existing > 0)
+        throw refused(
+          `the cluster has ${existing} keys, and must be empty to follow a Redis`,
+          'after a switch nothing is left to do; else copy with --once, which replaces keys of the same name',
+        );
+    } else if (found.database !== (source.database ?? 0)) {
+      throw refused(`the cluster holds a copy of database ${found.database}`, 'name that database');
+    } else {
+      // Another paxosctl may have come further meanwhile, up to the end of the switch.
+      const latest = await copy.read();
+      const isFollowing = latest !== undefined && latest.isSwitching !== true;
+      if (isFollowing && !canContinue(info, latest.position)) throw cannotContinue(source);
+    }
+    return keys;
+  }
+
+  async #replicate(connection: SourceConnection, keys: number): Promise<void> {
+    const { source, copy, reporter, signal } = this.#parts;
+    if (copy.stored === undefined)
+      reporter.show('copying', `${source.name} has ${keys} keys`, { keys: 0, total: keys });
+    const link = await ReplicationLink.open(connection, copy.stored?.position);
+    if (link instanceof ErrorReply)
+      throw refused(
+        `${source.name} accepts no replica: ${link.message}`,
+        'allow PSYNC and REPLCONF for the user; or stop the writes, and copy with --once',
+      );
+    if (link.beginsWithSnapshot && copy.stored !== undefined) throw cannotContinue(source);
+    const timer = setInterval(() => link.acknowledge(copy.stored?.position), TICK_MS);
+    try {
+      if (link.beginsWithSnapshot)
+        await this.#copySnapshot(link, new RdbReader(connection.input, source.database), keys);
+      await SourceConnection.with(source, signal, (observer) => this.#follow(link, observer));
+    } finally {
+      clearInterval(timer);
+    }
+  }
+
+  async #copySnapshot(link: ReplicationLink, reader: RdbReader, total: number): Promise<void> {
+    const { copy, reporter } = this.#parts;
+    const commands = new KeyCommands({ replaces: false });
+    let keys = 0;
+    await copy.begin();
+    try {
+      for await (const part of link.snapshot(reader)) {
+        for (const words of commands.of(part)) await copy.add(this.#translator.rewrite(words));
+        if (typeof part.value !== 'string' && part.value.more) continue;
+        keys += 1;
+        if (keys % REPORTED_KEYS === 0) reporter.show('copying', `${keys} of ${total} keys`, { keys, total });
+      }
+    } catch (error) {
+      if (this.#parts.signal.aborted)
+        throw new CommandFailure(EXIT.no, 'interrupted before the copy was complete', START_OVER);
+      if (!(error instanceof CommandFailure) || error.hint?.endsWith(START_OVER) === true) throw error;
+      const remedy =
+        error instanceof SourceLost
+          ? "see in Redis's log whether to raise client-output-buffer-limit"
+          : error.hint;
+      throw new CommandFailure(
+        error.exitCode,
+        error.message,
+        `${remedy ?? 'remove the cause'}; ${START_OVER}`,
+      );
+    }
+    // A source that is a replica itself passes on its master's commands without a new SELECT.
+    this.#translator.select(Number(reader.properties.get('repl-stream-db') ?? 0));
+    await copy.add(reader.libraries.map(loadCommand), this.#checkpoint(link));
+    await copy.flush();
+  }
+
+  /** Returns for the switch: when the copy has all up to a sample, and no client wrote since the sample before. */
+  async #follow(link: ReplicationLink, observer: SourceConnection): Promise<void> {
+    observer.silenceMsMax = SILENCE_MS_MAX;
+    // After a snapshot the source waits for this.
+    link.acknowledge(link.position);
+    for (let before: Sample | undefined; ;) {
+      const info = await observer.info();
+      // A failover stops the writes here, too, but they go on elsewhere.
+      if (this.#parts.switches) requireMaster(this.#parts.source, info);
+      const sample = { offset: Number(info.get('master_repl_offset')), atMs: performance.now() };
+      const isQuiet = (): boolean =>
+        this.#parts.switches && before !== undefined && this.#writtenOffset <= before.offset;
+      const isDone = (): boolean => isQuiet() && link.position.offset >= sample.offset;
+      this.#report(link, sample);
+      do await this.#applySome(link);
+      while (performance.now() < sample.atMs + TICK_MS && !isDone());
+      if (isDone()) return;
+      before = sample;
+    }
+  }
+
+  /** Applies what has arrived, or waits a moment. */
+  async #applySome(link: ReplicationLink): Promise<void> {
+    const { copy } = this.#parts;
+    if (!(await link.hasNext(IDLE_MS))) return;
+    const startMs = performance.now();
+    do {
+      const translated: RedisCommand[][] = [];
+      for (const words of await link.next()) translated.push(await this.#translator.translate(words));
+      const commands = translated.flat();
+      if (commands.some(([name]) => !DELETIONS.has(name))) this.#writtenOffset = link.position.offset;
+      this.#writes += commands.length;
+      await copy.add(commands, this.#checkpoint(link));
+    } while (performance.now() < startMs + GATHER_MS && (await link.hasNext(1)));
+    await copy.flush();
+    link.acknowledge(link.position);
+  }
+
+  #report(link: ReplicationLink, sample: Sample): void {
+    const { offset } = link.position;
+    this.#samples = [...this.#samples, sample].filter((each) => each.offset > offset);
+    const lagBytes = Math.max(0, sample.offset - offset);
+    const lagSeconds = Math.round((sample.atMs - (this.#samples[0] ?? sample).atMs) / 1_000);
+    const text = `lag ${bytesText(lagBytes)}, ${lagSeconds} s; ${this.#writes} writes`;
+    const fields = { lagBytes, lagSeconds, writes: this.#writes };
+    if (this.#parts.switches)
+      this.#parts.reporter.show('waiting', `for a second without writes; ${text}`, fields);
+    else this.#parts.reporter.show('following', text, fields);
+  }
+
+  #checkpoint({ position }: ReplicationLink): Checkpoint {
+    return { position, translator: this.#translator.state, database: this.#parts.source.database ?? 0 };
+  }
+}
+
+function switchHasBegun(): CommandFailure {
+  return refused('the switch of this cluster has begun', 'complete it with --switch');
+}
+
+function cannotContinue({ name }: Source): CommandFailure {
+  return new CommandFailure(
+    EXIT.no,
+    `${name} does not have the writes that the copy lacks: its backlog is too short, it was restarted, or it is another Redis`,
+    `raise repl-backlog-size; ${START_OVER}; or keep the copy as it is with paxosctl import --keep`,
+  );
+}

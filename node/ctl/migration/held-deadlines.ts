@@ -1,0 +1,102 @@
+/**
+ * While a Redis is followed, only that Redis may expire keys: a write that extends a key's life can reach us after its old deadline. So deadlines
+ * are stored centuries late, and set back at the switch. See docs/decisions/0045.
+ */
+import type { Reply } from '../../src/kv/reply.ts';
+import { CommandFailure, throwIfInterrupted } from '../failure.ts';
+import type { RedisSession } from '../redis-session.ts';
+
+/** Deadlines before the year 2527 are stored as the years 3084 to 3642, which fields can have, too. */
+const SPAN_MS = 2 ** 44;
+const SHIFT_MS = 2 ** 45;
+
+/** Keys or fields for one run of a script. Long values need smaller pages: the budget counts what is kept to undo their changes. */
+const PAGE_ITEMS_MAX = 1_000;
+/** A page shrinks fast and grows slowly, since a run over the budget is wasted. */
+const PAGE_SHRINKING = 4;
+const PAGE_GROWTH = 1.1;
+
+/** Which kinds of deadlines a copy has held: the switch looks for no others. */
+export interface Held {
+  readonly keys: boolean;
+  readonly fields: boolean;
+}
+
+const RELEASED = `local function released(ms)
+  return ms >= ${SHIFT_MS} and ms < ${SHIFT_MS + SPAN_MS} and string.format('%.0f', ms - ${SHIFT_MS})
+end`;
+
+/** cursor, whether to list hashes, size of the page → next cursor, hashes */
+const RELEASE_KEYS = `${RELEASED}
+local page, hashes = redis.call('SCAN', ARGV[1], 'COUNT', ARGV[3]), {}
+for _, key in ipairs(page[2]) do
+  local deadline = released(redis.call('PEXPIRETIME', key))
+  if deadline then redis.call('PEXPIREAT', key, deadline) end
+  if ARGV[2] == 'true' and redis.call('TYPE', key).ok == 'hash' then hashes[#hashes + 1] = key end
+end
+return {page[1], hashes}`;
+
+/** hashes, cursor in the first, size of the page → how many are done, cursor in the next */
+const RELEASE_FIELDS = `${RELEASED}
+local done, cursor, fields = 0, ARGV[1], 0
+while done < #KEYS and fields < tonumber(ARGV[2]) do
+  local key = KEYS[done + 1]
+  local page = redis.call('HSCAN', key, cursor, 'COUNT', ARGV[2], 'NOVALUES')
+  for _, field in ipairs(page[2]) do
+    local deadline = released(redis.call('HPEXPIRETIME', key, 'FIELDS', 1, field)[1])
+    if deadline then redis.call('HPEXPIREAT', key, deadline, 'FIELDS', 1, field) end
+  end
+  cursor, fields = page[1], fields + #page[2]
+  if cursor == '0' then done = done + 1 end
+end
+return {done, cursor}`;
+
+export function heldDeadlineMs(deadlineMs: number): number {
+  if (deadlineMs < SPAN_MS) return Math.max(1, deadlineMs) + SHIFT_MS;
+  // A true deadline in those years must not pass for a held one.
+  return deadlineMs < SHIFT_MS ? deadlineMs : Math.max(deadlineMs, SHIFT_MS + SPAN_MS);
+}
+
+/** Any part of it may be repeated. Throws `CommandFailure`. */
+export async function releaseDeadlines(
+  session: Pick<RedisSession, 'repeatable'>,
+  held: Held,
+  signal: AbortSignal,
+): Promise<void> {
+  if (!held.keys && !held.fields) return;
+  let items = PAGE_ITEMS_MAX;
+  const releasePage = async (script: string, keys: readonly string[], ...args: string[]): Promise<Reply> => {
+    for (;;) {
+      throwIfInterrupted(signal);
+      try {
+        const reply = await session.repeatable([
+          'EVAL',
+          script,
+          String(keys.length),
+          ...keys,
+          ...args,
+          String(items),
+        ]);
+        items = Math.min(PAGE_ITEMS_MAX, Math.ceil(items * PAGE_GROWTH));
+        return reply;
+      } catch (error) {
+        const isTooMuch = error instanceof CommandFailure && error.message.includes('ran out of its budget');
+        if (!isTooMuch || items === 1) throw error;
+        items = Math.ceil(items / PAGE_SHRINKING);
+      }
+    }
+  };
+  let cursor = '0';
+  do {
+    const [next, hashes] = (await releasePage(RELEASE_KEYS, [], cursor, String(held.fields))) as [
+      string,
+      string[],
+    ];
+    cursor = next;
+    for (let fieldCursor = '0'; hashes.length > 0;) {
+      const [done, nextField] = (await releasePage(RELEASE_FIELDS, hashes, fieldCursor)) as [number, string];
+      hashes.splice(0, done);
+      fieldCursor = nextField;
+    }
+  } while (cursor !== '0');
+}

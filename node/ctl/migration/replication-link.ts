@@ -1,0 +1,98 @@
+/** Our end of Redis's replication protocol: a snapshot, then every write, counted in bytes. */
+import { ErrorReply } from '../../src/kv/reply.ts';
+import { refused } from '../failure.ts';
+import type { ImportedKey } from '../import-lines.ts';
+import { damaged } from '../rdb/encodings.ts';
+import type { RdbReader } from '../rdb/rdb-reader.ts';
+import type { RedisCommand } from '../redis-connection.ts';
+import { readCommand } from '../resp-input.ts';
+import type { SourceConnection } from './source.ts';
+
+/** Redis's `repl-timeout`. It sends a PING every ten seconds. */
+export const SILENCE_MS_MAX = 60_000;
+/** Valkey sends deadlines of fields only to replicas of this release or a later one. */
+const VALKEY_RELEASE = '9.0.0';
+
+/** A place in the history of a Redis. */
+export interface Position {
+  readonly replicationId: string;
+  readonly offset: number;
+}
+
+export class ReplicationLink {
+  /** Behind the last whole transaction that was read. */
+  position: Position;
+  /** The source does not continue from the position that was asked for. */
+  readonly beginsWithSnapshot: boolean;
+  readonly #connection: SourceConnection;
+  #arrival: Promise<unknown> | undefined;
+
+  /** Returns the error of a source that accepts no replica. */
+  static async open(connection: SourceConnection, from?: Position): Promise<ReplicationLink | ErrorReply> {
+    // A source that refuses one of these still works.
+    await connection.attempt(['REPLCONF', 'capa', 'eof', 'capa', 'psync2']);
+    await connection.attempt(['REPLCONF', 'version', VALKEY_RELEASE]);
+    connection.silenceMsMax = SILENCE_MS_MAX;
+    const reply = await connection.attempt(
+      from === undefined ? ['PSYNC', '?', '-1'] : ['PSYNC', from.replicationId, String(from.offset + 1)],
+    );
+    if (reply instanceof ErrorReply) return reply;
+    const [kind, replicationId = from?.replicationId, offset = from?.offset] =
+      typeof reply === 'string' ? reply.split(' ') : [];
+    if ((kind !== 'FULLRESYNC' && kind !== 'CONTINUE') || replicationId === undefined || offset === undefined)
+      throw refused(`the source answered PSYNC with ${JSON.stringify(reply)}, unlike Redis`);
+    return new ReplicationLink(connection, { replicationId, offset: Number(offset) }, kind === 'FULLRESYNC');
+  }
+
+  private constructor(connection: SourceConnection, position: Position, beginsWithSnapshot: boolean) {
+    this.#connection = connection;
+    this.position = position;
+    this.beginsWithSnapshot = beginsWithSnapshot;
+  }
+
+  /** `reader` must be one of this connection. */
+  async *snapshot(reader: RdbReader): AsyncGenerator<ImportedKey> {
+    const { input } = this.#connection;
+    await this.#connection.skipEmptyLines();
+    // The length, or the mark that follows a snapshot whose length is not known yet.
+    const header = await input.read((cursor) => cursor.line());
+    if (!header.startsWith('$')) throw refused(`the source sent no snapshot: ${header}`);
+    const mark = /^\$EOF:(.*)/.exec(header)?.[1] ?? '';
+    yield* reader.keys();
+    if ((await input.read((cursor) => cursor.text(mark.length))) !== mark)
+      throw damaged('its end is not marked');
+  }
+
+  /** Whether a command has begun to arrive, after waiting for at most this time. */
+  async hasNext(waitMs: number): Promise<boolean> {
+    const { input } = this.#connection;
+    if (this.#arrival === undefined && input.bufferedBytes > 0) return true;
+    this.#arrival ??= input.peek(1);
+    const timeout = Promise.withResolvers<false>();
+    const timer = setTimeout(() => timeout.resolve(false), waitMs);
+    const arrived = await Promise.race([this.#arrival, timeout.promise]).finally(() => clearTimeout(timer));
+    if (arrived !== false) this.#arrival = undefined;
+    return arrived !== false;
+  }
+
+  /** One command, or all of a transaction. Only after `hasNext` was true. */
+  async next(): Promise<RedisCommand[]> {
+    const { input } = this.#connection;
+    const start = input.offset;
+    const first = await readCommand(input);
+    const commands: RedisCommand[] = [];
+    if (first[0] === 'MULTI') {
+      for (let words = await readCommand(input); words[0] !== 'EXEC'; words = await readCommand(input))
+        commands.push(words);
+    } else commands.push(first);
+    const { replicationId, offset } = this.position;
+    this.position = { replicationId, offset: offset + input.offset - start };
+    return commands;
+  }
+
+  /** Keeps the link alive, and tells the source what is stored: nothing, while the snapshot is copied. */
+  acknowledge(stored: Position | undefined): void {
+    if (stored === undefined) this.#connection.sendEmptyLine();
+    else this.#connection.send([['REPLCONF', 'ACK', String(stored.offset)]]);
+  }
+}

@@ -1,0 +1,44 @@
+/** Shows what a copy is doing: a line that changes on a terminal, else lines of text or JSON. */
+import type { Output, Row } from '../output.ts';
+import { Progress } from '../progress.ts';
+
+/** Between two lines about the same phase. */
+const LINE_MS = 5_000;
+
+export type Phase =
+  | 'copying'
+  | 'following'
+  | 'reconnecting'
+  | 'waiting'
+  | 'switching'
+  | 'switched'
+  | 'stopped';
+
+export class Reporter {
+  readonly #output: Output;
+  readonly #progress: Progress;
+  #last: { readonly phase: Phase; readonly text: string; readonly atMs: number } | undefined;
+
+  constructor(output: Output) {
+    this.#output = output;
+    this.#progress = new Progress(output.streams, 'import');
+  }
+
+  show(phase: Phase, text: string, fields: Row = {}): void {
+    const { json, streams } = this.#output;
+    if (phase === this.#last?.phase) {
+      if (!json && streams.outIsTerminal && streams.errorIsTerminal) {
+        this.#progress.show(undefined, `${phase}: ${text}`);
+        return;
+      }
+      if (text === this.#last.text || performance.now() - this.#last.atMs < LINE_MS) return;
+    }
+    this.#last = { phase, text, atMs: performance.now() };
+    this.end();
+    this.#output.row({ phase, ...fields }, `${phase}: ${text}`);
+  }
+
+  end(): void {
+    this.#progress.end();
+  }
+}

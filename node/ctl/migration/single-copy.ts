@@ -1,0 +1,62 @@
+/** Reads the keys of a running Redis once: from a snapshot, or one by one if it accepts no replica. */
+import { ErrorReply } from '../../src/kv/reply.ts';
+import type { ImportedKey } from '../import-lines.ts';
+import type { ImportedData } from '../key-importer.ts';
+import { librariesIn, RdbReader } from '../rdb/rdb-reader.ts';
+import { payloadParts } from '../rdb/values.ts';
+import { ReplicationLink } from './replication-link.ts';
+import { checkSource, isShard } from './source-checks.ts';
+import type { Source, SourceConnection } from './source.ts';
+
+/** The source holds the payloads of a page in memory until we have read them. */
+const PAGE_KEYS = 200;
+
+/** Throws `CommandFailure`. */
+export async function readOnce(source: Source, connection: SourceConnection): Promise<ImportedData> {
+  const info = await connection.info();
+  checkSource(source, info);
+  const warnings = isShard(info)
+    ? [`${source.name} is a node of a Redis Cluster: copy the other masters, too`]
+    : [];
+  const link = await ReplicationLink.open(connection);
+  if (!(link instanceof ErrorReply)) {
+    const reader = new RdbReader(connection.input, source.database);
+    return { format: 'rdb', items: link.snapshot(reader), libraries: reader.libraries, warnings };
+  }
+  warnings.push(
+    `${source.name} accepts no replica, so keys are read one by one: writes meanwhile may be missed`,
+  );
+  if ((source.database ?? 0) !== 0) await connection.ask('SELECT', String(source.database));
+  const functions = await connection.attempt(['FUNCTION', 'DUMP']);
+  if (functions instanceof ErrorReply) warnings.push(`functions are not copied: ${functions.message}`);
+  const libraries = typeof functions === 'string' ? librariesIn(functions) : [];
+  return { format: 'rdb', items: scannedKeys(connection), libraries, warnings };
+}
+
+async function* scannedKeys(connection: SourceConnection): AsyncGenerator<ImportedKey> {
+  // Redis 6 tells only the time that is left.
+  const isAbsolute = !((await connection.attempt(['PEXPIRETIME', ''])) instanceof ErrorReply);
+  const expiry = isAbsolute ? 'PEXPIRETIME' : 'PTTL';
+  let cursor = '0';
+  do {
+    const [next, keys] = (await connection.ask('SCAN', cursor, 'COUNT', String(PAGE_KEYS))) as [
+      string,
+      string[],
+    ];
+    cursor = next;
+    const startMs = isAbsolute ? 0 : Date.now();
+    connection.send(
+      keys.flatMap((key) => [
+        ['DUMP', key],
+        [expiry, key],
+      ]),
+    );
+    for (const key of keys) {
+      const payload = await connection.replyTo('DUMP');
+      const time = Number(await connection.replyTo(expiry));
+      const isGone = typeof payload !== 'string' || time === -2;
+      if (!isGone)
+        yield* payloadParts(payload, { key, expiresAtMs: time === -1 ? undefined : startMs + time });
+    }
+  } while (cursor !== '0');
+}

@@ -1,0 +1,38 @@
+/** What `INFO` of the source tells before anything is copied. */
+import { refused } from '../failure.ts';
+import { isCopied } from '../rdb/rdb-reader.ts';
+import type { Position } from './replication-link.ts';
+import type { Source } from './source.ts';
+
+type Info = ReadonlyMap<string, string>;
+
+/** Returns the number of keys to copy. Throws `CommandFailure`. */
+export function checkSource({ name, database }: Source, info: Info): number {
+  if ((info.get('redis_mode') ?? info.get('server_mode')) === 'sentinel')
+    throw refused(`${name} is a Sentinel`, 'name the master, which SENTINEL MASTERS shows');
+  let keys = 0;
+  for (const [field, value] of info) {
+    if (/^db\d+$/.test(field) && isCopied(Number(field.slice(2)), database))
+      keys = Number(/keys=(\d+)/.exec(value)?.[1]);
+  }
+  return keys;
+}
+
+/** For the switch. Throws `CommandFailure`. */
+export function requireMaster({ name }: Source, info: Info): void {
+  if (info.get('role') !== 'master')
+    throw refused(
+      `${name} is a replica, which may lack writes`,
+      'name its master for --switch: the copy continues there',
+    );
+}
+
+export function isShard(info: Info): boolean {
+  return info.get('cluster_enabled') === '1';
+}
+
+/** Whether the source has all writes behind a position. After a failover it knows the history of its old master, too. */
+export function canContinue(info: Info, { replicationId, offset }: Position): boolean {
+  const isKnown = [info.get('master_replid'), info.get('master_replid2')].includes(replicationId);
+  return isKnown && Number(info.get('repl_backlog_first_byte_offset')) <= offset + 1;
+}

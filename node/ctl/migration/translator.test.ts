@@ -1,0 +1,74 @@
+/** Writes that Redis 7.0, which the other tests follow, never sends. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { commandByName } from '../../src/kv/commands.ts';
+import { ErrorReply, type Reply } from '../../src/kv/reply.ts';
+import { Store } from '../../src/kv/store.ts';
+import { refused } from '../failure.ts';
+import type { RedisCommand } from '../redis-connection.ts';
+import { releaseDeadlines } from './held-deadlines.ts';
+import { Translator } from './translator.ts';
+
+const LATER_MS = Date.UTC(2100, 0, 1);
+
+/** Follows and switches. Returns a function that asks the store. */
+async function copied(...lines: readonly string[]): Promise<(line: string) => Reply> {
+  const store = new Store();
+  const execute = ([name = '', ...args]: RedisCommand): Reply => {
+    const reply = store.execute(commandByName(name)?.code ?? 0, args, { nowMs: Date.now(), random: 0 });
+    if (reply instanceof ErrorReply) throw refused(reply.message);
+    return reply;
+  };
+  const translator = new Translator(undefined);
+  for (const line of lines) for (const words of await translator.translate(line.split(' '))) execute(words);
+  const session = { repeatable: (words: RedisCommand) => Promise.resolve(execute(words)) };
+  await releaseDeadlines(session, translator.state.held, new AbortController().signal);
+  return (line) => execute(line.split(' '));
+}
+
+test('fields outlive their deadlines until the switch, which restores them on all pages', async () => {
+  const ask = await copied(
+    'HSETEX h fnx PXAT 5 fields 4 extended 1 kept 2 ended 3 taken 4',
+    `HPEXPIREAT h ${LATER_MS} fields 1 extended GT`,
+    'HSETEX h KEEPTTL FIELDS 1 extended 1.5',
+    'HPERSIST h FIELDS 2 kept taken',
+    'HGETDEL h fields 1 taken',
+    ...Array.from({ length: 1_500 }, (_, index) => [
+      `HSETEX h PXAT 5 FIELDS 1 ${index} x`,
+      `HSETEX ${index} PXAT 5 FIELDS 1 f x`,
+    ]).flat(),
+  );
+  assert.deepEqual([ask('DBSIZE'), ask('HLEN h'), ask('HGET h extended')], [1, 2, '1.5']);
+  assert.deepEqual(ask('HPEXPIRETIME h FIELDS 2 extended kept'), [LATER_MS, -1]);
+});
+
+test('the switch restores the deadlines of more long values than one script may change', async () => {
+  const ask = await copied(
+    ...Array.from({ length: 1_000 }, (_, key) => [
+      `SETRANGE ${key} 100000 x`,
+      `PEXPIREAT ${key} ${LATER_MS}`,
+    ]).flat(),
+  );
+  for (let key = 0; key < 1_000; key += 1) assert.equal(ask(`PEXPIRETIME ${key}`), LATER_MS);
+});
+
+test('lifetimes of Redis 6 and options of Redis 8 have the same effect', async () => {
+  const ask = await copied(
+    'SETEX a 90000 1',
+    'SET b 2 ifeq ex',
+    `MSETEX 2 c 3 d 4 nx PXAT ${LATER_MS}`,
+    'XADD s keepref IDMP p i maxlen = 2 LIMIT 9 1-1 limit 5',
+  );
+  assert.equal(Math.round(Number(ask('TTL a')) / 1_000), 90);
+  assert.deepEqual(
+    [ask('MGET a b c d'), ask('TTL b'), ask('PEXPIRETIME d')],
+    [['1', '2', '3', '4'], -1, LATER_MS],
+  );
+  assert.deepEqual(ask('XRANGE s - +'), [['1-1', ['limit', '5']]]);
+});
+
+test('a write that PaxosKV can not repeat is named', async () => {
+  await assert.rejects(copied('JSON.SET doc $ 1'), /JSON.SET "doc" can't be copied/);
+  await assert.rejects(copied('XTRIM s MAXLEN 1 ACKED'), /no option ACKED/);
+  await assert.rejects(copied('SELECT 1', 'SET a 1'), /keys in database 1/);
+});

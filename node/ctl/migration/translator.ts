@@ -1,0 +1,216 @@
+/**
+ * Turns what a Redis sends to its replicas into commands for PaxosKV: of one database, with held deadlines, and without the syntax of later releases.
+ * Redis sends only writes that had an effect, so their conditions held and can be dropped.
+ */
+import { commandByName } from '../../src/kv/commands.ts';
+import { DEADLINE_KINDS } from '../../src/kv/commands/deadline.ts';
+import { digitsOf } from '../collection-line.ts';
+import { EXIT } from '../exit-code.ts';
+import { CommandFailure } from '../failure.ts';
+import { quoted } from '../json-bytes.ts';
+import { KeyCommands, loadCommand } from '../key-commands.ts';
+import { isCopied, librariesIn } from '../rdb/rdb-reader.ts';
+import { payloadParts } from '../rdb/values.ts';
+import type { RedisCommand } from '../redis-connection.ts';
+import { type Held, heldDeadlineMs } from './held-deadlines.ts';
+
+/** A paxosctl that fails may not know that another one has completed the switch. */
+export const START_OVER =
+  'unless clients write to the cluster already, empty it with FLUSHALL and copy again';
+
+type Unit = keyof typeof DEADLINE_KINDS;
+
+/** They change nothing that is copied. `PFCOUNT` only stores its estimate. */
+const IGNORED = /^(?:PING|REPLCONF|S?PUBLISH|SCRIPT|PFCOUNT|XCFGSET|XIDMPRECORD)$/;
+const EXPIRE_UNITS: Readonly<Record<string, Unit>> = {
+  EXPIRE: 'EX',
+  PEXPIRE: 'PX',
+  EXPIREAT: 'EXAT',
+  PEXPIREAT: 'PXAT',
+};
+/** Options of `XADD` and `XTRIM` that do not change the outcome, with their number of words. */
+const SPENT_STREAM_OPTIONS: Readonly<Record<string, number>> = { LIMIT: 2, KEEPREF: 1, IDMP: 3, IDMPAUTO: 2 };
+
+/** `HSETEX … KEEPTTL`, which is also what Redis 8 makes of `HINCRBYFLOAT`. */
+const SET_KEEPING_DEADLINES = `for at = 1, #ARGV, 2 do
+  local deadline = redis.call('HPEXPIRETIME', KEYS[1], 'FIELDS', 1, ARGV[at])[1]
+  redis.call('HSET', KEYS[1], ARGV[at], ARGV[at + 1])
+  if deadline > 0 then redis.call('HPEXPIREAT', KEYS[1], string.format('%.0f', deadline), 'FIELDS', 1, ARGV[at]) end
+end`;
+
+/** What a new translator needs to continue. */
+export interface TranslatorState {
+  /** The database that the source's commands are about. */
+  readonly selected: number;
+  readonly held: Held;
+}
+
+export class Translator {
+  /** Replaced, never changed. */
+  state: TranslatorState;
+  readonly #database: number | undefined;
+
+  constructor(
+    database: number | undefined,
+    state: TranslatorState = { selected: 0, held: { keys: false, fields: false } },
+  ) {
+    this.#database = database;
+    this.state = state;
+  }
+
+  select(database: number): void {
+    this.state = { ...this.state, selected: database };
+  }
+
+  /** Throws `CommandFailure` if PaxosKV can't do the same. */
+  async translate(words: RedisCommand): Promise<RedisCommand[]> {
+    const [name = '', key = ''] = words;
+    if (name === 'SELECT') this.select(Number(key));
+    if (name === 'SELECT' || IGNORED.test(name)) return [];
+    if (name === 'FLUSHALL') return [words];
+    if (name === 'FLUSHDB') return this.state.selected === (this.#database ?? 0) ? [words] : [];
+    if (name === 'FUNCTION') return functionCommands(words);
+    if (name === 'MOVE' || name === 'COPY' || name === 'SWAPDB') return this.#acrossDatabases(words);
+    if (!isCopied(this.state.selected, this.#database)) return [];
+    return name === 'RESTORE' ? await this.#restore(words) : this.rewrite(words);
+  }
+
+  /** A command about keys of the copied database. */
+  rewrite(words: RedisCommand): RedisCommand[] {
+    const [name = '', key = '', second = '', third = ''] = words;
+    const unit = EXPIRE_UNITS[name];
+    if (unit !== undefined) return [['PEXPIREAT', key, this.#hold('keys', unit, second)]];
+    switch (name) {
+      case 'SET':
+        return [['SET', key, second, ...this.#lifetime('keys', words.slice(3))]];
+      case 'SETEX':
+      case 'PSETEX':
+        return this.rewrite(['SET', key, third, name === 'SETEX' ? 'EX' : 'PX', second]);
+      case 'MSETEX': {
+        const end = 2 + 2 * Number(key);
+        return pairsOf(words.slice(2, end)).flatMap((pair) =>
+          this.rewrite(['SET', ...pair, ...words.slice(end)]),
+        );
+      }
+      case 'HPEXPIREAT': {
+        // Its condition may have held for only some of the fields.
+        const { items, options } = splitFields(words.slice(3), 1);
+        return [[name, key, this.#hold('fields', 'PXAT', second), ...options, ...fieldList(items)]];
+      }
+      case 'HSETEX':
+        return this.#setFields(key, words.slice(2));
+      case 'HGETDEL':
+        return [['HDEL', key, ...words.slice(4)]];
+      case 'XADD':
+      case 'XTRIM':
+        return [withoutSpentOptions(words)];
+      default:
+        // A script would set deadlines that are not held. Redis 5 and later send its effects, unless told not to.
+        if (commandByName(name) === undefined || name.startsWith('EVAL'))
+          throw unfollowable(words, 'PaxosKV has no such write');
+        return [words];
+    }
+  }
+
+  /** Redis 6 sends lifetimes, which count from their arrival, as at its own replicas. */
+  #hold(kind: keyof Held, unit: Unit, amount: string): string {
+    const { unitMs, absolute } = DEADLINE_KINDS[unit];
+    if (!this.state.held[kind]) this.state = { ...this.state, held: { ...this.state.held, [kind]: true } };
+    return digitsOf(heldDeadlineMs(Number(amount) * unitMs + (absolute ? 0 : Date.now())));
+  }
+
+  /** What options say about the deadline: nothing, `KEEPTTL`, or `PXAT` and a time. */
+  #lifetime(kind: keyof Held, options: readonly string[]): string[] {
+    let lifetime: string[] = [];
+    for (let at = 0; at < options.length; at += 1) {
+      const option = (options[at] as string).toUpperCase();
+      if (option === 'KEEPTTL') lifetime = [option];
+      else if (option in DEADLINE_KINDS)
+        lifetime = ['PXAT', this.#hold(kind, option as Unit, options[at + 1] ?? '')];
+      // A value follows IFEQ and its like.
+      else if (option.startsWith('IF')) at += 1;
+    }
+    return lifetime;
+  }
+
+  #setFields(key: string, args: readonly string[]): RedisCommand[] {
+    const { items, options } = splitFields(args, 2);
+    const [kind, deadline] = this.#lifetime('fields', options);
+    if (kind === 'KEEPTTL') return [['EVAL', SET_KEEPING_DEADLINES, '1', key, ...items]];
+    const set = ['HSET', key, ...items];
+    if (deadline === undefined) return [set];
+    return [set, ['HPEXPIREAT', key, deadline, ...fieldList(items.filter((_, index) => index % 2 === 0))]];
+  }
+
+  async #restore([, key = '', lifetime, payload = '', ...options]: RedisCommand): Promise<RedisCommand[]> {
+    const startMs = indexOfWord(options, 'ABSTTL') < 0 ? Date.now() : 0;
+    const expiresAtMs = lifetime === '0' ? undefined : startMs + Number(lifetime);
+    const commands = new KeyCommands({ replaces: true });
+    const parts = await Array.fromAsync(payloadParts(payload, { key, expiresAtMs }));
+    return parts.flatMap((part) => commands.of(part)).flatMap((words) => this.rewrite(words));
+  }
+
+  #acrossDatabases(words: RedisCommand): RedisCommand[] {
+    const [name, first = '', second = '', ...options] = words;
+    const from = name === 'SWAPDB' ? Number(first) : this.state.selected;
+    const named = indexOfWord(options, 'DB');
+    const to = name === 'COPY' ? (named < 0 ? from : Number(options[named + 1])) : Number(second);
+    const [leaves, enters] = [isCopied(from, this.#database), isCopied(to, this.#database)];
+    if (leaves === enters) return leaves && name === 'COPY' ? [['COPY', first, second, 'REPLACE']] : [];
+    if (enters || name === 'SWAPDB')
+      throw unfollowable(words, 'it takes keys from a database that is not copied');
+    return name === 'MOVE' ? [['DEL', first]] : [];
+  }
+}
+
+function functionCommands(words: RedisCommand): RedisCommand[] {
+  const [, subcommand = '', payload = '', policy = ''] = words;
+  if (subcommand.toUpperCase() === 'LOAD') return [loadCommand(words.at(-1) as string)];
+  if (subcommand.toUpperCase() !== 'RESTORE') return [words];
+  return [
+    ...(policy.toUpperCase() === 'FLUSH' ? [['FUNCTION', 'FLUSH']] : []),
+    ...librariesIn(payload).map(loadCommand),
+  ];
+}
+
+function withoutSpentOptions(words: RedisCommand): RedisCommand {
+  const kept = [...words];
+  for (let at = 2; at < kept.length;) {
+    const option = (kept[at] as string).toUpperCase();
+    const spent = SPENT_STREAM_OPTIONS[option];
+    if (spent !== undefined) kept.splice(at, spent);
+    else if (option === 'MAXLEN' || option === 'MINID') at += /^[=~]$/.test(kept[at + 1] ?? '') ? 3 : 2;
+    else if (option === 'NOMKSTREAM') at += 1;
+    else if (option === 'DELREF' || option === 'ACKED')
+      throw unfollowable(words, `PaxosKV has no option ${option}`);
+    else break;
+  }
+  return kept;
+}
+
+/** The items behind `FIELDS` and their number, `width` for each field, and the options around them. */
+function splitFields(args: readonly string[], width: number): { items: string[]; options: string[] } {
+  const at = indexOfWord(args, 'FIELDS');
+  const end = at + 2 + width * Number(args[at + 1]);
+  return { items: args.slice(at + 2, end), options: args.toSpliced(at, end - at) };
+}
+
+function fieldList(fields: readonly string[]): string[] {
+  return ['FIELDS', String(fields.length), ...fields];
+}
+
+function pairsOf(words: readonly string[]): string[][] {
+  return Array.from({ length: words.length / 2 }, (_, index) => words.slice(2 * index, 2 * index + 2));
+}
+
+function indexOfWord(words: readonly string[], wanted: string): number {
+  return words.findIndex((word) => word.toUpperCase() === wanted);
+}
+
+export function unfollowable([name, first = '']: RedisCommand, reason: string): CommandFailure {
+  return new CommandFailure(
+    EXIT.no,
+    `the source's ${name} ${quoted(first)} can't be copied: ${reason}`,
+    `remove the cause; ${START_OVER}`,
+  );
+}

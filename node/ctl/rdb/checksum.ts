@@ -1,0 +1,33 @@
+/** The CRC-64 at the end of an RDB file (Jones's polynomial, reflected), in halves: BigInt is far slower. */
+const POLYNOMIAL = 0x95ac9329ac4bc9b5n;
+
+const TABLE = Array.from({ length: 256 }, (_, byte) => {
+  let sum = BigInt(byte);
+  for (let bit = 0; bit < 8; bit += 1) sum = (sum >> 1n) ^ ((sum & 1n) * POLYNOMIAL);
+  return sum;
+});
+const LOW = Int32Array.from(TABLE, (sum) => Number(BigInt.asIntN(32, sum)));
+const HIGH = Int32Array.from(TABLE, (sum) => Number(sum >> 32n));
+
+export class Checksum {
+  #low = 0;
+  #high = 0;
+
+  add(buffer: Buffer, start: number, end: number): void {
+    let low = this.#low;
+    let high = this.#high;
+    for (let at = start; at < end; at += 1) {
+      const index = (low ^ (buffer[at] as number)) & 0xff;
+      low = ((low >>> 8) | (high << 24)) ^ (LOW[index] as number);
+      high = (high >>> 8) ^ (HIGH[index] as number);
+    }
+    this.#low = low;
+    this.#high = high;
+  }
+
+  /** With `rdbchecksum no` Redis writes zeros. */
+  matches(written: Buffer): boolean {
+    const [low, high] = [written.readInt32LE(0), written.readInt32LE(4)];
+    return (low === 0 && high === 0) || (low === this.#low && high === this.#high);
+  }
+}

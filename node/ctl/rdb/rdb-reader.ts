@@ -1,0 +1,110 @@
+/** Reads Redis's snapshot format, from a file or from a replication link, key by key. */
+import { type ByteInput, Cursor } from '../byte-input.ts';
+import { EXIT } from '../exit-code.ts';
+import { CommandFailure } from '../failure.ts';
+import type { ImportedKey } from '../import-lines.ts';
+import { Checksum } from './checksum.ts';
+import { damaged, readLength, readString, readTimeMs } from './encodings.ts';
+import { keyParts, skipModuleData, skipValue } from './values.ts';
+
+export const RDB_HEADER = /^(?:REDIS\d{4}|VALKEY\d{3})/;
+const HEADER_BYTES = 9;
+/** A version and a checksum. */
+const PAYLOAD_FOOTER_BYTES = 10;
+
+/** A lower byte is the encoding of a value. */
+const OPCODE = {
+  slotSizes: 244,
+  library: 245,
+  moduleData: 247,
+  idleTime: 248,
+  frequency: 249,
+  property: 250,
+  sizes: 251,
+  deadline: 252,
+  database: 254,
+  end: 255,
+} as const;
+const OPCODE_MIN = 240;
+
+export class RdbReader {
+  /** The code of function libraries; complete once the keys are read. */
+  readonly libraries: string[] = [];
+  /** Such as `redis-ver`. */
+  readonly properties = new Map<string, string>();
+  readonly #input: ByteInput;
+  readonly #database: number | undefined;
+
+  /** Without `database`, keys outside of database 0 are an error. */
+  constructor(input: ByteInput, database: number | undefined) {
+    this.#input = input;
+    this.#database = database;
+  }
+
+  /** Reads up to the last byte of the snapshot. Throws `CommandFailure`. */
+  async *keys(): AsyncGenerator<ImportedKey> {
+    const input = this.#input;
+    const checksum = new Checksum();
+    input.onParsed = (buffer, start, end) => checksum.add(buffer, start, end);
+    if (!RDB_HEADER.test(await input.read((cursor) => cursor.text(HEADER_BYTES))))
+      throw damaged('it has no header');
+    let database = 0;
+    let expiresAtMs: number | undefined;
+    for (let code = await input.read(readByte); code !== OPCODE.end; code = await input.read(readByte)) {
+      if (code === OPCODE.database) database = await input.read(readLength);
+      else if (code === OPCODE.deadline) expiresAtMs = Math.max(1, await input.read(readTimeMs));
+      else if (code >= OPCODE_MIN) await this.#readOther(code);
+      else {
+        const key = await input.read(readString);
+        if (isCopied(database, this.#database)) yield* keyParts(input, code, { key, expiresAtMs });
+        else await skipValue(input, code);
+        expiresAtMs = undefined;
+      }
+    }
+    input.onParsed = undefined;
+    if (!checksum.matches(await input.read((cursor) => cursor.bytes(8))))
+      throw damaged('its checksum is wrong');
+  }
+
+  async #readOther(code: number): Promise<void> {
+    const input = this.#input;
+    if (code === OPCODE.library) this.libraries.push(await input.read(readString));
+    else if (code === OPCODE.property)
+      this.properties.set(await input.read(readString), await input.read(readString));
+    else if (code === OPCODE.moduleData) await skipModuleData(input);
+    else if (code === OPCODE.frequency) await input.read(readByte);
+    else if (code === OPCODE.idleTime) await input.read(readLength);
+    else if (code === OPCODE.sizes) await input.list(2, readLength);
+    else if (code === OPCODE.slotSizes) await input.list(3, readLength);
+    else
+      throw new CommandFailure(
+        EXIT.no,
+        `the RDB data has opcode ${code}: it is damaged, or of a release that PaxosKV does not know`,
+      );
+  }
+}
+
+/** Whether the keys of a database are wanted. Throws `CommandFailure` rather than leave out keys without the user's choice. */
+export function isCopied(database: number, chosen: number | undefined): boolean {
+  if (chosen !== undefined || database === 0) return database === (chosen ?? 0);
+  throw new CommandFailure(
+    EXIT.no,
+    `the source has keys in database ${database}, and PaxosKV has only one database`,
+    'choose the one to copy with --database',
+  );
+}
+
+/** The code of the libraries in a payload of Redis's `FUNCTION DUMP`. */
+export function librariesIn(payload: string): string[] {
+  const cursor = new Cursor(Buffer.from(payload, 'latin1'));
+  const libraries: string[] = [];
+  while (cursor.at < payload.length - PAYLOAD_FOOTER_BYTES) {
+    if (cursor.byte() !== OPCODE.library) throw damaged('a payload of functions holds something else');
+    libraries.push(readString(cursor));
+  }
+  return libraries;
+}
+
+function readByte(cursor: Cursor): number {
+  return cursor.byte();
+}

@@ -1,0 +1,38 @@
+/** Reads an archive as `paxosctl restore` does, without the time that a process and a cluster take to start. */
+import { destinationOf, S3_OPTIONS } from '../../../node/ctl/archive/destination-options.ts';
+import type { Destination } from '../../../node/ctl/archive/destination.ts';
+import { stateAt } from '../../../node/ctl/archive/point-in-time.ts';
+import type { RestoreTarget } from '../../../node/ctl/archive/restore-target.ts';
+import { CommandLine } from '../../../node/src/command-line.ts';
+import { commandByName } from '../../../node/src/kv/commands.ts';
+
+export function destinationAt(
+  url: string,
+  environment: Readonly<Record<string, string>> = {},
+  ...options: readonly string[]
+): Destination {
+  const line = new CommandLine(
+    [{ name: 'from', value: 'URL', help: '' }, ...S3_OPTIONS],
+    ['--from', url, ...options],
+  );
+  return destinationOf(line, 'from', new AbortController().signal, environment);
+}
+
+/** What a command would have answered at that moment. */
+export async function replyAt(
+  destination: Destination,
+  target: RestoreTarget,
+  name: string,
+  ...args: readonly string[]
+): Promise<unknown> {
+  const { state, time } = await stateAt(
+    destination,
+    target,
+    () => {},
+    () => {},
+  );
+  return state.applier.store.execute(commandByName(name)?.code ?? 0, args, {
+    nowMs: Date.parse(time),
+    random: 0,
+  });
+}

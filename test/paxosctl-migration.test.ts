@@ -1,0 +1,427 @@
+/** `paxosctl import --from` with a real Redis. PAXOSKV_TEST_REDIS names another release of it, PAXOSKV_TEST_SEED another load. */
+import assert from 'node:assert/strict';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { existsSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { CONNECTION_OPTIONS, Connections } from '../node/ctl/connections.ts';
+import { Interrupted } from '../node/ctl/failure.ts';
+import { Copy } from '../node/ctl/migration/copy.ts';
+import { RedisSession } from '../node/ctl/redis-session.ts';
+import { RetryingClient } from '../node/ctl/retrying-client.ts';
+import { CommandLine } from '../node/src/command-line.ts';
+import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
+import { eventually } from '../node/src/testing/eventually.ts';
+import { freePort } from '../node/src/testing/free-port.ts';
+import { Authority, withoutOpenssl } from '../node/src/tls/testing/certificates.ts';
+import { paxosctlAt, type Said, succeeded } from './testing/paxosctl.ts';
+import { RealCluster } from './testing/real-cluster.ts';
+import {
+  allEncodings,
+  assertSameContents,
+  call,
+  connectTo,
+  LATER_MS,
+  randomLoad,
+  snapshotExtras,
+} from './testing/redis-contents.ts';
+import type { RespConnection } from './testing/resp-connection.ts';
+
+const NEEDS_REDIS = { skip: !existsSync(REDIS), timeout: 300_000 };
+const SEED = Number(process.env['PAXOSKV_TEST_SEED'] ?? 1);
+
+interface Following {
+  readonly ended: Promise<Said>;
+  signal(signal: NodeJS.Signals): void;
+  says(pattern: RegExp): Promise<void>;
+}
+
+class Migration {
+  readonly cluster: RealCluster;
+  readonly redis: RespConnection;
+  readonly port: number;
+  readonly #t: TestContext;
+
+  static async start(t: TestContext, cluster: RealCluster, ...options: string[]): Promise<Migration> {
+    const port = await startRedis(
+      t,
+      '--repl-diskless-sync-delay',
+      '0',
+      '--repl-backlog-size',
+      '32mb',
+      ...options,
+    );
+    return new Migration(t, cluster, await connectTo(t, port), port);
+  }
+
+  private constructor(t: TestContext, cluster: RealCluster, redis: RespConnection, port: number) {
+    this.#t = t;
+    this.cluster = cluster;
+    this.redis = redis;
+    this.port = port;
+  }
+
+  begin(...args: string[]): Following {
+    let child: ChildProcess | undefined;
+    let said = '';
+    const ended = paxosctlAt(
+      this.cluster,
+      this.cluster.indexes,
+      ['import', '--from', `redis://127.0.0.1:${this.port}`, ...args],
+      {
+        onStart(started) {
+          child = started;
+          for (const stream of [started.stdout, started.stderr])
+            stream.on('data', (text: string) => (said += text));
+        },
+      },
+    );
+    this.#t.after(() => void child?.kill('SIGKILL'));
+    const says = async (pattern: RegExp): Promise<void> => {
+      await eventually(
+        () => `paxosctl says ${pattern}: ${said}`,
+        () => pattern.test(said) || child?.exitCode !== null,
+      );
+      assert.match(said, pattern);
+    };
+    return { ended, says, signal: (signal) => void child?.kill(signal) };
+  }
+
+  async follow(...args: string[]): Promise<Following> {
+    const following = this.begin(...args);
+    await following.says(/following: lag/);
+    return following;
+  }
+
+  /** paxosctl acknowledges what the cluster has stored. */
+  async caughtUp({ ended }: Following): Promise<void> {
+    assert.equal(await Promise.race([call(this.redis, 'WAIT', '1', '0'), ended]), 1);
+  }
+}
+
+test(
+  'a Redis under load is copied exactly, while the leader, the link and paxosctl are killed',
+  NEEDS_REDIS,
+  async (t) => {
+    const cluster = await RealCluster.start(t, 3);
+    const migration = await Migration.start(t, cluster);
+    const { redis } = migration;
+    let round = 0;
+    const load = async (): Promise<void> => {
+      round += 1;
+      const counted = Array.from({ length: 500 }, (_, index) => [
+        ['RPUSH', 'log', `${round}.${index}`],
+        ['LMOVE', 'jobs', 'jobs', 'LEFT', 'RIGHT'],
+      ]);
+      await redis.pipeline([...randomLoad(1_000 * SEED + round, round % 3), ...counted.flat()]);
+    };
+    await redis.pipeline([
+      ...allEncodings(),
+      ...snapshotExtras(),
+      ['RPUSH', 'jobs', ...'abcdefg'.split('').map((job) => job.repeat(1_000))],
+    ]);
+    await load();
+    const first = migration.begin();
+    await first.says(/copying/);
+    await load();
+    await first.says(/following/);
+    const leader = await cluster.leader();
+    await load();
+    await cluster.kill(leader);
+    await load();
+    await redis.ask('CLIENT', 'KILL', 'TYPE', 'replica');
+    await load();
+    await migration.caughtUp(first);
+    await load();
+    first.signal('SIGKILL');
+    await redis.ask(
+      'RESTORE',
+      'restored',
+      String(LATER_MS),
+      (await call(redis, 'DUMP', 'stream')) as string,
+      'ABSTTL',
+    );
+
+    const second = await migration.follow();
+    await migration.caughtUp(second);
+    await load();
+    const writer = spawn(
+      'redis-cli',
+      ['-p', String(migration.port), '-r', '6000', '-i', '0.01', 'INCR', 'late'],
+      { stdio: 'ignore' },
+    );
+    t.after(() => void writer.kill());
+    const last = migration.begin('--switch');
+    assert.match((await Promise.race([second.ended, last.ended])).error, /another paxosctl has taken over/);
+    const late = async (): Promise<number> => Number(await call(redis, 'GET', 'late'));
+    const enough = (await late()) + 150;
+    await eventually('writes go on for longer than a switch takes', async () => (await late()) > enough);
+    writer.kill();
+    const { out } = succeeded(await last.ended);
+    const keys = await assertSameContents(
+      await connectTo(t, cluster.address(await cluster.leader()).redisPort),
+      redis,
+    );
+    assert.match(out, new RegExp(`switched: the cluster has ${keys} keys`));
+    assert.match((await call(redis, 'INFO', 'stats')) as string, /sync_full:1\r/);
+  },
+);
+
+type Story = (t: TestContext, cluster: RealCluster, ours: RespConnection) => Promise<void>;
+
+const STORIES: Readonly<Record<string, Story>> = {
+  async 'a deadline that passes while the copy lags ends only the keys that it ended in Redis'(
+    t,
+    cluster,
+    ours,
+  ) {
+    const migration = await Migration.start(t, cluster, '--repl-diskless-sync', 'no');
+    const { redis } = migration;
+    const following = await migration.follow();
+    following.signal('SIGINT');
+    assert.match(succeeded(await following.ended).out, /stopped: the cluster is not ready for clients/);
+    const counters = ['extended', 'kept', 'ended'].flatMap((key) => [
+      ['SET', key, '1', 'PX', '200'],
+      ['INCR', key],
+    ]);
+    await redis.pipeline([
+      ['MULTI'],
+      ...counters,
+      ['PEXPIREAT', 'extended', String(LATER_MS)],
+      ['PERSIST', 'kept'],
+      ['EXEC'],
+    ]);
+    await eventually('the deadline has passed', async () => (await call(redis, 'GET', 'ended')) === null);
+    succeeded(await migration.begin('--switch').ended);
+    assert.deepEqual(await call(ours, 'MGET', 'extended', 'kept', 'ended'), ['2', '2', null]);
+    await assertSameContents(ours, redis);
+  },
+
+  async 'a paxosctl takes over only between two writes of Redis, however large they are'(t, cluster, ours) {
+    const migration = await Migration.start(t, cluster);
+    const inTwoParts = "for _ = 1, 1900 do redis.call('INCR', 'count') end";
+    let following = await migration.follow();
+    for (let round = 0; round < 4; round += 1) {
+      const next = migration.begin('--timeout', '30s');
+      const ended = Promise.race([following.ended, next.ended]);
+      do await migration.redis.ask('EVAL', inTwoParts, '0');
+      while (typeof (await Promise.race([ended, call(migration.redis, 'WAIT', '1', '200')])) === 'number');
+      assert.match((await ended).error, /another paxosctl has taken over/);
+      following = next;
+    }
+    succeeded(await migration.begin('--switch', '--timeout', '30s').ended);
+    await assertSameContents(ours, migration.redis);
+  },
+
+  async 'an idle paxosctl learns of a takeover after the switch, too'(t, cluster) {
+    const migration = await Migration.start(t, cluster, '--repl-ping-replica-period', '999');
+    const idle = await migration.follow();
+    succeeded(await migration.begin('--switch').ended);
+    await migration.redis.ask('CONFIG', 'SET', 'repl-ping-replica-period', '1');
+    assert.match((await idle.ended).error, /another paxosctl has taken over/);
+  },
+
+  async 'a switch that is taken over ends well, though the paxosctl before completes it first'(
+    t,
+    cluster,
+    ours,
+  ) {
+    const migration = await Migration.start(t, cluster);
+    await migration.redis.ask('SET', 'a', '1', 'PXAT', String(LATER_MS));
+    await migration.follow();
+    const endpoints = `--endpoints=127.0.0.1:${cluster.address(0).adminPort}`;
+    const connections = new Connections(new CommandLine(CONNECTION_OPTIONS, [endpoints]), {});
+    const session = new RedisSession(connections, new RetryingClient(connections, t.signal));
+    const copy = new Copy(session, connections.timeoutMs);
+    t.after(() => copy.close());
+    await assert.rejects(copy.finish(await copy.takeOver(), AbortSignal.abort()), Interrupted);
+
+    const begun = await copy.read();
+    assert.equal(begun?.isSwitching, true);
+    // The last step of the other paxosctl.
+    assert.equal(await call(ours, 'DEL', 'paxosctl-import:state'), 1);
+    await copy.finish(begun, t.signal);
+    await assertSameContents(ours, migration.redis);
+  },
+
+  async 'a copy that its Redis can not continue is left alone, and --keep ends it'(t, cluster, ours) {
+    const migration = await Migration.start(t, cluster);
+    await migration.redis.ask('SET', 'a', '1', 'PXAT', String(LATER_MS));
+    const following = await migration.follow();
+    const overflow = Array.from({ length: 5 }, () => ['SET', 'b', 'x'.repeat(100_000)]);
+    await migration.redis.ask('CONFIG', 'SET', 'repl-backlog-size', '16384');
+    await migration.redis.pipeline([['MULTI'], ['CLIENT', 'KILL', 'TYPE', 'replica'], ...overflow, ['EXEC']]);
+    assert.match((await following.ended).error, /does not have the writes that the copy lacks.*\n.*--keep/);
+    assert.match(succeeded(await paxosctlAt(cluster, [0], ['import', '--keep'])).out, /has 1 keys/);
+    assert.equal(await call(ours, 'PEXPIRETIME', 'a'), LATER_MS);
+  },
+
+  async 'one of several databases is followed, and a write over a limit ends the copy for good'(
+    t,
+    cluster,
+    ours,
+  ) {
+    const migration = await Migration.start(t, cluster);
+    const { redis } = migration;
+    await redis.pipeline([
+      ['SET', 'zero', '0'],
+      ['SELECT', '2'],
+      ['SET', 'flushed', '2'],
+    ]);
+    assert.match((await migration.begin().ended).error, /keys in database 2/);
+    const following = await migration.follow('--database', '2');
+    await redis.pipeline([
+      ['FLUSHDB'],
+      ['MSET', 'two', '2', 'moved', '2'],
+      ['MOVE', 'moved', '0'],
+      ['SELECT', '0'],
+      ['FLUSHDB'],
+      ['INCR', 'two'],
+    ]);
+    await migration.caughtUp(following);
+    assert.deepEqual(await call(ours, 'MGET', 'zero', 'flushed', 'moved', 'two'), [null, null, null, '2']);
+    await redis.pipeline([
+      ['SELECT', '2'],
+      ['SETRANGE', 'huge', '9000000', 'x'],
+    ]);
+    assert.match((await following.ended).error, /SETRANGE "huge" can't be copied: ERR string exceeds/);
+    assert.match((await migration.begin('--database', '2', '--switch').ended).error, /incomplete copy/);
+  },
+
+  async 'the transaction in which a write fails leaves no position to continue from'(t, cluster, ours) {
+    const migration = await Migration.start(t, cluster);
+    const following = await migration.follow();
+    await ours.ask('SET', 'list', 'in the way');
+    await migration.redis.pipeline([
+      ['MULTI'],
+      ['SET', 'before', '1'],
+      ['RPUSH', 'list', 'a'],
+      ['SET', 'behind', '1'],
+      ['EXEC'],
+    ]);
+    assert.match((await following.ended).error, /RPUSH "list" can't be copied: WRONGTYPE/);
+    assert.deepEqual(await call(ours, 'HKEYS', 'paxosctl-import:state'), ['session']);
+    // paxosctl might have died before a later transaction.
+    const listing = await fetch(`http://127.0.0.1:${cluster.address(0).httpPort}/v1/kv`);
+    const { items } = (await listing.json()) as { items: { key: string; revision: number }[] };
+    assert.deepEqual(
+      items.map(({ key }) => key),
+      ['before', 'list', 'paxosctl-import:state'],
+    );
+    assert.equal(items[2]?.revision, items[0]?.revision);
+  },
+
+  async 'a cluster that is emptied during a copy stays empty, and a value over the limit is named'(
+    t,
+    cluster,
+    ours,
+  ) {
+    const migration = await Migration.start(t, cluster);
+    const first = await migration.follow();
+    await ours.ask('FLUSHALL');
+    await migration.redis.ask('SET', 'a', '1');
+    assert.match((await first.ended).error, /has deleted paxosctl-import:state/);
+    assert.equal(await call(ours, 'DBSIZE'), 0);
+    const second = await migration.follow();
+    await migration.redis.ask('SET', 'huge', 'x'.repeat(9_000_000));
+    assert.match((await second.ended).error, /SET "huge" can't be copied/);
+  },
+
+  async 'the silence of a master that has become a replica does not end the copy'(t, cluster) {
+    const migration = await Migration.start(t, cluster, '--repl-diskless-sync-delay', '999');
+    const { redis } = migration;
+    const switching = migration.begin('--switch');
+    await eventually('paxosctl waits for its snapshot', async () =>
+      ((await call(redis, 'INFO', 'replication')) as string).includes('wait_bgsave'),
+    );
+    // It gets no writes from its new master.
+    await redis.ask(
+      'REPLICAOF',
+      '127.0.0.1',
+      String(await startRedis(t, '--rename-command', 'PSYNC', '', '--rename-command', 'SYNC', '')),
+    );
+    await redis.ask('CONFIG', 'SET', 'repl-diskless-sync-delay', '0');
+    assert.match((await switching.ended).error, /is a replica, which may lack writes/);
+  },
+
+  async 'a source without PSYNC and a cluster with keys are refused, and work with --once'(t, cluster, ours) {
+    const migration = await Migration.start(t, cluster, '--rename-command', 'PSYNC', '');
+    await migration.redis.pipeline([...allEncodings(), ...snapshotExtras(), ...randomLoad(SEED, 0)]);
+    assert.match((await migration.begin().ended).error, /accepts no replica.*\n.*--once/);
+    await ours.ask('SET', 'list', 'old');
+    assert.match((await migration.begin().ended).error, /has 1 keys, and must be empty.*\n.*--once/);
+    assert.match(succeeded(await migration.begin('--once').ended).error, /writes meanwhile may be missed/);
+    await assertSameContents(ours, migration.redis);
+  },
+
+  async 'a node of a Redis Cluster is copied only with --once'(t, cluster, ours) {
+    const migration = await Migration.start(
+      t,
+      cluster,
+      '--cluster-enabled',
+      'yes',
+      '--cluster-port',
+      String(await freePort()),
+    );
+    await migration.redis.ask('CLUSTER', 'ADDSLOTSRANGE', '0', '16383');
+    assert.match((await migration.begin().ended).error, /node of a Redis Cluster.*\n.*--once/);
+    await eventually('the node serves', async () => (await call(migration.redis, 'SET', 'a', '1')) === 'OK');
+    assert.match(succeeded(await migration.begin('--once').ended).error, /copy the other masters/);
+    assert.equal(await call(ours, 'GET', 'a'), '1');
+  },
+
+  async 'TLS, a user and a password work, and no message shows the password'(t, cluster, ours) {
+    if (withoutOpenssl !== false) return t.skip(withoutOpenssl);
+    const authority = new Authority(t);
+    const { certificate, key } = authority.issue();
+    const port = String(await freePort());
+    const { redis } = await Migration.start(
+      t,
+      cluster,
+      '--tls-port',
+      port,
+      '--tls-cert-file',
+      certificate,
+      '--tls-key-file',
+      key,
+      '--tls-ca-cert-file',
+      authority.file,
+    );
+    await redis.pipeline([
+      ['SELECT', '1'],
+      ['SET', 'a', '1'],
+      ['ACL', 'SETUSER', 'mover', 'on', '>hush@/', '+psync', '+replconf', '+info'],
+    ]);
+    const files = ['--from-ca-file', authority.file, '--from-cert-file', certificate, '--from-key-file', key];
+    const run = async (login: string, ...args: string[]): Promise<Said> => {
+      const said = await paxosctlAt(
+        cluster,
+        [0],
+        ['import', '--from', `rediss://${login}@127.0.0.1:${port}/1`, ...args],
+      );
+      assert.doesNotMatch(said.out + said.error, /hush/);
+      return said;
+    };
+    assert.match((await run('mover:hush')).error, /certificate.*\n.*--from-ca-file/);
+    assert.match((await run('mover:hush', ...files)).error, /refused the login: WRONGPASS/);
+    assert.match((await run('mover:hush@/', ...files)).error, /percent-encoded/);
+    assert.match((await run('mover', '--from', `redis://:hush@127.0.0.1:${port}`)).error, /only once/);
+    succeeded(await run('mover:hush%40%2F', ...files, '--switch'));
+    assert.equal(await call(ours, 'GET', 'a'), '1');
+    const passwordFile = path.join(authority.directory, 'password');
+    writeFileSync(passwordFile, 'hush@/\r\n');
+    assert.match(
+      succeeded(await run('mover', ...files, '--from-password-file', passwordFile, '--once')).out,
+      /1 replaced/,
+    );
+  },
+};
+
+test('copies of a Redis', NEEDS_REDIS, async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  const ours = await connectTo(t, cluster.address(0).redisPort);
+  for (const [name, story] of Object.entries(STORIES)) {
+    await ours.pipeline([['FLUSHALL'], ['FUNCTION', 'FLUSH']]);
+    await t.test(name, (context) => story(context, cluster, ours));
+  }
+});

@@ -1,0 +1,120 @@
+/** Files between PaxosKV and a real Redis: commands and RDB. */
+import assert from 'node:assert/strict';
+import { spawn, spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { test } from 'node:test';
+import { EXIT } from '../node/ctl/exit-code.ts';
+import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
+import { temporaryDirectory } from '../node/src/storage/testing/temporary-directory.ts';
+import { eventually } from '../node/src/testing/eventually.ts';
+import { paxosctlAt, PROGRAM, type Said, succeeded } from './testing/paxosctl.ts';
+import { RealCluster } from './testing/real-cluster.ts';
+import {
+  allEncodings,
+  assertSameContents,
+  call,
+  connectTo,
+  LATER_MS,
+  randomLoad,
+  snapshotExtras,
+} from './testing/redis-contents.ts';
+
+test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  const directory = temporaryDirectory(t, 'redis-files');
+  const port = await startRedis(t, '--dir', directory, '--maxmemory-policy', 'allkeys-lfu');
+  const [ours, redis] = [await connectTo(t, cluster.address(0).redisPort), await connectTo(t, port)];
+  const run = (args: string[], input = ''): Promise<Said> => paxosctlAt(cluster, [0], args, { input });
+  const dump = path.join(directory, 'dump.rdb');
+  t.beforeEach(async () => {
+    for (const server of [ours, redis]) await server.pipeline([['FLUSHALL'], ['FUNCTION', 'FLUSH']]);
+  });
+
+  await t.test('redis-cli --pipe loads an export, which replaces the keys that exist', async () => {
+    await ours.pipeline(allEncodings());
+    await redis.ask('RPUSH', 'list', 'old');
+    const input = Buffer.from(succeeded(await run(['export', '--format', 'resp'])).out, 'latin1');
+    assert.match(
+      spawnSync('redis-cli', ['-p', String(port), '--pipe'], { input }).stdout.toString(),
+      /errors: 0,/,
+    );
+    await assertSameContents(redis, ours);
+    assert.deepEqual(
+      await call(redis, 'XINFO', 'GROUPS', 'stream'),
+      await call(ours, 'XINFO', 'GROUPS', 'stream'),
+    );
+  });
+
+  await t.test('import restores an export of commands, with the deadlines of fields', async () => {
+    await ours.pipeline([...allEncodings(), ['HPEXPIREAT', 'hash16', String(LATER_MS), 'FIELDS', '1', 'x']]);
+    const before = succeeded(await run(['export'])).out;
+    const file = path.join(directory, 'commands');
+    succeeded(await run(['export', file, '--format', 'resp']));
+    await ours.ask('FLUSHALL');
+    succeeded(await run(['import', file]));
+    assert.ok(succeeded(await run(['export'])).out === before);
+  });
+
+  await t.test('commands that are too much work for one transaction are each executed once', async () => {
+    const lines = `SETRANGE long 2000000 x\n${'COPY long twin REPLACE\nINCR copies\n'.repeat(80)}`;
+    assert.equal(succeeded(await run(['import'], lines)).out, '161 commands executed\n');
+    assert.equal(await call(ours, 'GET', 'copies'), '80');
+  });
+
+  await t.test('a command that fails is named by its line, with how far the import came', async () => {
+    const { code, error } = await run(['import'], 'SET a b\nLPOP a\nSET c d\n');
+    assert.equal(code, 1);
+    assert.match(error, /line 2 failed: WRONGTYPE .*2 commands executed, up to line 3/);
+  });
+
+  await t.test('Ctrl-C ends an import that waits for input', async (context) => {
+    const child = spawn(process.execPath, [
+      PROGRAM,
+      'import',
+      '--endpoints',
+      `127.0.0.1:${cluster.address(0).adminPort}`,
+    ]);
+    context.after(() => void child.kill('SIGKILL'));
+    child.stdin.write('{"key":"typed","value":"1"}\n');
+    await eventually('the line is imported', async () => (await call(ours, 'GET', 'typed')) === '1');
+    child.kill('SIGINT');
+    await eventually('paxosctl ends', () => child.exitCode !== null);
+    assert.equal(child.exitCode, EXIT.unknown);
+  });
+
+  await t.test('an RDB file is imported with all encodings, deadlines, groups and functions', async () => {
+    await redis.pipeline([...allEncodings(), ...snapshotExtras(), ...randomLoad(1, 1), ['SAVE']]);
+    const { out } = succeeded(await run(['import', dump]));
+    const keys = await assertSameContents(ours, redis);
+    assert.equal(out, `${keys} keys created, 0 replaced, 0 skipped, 0 expired\n`);
+    await ours.ask('MSET', 'far', 'mine', 'list', 'mine');
+    assert.match(
+      succeeded(await run(['import', dump, '--existing', 'skip'])).out,
+      new RegExp(` ${keys} skipped`),
+    );
+    assert.deepEqual(await call(ours, 'MGET', 'far', 'list'), ['mine', 'mine']);
+  });
+
+  await t.test(
+    'nothing is taken from an RDB file with damage, a value over the limit, or several databases',
+    async () => {
+      await redis.pipeline([
+        ['SELECT', '3'],
+        ['SET', 'a', 'three'],
+        ['SELECT', '4'],
+        ['SETRANGE', 'huge', '9000000', 'x'],
+        ['SELECT', '0'],
+        ['SADD', 'b', 'zero'],
+        ['SAVE'],
+      ]);
+      assert.match((await run(['import', dump])).error, /keys in database 3.*\n.*--database/);
+      assert.match((await run(['import', dump, '--database', '4'])).error, /key "huge" .* 9000001 bytes/);
+      writeFileSync(`${dump}.bad`, readFileSync(dump, 'latin1').replace('three', 'threw'), 'latin1');
+      assert.match((await run(['import', `${dump}.bad`, '--database', '3'])).error, /checksum is wrong/);
+      assert.equal(await call(ours, 'DBSIZE'), 0);
+      succeeded(await run(['import', dump, '--database', '3']));
+      assert.deepEqual(await call(ours, 'KEYS', '*'), ['a']);
+    },
+  );
+});
