@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: b12e0fcb615305966bce1ce9e80dbed2a735d7e8ede5d97a74e525957b034e40
+# sha256 of the chart's files: e046de921dd07f8a915f5e59720c0f5236c9e4b22cab020c8c394a3e8fd2b01e
 ---
 apiVersion: v1
 kind: Namespace
@@ -140,6 +140,10 @@ spec:
         - name: Cluster-Id
           type: string
           jsonPath: .status.clusterId
+          priority: 1
+        - name: Last-Backup
+          type: date
+          jsonPath: .status.backup.lastBackup.time
           priority: 1
       subresources:
         status: {}
@@ -1519,6 +1523,9 @@ spec:
                   description: Whether the operator stops changing the cluster. The replicas keep serving, and the status stays up to date.
                   type: boolean
                   default: false
+                hibernated:
+                  description: Whether all pods are stopped. Volumes, Secrets and Services stay, and the cluster wakes with all its data.
+                  type: boolean
                 podDisruptionBudget:
                   description: The PodDisruptionBudget, which keeps a quorum while nodes are drained.
                   type: object
@@ -1541,6 +1548,22 @@ spec:
                         - NodePort
                         - LoadBalancer
                       default: ClusterIP
+                    labels:
+                      description: Labels of the Service.
+                      type: object
+                      maxProperties: 32
+                      additionalProperties:
+                        description: The value of this label.
+                        type: string
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
+                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                      x-kubernetes-validations:
+                        - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                        - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
                     annotations:
                       description: Annotations of the Service, for example for load balancers and DNS.
                       type: object
@@ -1554,8 +1577,354 @@ spec:
                           message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
                         - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
                           message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                    nodePorts:
+                      description: Ports on the nodes. By default, Kubernetes chooses them.
+                      type: object
+                      properties:
+                        redis:
+                          description: For Redis clients.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                        http:
+                          description: For HTTP clients.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                        cluster:
+                          description: For Redis Cluster clients.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                    externalTrafficPolicy:
+                      description: Local keeps the addresses of clients.
+                      type: string
+                      enum:
+                        - Cluster
+                        - Local
+                    loadBalancerClass:
+                      description: Which controller provides the load balancer.
+                      type: string
+                      maxLength: 317
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                    loadBalancerSourceRanges:
+                      description: The clients that the load balancer admits.
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: A range of addresses.
+                        type: string
+                        maxLength: 43
+                        x-kubernetes-validations:
+                          - rule: isCIDR(self)
+                            message: must be a range of addresses, such as 10.0.0.0/8 or fd00::/8
+                    external:
+                      description: Where clients outside of Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can restart the pods one at a time.
+                      type: object
+                      required:
+                        - host
+                      properties:
+                        host:
+                          description: A DNS name or an IP address. It enters the certificate from cert-manager.
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$')
+                              message: must be a DNS name in lower case or an IP address, without a port, such as kv.example.com
+                        redisPort:
+                          description: The port that leads to 6379. By default 6379, or nodePorts.redis with the type NodePort.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                        clusterPort:
+                          description: The port that leads to 5379. By default 5379, or nodePorts.cluster with the type NodePort.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                  x-kubernetes-validations:
+                    - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
+                      message: must be absent unless the type is NodePort or LoadBalancer
+                      fieldPath: .nodePorts
+                    - rule: '!has(self.externalTrafficPolicy) || self.type in ["NodePort","LoadBalancer"]'
+                      message: must be absent unless the type is NodePort or LoadBalancer
+                      fieldPath: .externalTrafficPolicy
+                    - rule: '!has(self.loadBalancerClass) || self.type in ["LoadBalancer"]'
+                      message: must be absent unless the type is LoadBalancer
+                      fieldPath: .loadBalancerClass
+                    - rule: '!has(self.loadBalancerSourceRanges) || self.type in ["LoadBalancer"]'
+                      message: must be absent unless the type is LoadBalancer
+                      fieldPath: .loadBalancerSourceRanges
+                    - rule: self.type != 'NodePort' || !has(self.external) || (has(self.nodePorts) && has(self.nodePorts.redis) && has(self.nodePorts.cluster))
+                      message: must have redis and cluster if a Service of the type NodePort has an external address
+                      fieldPath: .nodePorts
                   default:
                     type: ClusterIP
+                writeService:
+                  description: Settings of the Service <name>-leader, which always exists. It leads to the leader, where writes are fastest.
+                  type: object
+                  properties:
+                    type:
+                      description: The type of the Service.
+                      type: string
+                      enum:
+                        - ClusterIP
+                        - NodePort
+                        - LoadBalancer
+                      default: ClusterIP
+                    labels:
+                      description: Labels of the Service.
+                      type: object
+                      maxProperties: 32
+                      additionalProperties:
+                        description: The value of this label.
+                        type: string
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
+                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                      x-kubernetes-validations:
+                        - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                        - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                    annotations:
+                      description: Annotations of the Service, for example for load balancers and DNS.
+                      type: object
+                      maxProperties: 32
+                      additionalProperties:
+                        description: Any text.
+                        type: string
+                        maxLength: 4096
+                      x-kubernetes-validations:
+                        - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                        - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                    nodePorts:
+                      description: Ports on the nodes. By default, Kubernetes chooses them.
+                      type: object
+                      properties:
+                        redis:
+                          description: For Redis clients.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                        http:
+                          description: For HTTP clients.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                        cluster:
+                          description: For Redis Cluster clients.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                    externalTrafficPolicy:
+                      description: Local keeps the addresses of clients.
+                      type: string
+                      enum:
+                        - Cluster
+                        - Local
+                    loadBalancerClass:
+                      description: Which controller provides the load balancer.
+                      type: string
+                      maxLength: 317
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                    loadBalancerSourceRanges:
+                      description: The clients that the load balancer admits.
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: A range of addresses.
+                        type: string
+                        maxLength: 43
+                        x-kubernetes-validations:
+                          - rule: isCIDR(self)
+                            message: must be a range of addresses, such as 10.0.0.0/8 or fd00::/8
+                    external:
+                      description: Where clients outside of Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can restart the pods one at a time.
+                      type: object
+                      required:
+                        - host
+                      properties:
+                        host:
+                          description: A DNS name or an IP address. It enters the certificate from cert-manager.
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$')
+                              message: must be a DNS name in lower case or an IP address, without a port, such as kv.example.com
+                        redisPort:
+                          description: The port that leads to 6379. By default 6379, or nodePorts.redis with the type NodePort.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                        clusterPort:
+                          description: The port that leads to 5379. By default 5379, or nodePorts.cluster with the type NodePort.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                  x-kubernetes-validations:
+                    - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
+                      message: must be absent unless the type is NodePort or LoadBalancer
+                      fieldPath: .nodePorts
+                    - rule: '!has(self.externalTrafficPolicy) || self.type in ["NodePort","LoadBalancer"]'
+                      message: must be absent unless the type is NodePort or LoadBalancer
+                      fieldPath: .externalTrafficPolicy
+                    - rule: '!has(self.loadBalancerClass) || self.type in ["LoadBalancer"]'
+                      message: must be absent unless the type is LoadBalancer
+                      fieldPath: .loadBalancerClass
+                    - rule: '!has(self.loadBalancerSourceRanges) || self.type in ["LoadBalancer"]'
+                      message: must be absent unless the type is LoadBalancer
+                      fieldPath: .loadBalancerSourceRanges
+                    - rule: self.type != 'NodePort' || !has(self.external) || (has(self.nodePorts) && has(self.nodePorts.redis) && has(self.nodePorts.cluster))
+                      message: must have redis and cluster if a Service of the type NodePort has an external address
+                      fieldPath: .nodePorts
+                readService:
+                  description: Creates the Service <name>-read. It leads to the ready followers, whose reads are linearizable too, or to the leader if there is none.
+                  type: object
+                  properties:
+                    type:
+                      description: The type of the Service.
+                      type: string
+                      enum:
+                        - ClusterIP
+                        - NodePort
+                        - LoadBalancer
+                      default: ClusterIP
+                    labels:
+                      description: Labels of the Service.
+                      type: object
+                      maxProperties: 32
+                      additionalProperties:
+                        description: The value of this label.
+                        type: string
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
+                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                      x-kubernetes-validations:
+                        - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                        - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                    annotations:
+                      description: Annotations of the Service, for example for load balancers and DNS.
+                      type: object
+                      maxProperties: 32
+                      additionalProperties:
+                        description: Any text.
+                        type: string
+                        maxLength: 4096
+                      x-kubernetes-validations:
+                        - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                        - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                    nodePorts:
+                      description: Ports on the nodes. By default, Kubernetes chooses them.
+                      type: object
+                      properties:
+                        redis:
+                          description: For Redis clients.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                        http:
+                          description: For HTTP clients.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                        cluster:
+                          description: For Redis Cluster clients.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                    externalTrafficPolicy:
+                      description: Local keeps the addresses of clients.
+                      type: string
+                      enum:
+                        - Cluster
+                        - Local
+                    loadBalancerClass:
+                      description: Which controller provides the load balancer.
+                      type: string
+                      maxLength: 317
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                          message: must be the key of a label, with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                    loadBalancerSourceRanges:
+                      description: The clients that the load balancer admits.
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: A range of addresses.
+                        type: string
+                        maxLength: 43
+                        x-kubernetes-validations:
+                          - rule: isCIDR(self)
+                            message: must be a range of addresses, such as 10.0.0.0/8 or fd00::/8
+                    external:
+                      description: Where clients outside of Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can restart the pods one at a time.
+                      type: object
+                      required:
+                        - host
+                      properties:
+                        host:
+                          description: A DNS name or an IP address. It enters the certificate from cert-manager.
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)$')
+                              message: must be a DNS name in lower case or an IP address, without a port, such as kv.example.com
+                        redisPort:
+                          description: The port that leads to 6379. By default 6379, or nodePorts.redis with the type NodePort.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                        clusterPort:
+                          description: The port that leads to 5379. By default 5379, or nodePorts.cluster with the type NodePort.
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                  x-kubernetes-validations:
+                    - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
+                      message: must be absent unless the type is NodePort or LoadBalancer
+                      fieldPath: .nodePorts
+                    - rule: '!has(self.externalTrafficPolicy) || self.type in ["NodePort","LoadBalancer"]'
+                      message: must be absent unless the type is NodePort or LoadBalancer
+                      fieldPath: .externalTrafficPolicy
+                    - rule: '!has(self.loadBalancerClass) || self.type in ["LoadBalancer"]'
+                      message: must be absent unless the type is LoadBalancer
+                      fieldPath: .loadBalancerClass
+                    - rule: '!has(self.loadBalancerSourceRanges) || self.type in ["LoadBalancer"]'
+                      message: must be absent unless the type is LoadBalancer
+                      fieldPath: .loadBalancerSourceRanges
+                    - rule: self.type != 'NodePort' || !has(self.external) || (has(self.nodePorts) && has(self.nodePorts.redis) && has(self.nodePorts.cluster))
+                      message: must have redis and cluster if a Service of the type NodePort has an external address
+                      fieldPath: .nodePorts
                 monitoring:
                   description: How the Prometheus operator finds the replicas' metrics.
                   type: object
@@ -2036,6 +2405,39 @@ spec:
                   x-kubernetes-validations:
                     - rule: has(self.secretName) != has(self.certManager)
                       message: must have either secretName or certManager
+                inheritedMetadata:
+                  description: Labels and annotations for all objects of the cluster, including pods and volume claims. A change restarts the pods one at a time.
+                  type: object
+                  properties:
+                    labels:
+                      description: Labels of all objects.
+                      type: object
+                      maxProperties: 32
+                      additionalProperties:
+                        description: The value of this label.
+                        type: string
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
+                            message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                      x-kubernetes-validations:
+                        - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                        - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                    annotations:
+                      description: Annotations of all objects.
+                      type: object
+                      maxProperties: 32
+                      additionalProperties:
+                        description: Any text.
+                        type: string
+                        maxLength: 4096
+                      x-kubernetes-validations:
+                        - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                        - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                          message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
                 pod:
                   description: Additions to the pods. A change restarts them one at a time.
                   type: object
@@ -2097,6 +2499,459 @@ spec:
                             type: string
                             maxLength: 4096
                   default: {}
+                podTemplate:
+                  description: Sidecars, volumes and any other part of the replicas' pods. A change restarts them one at a time.
+                  type: object
+                  properties:
+                    metadata:
+                      description: Metadata of the pods.
+                      type: object
+                      properties:
+                        labels:
+                          description: Additional labels.
+                          type: object
+                          maxProperties: 32
+                          additionalProperties:
+                            description: The value of this label.
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')
+                                message: must be the value of a label, with letters, digits, "-", "_" and ".", and a letter or digit at both ends
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                              message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                            - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                              message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                        annotations:
+                          description: Additional annotations.
+                          type: object
+                          maxProperties: 32
+                          additionalProperties:
+                            description: Any text.
+                            type: string
+                            maxLength: 4096
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                              message: must have keys with at most 63 letters, digits, "-", "_" and "." after an optional domain, such as example.com/team
+                            - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
+                              message: 'must not use app.kubernetes.io/ and paxoskv.dev/, which are reserved for the operator: use your own domain, such as example.com/team'
+                    spec:
+                      description: As in a pod. Containers, init containers and volumes are added, securityContext is merged, and other fields replace the operator's. What would break a replica is refused.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        containers:
+                          description: Sidecars.
+                          type: array
+                          maxItems: 8
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            description: A sidecar, or additions to the container node, which runs the replica.
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                            required:
+                              - name
+                            properties:
+                              name:
+                                description: As in a pod.
+                                type: string
+                                minLength: 1
+                                maxLength: 63
+                                x-kubernetes-validations:
+                                  - rule: '!(self in ["prepare"])'
+                                    message: 'must not be prepare: the operator has a container of this name'
+                              env:
+                                description: As in a pod.
+                                type: array
+                                maxItems: 64
+                                x-kubernetes-list-type: map
+                                x-kubernetes-list-map-keys:
+                                  - name
+                                items:
+                                  description: As in a pod.
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  required:
+                                    - name
+                                  properties:
+                                    name:
+                                      description: As in a pod.
+                                      type: string
+                                      maxLength: 512
+                              volumeMounts:
+                                description: As in a pod.
+                                type: array
+                                maxItems: 16
+                                x-kubernetes-list-type: map
+                                x-kubernetes-list-map-keys:
+                                  - mountPath
+                                items:
+                                  description: As in a pod.
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  required:
+                                    - name
+                                    - mountPath
+                                  properties:
+                                    name:
+                                      description: As in a pod.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 63
+                                    mountPath:
+                                      description: As in a pod.
+                                      type: string
+                                      maxLength: 512
+                                    readOnly:
+                                      description: As in a pod.
+                                      type: boolean
+                                  x-kubernetes-validations:
+                                    - rule: self.name != 'data' || (has(self.readOnly) && self.readOnly)
+                                      message: 'must be true for the volume data: only the replica may write to it'
+                                      fieldPath: .readOnly
+                              image:
+                                description: As in a pod.
+                                type: string
+                                maxLength: 512
+                              imagePullPolicy:
+                                description: As in a pod.
+                                type: string
+                                maxLength: 512
+                              command:
+                                description: As in a pod.
+                                type: array
+                                maxItems: 64
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  description: As in a pod.
+                                  type: string
+                                  maxLength: 65536
+                              args:
+                                description: As in a pod.
+                                type: array
+                                maxItems: 64
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  description: As in a pod.
+                                  type: string
+                                  maxLength: 65536
+                              workingDir:
+                                description: As in a pod.
+                                type: string
+                                maxLength: 512
+                              restartPolicy:
+                                description: As in a pod.
+                                type: string
+                                maxLength: 512
+                              ports:
+                                description: As in a pod.
+                                type: array
+                                maxItems: 64
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  description: As in a pod.
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  required:
+                                    - containerPort
+                                  properties:
+                                    name:
+                                      description: As in a pod.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 63
+                                      x-kubernetes-validations:
+                                        - rule: '!(self in ["redis","peer","http","admin","cluster"])'
+                                          message: 'must not be redis or peer or http or admin or cluster: the Services find the replica by these names'
+                                    containerPort:
+                                      description: As in a pod.
+                                      type: integer
+                                      format: int32
+                                      minimum: 1
+                                      maximum: 65535
+                                      x-kubernetes-validations:
+                                        - rule: '!(self in [6379,7379,8379,9379,5379])'
+                                          message: 'must not be 6379 or 7379 or 8379 or 9379 or 5379: the replica listens there'
+                              resources:
+                                description: As in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              securityContext:
+                                description: As in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              lifecycle:
+                                description: As in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              startupProbe:
+                                description: As in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              livenessProbe:
+                                description: As in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              readinessProbe:
+                                description: As in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-validations:
+                              - rule: self.name == 'node' || has(self.image)
+                                message: must be set for a sidecar; the replica's container has the name node
+                                fieldPath: .image
+                              - rule: self.name != 'node' || !has(self.image)
+                                message: 'must be absent in the container node: set spec.image'
+                                fieldPath: .image
+                              - rule: self.name != 'node' || !has(self.imagePullPolicy)
+                                message: 'must be absent in the container node: set spec.imagePullPolicy'
+                                fieldPath: .imagePullPolicy
+                              - rule: self.name != 'node' || !has(self.command)
+                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                fieldPath: .command
+                              - rule: self.name != 'node' || !has(self.args)
+                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                fieldPath: .args
+                              - rule: self.name != 'node' || !has(self.workingDir)
+                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                fieldPath: .workingDir
+                              - rule: self.name != 'node' || !has(self.restartPolicy)
+                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                fieldPath: .restartPolicy
+                              - rule: self.name != 'node' || !has(self.ports)
+                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                fieldPath: .ports
+                              - rule: self.name != 'node' || !has(self.resources)
+                                message: 'must be absent in the container node: set spec.resources'
+                                fieldPath: .resources
+                              - rule: self.name != 'node' || !has(self.securityContext)
+                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                fieldPath: .securityContext
+                              - rule: self.name != 'node' || !has(self.lifecycle)
+                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                fieldPath: .lifecycle
+                              - rule: self.name != 'node' || !has(self.startupProbe)
+                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                fieldPath: .startupProbe
+                              - rule: self.name != 'node' || !has(self.livenessProbe)
+                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                fieldPath: .livenessProbe
+                              - rule: self.name != 'node' || !has(self.readinessProbe)
+                                message: 'must be absent in the container node: the operator decides how a replica runs'
+                                fieldPath: .readinessProbe
+                              - rule: self.name != 'node' || !has(self.env) || self.env.all(each, each.name != 'POD_NAME' && !each.name.startsWith('PAXOSCTL_'))
+                                message: 'must not have POD_NAME or names that begin with PAXOSCTL_ in the container node: the operator sets them'
+                                fieldPath: .env
+                              - rule: self.name != 'node' || !has(self.volumeMounts) || self.volumeMounts.all(each, !each.mountPath.matches(r'^[/]*((data|opt[/]paxoskv|(var[/])?run[/]paxoskv)([/].*)?|(var[/])?run|opt|usr([/]local([/]bin)?)?)?[/]*$'))
+                                message: 'must not hide /data, /opt/paxoskv, /run/paxoskv or /usr/local/bin in the container node: choose a path such as /mnt/extra'
+                                fieldPath: .volumeMounts
+                        initContainers:
+                          description: They start before the operator's.
+                          type: array
+                          maxItems: 8
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            description: With restartPolicy Always, a sidecar that starts before the replica and stops after it.
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                            required:
+                              - name
+                              - image
+                            properties:
+                              name:
+                                description: As in a pod.
+                                type: string
+                                minLength: 1
+                                maxLength: 63
+                                x-kubernetes-validations:
+                                  - rule: '!(self in ["node","prepare"])'
+                                    message: 'must not be node or prepare: the operator has containers of these names'
+                              image:
+                                description: As in a pod.
+                                type: string
+                                maxLength: 512
+                              ports:
+                                description: As in a pod.
+                                type: array
+                                maxItems: 64
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  description: As in a pod.
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  required:
+                                    - containerPort
+                                  properties:
+                                    name:
+                                      description: As in a pod.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 63
+                                      x-kubernetes-validations:
+                                        - rule: '!(self in ["redis","peer","http","admin","cluster"])'
+                                          message: 'must not be redis or peer or http or admin or cluster: the Services find the replica by these names'
+                                    containerPort:
+                                      description: As in a pod.
+                                      type: integer
+                                      format: int32
+                                      minimum: 1
+                                      maximum: 65535
+                                      x-kubernetes-validations:
+                                        - rule: '!(self in [6379,7379,8379,9379,5379])'
+                                          message: 'must not be 6379 or 7379 or 8379 or 9379 or 5379: the replica listens there'
+                              volumeMounts:
+                                description: As in a pod.
+                                type: array
+                                maxItems: 16
+                                x-kubernetes-list-type: map
+                                x-kubernetes-list-map-keys:
+                                  - mountPath
+                                items:
+                                  description: As in a pod.
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  required:
+                                    - name
+                                    - mountPath
+                                  properties:
+                                    name:
+                                      description: As in a pod.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 63
+                                    mountPath:
+                                      description: As in a pod.
+                                      type: string
+                                      maxLength: 512
+                                    readOnly:
+                                      description: As in a pod.
+                                      type: boolean
+                                  x-kubernetes-validations:
+                                    - rule: self.name != 'data' || (has(self.readOnly) && self.readOnly)
+                                      message: 'must be true for the volume data: only the replica may write to it'
+                                      fieldPath: .readOnly
+                        volumes:
+                          description: Additional volumes.
+                          type: array
+                          maxItems: 16
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            description: As in a pod.
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                            required:
+                              - name
+                            properties:
+                              name:
+                                description: As in a pod.
+                                type: string
+                                minLength: 1
+                                maxLength: 63
+                                x-kubernetes-validations:
+                                  - rule: '!(self in ["data","orders","cluster-secret","auth","tls","client-authority"])'
+                                    message: 'must not be data or orders or cluster-secret or auth or tls or client-authority: the operator has volumes of these names'
+                        securityContext:
+                          description: As in a pod.
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            runAsUser:
+                              description: As in a pod.
+                              type: integer
+                              format: int32
+                              minimum: 0
+                              maximum: 2147483647
+                            runAsGroup:
+                              description: As in a pod.
+                              type: integer
+                              format: int32
+                              minimum: 0
+                              maximum: 2147483647
+                            fsGroup:
+                              description: As in a pod.
+                              type: integer
+                              format: int32
+                              minimum: 0
+                              maximum: 2147483647
+                          x-kubernetes-validations:
+                            - rule: '!has(self.runAsUser)'
+                              message: 'must be absent: the replica''s files belong to its user; a sidecar can have its own securityContext'
+                              fieldPath: .runAsUser
+                            - rule: '!has(self.runAsGroup)'
+                              message: 'must be absent: the replica''s files belong to its user; a sidecar can have its own securityContext'
+                              fieldPath: .runAsGroup
+                            - rule: '!has(self.fsGroup)'
+                              message: 'must be absent: the replica''s files belong to its user; a sidecar can have its own securityContext'
+                              fieldPath: .fsGroup
+                        terminationGracePeriodSeconds:
+                          description: A replica needs this time to hand over its work.
+                          type: integer
+                          format: int32
+                          minimum: 15
+                          maximum: 2147483647
+                        restartPolicy:
+                          description: A replica always restarts.
+                          type: string
+                          enum:
+                            - Always
+                        dnsPolicy:
+                          description: As in a pod.
+                          type: string
+                          minLength: 1
+                          maxLength: 63
+                          x-kubernetes-validations:
+                            - rule: '!(self in ["Default"])'
+                              message: 'must not be Default: replicas find each other by the cluster''s DNS'
+                        hostNetwork:
+                          description: As in a pod.
+                          type: boolean
+                        hostname:
+                          description: As in a pod.
+                          type: string
+                          maxLength: 512
+                        subdomain:
+                          description: As in a pod.
+                          type: string
+                          maxLength: 512
+                        nodeName:
+                          description: As in a pod.
+                          type: string
+                          maxLength: 512
+                        activeDeadlineSeconds:
+                          description: As in a pod.
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 2147483647
+                      x-kubernetes-validations:
+                        - rule: '!has(self.hostNetwork)'
+                          message: 'must be absent: all replicas use the same ports; spec.service admits clients from outside'
+                          fieldPath: .hostNetwork
+                        - rule: '!has(self.hostname)'
+                          message: 'must be absent: replicas find each other by the names of their pods'
+                          fieldPath: .hostname
+                        - rule: '!has(self.subdomain)'
+                          message: 'must be absent: replicas find each other by the names of their pods'
+                          fieldPath: .subdomain
+                        - rule: '!has(self.nodeName)'
+                          message: 'must be absent: all replicas would fail with one node; set nodeSelector or affinity'
+                          fieldPath: .nodeName
+                        - rule: '!has(self.activeDeadlineSeconds)'
+                          message: 'must be absent: replicas would stop without regard to the quorum'
+                          fieldPath: .activeDeadlineSeconds
+                        - rule: '!has(self.containers) || self.containers.all(each, !has(each.volumeMounts) || each.volumeMounts.all(mount, mount.name in ["data","orders","cluster-secret","auth","tls","client-authority"] || (has(self.volumes) && self.volumes.exists(volume, volume.name == mount.name))))'
+                          message: 'must mount only volumes that exist: add the missing one to podTemplate.spec.volumes'
+                          fieldPath: .containers
+                        - rule: '!has(self.initContainers) || self.initContainers.all(each, !has(each.volumeMounts) || each.volumeMounts.all(mount, mount.name in ["data","orders","cluster-secret","auth","tls","client-authority"] || (has(self.volumes) && self.volumes.exists(volume, volume.name == mount.name))))'
+                          message: 'must mount only volumes that exist: add the missing one to podTemplate.spec.volumes'
+                          fieldPath: .initContainers
                 engine:
                   description: The replicas' settings. A change restarts the pods one at a time.
                   type: object
@@ -2116,6 +2971,335 @@ spec:
                       default: false
                   default:
                     leaseReads: false
+                backup:
+                  description: Scheduled backups and an archive of the log, to restore any moment since the oldest backup. A change restarts no replica. The files outlive this field and the cluster.
+                  type: object
+                  required:
+                    - destination
+                  properties:
+                    destination:
+                      description: Where backups and the log are stored.
+                      type: object
+                      properties:
+                        s3:
+                          description: A bucket of Amazon S3, or of a server with its API.
+                          type: object
+                          required:
+                            - bucket
+                          properties:
+                            bucket:
+                              description: The name of the bucket, which must exist.
+                              type: string
+                              maxLength: 63
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9][-a-z0-9._]+[a-z0-9]$')
+                                  message: must be the name of a bucket, without s3:// and without a path, such as my-backups
+                            prefix:
+                              description: The folder in the bucket.
+                              type: string
+                              maxLength: 512
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^\w[-\w.]*([/]\w[-\w.]*)*$')
+                                  message: must be names of letters, digits, "_", "-" and "." with "/" only between them, none beginning with "." or "-", such as shop/demo
+                            endpoint:
+                              description: The URL of the server, by default that of Amazon S3 in the region.
+                              type: string
+                              maxLength: 270
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^https?:[/][/][-\w.:\x5b\x5d]+[/]?$')
+                                  message: must be a URL without a path, such as https://s3.example.com:9000
+                            region:
+                              description: The region of the bucket, by default us-east-1.
+                              type: string
+                              maxLength: 63
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[-\w]+$')
+                                  message: must be the name of a region, such as eu-west-1
+                            addressing:
+                              description: Whether the bucket is in the path or in the host name of requests. By default, Path with an endpoint, else Virtual.
+                              type: string
+                              enum:
+                                - Path
+                                - Virtual
+                            secretName:
+                              description: A Secret in the same namespace with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, for temporary keys, AWS_SESSION_TOKEN.
+                              type: string
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                  message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                            serviceAccountName:
+                              description: 'In place of keys: a ServiceAccount of yours whose pods get a web identity, as by IAM roles for service accounts.'
+                              type: string
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                  message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                            authoritySecretName:
+                              description: A Secret with ca.crt, if the certificate of the server is from a private authority.
+                              type: string
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                  message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                          x-kubernetes-validations:
+                            - rule: has(self.secretName) != has(self.serviceAccountName)
+                              message: must have either secretName or serviceAccountName
+                        volume:
+                          description: A volume of yours. The operator never changes or deletes its claim.
+                          type: object
+                          required:
+                            - claimName
+                          properties:
+                            claimName:
+                              description: A PersistentVolumeClaim in the same namespace.
+                              type: string
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                  message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                            path:
+                              description: The directory on the volume.
+                              type: string
+                              maxLength: 512
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^\w[-\w.]*([/]\w[-\w.]*)*$')
+                                  message: must be names of letters, digits, "_", "-" and "." with "/" only between them, none beginning with "." or "-", such as shop/demo
+                      x-kubernetes-validations:
+                        - rule: has(self.s3) != has(self.volume)
+                          message: must have either s3 or volume
+                    schedule:
+                      description: When backups start, as in cron, in UTC. The first backup starts at once.
+                      type: string
+                      maxLength: 128
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^(@(hourly|daily|weekly|monthly)|([0-5]?[0-9]|([*]|([0-5]?[0-9])-([0-5]?[0-9]))([/][1-9][0-9]?)?)(,([0-5]?[0-9]|([*]|([0-5]?[0-9])-([0-5]?[0-9]))([/][1-9][0-9]?)?))* ([01]?[0-9]|2[0-3]|([*]|([01]?[0-9]|2[0-3])-([01]?[0-9]|2[0-3]))([/][1-9][0-9]?)?)(,([01]?[0-9]|2[0-3]|([*]|([01]?[0-9]|2[0-3])-([01]?[0-9]|2[0-3]))([/][1-9][0-9]?)?))* (0?[1-9]|[12][0-9]|3[01]|([*]|(0?[1-9]|[12][0-9]|3[01])-(0?[1-9]|[12][0-9]|3[01]))([/][1-9][0-9]?)?)(,(0?[1-9]|[12][0-9]|3[01]|([*]|(0?[1-9]|[12][0-9]|3[01])-(0?[1-9]|[12][0-9]|3[01]))([/][1-9][0-9]?)?))* (0?[1-9]|1[0-2]|([*]|(0?[1-9]|1[0-2])-(0?[1-9]|1[0-2]))([/][1-9][0-9]?)?)(,(0?[1-9]|1[0-2]|([*]|(0?[1-9]|1[0-2])-(0?[1-9]|1[0-2]))([/][1-9][0-9]?)?))* ([0-7]|([*]|([0-7])-([0-7]))([/][1-9][0-9]?)?)(,([0-7]|([*]|([0-7])-([0-7]))([/][1-9][0-9]?)?))*)$')
+                          message: 'must be @hourly, @daily, @weekly, @monthly or five fields of cron: minute (0-59), hour (0-23), day (1-31), month (1-12) and day of the week (0-7), such as "30 2 * * *"'
+                      default: '@daily'
+                    keep:
+                      description: How many backups are kept. Older ones are deleted with their log.
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 1000
+                      default: 7
+                    keepDays:
+                      description: Also keeps what is needed to restore any moment of so many days.
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 3650
+                    resources:
+                      description: Requests and limits of the archiver, as in a container.
+                      type: object
+                      properties:
+                        requests:
+                          description: Reserved resources.
+                          type: object
+                          properties:
+                            cpu:
+                              description: CPUs, such as 2 or 500m.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                  message: must be a quantity, such as 2, 500m or 1Gi
+                            memory:
+                              description: Memory, such as 2Gi.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                  message: must be a quantity, such as 2, 500m or 1Gi
+                            ephemeral-storage:
+                              description: Disk space on the node, such as 1Gi.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                  message: must be a quantity, such as 2, 500m or 1Gi
+                        limits:
+                          description: Upper limits.
+                          type: object
+                          properties:
+                            cpu:
+                              description: CPUs, such as 2 or 500m.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                  message: must be a quantity, such as 2, 500m or 1Gi
+                            memory:
+                              description: Memory, such as 2Gi.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                  message: must be a quantity, such as 2, 500m or 1Gi
+                            ephemeral-storage:
+                              description: Disk space on the node, such as 1Gi.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                  message: must be a quantity, such as 2, 500m or 1Gi
+                      x-kubernetes-validations:
+                        - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.cpu) || !has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu)) || quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0'
+                          message: 'must not request more cpu than its limit: lower the request or raise the limit'
+                        - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.memory) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0'
+                          message: 'must not request more memory than its limit: lower the request or raise the limit'
+                        - rule: '!has(self.requests) || !has(self.limits) || !has(self.requests.ephemeral__dash__storage) || !has(self.limits.ephemeral__dash__storage) || !isQuantity(string(self.requests.ephemeral__dash__storage)) || !isQuantity(string(self.limits.ephemeral__dash__storage)) || quantity(string(self.requests.ephemeral__dash__storage)).compareTo(quantity(string(self.limits.ephemeral__dash__storage))) <= 0'
+                          message: 'must not request more ephemeral-storage than its limit: lower the request or raise the limit'
+                        - rule: '!has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.limits.memory)) || quantity(string(self.limits.memory)).compareTo(quantity(''128Mi'')) >= 0'
+                          message: 'must be at least 128Mi: with less, a replica cannot start'
+                          fieldPath: .limits.memory
+                      default:
+                        requests:
+                          cpu: 50m
+                          memory: 256Mi
+                bootstrap:
+                  description: The data that a new cluster starts with, by default none. It has no effect once the cluster has data.
+                  type: object
+                  required:
+                    - recovery
+                  properties:
+                    recovery:
+                      description: Restores the archive of another cluster.
+                      type: object
+                      required:
+                        - source
+                      properties:
+                        source:
+                          description: The backup.destination of that cluster.
+                          type: object
+                          properties:
+                            s3:
+                              description: A bucket of Amazon S3, or of a server with its API.
+                              type: object
+                              required:
+                                - bucket
+                              properties:
+                                bucket:
+                                  description: The name of the bucket, which must exist.
+                                  type: string
+                                  maxLength: 63
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9][-a-z0-9._]+[a-z0-9]$')
+                                      message: must be the name of a bucket, without s3:// and without a path, such as my-backups
+                                prefix:
+                                  description: The folder in the bucket.
+                                  type: string
+                                  maxLength: 512
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^\w[-\w.]*([/]\w[-\w.]*)*$')
+                                      message: must be names of letters, digits, "_", "-" and "." with "/" only between them, none beginning with "." or "-", such as shop/demo
+                                endpoint:
+                                  description: The URL of the server, by default that of Amazon S3 in the region.
+                                  type: string
+                                  maxLength: 270
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^https?:[/][/][-\w.:\x5b\x5d]+[/]?$')
+                                      message: must be a URL without a path, such as https://s3.example.com:9000
+                                region:
+                                  description: The region of the bucket, by default us-east-1.
+                                  type: string
+                                  maxLength: 63
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[-\w]+$')
+                                      message: must be the name of a region, such as eu-west-1
+                                addressing:
+                                  description: Whether the bucket is in the path or in the host name of requests. By default, Path with an endpoint, else Virtual.
+                                  type: string
+                                  enum:
+                                    - Path
+                                    - Virtual
+                                secretName:
+                                  description: A Secret in the same namespace with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, for temporary keys, AWS_SESSION_TOKEN.
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                      message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                serviceAccountName:
+                                  description: 'In place of keys: a ServiceAccount of yours whose pods get a web identity, as by IAM roles for service accounts.'
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                      message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                authoritySecretName:
+                                  description: A Secret with ca.crt, if the certificate of the server is from a private authority.
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                      message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                              x-kubernetes-validations:
+                                - rule: has(self.secretName) != has(self.serviceAccountName)
+                                  message: must have either secretName or serviceAccountName
+                            volume:
+                              description: A volume of yours. The operator never changes or deletes its claim.
+                              type: object
+                              required:
+                                - claimName
+                              properties:
+                                claimName:
+                                  description: A PersistentVolumeClaim in the same namespace.
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                      message: must be the name of an object, with lower-case letters, digits, "-" and ".", such as my-secret
+                                path:
+                                  description: The directory on the volume.
+                                  type: string
+                                  maxLength: 512
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^\w[-\w.]*([/]\w[-\w.]*)*$')
+                                      message: must be names of letters, digits, "_", "-" and "." with "/" only between them, none beginning with "." or "-", such as shop/demo
+                          x-kubernetes-validations:
+                            - rule: has(self.s3) != has(self.volume)
+                              message: must have either s3 or volume
+                        time:
+                          description: The moment to restore, such as 2026-11-21T16:53:00Z. By default, the end of the archive.
+                          type: string
+                          format: date-time
+                          maxLength: 40
+                        backup:
+                          description: 'In place of a time: the name of the backup to restore.'
+                          type: string
+                          maxLength: 128
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^\w[-\w.:]*$')
+                              message: must be the name of a backup, as in status.backup.lastBackup.name
+                        clusterId:
+                          description: The status.clusterId of that cluster, if the source holds the archives of several.
+                          type: string
+                          maxLength: 32
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[0-9a-f]{32}$')
+                              message: 'must be the id of a cluster: 32 hexadecimal digits'
+                      x-kubernetes-validations:
+                        - rule: '!has(self.time) || !has(self.backup)'
+                          message: 'must not have both time and backup: remove one'
               x-kubernetes-validations:
                 - rule: '!has(self.engine.dataQuota) || !isQuantity(self.engine.dataQuota) || !isQuantity(self.storage.size) || quantity(self.engine.dataQuota).add(quantity(self.engine.dataQuota)).add(quantity(self.engine.dataQuota)).compareTo(quantity(self.storage.size)) <= 0'
                   message: 'must be at most a third of storage.size, since a volume holds the log and up to two snapshots: lower the quota or enlarge the volume'
@@ -2123,6 +3307,9 @@ spec:
                 - rule: self.auth.enabled || !has(self.users) || size(self.users) == 0
                   message: 'must be empty while auth is not enabled, since everybody may do everything then: set auth.enabled to true'
                   fieldPath: .users
+                - rule: '!has(self.bootstrap) || has(oldSelf.bootstrap)'
+                  message: 'must not be added, since a restore never replaces the data of a cluster: create a new PaxosCluster with it'
+                  fieldPath: .bootstrap
                 - rule: has(self.tls) == has(oldSelf.tls)
                   message: 'must not be added or removed, since replicas with and without TLS cannot connect to each other: restore a backup into a new PaxosCluster'
                   fieldPath: .tls
@@ -2400,6 +3587,142 @@ spec:
                         description: Why it is not ready.
                         type: string
                         maxLength: 1024
+                backup:
+                  description: The archive, as the archiver last reported it.
+                  type: object
+                  properties:
+                    destination:
+                      description: Its URL, or its directory in the pod of the archiver.
+                      type: string
+                      maxLength: 1024
+                    backups:
+                      description: The number of backups.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                    lastBackup:
+                      description: The newest backup that was written and checked.
+                      type: object
+                      required:
+                        - name
+                        - time
+                        - bytes
+                      properties:
+                        name:
+                          description: Its name in the archive.
+                          type: string
+                          maxLength: 1024
+                        time:
+                          description: The moment that it holds.
+                          type: string
+                          format: date-time
+                          maxLength: 40
+                        bytes:
+                          description: Its size.
+                          type: integer
+                          format: int64
+                          minimum: 0
+                          maximum: 9007199254740991
+                    nextBackupAt:
+                      description: When the next backup is due.
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    running:
+                      description: The backup in progress.
+                      type: object
+                      required:
+                        - startedAt
+                        - phase
+                        - percent
+                        - bytes
+                      properties:
+                        startedAt:
+                          description: When it started.
+                          type: string
+                          format: date-time
+                          maxLength: 40
+                        phase:
+                          description: A backup is written, then read back.
+                          type: string
+                          enum:
+                            - Writing
+                            - Verifying
+                        percent:
+                          description: The progress of this phase, in steps of 10.
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 100
+                        bytes:
+                          description: The bytes of this phase at the last step.
+                          type: integer
+                          format: int64
+                          minimum: 0
+                          maximum: 9007199254740991
+                    restorableFrom:
+                      description: Every moment from this one to restorableUntil can be restored.
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    restorableUntil:
+                      description: The last moment that is known to be restorable. The archive may be five minutes further.
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    gaps:
+                      description: Gaps in the archived log before restorableFrom.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                    request:
+                      description: The last backup that the annotation paxoskv.dev/backup asked for.
+                      type: object
+                      required:
+                        - id
+                        - phase
+                      properties:
+                        id:
+                          description: The annotation, or its beginning.
+                          type: string
+                          maxLength: 64
+                        phase:
+                          description: How far it is. A backup that has Failed is retried.
+                          type: string
+                          enum:
+                            - Pending
+                            - Running
+                            - Completed
+                            - Failed
+                        backup:
+                          description: The name of the backup, once it is Completed.
+                          type: string
+                          maxLength: 1024
+                        message:
+                          description: The explanation, for people.
+                          type: string
+                          maxLength: 1024
+                restore:
+                  description: The restore that spec.bootstrap.recovery asks for.
+                  type: object
+                  required:
+                    - phase
+                    - message
+                  properties:
+                    phase:
+                      description: 'A restore that has Failed is retried. Skipped: the volumes held a cluster already.'
+                      type: string
+                      enum:
+                        - Running
+                        - Failed
+                        - Completed
+                        - Skipped
+                    message:
+                      description: The explanation, for people.
+                      type: string
+                      maxLength: 1024
                 binding:
                   description: The Secret with everything that a client needs to connect (servicebinding.io).
                   type: object
@@ -2414,6 +3737,8 @@ spec:
                 - rule: '!has(oldSelf.bootstrap) || has(self.bootstrap)'
                   message: 'must not be removed: a cluster bootstraps only once'
                   fieldPath: .bootstrap
+              default:
+                observedGeneration: 0
           x-kubernetes-validations:
             - rule: size(self.metadata.name) <= 40
               message: must have at most 40 characters in metadata.name, since names of pods and Services begin with it
@@ -2452,6 +3777,7 @@ rules:
     verbs:
       - list
       - watch
+      - create
       - patch
       - delete
   - apiGroups:
@@ -2467,11 +3793,23 @@ rules:
     verbs:
       - list
       - watch
+      - create
       - patch
   - apiGroups:
       - apps
     resources:
       - statefulsets
+    verbs:
+      - get
+      - list
+      - watch
+      - create
+      - patch
+      - delete
+  - apiGroups:
+      - apps
+    resources:
+      - deployments
     verbs:
       - get
       - list
@@ -2603,6 +3941,7 @@ metadata:
     app.kubernetes.io/part-of: paxoskv
     app.kubernetes.io/version: 0.1.0
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
+    servicebinding.io/controller: 'true'
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'
 rules:

@@ -301,7 +301,7 @@ groups:
   - name: paxoskv-clusters
     rules:
       - alert: PaxosKVQuorumUnavailable
-        expr: max by (namespace, name) (paxoskv_operator_cluster_condition{type="QuorumAvailable"}) == 0 and max by (namespace, name) (paxoskv_operator_cluster_condition{type="Bootstrapped"}) == 1
+        expr: max by (namespace, name) (paxoskv_operator_cluster_condition{type="QuorumAvailable"}) == 0 and max by (namespace, name) (paxoskv_operator_cluster_condition{type="Bootstrapped"}) == 1 unless on (namespace, name) max by (namespace, name) (paxoskv_operator_cluster_condition{type="Hibernated"}) == 1
         for: 2m
         labels:
           severity: critical
@@ -328,7 +328,7 @@ groups:
           description: 'The condition SpecValid is False. The operator changes and heals nothing in this cluster until you correct the spec. Run: kubectl --namespace {{ $labels.namespace }} describe paxoscluster {{ $labels.name }}'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVSpecInvalid.md
       - alert: PaxosKVReplicasMissing
-        expr: max by (namespace, name) (paxoskv_operator_cluster_replicas_wanted) - max by (namespace, name) (paxoskv_operator_cluster_replicas_ready) > 0
+        expr: max by (namespace, name) (paxoskv_operator_cluster_replicas_wanted) - max by (namespace, name) (paxoskv_operator_cluster_replicas_ready) > 0 unless on (namespace, name) max by (namespace, name) (paxoskv_operator_cluster_condition{type="Hibernated"}) == 1
         for: 15m
         labels:
           severity: warning
@@ -345,6 +345,62 @@ groups:
           summary: Prometheus does not scrape the replicas of PaxosCluster {{ $labels.namespace }}/{{ $labels.name }}
           description: The operator reports {{ $value }} ready replicas, and the spec asks for a monitor, but Prometheus has had no metrics of these replicas for 10 minutes. Alerts about them are silent, or report them as lost.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVClusterNotScraped.md
+  - name: paxoskv-backups
+    rules:
+      - alert: PaxosKVBackupTooOld
+        expr: time() - (max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_next_backup_timestamp_seconds) > 0) > 3600 and max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_last_backup_timestamp_seconds) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The last backup by {{ $labels.namespace }}/{{ $labels.job }} is older than its schedule allows
+          description: A backup has been due for {{ $value | humanizeDuration }}. Until it succeeds, restores take longer and the archive grows.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVBackupTooOld.md
+      - alert: PaxosKVBackupNeverMade
+        expr: max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_last_backup_timestamp_seconds) == 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.job }} has no backup'
+          description: The archiver has run for an hour without making or finding a backup. The cluster may not be restorable.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVBackupNeverMade.md
+      - alert: PaxosKVBackupFailing
+        expr: sum by (namespace, job, paxoskv_dev_cluster, task) (increase(paxoskv_archive_failures_total{task!="log"}[15m])) > 0 or sum by (namespace, job, paxoskv_dev_cluster, task) (increase(paxoskv_archive_failures_total{task="log"}[15m])) > 0 and ignoring (task) max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_last_backup_timestamp_seconds) == 0
+        for: 20m
+        labels:
+          severity: warning
+        annotations:
+          summary: The task {{ $labels.task }} of {{ $labels.namespace }}/{{ $labels.job }} keeps failing
+          description: The archiver cannot make a backup or delete old ones, and retries. Its log has the error.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVBackupFailing.md
+      - alert: PaxosKVLogArchiveBehind
+        expr: time() - (max by (namespace, job, paxoskv_dev_cluster) (paxoskv_archive_restorable_to_timestamp_seconds) > 0) > 300
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.job }} is behind with the log'
+          description: A restore would lack the writes of the last {{ $value | humanizeDuration }}.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVLogArchiveBehind.md
+      - alert: PaxosKVArchiverDown
+        expr: max by (namespace, name) (paxoskv_operator_cluster_archiver_up) == 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The archiver of PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} is down
+          description: The spec asks for backups, but the archiver has not answered the operator for 10 minutes. The condition BackupsReady says why.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVArchiverDown.md
+      - alert: PaxosKVBackupsNotReady
+        expr: max by (namespace, name) (paxoskv_operator_cluster_condition{type="BackupsReady"}) == 0 and on (namespace, name) paxoskv_operator_cluster_archiver_up == 1 unless on (namespace, name) label_replace(paxoskv_archive_backups, "name", "$1", "paxoskv_dev_cluster", "(.+)")
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Backups of PaxosCluster {{ $labels.namespace }}/{{ $labels.name }} do not work
+          description: The condition BackupsReady is False, and says why. Prometheus does not scrape the archiver, so the other alerts about backups are silent.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVBackupsNotReady.md
   - name: paxoskv-operator
     rules:
       - alert: PaxosKVOperatorDown

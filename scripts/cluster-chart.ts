@@ -86,7 +86,7 @@ function jsonSchema(schema: Schema): Schema {
     ...(properties === undefined
       ? {}
       : {
-          additionalProperties: false,
+          additionalProperties: 'x-kubernetes-preserve-unknown-fields' in schema,
           properties: Object.fromEntries(
             Object.entries(properties).map(([name, each]) => {
               const inner = jsonSchema(each);

@@ -1,18 +1,13 @@
-/**
- * Makes `dist`, which an installed package runs, since Node.js strips no types below `node_modules`. Types become blanks and `.ts` becomes `.js`, so
- * every line and column of a stack trace is that of the source.
- */
+/** Makes `dist`, which an installed package runs, since Node.js strips no types below `node_modules`. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { stripTypeScriptTypes } from 'node:module';
 import path from 'node:path';
+import { javaScriptOf } from './strip-types.ts';
 
 const SOURCES = path.join(import.meta.dirname, '../node');
 const DIST = path.join(import.meta.dirname, '../dist');
 
 const FOR_TESTS = /[.-](?:test|arbitrary|contract|fixture|d)\.ts$|\/testing\//;
-/** The extension of a relative path in a string: of an import, or of a program that is started. */
-const EXTENSION = /\.ts(?<='\.{1,2}\/[^'\n]*)(?=')/g;
 
 /** The text of each source that goes into the package, by its path below `node`. */
 export function shippedSources(): Map<string, string> {
@@ -27,7 +22,7 @@ export function writeDist(): void {
   for (const [file, text] of shippedSources()) {
     const target = path.join(DIST, file.replace(/\.ts$/, '.js'));
     mkdirSync(path.dirname(target), { recursive: true });
-    writeFileSync(target, stripTypeScriptTypes(text).replace(EXTENSION, '.js'));
+    writeFileSync(target, javaScriptOf(text));
   }
   const declarations = [
     '--noEmit',

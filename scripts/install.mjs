@@ -7,29 +7,56 @@
  * file is the stamp: comparing it with the lockfile takes a few milliseconds and also sees what a
  * developer's own `npm install` did.
  */
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = path.join(path.dirname(fileURLToPath(import.meta.url)), '..');
 const pinnedNode = path.join(root, 'node_modules/.bin/node');
+/** An installation takes less than a minute, but npm waits for ever for a download that stalls in an install script. */
+const INSTALL_SECONDS = '300';
 
 if (!isInstalled()) {
   console.error('Installing dependencies (npm ci), once ...');
-  const npm = spawnSync('npm', ['ci', '--include=dev', '--no-audit', '--no-fund'], {
-    cwd: root,
-    encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 'pipe'],
-    shell: process.platform === 'win32',
-  });
-  if (npm.status !== 0) fail(`${npm.stdout ?? ''}${npm.stderr ?? ''}${npm.error ?? ''}`);
+  await install();
   if (!existsSync(pinnedNode)) {
     fail('npm ci left no node_modules/.bin/node: were install scripts switched off (ignore-scripts)?');
   }
 }
 
 linkPrograms('node');
+
+async function install() {
+  const seconds = process.env.PAXOSKV_INSTALL_SECONDS || INSTALL_SECONDS;
+  if (!/^[1-9]\d{0,4}$/.test(seconds))
+    fail(`PAXOSKV_INSTALL_SECONDS must be a whole number from 1 to 99999: it is ${seconds}`);
+  // In a process group of its own, so that its install scripts can be ended with it.
+  const npm = spawn('npm', ['ci', '--include=dev', '--no-audit', '--no-fund'], {
+    cwd: root,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    detached: true,
+  });
+  npm.on('error', (error) => fail(`npm can't be started: ${error.message}`));
+  let output = '';
+  for (const stream of [npm.stdout, npm.stderr])
+    stream.setEncoding('utf8').on('data', (text) => (output += text));
+  const giveUp = (/** @type {string} */ reason) => {
+    process.kill(-Number(npm.pid), 'SIGKILL');
+    fail(`${output}npm ci ${reason}`);
+  };
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => giveUp('was interrupted.'));
+  const timer = setTimeout(
+    giveUp,
+    Number(seconds) * 1000,
+    `did not finish within ${seconds} s, and was ended. Check the connection with "npm ping", and try again. ` +
+      'On a slow network, set PAXOSKV_INSTALL_SECONDS to a longer time.',
+  );
+  const [code] = await once(npm, 'close');
+  clearTimeout(timer);
+  if (code !== 0) fail(output);
+}
 
 /**
  * `npx paxosctl` must find our own program, never a package of that name from a registry. npm links it, but only when

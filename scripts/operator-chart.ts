@@ -75,7 +75,7 @@ metadata:
   labels:
     {{- include "paxoskv-operator.labels" . | nindent 4 }}
   {{- $keep := ternary (dict "helm.sh/resource-policy" "keep") (dict) .Values.crds.keep }}
-  {{- /* For Argo CD: all clusters go with it, and it is too large for the annotation of a client-side apply. */}}
+  {{- /* For Argo CD: all clusters go with it, and a client-side apply would store it twice. */}}
   {{- $options := ternary "Prune=false,ServerSideApply=true" "ServerSideApply=true" .Values.crds.keep }}
   annotations:
     {{- mergeOverwrite (dict "argocd.argoproj.io/sync-options" $options) .Values.commonAnnotations $keep | toYaml | nindent 4 }}

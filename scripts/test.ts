@@ -15,8 +15,8 @@ const CONCURRENCY = { clusters: 2, quick: 3 } as const;
 /** A hung test must fail by name rather than hang the machine that runs it. */
 const TEST_TIMEOUT_MS = 600_000;
 
-/** Folders with a script of their own, such as `npm run test:crd`. */
-const APART = /^test.(?:crd|lua-suite|e2e|package|alerts|programs)\b/;
+/** Tests with a script of their own, such as `npm run test:crd`. */
+const APART = /^test.(?:containers|crd|ecosystem|lua-suite|e2e|package|alerts|programs|simulation)\b/;
 
 const root = path.join(import.meta.dirname, '..');
 /** Each test file is a process that loads much of the same source: compiled once, it takes half a second less. */

@@ -50,6 +50,8 @@ updateStrategy:
   type: LeaderLast
 # -- Whether the operator stops changing the cluster. The replicas keep serving, and the status stays up to date.
 paused: false
+# -- Whether all pods are stopped. Volumes, Secrets and Services stay, and the cluster wakes with all its data.
+hibernated: null
 # The PodDisruptionBudget, which keeps a quorum while nodes are drained.
 podDisruptionBudget:
   # -- Whether the operator creates a PodDisruptionBudget.
@@ -58,8 +60,24 @@ podDisruptionBudget:
 service:
   # -- The type of the Service.
   type: ClusterIP
+  # -- Labels of the Service.
+  labels: null
   # -- Annotations of the Service, for example for load balancers and DNS.
   annotations: null
+  # -- Ports on the nodes. By default, Kubernetes chooses them. With redis, http, cluster.
+  nodePorts: null
+  # -- Local keeps the addresses of clients.
+  externalTrafficPolicy: null
+  # -- Which controller provides the load balancer.
+  loadBalancerClass: null
+  # -- The clients that the load balancer admits.
+  loadBalancerSourceRanges: null
+  # -- Where clients outside of Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can restart the pods one at a time. With host, redisPort, clusterPort.
+  external: null
+# -- Settings of the Service <name>-leader, which always exists. It leads to the leader, where writes are fastest. With type, labels, annotations, nodePorts, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external.
+writeService: null
+# -- Creates the Service <name>-read. It leads to the ready followers, whose reads are linearizable too, or to the leader if there is none. With type, labels, annotations, nodePorts, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges, external.
+readService: null
 # How the Prometheus operator finds the replicas' metrics.
 monitoring:
   # -- The object that the operator creates for Prometheus. If its kind does not exist, the cluster works without it, and the condition MonitoringReady is False.
@@ -86,6 +104,8 @@ auth:
 users: null
 # -- Makes all ports accept only TLS. An existing cluster cannot add or remove it. With secretName, certManager, clientAuthoritySecretName.
 tls: null
+# -- Labels and annotations for all objects of the cluster, including pods and volume claims. A change restarts the pods one at a time. With labels, annotations.
+inheritedMetadata: null
 # Additions to the pods. A change restarts them one at a time.
 pod:
   # -- Additional labels.
@@ -94,9 +114,15 @@ pod:
   annotations: null
   # -- Additional environment variables.
   env: null
+# -- Sidecars, volumes and any other part of the replicas' pods. A change restarts them one at a time. With metadata, spec.
+podTemplate: null
 # The replicas' settings. A change restarts the pods one at a time.
 engine:
   # -- The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster refuses writes and still accepts deletes. At most a third of storage.size. By default, there is no quota.
   dataQuota: null
   # -- Whether the leader answers reads by a lease. This is faster, but reads can be stale if a clock runs wrong by a fifth or a machine freezes.
   leaseReads: false
+# -- Scheduled backups and an archive of the log, to restore any moment since the oldest backup. A change restarts no replica. The files outlive this field and the cluster. With destination, schedule, keep, keepDays, resources.
+backup: null
+# -- The data that a new cluster starts with, by default none. It has no effect once the cluster has data. With recovery.
+bootstrap: null

@@ -13,11 +13,23 @@ function condition(type: string, well: number, fault: number, below = well): Cas
   };
 }
 
+/** Another cluster, which is hibernated all the time and raises no alert. */
+const HIBERNATED: readonly CaseSeries[] = Object.entries({
+  'condition{type="Hibernated",': 1,
+  'condition{type="Bootstrapped",': 1,
+  'condition{type="QuorumAvailable",': 0,
+  'replicas_wanted{': 3,
+  'replicas_ready{': 0,
+}).map(([start, well]) => ({
+  series: `paxoskv_operator_cluster_${start}namespace="shop",name="asleep"}`,
+  well,
+}));
+
 testAlerts('status of clusters', [
   {
     name: 'PaxosKVQuorumUnavailable',
     // Below: the condition is Unknown.
-    series: [condition('QuorumAvailable', 1, 0, -1), condition('Bootstrapped', 1, 1)],
+    series: [condition('QuorumAvailable', 1, 0, -1), condition('Bootstrapped', 1, 1), ...HIBERNATED],
     labels,
     summary: 'PaxosCluster shop/demo has no quorum: reads and writes fail',
     description: `The operator reports the condition QuorumAvailable as False. It does not repair this automatically, because that could lose writes. Run: ${DESCRIBE}`,
@@ -45,6 +57,7 @@ testAlerts('status of clusters', [
         well: 3,
         fault: { is: 2 },
       },
+      ...HIBERNATED,
     ],
     labels,
     summary: 'PaxosCluster shop/demo has fewer ready replicas than its spec asks for',

@@ -9,6 +9,9 @@ function condition(type: string): string {
   return `max by (namespace, name) (paxoskv_operator_cluster_condition{type="${type}"})`;
 }
 
+/** The end of an expression that holds whenever a cluster has no pods. */
+export const UNLESS_HIBERNATED = `unless on (namespace, name) ${condition('Hibernated')} == 1`;
+
 const ASKS_FOR_MONITOR = 'max by (namespace, name) (paxoskv_operator_cluster_asks_for_monitor)';
 /** Scraped replicas, with the cluster's name under the label that the operator uses. */
 const SCRAPED = 'label_replace(paxoskv_build_info, "name", "$1", "paxoskv_dev_cluster", "(.+)")';
@@ -18,7 +21,7 @@ export const CLUSTER_ALERTS: readonly Alert[] = [
     name: 'PaxosKVQuorumUnavailable',
     severity: 'critical',
     for: '2m',
-    expr: `${condition('QuorumAvailable')} == 0 and ${condition('Bootstrapped')} == 1`,
+    expr: `${condition('QuorumAvailable')} == 0 and ${condition('Bootstrapped')} == 1 ${UNLESS_HIBERNATED}`,
     summary: `${NAMED} has no quorum: reads and writes fail`,
     description: `The operator reports the condition QuorumAvailable as False. It does not repair this automatically, because that could lose writes. Run: ${DESCRIBE}`,
   },
@@ -42,7 +45,7 @@ export const CLUSTER_ALERTS: readonly Alert[] = [
     name: 'PaxosKVReplicasMissing',
     severity: 'warning',
     for: '15m',
-    expr: 'max by (namespace, name) (paxoskv_operator_cluster_replicas_wanted) - max by (namespace, name) (paxoskv_operator_cluster_replicas_ready) > 0',
+    expr: `max by (namespace, name) (paxoskv_operator_cluster_replicas_wanted) - max by (namespace, name) (paxoskv_operator_cluster_replicas_ready) > 0 ${UNLESS_HIBERNATED}`,
     summary: `${NAMED} has fewer ready replicas than its spec asks for`,
     description: `Replicas that have not been ready for 15 minutes: {{ $value }}. Run: ${DESCRIBE}`,
   },

@@ -1,5 +1,6 @@
 /** All rules, in the groups that Prometheus reads. */
 import { type Alert, RUNBOOK_URL } from './alert.ts';
+import { BACKUP_ALERTS } from './backups.ts';
 import { CLIENT_ALERTS } from './clients.ts';
 import { CLUSTER_ALERTS } from './clusters.ts';
 import { LEADERSHIP_ALERTS } from './leadership.ts';
@@ -19,7 +20,12 @@ export const REPLICA_ALERTS: readonly Alert[] = [
   ...CLIENT_ALERTS,
 ];
 
-export const ALERTS: readonly Alert[] = [...REPLICA_ALERTS, ...CLUSTER_ALERTS, ...OPERATOR_ALERTS];
+export const ALERTS: readonly Alert[] = [
+  ...REPLICA_ALERTS,
+  ...CLUSTER_ALERTS,
+  ...BACKUP_ALERTS,
+  ...OPERATOR_ALERTS,
+];
 
 export interface Rule {
   readonly record?: string;
@@ -50,6 +56,7 @@ export function ruleGroups(): RuleGroup[] {
   return [
     { name: 'paxoskv-replicas', rules: [...RECORDING_RULES, ...REPLICA_ALERTS.map(ruleOf)] },
     { name: 'paxoskv-clusters', rules: CLUSTER_ALERTS.map(ruleOf) },
+    { name: 'paxoskv-backups', rules: BACKUP_ALERTS.map(ruleOf) },
     { name: 'paxoskv-operator', rules: OPERATOR_ALERTS.map(ruleOf) },
   ];
 }

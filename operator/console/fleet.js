@@ -17,6 +17,7 @@ const WORDS = {
   impaired: '! serves, impaired',
   down: '✕ does not serve',
   unknown: '? not known',
+  hibernated: '– hibernated',
 };
 
 const list = /** @type {HTMLElement} */ (document.getElementById('clusters'));
@@ -68,7 +69,7 @@ function card({ namespace, name, standing, ready, leader, image, conditions }) {
 
 /** @param {readonly ClusterSummary[]} clusters */
 function overall(clusters) {
-  const wrong = clusters.filter(({ standing }) => standing !== 'serves').length;
+  const wrong = clusters.filter(({ standing }) => standing !== 'serves' && standing !== 'hibernated').length;
   if (clusters.length === 0) return 'There is no PaxosCluster in the namespaces of this operator.';
   if (wrong === 0)
     return `${clusters.length === 1 ? 'The cluster is' : `All ${clusters.length} clusters are`} healthy.`;

@@ -50,6 +50,15 @@ export function registerClusterMetrics(registry: Registry, clusters: () => reado
       if (asksForMonitor !== undefined) made.set({ namespace, name }, Number(asksForMonitor));
     },
   );
+  gauge(
+    'archiver_up',
+    '1 when the archiver answers the operator; absent if none should run',
+    [],
+    (made, cluster) => {
+      const { namespace, name, archiverUp } = cluster;
+      if (archiverUp !== undefined) made.set({ namespace, name }, Number(archiverUp));
+    },
+  );
   gauge('has_leader', '1 when the operator knows the leader', [], (made, cluster) => {
     const { namespace, name, hasLeader } = cluster;
     made.set({ namespace, name }, Number(hasLeader));

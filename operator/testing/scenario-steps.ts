@@ -9,6 +9,7 @@ export type ScenarioStep =
   | { readonly kind: 'scale'; readonly replicas: number }
   | { readonly kind: 'image'; readonly image: string }
   | { readonly kind: 'pause'; readonly paused: boolean }
+  | { readonly kind: 'hibernate'; readonly hibernated: boolean }
   | {
       readonly kind: 'killPod' | 'crash' | 'hide' | 'stall' | 'freeze' | 'thaw' | 'loseVolume' | 'wipe';
       readonly ordinal: number;
@@ -31,6 +32,8 @@ export function runStep(world: World, step: ScenarioStep): void {
     case 'pause':
       if (world.spec.paused !== step.paused) change(world, { paused: step.paused });
       return;
+    case 'hibernate':
+      return change(world, { hibernated: step.hibernated });
     case 'recreate':
       return recreate(world);
     default: {
@@ -132,5 +135,6 @@ export function calmDown(world: World): void {
     pod.frozen = false;
   }
   runStep(world, { kind: 'pause', paused: false });
+  runStep(world, { kind: 'hibernate', hibernated: false });
   runStep(world, { kind: 'image', image: 'good-last' });
 }

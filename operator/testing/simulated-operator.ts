@@ -2,6 +2,7 @@
  * The operator's reader and hands in a simulated world. Its caches may lag, each kind by itself; it may die after any write, and the
  * next one knows nothing. Before it takes anything away, the rules are checked against the world itself.
  */
+import { surplusVolumesGo } from '../src/controller/read-objects.ts';
 import { Refused } from '../src/controller/refusals.ts';
 import {
   type ClusterReader,
@@ -67,7 +68,12 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
     this.#pictures.unshift({
       exists: world.exists,
       generation: world.generation,
-      spec: { replicas: world.spec.replicas, paused: world.spec.paused, rolls: true },
+      spec: {
+        replicas: world.spec.replicas,
+        paused: world.spec.paused,
+        hibernated: world.spec.hibernated,
+        rolls: true,
+      },
       recover: world.recover,
       status: world.status,
       statusVersion: world.statusVersion,
@@ -186,6 +192,8 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
     } else if (set.replicas !== podCount || set.image !== world.spec.image) {
       if (this.#seen?.statefulSetVersion !== set.resourceVersion)
         throw new Conflict('the stateful set is another');
+      // Other changes of size must be safe even if volumes go with their pods.
+      set.retains = (podCount === 0 || set.replicas === 0) && !surplusVolumesGo(podCount, this.#seen);
       set.replicas = podCount;
       set.image = world.spec.image;
       set.resourceVersion += 1;
@@ -230,6 +238,8 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
       case 'recordBootstrap':
       case 'recordRecovery':
         throw new Error('an intent is a matter of the status');
+      case 'startRestore':
+        throw new Error('the simulated world has no archive');
       case 'deletePod':
         return this.#deletePod(action);
       case 'labelLeader': {

@@ -52,6 +52,7 @@ export interface WorldVolume {
 export interface WorldSpec {
   replicas: number;
   paused: boolean;
+  hibernated?: boolean;
   /** One that begins with `bad` can't be pulled. */
   image: string;
   retainsWhenScaled: boolean;
@@ -64,6 +65,8 @@ export interface WorldStatefulSet {
   image: string;
   /** As its controller has seen it. */
   observedImage: string;
+  /** The operator has set `whenScaled: Retain`, whatever the spec says. */
+  retains?: boolean;
 }
 
 export const NAME = 'demo';
@@ -176,7 +179,7 @@ export class World {
     for (const pod of this.pods.values()) {
       if (pod.ordinal < set.replicas) continue;
       pod.deleting = true;
-      if (!this.spec.retainsWhenScaled) this.#condemn(pod.ordinal);
+      if (!this.spec.retainsWhenScaled && set.retains !== true) this.#condemn(pod.ordinal);
     }
   }
 

@@ -31,8 +31,9 @@ describe(
     before(async () => {
       await applyDefinition();
       namespace = await makeNamespace();
+      await mustKubectl(['wait', '--for=create', '--namespace', namespace, 'serviceaccount/default']);
       const kinds = (await mustKubectl(['api-resources', '-o', 'name'])).split('\n');
-      const knows = (name: string): boolean => kinds.includes(`${name}.`);
+      const knows = (name: string): boolean => kinds.some((kind) => kind.startsWith(`${name}.`));
       served = {
         serviceMonitor: knows('servicemonitors'),
         podMonitor: knows('podmonitors'),

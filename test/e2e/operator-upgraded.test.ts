@@ -1,14 +1,15 @@
-/** Upgrades the operator from the previous release, and rolls it back. */
+/** Upgrades both charts and both images from the previous release, and rolls the operator back. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { earlierStateMissing, writeEarlierState } from '../upgrade/testing/earlier-state.ts';
 import { FROM_NODE_IMAGE, FROM_OPERATOR_IMAGE, NODE_IMAGE, OPERATOR_IMAGE } from './images.ts';
-import type { Cluster } from './testing/cluster.ts';
+import { Cluster } from './testing/cluster.ts';
+import { installCluster } from './testing/cluster-chart.ts';
 import type { Namespace } from './testing/kube.ts';
 import { PRESENT, type Release } from './testing/operator.ts';
-import { story } from './testing/story.ts';
+import { CREATION_TIMEOUT_MS, SMALL_SPEC, story } from './testing/story.ts';
 
 const OBSERVED_MS = 60_000;
 const ROLLED_MS = 300_000;
@@ -23,14 +24,20 @@ story(
     assert.ok(missing === false, String(missing));
     const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-upgrade-'));
     world.context.after(() => rmSync(directory, { recursive: true, force: true }));
-    writeEarlierState(directory, 'charts/paxoskv-operator');
+    writeEarlierState(directory, 'charts');
     const earlier: Release = {
       chart: path.join(directory, 'charts', 'paxoskv-operator'),
       image: FROM_OPERATOR_IMAGE,
     };
     await operator.install(earlier, WITH_DEFINITION);
     await operator.leads(FROM_OPERATOR_IMAGE);
-    const cluster = await world.createCluster(3, { image: FROM_NODE_IMAGE });
+    const cluster = new Cluster(world.namespace, 'demo');
+    installCluster(
+      cluster,
+      { ...SMALL_SPEC, image: FROM_NODE_IMAGE },
+      path.join(directory, 'charts', 'paxoskv-cluster'),
+    );
+    await cluster.healthy(CREATION_TIMEOUT_MS);
     const load = await world.load(cluster);
     const lives = await livesOf(cluster);
     const { clusterId } = (await cluster.read()).status ?? {};
@@ -53,7 +60,10 @@ story(
       world.log(`the operator is ${what}: ${leader} is active, and no pod has restarted`);
     }
 
-    await cluster.patch({ image: NODE_IMAGE });
+    installCluster(cluster, {});
+    await cluster.healthy(OBSERVED_MS);
+    assert.deepEqual(await livesOf(cluster), lives, 'the new chart of the cluster restarts no pod');
+    installCluster(cluster, { image: NODE_IMAGE });
     await cluster.healthy(ROLLED_MS);
     for (const { spec } of await cluster.pods()) assert.equal(spec.containers[0]?.image, NODE_IMAGE);
     world.log('the replicas run the current release, too');
@@ -65,7 +75,7 @@ story(
 /** No object that outlives the PaxosCluster has the tracking label of Argo CD. */
 async function assertUntracked(namespace: Namespace): Promise<void> {
   const kept = await namespace.list('pvc,secret', 'paxoskv.dev/cluster=demo');
-  assert.equal(kept.length, 5);
+  assert.equal(kept.length, 6);
   const tracked = kept.filter(
     ({ metadata }) => metadata.labels?.['app.kubernetes.io/instance'] !== undefined,
   );

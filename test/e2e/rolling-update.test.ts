@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Cluster } from './testing/cluster.ts';
 import { OTHER_NODE_IMAGE } from './images.ts';
-import { isReady } from './testing/kube.ts';
+import { isReady, type Pod } from './testing/kube.ts';
 import { story } from './testing/story.ts';
 
 const ROLLED_MS = 240_000;
@@ -12,6 +12,7 @@ const LOOK_MS = 300;
 /** Watches the pods until `done`: the order in which they are replaced, and the lowest number of ready pods. */
 async function watchPods(
   cluster: Cluster,
+  before: readonly Pod[],
   done: Promise<unknown>,
 ): Promise<{ order: string[]; readyMin: number }> {
   const roll = { isOver: false };
@@ -19,7 +20,7 @@ async function watchPods(
     roll.isOver = true;
   };
   void done.then(end, end);
-  const uids = new Map((await cluster.pods()).map(({ metadata }) => [metadata.name, metadata.uid]));
+  const uids = new Map(before.map(({ metadata }) => [metadata.name, metadata.uid]));
   const order: string[] = [];
   let readyMin = uids.size;
   while (!roll.isOver) {
@@ -43,10 +44,11 @@ story('a new image and a new setting are rolled out under load, the leader last'
     ['the environment', { pod: { env: [{ name: 'E2E', value: '1' }] } }],
   ] as const) {
     const leader = await cluster.leader();
+    const before = await cluster.pods();
     await load.mark();
     await cluster.patch(patch);
     const rolled = cluster.healthy(ROLLED_MS);
-    const { order, readyMin } = await watchPods(cluster, rolled);
+    const { order, readyMin } = await watchPods(cluster, before, rolled);
     await rolled;
     const { longestGapMs } = await load.measurements();
     world.log(`${what} was rolled out over ${order.join(', ')}; ${longestGapMs} ms without a write at most`);

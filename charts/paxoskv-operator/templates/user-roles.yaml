@@ -11,6 +11,7 @@ metadata:
     {{- include "paxoskv-operator.labels" $root | nindent 4 }}
     {{- if eq $role "view" }}
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
+    servicebinding.io/controller: 'true'
     {{- end }}
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'

@@ -1,7 +1,7 @@
 /** The state of the replicas, and what became of commands. */
 import type { PanelRow } from '../panels/dashboard-layout.ts';
 import { graph } from '../panels/graph.ts';
-import { CLUSTER_LABEL, ofClusters, ofPods, PER_POD } from '../panels/label-selectors.ts';
+import { CLUSTER_LABEL, ofClusters, ofPods, PER_POD, NO_ARCHIVER } from '../panels/label-selectors.ts';
 import { type Query, units } from '../panels/panel.ts';
 import { orNone, rate, sum } from '../panels/promql.ts';
 import { CRITICAL, NEUTRAL, OK, warnBelow, warnIfAny, WARNING } from '../panels/thresholds.ts';
@@ -27,7 +27,7 @@ export const availability: PanelRow = {
       ifNot:
         "No response: the process is down, or Prometheus can't reach its port 9379. Run `kubectl get pods` and `kubectl logs --previous`. Not ready: `kubectl exec POD -- paxosctl status` shows the reason. A replica that catches up becomes ready without help.",
       query: {
-        expression: `1 + ${ofPods('paxoskv_is_ready')} + ${ofPods('paxoskv_is_leader')} or on(namespace, pod) 0 * ${ofPods('up')}`,
+        expression: `1 + ${ofPods('paxoskv_is_ready')} + ${ofPods('paxoskv_is_leader')} or on(namespace, pod) 0 * ${ofPods('up', NO_ARCHIVER)}`,
         legend: '{{pod}}',
       },
       valueTexts: [

@@ -9,6 +9,7 @@ import { warnAbove } from '../panels/thresholds.ts';
 import { clusterVariable, dataSourceVariable, namespaceVariable, podVariable } from '../panels/variables.ts';
 import { processPanels } from '../process-panels.ts';
 import { availability } from './availability.ts';
+import { backups } from './backups.ts';
 import { clients } from './clients.ts';
 import { commands } from './commands.ts';
 import { commitLatency } from './commit-latency.ts';
@@ -67,6 +68,7 @@ export const cluster: DashboardLayout = {
     clients,
     messages,
     data,
+    backups,
     { title: 'Processes', panels: [...processPanels(ofPods, 'paxoskv_memory_limit_bytes'), heap] },
   ],
 };

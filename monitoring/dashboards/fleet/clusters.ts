@@ -54,6 +54,12 @@ export const clusters: PanelRow = {
           valueTexts: shouldBeFalse(NEUTRAL),
         },
         {
+          title: 'Hibernated',
+          expression: condition('Hibernated'),
+          unit: units.count,
+          valueTexts: shouldBeFalse(NEUTRAL),
+        },
+        {
           title: 'Leader',
           expression: perCluster('has_leader'),
           unit: units.count,

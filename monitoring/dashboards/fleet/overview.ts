@@ -1,6 +1,6 @@
 /** The first row: how many clusters there are, and how many need attention. */
 import type { PanelRow } from '../panels/dashboard-layout.ts';
-import { ofClusters } from '../panels/label-selectors.ts';
+import { ofClusters, NO_ARCHIVER } from '../panels/label-selectors.ts';
 import { units } from '../panels/panel.ts';
 import { orZero } from '../panels/promql.ts';
 import { type Stat, stat } from '../panels/stat.ts';
@@ -27,7 +27,7 @@ export const overview: PanelRow = {
       ifNot:
         '0: no operator leads, or Prometheus does not scrape it; see the dashboard PaxosKV / Operator. Clusters work without the operator.',
     }),
-    clusterCount(`${condition('Available')} == 0`, {
+    clusterCount(`${condition('Available')} == 0 unless ${condition('Hibernated')} == 1`, {
       title: 'Not available',
       shows: 'Clusters that do not serve clients, as the operator has confirmed.',
       normal: '0, except while clusters bootstrap.',
@@ -35,7 +35,7 @@ export const overview: PanelRow = {
         "The table below shows which; the name links to the cluster's dashboard. `kubectl describe pxc` shows the reason.",
       thresholds: warnIfAny(CRITICAL),
     }),
-    clusterCount(`${condition('QuorumAvailable')} < 1`, {
+    clusterCount(`${condition('QuorumAvailable')} < 1 unless ${condition('Hibernated')} == 1`, {
       title: 'Quorum lost or unknown',
       shows:
         "Clusters in which no quorum of the voters follows a leader, or in which the operator can't tell.",
@@ -63,7 +63,7 @@ export const overview: PanelRow = {
       shows: "Replicas that Prometheus can't scrape.",
       normal: '0, or one at a time during a rolling restart.',
       ifNot: 'The table below shows the cluster. It serves clients as long as it has a quorum.',
-      query: { expression: orZero(`count(${ofClusters('up')} == 0)`), legend: 'replicas' },
+      query: { expression: orZero(`count(${ofClusters('up', NO_ARCHIVER)} == 0)`), legend: 'replicas' },
       unit: units.count,
       thresholds: warnIfAny(WARNING),
       width: WIDTH,

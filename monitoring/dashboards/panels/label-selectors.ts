@@ -9,6 +9,9 @@ export const CLUSTER_LABEL = 'paxoskv_dev_cluster';
 export const PER_CLUSTER = `namespace, ${CLUSTER_LABEL}`;
 export const PER_POD = 'namespace, pod';
 
+/** For `up`, which Prometheus also has for the archiver of a cluster. */
+export const NO_ARCHIVER = 'container!="archiver"';
+
 const CLUSTER = `namespace=~"$namespace", ${CLUSTER_LABEL}=~"$cluster"`;
 
 /** Returns the selector of a metric, with an optional further matcher such as `role="voter"`. */

@@ -1,6 +1,7 @@
 /** Reads the objects of one cluster, from the caches or from the API server. */
 import {
   CONFIG_MAP,
+  DEPLOYMENT,
   NETWORK_POLICY,
   PERSISTENT_VOLUME_CLAIM,
   POD,
@@ -14,7 +15,7 @@ import type { Informer } from '../kube/informer.ts';
 import type { Kind } from '../kube/kind.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import type { KubeObject, Live, ObjectName } from '../kube/kube-object.ts';
-import { CLUSTER_LABEL } from '../desired/labels.ts';
+import { ARCHIVE_LABEL, CLUSTER_LABEL } from '../desired/labels.ts';
 import { ordersName } from '../desired/names.ts';
 import { API_VERSION, KIND, PLURAL } from '../resource/release.ts';
 
@@ -49,6 +50,7 @@ export const OWNED_KINDS: readonly Kind[] = [
   POD,
   PERSISTENT_VOLUME_CLAIM,
   STATEFUL_SET,
+  DEPLOYMENT,
   SERVICE,
   SECRET,
   CONFIG_MAP,
@@ -65,6 +67,8 @@ export interface ClusterObjects {
   readonly resource: LooseObject;
   readonly statefulSet: LooseObject | undefined;
   readonly pods: readonly LooseObject[];
+  /** Of the archiver and of a restore. */
+  readonly archivePods?: readonly LooseObject[];
   readonly claims: readonly LooseObject[];
   readonly orders: LooseObject | undefined;
 }
@@ -114,13 +118,14 @@ export class CachedObjects implements ObjectSource {
       resource,
       statefulSet: this.find(STATEFUL_SET, name),
       pods: this.#select(POD, name),
+      archivePods: this.#select(POD, name, ARCHIVE_LABEL),
       claims: this.#select(PERSISTENT_VOLUME_CLAIM, name),
       orders: this.find(CONFIG_MAP, orders),
     });
   }
 
-  #select(kind: Kind, { namespace, name }: Required<ObjectName>): LooseObject[] {
-    const selection = { namespace, labels: { [CLUSTER_LABEL]: name } };
+  #select(kind: Kind, { namespace, name }: Required<ObjectName>, label = CLUSTER_LABEL): LooseObject[] {
+    const selection = { namespace, labels: { [label]: name } };
     return (this.#informers.get(kind) ?? []).flatMap(({ cache }) => cache.select(selection)) as LooseObject[];
   }
 }
@@ -135,10 +140,11 @@ export class ServerObjects implements ObjectSource {
   async objects(name: Required<ObjectName>): Promise<ClusterObjects | undefined> {
     const selection = { namespace: name.namespace, labels: { [CLUSTER_LABEL]: name.name } };
     const orders = { namespace: name.namespace, name: ordersName(name.name) };
-    const [resource, statefulSet, pods, claims, ordersMap] = await Promise.all([
+    const [resource, statefulSet, pods, archivePods, claims, ordersMap] = await Promise.all([
       this.#api.find(PAXOS_CLUSTER, name),
       this.#api.find(STATEFUL_SET, name),
       this.#api.list(POD, selection),
+      this.#api.list(POD, { ...selection, labels: { [ARCHIVE_LABEL]: name.name } }),
       this.#api.list(PERSISTENT_VOLUME_CLAIM, selection),
       this.#api.find(CONFIG_MAP, orders),
     ]);
@@ -147,6 +153,7 @@ export class ServerObjects implements ObjectSource {
       resource: resource as LooseObject,
       statefulSet: statefulSet as LooseObject | undefined,
       pods: pods.items as LooseObject[],
+      archivePods: archivePods.items as LooseObject[],
       claims: claims.items as LooseObject[],
       orders: ordersMap as LooseObject | undefined,
     };

@@ -46,3 +46,11 @@ test('clusterSummary() summarizes the status although the spec is invalid', () =
   assert.equal(summary.conditions.Available, true);
   assert.equal(summary.conditions.SpecValid, false);
 });
+
+test('an archiver that reports a failure is up, and one that should not run is neither up nor down', () => {
+  const found = ['BackupFailed', 'NoAnswer', 'ArchiverFailing', 'Hibernated', 'NotAskedFor'].map((reason) => {
+    const conditions = [{ ...condition('BackupsReady', 'Unknown'), reason }];
+    return clusterSummary(resource({ status: { conditions } })).archiverUp;
+  });
+  assert.deepEqual(found, [true, false, false, undefined, undefined]);
+});

@@ -4,6 +4,10 @@ import { CONDITION_TYPES, type ConditionType } from '../resource/status/conditio
 import type { PaxosClusterStatus } from '../resource/status/status.ts';
 import type { LooseObject } from './cluster-objects.ts';
 
+/** Reasons of the condition BackupsReady. */
+const NO_ARCHIVER = new Set(['NotAskedFor', 'NotFounded', 'Hibernated']);
+const SILENT_ARCHIVER = new Set(['NoAnswer', 'ArchiverFailing']);
+
 export interface ClusterSummary {
   readonly namespace: string;
   readonly name: string;
@@ -12,6 +16,8 @@ export interface ClusterSummary {
   readonly replicasReady: number;
   /** Undefined if the spec is invalid. */
   readonly asksForMonitor: boolean | undefined;
+  /** Whether the archiver answers the operator; absent if none should run. */
+  readonly archiverUp?: boolean;
   /** Whether the operator knows the leader. */
   readonly hasLeader: boolean;
   /** Of all types; undefined: `Unknown`, or not in the status yet. */
@@ -30,12 +36,14 @@ export function clusterSummary(resource: LooseObject): ClusterSummary {
       return [type, text === 'True' ? true : text === 'False' ? false : undefined];
     }),
   );
+  const backups = status.conditions?.find(({ type }) => type === 'BackupsReady')?.reason ?? 'NotAskedFor';
   return {
     namespace: resource.metadata.namespace ?? '',
     name: resource.metadata.name,
     replicasWanted: parsed.kind === 'parsed' ? parsed.cluster.spec.replicas : undefined,
     replicasReady: status.readyReplicas ?? 0,
     asksForMonitor: parsed.kind === 'parsed' ? parsed.cluster.spec.monitoring.monitor !== 'None' : undefined,
+    ...(!NO_ARCHIVER.has(backups) && { archiverUp: !SILENT_ARCHIVER.has(backups) }),
     hasLeader: status.leader !== undefined,
     conditions: conditions as ClusterSummary['conditions'],
   };

@@ -5,10 +5,14 @@ import { prunedByArgoCd } from '../../testing/argo-cd.ts';
 import { earlierObjects } from '../../testing/earlier-objects.ts';
 import { eventually } from '../../../node/src/testing/eventually.ts';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
+import { healthy } from '../../testing/observed-example.ts';
+import { Refused } from '../../testing/refused.ts';
 import { PERSISTENT_VOLUME_CLAIM, POD, SECRET, STATEFUL_SET } from '../kube/builtin-kinds.ts';
 import { KubeApi } from '../kube/kube-api.ts';
 import type { KubeObject } from '../kube/kube-object.ts';
 import type { RuntimeEvent } from '../kube/runtime-event.ts';
+import { decide } from '../plan/decide.ts';
+import type { PaxosClusterStatus } from '../resource/status/status.ts';
 import { OWNED_KINDS, PAXOS_CLUSTER } from './cluster-objects.ts';
 import { PaxosClusterController } from './paxos-cluster-controller.ts';
 
@@ -58,6 +62,8 @@ async function operate(t: TestContext, server: FakeApiServer): Promise<void> {
   );
 }
 
+const statusIn = (server: FakeApiServer): PaxosClusterStatus =>
+  (server.get(PAXOS_CLUSTER, NAME) as { status?: PaxosClusterStatus }).status ?? {};
 const kept = (server: FakeApiServer): KubeObject[] => [
   ...server.list(PERSISTENT_VOLUME_CLAIM),
   ...server.list(SECRET),
@@ -78,10 +84,13 @@ suite('a cluster of an earlier release', () => {
     // Of those above the present number of pods, too; each still says whose it is.
     assert.deepEqual(
       kept(server).map(({ metadata }) => `${metadata.name} ${metadata.labels?.['paxoskv.dev/cluster']}`),
-      KEPT.map((name) => `${name} demo`),
+      [...KEPT, 'demo-service-binding'].map((name) => `${name} demo`),
     );
     assert.deepEqual(
-      server.list(SECRET).map((secret) => (secret as { data?: unknown }).data),
+      server
+        .list(SECRET)
+        .slice(0, secrets.length)
+        .map((secret) => (secret as { data?: unknown }).data),
       secrets,
     );
     assert.equal(server.get(STATEFUL_SET, NAME).metadata.generation, before.set.metadata.generation);
@@ -126,11 +135,67 @@ suite('a cluster of an earlier release', () => {
     assert.deepEqual(prunedByArgoCd(server, 'demo'), []);
   });
 
+  test('passes labels on to its existing objects, and takes back only those', async (t) => {
+    const server = earlierServer();
+    const claim = { namespace: 'shop', name: 'data-demo-0' };
+    server.patch(PERSISTENT_VOLUME_CLAIM, claim, { metadata: { labels: { own: 'a' } } });
+    for (const inheritedMetadata of [{ labels: { team: 'a' }, annotations: { team: 'b' } }, null]) {
+      server.patch(PAXOS_CLUSTER, NAME, { spec: { inheritedMetadata } });
+      await operate(t, server);
+      for (const { metadata } of OWNED_KINDS.flatMap((kind) => (kind === POD ? [] : server.list(kind)))) {
+        assert.equal(metadata.labels?.['team'], inheritedMetadata?.labels.team, metadata.name);
+        assert.equal(metadata.annotations?.['team'], inheritedMetadata?.annotations.team, metadata.name);
+      }
+    }
+    assert.equal(server.get(PERSISTENT_VOLUME_CLAIM, claim).metadata.labels?.['own'], 'a');
+  });
+
+  test('keeps the Secret that its applications are bound to', async (t) => {
+    const server = earlierServer();
+    await operate(t, server);
+    assert.deepEqual(statusIn(server).binding, { name: 'demo-auth' });
+  });
+
+  test('keeps each condition at its index', () => {
+    const before = statusIn(earlierServer()).conditions?.map(({ type }) => type);
+    const now = decide(healthy()).status.conditions.map(({ type }) => type);
+    assert.deepEqual(now.slice(0, before?.length), before);
+  });
+
+  test('is managed with the roles of that release, which lack Deployments', async (t) => {
+    const server = earlierServer();
+    const forbidden = new Refused(403, 'Forbidden', 'deployments.apps is forbidden');
+    server.fail(1_000, forbidden, ({ path }) => path.includes('/deployments'));
+    await operate(t, server);
+    assert.deepEqual(tracked(server), []);
+  });
+
+  test('gets a binding with the password from a Secret of its user', async (t) => {
+    const server = earlierServer();
+    const mine = {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { ...NAME, name: 'mine' },
+      data: { password: btoa('new\nold') },
+    };
+    server.create(SECRET, mine);
+    server.patch(PAXOS_CLUSTER, NAME, { spec: { auth: { secretName: 'mine' } } });
+    await operate(t, server);
+    const binding = { name: 'demo-service-binding' };
+    assert.partialDeepStrictEqual(server.get(PAXOS_CLUSTER, NAME), { status: { binding } });
+    assert.partialDeepStrictEqual(server.get(SECRET, { ...NAME, ...binding }), {
+      data: { password: btoa('new') },
+    });
+  });
+
   test('stays unchanged while it is paused', async (t) => {
     const server = earlierServer();
     server.patch(PAXOS_CLUSTER, NAME, { spec: { paused: true } });
     await operate(t, server);
     assert.deepEqual(tracked(server), KEPT);
+    assert.partialDeepStrictEqual(server.get(PAXOS_CLUSTER, NAME), {
+      status: { binding: { name: 'demo-auth' } },
+    });
   });
 
   test('a Secret that Argo CD manages keeps its tracking label', async (t) => {

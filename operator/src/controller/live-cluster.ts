@@ -1,5 +1,6 @@
 /** Reads and changes one cluster at the API server and its replicas, during one reconcile. Changes apply only to the observed versions and uids. */
 import { randomBytes } from 'node:crypto';
+import { firstClaim, restorePod } from '../desired/archive/restore-pod.ts';
 import { firstSecret } from '../desired/cluster-secret.ts';
 import { LEADER_ROLE, ROLE_LABEL } from '../desired/labels.ts';
 import { podHost } from '../desired/names.ts';
@@ -10,9 +11,10 @@ import type { OperatorPods, ServedKinds, DesiredStateInput } from '../desired/de
 import type { ServerSideApplier } from '../kube/server-side-apply.ts';
 import { PERSISTENT_VOLUME_CLAIM, POD, STATEFUL_SET } from '../kube/builtin-kinds.ts';
 import type { EventRecorder } from '../kube/event-recorder.ts';
-import { isRefusal, NotFound, Unavailable } from '../kube/errors.ts';
+import { AlreadyExists, isRefusal, NotFound, Unavailable } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import type { KubeObject } from '../kube/kube-object.ts';
+import { openRequest } from '../plan/backup-status.ts';
 import type { Action, Decision, PlannedEvent } from '../plan/decision.ts';
 import type { Observed, RecordedStatus, ReplicaReport } from '../plan/observed.ts';
 import {
@@ -21,6 +23,7 @@ import {
   type ReplicaEndpoint,
   ReplicaFailure,
 } from '../replica-client/replica-client.ts';
+import { AWAIT_RESTORE_ANNOTATION } from '../resource/annotations.ts';
 import { parsePaxosCluster, type PaxosCluster } from '../resource/paxos-cluster.ts';
 import {
   type ClusterObjects,
@@ -29,6 +32,8 @@ import {
   PAXOS_CLUSTER,
 } from './cluster-objects.ts';
 import { dropMisroutedReports } from './drop-misrouted-reports.ts';
+import { isFollowerKnown } from './follower-labels.ts';
+import { LiveArchive } from './live-archive.ts';
 import { applyUsers } from './managed-users.ts';
 import { missingMonitor } from './optional-kinds.ts';
 import type { ObjectWriter } from './object-writer.ts';
@@ -50,7 +55,6 @@ import type { ClusterReader, ClusterWriter } from './reconcile.ts';
 
 const CLUSTER_ID_BYTES = 16;
 const RECOVER_ANNOTATION = 'paxoskv.dev/recover';
-const AWAIT_RESTORE_ANNOTATION = 'paxoskv.dev/await-restore';
 
 /** Shared by all reconciles of all clusters. */
 export interface ClusterDependencies {
@@ -114,6 +118,8 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       ...(await this.#dependencies.secrets.credentialsOf(cluster, inputWithoutSecrets)),
       podUser: await this.#dependencies.podUsers.userOf(metadata, objects),
     };
+    // Before the replicas are asked, whose reports must be fresh.
+    const archive = await new LiveArchive(this.#dependencies, cluster, objects).observe();
     const reports = await this.#reportsOf(objects, credentials);
     const observed: Observed = {
       name,
@@ -124,13 +130,16 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       spec: {
         replicas: spec.replicas,
         paused: spec.paused,
+        hibernated: spec.hibernated,
         rolls: spec.updateStrategy.type === 'LeaderLast',
+        restores: spec.bootstrap !== undefined,
       },
       recover: metadata.annotations[RECOVER_ANNOTATION],
       awaitRestore: metadata.annotations[AWAIT_RESTORE_ANNOTATION],
       status: readStatus(cluster.status),
       statefulSet: this.#statefulSet(cluster, objects, credentials),
       ...readPodsAndVolumes(name, objects, spec.storage.size),
+      ...archive,
       reports,
       orders: readOrders(objects.orders),
       missingSecrets: credentials.missing,
@@ -267,7 +276,8 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
     const cluster = this.#clusterOf(objects);
     const { users: before = [], ...rest } = status;
     const isUnused = cluster.spec.users === undefined && before.length === 0;
-    if (isUnused || cluster.spec.paused || observed.deleting) return status;
+    if (isUnused || cluster.spec.paused || cluster.spec.hibernated === true || observed.deleting)
+      return status;
     const leader = this.#endpoint(status.leader ?? '', objects, credentials);
     const users = await applyUsers({ ...cluster, ...credentials }, before, async (wanted) => {
       if (leader === undefined) throw new ReplicaFailure('not-leader', 'the cluster has no leader');
@@ -280,6 +290,18 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
         this.recordEvent({ type: 'Warning', reason: 'UserNotReady', message: `${name}: ${message}` });
     }
     return users.length === 0 ? rest : { ...rest, users };
+  }
+
+  async requestBackup(status: RecordedStatus): Promise<void> {
+    const { objects, observed } = await this.#lastObservation();
+    const id = openRequest(observed, status);
+    if (id === undefined || observed.archiver?.report === undefined || observed.spec.paused) return;
+    const message = await new LiveArchive(
+      this.#dependencies,
+      this.#clusterOf(objects),
+      objects,
+    ).requestBackup(id);
+    if (message !== undefined) this.recordEvent({ type: 'Warning', reason: 'BackupRequestRefused', message });
   }
 
   async writeStatus(status: RecordedStatus, resourceVersion: string): Promise<void> {
@@ -322,6 +344,8 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
           members,
         );
       }
+      case 'startRestore':
+        return await this.#startRestore();
       case 'addLearner':
         return await replicas.addLearner(
           await this.#endpointFor(action.leaderPod, action),
@@ -355,6 +379,22 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
         );
       }
     }
+  }
+
+  async #startRestore(): Promise<void> {
+    const { api } = this.#dependencies;
+    const { objects, credentials } = await this.#lastObservation();
+    const cluster = this.#clusterOf(objects);
+    const { bootstrap } = cluster.spec;
+    if (bootstrap === undefined) return;
+    const input = this.#input(cluster, objects, { ...NOTHING_DECIDED, ...credentials });
+    try {
+      await api.create(PERSISTENT_VOLUME_CLAIM, firstClaim(input));
+    } catch (error) {
+      // From an earlier attempt, or from the user.
+      if (!(error instanceof AlreadyExists)) throw error;
+    }
+    await api.create(POD, restorePod(input, bootstrap.recovery, cluster.metadata.generation));
   }
 
   async #deletePod(action: Extract<Action, { kind: 'deletePod' }>): Promise<void> {
@@ -403,6 +443,7 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
       metadata,
       spec,
       surplusVolumesGo: surplusVolumesGo(decided.podCount, { pods, volumes }),
+      followerKnown: isFollowerKnown(objects.pods),
       templateSize: templateSize(objects.statefulSet),
       operator: this.#dependencies.operator,
       served: this.#dependencies.optionalKinds.served,
@@ -420,6 +461,7 @@ type Decided = Pick<
   | 'orders'
   | 'clusterSecret'
   | 'password'
+  | 'binding'
   | 'userPasswords'
   | 'podUser'
 >;

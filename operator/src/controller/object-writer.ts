@@ -6,6 +6,8 @@ import {
   surplusUserSecrets,
 } from '../desired/desired-objects.ts';
 import { CLUSTER_LABEL, USER_LABEL } from '../desired/labels.ts';
+import { serviceBindingName } from '../desired/names.ts';
+import { inheritedMetadata } from '../desired/owned-object.ts';
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
 import type { ServerSideApplier } from '../kube/server-side-apply.ts';
 import { backoffMs } from '../kube/backoff.ts';
@@ -23,7 +25,15 @@ import {
   OWNED_KINDS,
 } from './cluster-objects.ts';
 import { missingKeysOf, withoutImmutableFields } from './existing-secrets.ts';
-import { labelClaim, hasArgoCdLabel, removeArgoCdLabel, unlabelledClaims } from './retained-objects.ts';
+import { labelFollower, podsWithoutRole } from './follower-labels.ts';
+import { inheritancePatch } from './inherited-metadata.ts';
+import {
+  labelClaim,
+  hasArgoCdLabel,
+  patchMetadata,
+  removeArgoCdLabel,
+  unlabelledClaims,
+} from './retained-objects.ts';
 import { isMounted, mustGrow } from './read-objects.ts';
 import type { ApplyRefusal } from './refusals.ts';
 
@@ -141,10 +151,10 @@ export class ObjectWriter {
     return { refusals: [...refusals, ...labelRefusals], volumes };
   }
 
-  /** Removes the labels of Argo CD and labels the claims of users. This must happen before the operator applies these objects. */
+  /** Removes the labels of Argo CD, passes inherited ones on and labels followers and the claims of users. This must happen before the operator applies these objects. */
   async #updateLabels(
     { tracked: refused }: ClusterRefusals,
-    { metadata }: DesiredStateInput,
+    { metadata, spec }: DesiredStateInput,
     objects: ClusterObjects,
   ): Promise<Written['refusals']> {
     const { api, cached } = this.#tools;
@@ -154,10 +164,24 @@ export class ObjectWriter {
       const stop = async (): Promise<void> => await removeArgoCdLabel(api, kindOf(live), live);
       refusals.push(await this.#attempt(refused, what, 'not tracked', stop));
     }
+    for (const live of cached.retained(metadata)) {
+      const patch = inheritancePatch(live.metadata, inheritedMetadata({ spec }));
+      if (patch === undefined) continue;
+      const inherit = async (): Promise<void> => await patchMetadata(api, kindOf(live), live, patch);
+      refusals.push(
+        await this.#attempt(refused, { kind: live.kind, name: live.metadata.name }, patch, inherit),
+      );
+    }
     for (const name of unlabelledClaims(metadata.name, objects)) {
       const what = { kind: PERSISTENT_VOLUME_CLAIM.kind, name };
       const adopt = async (): Promise<void> => await labelClaim(api, metadata, name);
       refusals.push(await this.#attempt(refused, what, 'labelled', adopt));
+    }
+    for (const pod of spec.readService === undefined ? [] : podsWithoutRole(metadata.name, objects.pods)) {
+      const what = { kind: pod.kind, name: pod.metadata.name };
+      refusals.push(
+        await this.#attempt(refused, what, 'follower', async () => await labelFollower(api, pod)),
+      );
     }
     return refusals.filter((refusal) => refusal !== undefined);
   }
@@ -197,8 +221,9 @@ export class ObjectWriter {
     // The caches have only objects with the operator's labels. There may be another one of this name.
     const live = seen ?? (await api.find<LooseObject>(kind, { name, namespace }));
     if (live !== undefined && !belongsTo(live, input.metadata)) {
-      if (!SHARED_KINDS.includes(kind) || live.metadata.labels?.[CLUSTER_LABEL] !== undefined)
-        throw new NameTaken(live);
+      // The password must not get into a Secret of somebody else.
+      const isShared = SHARED_KINDS.includes(kind) && name !== serviceBindingName(input.metadata.name);
+      if (!isShared || live.metadata.labels?.[CLUSTER_LABEL] !== undefined) throw new NameTaken(live);
       if (kind === SECRET) await this.#addMissingKeys(live, object);
       const existing = { text: canonicalJson(object), atMs: performance.now() };
       this.#refusalsOf(input).existing.set(`${kind.kind}/${name}`, existing);

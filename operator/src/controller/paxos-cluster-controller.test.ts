@@ -91,10 +91,15 @@ suite('PaxosClusterController', () => {
   const mayGo = (): unknown =>
     (server.get(POD_DISRUPTION_BUDGET, NAME) as unknown as { spec: { maxUnavailable: unknown } }).spec
       .maxUnavailable;
+  const generatedSecrets = () =>
+    server.list(SECRET, NAMESPACE).filter(({ metadata }) => metadata.name !== 'demo-service-binding');
+  const owners = (): (readonly { readonly uid: string }[])[] =>
+    generatedSecrets().map(({ metadata }) => metadata.ownerReferences ?? []);
   const secretsOf = (): unknown[] =>
-    server
-      .list(SECRET, NAMESPACE)
-      .map((secret) => ({ uid: secret.metadata.uid, data: (secret as { data?: unknown }).data }));
+    generatedSecrets().map((secret) => ({
+      uid: secret.metadata.uid,
+      data: (secret as { data?: unknown }).data,
+    }));
   const change = (spec: object): void => {
     server.patch(PAXOS_CLUSTER, NAME, { spec });
     world.spec = { ...world.spec, ...spec };
@@ -130,6 +135,16 @@ suite('PaxosClusterController', () => {
       controller.clusters().map(({ namespace, name, replicasWanted }) => [namespace, name, replicasWanted]),
       [[NAMESPACE, 'demo', 3]],
     );
+  });
+
+  test('labels the followers for the Service for reads', async () => {
+    change({ readService: {} });
+    await eventually('two followers and a leader', () => {
+      const roles = server
+        .list(POD, NAMESPACE)
+        .map(({ metadata }) => metadata.labels?.['paxoskv.dev/role'] ?? '');
+      return roles.toSorted().join() === 'follower,follower,leader';
+    });
   });
 
   test('writes nothing at rest', async () => {
@@ -262,8 +277,6 @@ suite('PaxosClusterController', () => {
 
   test('deletes the Secrets with the cluster if it deletes the volumes', async () => {
     change({ storage: { retentionPolicy: { whenDeleted: 'Delete' } } });
-    const owners = (): (readonly { readonly uid: string }[])[] =>
-      server.list(SECRET, NAMESPACE).map(({ metadata }) => metadata.ownerReferences ?? []);
     const { uid } = server.get(PAXOS_CLUSTER, NAME).metadata;
     await eventually('the Secrets have an owner', () =>
       owners().every((each) => each.length === 1 && each[0]?.uid === uid),

@@ -1,7 +1,8 @@
 /** Reconciles every `PaxosCluster` when one of its objects changes, and at the time that the last reconcile asked for. */
-import { CLUSTER_LABEL } from '../desired/labels.ts';
+import { ARCHIVE_LABEL, CLUSTER_LABEL } from '../desired/labels.ts';
 import type { OperatorPods } from '../desired/desired-state-input.ts';
 import { ServerSideApplier } from '../kube/server-side-apply.ts';
+import { DEPLOYMENT } from '../kube/builtin-kinds.ts';
 import { EventRecorder } from '../kube/event-recorder.ts';
 import { Conflict, type Forbidden, type Invalid, isRefusal } from '../kube/errors.ts';
 import { Informer } from '../kube/informer.ts';
@@ -75,7 +76,8 @@ export class PaxosClusterController {
     const applier = new ServerSideApplier(api);
     const informersOf = (kind: Kind): readonly Informer[] => this.#informersOf(options, kind, applier);
     this.#informers = new Map([PAXOS_CLUSTER, ...OWNED_KINDS].map((kind) => [kind, informersOf(kind)]));
-    this.required = this.informers;
+    // Only backups need Deployments, and roles that were written for an earlier release do not allow to list them.
+    this.required = this.informers.filter(({ resource }) => resource !== DEPLOYMENT.plural);
     this.#optionalKinds = new OptionalKinds({
       api,
       informers: this.#informers,
@@ -116,7 +118,7 @@ export class PaxosClusterController {
 
   /** Resolves when the caches have synced and reconciles have started. */
   async start(): Promise<void> {
-    for (const informer of this.required) informer.start();
+    for (const informer of this.informers) informer.start();
     await Promise.all(this.required.map(async (informer) => await informer.synced()));
     await this.#optionalKinds.start();
     this.loop.start();
@@ -131,7 +133,7 @@ export class PaxosClusterController {
   async stop(): Promise<void> {
     await this.loop.stop();
     await this.#optionalKinds.stop();
-    await Promise.all(this.required.map(async (informer) => await informer.stop()));
+    await Promise.all(this.informers.map(async (informer) => await informer.stop()));
     await this.#events.stop();
     this.#replicas.close();
   }
@@ -159,7 +161,10 @@ export class PaxosClusterController {
   }
 
   #enqueue(kind: Kind, { metadata }: KubeObject): void {
-    const name = kind === PAXOS_CLUSTER ? metadata.name : metadata.labels?.[CLUSTER_LABEL];
+    const name =
+      kind === PAXOS_CLUSTER
+        ? metadata.name
+        : (metadata.labels?.[CLUSTER_LABEL] ?? metadata.labels?.[ARCHIVE_LABEL]);
     if (name === undefined || metadata.namespace === undefined) return;
     this.loop.add(keyOf({ namespace: metadata.namespace, name }));
   }
@@ -210,25 +215,28 @@ export class PaxosClusterController {
     return { requeueAfterMs: refused === undefined ? requeueAfterMs : AFTER_REFUSAL_MS };
   }
 
-  /** Changes only the condition SpecValid: the other fields must survive a spec of a newer release, which this one cannot read. */
+  /** Changes only three conditions: the other fields must survive a spec of a newer release, which this one cannot read. */
   async #reportErrors(resource: LooseObject, faults: readonly string[]): Promise<Reconciled> {
     const status = (resource['status'] ?? {}) as {
       conditions?: readonly { type: string; status: string; lastTransitionTime: string }[];
     };
-    const last = status.conditions?.find(({ type }) => type === 'SpecValid');
-    const condition = {
-      type: 'SpecValid',
-      status: 'False',
-      reason: 'SpecInvalid',
-      message: faults.join('; '),
-      observedGeneration: resource.metadata.generation ?? 0,
-      lastTransitionTime:
-        last?.status === 'False' ? last.lastTransitionTime : timeText(this.#tools.clockMs()),
-    };
-    const others = (status.conditions ?? []).filter(({ type }) => type !== 'SpecValid');
+    const verdicts = { SpecValid: 'False', Ready: 'False', Stalled: 'True' };
+    const changed = Object.entries(verdicts).map(([type, verdict]) => {
+      const last = status.conditions?.find((each) => each.type === type);
+      return {
+        type,
+        status: verdict,
+        reason: 'SpecInvalid',
+        message: faults.join('; '),
+        observedGeneration: resource.metadata.generation ?? 0,
+        lastTransitionTime:
+          last?.status === verdict ? last.lastTransitionTime : timeText(this.#tools.clockMs()),
+      };
+    });
+    const others = (status.conditions ?? []).filter(({ type }) => !(type in verdicts));
     await this.#tools.applier.applyStatus(PAXOS_CLUSTER, resource, {
       ...status,
-      conditions: [...others, condition],
+      conditions: [...others, ...changed],
     });
     return {};
   }

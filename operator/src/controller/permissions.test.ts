@@ -5,7 +5,7 @@ import { eventually } from '../../../node/src/testing/eventually.ts';
 import { FakeApiServer } from '../../testing/fake-api-server.ts';
 import { World } from '../../testing/world.ts';
 import { WorldInApiServer } from '../../testing/world-in-api-server.ts';
-import { NETWORK_POLICY, PERSISTENT_VOLUME_CLAIM, POD, SECRET } from '../kube/builtin-kinds.ts';
+import { DEPLOYMENT, NETWORK_POLICY, PERSISTENT_VOLUME_CLAIM, POD, SECRET } from '../kube/builtin-kinds.ts';
 import { EventRecorder } from '../kube/event-recorder.ts';
 import { KubeApi } from '../kube/kube-api.ts';
 import { LeaderElection } from '../kube/leader-election.ts';
@@ -92,10 +92,17 @@ suite('the permissions of the operator', () => {
     make(SEALED, {
       tls: { certManager: { issuerRef: { name: 'house' } } },
       monitoring: { monitor: 'PodMonitor' },
+      backup: { destination: { volume: { claimName: 'new' } } },
+      bootstrap: { recovery: { source: { volume: { claimName: 'old' } } } },
     });
+    await eventually('a restore', () => server.find(POD, { namespace: NAMESPACE, name: 'sealed-restore' }));
     await eventually('a certificate', () => server.list(CERTIFICATE, NAMESPACE).length === 1);
     server.patch(PAXOS_CLUSTER, SEALED, {
-      spec: { tls: { certManager: null, secretName: 'bought' }, monitoring: { monitor: 'None' } },
+      spec: {
+        tls: { certManager: null, secretName: 'bought' },
+        backup: null,
+        monitoring: { monitor: 'None' },
+      },
     });
     world.spec = { ...world.spec, image: 'good:3' };
     server.patch(PAXOS_CLUSTER, DEMO, {
@@ -114,7 +121,9 @@ suite('the permissions of the operator', () => {
       data: { password: Buffer.from('open sesame').toString('base64') },
     } as never);
     await eventually('nothing of it left', () =>
-      [CERTIFICATE, SERVICE_MONITOR, POD_MONITOR].every((kind) => server.list(kind, NAMESPACE).length === 0),
+      [DEPLOYMENT, CERTIFICATE, SERVICE_MONITOR, POD_MONITOR].every(
+        (kind) => server.list(kind, NAMESPACE).length === 0,
+      ),
     );
     await eventually(
       'one password',

@@ -4,6 +4,7 @@
  */
 import {
   CONFIG_MAP,
+  DEPLOYMENT,
   EVENT,
   LEASE,
   NETWORK_POLICY,
@@ -39,13 +40,15 @@ export const CLUSTER_PERMISSIONS: readonly Permission[] = [
   // The operator writes only the status.
   { kind: PAXOS_CLUSTER, verbs: ['get', ...WATCHED] },
   { kind: PAXOS_CLUSTER, subresource: 'status', verbs: ['patch'] },
-  // The StatefulSet creates pods. The operator labels and restarts them.
-  { kind: POD, verbs: [...WATCHED, 'patch', 'delete'] },
+  // The StatefulSet creates pods. The operator labels and restarts them, and creates that of a restore.
+  { kind: POD, verbs: [...WATCHED, 'create', 'patch', 'delete'] },
   // Restarts of serving pods respect PodDisruptionBudgets.
   { kind: POD, subresource: 'eviction', verbs: ['create'] },
-  // The StatefulSet creates claims. The operator annotates and enlarges them.
-  { kind: PERSISTENT_VOLUME_CLAIM, verbs: [...WATCHED, 'patch'] },
+  // The StatefulSet creates claims. The operator annotates and enlarges them, and creates the first one for a restore.
+  { kind: PERSISTENT_VOLUME_CLAIM, verbs: [...WATCHED, 'create', 'patch'] },
   { kind: STATEFUL_SET, verbs: ['get', ...WATCHED, ...APPLIED] },
+  // The archiver.
+  { kind: DEPLOYMENT, verbs: ['get', ...WATCHED, ...APPLIED] },
   // `get`: whether the name is taken, before the first apply.
   { kind: SERVICE, verbs: ['get', ...WATCHED, ...APPLIED] },
   { kind: SERVICE_ACCOUNT, verbs: ['get', ...WATCHED, ...APPLIED] },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { podExample, NEW_REPLICA_ID, volumeExample } from '../../testing/observed-example.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
-import { isMounted, mustGrow, surplusVolumesGo } from './read-objects.ts';
+import { isMounted, mustGrow, readPodsAndVolumes, surplusVolumesGo } from './read-objects.ts';
 
 const metadata = { name: 'demo', namespace: 'shop', uid: 'u', resourceVersion: '1', generation: 2 };
 const mounting = (secretName: string): object => ({
@@ -93,4 +93,20 @@ suite('surplusVolumesGo()', () => {
     assert.ok(!surplusVolumesGo(3, { pods, volumes: volumes({}, {}) }));
     assert.ok(!surplusVolumesGo(2, { pods: pods.slice(0, 2), volumes: volumes({}, marked) }));
   });
+});
+
+test('readPodsAndVolumes() names a sidecar that keeps a running replica from being ready', () => {
+  const containerStatuses = [
+    { name: 'node', state: { running: {} } },
+    { name: 'proxy', restartCount: 1, state: { running: { startedAt: '1970-01-01T00:00:01Z' } } },
+    { name: 'side', state: { waiting: { reason: 'CrashLoopBackOff' } } },
+  ];
+  const pods = [object({ metadata: { name: 'demo-0' }, status: { containerStatuses } })];
+  assert.partialDeepStrictEqual(readPodsAndVolumes('demo', { pods, claims: [] }, '1Gi').pods, [
+    {
+      running: true,
+      sidecars: [{ startedMs: 1_000, restarted: true }],
+      waitingReason: 'CrashLoopBackOff of the container side',
+    },
+  ]);
 });

@@ -20,22 +20,28 @@ const REVISION_LABEL = 'controller-revision-hash';
 const CONTAINER = 'node';
 
 interface PodStatus {
+  readonly phase?: string;
   readonly podIP?: string;
-  readonly conditions?: readonly { readonly type: string; readonly status: string }[];
+  readonly conditions?: readonly {
+    readonly type: string;
+    readonly status: string;
+    readonly message?: string;
+  }[];
   readonly initContainerStatuses?: readonly ContainerStatus[];
   readonly containerStatuses?: readonly ContainerStatus[];
 }
 
-interface ContainerStatus {
+export interface ContainerStatus {
   readonly name: string;
+  readonly restartCount?: number;
   readonly state?: ContainerState;
   readonly lastState?: ContainerState;
 }
 
 interface ContainerState {
-  readonly running?: object;
-  readonly waiting?: { readonly reason?: string };
-  readonly terminated?: { readonly exitCode?: number; readonly reason?: string };
+  readonly running?: { readonly startedAt?: string };
+  readonly waiting?: { readonly reason?: string; readonly message?: string };
+  readonly terminated?: { readonly exitCode?: number; readonly reason?: string; readonly message?: string };
 }
 
 /** Undefined for a pod that does not belong to the StatefulSet. */
@@ -57,15 +63,42 @@ function readPod(cluster: string, pod: LooseObject): ObservedPod | undefined {
     ready: isReady(pod),
     running,
     waitingReason: running
-      ? undefined
+      ? sidecarTrouble(status)
       : (waitingInit?.state?.waiting?.reason ??
         container?.state?.waiting?.reason ??
         container?.state?.terminated?.reason ??
         'Pending'),
     exitCode: ended?.exitCode,
+    sidecars: runningSidecars(status),
     createdMs: Date.parse(metadata.creationTimestamp ?? ''),
     labelledLeader: metadata.labels?.[ROLE_LABEL] === LEADER_ROLE,
   };
+}
+
+function runningSidecars({
+  initContainerStatuses = [],
+  containerStatuses = [],
+}: PodStatus): NonNullable<ObservedPod['sidecars']> {
+  return [...initContainerStatuses, ...containerStatuses].flatMap(({ name, state, restartCount = 0 }) => {
+    const startedAt = state?.running?.startedAt;
+    return name === CONTAINER || startedAt === undefined
+      ? []
+      : [{ startedMs: Date.parse(startedAt), restarted: restartCount > 0 }];
+  });
+}
+
+/** A sidecar that does not run keeps its pod from being ready. */
+function sidecarTrouble({
+  initContainerStatuses = [],
+  containerStatuses = [],
+}: PodStatus): string | undefined {
+  const waiting = [...initContainerStatuses, ...containerStatuses].find(
+    ({ state }) => state?.waiting !== undefined,
+  );
+  const failing = waiting ?? containerStatuses.find(({ state }) => state?.terminated !== undefined);
+  if (failing === undefined) return undefined;
+  const { reason = 'Pending' } = failing.state?.waiting ?? failing.state?.terminated ?? {};
+  return `${reason} of the container ${failing.name}`;
 }
 
 /** The pods and volumes of a cluster. */
@@ -91,7 +124,7 @@ export function isReady(pod: LooseObject): boolean {
   return statusOf(pod).conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ?? false;
 }
 
-function statusOf(pod: LooseObject): PodStatus {
+export function statusOf(pod: LooseObject): PodStatus {
   return pod['status'] ?? {};
 }
 
@@ -203,6 +236,8 @@ export function surplusVolumesGo(
   podCount: number,
   { pods, volumes }: Pick<Observed, 'pods' | 'volumes'>,
 ): boolean {
+  // A hibernated cluster keeps all volumes, also those whose pods a stale cache lacks.
+  if (podCount === 0) return false;
   const leaving = pods.filter(({ ordinal }) => ordinal >= podCount);
   const spare = volumes.filter(
     ({ bound, clusterId, replicaId, removedReplicaId }) =>

@@ -10,6 +10,7 @@ import {
   type ReconcileOptions,
 } from '../../testing/simulated-operator.ts';
 import { World, type WorldSpec } from '../../testing/world.ts';
+import { WAKING_MS_MAX } from '../plan/hibernation.ts';
 
 const SPEC: WorldSpec = { replicas: 3, paused: false, image: 'good-1', retainsWhenScaled: true };
 /** After so many reconciles a cluster must match its spec. */
@@ -101,6 +102,13 @@ const happening: fc.Arbitrary<ScenarioStep> = fc.oneof(
     }),
   },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('pause' as const), paused: fc.boolean() }) },
+  {
+    weight: 2,
+    arbitrary: fc.record({
+      kind: fc.constant('hibernate' as const),
+      hibernated: fc.constantFrom(false, false, true),
+    }),
+  },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('recreate' as const) }) },
   {
     weight: 8,
@@ -226,4 +234,78 @@ test('a removed replica keeps its pod and volume while the cluster needs it', as
   calmDown(world);
   await settle(world, operator);
   assert.equal(world.volumes.has('data-demo-1'), false);
+});
+
+async function runFor(rounds: number, world: World, operator: SimulatedOperator): Promise<void> {
+  for (let round = 0; round < rounds; round += 1) {
+    world.step();
+    await tryReconcile(world, operator, CALM);
+  }
+}
+
+function conditionText({ status }: World, type: string): string {
+  const found = status.conditions.find((each) => each.type === type);
+  return `${found?.status} ${found?.reason}`;
+}
+
+async function hibernated(spec: Partial<WorldSpec> = {}): Promise<[World, SimulatedOperator]> {
+  const world = new World({ ...SPEC, retainsWhenScaled: false, replicas: 5 });
+  const operator = new SimulatedOperator(world);
+  await settle(world, operator);
+  world.write(100);
+  Object.assign(world.spec, spec);
+  runStep(world, { kind: 'hibernate', hibernated: true });
+  await runFor(10, world, operator);
+  return [world, operator];
+}
+
+test('a hibernated cluster has volumes and no pods, and wakes without a warning', async () => {
+  const [world, operator] = await hibernated();
+  const ids = world.status.members.map(({ id }) => id);
+  assert.deepEqual([world.pods.size, world.volumes.size], [0, 5]);
+  assert.equal(conditionText(world, 'Hibernated'), 'True Hibernated');
+  for (const type of ['Available', 'QuorumAvailable', 'Progressing', 'Degraded'])
+    assert.equal(conditionText(world, type), 'False Hibernated', type);
+  const { writes } = operator;
+  await runFor(5, world, operator);
+  assert.equal(operator.writes, writes);
+  runStep(world, { kind: 'hibernate', hibernated: false });
+  await settle(world, operator);
+  assert.deepEqual(
+    world.status.members.map(({ id }) => id),
+    ids,
+  );
+  assert.deepEqual(
+    operator.events.filter(({ type }) => type === 'Warning'),
+    [],
+  );
+});
+
+test('a cluster that was scaled down while hibernated wakes with all members, and then shrinks', async () => {
+  const [world, operator] = await hibernated({ replicas: 1 });
+  runStep(world, { kind: 'hibernate', hibernated: false });
+  await runFor(1, world, operator);
+  assert.equal(world.statefulSet?.replicas, 5);
+  await settle(world, operator);
+});
+
+test('a cluster that does not wake reports its lost quorum', async () => {
+  const [world, operator] = await hibernated({ image: 'bad-2' });
+  runStep(world, { kind: 'hibernate', hibernated: false });
+  await runFor(5, world, operator);
+  assert.equal(conditionText(world, 'Available'), 'False Waking');
+  world.nowMs += WAKING_MS_MAX;
+  await runFor(2, world, operator);
+  assert.equal(conditionText(world, 'Degraded'), 'True QuorumLost');
+});
+
+test('a paused cluster neither hibernates nor wakes', async () => {
+  const [world, operator] = await hibernated({ paused: true });
+  assert.deepEqual([world.pods.size, conditionText(world, 'Hibernated')], [5, 'False Postponed']);
+  runStep(world, { kind: 'pause', paused: false });
+  await runFor(10, world, operator);
+  runStep(world, { kind: 'pause', paused: true });
+  runStep(world, { kind: 'hibernate', hibernated: false });
+  await runFor(10, world, operator);
+  assert.deepEqual([world.pods.size, conditionText(world, 'Hibernated')], [0, 'True Hibernated']);
 });

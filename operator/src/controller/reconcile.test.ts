@@ -10,7 +10,6 @@ import {
   withPods,
 } from '../../testing/observed-example.ts';
 import { apiError } from '../kube/errors.ts';
-import { decide } from '../plan/decide.ts';
 import type { Action } from '../plan/decision.ts';
 import type { Observed, RecordedStatus } from '../plan/observed.ts';
 import { type ApplyRefusal, Refused } from './refusals.ts';
@@ -72,7 +71,6 @@ async function reconciled(
 const OLD = { revision: 'old' };
 const outdated = withPods(healthy(), { 0: OLD, 1: OLD, 2: OLD });
 const [zero, one, two] = [0, 1, 2].map((ordinal) => memberExample(ordinal));
-const settled = (observed: Observed): Observed => ({ ...observed, status: decide(observed).status });
 /** Two members were removed, and their volumes are annotated. */
 const shrunk: Observed = {
   ...withReplicas(1, withMembers(healthy(), [zero!])),
@@ -113,7 +111,11 @@ suite('reconcileCluster()', () => {
     const recorded = statuses[0]?.conditions.filter(({ reason }) => reason === 'ApplyRefused') ?? [];
     assert.deepEqual(
       recorded.map(({ type, status, message }) => [type, status, message]),
-      ['Progressing', 'Degraded'].map((type) => [type, 'True', 'PodDisruptionBudget demo: exceeded quota']),
+      ['Progressing', 'Degraded', 'Ready', 'Stalled'].map((type) => [
+        type,
+        type === 'Ready' ? 'False' : 'True',
+        'PodDisruptionBudget demo: exceeded quota',
+      ]),
     );
     // Said once.
     const again = { ...outdated, status: statuses[0]!, nowMs: outdated.nowMs + 5_000 };
@@ -143,6 +145,20 @@ suite('reconcileCluster()', () => {
     await assert.rejects(reconcileCluster({ observe: see, observeUncached: see }, writer), denied);
     const progress = statuses[0]?.conditions.find(({ type }) => type === 'Progressing');
     assert.match(progress?.message ?? '', /denied by a rule/);
+  });
+
+  test('records the event of a completed action although the status has changed meanwhile', async () => {
+    const events: string[] = [];
+    const conflict = apiError('PUT /status', 409, '{"reason":"Conflict"}');
+    const writer: ClusterWriter = {
+      applyUsers: (status) => Promise.resolve(status),
+      applyObjects: () => Promise.resolve([]),
+      writeStatus: () => Promise.reject(conflict),
+      execute: () => Promise.resolve(),
+      recordEvent: ({ reason }) => void events.push(reason),
+    };
+    await assert.rejects(reconcileCluster({ observe: see, observeUncached: see }, writer), conflict);
+    assert.deepEqual(events, ['OutdatedPodDeleted']);
   });
 
   test('does not observe again for labels and annotations', async () => {
@@ -185,8 +201,9 @@ suite('reconcileCluster()', () => {
   });
 
   test('writes the status only if it changes', async () => {
-    assert.equal((await reconciled(healthy())).statuses.length, 1);
-    assert.deepEqual((await reconciled(settled(healthy()))).statuses, []);
+    const { statuses } = await reconciled(healthy());
+    assert.equal(statuses.length, 1);
+    assert.deepEqual((await reconciled(healthy(3, { status: statuses[0]! }))).statuses, []);
   });
 
   test('writes the status only to the observed version', async () => {

@@ -3,7 +3,8 @@
  * cannot be undone, it observes the cluster again without caches.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { type Forbidden, type Invalid, isRefusal } from '../kube/errors.ts';
+import { AlreadyExists, type Forbidden, type Invalid, isRefusal } from '../kube/errors.ts';
+import { withHealth } from '../plan/conditions/health.ts';
 import { decide } from '../plan/decide.ts';
 import { type Action, type Decision, needsUncachedRead, type PlannedEvent } from '../plan/decision.ts';
 import type { Observed, RecordedStatus } from '../plan/observed.ts';
@@ -21,6 +22,8 @@ export interface ClusterWriter {
   applyObjects(decision: Decision & { readonly podCount: number }): Promise<readonly ApplyRefusal[]>;
   /** Gives the leader the users of the spec, and returns the status with what became of them. */
   applyUsers(status: RecordedStatus): Promise<RecordedStatus>;
+  /** Passes an open request for a backup on to the archiver. */
+  requestBackup?(status: RecordedStatus): Promise<void>;
   /** Fails if the cluster has another resourceVersion by now. */
   writeStatus(status: RecordedStatus, resourceVersion: string): Promise<void>;
   /** Throws `Refused` if a replica or a PodDisruptionBudget refuses. The next reconcile then decides again. */
@@ -44,23 +47,27 @@ export async function reconcileCluster(
   if (observed === undefined) return GONE;
   const decision = decide(observed);
   if (decision.actions.some(isIntent)) return await recordIntent(reader, writer);
-  const { status, events, requeueAfterMs } = decision;
+  const { status, events, actionEvent, requeueAfterMs } = decision;
   const podCount = await safePodCount(decision, observed, reader);
   const refusals = podCount === undefined ? [] : await writer.applyObjects({ ...decision, podCount });
   const actions = decision.actions.filter((action) => !isHeldBack(action, refusals, observed, status));
   // Before the actions, which may restart the leader.
   const withUsers = await writer.applyUsers(status);
   const { done, refused, failure } = await carryOut(actions, reader, writer);
-  const nextStatus = withRefusals(
+  const outcome = withRefusals(
     withBudget(withUsers, refused),
     failure === undefined ? refusals : [...refusals, failure.refusal],
     observed,
   );
+  const nextStatus = withHealth(outcome, observed);
+  const isComplete = done.length === decision.actions.length;
+  // First: if the status can't be written, the next reconcile has the other events again, but not this one.
+  if (isComplete && actionEvent !== undefined) writer.recordEvent(actionEvent);
   if (!isDeepStrictEqual(nextStatus, observed.status))
     await writer.writeStatus(nextStatus, observed.resourceVersion);
   if (failure !== undefined) throw failure.error;
-  if (refused === undefined && done.length === decision.actions.length)
-    for (const event of events) writer.recordEvent(event);
+  if (isComplete) for (const event of events) if (event !== actionEvent) writer.recordEvent(event);
+  await writer.requestBackup?.(status);
   const isRefused = refusals.length > 0;
   return {
     requeueAfterMs: isRefused ? Math.max(requeueAfterMs, REFUSED_PAUSE_MS) : requeueAfterMs,
@@ -80,7 +87,7 @@ async function recordIntent(reader: ClusterReader, writer: ClusterWriter): Promi
   if (observed === undefined) return GONE;
   const { actions, status, events, requeueAfterMs } = decide(observed);
   if (!actions.some(isIntent)) return { requeueAfterMs, refused: undefined, done: [] };
-  await writer.writeStatus(status, observed.resourceVersion);
+  await writer.writeStatus(withHealth(status, observed), observed.resourceVersion);
   for (const event of events) writer.recordEvent(event);
   return { requeueAfterMs, refused: undefined, done: actions };
 }
@@ -106,7 +113,7 @@ interface CarriedOut {
   readonly done: Action[];
   readonly refused?: Refused;
   /** A permanent refusal of the API server. It is written to the status and then thrown, so that retries back off. */
-  readonly failure?: { readonly error: Invalid | Forbidden; readonly refusal: ApplyRefusal };
+  readonly failure?: { readonly error: Invalid | Forbidden | AlreadyExists; readonly refusal: ApplyRefusal };
 }
 
 async function carryOut(
@@ -121,7 +128,8 @@ async function carryOut(
       await writer.execute(action);
     } catch (error) {
       if (error instanceof Refused) return { done, refused: error };
-      if (!isRefusal(error)) throw error;
+      // After an uncached read, an object that exists already belongs to somebody else.
+      if (!isRefusal(error) && !(error instanceof AlreadyExists)) throw error;
       return {
         done,
         failure: { error, refusal: { kind: 'action', name: action.kind, message: error.message } },

@@ -41,13 +41,17 @@ export function unlabelledClaims(cluster: string, { pods, claims }: ClusterObjec
 }
 
 /** A patch, since server-side apply cannot remove a label that was set when the object was created. */
-export async function removeArgoCdLabel(
+export async function removeArgoCdLabel(api: KubeApi, kind: Kind, live: LooseObject): Promise<void> {
+  await patchMetadata(api, kind, live, { labels: { [TRACKING_LABEL]: null }, annotations: KEPT_BY_ARGO_CD });
+}
+
+export async function patchMetadata(
   api: KubeApi,
   kind: Kind,
-  { metadata: { uid, ...name } }: LooseObject,
+  live: LooseObject,
+  patch: object,
 ): Promise<void> {
-  const metadata = { uid, labels: { [TRACKING_LABEL]: null }, annotations: KEPT_BY_ARGO_CD };
-  await unlessGone(api.patch(kind, name, { metadata }));
+  await unlessGone(api.patch(kind, live.metadata, { metadata: { uid: live.metadata.uid, ...patch } }));
 }
 
 async function unlessGone(written: Promise<unknown>): Promise<void> {

@@ -4,9 +4,18 @@
  * operator process.
  */
 import { randomBytes } from 'node:crypto';
-import { authSecret, authSecretName, PASSWORD_KEY } from '../desired/auth-secret.ts';
+import { TOKEN_KEY, tokenSecret } from '../desired/archive/archiver.ts';
+import { archiveSecrets } from '../desired/archive/location.ts';
+import { authSecret, PASSWORD_KEY } from '../desired/auth-secret.ts';
 import { CLUSTER_SECRET_KEY, clusterSecret } from '../desired/cluster-secret.ts';
-import { clusterSecretName, ownAuthSecretName, ownUserSecretName, tlsSecretName } from '../desired/names.ts';
+import {
+  archiverName,
+  clusterSecretName,
+  ownAuthSecretName,
+  ownUserSecretName,
+  serviceBindingName,
+  tlsSecretName,
+} from '../desired/names.ts';
 import { CLUSTER_LABEL } from '../desired/labels.ts';
 import type { OwnedObject } from '../desired/owned-object.ts';
 import { userSecret } from '../desired/user-secrets.ts';
@@ -15,6 +24,8 @@ import { SECRET } from '../kube/builtin-kinds.ts';
 import { AlreadyExists, isRefusal } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
+import type { ArchiveLocation } from '../resource/spec/archive-location.ts';
+import { boundPassword } from './bound-password.ts';
 import type { CachedObjects, LooseObject } from './cluster-objects.ts';
 
 const SECRET_BYTES = 32;
@@ -26,6 +37,7 @@ export interface ClusterCredentials {
   /** The content of the file that the replicas read. */
   readonly clusterSecret: string;
   readonly password: string;
+  readonly binding: DesiredStateInput['binding'];
   readonly userPasswords: DesiredStateInput['userPasswords'];
   /** The authority of the replicas' certificates, in PEM; undefined without TLS. */
   readonly authority: string | undefined;
@@ -96,8 +108,8 @@ export class SharedSecrets {
         missing.push(`the Secret ${secretName} lacks the key ${lacking.join(' and ')}`);
       return data ?? {};
     };
-    const named = authSecretName(cluster);
-    if (auth.secretName !== undefined && named !== undefined) await require(named, [PASSWORD_KEY]);
+    const named = auth.secretName === undefined ? undefined : await require(auth.secretName, [PASSWORD_KEY]);
+    const passwords = named === undefined ? password : decoded(named[PASSWORD_KEY] ?? '');
     let authority: string | undefined;
     if (tls !== undefined) {
       const data = await require(tls.secretName ?? tlsSecretName(name), ['tls.crt', 'tls.key', 'ca.crt']);
@@ -105,11 +117,34 @@ export class SharedSecrets {
       if (tls.clientAuthoritySecretName !== undefined)
         await require(tls.clientAuthoritySecretName, ['ca.crt']);
     }
+    const bound = this.#cached.find(SECRET, { namespace, name: serviceBindingName(name) });
+    const binding =
+      missing.length > 0 ? undefined : { ...boundPassword(passwords, bound, Date.now()), authority };
     // The pods do not need these, so a missing one holds nothing up.
     const userPasswords = new Map<string, UserPassword>();
     for (const user of cluster.spec.users ?? [])
       userPasswords.set(user.name, await this.#userPassword(cluster, user.name, user.secretName));
-    return { clusterSecret: shared, password, userPasswords, authority, missing };
+    return { clusterSecret: shared, password, binding, userPasswords, authority, missing };
+  }
+
+  async archiverToken(cluster: PaxosCluster): Promise<string> {
+    const { value } = await this.#generatedValue(cluster, {
+      secretName: archiverName(cluster.metadata.name),
+      key: TOKEN_KEY,
+      generate: randomSecret,
+      build: (token) => tokenSecret(cluster, token),
+    });
+    return value;
+  }
+
+  /** A message for the first missing or incomplete Secret of an archive. The replicas do not need these. */
+  async lackingFor(namespace: string, location: ArchiveLocation | undefined): Promise<string | undefined> {
+    for (const { name, keys } of archiveSecrets(location)) {
+      const data = await this.#namedData(namespace, name);
+      const lacking = keys.find((key) => data?.[key] === undefined);
+      if (lacking !== undefined) return lackingText(name, lacking, data);
+    }
+    return undefined;
   }
 
   async #userPassword(

@@ -1,6 +1,7 @@
 /** Converts the status subresource to the form that decisions use, and back. Both directions must match: otherwise the operator would write the status forever. */
-import { podSelectorText } from '../desired/labels.ts';
 import { authSecretName } from '../desired/auth-secret.ts';
+import { podSelectorText } from '../desired/labels.ts';
+import { ownAuthSecretName, serviceBindingName } from '../desired/names.ts';
 import type { RecordedStatus, RecoveryLatch } from '../plan/observed.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import type { PaxosClusterStatus } from '../resource/status/status.ts';
@@ -31,6 +32,8 @@ export function readStatus(status: PaxosClusterStatus): RecordedStatus {
     readyReplicas: status.readyReplicas ?? 0,
     updatedReplicas: status.updatedReplicas ?? 0,
     ...(status.users === undefined ? {} : { users: status.users }),
+    ...(status.backup === undefined ? {} : { backup: status.backup }),
+    ...(status.restore === undefined ? {} : { restore: status.restore }),
     conditions: (status.conditions ?? []).map((condition) => ({
       type: condition.type,
       status: condition.status,
@@ -55,9 +58,22 @@ function writtenRecovery({ startedMs, ...latch }: RecoveryLatch): RecoveryStatus
 /** Adds derived fields, such as the columns of `kubectl get`. */
 export function writtenStatus(
   status: RecordedStatus,
-  { metadata, spec }: Pick<PaxosCluster, 'metadata' | 'spec'>,
+  {
+    metadata,
+    spec,
+    status: last,
+  }: Pick<PaxosCluster, 'metadata' | 'spec'> & Partial<Pick<PaxosCluster, 'status'>>,
 ): PaxosClusterStatus {
-  const secretName = spec.auth.secretName === undefined ? authSecretName({ metadata, spec }) : undefined;
+  // Applications must not be sent to a Secret that the operator may not have written.
+  const isHeldUp =
+    spec.paused ||
+    status.conditions.some(
+      ({ type, reason }) =>
+        (type === 'SecretsReady' && reason === 'SecretMissing') || reason === 'ApplyRefused',
+    );
+  // Earlier releases name this Secret. Another one would restart the bound applications, whose roles may not allow to read it.
+  const auth = ownAuthSecretName(metadata.name);
+  const isBoundToAuth = last?.binding?.name === auth && authSecretName({ metadata, spec }) === auth;
   const { recovery } = status;
   return present({
     observedGeneration: status.observedGeneration,
@@ -73,7 +89,9 @@ export function writtenStatus(
     ready: `${status.readyReplicas}/${spec.replicas}`,
     selector: podSelectorText(metadata.name),
     users: status.users,
-    binding: secretName === undefined ? undefined : { name: secretName },
+    backup: status.backup,
+    restore: status.restore,
+    binding: isHeldUp || isBoundToAuth ? last?.binding : { name: serviceBindingName(metadata.name) },
     conditions: status.conditions.map(({ sinceMs, ...condition }) => ({
       ...condition,
       lastTransitionTime: timeText(sinceMs),

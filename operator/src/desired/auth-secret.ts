@@ -2,9 +2,10 @@
  * The Secret with the clients' password and connection details, as the service binding specification defines them. The
  * operator creates it unless the spec names another Secret or turns passwords off.
  */
-import { base64 } from './cluster-secret.ts';
+import { base64, secretsIn } from './cluster-secret.ts';
+import { hostAndPort } from './external-addresses.ts';
 import { ownAuthSecretName, serviceHost } from './names.ts';
-import { retainedMetadata, type OwnedObject } from './owned-object.ts';
+import { retainedMetadata, type OwnedMetadata, type OwnedObject } from './owned-object.ts';
 import { PORTS } from './ports.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
@@ -31,24 +32,47 @@ export function bindingSecret(
   username: string,
   password: string,
 ): OwnedObject {
-  const { metadata, spec } = input;
+  return secretOf(retainedMetadata(input, name), connectionEntries(input, { username, password }));
+}
+
+interface Login {
+  readonly username: string;
+  /** One per line. */
+  readonly password: string;
+}
+
+/** Those that are undefined are left out. */
+type Entries = Readonly<Record<string, string | undefined>>;
+
+export function connectionEntries(
+  { metadata, spec }: Pick<DesiredStateInput, 'metadata' | 'spec'>,
+  login: Login | undefined,
+): Entries {
   const host = serviceHost(metadata.name, metadata.namespace);
-  const [first = ''] = password.split('\n');
-  const scheme = spec.tls === undefined ? 'redis' : 'rediss';
-  const entries = {
-    type: 'redis',
-    provider: 'paxoskv',
-    host,
-    port: String(PORTS.redis),
-    username,
-    [PASSWORD_KEY]: password,
-    uri: `${scheme}://${username}:${encodeURIComponent(first)}@${host}:${PORTS.redis}`,
-  };
+  const uri = redisUri(spec, login, host, PORTS.redis);
+  return { type: 'redis', provider: 'paxoskv', host, port: String(PORTS.redis), ...login, uri };
+}
+
+export function redisUri(
+  { tls }: DesiredStateInput['spec'],
+  login: Login | undefined,
+  host: string,
+  port: number,
+): string {
+  const user =
+    login === undefined ? '' : `${login.username}:${encodeURIComponent(secretsIn(login.password)[0] ?? '')}@`;
+  return `${tls === undefined ? 'redis' : 'rediss'}://${user}${hostAndPort(host, port)}`;
+}
+
+export function secretOf(metadata: OwnedMetadata, entries: Entries): OwnedObject {
+  const data = Object.entries(entries).flatMap(([key, value]) =>
+    value === undefined ? [] : [[key, base64(value)] as const],
+  );
   return {
     apiVersion: 'v1',
     kind: 'Secret',
-    metadata: retainedMetadata(input, name),
+    metadata,
     type: 'servicebinding.io/redis',
-    data: Object.fromEntries(Object.entries(entries).map(([key, value]) => [key, base64(value)])),
+    data: Object.fromEntries(data),
   };
 }

@@ -1,22 +1,45 @@
 /** The Service for clients: all ready pods. */
-import { podSelector } from './labels.ts';
+import type { ServiceSettings } from '../resource/spec/service.ts';
+import { podSelector, ROLE_LABEL } from './labels.ts';
 import { ownedMetadata, type OwnedObject } from './owned-object.ts';
-import { CLIENT_PORTS, servicePorts } from './ports.ts';
+import { CLIENT_PORTS, type PortName, servicePorts } from './ports.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
+interface ServiceTarget {
+  readonly name: string;
+  /** The value of the label `paxoskv.dev/service`. */
+  readonly purpose: string;
+  /** Of the selected pods; undefined: all. */
+  readonly role?: string | undefined;
+}
+
 export function clientService(input: DesiredStateInput): OwnedObject {
-  const { metadata, spec } = input;
+  return serviceFor(input, { name: input.metadata.name, purpose: 'clients' }, input.spec.service);
+}
+
+export function serviceFor(
+  input: DesiredStateInput,
+  { name, purpose, role }: ServiceTarget,
+  settings: ServiceSettings,
+): OwnedObject {
+  const { labels, annotations, nodePorts = {}, external: _, ...asInKubernetes } = settings;
+  const fixed: Partial<Record<PortName, number>> = nodePorts;
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: ownedMetadata(input, metadata.name, {
-      labels: { 'paxoskv.dev/service': 'clients' },
-      annotations: spec.service.annotations,
+    metadata: ownedMetadata(input, name, {
+      labels: { ...labels, 'paxoskv.dev/service': purpose },
+      annotations,
     }),
     spec: {
-      type: spec.service.type,
-      selector: podSelector(metadata.name),
-      ports: servicePorts(CLIENT_PORTS),
+      ...asInKubernetes,
+      selector: {
+        ...podSelector(input.metadata.name),
+        ...(role === undefined ? {} : { [ROLE_LABEL]: role }),
+      },
+      ports: servicePorts(CLIENT_PORTS).map((port) =>
+        port.name in fixed ? { ...port, nodePort: fixed[port.name] } : port,
+      ),
     },
   };
 }

@@ -42,7 +42,8 @@ test('every object is labelled and owned by its cluster, but Secrets only if the
       // Nothing hangs in Terminating when the operator is gone.
       assert.ok(!('finalizers' in metadata), kind);
       assert.equal(metadata.labels['app.kubernetes.io/managed-by'], 'paxoskv-operator', kind);
-      if (kind === 'Secret' && input.spec.storage.retentionPolicy.whenDeleted === 'Retain') {
+      const guardsData = kind === 'Secret' && metadata.name !== 'demo-archiver';
+      if (guardsData && input.spec.storage.retentionPolicy.whenDeleted === 'Retain') {
         assert.ok(!('ownerReferences' in metadata));
         continue;
       }
@@ -78,13 +79,21 @@ test('desiredObjects() omits the generated values of Secrets', () => {
   assert.deepEqual(keysOf('demo-auth'), ['type', 'provider', 'host', 'port', 'username', 'uri']);
 });
 
+/** Without the objects of the archiver, which have their own test. */
 function surplusOf(...given: Parameters<typeof inputExample>): string[] {
-  return surplusObjects(inputExample(...given)).map(({ kind, name }) => `${kind} ${name}`);
+  return surplusObjects(inputExample(...given))
+    .filter(({ name }) => name !== 'demo-archiver')
+    .map(({ kind, name }) => `${kind} ${name}`);
 }
 
 test('surplusObjects() names objects of an earlier spec', () => {
-  assert.deepEqual(surplusOf(), ['Certificate demo-tls', 'ServiceMonitor demo', 'PodMonitor demo']);
-  assert.deepEqual(surplusOf(FULL_SPEC), ['PodMonitor demo']);
+  assert.deepEqual(surplusOf(), [
+    'Service demo-read',
+    'Certificate demo-tls',
+    'ServiceMonitor demo',
+    'PodMonitor demo',
+  ]);
+  assert.deepEqual(surplusOf(FULL_SPEC), ['Service demo-read', 'PodMonitor demo']);
   const bare = {
     networkPolicy: { enabled: false },
     podDisruptionBudget: { enabled: false },
@@ -93,6 +102,7 @@ test('surplusObjects() names objects of an earlier spec', () => {
   const none = { serviceMonitor: false, podMonitor: false, certificate: false };
   assert.deepEqual(surplusOf(bare, { served: none }), [
     'Secret demo-auth',
+    'Service demo-read',
     'NetworkPolicy demo',
     'PodDisruptionBudget demo',
   ]);

@@ -1,17 +1,26 @@
 /** All objects of a cluster, and those that it no longer needs. */
+import { archiverObjects, archiverReferences } from './archive/archiver.ts';
 import { authSecret, PASSWORD_KEY } from './auth-secret.ts';
 import { certificate } from './certificate.ts';
 import { clientService } from './client-service.ts';
 import { CLUSTER_SECRET_KEY, clusterSecret } from './cluster-secret.ts';
 import { leaderService } from './leader-service.ts';
 import { monitor } from './monitor.ts';
-import { ownAuthSecretName, ownUserSecretName, tlsSecretName, userSecretName } from './names.ts';
+import {
+  ownAuthSecretName,
+  ownUserSecretName,
+  readServiceName,
+  tlsSecretName,
+  userSecretName,
+} from './names.ts';
 import { networkPolicy } from './network-policy.ts';
 import { orders } from './orders.ts';
 import type { OwnedObject } from './owned-object.ts';
 import { peerService } from './peer-service.ts';
 import { podDisruptionBudget } from './pod-disruption-budget.ts';
+import { readService } from './read-service.ts';
 import { serviceAccount } from './service-account.ts';
+import { serviceBinding } from './service-binding.ts';
 import { statefulSet } from './stateful-set.ts';
 import { userSecrets } from './user-secrets.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
@@ -30,12 +39,15 @@ export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
     peerService(input),
     clientService(input),
     leaderService(input),
+    readService(input),
     podDisruptionBudget(input),
     statefulSet(input),
     // For clients.
+    serviceBinding(input),
     ...userSecrets(input).map((secret) => withoutGenerated(secret, PASSWORD_KEY)),
     // For Prometheus.
     monitor(input),
+    ...archiverObjects(input),
   ];
   return objects.filter((object) => object !== undefined);
 }
@@ -64,6 +76,7 @@ export function surplusObjects(input: DesiredStateInput): ObjectReference[] {
     ...(namedSecrets(input).includes(ownPassword)
       ? []
       : [{ apiVersion: 'v1', kind: 'Secret', name: ownPassword }]),
+    { apiVersion: 'v1', kind: 'Service', name: readServiceName(name) },
     { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', name },
     { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', name },
     ...(served.certificate
@@ -73,6 +86,7 @@ export function surplusObjects(input: DesiredStateInput): ObjectReference[] {
       ? [{ apiVersion: 'monitoring.coreos.com/v1', kind: 'ServiceMonitor', name }]
       : []),
     ...(served.podMonitor ? [{ apiVersion: 'monitoring.coreos.com/v1', kind: 'PodMonitor', name }] : []),
+    ...archiverReferences(name),
   ];
   const desired = desiredObjects(input);
   return optional.filter(

@@ -16,6 +16,10 @@ export interface DesiredStateInput {
   readonly lostVoterCount: number;
   /** Whether a ready pod has the leader label. */
   readonly leaderKnown: boolean;
+  /** The same for the follower label. */
+  readonly followerKnown: boolean;
+  /** Undefined while a Secret is missing: the binding then stays as it is. */
+  readonly binding?: Binding | undefined;
   /** The startup orders, which become JSON. */
   readonly orders: object;
   /** The secret that the replicas share. */
@@ -31,6 +35,16 @@ export interface DesiredStateInput {
   readonly operator: OperatorPods | undefined;
   /** Which optional kinds exist. */
   readonly served: ServedKinds;
+}
+
+/** The credentials that applications get. */
+export interface Binding {
+  /** Undefined if clients need none. */
+  readonly password: string | undefined;
+  /** When a newer password takes its place. */
+  readonly changesAt?: string;
+  /** In PEM; undefined without TLS. */
+  readonly authority: string | undefined;
 }
 
 /** What the Secret of a user holds, or why it holds nothing. */

@@ -4,7 +4,10 @@ export const CLUSTER_LABEL = 'paxoskv.dev/cluster';
 export const ROLE_LABEL = 'paxoskv.dev/role';
 /** On the generated Secret of a user: its name. */
 export const USER_LABEL = 'paxoskv.dev/user';
+/** On the pods of the archiver and of a restore, in place of `CLUSTER_LABEL`. */
+export const ARCHIVE_LABEL = 'paxoskv.dev/archive-of';
 export const LEADER_ROLE = 'leader';
+export const FOLLOWER_ROLE = 'follower';
 
 /** By default, Argo CD tracks its objects by this label. It deletes objects that have it, have no owner and are not in git. */
 export const TRACKING_LABEL = 'app.kubernetes.io/instance';
@@ -41,4 +44,14 @@ export function podSelectorText(cluster: string): string {
   return Object.entries(podSelector(cluster))
     .map(([key, value]) => `${key}=${value}`)
     .join(',');
+}
+
+export type ArchiveComponent = 'archiver' | 'restore';
+export const COMPONENT_LABEL = 'app.kubernetes.io/component';
+
+export function archivePodSelector(
+  cluster: string,
+  component: ArchiveComponent,
+): Readonly<Record<string, string>> {
+  return { [ARCHIVE_LABEL]: cluster, [COMPONENT_LABEL]: component };
 }

@@ -23,12 +23,22 @@ export function mounts(input: DesiredStateInput): Mount[] {
   const password = authSecretName(input);
   return [
     ordersMount(metadata.name),
-    secretMount('cluster-secret', clusterSecretName(metadata.name), {
-      'cluster-secret-file': CLUSTER_SECRET_KEY,
-    }),
+    clusterSecretMount(metadata.name),
     ...(password === undefined ? [] : [secretMount('auth', password, { 'password-file': PASSWORD_KEY })]),
     ...(spec.tls === undefined ? [] : tlsMounts(metadata.name, spec.tls)),
   ];
+}
+
+/** For a client of the admin ports, which needs neither the password nor the authority of clients. */
+export function adminClientMounts({ metadata, spec }: DesiredStateInput): Mount[] {
+  const [certificate] = spec.tls === undefined ? [] : tlsMounts(metadata.name, spec.tls);
+  return [clusterSecretMount(metadata.name), ...(certificate === undefined ? [] : [certificate])];
+}
+
+function clusterSecretMount(cluster: string): Mount {
+  return secretMount('cluster-secret', clusterSecretName(cluster), {
+    'cluster-secret-file': CLUSTER_SECRET_KEY,
+  });
 }
 
 function tlsMounts(cluster: string, tls: NonNullable<DesiredStateInput['spec']['tls']>): Mount[] {
@@ -44,12 +54,25 @@ function tlsMounts(cluster: string, tls: NonNullable<DesiredStateInput['spec']['
 }
 
 /** `files`: option → key of the Secret. The pod gets only these keys. */
-function secretMount(name: string, secretName: string, files: Readonly<Record<string, string>>): Mount {
+export function secretMount(
+  name: string,
+  secretName: string,
+  files: Readonly<Record<string, string>>,
+): Mount {
   const items = Object.values(files).map((key) => ({ key, path: key }));
   return {
     volume: { name, secret: { secretName, defaultMode: SECRET_MODE, items } },
     volumeMount: { name, mountPath: directoryOf(name), readOnly: true },
     options: Object.entries(files).map(([option, key]) => `--${option}=${directoryOf(name)}/${key}`),
+  };
+}
+
+/** All keys of the Secret, in the directory that `option` names. */
+export function secretDirectoryMount(name: string, secretName: string, option: string): Mount {
+  return {
+    volume: { name, secret: { secretName, defaultMode: SECRET_MODE } },
+    volumeMount: { name, mountPath: directoryOf(name), readOnly: true },
+    options: [`--${option}=${directoryOf(name)}`],
   };
 }
 

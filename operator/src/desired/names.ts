@@ -2,9 +2,13 @@
 
 export const peerServiceName = (cluster: string): string => `${cluster}-peers`;
 export const leaderServiceName = (cluster: string): string => `${cluster}-leader`;
+export const readServiceName = (cluster: string): string => `${cluster}-read`;
+export const serviceBindingName = (cluster: string): string => `${cluster}-service-binding`;
 export const clusterSecretName = (cluster: string): string => `${cluster}-cluster-secret`;
 export const tlsSecretName = (cluster: string): string => `${cluster}-tls`;
 export const ordersName = (cluster: string): string => `${cluster}-orders`;
+export const archiverName = (cluster: string): string => `${cluster}-archiver`;
+export const restorePodName = (cluster: string): string => `${cluster}-restore`;
 /** Unless the spec names another one. */
 export const ownAuthSecretName = (cluster: string): string => `${cluster}-auth`;
 export const ownUserSecretName = (cluster: string, user: string): string => `${cluster}-user-${user}`;

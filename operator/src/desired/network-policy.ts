@@ -1,5 +1,5 @@
 /** Limits connections to the pods: from each other, from clients, and to the admin port from the operator and monitors. Kubelets always have access. */
-import { podSelector } from './labels.ts';
+import { archivePodSelector, podSelector } from './labels.ts';
 import { ownedMetadata, type OwnedObject } from './owned-object.ts';
 import { CLIENT_PORTS, PEER_PORTS, policyPorts, type PortName } from './ports.ts';
 import type { OperatorPods, DesiredStateInput } from './desired-state-input.ts';
@@ -21,10 +21,11 @@ const SCRAPERS = {
 };
 
 export function networkPolicy(input: DesiredStateInput): OwnedObject | undefined {
-  const { metadata, spec, operator } = input;
-  const { enabled, clients, monitors = [SCRAPERS] } = spec.networkPolicy;
+  const { metadata, spec } = input;
+  const { enabled, clients } = spec.networkPolicy;
   if (!enabled) return undefined;
   const pods = podSelector(metadata.name);
+  const archiver = { podSelector: { matchLabels: archivePodSelector(metadata.name, 'archiver') } };
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -35,11 +36,17 @@ export function networkPolicy(input: DesiredStateInput): OwnedObject | undefined
       ingress: [
         ...allow([{ podSelector: { matchLabels: pods } }], PEER_PORTS),
         ...allow(clients, CLIENT_PORTS),
-        // A policy cannot select an operator outside of Kubernetes. The admin port also requires a secret.
-        ...allow(operator === undefined ? undefined : [operatorPeer(operator), ...monitors], ['admin']),
+        ...allow(adminPeers(input), ['admin']),
+        ...allow(spec.backup === undefined ? [] : [archiver], ['admin']),
       ],
     },
   };
+}
+
+/** The operator and monitors. Undefined, for all: a policy cannot select an operator outside of Kubernetes. Changes also require a secret. */
+export function adminPeers({ spec, operator }: DesiredStateInput): object[] | undefined {
+  const { monitors = [SCRAPERS] } = spec.networkPolicy;
+  return operator === undefined ? undefined : [operatorPeer(operator), ...monitors];
 }
 
 function operatorPeer({ namespace, labels }: OperatorPods): object {

@@ -37,20 +37,29 @@ export const SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';
  */
 export const KEPT_BY_ARGO_CD = { [SYNC_OPTIONS]: 'Prune=false,Delete=false' };
 
+export type InheritedMetadata = Pick<OwnedMetadata, 'labels' | 'annotations'>;
+
+/** For every object and pod. It cannot lift the protection from Argo CD. */
+export function inheritedMetadata({ spec }: Pick<DesiredStateInput, 'spec'>): InheritedMetadata {
+  const { [SYNC_OPTIONS]: _, ...annotations } = spec.inheritedMetadata?.annotations ?? {};
+  return { labels: spec.inheritedMetadata?.labels ?? {}, annotations };
+}
+
 /** `more`: labels and annotations of the user. */
 export function ownedMetadata(
-  { metadata }: Pick<DesiredStateInput, 'metadata'>,
+  { metadata, spec }: Pick<DesiredStateInput, 'metadata' | 'spec'>,
   name: string,
   more: {
     labels?: Readonly<Record<string, string>>;
     annotations?: Readonly<Record<string, string>> | undefined;
   } = {},
 ): OwnedMetadata {
+  const inherited = inheritedMetadata({ spec });
   return {
     name,
     namespace: metadata.namespace,
-    labels: { ...more.labels, ...objectLabels(metadata.name) },
-    annotations: { ...KEPT_BY_ARGO_CD, ...more.annotations },
+    labels: { ...inherited.labels, ...more.labels, ...objectLabels(metadata.name) },
+    annotations: { ...inherited.annotations, ...KEPT_BY_ARGO_CD, ...more.annotations },
     ownerReferences: [
       {
         apiVersion: API_VERSION,
@@ -69,7 +78,8 @@ export function retainedMetadata(
   { metadata, spec }: Pick<DesiredStateInput, 'metadata' | 'spec'>,
   name: string,
 ): OwnedMetadata {
-  const owned = { ...ownedMetadata({ metadata }, name), labels: retainedLabels(metadata.name) };
+  const labels = { ...inheritedMetadata({ spec }).labels, ...retainedLabels(metadata.name) };
+  const owned = { ...ownedMetadata({ metadata, spec }, name), labels };
   const { ownerReferences: _, ...kept } = owned;
   return spec.storage.retentionPolicy.whenDeleted === 'Retain' ? kept : owned;
 }

@@ -1,8 +1,11 @@
 /** The pods' template. Any change restarts all pods, so it depends only on the spec. */
 import { wholeUnits } from '../resource/quantity.ts';
+import { externalAddresses, hostAndPort } from './external-addresses.ts';
 import { objectLabels, podSelector } from './labels.ts';
 import { mounts, ORDERS_FILE } from './mounts.ts';
 import { DATA_VOLUME, podHost } from './names.ts';
+import { inheritedMetadata } from './owned-object.ts';
+import { type ReplicaContainer, UNPRIVILEGED, withAdditions } from './pod-additions.ts';
 import { ALL_PORTS, PORTS } from './ports.ts';
 import { probes } from './probes.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
@@ -10,11 +13,7 @@ import type { DesiredStateInput } from './desired-state-input.ts';
 const POD_NAME = { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
 /** The default container of `kubectl exec` and `kubectl logs`. */
 const DEFAULT_CONTAINER = { 'kubectl.kubernetes.io/default-container': 'node' };
-const RESTRICTED = {
-  allowPrivilegeEscalation: false,
-  readOnlyRootFilesystem: true,
-  capabilities: { drop: ['ALL'] },
-};
+export const RESTRICTED = { ...UNPRIVILEGED, readOnlyRootFilesystem: true };
 const DATA_DIRECTORY = '/data';
 /** Not the mount itself, which may have a `lost+found` and holds renamed directories. */
 const REPLICA_DIRECTORY = `${DATA_DIRECTORY}/replica`;
@@ -26,32 +25,45 @@ const TERMINATION_GRACE_SECONDS = 30;
 export function podTemplate(input: DesiredStateInput): object {
   const { metadata, spec } = input;
   const { labels, annotations } = spec.pod;
+  const added = spec.podTemplate?.metadata;
+  const inherited = inheritedMetadata(input);
   return {
     metadata: {
-      labels: { ...labels, ...objectLabels(metadata.name) },
-      annotations: { ...annotations, ...DEFAULT_CONTAINER },
+      labels: { ...inherited.labels, ...labels, ...added?.labels, ...objectLabels(metadata.name) },
+      annotations: { ...inherited.annotations, ...annotations, ...added?.annotations, ...DEFAULT_CONTAINER },
     },
-    spec: {
-      serviceAccountName: metadata.name,
-      automountServiceAccountToken: false,
-      enableServiceLinks: false,
-      terminationGracePeriodSeconds: TERMINATION_GRACE_SECONDS,
-      securityContext: {
-        runAsNonRoot: true,
-        ...input.podUser,
-        fsGroupChangePolicy: 'OnRootMismatch',
-        seccompProfile: { type: 'RuntimeDefault' },
-      },
-      ...ifGiven('imagePullSecrets', spec.imagePullSecrets),
+    spec: withAdditions(spec.podTemplate?.spec ?? {}, {
+      ...podBasics(input),
       ...scheduling(input),
       initContainers: [initContainer(input)],
       containers: [container(input)],
       volumes: mounts(input).map(({ volume }) => volume),
-    },
+    }),
   };
 }
 
-function container(input: DesiredStateInput): object {
+/** For all pods of a cluster. */
+export function podBasics(input: DesiredStateInput): {
+  readonly securityContext: object;
+  readonly [field: string]: unknown;
+} {
+  const { metadata, spec } = input;
+  return {
+    serviceAccountName: metadata.name,
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    terminationGracePeriodSeconds: TERMINATION_GRACE_SECONDS,
+    securityContext: {
+      runAsNonRoot: true,
+      ...input.podUser,
+      fsGroupChangePolicy: 'OnRootMismatch',
+      seccompProfile: { type: 'RuntimeDefault' },
+    },
+    ...ifGiven('imagePullSecrets', spec.imagePullSecrets),
+  };
+}
+
+function container(input: DesiredStateInput): ReplicaContainer {
   const { spec } = input;
   return {
     name: 'node',
@@ -68,7 +80,7 @@ function container(input: DesiredStateInput): object {
 }
 
 /** So that `kubectl exec demo-0 -- paxosctl status` needs no options. */
-function paxosctlVariables(input: DesiredStateInput): object[] {
+function paxosctlVariables(input: DesiredStateInput): { name: string; value: string }[] {
   const { metadata } = input;
   const host = podHost('$(POD_NAME)', metadata.name, metadata.namespace);
   const files = mounts(input)
@@ -118,6 +130,7 @@ function volumeMounts(input: DesiredStateInput): object[] {
 function options(input: DesiredStateInput): string[] {
   const { metadata, spec } = input;
   const { dataQuota, leaseReads } = spec.engine;
+  const [external] = externalAddresses(spec);
   return [
     `--dir=${REPLICA_DIRECTORY}`,
     '--join',
@@ -128,6 +141,9 @@ function options(input: DesiredStateInput): string[] {
     // Without this option, replicas would keep an earlier quota.
     `--data-quota=${dataQuota === undefined ? 0 : wholeUnits(dataQuota)}`,
     ...(leaseReads ? ['--lease'] : []),
+    ...(external === undefined
+      ? []
+      : [`--load-balancer=${hostAndPort(external.host, external.clusterPort)}`]),
     ...mounts(input).flatMap((mount) => mount.options),
   ];
 }
@@ -149,6 +165,6 @@ function scheduling({ metadata, spec }: DesiredStateInput): object {
   };
 }
 
-function ifGiven(name: string, value: unknown): object {
+export function ifGiven(name: string, value: unknown): object {
   return value === undefined ? {} : { [name]: value };
 }

@@ -1,6 +1,7 @@
-/** The ports of a pod, which are the replicas' defaults. */
+/** The ports of a pod, by who uses them. */
+import { PORTS } from '../resource/ports.ts';
 
-export const PORTS = { redis: 6379, peer: 7379, http: 8379, admin: 9379, cluster: 5379 } as const;
+export { PORTS };
 
 export type PortName = keyof typeof PORTS;
 

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { EXTERNAL_SERVICES } from '../resource/testing/accepted-specs.ts';
 import { authSecret, authSecretName } from './auth-secret.ts';
 import { certificate } from './certificate.ts';
 import { clusterSecret, firstSecret } from './cluster-secret.ts';
 import { orders } from './orders.ts';
 import type { OwnedObject } from './owned-object.ts';
 import { serviceAccount } from './service-account.ts';
+import { serviceBinding } from './service-binding.ts';
 import { specOf, inputExample } from './testing/input-example.ts';
 
 function textsOf(object: OwnedObject | undefined): Record<string, string> {
@@ -86,4 +88,26 @@ test('orders() has the startup orders as JSON', () => {
 
 test('serviceAccount() has no token', () => {
   assert.equal(serviceAccount(inputExample())['automountServiceAccountToken'], false);
+});
+
+test('serviceBinding() has the authority and a URI for each address', () => {
+  const spec = { ...EXTERNAL_SERVICES, tls: { secretName: 'mine' } };
+  assert.deepEqual(
+    textsOf(serviceBinding(inputExample(spec, { binding: { password: '@', authority: 'PEM' } }))),
+    {
+      type: 'redis',
+      provider: 'paxoskv',
+      host: 'demo.shop.svc',
+      port: '6379',
+      username: 'default',
+      password: '@',
+      ssl: 'true',
+      'ca.crt': 'PEM',
+      uri: 'rediss://default:%40@demo.shop.svc:6379',
+      'write-uri': 'rediss://default:%40@demo-leader.shop.svc:6379',
+      'read-uri': 'rediss://default:%40@demo-read.shop.svc:6379',
+      'external-write-uri': 'rediss://default:%40@kv.example.com:443',
+      'external-read-uri': 'rediss://default:%40@[2001:db8::1]:30078',
+    },
+  );
 });

@@ -39,16 +39,19 @@ export function statefulSet(input: DesiredStateInput): OwnedObject {
  * after a rollback of the operator. `retained-objects.ts` removes a label from the claims instead.
  */
 function claimTemplate({ metadata, spec, templateSize }: DesiredStateInput): object {
-  const { size, storageClassName } = spec.storage;
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
     metadata: { name: DATA_VOLUME, labels: objectLabels(metadata.name) },
-    spec: {
-      accessModes: ['ReadWriteOnce'],
-      volumeMode: 'Filesystem',
-      ...(storageClassName === undefined ? {} : { storageClassName }),
-      resources: { requests: { storage: templateSize ?? size } },
-    },
+    spec: claimSpec({ ...spec.storage, size: templateSize ?? spec.storage.size }),
+  };
+}
+
+export function claimSpec({ size, storageClassName }: DesiredStateInput['spec']['storage']): object {
+  return {
+    accessModes: ['ReadWriteOnce'],
+    volumeMode: 'Filesystem',
+    ...(storageClassName === undefined ? {} : { storageClassName }),
+    resources: { requests: { storage: size } },
   };
 }

@@ -206,10 +206,13 @@ test('clusters with problems come first, with their conditions', () => {
       condition('Available', 'True'),
       condition('Degraded', 'False'),
       condition('Paused', 'False'),
+      condition('Stalled', 'False'),
+      condition('Hibernated', 'False'),
     ]),
     cluster('b', [condition('Available', 'True'), condition('MembersReady', 'False')]),
     cluster('c', [condition('Available', 'False')]),
     cluster('d', [condition('Available', 'True'), condition('Degraded', 'True')]),
+    cluster('f', [condition('Available', 'False'), condition('Hibernated', 'True')]),
     cluster('e', [condition('Available', 'Unknown')]),
   ]);
   assert.deepEqual(
@@ -224,6 +227,7 @@ test('clusters with problems come first, with their conditions', () => {
       ['b', 'impaired', ['MembersReady=False']],
       ['d', 'impaired', ['Degraded=True']],
       ['a', 'serves', []],
+      ['f', 'hibernated', ['Hibernated=True']],
     ],
   );
 });

@@ -2,7 +2,7 @@
 import type { LooseObject } from '../controller/cluster-objects.ts';
 import type { ConditionType } from '../resource/status/conditions.ts';
 
-export type Health = 'serves' | 'impaired' | 'down' | 'unknown';
+export type Health = 'serves' | 'impaired' | 'down' | 'unknown' | 'hibernated';
 
 export interface ShownCondition {
   readonly type: string;
@@ -32,8 +32,14 @@ export interface Fleet {
 }
 
 /** These are shown if they are True, all others if they are not. */
-const SHOWN_WHEN_TRUE: ReadonlySet<string> = new Set<ConditionType>(['Degraded', 'Progressing', 'Paused']);
-const ORDER: readonly Health[] = ['down', 'unknown', 'impaired', 'serves'];
+const SHOWN_WHEN_TRUE: ReadonlySet<string> = new Set<ConditionType>([
+  'Stalled',
+  'Degraded',
+  'Progressing',
+  'Paused',
+  'Hibernated',
+]);
+const ORDER: readonly Health[] = ['down', 'unknown', 'impaired', 'serves', 'hibernated'];
 
 export function fleetOf(clusters: readonly LooseObject[]): ClusterSummary[] {
   return clusters.map(summaryOf).toSorted((a, b) => {
@@ -45,16 +51,17 @@ export function fleetOf(clusters: readonly LooseObject[]): ClusterSummary[] {
 function summaryOf(cluster: LooseObject): ClusterSummary {
   const status = recordOf(cluster['status']);
   const all = Array.isArray(status['conditions']) ? status['conditions'].map(conditionOf) : [];
+  const hibernated = all.find(({ type, status: is }) => type === 'Hibernated' && is === 'True');
   const conditions = all.filter(({ type, status: is }) => (is === 'True') === SHOWN_WHEN_TRUE.has(type));
   const { namespace = '', name } = cluster.metadata;
   return {
     namespace,
     name,
-    standing: healthOf(all, conditions),
+    standing: hibernated === undefined ? healthOf(all, conditions) : 'hibernated',
     ready: textOf(status['ready']),
     leader: textOf(status['leader']),
     image: textOf(recordOf(cluster['spec'])['image']),
-    conditions,
+    conditions: hibernated === undefined ? conditions : [hibernated],
   };
 }
 

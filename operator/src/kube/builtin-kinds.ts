@@ -25,6 +25,7 @@ export const STATEFUL_SET: Kind = {
   plural: 'statefulsets',
   namespaced: true,
 };
+export const DEPLOYMENT: Kind = { ...STATEFUL_SET, kind: 'Deployment', plural: 'deployments' };
 export const POD_DISRUPTION_BUDGET: Kind = {
   apiVersion: 'policy/v1',
   kind: 'PodDisruptionBudget',

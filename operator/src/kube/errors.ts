@@ -114,6 +114,8 @@ export function apiError(asked: string, status: number, body: string, retryAfter
   if (status === 409) return new (reason === 'AlreadyExists' ? AlreadyExists : Conflict)(refusal);
   // A patch names the expected uid as a field. If the object has another uid, the server calls this field immutable.
   if (status === 422 && fields.includes('metadata.uid')) return new Conflict(refusal);
+  // Server-side apply reports an unknown field, or one of the wrong type, as an error of the server.
+  if (message.includes('failed to create typed patch object')) return new Invalid(refusal);
   return new (classOf(status))(refusal);
 }
 

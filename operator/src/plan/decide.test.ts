@@ -240,3 +240,21 @@ suite('viewOf()', () => {
     assert.equal(mayRemove(view, idOf(0)), false);
   });
 });
+
+test('a rolling update goes on only when the sidecars of the new pods keep running', () => {
+  const cases = [
+    [1_000, false, false],
+    [15_000, false, true],
+    [15_000, true, false],
+    [60_000, true, true],
+  ] as const;
+  for (const [ageMs, restarted, goesOn] of cases) {
+    const sidecars = [{ startedMs: healthy().nowMs - ageMs, restarted }];
+    const { actions } = decide(withPods(healthy(), { 1: { revision: 'old' }, 2: { sidecars } }));
+    assert.equal(
+      actions.some(({ kind }) => kind === 'deletePod'),
+      goesOn,
+      `${ageMs} ms`,
+    );
+  }
+});

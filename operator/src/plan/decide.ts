@@ -2,8 +2,10 @@
  * Decides what to do next, without I/O. The rules are sorted by urgency, and each reconcile carries out the step of one rule: the next
  * one observes its effect. Labels, annotations and startup orders are safe at any time and are updated alongside.
  */
+import { backupEvents } from './backup-status.ts';
 import { conditionsOf } from './conditions/conditions.ts';
 import type { Action, Decision, PlannedEvent, Step } from './decision.ts';
+import { isHibernationReason, shouldHibernate } from './hibernation.ts';
 import type { Observed } from './observed.ts';
 import { type Plan, type ClusterState, clusterStateOf } from './cluster-state.ts';
 import { statusOf } from './status.ts';
@@ -13,6 +15,7 @@ import { isLeaderReachable, labelLeader } from './steps/leader-label.ts';
 import { ordersOf, setAside } from './steps/orders.ts';
 import { podCountOf } from './steps/pod-count.ts';
 import { recover } from './steps/recovery.ts';
+import { restore, restoreEvents } from './steps/restore.ts';
 import { roll } from './steps/rolling-update.ts';
 import { removeTopMember } from './steps/scale-down.ts';
 import { addLearner, promote } from './steps/scale-up.ts';
@@ -29,16 +32,21 @@ const RESTING_MS = 4_000;
 export function decide(observed: Observed): Decision {
   const state = clusterStateOf(observed);
   const isReadOnly = observed.deleting || observed.spec.paused || observed.faults.length > 0;
-  const plan = isReadOnly ? { step: undefined, waiting: [] } : planOf(state);
+  const takesNoStep = isReadOnly || shouldHibernate(observed);
+  const plan = takesNoStep ? { step: undefined, waiting: [] } : planOf(state);
   const status = statusOf(state, plan, conditionsOf(state, plan));
-  const actions = isReadOnly ? [] : actionsOf(state, plan);
+  const actions = takesNoStep ? [] : actionsOf(state, plan);
+  const podCount =
+    restore(observed, state.clusterId) === undefined ? podCountOf(observed, state.clusterId, state.view) : 0;
+  const events = observed.deleting ? [] : eventsOf(observed, plan, status);
   return {
-    podCount: isReadOnly ? undefined : podCountOf(observed, state.clusterId, state.view),
+    podCount: isReadOnly ? undefined : podCount,
     orders: isReadOnly && observed.orders !== undefined ? observed.orders : ordersOf(observed, state.view),
     leaderKnown: isLeaderReachable(observed, state.view),
     actions,
     status,
-    events: observed.deleting ? [] : eventsOf(observed, plan, status.conditions),
+    events,
+    actionEvent: events.find((event) => event === plan.step?.event),
     requeueAfterMs: pauseAfter(state, actions, plan),
   };
 }
@@ -50,7 +58,7 @@ function planOf(state: ClusterState): Plan {
     state.cluster.kind === 'conflict'
       ? []
       : state.cluster.kind === 'none'
-        ? [proposeBootstrap(observed), ...updatesOf(state)]
+        ? [restore(observed, undefined) ?? proposeBootstrap(observed), ...updatesOf(state)]
         : [
             recover(observed, state.quorum),
             ...(view === undefined ? [] : changesOf(observed, view)),
@@ -101,12 +109,11 @@ function actionsOf({ observed, view }: ClusterState, { step }: Plan): Action[] {
   return [...annotateVolumes(observed, view), ...labelLeader(observed, view), ...actions];
 }
 
-function eventsOf(
-  observed: Observed,
-  { step, waiting }: Plan,
-  conditions: Decision['status']['conditions'],
-): PlannedEvent[] {
-  const events: PlannedEvent[] = [];
+function eventsOf(observed: Observed, { step, waiting }: Plan, next: Decision['status']): PlannedEvent[] {
+  const events = [
+    ...restoreEvents(observed.status.restore, next.restore),
+    ...backupEvents(observed.status, next),
+  ];
   // A step that is refused or stuck gets one event, not one for each reconcile.
   const reported = new Set(observed.status.conditions.map(({ message }) => message));
   if (step?.event !== undefined && step.actions.length > 0)
@@ -114,11 +121,11 @@ function eventsOf(
   for (const { event } of waiting)
     if (event !== undefined && !reported.has(event.message)) events.push(event);
   const before = new Map(observed.status.conditions.map((condition) => [condition.type, condition]));
-  for (const { type, status, reason, message } of conditions) {
+  for (const { type, status, reason, message } of next.conditions) {
     const last = before.get(type);
     if (type !== 'QuorumAvailable' || (last?.status === status && last.reason === reason)) continue;
-    if (status === 'False' && reason !== 'NotFounded') events.push({ type: 'Warning', reason, message });
-    if (status === 'True') events.push({ type: 'Normal', reason, message });
+    if (status === 'True' || isHibernationReason(reason)) events.push({ type: 'Normal', reason, message });
+    else if (status === 'False' && reason !== 'NotFounded') events.push({ type: 'Warning', reason, message });
   }
   return events;
 }

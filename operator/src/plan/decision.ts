@@ -1,4 +1,5 @@
 /** The result of `decide()`: actions, status and events. The controller carries it out as it is. */
+import type { RestoreStatus } from '../resource/status/backup.ts';
 import type { ConditionType } from '../resource/status/conditions.ts';
 import type {
   BootstrapLatch,
@@ -22,6 +23,8 @@ export type Action =
       readonly seed: string;
       readonly initialMembers: readonly { readonly id: string; readonly pod: string }[];
     }
+  /** Creates the first volume, and the pod that restores an archive onto it. */
+  | { readonly kind: 'startRestore' }
   /** Requests to the leader in `leaderPod` about the replica `id`. */
   | { readonly kind: 'addLearner'; readonly leaderPod: string; readonly id: string; readonly pod: string }
   | { readonly kind: 'promote'; readonly leaderPod: string; readonly id: string }
@@ -44,7 +47,13 @@ export type Action =
     }
   | { readonly kind: 'labelLeader'; readonly pod: ObjectIdentity; readonly leads: boolean };
 
-export type DeletionReason = 'Broken' | 'Outdated' | 'RemovedReplica' | 'RetiredCluster' | 'Recovery';
+export type DeletionReason =
+  | 'Broken'
+  | 'Outdated'
+  | 'RemovedReplica'
+  | 'RetiredCluster'
+  | 'Recovery'
+  | 'Restore';
 
 /** A Kubernetes event about the PaxosCluster. */
 export interface PlannedEvent {
@@ -74,6 +83,8 @@ export interface Decision {
   /** Written if it differs from the observed one. */
   readonly status: RecordedStatus;
   readonly events: readonly PlannedEvent[];
+  /** The one of them that tells of the actions. */
+  readonly actionEvent: PlannedEvent | undefined;
   /** When to reconcile again if no object changes. */
   readonly requeueAfterMs: number;
 }
@@ -88,6 +99,8 @@ export interface Step {
   readonly needsPerson?: boolean;
   /** Recorded in the status, so that the same recovery order has no effect later. */
   readonly refusal?: RefusedRecovery;
+  /** Recorded in the status. */
+  readonly restore?: RestoreStatus;
 }
 
 /** Actions that stop pods or change members or the leader must not follow from a stale cache. */

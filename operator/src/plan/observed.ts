@@ -2,15 +2,20 @@
  * The observed state as plain values: objects of the API server, and the status that each replica has just reported.
  * A replica without a report did not answer the operator. It may still serve clients.
  */
+import type { ArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
 import type { UserStatus } from '../resource/status/users.ts';
 import type { Condition as ResourceCondition, ConditionType } from '../resource/status/conditions.ts';
+import type { BackupStatus, RestoreStatus } from '../resource/status/backup.ts';
 
 /** The part of a `PaxosCluster`'s spec that decisions depend on. */
 export interface PlannedSpec {
   readonly replicas: number;
   readonly paused: boolean;
+  readonly hibernated?: boolean | undefined;
   /** Whether the operator restarts outdated pods; false with `updateStrategy.type: OnDelete`. */
   readonly rolls: boolean;
+  /** Whether it has `bootstrap.recovery`. */
+  readonly restores?: boolean;
 }
 
 /** Names one incarnation of an object, as the precondition of a change. */
@@ -33,9 +38,34 @@ export interface ObservedPod extends ObjectIdentity {
   readonly waitingReason: string | undefined;
   /** Of the last run of its container; undefined if it never ended. */
   readonly exitCode: number | undefined;
+  /** Those that run. */
+  readonly sidecars?: readonly { readonly startedMs: number; readonly restarted: boolean }[];
   readonly createdMs: number;
   /** It has the label that the leader's Service selects. */
   readonly labelledLeader: boolean;
+}
+
+export interface ArchiverReport extends ArchiveStatus {
+  /** The end of the newest window; undefined without one. */
+  readonly untilMs: number | undefined;
+}
+
+export interface ObservedArchiver {
+  readonly report: ArchiverReport | undefined;
+  /** `status.backup.restorableUntil`. */
+  readonly recordedUntilMs?: number;
+  /** Why its pod does not run. */
+  readonly trouble: string | undefined;
+}
+
+/** The pod that restores an archive. */
+export interface RestorePod extends ObjectIdentity {
+  readonly deleting: boolean;
+  /** It was evicted, or made for another spec. */
+  readonly obsolete: boolean;
+  /** What it has restored, once it has succeeded. */
+  readonly result: string | undefined;
+  readonly trouble: string | undefined;
 }
 
 /** The PersistentVolumeClaim of a pod. */
@@ -172,6 +202,8 @@ export interface RecordedStatus {
   readonly conditions: readonly RecordedCondition[];
   /** Absent without any. The plan leaves them to the controller. */
   readonly users?: readonly UserStatus[];
+  readonly backup?: BackupStatus;
+  readonly restore?: RestoreStatus;
 }
 
 export interface Observed {
@@ -188,9 +220,14 @@ export interface Observed {
   readonly recover: string | undefined;
   /** The annotation `paxoskv.dev/await-restore`: a person restores a backup, so the operator bootstraps no cluster. */
   readonly awaitRestore: string | undefined;
+  /** The annotation `paxoskv.dev/backup`. */
+  readonly backupRequest?: string | undefined;
+  /** Undefined without `spec.backup`. */
+  readonly archiver?: ObservedArchiver | undefined;
   readonly status: RecordedStatus;
   readonly statefulSet: ObservedStatefulSet | undefined;
   readonly pods: readonly ObservedPod[];
+  readonly restorePod?: RestorePod | undefined;
   readonly volumes: readonly ObservedVolume[];
   /** By pod name, of the replicas that answered. */
   readonly reports: ReadonlyMap<string, ReplicaReport>;

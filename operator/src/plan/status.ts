@@ -1,9 +1,11 @@
 /** Makes the status of the `PaxosCluster`. Equal observations give equal statuses, so that the operator writes it only on change. */
+import { backupStatusOf } from './backup-status.ts';
 import type { Condition } from './decision.ts';
 import type { Observed, RecordedCondition, RecordedMember, RecordedStatus } from './observed.ts';
 import { ordinalOf } from './observed.ts';
 import type { Plan, ClusterState } from './cluster-state.ts';
 import { refusalOf } from './steps/recovery-request.ts';
+import { restoreStatusOf } from './steps/restore.ts';
 import type { Member } from './cluster-view.ts';
 
 /** A smaller lag is normal while clients write, and would change the status all the time. */
@@ -16,6 +18,8 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
   const updated = pods.filter(
     ({ revision }) => statefulSet?.current === true && revision === statefulSet.updateRevision,
   );
+  const backup = backupStatusOf(observed);
+  const restore = restoreStatusOf(observed, clusterId, plan.step ?? plan.waiting[0]);
   return {
     observedGeneration: generation,
     ...latchesOf(state, plan),
@@ -28,6 +32,8 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     readyReplicas: pods.filter(({ ready }) => ready).length,
     updatedReplicas: updated.length,
     ...(status.users === undefined ? {} : { users: status.users }),
+    ...(backup === undefined ? {} : { backup }),
+    ...(restore === undefined ? {} : { restore }),
     conditions: conditions.map((condition) => dated(condition, observed)),
   };
 }
@@ -86,7 +92,7 @@ function byPlace(cluster: string): (left: RecordedMember, right: RecordedMember)
   return (left, right) => place(left) - place(right) || (left.id < right.id ? -1 : 1);
 }
 
-function dated(condition: Condition, { status, generation, nowMs }: Observed): RecordedCondition {
+export function dated(condition: Condition, { status, generation, nowMs }: Observed): RecordedCondition {
   const last = status.conditions.find(({ type }) => type === condition.type);
   const sinceMs = last?.status === condition.status ? last.sinceMs : nowMs;
   return { ...condition, observedGeneration: generation, sinceMs };

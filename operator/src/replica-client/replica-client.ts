@@ -2,13 +2,14 @@
 import http from 'node:http';
 import https from 'node:https';
 import { AnswerFields, MalformedAnswer } from '../../../node/src/admin-api/answer-fields.ts';
+import { parseArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
 import { parseProblem } from '../../../node/src/admin-api/problem.ts';
 import {
   type MemberAddresses,
   parseReplicaStatus,
   type ReplicaStatus,
 } from '../../../node/src/admin-api/replica-status.ts';
-import type { ReplicaReport } from '../plan/observed.ts';
+import type { ArchiverReport, ReplicaReport } from '../plan/observed.ts';
 
 /** A replica answers from memory: one that takes longer does not serve clients, either. */
 export const STATUS_TIMEOUT_MS = 2_000;
@@ -73,9 +74,31 @@ export class ReplicaClient {
 
   /** Undefined when the replica does not answer, or with something else than a status. */
   async status(endpoint: ReplicaEndpoint): Promise<ReplicaReport | undefined> {
+    return await this.#status(endpoint, (body) => reportOf(parseReplicaStatus(body)));
+  }
+
+  /** The same for an archiver. */
+  async archiveStatus(endpoint: ReplicaEndpoint): Promise<ArchiverReport | undefined> {
+    const status = await this.#status(endpoint, parseArchiveStatus);
+    const window = status?.windows.at(-1);
+    return status && { ...status, untilMs: window && Date.parse(window.to) };
+  }
+
+  /**
+   * The archiver makes one backup for each id.
+   * @throws {ReplicaFailure | MayNotAct}
+   */
+  async requestBackup(endpoint: ReplicaEndpoint, id: string): Promise<void> {
+    await this.#change(endpoint, 'POST', `/v1/backups?request=${encodeURIComponent(id)}`, undefined);
+  }
+
+  async #status<Status>(
+    endpoint: ReplicaEndpoint,
+    parse: (body: unknown) => Status,
+  ): Promise<Status | undefined> {
     try {
       const { status, body } = await this.#ask(endpoint, 'GET', '/v1/status', undefined, STATUS_TIMEOUT_MS);
-      return status === 200 ? reportOf(parseReplicaStatus(body)) : undefined;
+      return status === 200 ? parse(body) : undefined;
     } catch (error) {
       if (error instanceof ReplicaFailure || error instanceof MalformedAnswer) return undefined;
       throw error;

@@ -6,6 +6,9 @@ import { type Schema, structuralSchema, validation } from './schema/structural-s
 import { SPEC } from './spec/spec.ts';
 import { STATUS } from './status/status.ts';
 
+/** Until the operator writes one. Flux and Helm take an object without a status for ready. */
+export const UNOBSERVED_STATUS = { observedGeneration: 0 };
+
 /** Columns of `kubectl get pxc`; those with a priority only with `-o wide`. */
 const COLUMNS: readonly Schema[] = [
   { name: 'Ready', type: 'string', jsonPath: '.status.ready', description: 'Ready and desired pods' },
@@ -28,6 +31,7 @@ const COLUMNS: readonly Schema[] = [
   { name: 'Updated', type: 'integer', jsonPath: '.status.updatedReplicas', priority: 1 },
   { name: 'Image', type: 'string', jsonPath: '.spec.image', priority: 1 },
   { name: 'Cluster-Id', type: 'string', jsonPath: '.status.clusterId', priority: 1 },
+  { name: 'Last-Backup', type: 'date', jsonPath: '.status.backup.lastBackup.time', priority: 1 },
 ];
 
 function conditionColumn(type: string, field: 'status' | 'reason', description: string): Schema {
@@ -83,7 +87,7 @@ function version(): Schema {
           kind: { type: 'string' },
           metadata: { type: 'object' },
           spec: structuralSchemaOfSpec(),
-          status: structuralSchema(STATUS),
+          status: { ...structuralSchema(STATUS), default: UNOBSERVED_STATUS },
         },
         'x-kubernetes-validations': NAME_RULES.map((rule) => validation(rule)),
       },

@@ -1,4 +1,5 @@
 /** A PaxosCluster and the status of its replicas. */
+import type { BackupStatus } from '../../../operator/src/resource/status/backup.ts';
 import type { UserStatus } from '../../../operator/src/resource/status/users.ts';
 import { type KubeObject, type Namespace, isReady, type Pod } from './kube.ts';
 import { until } from './waiting.ts';
@@ -32,6 +33,7 @@ export interface PaxosCluster extends KubeObject {
     readonly leader?: string;
     readonly members?: readonly Member[];
     readonly users?: readonly UserStatus[];
+    readonly backup?: BackupStatus;
     readonly selector?: string;
     readonly binding?: { readonly name: string };
   };

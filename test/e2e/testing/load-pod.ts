@@ -25,6 +25,8 @@ const CONNECT_MS = 1_000;
 /** Replicas answer within five seconds, if only with an error. */
 const ANSWER_MS = 8_000;
 const RECONNECT_MS = 20;
+/** How long the final check waits for a replica. */
+const SERVING_MS = 15_000;
 /** The number of keys in each MGET of the final check. */
 const READ_KEYS = 500;
 const LOST_SHOWN_MAX = 20;
@@ -165,8 +167,21 @@ async function run(client: number): Promise<void> {
 
 // --- The end ---------------------------------------------------------------------------------
 
+/** The status of a cluster may not show a crash yet, and the name of a new pod may still lead to the old one. */
+async function openServing(host: string): Promise<RespConnection | undefined> {
+  const deadlineMs = performance.now() + SERVING_MS;
+  while (performance.now() < deadlineMs) {
+    const connection = await open(host);
+    if (connection !== undefined && fateOf(await ask(connection, 'GET', `absent:${life}`)).kind === 'done')
+      return connection;
+    connection?.close();
+    await pause(RECONNECT_MS);
+  }
+  return undefined;
+}
+
 async function readThrough(host: string, lost: string[]): Promise<void> {
-  const connection = await open(host);
+  const connection = await openServing(host);
   if (connection === undefined) {
     lost.push(`nothing can be read through ${host}`);
     return;

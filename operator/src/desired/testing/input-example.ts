@@ -18,6 +18,7 @@ export function inputExample(spec: object = {}, more: Partial<DesiredStateInput>
     voterCount: parsed.cluster.spec.replicas,
     lostVoterCount: 0,
     leaderKnown: true,
+    followerKnown: true,
     orders: { removedReplicas: [] },
     clusterSecret: 'c'.repeat(43),
     password: 'open sesame',

@@ -1,7 +1,9 @@
 /** Rule 7: the status has every condition from the beginning, each with the generation that it describes, and `Unknown` where there is no evidence. */
 import type { Condition } from '../decision.ts';
 import type { Plan, ClusterState } from '../cluster-state.ts';
+import { withHibernation } from '../hibernation.ts';
 import { availability } from './available.ts';
+import { backupsReady } from './backups-ready.ts';
 import { degradation } from './degraded.ts';
 import { membersReady, membersUpdated } from './members.ts';
 import { bootstrapped, monitoringReady, paused, secretsReady, specValid } from './simple-conditions.ts';
@@ -14,7 +16,7 @@ export function conditionsOf(state: ClusterState, plan: Plan): Condition[] {
   const ready = membersReady(state);
   const updated = membersUpdated(state);
   const storage = storageReady(state);
-  return [
+  return withHibernation(state.observed, [
     availability(state, quorum),
     progress(state, plan, [ready, updated, storage]),
     degradation(state, plan, quorum),
@@ -27,5 +29,7 @@ export function conditionsOf(state: ClusterState, plan: Plan): Condition[] {
     bootstrapped(state),
     specValid(state),
     paused(state),
-  ];
+    // New conditions come last: scripts may select one by its index.
+    backupsReady(state),
+  ]);
 }

@@ -11,6 +11,7 @@ import {
   type ReplicaReport,
 } from '../observed.ts';
 import type { Step } from '../decision.ts';
+import { refuseEmptyCluster } from './restore.ts';
 
 /** The cluster that the status, the replicas and the volumes belong to. */
 export type KnownCluster =
@@ -23,8 +24,12 @@ export type KnownCluster =
 export function knownCluster(observed: Observed): KnownCluster {
   const { clusterId, bootstrap, recovery } = observed.status;
   if (clusterId !== undefined) return { kind: 'known', clusterId };
+  // The pods of a deleted PaxosCluster of this name still answer while they stop, and their volumes may go with them.
+  const staying = [...observed.reports].filter(
+    ([name]) => !observed.pods.some((pod) => pod.name === name && pod.deleting),
+  );
   const answered = new Set(
-    [...observed.reports.values()].map(({ cluster }) => cluster).filter((cluster) => cluster !== undefined),
+    staying.map(([, { cluster }]) => cluster).filter((cluster) => cluster !== undefined),
   );
   if (recovery !== undefined) answered.delete(recovery.fromCluster);
   const annotated = observed.volumes.filter(({ replicaId }) => replicaId !== undefined);
@@ -65,7 +70,9 @@ export function proposeBootstrap(observed: Observed): Step | undefined {
     if (pod === undefined || pod.deleting || isLeaving || report === undefined || !isUnjoined(report)) {
       return wait(
         'WaitingForPods',
-        `waiting for ${name}: the operator bootstraps the cluster when all pods answer with an empty data directory`,
+        observed.status.restore?.phase === 'Completed'
+          ? 'waiting for the first replica to start with the restored data'
+          : `waiting for ${name}: the operator bootstraps the cluster when all pods answer with an empty data directory`,
       );
     }
     if (ordinal < observed.spec.replicas) unjoined.push({ pod, report });
@@ -74,6 +81,8 @@ export function proposeBootstrap(observed: Observed): Step | undefined {
   if (first === undefined || new Set(unjoined.map(({ report }) => report.id)).size < unjoined.length) {
     return wait('WaitingForPods', 'several pods answer with the same replica id');
   }
+  const refusal = refuseEmptyCluster(observed);
+  if (refusal !== undefined) return refusal;
   const latch = observed.status.bootstrap;
   if (latch !== undefined) return startSeed(latch, unjoined);
   const seed = first.report.id;

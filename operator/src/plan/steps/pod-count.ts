@@ -2,6 +2,7 @@
  * Rule 1: the spec sets the number of pods, but a pod stays as long as it may run a member. In doubt it stays, since a StatefulSet
  * that scales down may delete the volume, too.
  */
+import { shouldHibernate } from '../hibernation.ts';
 import { type Observed, ordinalOf } from '../observed.ts';
 import { type ClusterView, reportsOf } from '../cluster-view.ts';
 
@@ -10,9 +11,14 @@ export function podCountOf(
   clusterId: string | undefined,
   view: ClusterView | undefined,
 ): number {
-  // Before the cluster is known, any volume may hold it: its replica must start and report.
+  if (shouldHibernate(observed)) return 0;
+  // Before the cluster is known, any volume may hold it: its replica must start and report. A hibernation, too, may precede the annotations.
+  const isWaking = observed.statefulSet?.replicas === 0;
   const volumes = observed.volumes
-    .filter(({ replicaId }) => replicaId !== undefined || clusterId === undefined)
+    .filter(
+      ({ replicaId, removedReplicaId }) =>
+        replicaId !== undefined || clusterId === undefined || (isWaking && removedReplicaId === undefined),
+    )
     .map(({ ordinal }) => ordinal + 1);
   const memberOrdinals =
     view === undefined ? reportedOrdinals(observed, clusterId) : view.members.map(({ ordinal }) => ordinal);

@@ -11,6 +11,8 @@ import { TRANSFERS_MAX } from './scale-down.ts';
 
 /** After this time without a leader, which is longer than an election takes, restarts cannot interrupt clients. */
 export const LEADERLESS_MS = 30_000;
+/** A sidecar that keeps crashing is ready for a moment after each start. Given to all pods, it would leave the Services without endpoints. */
+const SIDECAR_STEADY_MS = { first: 15_000, restarted: 60_000 };
 
 export function roll(
   observed: Observed,
@@ -67,6 +69,12 @@ function rollServing(
       `waiting for ${observed.name}-${absent.ordinal} to be ready and caught up before the next restart`,
     );
   }
+  const unsteady = observed.pods.find((pod) => !outdated.includes(pod) && !isSteady(pod, observed.nowMs));
+  if (unsteady !== undefined)
+    return wait(
+      'WaitingForMember',
+      `waiting for the sidecars of ${unsteady.name} to keep running before the next restart`,
+    );
   const candidates = outdated
     .map((pod) => ({
       pod,
@@ -109,6 +117,12 @@ function rollServing(
     };
   }
   return restart(pod, 'Outdated', message, { evicts: isServing(member) });
+}
+
+function isSteady({ sidecars = [] }: ObservedPod, nowMs: number): boolean {
+  return sidecars.every(
+    ({ startedMs, restarted }) => nowMs - startedMs >= SIDECAR_STEADY_MS[restarted ? 'restarted' : 'first'],
+  );
 }
 
 /** Pods that serve less go first, the leader last. */

@@ -82,6 +82,8 @@ export interface MapNode extends Described {
 export interface RecordNode extends Described {
   readonly kind: 'record';
   readonly fields: Fields;
+  /** Other fields are kept, unchecked. */
+  readonly open?: true;
   // oxlint-disable-next-line typescript/no-explicit-any -- each rule has the type of its own record
   readonly rules: readonly Rule<any>[];
   readonly transitions: readonly Transition[];
@@ -245,6 +247,12 @@ export function record<const F extends Fields>(
 ): Description<RecordValue<F>, RecordNode> {
   return { kind: 'record', meaning, fields, rules, transitions };
 }
+
+/** A type of Kubernetes, of which only some fields are described. */
+export const openRecord: typeof record = (meaning, fields, rules) => ({
+  ...record(meaning, fields, rules),
+  open: true,
+});
 
 interface RecordRules<Value> {
   readonly rules?: readonly Rule<Value>[];

@@ -124,7 +124,8 @@ function parseRecord(
   path: string,
   faults: Fault[],
 ): Readonly<Record<string, unknown>> {
-  const value: Record<string, unknown> = {};
+  const kept = node.open === true ? Object.entries(raw).filter(([, each]) => each !== null) : [];
+  const value: Record<string, unknown> = Object.fromEntries(kept);
   for (const [name, field] of Object.entries(node.fields)) {
     const given = givenOr(field, raw[name]);
     const fieldPath = path === '' ? name : `${path}.${name}`;

@@ -60,11 +60,14 @@ function schemaOfKind(node: Node): Schema {
 
 function schemaOfRecord(node: RecordNode): Schema {
   const fields = Object.entries(node.fields);
+  const properties = Object.fromEntries(fields.map(([name, field]) => [name, schemaOfField(field)]));
   const required = fields.filter(([, field]) => field.presence === 'required').map(([name]) => name);
   return {
     type: 'object',
+    ...(node.open === true ? { 'x-kubernetes-preserve-unknown-fields': true } : {}),
     ...(required.length === 0 ? {} : { required }),
-    properties: Object.fromEntries(fields.map(([name, field]) => [name, schemaOfField(field)])),
+    // The API server drops empty properties, which Argo CD would show as a difference.
+    ...(fields.length === 0 ? {} : { properties }),
   };
 }
 

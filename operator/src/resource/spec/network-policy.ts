@@ -11,7 +11,7 @@ const CIDR_CHARACTERS_MAX = 43;
 const CIDR =
   /^([0-9]{1,3}([.][0-9]{1,3}){3}[/]([0-9]|[12][0-9]|3[0-2])|[0-9a-f:.]*:[0-9a-f:.]*[/][0-9]{1,3})$/;
 
-function cidr(meaning: string) {
+export function cidr(meaning: string) {
   return text(meaning, {
     charactersMax: CIDR_CHARACTERS_MAX,
     rules: [

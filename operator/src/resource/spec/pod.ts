@@ -6,6 +6,10 @@ const VARIABLES_MAX = 32;
 const VARIABLE_NAME_CHARACTERS_MAX = 128;
 const VARIABLE_CHARACTERS_MAX = 4_096;
 
+export function isOwnVariable(name: string): boolean {
+  return name === 'POD_NAME' || name.startsWith('PAXOSCTL_');
+}
+
 export const POD = record('Additions to the pods. A change restarts them one at a time.', {
   labels: optional(ownLabels('Additional labels.')),
   annotations: optional(ownAnnotations('Additional annotations.')),
@@ -23,7 +27,7 @@ export const POD = record('Additions to the pods. A change restarts them one at 
               ),
               {
                 cel: "self != 'POD_NAME' && !self.startsWith('PAXOSCTL_')",
-                holds: (name) => name !== 'POD_NAME' && !name.startsWith('PAXOSCTL_'),
+                holds: (name) => !isOwnVariable(name),
                 must: 'must not be POD_NAME or begin with PAXOSCTL_, which the operator sets: choose another name',
               },
             ],

@@ -11,14 +11,17 @@ import {
 } from '../schema/description.ts';
 import { parseQuantity } from '../quantity.ts';
 import { AUTH } from './auth.ts';
+import { BACKUP, BOOTSTRAP } from './backup.ts';
 import { ENGINE } from './engine.ts';
 import { IMAGE_FIELDS } from './image.ts';
+import { INHERITED_METADATA } from './inherited-metadata.ts';
 import { MONITORING } from './monitoring.ts';
 import { NETWORK_POLICY } from './network-policy.ts';
 import { POD } from './pod.ts';
+import { POD_TEMPLATE } from './pod-template.ts';
 import { RESOURCES } from './resources.ts';
 import { SCHEDULING } from './scheduling.ts';
-import { SERVICE } from './service.ts';
+import { READ_SERVICE, SERVICE, WRITE_SERVICE } from './service.ts';
 import { STORAGE } from './storage.ts';
 import { TLS } from './tls.ts';
 import { USERS } from './users.ts';
@@ -67,19 +70,31 @@ export const SPEC = record(
       ),
       false,
     ),
+    // Without a default, so that the chart does not claim the field and undo a hibernation at its next upgrade.
+    hibernated: optional(
+      boolean(
+        'Whether all pods are stopped. Volumes, Secrets and Services stay, and the cluster wakes with all its data.',
+      ),
+    ),
     podDisruptionBudget: section(
       record('The PodDisruptionBudget, which keeps a quorum while nodes are drained.', {
         enabled: defaulted(boolean('Whether the operator creates a PodDisruptionBudget.'), true),
       }),
     ),
     service: section(SERVICE),
+    writeService: optional(WRITE_SERVICE),
+    readService: optional(READ_SERVICE),
     monitoring: section(MONITORING),
     networkPolicy: section(NETWORK_POLICY),
     auth: section(AUTH),
     users: optional(USERS),
     tls: optional(TLS),
+    inheritedMetadata: optional(INHERITED_METADATA),
     pod: section(POD),
+    podTemplate: optional(POD_TEMPLATE),
     engine: section(ENGINE),
+    backup: optional(BACKUP),
+    bootstrap: optional(BOOTSTRAP),
   },
   {
     rules: [
@@ -102,6 +117,11 @@ export const SPEC = record(
       },
     ],
     transitions: [
+      {
+        cel: '!has(self.bootstrap) || has(oldSelf.bootstrap)',
+        must: 'must not be added, since a restore never replaces the data of a cluster: create a new PaxosCluster with it',
+        field: 'bootstrap',
+      },
       {
         cel: 'has(self.tls) == has(oldSelf.tls)',
         must: 'must not be added or removed, since replicas with and without TLS cannot connect to each other: restore a backup into a new PaxosCluster',

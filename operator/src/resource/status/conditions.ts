@@ -12,6 +12,10 @@ import {
 
 /** The status always has all of them, with the status `Unknown` if there is no evidence. */
 export const CONDITION_TYPES = [
+  /** The cluster is healthy and matches its spec. */
+  'Ready',
+  /** It will not become ready by itself. */
+  'Stalled',
   /** There is a leader and a ready pod: clients are served. */
   'Available',
   /** The operator is changing the cluster or waiting to do so. */
@@ -36,6 +40,10 @@ export const CONDITION_TYPES = [
   'SpecValid',
   /** `spec.paused` is set: the operator changes nothing. */
   'Paused',
+  /** The last backup succeeded and the log is being archived, or no backups are requested. */
+  'BackupsReady',
+  /** `spec.hibernated` is set, and all pods are gone. */
+  'Hibernated',
 ] as const;
 
 export type ConditionType = (typeof CONDITION_TYPES)[number];

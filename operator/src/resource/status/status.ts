@@ -11,6 +11,7 @@ import {
   time,
   type ValueOf,
 } from '../schema/description.ts';
+import { BACKUP_STATUS, RESTORE_STATUS } from './backup.ts';
 import { CONDITION, type Condition } from './conditions.ts';
 import { USER_STATUSES } from './users.ts';
 
@@ -95,6 +96,8 @@ export const STATUS = record(
       list('The members, voters and learners.', MEMBER, { itemsMax: MEMBERS_MAX, keys: ['id'] }),
     ),
     users: optional(USER_STATUSES),
+    backup: optional(BACKUP_STATUS),
+    restore: optional(RESTORE_STATUS),
     binding: optional(
       record('The Secret with everything that a client needs to connect (servicebinding.io).', {
         name: required(text('Its name.', { charactersMax: 253 })),

@@ -10,8 +10,57 @@ export interface AcceptedSpec {
   readonly spec: Readonly<Record<string, unknown>>;
 }
 
+const RESTORED = { bootstrap: { recovery: { source: { volume: { claimName: 'backups' } } } } };
+
+export const POD_ADDITIONS = {
+  terminationGracePeriodSeconds: 60,
+  hostAliases: [{ ip: '192.0.2.1', hostnames: ['collector'] }],
+  securityContext: { supplementalGroups: [7] },
+  initContainers: [{ name: 'proxy', image: 'proxy:1', restartPolicy: 'Always' }],
+  containers: [
+    {
+      name: 'side',
+      image: 'side:1',
+      resources: { limits: { memory: '32Mi' } },
+      volumeMounts: [{ name: 'data', mountPath: '/data', readOnly: true }],
+    },
+    {
+      name: 'node',
+      env: [{ name: 'NODE_NAME', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }],
+      volumeMounts: [{ name: 'scratch', mountPath: '/database' }],
+    },
+  ],
+  volumes: [{ name: 'scratch', emptyDir: {} }],
+} as const;
+
+export const EXTERNAL_SERVICES = {
+  writeService: {
+    type: 'LoadBalancer',
+    loadBalancerSourceRanges: ['192.0.2.0/24'],
+    external: { host: 'kv.example.com', redisPort: 443 },
+  },
+  readService: {
+    type: 'NodePort',
+    nodePorts: { http: 30_077, redis: 30_078, cluster: 30_079 },
+    external: { host: '2001:db8::1' },
+  },
+} as const;
+
 export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
   { what: 'nothing at all', spec: {} },
+  { what: 'a pod template', spec: { podTemplate: { spec: POD_ADDITIONS } } },
+  { what: 'external addresses', spec: EXTERNAL_SERVICES },
+  {
+    what: 'backups in office hours',
+    spec: {
+      backup: {
+        schedule: '*/30 8-12,14-18/2 * * 1-5',
+        destination: {
+          s3: { endpoint: 'http://[fd00::1]:9000', bucket: 'backups', serviceAccountName: 'a' },
+        },
+      },
+    },
+  },
   { what: 'one replica', spec: { replicas: 1 } },
   {
     what: 'an image by digest',
@@ -165,6 +214,13 @@ const TLS_OF_ITS_OWN = { tls: { secretName: 'mine' } };
 
 export const REFUSED_UPDATES: readonly RefusedUpdate[] = [
   {
+    what: 'a restore into an existing cluster',
+    before: {},
+    after: RESTORED,
+    path: 'spec.bootstrap',
+    must: 'must not be added',
+  },
+  {
     what: 'a volume that shrinks',
     before: { storage: { size: '2Gi' } },
     after: { storage: { size: '2000Mi' } },
@@ -233,6 +289,7 @@ export const ACCEPTED_UPDATES: readonly Update[] = [
     before: { storage: { size: '1Gi' } },
     after: { storage: { size: '1024Mi' } },
   },
+  { what: 'a restore that leaves the spec', before: RESTORED, after: {} },
   { what: 'more replicas', before: { replicas: 1 }, after: { replicas: 5 } },
   { what: 'fewer replicas', before: { replicas: 7 }, after: { replicas: 3 } },
   { what: 'another image', before: { image: 'paxoskv/node:0.1.0' }, after: { image: 'paxoskv/node:0.2.0' } },

@@ -1,4 +1,6 @@
 /** Invalid specs, for tests of the parser and of a real API server, which must agree. */
+import { REFUSED_ADDITIONS } from './refused-additions.ts';
+import { REFUSED_BACKUPS } from './refused-backups.ts';
 
 /** An invalid spec, and the expected error. */
 export interface RefusedSpec {
@@ -39,6 +41,7 @@ const spread = (constraint: unknown) => ({ scheduling: { topologySpreadConstrain
 const env = (...variables: readonly unknown[]) => ({ pod: { env: variables } });
 
 export const REFUSED_SPECS: readonly RefusedSpec[] = [
+  ...REFUSED_ADDITIONS,
   // --- Size and image ---
   {
     what: 'an even number of replicas',
@@ -538,6 +541,8 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     server: 'unknown field',
     serverOnly: true,
   },
+
+  ...REFUSED_BACKUPS,
 
   // --- Names ---
   {

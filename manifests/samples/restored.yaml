@@ -1,0 +1,20 @@
+# A new cluster with the data that the cluster of backups.yaml had at one moment. Its own backups go to a volume,
+# whose claim you create.
+apiVersion: paxoskv.dev/v1alpha1
+kind: PaxosCluster
+metadata:
+  name: ledger-restored
+spec:
+  bootstrap:
+    recovery:
+      time: '2026-11-21T16:53:00Z'
+      source:
+        s3:
+          endpoint: https://s3.example.com
+          bucket: backups
+          prefix: shop/ledger
+          secretName: s3-keys
+  backup:
+    destination:
+      volume:
+        claimName: backups

@@ -1,0 +1,99 @@
+import { testAlerts } from './testing/alert-case.ts';
+
+const labels = { namespace: 'shop', job: 'demo-archiver', paxoskv_dev_cluster: 'demo' } as const;
+const ofArchiver = (metric: string, more = ''): string =>
+  `paxoskv_archive_${metric}{namespace="shop",job="demo-archiver",paxoskv_dev_cluster="demo"${more}}`;
+const ago = (seconds: number): { secondsAhead: number } => ({ secondsAhead: -seconds });
+const UP = 'paxoskv_operator_cluster_archiver_up{namespace="shop",name="demo"}';
+
+testAlerts('backups', [
+  {
+    name: 'PaxosKVBackupTooOld',
+    series: [
+      { series: ofArchiver('last_backup_timestamp_seconds'), well: 1 },
+      {
+        series: ofArchiver('next_backup_timestamp_seconds'),
+        well: ago(-60),
+        fault: { is: ago(3_660) },
+        below: { is: ago(3_600) },
+      },
+    ],
+    labels,
+    summary: 'The last backup by shop/demo-archiver is older than its schedule allows',
+    description:
+      'A backup has been due for 1h 1m 0s. Until it succeeds, restores take longer and the archive grows.',
+  },
+  {
+    name: 'PaxosKVBackupNeverMade',
+    series: [{ series: ofArchiver('last_backup_timestamp_seconds'), well: 1, fault: { is: 0 } }],
+    labels,
+    summary: 'shop/demo-archiver has no backup',
+    description:
+      'The archiver has run for an hour without making or finding a backup. The cluster may not be restorable.',
+  },
+  {
+    name: 'PaxosKVBackupFailing',
+    series: [
+      {
+        series: ofArchiver('failures_total', ',task="backup"'),
+        well: { perMinute: 0 },
+        fault: { is: { perMinute: 1 } },
+      },
+      { series: ofArchiver('failures_total', ',task="log"'), well: { perMinute: 1 } },
+    ],
+    labels: { ...labels, task: 'backup' },
+    summary: 'The task backup of shop/demo-archiver keeps failing',
+    description: 'The archiver cannot make a backup or delete old ones, and retries. Its log has the error.',
+  },
+  {
+    name: 'PaxosKVBackupFailing',
+    series: [
+      { series: ofArchiver('failures_total', ',task="log"'), well: { perMinute: 1 } },
+      { series: ofArchiver('last_backup_timestamp_seconds'), well: 1, fault: { is: 0 } },
+    ],
+    labels: { ...labels, task: 'log' },
+    summary: 'The task log of shop/demo-archiver keeps failing',
+    description: 'The archiver cannot make a backup or delete old ones, and retries. Its log has the error.',
+  },
+  {
+    name: 'PaxosKVLogArchiveBehind',
+    // Well: there is no backup yet.
+    series: [
+      {
+        series: ofArchiver('restorable_to_timestamp_seconds'),
+        well: 0,
+        fault: { is: ago(301) },
+        below: { is: ago(300) },
+      },
+    ],
+    labels,
+    summary: 'shop/demo-archiver is behind with the log',
+    description: 'A restore would lack the writes of the last 5m 1s.',
+  },
+  {
+    name: 'PaxosKVArchiverDown',
+    series: [{ series: UP, well: 1, fault: { is: 0 }, below: { is: undefined } }],
+    labels: { namespace: 'shop', name: 'demo' },
+    summary: 'The archiver of PaxosCluster shop/demo is down',
+    description:
+      'The spec asks for backups, but the archiver has not answered the operator for 10 minutes. The condition BackupsReady says why.',
+  },
+  {
+    name: 'PaxosKVBackupsNotReady',
+    // Below: Prometheus scrapes the archiver.
+    series: [
+      { series: UP, well: 1 },
+      {
+        series: 'paxoskv_operator_cluster_condition{namespace="shop",name="demo",type="BackupsReady"}',
+        well: 1,
+        fault: { is: 0 },
+        below: { is: 0 },
+      },
+      { series: ofArchiver('backups'), well: undefined, below: { is: 1 } },
+    ],
+    labels: { namespace: 'shop', name: 'demo' },
+    summary: 'Backups of PaxosCluster shop/demo do not work',
+    description:
+      'The condition BackupsReady is False, and says why. Prometheus does not scrape the archiver, so the other alerts about backups are silent.',
+  },
+]);

@@ -1,0 +1,38 @@
+/** Checks every byte of a backup on this machine, after it has left Kubernetes or before it enters. */
+import { EXIT } from '../../node/ctl/exit-code.ts';
+import { CommandFailure } from '../../node/ctl/failure.ts';
+import type { Target } from '../../node/ctl/new-file.ts';
+import { bytesText, type Output } from '../../node/ctl/output.ts';
+import { Progress } from '../../node/ctl/progress.ts';
+import { Corruption } from '../../node/src/errors.ts';
+import type { SnapshotSummary } from '../../node/src/snapshot/format/snapshot.ts';
+
+/** Copies it to `target` on the way. Throws `CommandFailure` for damage. */
+export async function checkBackup(
+  what: string,
+  chunks: AsyncIterable<Buffer>,
+  output: Output,
+  target?: Target,
+): Promise<SnapshotSummary> {
+  // Other commands start sooner without the store's formats.
+  const { SnapshotVerifier } = await import('../../node/src/snapshot/format/snapshot.ts');
+  const verifier = new SnapshotVerifier();
+  const progress = new Progress(output.streams, `reading ${what}`);
+  let bytes = 0;
+  try {
+    for await (const chunk of chunks) {
+      await target?.write(chunk);
+      verifier.verify(chunk);
+      bytes += chunk.length;
+      progress.show(undefined, bytesText(bytes));
+    }
+    return verifier.finish();
+  } catch (cause) {
+    if (!(cause instanceof Corruption)) throw cause;
+    throw new CommandFailure(EXIT.no, `${what} is damaged or no backup: ${cause.message}`, undefined, {
+      cause,
+    });
+  } finally {
+    progress.end();
+  }
+}

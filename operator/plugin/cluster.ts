@@ -1,0 +1,87 @@
+/** Reads and changes a PaxosCluster. It is not validated: the plugin must show an invalid one, and one of another release. */
+import { EXIT } from '../../node/ctl/exit-code.ts';
+import { CommandFailure, refused } from '../../node/ctl/failure.ts';
+import { InvalidInput } from '../../node/src/errors.ts';
+import { suggestion } from '../../node/src/logging/suggestion.ts';
+import { NAME_RULES } from '../src/resource/cluster-name.ts';
+import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
+import type { Condition, ConditionType } from '../src/resource/status/conditions.ts';
+import { asFailure, type Kubectl } from './kubectl.ts';
+
+const RESOURCE = 'paxosclusters.paxoskv.dev';
+
+/** Accepts `pxc/demo`, too. Throws `InvalidInput`. */
+export function clusterName(field: string, text: string): string {
+  const name = text.replace(/^(?:pxc|paxosclusters?)(?:\.paxoskv\.dev)?\//, '');
+  const broken = NAME_RULES.find((rule) => !rule.holds({ metadata: { name } }));
+  if (broken !== undefined) throw new InvalidInput(field, text, broken.must.replace(' in metadata.name', ''));
+  return name;
+}
+
+export async function findCluster(kubectl: Kubectl, name: string): Promise<PaxosCluster | undefined> {
+  const text = await kubectl.run(['get', RESOURCE, name, '--ignore-not-found', '--output=json']);
+  if (text.trim() === '') return undefined;
+  const cluster = JSON.parse(text) as PaxosCluster;
+  // A new cluster lacks these.
+  return {
+    ...cluster,
+    status: { ...cluster.status },
+    metadata: { ...cluster.metadata, annotations: { ...cluster.metadata.annotations } },
+  };
+}
+
+export async function readCluster(kubectl: Kubectl, name: string): Promise<PaxosCluster> {
+  const cluster = await findCluster(kubectl, name);
+  if (cluster !== undefined) return cluster;
+  const others = await kubectl.list<PaxosCluster>(RESOURCE).catch(asFailure);
+  const meant =
+    others instanceof CommandFailure
+      ? ''
+      : suggestion(
+          name,
+          others.map(({ metadata }) => metadata.name),
+        );
+  throw new CommandFailure(
+    EXIT.no,
+    `there is no PaxosCluster ${name} in this namespace${meant}`,
+    'kubectl get pxc --all-namespaces',
+  );
+}
+
+/** For commands that need pods. */
+export async function readAwakeCluster(kubectl: Kubectl, name: string): Promise<PaxosCluster> {
+  const cluster = await readCluster(kubectl, name);
+  if (cluster.spec.hibernated === true && holds(cluster, 'Hibernated'))
+    throw refused(`${name} is hibernated`, `kubectl paxoskv hibernate off ${name}`);
+  return cluster;
+}
+
+/** For commands that the operator carries out. */
+export function requireUnpaused({ metadata: { name }, spec }: PaxosCluster): void {
+  if (spec.paused)
+    throw refused(
+      `${name} is paused, so the operator changes nothing`,
+      `kubectl patch pxc ${name} --type merge -p '{"spec":{"paused":false}}'`,
+    );
+}
+
+export async function patchCluster(
+  kubectl: Kubectl,
+  name: string,
+  patch: object,
+): Promise<Pick<PaxosCluster, 'spec'>> {
+  return await kubectl.json(['patch', RESOURCE, name, '--type=merge', `--patch=${JSON.stringify(patch)}`]);
+}
+
+export function conditionOf({ status }: PaxosCluster, type: ConditionType): Condition | undefined {
+  return status.conditions?.find((condition) => condition.type === type);
+}
+
+/** Whether the status describes the current spec. */
+export function isObserved({ metadata, status }: PaxosCluster): boolean {
+  return status.observedGeneration === metadata.generation;
+}
+
+export function holds(cluster: PaxosCluster, type: ConditionType): boolean {
+  return isObserved(cluster) && conditionOf(cluster, type)?.status === 'True';
+}

@@ -1,0 +1,117 @@
+/** `backup`: by the archiver to the destination of `spec.backup`, or from a replica to a local file. */
+import { randomUUID } from 'node:crypto';
+import { EXIT, type ExitCode } from '../../../node/ctl/exit-code.ts';
+import { CommandFailure, refused } from '../../../node/ctl/failure.ts';
+import { openTarget, requireTarget, tellBeside } from '../../../node/ctl/new-file.ts';
+import { bytesText } from '../../../node/ctl/output.ts';
+import { BACKUP_ANNOTATION } from '../../src/resource/annotations.ts';
+import { AdminPorts } from '../admin-ports.ts';
+import { checkBackup } from '../backup-check.ts';
+import { conditionOf, holds, patchCluster, readAwakeCluster, requireUnpaused } from '../cluster.ts';
+import type { Command, Invocation } from '../command.ts';
+import { noAnswer, SILENCE_MS_MAX } from '../pod-socket.ts';
+import { joined, leaderOf, unavailable } from '../survey.ts';
+import { WAIT_OPTIONS, waiterOf } from '../waiting.ts';
+
+export const BACKUP: Command = {
+  name: 'backup',
+  summary: 'Take a backup now',
+  notes:
+    'Writes to the destination of spec.backup. With --file, writes to this machine instead, and needs neither the operator nor a quorum. The file appears when it is complete and checked.',
+  examples: ['demo', 'demo --file monday.backup'],
+  options: [
+    { name: 'file', value: 'FILE', help: 'write to this new file; -: to standard output' },
+    ...WAIT_OPTIONS,
+  ],
+  run(invocation) {
+    const file = invocation.line.text('file');
+    return file === undefined ? toArchive(invocation) : toFile(invocation, file);
+  },
+};
+
+async function toArchive(invocation: Invocation): Promise<ExitCode> {
+  const { kubectl, name, line, output } = invocation;
+  const wait = waiterOf(invocation);
+  const before = await readAwakeCluster(kubectl, name);
+  if (before.spec.backup === undefined)
+    throw refused(
+      `${name} has no spec.backup that says where backups go`,
+      `kubectl paxoskv backup ${name} --file FILE`,
+    );
+  requireUnpaused(before);
+  const id = randomUUID();
+  await patchCluster(kubectl, name, { metadata: { annotations: { [BACKUP_ANNOTATION]: id } } });
+  if (line.has('no-wait')) {
+    output.result({ request: id, done: false }, `backup ${id} is requested`);
+    return EXIT.ok;
+  }
+  const { status } = await wait((cluster) => {
+    const { request, running } = cluster.status.backup ?? {};
+    // A later request replaces this one, and its backup holds no less.
+    const isOurs = request?.id === (cluster.metadata.annotations[BACKUP_ANNOTATION] ?? id);
+    if (!isOurs) return 'waiting for the operator';
+    if (request.phase === 'Completed') return undefined;
+    if (request.phase === 'Failed')
+      throw new CommandFailure(
+        EXIT.unknown,
+        `the backup failed, and the archiver tries again: ${request.message}`,
+        `kubectl paxoskv logs ${name}`,
+      );
+    if (running !== undefined) return `the backup runs: ${bytesText(running.bytes)}`;
+    return `waiting for the archiver${holds(cluster, 'BackupsReady') ? '' : `: ${conditionOf(cluster, 'BackupsReady')?.message}`}`;
+  });
+  const backup = status.backup?.request?.backup;
+  output.result({ request: id, done: true, backup }, `the backup ${backup} is complete and checked`);
+  return EXIT.ok;
+}
+
+async function toFile(invocation: Invocation, file: string): Promise<ExitCode> {
+  const { kubectl, name, output } = invocation;
+  requireTarget(file);
+  const admin = new AdminPorts(kubectl, await readAwakeCluster(kubectl, name));
+  const { pod, upToDate } = await sourceOf(admin, name);
+  if (!upToDate) output.note(`${name} has no leader: ${pod} may lack the last acknowledged writes`);
+  const target = await openTarget(file);
+  try {
+    const response = await admin.open(pod, '/v1/backup');
+    const { header, bytes } = await checkBackup(`the backup from ${pod}`, response, output, target).catch(
+      (error: unknown) => {
+        throw error === response.errored ? noAnswer(pod, error) : error;
+      },
+    );
+    await target.finish();
+    const { keys, revision } = header.store;
+    tellBeside(
+      output,
+      file,
+      { file, pod, keys, revision, bytes, upToDate },
+      `${file}: ${keys} keys at revision ${revision}, ${bytesText(bytes)}, from ${pod}`,
+    );
+    return EXIT.ok;
+  } catch (error) {
+    await target.discard();
+    throw error;
+  }
+}
+
+/** A replica that has applied all that is chosen by now, if possible a follower. Without a leader, the most advanced one. */
+async function sourceOf(admin: AdminPorts, name: string): Promise<{ pod: string; upToDate: boolean }> {
+  let replicas = await admin.survey();
+  const leader = leaderOf(replicas)?.status;
+  if (leader === undefined) {
+    const [best] = joined(replicas);
+    if (best === undefined) throw unavailable(replicas, name, `no replica of ${name} runs with data`);
+    return { pod: best.name, upToDate: false };
+  }
+  // A new leader may not know yet all that its predecessor chose, but it has accepted it.
+  const slot = Math.max(leader.chosen, leader.durable);
+  for (const deadline = performance.now() + SILENCE_MS_MAX; performance.now() < deadline;) {
+    const current = joined(replicas).filter(
+      ({ status }) => status.cluster === leader.cluster && status.applied >= slot,
+    );
+    const source = current.find(({ status }) => status.id !== leader.id) ?? current[0];
+    if (source !== undefined) return { pod: source.name, upToDate: true };
+    replicas = await admin.survey();
+  }
+  throw unavailable(replicas, name, `no replica of ${name} has applied slot ${slot}`);
+}

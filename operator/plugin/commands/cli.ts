@@ -1,0 +1,126 @@
+/** `cli`: Redis commands at a prompt, from the arguments or from standard input. */
+import { readFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { EXIT } from '../../../node/ctl/exit-code.ts';
+import { CommandFailure } from '../../../node/ctl/failure.ts';
+import { InvalidInput } from '../../../node/src/errors.ts';
+import { authSecretName, PASSWORD_KEY } from '../../src/desired/auth-secret.ts';
+import { userSecretName } from '../../src/desired/names.ts';
+import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
+import { readAwakeCluster } from '../cluster.ts';
+import type { Command, Invocation } from '../command.ts';
+import { asFailure } from '../kubectl.ts';
+import type { Route } from '../pod-socket.ts';
+import { isReady, namedPod, type Pod, replicaPods, whyNotRunning } from '../pods.ts';
+import { prompt } from '../prompt.ts';
+import { bytesOf, RedisSession, type Words, wordsOf } from '../redis-session.ts';
+import { readPassword, readTls } from '../secrets.ts';
+
+/** How a replica says that a write may have been done. */
+const UNKNOWN_OUTCOME = /^UNKNOWNOUTCOME /;
+
+export const CLI: Command = {
+  name: 'cli',
+  more: { usage: '[COMMAND...]', countMax: Infinity },
+  summary: 'Run Redis commands, or open a prompt',
+  notes:
+    'Takes the password and the CA from the Secrets of the cluster. Without COMMAND, opens a prompt, or reads one command per line from a pipe. Stops at the first error and exits with 1, or with 5 if the command may have been done. Put -- before a command with words that look like options.',
+  examples: ['demo', 'demo SET greeting hello', 'demo < commands.txt'],
+  options: [
+    { name: 'pod', value: 'POD', help: 'connect to this pod (default: the leader, or any that answers)' },
+    { name: 'redis-user', value: 'NAME', help: 'log in as this user of spec.users' },
+    { name: 'tls-cert-file', value: 'FILE', help: 'client certificate, if the cluster requires one' },
+    { name: 'tls-key-file', value: 'FILE', help: 'its private key' },
+  ],
+  async run(invocation) {
+    const { kubectl, name, operands, output } = invocation;
+    const cluster = await readAwakeCluster(kubectl, name);
+    const [tls, login] = await Promise.all([tlsOf(invocation, cluster), loginOf(invocation, cluster)]);
+    const connect = (): Promise<RedisSession> => openSession(invocation, { kubectl, cluster, tls }, login);
+    if (operands.length === 0 && process.stdin.isTTY) {
+      await prompt(name, connect, output);
+      return EXIT.ok;
+    }
+    const session = await connect();
+    try {
+      for await (const words of commandsOf(operands)) {
+        const [error] = await session.run(words, output);
+        if (error !== undefined) return UNKNOWN_OUTCOME.test(error) ? EXIT.unknown : EXIT.no;
+      }
+      if (session.inTransaction)
+        throw new CommandFailure(EXIT.no, 'MULTI has no EXEC: the transaction was discarded');
+      return EXIT.ok;
+    } finally {
+      session.close();
+    }
+  },
+};
+
+async function* commandsOf(operands: readonly string[]): AsyncGenerator<Words> {
+  if (operands.length > 0) return yield operands.map(bytesOf);
+  try {
+    for await (const line of createInterface({ input: process.stdin.setEncoding('latin1') })) {
+      const words = wordsOf(line);
+      if (words.length > 0) yield words;
+    }
+  } finally {
+    process.stdin.destroy();
+  }
+}
+
+async function tlsOf({ kubectl, name, line }: Invocation, cluster: PaxosCluster): Promise<Route['tls']> {
+  const tls = await readTls(kubectl, cluster);
+  if (cluster.spec.tls?.clientAuthoritySecretName === undefined) return tls;
+  const [cert, key] = [line.text('tls-cert-file'), line.text('tls-key-file')];
+  if (cert === undefined || key === undefined)
+    throw new CommandFailure(
+      EXIT.usage,
+      `${name} requires a client certificate`,
+      'add --tls-cert-file and --tls-key-file',
+    );
+  return { ...tls, cert: readFileSync(cert), key: readFileSync(key) };
+}
+
+async function loginOf({ kubectl, name, line }: Invocation, cluster: PaxosCluster): Promise<Words> {
+  const wanted = line.text('redis-user') ?? 'default';
+  const { users = [] } = cluster.spec;
+  const user = users.find((each) => each.name === wanted);
+  if (user === undefined && wanted !== 'default')
+    throw new InvalidInput(
+      '--redis-user',
+      wanted,
+      `must be ${['default', ...users.map((each) => each.name)].join(' or ')}`,
+    );
+  const secret = user === undefined ? authSecretName(cluster) : userSecretName(name, user);
+  return secret === undefined
+    ? ['PING']
+    : ['AUTH', wanted, await readPassword(kubectl, secret, PASSWORD_KEY)];
+}
+
+/** Every replica accepts every command, so an outdated leader in the status does no harm. */
+async function openSession(
+  { kubectl, name, line }: Invocation,
+  route: Route,
+  login: Words,
+): Promise<RedisSession> {
+  const all = await replicaPods(kubectl, name);
+  const wanted = line.text('pod');
+  const rank = (pod: Pod): number =>
+    2 * Number(isReady(pod)) + Number(pod.metadata.name === route.cluster.status.leader);
+  const pods =
+    wanted === undefined
+      ? all
+          .filter((pod) => whyNotRunning(pod) === undefined)
+          .toSorted((left, right) => rank(right) - rank(left))
+      : [namedPod('--pod', wanted, all)];
+  let failure: CommandFailure | undefined;
+  for (const pod of pods) {
+    const session = await RedisSession.open(route, pod.metadata.name, login).catch(asFailure);
+    if (session instanceof RedisSession) return session;
+    failure ??= session;
+  }
+  throw (
+    failure ??
+    new CommandFailure(EXIT.unreachable, `no pod of ${name} runs`, `kubectl paxoskv status ${name}`)
+  );
+}

@@ -1,0 +1,64 @@
+/** `report`: an archive for a bug report. What can't be read is listed in it, since reports are made when things are broken. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { EXIT } from '../../../node/ctl/exit-code.ts';
+import { CommandFailure } from '../../../node/ctl/failure.ts';
+import { openTarget, requireTarget, tellBeside } from '../../../node/ctl/new-file.ts';
+import { bytesText } from '../../../node/ctl/output.ts';
+import { readCluster } from '../cluster.ts';
+import type { Command } from '../command.ts';
+import { Report } from '../report-content.ts';
+
+export const REPORT: Command = {
+  name: 'report',
+  summary: 'Write an archive for a bug report, without secrets and data',
+  notes:
+    "Holds the cluster's objects and events, the status and metrics of each replica, and the logs of its pods and of the operator. Names, labels and addresses of pods and nodes stay in it.",
+  examples: ['demo', 'demo --file report.tar.gz'],
+  options: [
+    { name: 'file', value: 'FILE', help: 'write to this new file (default: report-NAME-TIME.tar.gz)' },
+  ],
+  async run({ kubectl, name, line, output }) {
+    const folder = `report-${name}-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}`;
+    const file = line.text('file') ?? `${folder}.tar.gz`;
+    requireTarget(file);
+    const { files, missing } = await new Report(kubectl, await readCluster(kubectl, name)).collect();
+    const archive = pack(folder, files);
+    const target = await openTarget(file);
+    await target.write(archive);
+    await target.finish();
+    for (const each of missing) output.note(`could not read ${each}`);
+    tellBeside(
+      output,
+      file,
+      { file, files: [...files.keys()], missing },
+      `${file}: ${files.size} files, ${bytesText(archive.length)}`,
+    );
+    return EXIT.ok;
+  },
+};
+
+function pack(folder: string, files: ReadonlyMap<string, string>): Buffer {
+  const cwd = mkdtempSync(path.join(tmpdir(), 'paxoskv-report-'));
+  try {
+    for (const [name, text] of files) {
+      const file = path.join(cwd, folder, name);
+      mkdirSync(path.dirname(file), { recursive: true });
+      writeFileSync(file, text);
+    }
+    const { status, stdout, stderr, error } = spawnSync('tar', ['-czf', '-', folder], {
+      cwd,
+      maxBuffer: Infinity,
+    });
+    if (status !== 0)
+      throw new CommandFailure(
+        EXIT.no,
+        `tar could not pack the report: ${error?.message ?? stderr.toString()}`,
+      );
+    return stdout;
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}

@@ -1,0 +1,209 @@
+/** `restore`: creates a cluster from an archive or from a local file. It never replaces data. */
+import { createReadStream, statSync } from 'node:fs';
+import { EXIT } from '../../../node/ctl/exit-code.ts';
+import { CommandFailure, refused } from '../../../node/ctl/failure.ts';
+import { InvalidInput } from '../../../node/src/errors.ts';
+import { podHost, podName } from '../../src/desired/names.ts';
+import { AWAIT_RESTORE_ANNOTATION } from '../../src/resource/annotations.ts';
+import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
+import { KIND } from '../../src/resource/release.ts';
+import { checkBackup } from '../backup-check.ts';
+import { clusterName, conditionOf, findCluster, patchCluster, readCluster } from '../cluster.ts';
+import type { Command, Invocation } from '../command.ts';
+import { asFailure, outputOf } from '../kubectl.ts';
+import { clusterSelector, isReady, REPLICA_CONTAINER, replicaPods, whyNotRunning } from '../pods.ts';
+import { type Origin, restoredManifest } from '../restored-manifest.ts';
+import { progressTowards, type Wait, WAIT_OPTIONS, waiterOf } from '../waiting.ts';
+
+/** `paxosctl prepare` takes over a directory `next` when the pod starts again, so only a complete one gets this name. */
+const RESTORE_IN_POD =
+  'cd /data && rm -rf next next.unfinished && paxosctl restore - --dir next.unfinished --address "$0" && mv next.unfinished next && sync .';
+
+export const RESTORE: Command = {
+  name: 'restore',
+  summary: 'Create a cluster from an archive or a backup file',
+  notes:
+    'NAME is the new cluster. It gets the settings of --from or --from-manifest, without spec.backup and the settings of Services. Its data comes from the archive of that cluster, or from --file.',
+  examples: [
+    'copy --from demo --time 2026-03-01T14:30:00Z',
+    'demo --from-manifest demo.yaml',
+    'copy --from demo --file monday.backup',
+  ],
+  options: [
+    { name: 'from', value: 'NAME', help: 'the original PaxosCluster, which stays as it is' },
+    { name: 'from-manifest', value: 'FILE', help: 'its manifest, if it is gone or in another namespace' },
+    {
+      name: 'time',
+      value: 'TIME',
+      help: 'the moment to restore, as in RFC 3339 (default: the end of the archive)',
+    },
+    { name: 'backup', value: 'NAME', help: 'restore this backup of the archive, without later writes' },
+    {
+      name: 'cluster-id',
+      value: 'ID',
+      help: 'which cluster in the archive (default: that of --from, or the only one)',
+    },
+    { name: 'file', value: 'FILE', help: 'restore this backup instead of the archive' },
+    { name: 'tls-secret', value: 'NAME', help: 'Secret with the certificate of the new cluster' },
+    { name: 'dry-run', help: 'only print the manifest of the new cluster' },
+    ...WAIT_OPTIONS,
+  ],
+  async run(invocation) {
+    const { kubectl, name, line, output } = invocation;
+    const wait = waiterOf(invocation);
+    const [file, time, backup, clusterId, tlsSecret] = [
+      'file',
+      'time',
+      'backup',
+      'cluster-id',
+      'tls-secret',
+    ].map((option) => line.text(option));
+    if ([file, time, backup].filter((each) => each !== undefined).length > 1)
+      throw new CommandFailure(EXIT.usage, 'only one of --time, --backup and --file may be given');
+    if (file !== undefined) await checkFile(invocation, file);
+    const origin = await originOf(invocation);
+    const manifest = restoredManifest(
+      { name, origin, fromFile: file !== undefined, time, backup, clusterId, tlsSecret },
+      Date.now(),
+    );
+    const archiving = origin?.status?.conditions?.find(({ type }) => type === 'BackupsReady');
+    if (
+      (file ?? time ?? backup ?? clusterId) === undefined &&
+      archiving !== undefined &&
+      archiving.status !== 'True'
+    )
+      output.note(`the archive of ${origin?.metadata.name} may lack its last writes: ${archiving.message}`);
+    if (line.has('dry-run')) {
+      output.value(manifest);
+      return EXIT.ok;
+    }
+    await create(invocation, manifest);
+    if (file !== undefined) await upload(invocation, file, wait);
+    const done = !line.has('no-wait');
+    const message = done ? (await wait(progressOf)).status.restore?.message : undefined;
+    if (done && file !== undefined)
+      await patchCluster(kubectl, name, { metadata: { annotations: { [AWAIT_RESTORE_ANNOTATION]: null } } });
+    output.result(
+      { name, done, message },
+      `${name} is ${done ? 'restored and ready' : 'being restored'}${message === undefined ? '' : `: ${message}`}`,
+    );
+    if (origin?.spec?.backup !== undefined)
+      output.note(`${name} takes no backups until you give it a spec.backup with a destination of its own.`);
+    return EXIT.ok;
+  },
+};
+
+async function checkFile({ output }: Invocation, file: string): Promise<void> {
+  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
+    throw new InvalidInput('--file', file, 'must be an existing file');
+  const { header } = await checkBackup(file, createReadStream(file), output);
+  output.note(`${file}: ${header.store.keys} keys at revision ${header.store.revision}`);
+}
+
+async function originOf({ kubectl, line }: Invocation): Promise<Origin | undefined> {
+  const [from, file] = [line.text('from'), line.text('from-manifest')];
+  if (file === undefined) {
+    if (from !== undefined) return await readCluster(kubectl, clusterName('--from', from));
+    if (line.has('file')) return undefined;
+    throw new CommandFailure(
+      EXIT.usage,
+      '--from, --from-manifest or --file must be given',
+      'kubectl paxoskv restore --help',
+    );
+  }
+  if (from !== undefined) throw new InvalidInput('--from', from, 'must not be given with --from-manifest');
+  // Lets kubectl turn YAML into one line of JSON for each object, whatever namespace the file names.
+  const text = await kubectl
+    .run([
+      'patch',
+      '--local',
+      `--filename=${file}`,
+      '--namespace=',
+      '--type=merge',
+      '--patch={}',
+      '--output=jsonpath={@}{"\\n"}',
+    ])
+    .catch(asFailure);
+  if (text instanceof CommandFailure)
+    throw new InvalidInput('--from-manifest', file, `must be a manifest (${text.message})`);
+  const clusters = text
+    .split('\n')
+    .filter((each) => each !== '')
+    .map((each) => JSON.parse(each) as Origin & { kind: string })
+    .filter(({ kind }) => kind === KIND);
+  if (clusters.length !== 1) throw new InvalidInput('--from-manifest', file, `must hold exactly one ${KIND}`);
+  return clusters[0];
+}
+
+/** Goes on with a cluster that waits for a file, as an interrupted restore leaves it. */
+async function create({ kubectl, name, line }: Invocation, manifest: object): Promise<void> {
+  const existing = await findCluster(kubectl, name);
+  if (existing !== undefined) {
+    const isEmpty =
+      AWAIT_RESTORE_ANNOTATION in existing.metadata.annotations && existing.status.clusterId === undefined;
+    // Without an operator, the status does not show that the restored replica serves clients by now.
+    if (line.has('file') && isEmpty && !(await replicaPods(kubectl, name)).some(isReady)) return;
+    throw refused(
+      `the PaxosCluster ${name} exists, and a restore never replaces data`,
+      'choose another name',
+    );
+  }
+  if ((await kubectl.list('persistentvolumeclaims', clusterSelector(name))).length > 0)
+    throw refused(
+      `volumes of an earlier cluster ${name} exist, and a restore never replaces data`,
+      `choose another name, or see them: kubectl get pvc ${clusterSelector(name)}`,
+    );
+  // Strictly: an older definition would drop spec.bootstrap, and the cluster would start empty.
+  await kubectl.run(['create', '--validate=strict', '--filename=-'], manifest);
+}
+
+function awaitsFile(cluster: PaxosCluster): boolean {
+  return (
+    cluster.status.clusterId === undefined &&
+    conditionOf(cluster, 'Progressing')?.reason === 'WaitingForRestore'
+  );
+}
+
+async function upload({ kubectl, name, output }: Invocation, file: string, wait: Wait): Promise<void> {
+  const first = podName(name, 0);
+  try {
+    const { metadata } = await wait(async (cluster) => {
+      if (!awaitsFile(cluster)) return 'waiting for the operator';
+      const pod = (await replicaPods(kubectl, name)).find((each) => each.metadata.name === first);
+      const why = pod === undefined ? 'it does not exist yet' : whyNotRunning(pod);
+      return why === undefined ? undefined : `waiting for ${first}: ${why}`;
+    });
+    output.note(`sending ${file} to ${first}`);
+    const inPod = ['sh', '-c', RESTORE_IN_POD, podHost(first, name, metadata.namespace)];
+    await outputOf(
+      kubectl.start(
+        ['exec', first, '--stdin', `--container=${REPLICA_CONTAINER}`, '--', ...inPod],
+        createReadStream(file),
+      ),
+    );
+    await kubectl.run(['delete', 'pod', first]);
+  } catch (cause) {
+    throw new CommandFailure(
+      EXIT.unknown,
+      asFailure(cause).message,
+      `repeat the command: ${name} exists and waits for its data`,
+      { cause },
+    );
+  }
+}
+
+function progressOf(cluster: PaxosCluster): string | undefined {
+  const {
+    metadata: { name },
+    status: { restore },
+  } = cluster;
+  if (restore?.phase === 'Failed')
+    throw new CommandFailure(
+      EXIT.unknown,
+      `the restore failed, and the operator tries again: ${restore.message}`,
+      `kubectl paxoskv status ${name}`,
+    );
+  if (restore?.phase === 'Skipped')
+    throw new CommandFailure(EXIT.no, `nothing was restored: ${restore.message}`);
+  return awaitsFile(cluster) ? 'waiting for the restored replica' : progressTowards(cluster, 'MembersReady');
+}

@@ -1,0 +1,49 @@
+/** `switchover`: a leadership transfer, by the names of pods. */
+import { EXIT } from '../../../node/ctl/exit-code.ts';
+import { refused } from '../../../node/ctl/failure.ts';
+import { AdminPorts } from '../admin-ports.ts';
+import { readAwakeCluster } from '../cluster.ts';
+import type { Command } from '../command.ts';
+import { isReady, namedPod } from '../pods.ts';
+import { type Answering, joined, leaderOf, unavailable } from '../survey.ts';
+
+export const SWITCHOVER: Command = {
+  name: 'switchover',
+  more: { usage: '[POD]', countMax: 1 },
+  summary: 'Make another replica the leader',
+  notes:
+    'POD is a name or a number; by default, the ready voter with the most data. No pod restarts, and clients keep their connections.',
+  examples: ['demo', 'demo demo-2'],
+  options: [],
+  async run({ kubectl, name, operands: [wanted], output }) {
+    const admin = new AdminPorts(kubectl, await readAwakeCluster(kubectl, name));
+    const replicas = await admin.survey();
+    const pod =
+      wanted === undefined
+        ? undefined
+        : namedPod(
+            'POD',
+            wanted,
+            replicas.map((each) => each.pod),
+          );
+    const leader = leaderOf(replicas);
+    if (leader === undefined) throw unavailable(replicas, name, `${name} has no leader`);
+    const target = joined(replicas).find(
+      (each) => mayLead(each, leader) && (pod === undefined ? each !== leader : each.pod === pod),
+    );
+    if (target === undefined) {
+      const why = pod === undefined ? 'no other voter is ready' : `${pod.metadata.name} is not a ready voter`;
+      throw refused(`${why}: ${leader.name} stays the leader`, `kubectl paxoskv status ${name}`);
+    }
+    if (target !== leader) await admin.ask(leader.name, '/v1/transfer', { to: target.status.id });
+    output.result(
+      { leader: target.name, formerLeader: leader.name },
+      target === leader ? `${leader.name} leads already` : `${target.name} leads instead of ${leader.name}`,
+    );
+    return EXIT.ok;
+  },
+};
+
+function mayLead({ pod, status }: Answering, leader: Answering): boolean {
+  return isReady(pod) && leader.status.members.some(({ id, voter }) => voter && id === status.id);
+}

@@ -1,0 +1,26 @@
+/** The program `kubectl paxoskv`. */
+import { constants } from 'node:os';
+import { EXIT } from '../../node/ctl/exit-code.ts';
+import { Output } from '../../node/ctl/output.ts';
+import { PROCESS_STREAMS, reportFailure } from '../../node/ctl/process-output.ts';
+import { parseArguments, PROGRAM } from './arguments.ts';
+import { Kubectl } from './kubectl.ts';
+
+// Through an exit, which ends the processes of kubectl.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+  process.once(signal, () => process.exit(128 + constants.signals[signal]));
+
+let json = false;
+try {
+  const parsed = parseArguments(process.argv.slice(2));
+  if (typeof parsed === 'string') {
+    PROCESS_STREAMS.out(`${parsed}\n`);
+    process.exitCode = EXIT.ok;
+  } else {
+    json = parsed.line.text('output') === 'json';
+    const output = new Output(json, PROCESS_STREAMS);
+    process.exitCode = await parsed.command.run({ ...parsed, output, kubectl: new Kubectl(parsed.line) });
+  }
+} catch (error) {
+  process.exitCode = reportFailure(PROGRAM, error, json);
+}

@@ -1,0 +1,127 @@
+/** The pods of a cluster and of the operator, as far as the plugin reads them. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { EXIT } from '../../node/ctl/exit-code.ts';
+import { InvalidInput } from '../../node/src/errors.ts';
+import { ARCHIVE_LABEL, CLUSTER_LABEL, podSelectorText } from '../src/desired/labels.ts';
+import { asFailure, type Kubectl } from './kubectl.ts';
+
+export const REPLICA_CONTAINER = 'node';
+const WATCH_RETRY_MS = 2_000;
+const OPERATOR_SELECTOR = '--selector=app.kubernetes.io/part-of=paxoskv,app.kubernetes.io/component=operator';
+
+interface ContainerState {
+  readonly running?: object;
+  readonly waiting?: { readonly reason?: string };
+  readonly terminated?: { readonly reason?: string; readonly exitCode: number };
+}
+
+export interface ContainerStatus {
+  readonly name: string;
+  readonly restartCount: number;
+  readonly state?: ContainerState;
+  readonly lastState?: ContainerState;
+}
+
+export interface Pod {
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace: string;
+    readonly uid: string;
+    readonly deletionTimestamp?: string;
+  };
+  readonly spec: { readonly nodeName?: string };
+  readonly status: {
+    readonly phase?: string;
+    readonly conditions?: readonly {
+      readonly type: string;
+      readonly status: string;
+      readonly message?: string;
+    }[];
+    readonly initContainerStatuses?: readonly ContainerStatus[];
+    readonly containerStatuses?: readonly ContainerStatus[];
+  };
+}
+
+/** Selects all objects of a cluster. */
+export function clusterSelector(cluster: string): string {
+  return `--selector=${CLUSTER_LABEL}=${cluster}`;
+}
+
+export function replicaPods(kubectl: Kubectl, cluster: string): Promise<Pod[]> {
+  return kubectl.list('pods', `--selector=${podSelectorText(cluster)}`);
+}
+
+/** With those that write and restore its archive. */
+export async function allPods(kubectl: Kubectl, cluster: string): Promise<Pod[]> {
+  return (
+    await Promise.all(allPodSelectors(cluster).map((selector) => kubectl.list<Pod>('pods', selector)))
+  ).flat();
+}
+
+/** Calls back whenever `allPods` may have another answer, until the process ends. */
+export function watchAllPods(kubectl: Kubectl, cluster: string, changed: () => void): void {
+  const watch = async (selector: string): Promise<never> => {
+    for (; ; await pause(WATCH_RETRY_MS)) {
+      const { stdout, ended } = kubectl.start(['get', 'pods', selector, '--watch', '--output=name']);
+      stdout.on('data', changed);
+      // Without the permission to watch, this becomes polling. Other failures show when the pods are listed.
+      await ended;
+      changed();
+    }
+  };
+  for (const selector of allPodSelectors(cluster)) void watch(selector);
+}
+
+function allPodSelectors(cluster: string): string[] {
+  return [`--selector=${podSelectorText(cluster)}`, `--selector=${ARCHIVE_LABEL}=${cluster}`];
+}
+
+/** In all namespaces; in the current one for a user who may not list them all. */
+export async function operatorPods(kubectl: Kubectl): Promise<Pod[]> {
+  const all = await kubectl.list<Pod>('pods', OPERATOR_SELECTOR, '--all-namespaces').catch(asFailure);
+  if (Array.isArray(all)) return all;
+  const near = all.exitCode === EXIT.refused ? await kubectl.list<Pod>('pods', OPERATOR_SELECTOR) : [];
+  if (near.length === 0) throw all;
+  return near;
+}
+
+/** By its name or its number. Throws `InvalidInput`. */
+export function namedPod(field: string, text: string, pods: readonly Pod[]): Pod {
+  const pod = pods.find(({ metadata: { name } }) => name === text || name.split('-').at(-1) === text);
+  if (pod !== undefined) return pod;
+  throw new InvalidInput(
+    field,
+    text,
+    `must be a pod of the cluster (${pods.map(({ metadata }) => metadata.name).join(', ') || 'it has none'})`,
+  );
+}
+
+export function containersOf({ status }: Pod): ContainerStatus[] {
+  return [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
+}
+
+export function isReady({ metadata, status }: Pod): boolean {
+  return (
+    metadata.deletionTimestamp === undefined &&
+    status.conditions?.find(({ type }) => type === 'Ready')?.status === 'True'
+  );
+}
+
+/** Undefined if the container of the replica runs. */
+export function whyNotRunning(pod: Pod): string | undefined {
+  const containers = containersOf(pod);
+  if (containers.some(({ name, state }) => name === REPLICA_CONTAINER && state?.running !== undefined))
+    return undefined;
+  const stuck = containers.find(
+    ({ state }) => state?.running === undefined && state?.terminated?.exitCode !== 0,
+  );
+  if (stuck === undefined)
+    return (
+      pod.status.conditions?.find(({ type }) => type === 'PodScheduled')?.message ??
+      pod.status.phase ??
+      'Pending'
+    );
+  const end = stuck.state?.terminated ?? stuck.lastState?.terminated;
+  const ending = end === undefined ? '' : ` (${end.reason}, exit code ${end.exitCode})`;
+  return `container ${stuck.name}: ${stuck.state?.waiting?.reason ?? 'ended'}${ending}`;
+}

@@ -1,0 +1,82 @@
+/** The interactive prompt of `cli`. Its history stays in memory, since commands hold data and passwords. */
+import { createInterface } from 'node:readline';
+import { EXIT } from '../../node/ctl/exit-code.ts';
+import { CommandFailure } from '../../node/ctl/failure.ts';
+import type { Output } from '../../node/ctl/output.ts';
+import { asFailure } from './kubectl.ts';
+import { bytesOf, type RedisSession, wordsOf } from './redis-session.ts';
+import { raw } from './reply-text.ts';
+
+const HISTORY_LINES = 1_000;
+const HELP = 'Tab completes commands, "help COMMAND" describes one, Ctrl-C interrupts one, Ctrl-D exits.';
+
+export async function prompt(
+  name: string,
+  connect: () => Promise<RedisSession>,
+  output: Output,
+): Promise<void> {
+  let session = await connect();
+  const listed = await session.ask(['COMMAND', 'LIST']);
+  const commands =
+    'items' in listed ? listed.items.map((item) => raw(item).replace('|', ' ')).toSorted() : [];
+  const lines = createInterface({
+    input: process.stdin,
+    output: process.stderr,
+    historySize: HISTORY_LINES,
+    prompt: `${name}> `,
+    completer: (typed: string) => [completions(commands, typed), typed],
+  });
+  const state = { isBusy: false, isClosed: false };
+  lines.once('close', () => (state.isClosed = true));
+  lines.on('SIGINT', () => {
+    if (state.isBusy) session.close();
+    else if (lines.line === '') lines.close();
+    else for (const key of ['e', 'u']) lines.write(null, { ctrl: true, name: key });
+  });
+  output.note(`Connected to ${session.pod}. ${HELP}`);
+  lines.prompt();
+  try {
+    for await (const line of lines) {
+      if (/^\s*(?:quit|exit)\s*$/i.test(line)) break;
+      state.isBusy = true;
+      if (!(await runLine(line, session, output))) {
+        // The rest of a pasted transaction would run outside of it.
+        if (session.inTransaction)
+          throw new CommandFailure(EXIT.unreachable, 'the transaction was discarded');
+        session = await connect();
+        output.note(
+          `Connected to ${session.pod} again. WATCH, AUTH and other settings of the connection are reset.`,
+        );
+      }
+      state.isBusy = false;
+      lines.setPrompt(`${name}${session.inTransaction ? '(TX)' : ''}> `);
+      if (!state.isClosed) lines.prompt();
+    }
+  } finally {
+    lines.close();
+    session.close();
+  }
+}
+
+/** False if the connection has ended. */
+async function runLine(line: string, session: RedisSession, output: Output): Promise<boolean> {
+  try {
+    const [first, ...rest] = wordsOf(bytesOf(line));
+    if (first === undefined) return true;
+    if (first.toLowerCase() !== 'help') await session.run([first, ...rest], output);
+    else if (rest.length === 0 || session.inTransaction) output.note(HELP);
+    else await session.run(['COMMAND', 'DOCS', rest.join('|')], output);
+    return true;
+  } catch (error) {
+    output.streams.error(`${asFailure(error).message}\n`);
+    return session.isOpen;
+  }
+}
+
+/** In the case that the user has begun with. */
+function completions(commands: readonly string[], typed: string): string[] {
+  const lower = typed.toLowerCase();
+  return commands
+    .filter((command) => command.startsWith(lower))
+    .map((command) => typed + (typed === lower ? command : command.toUpperCase()).slice(typed.length));
+}

@@ -1,0 +1,126 @@
+/** One connection to the Redis port of a pod. A command is never sent twice. */
+import type { Socket } from 'node:net';
+import { EXIT } from '../../node/ctl/exit-code.ts';
+import { CommandFailure, refused } from '../../node/ctl/failure.ts';
+import type { Output } from '../../node/ctl/output.ts';
+import { splitInlineCommand } from '../../node/src/kv/inline-command.ts';
+import { PORTS } from '../src/desired/ports.ts';
+import { connectToPod, noAnswer, type Route } from './pod-socket.ts';
+import { type Reply, ReplyReader } from './reply-reader.ts';
+import { json, raw, readable } from './reply-text.ts';
+
+/** One character per byte. */
+export type Words = readonly string[];
+
+const ENDLESS = /^(?:[ps]?subscribe|monitor)$/;
+const UNSUBSCRIBE = /^[ps]?unsubscribe$/;
+/** Their strings are text with many lines. */
+const PROSE = /^(?:info|client (?:list|info)|cluster (?:info|nodes)|(?:memory|latency) doctor)\b/i;
+
+export function bytesOf(text: string): string {
+  return Buffer.from(text).toString('latin1');
+}
+
+/** Throws `CommandFailure`. */
+export function wordsOf(bytes: string): Words {
+  const words = splitInlineCommand(bytes);
+  if (words === undefined)
+    throw new CommandFailure(EXIT.usage, 'the line has unbalanced quotes, and was not sent');
+  return words;
+}
+
+export class RedisSession {
+  readonly pod: string;
+  readonly #socket: Socket;
+  readonly #reader: ReplyReader;
+  inTransaction = false;
+
+  private constructor(pod: string, socket: Socket) {
+    this.pod = pod;
+    this.#socket = socket;
+    this.#reader = new ReplyReader(socket);
+  }
+
+  /** `login`: the first command. Throws `CommandFailure`. */
+  static async open(route: Route, pod: string, login: Words): Promise<RedisSession> {
+    const socket = await connectToPod(route, pod, PORTS.redis);
+    const session = new RedisSession(pod, socket);
+    const reply = await session.ask(login).catch((error: unknown) => {
+      throw noAnswer(pod, (error as Error).cause ?? error);
+    });
+    // From now on commands may block, and people may think.
+    socket.setTimeout(0);
+    if (reply.type !== 'error') return session;
+    session.close();
+    throw refused(
+      `${pod} refused the login: ${reply.text}`,
+      'if the Secret has just changed, wait two minutes for the pods to get it',
+    );
+  }
+
+  get isOpen(): boolean {
+    return this.#socket.writable && this.#socket.readable;
+  }
+
+  /** The first reply. Throws `CommandFailure`. */
+  async ask(words: Words): Promise<Reply> {
+    if (!this.isOpen)
+      throw new CommandFailure(
+        EXIT.unreachable,
+        `the connection to ${this.pod} has ended: the command was not sent`,
+      );
+    this.#socket.write(
+      `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`,
+      'latin1',
+    );
+    return await this.#next();
+  }
+
+  /** Prints all replies, and returns the errors in them. A subscription ends only with the connection. */
+  async run(words: Words, output: Output): Promise<string[]> {
+    const command = words[0]?.toLowerCase() ?? '';
+    const isProse = PROSE.test(words.slice(0, 2).join(' '));
+    const unsubscribes = UNSUBSCRIBE.test(command);
+    let missing = unsubscribes ? words.length - 1 : 1;
+    if (ENDLESS.test(command)) missing = Infinity;
+    if (['exec', 'discard', 'reset'].includes(command)) this.inTransaction = false;
+    for (let reply = await this.ask(words); ; reply = await this.#next()) {
+      print(isProse && reply.type === 'string' ? { ...reply, type: 'verbatim' } : reply, output);
+      if (reply.type === 'push' && !unsubscribes) continue;
+      if (command === 'multi' && reply.type === 'status') this.inTransaction = true;
+      missing -= 1;
+      if (missing <= 0 || reply.type === 'error' || this.inTransaction) return errorsIn(reply);
+    }
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  async #next(): Promise<Reply> {
+    try {
+      return await this.#reader.next();
+    } catch (cause) {
+      this.close();
+      throw new CommandFailure(
+        EXIT.unknown,
+        `the connection to ${this.pod} has ended: the command may have been done`,
+        undefined,
+        { cause },
+      );
+    }
+  }
+}
+
+function errorsIn(reply: Reply): string[] {
+  if ('items' in reply) return reply.items.flatMap(errorsIn);
+  return reply.type === 'error' ? [reply.text] : [];
+}
+
+function print(reply: Reply, output: Output): void {
+  const { streams } = output;
+  if (output.json) streams.out(`${json(reply)}\n`);
+  else if (streams.outIsTerminal) streams.out(`${readable(reply)}\n`);
+  else if (reply.type === 'error') streams.error(`${readable(reply)}\n`);
+  else streams.out(Buffer.from(`${raw(reply)}\n`, 'latin1'));
+}

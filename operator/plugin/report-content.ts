@@ -1,0 +1,167 @@
+/** Collects the files of a report, and redacts them before they leave memory. */
+import { CommandFailure } from '../../node/ctl/failure.ts';
+import { PAXOSKV_VERSION } from '../../node/src/resp/release.ts';
+import { authSecretName } from '../src/desired/auth-secret.ts';
+import { clusterSecretName, ordersName, userSecretName } from '../src/desired/names.ts';
+import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
+import { AdminPorts } from './admin-ports.ts';
+import { ContainerLog } from './container-log.ts';
+import { asFailure, type Kubectl } from './kubectl.ts';
+import { byTime, type LogLine } from './log-line.ts';
+import { overviewOf } from './overview.ts';
+import { allPods, clusterSelector, containersOf, operatorPods, type Pod } from './pods.ts';
+import { redactedLine, Redaction } from './redaction.ts';
+import { readSecret } from './secrets.ts';
+
+const KINDS = [
+  'statefulsets',
+  'deployments',
+  'persistentvolumeclaims',
+  'services',
+  'poddisruptionbudgets',
+  'networkpolicies',
+];
+/** Of each run of a container: weeks at the default level, and small enough to attach. */
+const LOG_LINES_MAX = 10_000;
+/** Not the host and the port in a binding Secret, which a report needs. */
+const SECRET_KEY = /password|secret|key|token/i;
+
+export class Report {
+  readonly #kubectl: Kubectl;
+  readonly #cluster: PaxosCluster;
+  readonly #redaction: Redaction;
+  readonly #files = new Map<string, string>();
+  readonly #missing: string[] = [];
+
+  constructor(kubectl: Kubectl, cluster: PaxosCluster) {
+    this.#kubectl = kubectl;
+    this.#cluster = cluster;
+    this.#redaction = new Redaction(cluster.spec.podTemplate?.spec);
+  }
+
+  async collect(): Promise<{ files: Map<string, string>; missing: string[] }> {
+    const kubectl = this.#kubectl;
+    const { name } = this.#cluster.metadata;
+    const [pods = [], operators, versions] = await Promise.all([
+      this.#attempt('pods', allPods(kubectl, name)),
+      operatorPods(kubectl).catch(asFailure),
+      this.#attempt('versions', kubectl.json<object>(['version'])),
+      this.#learnSecrets(),
+    ]);
+    this.#add('versions', { plugin: PAXOSKV_VERSION, ...versions });
+    this.#add('objects/pods', pods);
+    await this.#addObjects();
+    await this.#addReplicas(operators);
+    await this.#addLogs('logs', pods);
+    if (operators instanceof CommandFailure) this.#missing.push(`the operator: ${operators.message}`);
+    else {
+      this.#add('operator/pods', operators);
+      await this.#addLogs('operator/logs', operators);
+    }
+    this.#add('missing', this.#missing);
+    return {
+      files: new Map([...this.#files].map(([file, text]) => [file, this.#redaction.text(text)])),
+      missing: this.#missing,
+    };
+  }
+
+  async #learnSecrets(): Promise<void> {
+    const {
+      metadata: { name },
+      spec,
+    } = this.#cluster;
+    const names = new Set([
+      clusterSecretName(name),
+      authSecretName(this.#cluster),
+      ...(spec.users ?? []).map((user) => userSecretName(name, user)),
+      spec.backup?.destination.s3?.secretName,
+      spec.bootstrap?.recovery?.source.s3?.secretName,
+    ]);
+    for (const secret of names) {
+      if (secret === undefined) continue;
+      const entries = await this.#attempt(
+        `the Secret ${secret}, to search the report for it`,
+        readSecret(this.#kubectl, secret),
+      );
+      for (const [key, value] of entries ?? []) if (SECRET_KEY.test(key)) this.#redaction.addSecret(value);
+    }
+  }
+
+  async #addObjects(): Promise<void> {
+    const kubectl = this.#kubectl;
+    const { name } = this.#cluster.metadata;
+    this.#add('objects/paxoscluster', this.#cluster);
+    await Promise.all(
+      KINDS.map(async (kind) =>
+        this.#add(`objects/${kind}`, await this.#attempt(kind, kubectl.list(kind, clusterSelector(name)))),
+      ),
+    );
+    this.#add(
+      'objects/orders',
+      await this.#attempt('orders', kubectl.json(['get', 'configmap', ordersName(name)])),
+    );
+    const events = await this.#attempt(
+      'events',
+      kubectl.list<{ involvedObject: { name?: string } }>('events', '--sort-by=.metadata.creationTimestamp'),
+    );
+    // By name, since a pod that is gone has no labels.
+    const ours = new RegExp(`^(?:data-)?${name}(?:-(?:\\d+|leader|read|peers|restore|archiver.*))?$`);
+    this.#add(
+      'events',
+      events?.filter(({ involvedObject }) => ours.test(involvedObject.name ?? '')),
+    );
+  }
+
+  async #addReplicas(operators: readonly Pod[] | CommandFailure): Promise<void> {
+    const admin = new AdminPorts(this.#kubectl, this.#cluster);
+    const replicas = await this.#attempt('replicas', admin.survey());
+    if (replicas === undefined) return;
+    this.#add('status', overviewOf(this.#cluster, replicas, operators));
+    for (const { name, status, failure } of replicas) {
+      if (failure !== undefined) this.#missing.push(`the status of ${name}: ${failure.message}`);
+      if (status === undefined) continue;
+      this.#add(`replicas/${name}/status`, status);
+      const metrics = await this.#attempt(`the metrics of ${name}`, admin.ask(name, '/metrics'));
+      if (metrics !== undefined) this.#files.set(`replicas/${name}/metrics.txt`, metrics.toString());
+    }
+  }
+
+  async #addLogs(file: string, pods: readonly Pod[]): Promise<void> {
+    const lines: LogLine[] = [];
+    const read = async (pod: Pod): Promise<void> => {
+      for (const container of containersOf(pod).filter(({ name }) =>
+        this.#redaction.ownContainers.has(name),
+      )) {
+        const log = new ContainerLog(this.#kubectl, pod, undefined, (line) => void lines.push(line));
+        const failure = await log.read(container, `--tail=${LOG_LINES_MAX}`);
+        if (failure !== undefined)
+          this.#missing.push(`the log of ${pod.metadata.name}/${container.name}: ${failure.message}`);
+      }
+    };
+    await Promise.all(pods.map(read));
+    const { metadata } = this.#cluster;
+    // The operator also logs about other clusters.
+    const records = lines
+      .toSorted(byTime)
+      .map(redactedLine)
+      .filter(
+        ({ namespace, name }) =>
+          namespace === undefined || (namespace === metadata.namespace && name === metadata.name),
+      );
+    this.#files.set(`${file}.jsonl`, records.map((record) => `${JSON.stringify(record)}\n`).join(''));
+  }
+
+  #add(file: string, value: unknown): void {
+    if (value !== undefined)
+      this.#files.set(`${file}.json`, `${JSON.stringify(this.#redaction.object(value), undefined, 2)}\n`);
+  }
+
+  async #attempt<Value>(what: string, reading: Promise<Value>): Promise<Value | undefined> {
+    try {
+      return await reading;
+    } catch (error) {
+      this.#missing.push(`${what}: ${asFailure(error).message}`);
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,87 @@
+/** The manifest of a new cluster that gets the data of another one. */
+import { refused } from '../../node/ctl/failure.ts';
+import { InvalidInput } from '../../node/src/errors.ts';
+import { AWAIT_RESTORE_ANNOTATION } from '../src/resource/annotations.ts';
+import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
+import { API_VERSION, KIND } from '../src/resource/release.ts';
+
+/** A cluster, or its manifest without defaults. */
+export interface Origin {
+  readonly metadata: { readonly name: string };
+  readonly spec?: Partial<PaxosCluster['spec']>;
+  readonly status?: PaxosCluster['status'];
+}
+
+export interface RestoreRequest {
+  readonly name: string;
+  readonly origin: Origin | undefined;
+  readonly fromFile: boolean;
+  readonly time: string | undefined;
+  /** The name of a backup in the archive. */
+  readonly backup: string | undefined;
+  /** Which cluster in the archive. */
+  readonly clusterId: string | undefined;
+  readonly tlsSecret: string | undefined;
+}
+
+/** Two clusters must not share an archive or an external address, and the new one is to run. */
+const NOT_COPIED = new Set([
+  'backup',
+  'bootstrap',
+  'service',
+  'readService',
+  'writeService',
+  'paused',
+  'hibernated',
+]);
+const TIME = /^\d{4}-\d\d-(\d\d)T\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/;
+
+/** Throws `InvalidInput` and `CommandFailure`. */
+export function restoredManifest(request: RestoreRequest, nowMs: number): object {
+  const { name, origin, fromFile } = request;
+  const copied = Object.fromEntries(
+    Object.entries(origin?.spec ?? {}).filter(([field]) => !NOT_COPIED.has(field)),
+  );
+  return {
+    apiVersion: API_VERSION,
+    kind: KIND,
+    metadata: fromFile ? { name, annotations: { [AWAIT_RESTORE_ANNOTATION]: 'yes' } } : { name },
+    spec: {
+      ...copied,
+      ...tlsOf(request),
+      ...(fromFile ? {} : { bootstrap: { recovery: recoveryOf(request, nowMs) } }),
+    },
+  };
+}
+
+function tlsOf({ name, origin, tlsSecret }: RestoreRequest): object {
+  const { certManager: _, ...tls } = origin?.spec?.tls ?? {};
+  if (tlsSecret !== undefined) return { tls: { ...tls, secretName: tlsSecret } };
+  if (tls.secretName === undefined || origin?.metadata.name === name) return {};
+  throw refused(
+    `the certificate in the Secret ${tls.secretName} is for the pods of ${origin?.metadata.name}`,
+    `add --tls-secret with a Secret whose certificate names *.${name}-peers.NAMESPACE.svc`,
+  );
+}
+
+function recoveryOf({ origin, time, backup, clusterId: otherId }: RestoreRequest, nowMs: number): object {
+  const source = origin?.spec?.backup?.destination;
+  if (source === undefined)
+    throw refused(
+      `${origin?.metadata.name} has no spec.backup, so it has no archive`,
+      'add --file with a backup',
+    );
+  const clusterId = otherId ?? origin?.status?.clusterId;
+  if (time === undefined) return { source, clusterId, backup };
+  // Date turns February 30 into a day of March.
+  if (
+    Number(TIME.exec(time)?.[1]) !== new Date(time.slice(0, 10)).getUTCDate() ||
+    Number.isNaN(Date.parse(time))
+  )
+    throw new InvalidInput('--time', time, 'must be a time with its zone, such as 2026-03-01T14:30:00Z');
+  if (Date.parse(time) > nowMs) throw new InvalidInput('--time', time, 'must be in the past');
+  const { restorableFrom: from, gaps = 0 } = origin?.status?.backup ?? {};
+  if (otherId === undefined && gaps === 0 && from !== undefined && Date.parse(time) < Date.parse(from))
+    throw new InvalidInput('--time', time, `must not be before ${from}, where the archive begins`);
+  return { source, clusterId, time };
+}

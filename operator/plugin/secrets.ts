@@ -1,0 +1,36 @@
+/** Reads the Secrets of a cluster. Their values stay in this process: they enter no file and no command line. */
+import type { SecureContextOptions } from 'node:tls';
+import { refused } from '../../node/ctl/failure.ts';
+import { firstSecret } from '../src/desired/cluster-secret.ts';
+import { tlsSecretName } from '../src/desired/names.ts';
+import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
+import type { Kubectl } from './kubectl.ts';
+
+export async function readSecret(kubectl: Kubectl, name: string): Promise<Map<string, string>> {
+  const { data = {} } = await kubectl.json<{ data?: Record<string, string> }>(['get', 'secret', name]);
+  return new Map(
+    Object.entries(data).map(([key, value]) => [
+      key,
+      Buffer.from(value, 'base64')
+        .toString()
+        .replace(/^\uFEFF/, ''),
+    ]),
+  );
+}
+
+/** The first of two during a rotation, with one character per byte. */
+export async function readPassword(kubectl: Kubectl, name: string, key: string): Promise<string> {
+  const password = firstSecret((await readSecret(kubectl, name)).get(key) ?? '');
+  if (password === undefined) throw refused(`the Secret ${name} has nothing under the key ${key}`);
+  return password;
+}
+
+/** Undefined for a cluster without TLS. */
+export async function readTls(
+  kubectl: Kubectl,
+  { metadata, spec }: PaxosCluster,
+): Promise<SecureContextOptions | undefined> {
+  if (spec.tls === undefined) return undefined;
+  const secret = await readSecret(kubectl, spec.tls.secretName ?? tlsSecretName(metadata.name));
+  return { ca: secret.get('ca.crt') };
+}

@@ -1,0 +1,53 @@
+/** Waits for the operator, and shows what it does meanwhile. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { EXIT } from '../../node/ctl/exit-code.ts';
+import { CommandFailure } from '../../node/ctl/failure.ts';
+import type { OptionSpec } from '../../node/src/command-line.ts';
+import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
+import type { ConditionType } from '../src/resource/status/conditions.ts';
+import { conditionOf, holds, isObserved, readCluster } from './cluster.ts';
+import type { Invocation } from './command.ts';
+import { asFailure } from './kubectl.ts';
+
+export const WAIT_OPTIONS: readonly OptionSpec[] = [
+  { name: 'timeout', value: 'TIME', help: 'how long to wait for the operator', fallback: '10m' },
+  { name: 'no-wait', help: 'exit as soon as the rest is up to the operator' },
+];
+
+const POLL_MS = 1_000;
+
+/** Says what is still missing; undefined: nothing. */
+type Check = (cluster: PaxosCluster) => string | undefined | Promise<string | undefined>;
+export type Wait = (check: Check) => Promise<PaxosCluster>;
+
+/** To be called before any change, since it throws for an invalid `--timeout`. */
+export function waiterOf({ kubectl, name, line, output }: Invocation): Wait {
+  const timeoutMs = line.durationMs('timeout') ?? 0;
+  return async (check) => {
+    const deadline = performance.now() + timeoutMs;
+    for (let shown = ''; ; await pause(POLL_MS)) {
+      const cluster = await readCluster(kubectl, name).catch(asFailure);
+      if (cluster instanceof CommandFailure && cluster.exitCode === EXIT.no) throw cluster;
+      const missing = cluster instanceof CommandFailure ? cluster.message : await check(cluster);
+      if (missing === undefined) return cluster as PaxosCluster;
+      if (performance.now() >= deadline)
+        throw new CommandFailure(
+          EXIT.unknown,
+          `not finished after ${line.text('timeout')}, and the request stays in force: ${missing}`,
+          `kubectl paxoskv status ${name}`,
+        );
+      if (missing !== shown) output.note(missing);
+      shown = missing;
+    }
+  };
+}
+
+/** What the operator does while the condition is not true. */
+export function progressTowards(cluster: PaxosCluster, type: ConditionType): string | undefined {
+  if (holds(cluster, type)) return undefined;
+  if (!isObserved(cluster)) return 'waiting for the operator';
+  return (
+    conditionOf(cluster, holds(cluster, 'Progressing') ? 'Progressing' : type)?.message ??
+    `waiting for the condition ${type}`
+  );
+}

@@ -1,0 +1,53 @@
+/** Converts the pods of the archiver and of a restore to the observed state. */
+import { type ArchiveComponent, COMPONENT_LABEL } from '../desired/labels.ts';
+import { GENERATION_ANNOTATION } from '../desired/archive/restore-pod.ts';
+import type { RestorePod } from '../plan/observed.ts';
+import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
+import { type ContainerStatus, statusOf } from './read-objects.ts';
+
+/** For a node, a volume and an image. */
+const START_PATIENCE_MS = 120_000;
+
+export function archivePodsOf(
+  { archivePods = [] }: ClusterObjects,
+  component: ArchiveComponent,
+): LooseObject[] {
+  return archivePods.filter(({ metadata }) => metadata.labels?.[COMPONENT_LABEL] === component);
+}
+
+export function readRestorePod(objects: ClusterObjects, nowMs: number): RestorePod | undefined {
+  const [pod] = archivePodsOf(objects, 'restore');
+  if (pod === undefined) return undefined;
+  const { name, uid, deletionTimestamp, annotations, ownerReferences } = pod.metadata;
+  const cluster = objects.resource.metadata;
+  const ended = containerOf(pod)?.state?.terminated;
+  return {
+    name,
+    uid,
+    deleting: deletionTimestamp !== undefined,
+    obsolete:
+      statusOf(pod).phase === 'Failed' ||
+      ownerReferences?.[0]?.uid !== cluster.uid ||
+      annotations?.[GENERATION_ANNOTATION] !== String(cluster.generation),
+    result: ended?.exitCode === 0 ? (ended.message ?? '') : undefined,
+    trouble: troubleOf(pod, nowMs),
+  };
+}
+
+/** Why its container failed the last time, or does not start. */
+export function troubleOf(pod: LooseObject, nowMs: number): string | undefined {
+  const { state, lastState } = containerOf(pod) ?? {};
+  const ended = state?.terminated ?? lastState?.terminated;
+  if (ended?.reason === 'OOMKilled') return 'it ran out of memory: raise its limit';
+  if (ended !== undefined && ended.exitCode !== 0) return ended.message ?? `exit code ${ended.exitCode}`;
+  if (state?.waiting?.message !== undefined) return state.waiting.message;
+  const isYoung = nowMs - Date.parse(pod.metadata.creationTimestamp ?? '') < START_PATIENCE_MS;
+  if (isYoung || ended !== undefined || state?.running !== undefined) return undefined;
+  const scheduled = statusOf(pod).conditions?.find(({ type }) => type === 'PodScheduled');
+  return scheduled?.message ?? 'it does not start: read its events';
+}
+
+/** Others may have added sidecars. */
+function containerOf(pod: LooseObject): ContainerStatus | undefined {
+  return statusOf(pod).containerStatuses?.find(({ name }) => name === pod.metadata.labels?.[COMPONENT_LABEL]);
+}

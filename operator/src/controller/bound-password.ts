@@ -1,0 +1,28 @@
+/** Which password the binding gives to applications while it is being changed. */
+import { PASSWORD_KEY } from '../desired/auth-secret.ts';
+import { base64, secretsIn } from '../desired/cluster-secret.ts';
+import type { Binding } from '../desired/desired-state-input.ts';
+import { CHANGES_AT } from '../desired/service-binding.ts';
+
+/** Kubelets take up to a minute and a half to give a changed Secret to the replicas. */
+const PASSWORD_DELAY_MS = 120_000;
+
+interface ExistingSecret {
+  readonly metadata: { readonly annotations?: Readonly<Record<string, string>> };
+  readonly data?: Readonly<Record<string, string>>;
+}
+
+/** The first of `passwords`, but only when the replicas know it. Until then the existing one stays, if it is still valid. */
+export function boundPassword(
+  passwords: string,
+  existing: ExistingSecret | undefined,
+  nowMs: number,
+): Pick<Binding, 'password' | 'changesAt'> {
+  const [first, ...older] = secretsIn(passwords);
+  const bound = older.find((each) => each !== first && base64(each) === existing?.data?.[PASSWORD_KEY]);
+  const changesAt =
+    existing?.metadata.annotations?.[CHANGES_AT] ?? new Date(nowMs + PASSWORD_DELAY_MS).toISOString();
+  return bound !== undefined && nowMs < Date.parse(changesAt)
+    ? { password: bound, changesAt }
+    : { password: first };
+}

@@ -1,0 +1,79 @@
+/** What the pods of the archiver and of a restore have in common. */
+import type { DesiredStateInput } from '../desired-state-input.ts';
+import { type ArchiveComponent, archivePodSelector } from '../labels.ts';
+import type { Mount } from '../mounts.ts';
+import { type InheritedMetadata, inheritedMetadata } from '../owned-object.ts';
+import { ifGiven, podBasics, podTemplate, RESTRICTED } from '../pod-template.ts';
+import type { ArchiveAccess } from './location.ts';
+
+/** No label by which people select replicas: an anti-affinity that counted such a pod would keep a replica off its node. */
+export function archivePodMetadata(
+  { metadata, spec }: DesiredStateInput,
+  component: ArchiveComponent,
+): InheritedMetadata {
+  const inherited = inheritedMetadata({ spec });
+  const labels = {
+    ...inherited.labels,
+    'app.kubernetes.io/name': `paxoskv-${component}`,
+    'app.kubernetes.io/part-of': 'paxoskv',
+    'app.kubernetes.io/managed-by': 'paxoskv-operator',
+    ...archivePodSelector(metadata.name, component),
+  };
+  return { labels, annotations: { ...inherited.annotations, ...spec.pod.annotations } };
+}
+
+/** As in the pods of replicas, whether they come from `spec.scheduling` or `spec.podTemplate`: a restore chooses the node of a volume. */
+const SHARED_FIELDS = new Set([
+  'nodeSelector',
+  'tolerations',
+  'priorityClassName',
+  'schedulerName',
+  'runtimeClassName',
+  'imagePullSecrets',
+  'securityContext',
+  'dnsPolicy',
+  'dnsConfig',
+  'hostAliases',
+]);
+
+interface ArchivePod {
+  readonly container: { readonly args: readonly string[] };
+  readonly access: ArchiveAccess;
+  readonly mounts: readonly Mount[];
+  readonly affinity?: object;
+}
+
+/** One container with the image and the user of the replicas, on the nodes that they may use. */
+export function archivePodSpec(
+  input: DesiredStateInput,
+  { container, access, mounts: own, affinity }: ArchivePod,
+): object {
+  const { image, imagePullPolicy, pod } = input.spec;
+  const { spec: ofReplicas } = podTemplate(input) as { spec: { affinity?: { nodeAffinity?: object } } };
+  const mounts = [...own, ...access.mounts];
+  return {
+    ...podBasics(input),
+    ...ifGiven('serviceAccountName', access.serviceAccountName),
+    ...Object.fromEntries(Object.entries(ofReplicas).filter(([field]) => SHARED_FIELDS.has(field))),
+    affinity: { ...ifGiven('nodeAffinity', ofReplicas.affinity?.nodeAffinity), ...affinity },
+    containers: [
+      {
+        ...container,
+        image,
+        imagePullPolicy,
+        args: [...access.options, ...container.args, ...mounts.flatMap(({ options }) => options)],
+        ...ifGiven('env', pod.env),
+        securityContext: RESTRICTED,
+        // The operator quotes it in the status.
+        terminationMessagePolicy: 'FallbackToLogsOnError',
+        volumeMounts: mounts.map(({ volumeMount }) => volumeMount),
+      },
+    ],
+    volumes: mounts.map(({ volume }) => volume),
+  };
+}
+
+/** Of an archiver, so that a restore from the same claim finds its node. The value of a label has at most 63 characters. */
+export function claimLabel(claimName: string): Readonly<Record<string, string>> {
+  return { 'paxoskv.dev/archive-claim': claimName.slice(-63).replace(/^[-.]+/, '') };
+}

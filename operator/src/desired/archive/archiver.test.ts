@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { surplusObjects } from '../desired-objects.ts';
+import { networkPolicy } from '../network-policy.ts';
+import { statefulSet } from '../stateful-set.ts';
+import { FULL_SPEC, inputExample, specOf } from '../testing/input-example.ts';
+import { archiverObjects } from './archiver.ts';
+import { restorePod } from './restore-pod.ts';
+
+const destination = { s3: { bucket: 'backups', secretName: 'keys', authoritySecretName: 'house' } };
+const SPEC = { ...FULL_SPEC, backup: { destination } };
+const INPUT = inputExample(SPEC);
+
+const specOfKind = (wanted: string, input = INPUT) =>
+  specOf(archiverObjects(input).find(({ kind }) => kind === wanted));
+
+test('backups and a restore change nothing in the pods of replicas', () => {
+  const both = inputExample({ ...SPEC, bootstrap: { recovery: { source: destination } } });
+  assert.deepEqual(statefulSet(both), statefulSet(inputExample(FULL_SPEC)));
+});
+
+test('the pods of the archiver and of a restore have no label that tells replicas from other pods', () => {
+  const ofReplicas = specOf(statefulSet(inputExample({ pod: FULL_SPEC.pod }))).template.metadata.labels;
+  for (const { metadata } of [
+    specOfKind('Deployment').template,
+    restorePod(INPUT, { source: destination }, 1),
+  ]) {
+    const shared = Object.keys(ofReplicas).filter((key) => metadata.labels[key] === ofReplicas[key]);
+    assert.deepEqual(shared, ['app.kubernetes.io/part-of', 'app.kubernetes.io/managed-by']);
+  }
+});
+
+test('the archiver runs as the user that OpenShift assigns, and does not get the password of clients', () => {
+  const podUser = { runAsUser: 1_000_680_000, fsGroup: 1_000_680_000 };
+  const { spec } = specOfKind('Deployment', inputExample(SPEC, { podUser })).template;
+  assert.partialDeepStrictEqual(spec, { automountServiceAccountToken: false, securityContext: podUser });
+  assert.deepEqual(
+    spec.volumes.map(({ secret }: { secret: { secretName: string } }) => secret.secretName),
+    ['demo-cluster-secret', 'demo-tls', 'demo-archiver', 'keys', 'house'],
+  );
+});
+
+test('the archiver may reach the admin ports, and only the operator may reach it if there are no monitors', () => {
+  const { selector } = specOfKind('Deployment');
+  const [ofOperator, ofArchiver] = specOf(networkPolicy(INPUT)).ingress.slice(-2);
+  assert.deepEqual(ofArchiver, { from: [{ podSelector: selector }], ports: ofOperator.ports });
+  assert.deepEqual(specOfKind('NetworkPolicy').ingress, [
+    { from: ofOperator.from, ports: [{ port: 9479, protocol: 'TCP' }] },
+  ]);
+});
+
+test('the archiver runs only beside a cluster that runs', () => {
+  const counts = [{}, { podCount: 0 }, { voterCount: 0 }].map(
+    (more) => specOfKind('Deployment', inputExample(SPEC, more)).replicas,
+  );
+  assert.deepEqual(counts, [1, 0, 0]);
+});
+
+test('a monitor selects the archiver, and all its objects go with spec.backup', () => {
+  const ofPods = inputExample({ ...SPEC, monitoring: { monitor: 'PodMonitor' } });
+  const objects = [...archiverObjects(INPUT), ...archiverObjects(ofPods)];
+  const service = objects.find(({ kind }) => kind === 'Service');
+  assert.partialDeepStrictEqual(service?.metadata.labels, specOfKind('ServiceMonitor').selector.matchLabels);
+  assert.deepEqual(specOfKind('PodMonitor', ofPods).selector, specOfKind('Deployment').selector);
+  const surplus = surplusObjects(inputExample(FULL_SPEC)).map(({ kind, name }) => `${kind}/${name}`);
+  for (const { kind, metadata } of objects) assert.ok(surplus.includes(`${kind}/${metadata.name}`), kind);
+});
+
+test('a restore runs on the nodes that the pod template allows, without its sidecars', () => {
+  const shared = { nodeSelector: { pool: 'databases' }, imagePullSecrets: [{ name: 'mirror' }] };
+  const podTemplate = { spec: { ...shared, containers: [{ name: 'proxy', image: 'proxy:1' }] } };
+  const spec = specOf(restorePod(inputExample({ ...SPEC, podTemplate }), { source: destination }, 1));
+  assert.partialDeepStrictEqual(spec, { ...shared, priorityClassName: SPEC.scheduling.priorityClassName });
+  assert.equal(spec.containers.length, 1);
+});

@@ -1,0 +1,156 @@
+/** The archiver of a cluster with `spec.backup`: one pod that runs `paxosctl archive`, and the objects around it. */
+import type { PaxosClusterSpec } from '../../resource/spec/spec.ts';
+import type { DesiredStateInput } from '../desired-state-input.ts';
+import { archivePodSelector } from '../labels.ts';
+import { adminClientMounts, secretMount } from '../mounts.ts';
+import { archiverName, podHost, podName } from '../names.ts';
+import { adminPeers } from '../network-policy.ts';
+import { type OwnedMetadata, ownedMetadata, type OwnedObject } from '../owned-object.ts';
+import { ifGiven } from '../pod-template.ts';
+import { PORTS } from '../ports.ts';
+import { archivePodMetadata, archivePodSpec, claimLabel } from './archive-pod.ts';
+import { archiveAccess, givenOptions } from './location.ts';
+
+export const ARCHIVER_PORT = 9479;
+export const TOKEN_KEY = 'token';
+/** On the pod, as JSON: what the pod for an earlier destination reports says nothing about this one. */
+export const DESTINATION_ANNOTATION = 'paxoskv.dev/destination';
+const PORT_NAME = 'archiver';
+/** A failing archiver stays ready: it reports why, and a restart would not help. */
+const PROBE = { httpGet: { path: '/livez', port: PORT_NAME }, timeoutSeconds: 5, failureThreshold: 6 };
+
+type BackupSpec = NonNullable<PaxosClusterSpec['backup']>;
+
+/** Without the token, which is written only when its Secret is created. */
+export function archiverObjects(input: DesiredStateInput): OwnedObject[] {
+  const { backup, networkPolicy } = input.spec;
+  if (backup === undefined) return [];
+  return [
+    tokenSecret(input),
+    ...(networkPolicy.enabled ? [policy(input)] : []),
+    deployment(input, backup),
+    ...monitoring(input),
+  ];
+}
+
+/** All that `archiverObjects` returns for any spec. */
+export function archiverReferences(cluster: string): { apiVersion: string; kind: string; name: string }[] {
+  return Object.entries(API_VERSIONS).map(([kind, apiVersion]) => ({
+    apiVersion,
+    kind,
+    name: archiverName(cluster),
+  }));
+}
+
+const API_VERSIONS = {
+  Deployment: 'apps/v1',
+  Secret: 'v1',
+  Service: 'v1',
+  NetworkPolicy: 'networking.k8s.io/v1',
+  ServiceMonitor: 'monitoring.coreos.com/v1',
+  PodMonitor: 'monitoring.coreos.com/v1',
+} as const;
+
+/** The token allows only to ask for a backup. The cluster secret must not travel to the archiver's port, which has no TLS. */
+export function tokenSecret(
+  input: Pick<DesiredStateInput, 'metadata' | 'spec'>,
+  token?: string,
+): OwnedObject {
+  return {
+    ...objectOf(input, 'Secret'),
+    ...(token === undefined ? {} : { data: { [TOKEN_KEY]: btoa(token) } }),
+  };
+}
+
+function deployment(input: DesiredStateInput, backup: BackupSpec): OwnedObject {
+  const { name, namespace } = input.metadata;
+  const { volume } = backup.destination;
+  const endpoints = Array.from(
+    { length: input.spec.replicas },
+    (_, ordinal) => `${podHost(podName(name, ordinal), name, namespace)}:${PORTS.admin}`,
+  );
+  const container = {
+    name: 'archiver',
+    command: ['paxosctl', 'archive'],
+    args: givenOptions({
+      schedule: backup.schedule,
+      keep: backup.keep,
+      'keep-days': backup.keepDays,
+      endpoints: endpoints.join(','),
+      'listen-host': '0.0.0.0',
+      port: ARCHIVER_PORT,
+    }),
+    ports: [{ name: PORT_NAME, containerPort: ARCHIVER_PORT, protocol: 'TCP' }],
+    resources: backup.resources,
+    livenessProbe: { ...PROBE, periodSeconds: 20 },
+    readinessProbe: { ...PROBE, periodSeconds: 2 },
+  };
+  const mounts = [
+    ...adminClientMounts(input),
+    secretMount('token', archiverName(name), { 'token-file': TOKEN_KEY }),
+  ];
+  const { labels, annotations } = archivePodMetadata(input, 'archiver');
+  return {
+    ...objectOf(input, 'Deployment'),
+    spec: {
+      // There is nothing to archive before the bootstrap and during hibernation.
+      replicas: input.podCount > 0 && input.voterCount > 0 ? 1 : 0,
+      // A second pod on another node could not mount the volume.
+      strategy: { type: 'Recreate' },
+      revisionHistoryLimit: 1,
+      selector: selectorOf(input),
+      template: {
+        metadata: {
+          labels: { ...labels, ...(volume && claimLabel(volume.claimName)) },
+          annotations: { ...annotations, [DESTINATION_ANNOTATION]: JSON.stringify(backup.destination) },
+        },
+        spec: archivePodSpec(input, { container, mounts, access: archiveAccess(backup.destination, 'to') }),
+      },
+    },
+  };
+}
+
+function policy(input: DesiredStateInput): OwnedObject {
+  const rule = { ...ifGiven('from', adminPeers(input)), ports: [{ port: ARCHIVER_PORT, protocol: 'TCP' }] };
+  return {
+    ...objectOf(input, 'NetworkPolicy'),
+    spec: { podSelector: selectorOf(input), policyTypes: ['Ingress'], ingress: [rule] },
+  };
+}
+
+/** Of the same kind as for the replicas, and with the same label for the cluster on its series. */
+function monitoring(input: DesiredStateInput): OwnedObject[] {
+  const { monitor, labels, interval } = input.spec.monitoring;
+  const selector = selectorOf(input);
+  const relabelings = [
+    { action: 'replace', targetLabel: 'paxoskv_dev_cluster', replacement: input.metadata.name },
+  ];
+  const endpoints = [{ port: PORT_NAME, path: '/metrics', interval, relabelings }];
+  if (monitor === 'PodMonitor' && input.served.podMonitor)
+    return [{ ...objectOf(input, monitor, labels), spec: { selector, podMetricsEndpoints: endpoints } }];
+  if (monitor !== 'ServiceMonitor' || !input.served.serviceMonitor) return [];
+  const ports = [{ name: PORT_NAME, port: ARCHIVER_PORT, targetPort: PORT_NAME, protocol: 'TCP' }];
+  return [
+    { ...objectOf(input, 'Service'), spec: { clusterIP: 'None', selector: selector.matchLabels, ports } },
+    { ...objectOf(input, monitor, labels), spec: { selector, endpoints } },
+  ];
+}
+
+function selectorOf({ metadata }: Pick<DesiredStateInput, 'metadata'>): {
+  matchLabels: OwnedMetadata['labels'];
+} {
+  return { matchLabels: archivePodSelector(metadata.name, 'archiver') };
+}
+
+function objectOf(
+  input: Pick<DesiredStateInput, 'metadata' | 'spec'>,
+  kind: keyof typeof API_VERSIONS,
+  labels: OwnedMetadata['labels'] = {},
+): OwnedObject {
+  const metadata = ownedMetadata(input, archiverName(input.metadata.name), { labels });
+  return {
+    apiVersion: API_VERSIONS[kind],
+    kind,
+    metadata: { ...metadata, labels: { ...metadata.labels, ...selectorOf(input).matchLabels } },
+  };
+}

@@ -1,0 +1,80 @@
+/** The pod that restores an archive onto the volume of the first replica, and that volume: see `docs/decisions/0044`. */
+import type { PaxosClusterSpec } from '../../resource/spec/spec.ts';
+import type { DesiredStateInput } from '../desired-state-input.ts';
+import { claimName, DATA_VOLUME, podHost, podName, restorePodName } from '../names.ts';
+import { ownedMetadata, type OwnedObject, retainedMetadata } from '../owned-object.ts';
+import { claimSpec } from '../stateful-set.ts';
+import { archivePodMetadata, archivePodSpec, claimLabel } from './archive-pod.ts';
+import { archiveAccess, claimMount, givenOptions } from './location.ts';
+
+/** The generation of the spec that the pod was made for. A pod cannot change, so another generation gets another pod. */
+export const GENERATION_ANNOTATION = 'paxoskv.dev/generation';
+
+/** Starts afresh each time. Only a complete directory is named `next`, which `paxosctl prepare` gives to the replica. An earlier one may be the last copy. */
+const SCRIPT = `set -e
+trap 'cat /dev/termination-log' EXIT
+exec 2>/dev/termination-log
+if [ -e replica ]; then
+  echo "the volume holds a replica already: if you do not need its data, delete its claim" >&2
+  exit 1
+fi
+rm -rf next.unfinished
+paxosctl restore --dir=next.unfinished "$@"
+rm -rf next
+mv next.unfinished next
+sync .
+`;
+
+export function restorePod(
+  input: DesiredStateInput,
+  { source, time, backup, clusterId }: NonNullable<PaxosClusterSpec['bootstrap']>['recovery'],
+  generation: number,
+): OwnedObject {
+  const { name, namespace } = input.metadata;
+  const access = archiveAccess(source, 'from');
+  const container = {
+    name: 'restore',
+    workingDir: `/${DATA_VOLUME}`,
+    command: ['sh', '-c', SCRIPT, 'restore'],
+    args: givenOptions({
+      time,
+      backup,
+      cluster: clusterId,
+      address: podHost(podName(name, 0), name, namespace),
+    }),
+    // It holds all data in memory, like a replica.
+    resources: input.spec.resources,
+  };
+  const mounts = [claimMount(DATA_VOLUME, claimName(name, 0), false)];
+  const affinity = source.volume === undefined ? {} : besideArchiver(source.volume.claimName);
+  const own = archivePodMetadata(input, 'restore');
+  const annotations = { ...own.annotations, [GENERATION_ANNOTATION]: String(generation) };
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { ...ownedMetadata(input, restorePodName(name), { annotations }), labels: own.labels },
+    spec: {
+      ...archivePodSpec(input, { container, access, mounts, affinity }),
+      restartPolicy: 'OnFailure',
+      // There is nothing to finish.
+      terminationGracePeriodSeconds: 1,
+    },
+  };
+}
+
+/** Only one node can mount a ReadWriteOnce volume. Not required, since the archiver may be gone with its cluster. */
+function besideArchiver(claim: string): object {
+  const podAffinityTerm = {
+    topologyKey: 'kubernetes.io/hostname',
+    labelSelector: { matchLabels: claimLabel(claim) },
+  };
+  return {
+    podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] },
+  };
+}
+
+/** The StatefulSet takes it over, and sets its owner by the retention policy. */
+export function firstClaim(input: DesiredStateInput): OwnedObject {
+  const { ownerReferences: _, ...metadata } = retainedMetadata(input, claimName(input.metadata.name, 0));
+  return { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec: claimSpec(input.spec.storage) };
+}

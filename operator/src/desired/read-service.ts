@@ -1,0 +1,13 @@
+/** The Service of the followers, which keeps reads away from the leader. While no follower is ready, it selects all ready pods. */
+import { serviceFor } from './client-service.ts';
+import { FOLLOWER_ROLE } from './labels.ts';
+import { readServiceName } from './names.ts';
+import type { OwnedObject } from './owned-object.ts';
+import type { DesiredStateInput } from './desired-state-input.ts';
+
+export function readService(input: DesiredStateInput): OwnedObject | undefined {
+  const { metadata, spec, followerKnown } = input;
+  if (spec.readService === undefined) return undefined;
+  const role = followerKnown ? FOLLOWER_ROLE : undefined;
+  return serviceFor(input, { name: readServiceName(metadata.name), purpose: 'read', role }, spec.readService);
+}

@@ -1,0 +1,44 @@
+/**
+ * The Secret that `status.binding` names (servicebinding.io). It is derived from the Secret that the replicas read, which can belong to
+ * the user, and holds two passwords during a change.
+ */
+import { connectionEntries, redisUri, secretOf } from './auth-secret.ts';
+import type { DesiredStateInput } from './desired-state-input.ts';
+import { externalAddress } from './external-addresses.ts';
+import { TRACKING_LABEL } from './labels.ts';
+import { leaderServiceName, readServiceName, serviceBindingName, serviceHost } from './names.ts';
+import { ownedMetadata, type OwnedObject } from './owned-object.ts';
+import { PORTS } from './ports.ts';
+
+export const CHANGES_AT = 'paxoskv.dev/password-changes-at';
+
+export function serviceBinding(input: DesiredStateInput): OwnedObject | undefined {
+  const { metadata, spec, binding } = input;
+  if (binding === undefined) return undefined;
+  const { name, namespace } = metadata;
+  const { password, changesAt, authority } = binding;
+  const login = password === undefined ? undefined : { username: 'default', password };
+  const inside = (service: string): string =>
+    redisUri(spec, login, serviceHost(service, namespace), PORTS.redis);
+  const outside = (service: typeof spec.readService): string | undefined => {
+    const address = externalAddress(service);
+    return address && redisUri(spec, login, address.host, address.redisPort);
+  };
+  const annotations = changesAt === undefined ? {} : { [CHANGES_AT]: changesAt };
+  const owned = ownedMetadata(input, serviceBindingName(name), { annotations });
+  // No Secret has the label by which Argo CD tracks its objects.
+  const { [TRACKING_LABEL]: _, ...labels } = owned.labels;
+  return secretOf(
+    { ...owned, labels },
+    {
+      ...connectionEntries(input, login),
+      ssl: String(spec.tls !== undefined),
+      'ca.crt': authority,
+      'write-uri': inside(leaderServiceName(name)),
+      'read-uri': spec.readService && inside(readServiceName(name)),
+      'external-uri': outside(spec.service),
+      'external-write-uri': outside(spec.writeService),
+      'external-read-uri': outside(spec.readService),
+    },
+  );
+}

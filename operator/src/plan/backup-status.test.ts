@@ -1,0 +1,150 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
+import { CLUSTER, healthy, NOW_MS } from '../../testing/observed-example.ts';
+import { openRequest } from './backup-status.ts';
+import { decide } from './decide.ts';
+import type { ArchiverReport, Observed } from './observed.ts';
+
+const at = (seconds: number): string => new Date(NOW_MS + seconds * 1_000).toISOString();
+const BACKUP = {
+  name: 'first',
+  time: at(-600),
+  slot: 1,
+  revision: 1,
+  keys: 1,
+  bytes: 100,
+  durationMs: 1,
+  requests: [],
+};
+const NO_ERRORS = { backup: null, log: null, retention: null };
+
+/** Decides again and again, each time with the status of the time before. */
+class History {
+  status = decide(healthy()).status;
+  writes = 0;
+  events: string[] = [];
+  openRequest: string | undefined;
+
+  see(seconds: number, changes: Partial<ArchiverReport> = {}, more: Partial<Observed> = {}): this {
+    const report: ArchiverReport = {
+      destination: 's3://backups',
+      cluster: CLUSTER,
+      otherClusters: [],
+      backups: [BACKUP],
+      running: null,
+      nextBackupAt: at(86_400),
+      log: null,
+      windows: [{ from: BACKUP.time, to: at(seconds) }],
+      errors: NO_ERRORS,
+      untilMs: Date.parse(changes.windows?.at(-1)?.to ?? at(seconds)),
+      ...changes,
+    };
+    const recordedUntilMs = Date.parse(this.status.backup?.restorableUntil ?? at(0));
+    const archiver = { report, recordedUntilMs, trouble: undefined };
+    const observed = healthy(3, { status: this.status, nowMs: NOW_MS + seconds * 1_000, archiver, ...more });
+    const { status, events } = decide(observed);
+    if (!isDeepStrictEqual(status, this.status)) this.writes += 1;
+    this.status = status;
+    this.events.push(...events.map(({ reason }) => reason));
+    this.openRequest = openRequest(observed, status);
+    return this;
+  }
+
+  get condition(): string {
+    const condition = this.status.conditions.find(({ type }) => type === 'BackupsReady');
+    return `${condition?.status} ${condition?.reason}`;
+  }
+}
+
+test('an hour of archiving costs twelve writes of the status', () => {
+  const history = new History();
+  for (let seconds = 0; seconds < 3_600; seconds += 4) history.see(seconds);
+  assert.deepEqual(
+    [history.writes, history.events, history.condition],
+    [12, ['BackupCompleted'], 'True Archiving'],
+  );
+  assert.equal(history.status.backup?.restorableUntil, at(3_300));
+});
+
+test('the progress of a backup is written in ten steps', () => {
+  const history = new History();
+  for (let bytes = 1; bytes < 200; bytes += 1)
+    history.see(0, { running: { phase: 'writing', startedAt: at(0), bytes, totalBytes: 200 } });
+  assert.deepEqual([history.writes, history.status.backup?.running?.percent], [10, 90]);
+});
+
+test('a failure that repeats with other figures is one write and one event', () => {
+  const history = new History();
+  for (let attempt = 0; attempt < 9; attempt += 1)
+    history.see(0, {
+      backups: [],
+      windows: [],
+      errors: { ...NO_ERRORS, log: `request a${attempt} is denied` },
+    });
+  assert.deepEqual(
+    [history.writes, history.events, history.condition],
+    [1, ['BackupFailed'], 'False BackupFailed'],
+  );
+});
+
+test('the log is behind after two minutes, and a gap moves the start of the window', () => {
+  const stuck = { windows: [{ from: BACKUP.time, to: at(0) }], errors: { ...NO_ERRORS, log: 'no leader' } };
+  const history = new History();
+  assert.equal(history.see(10, stuck).condition, 'True Archiving');
+  assert.equal(history.see(121, stuck).condition, 'False LogArchiveBehind');
+  const { backup } = history.see(200, { windows: [...stuck.windows, { from: at(190), to: at(200) }] }).status;
+  assert.deepEqual([backup?.restorableFrom, backup?.restorableUntil], [at(190), at(200)]);
+  assert.deepEqual(history.events, ['BackupCompleted', 'LogArchiveBehind', 'ArchiveGap']);
+});
+
+test('the status remembers the archive without an archiver, but not for another destination', () => {
+  const history = new History().see(0).see(9, {}, { archiver: { report: undefined, trouble: 'no image' } });
+  assert.deepEqual(
+    [history.condition, history.status.backup?.lastBackup?.name],
+    ['False ArchiverFailing', 'first'],
+  );
+  history.see(9, { destination: '/archive', cluster: null, backups: [], windows: [] });
+  assert.deepEqual(history.status.backup, { destination: '/archive' });
+  history.see(9, {}, { archiver: undefined });
+  assert.deepEqual([history.condition, history.status.backup], ['True NotAskedFor', undefined]);
+});
+
+test('a request is open until a backup answers it, and stays completed when that backup expires', () => {
+  const history = new History();
+  const phaseAfter = (changes: Partial<ArchiverReport>): unknown[] => [
+    history.see(0, changes, { backupRequest: 'a' }).status.backup?.request?.phase,
+    history.openRequest,
+  ];
+  assert.deepEqual(phaseAfter({}), ['Pending', 'a']);
+  assert.deepEqual(phaseAfter({ errors: { ...NO_ERRORS, backup: 'denied' } }), ['Failed', 'a']);
+  assert.deepEqual(phaseAfter({ backups: [{ ...BACKUP, requests: ['a'] }] }), ['Completed', undefined]);
+  assert.deepEqual(phaseAfter({}), ['Completed', undefined]);
+});
+
+test('a request with an invalid id, or without spec.backup, fails with the reason', () => {
+  const history = new History().see(0, {}, { backupRequest: 'right now' });
+  assert.match(history.status.backup?.request?.message ?? '', /must have 1 to 64 letters/);
+  assert.equal(history.openRequest, undefined);
+  history.see(0, {}, { backupRequest: 'a', archiver: undefined });
+  assert.match(history.status.backup?.request?.message ?? '', /no spec\.backup/);
+});
+
+test('a backup that is ahead of the log is no gap, and is reported when the log has reached it', () => {
+  const backups = [BACKUP, { ...BACKUP, name: 'second', time: at(3), slot: 9 }];
+  const windows = [
+    { from: BACKUP.time, to: at(0) },
+    { from: at(3), to: at(3) },
+  ];
+  const history = new History().see(0).see(4, { backups, windows, log: { slot: 5, time: at(0) } });
+  assert.equal(history.writes, 1);
+  history.see(8, { backups, log: { slot: 9, time: at(8) } });
+  assert.deepEqual(history.events, ['BackupCompleted', 'BackupCompleted']);
+});
+
+test('an archiver that starts before the replicas has not failed', () => {
+  const waiting = { cluster: null, backups: [], windows: [], errors: { ...NO_ERRORS, log: 'refused' } };
+  assert.equal(new History().see(0, waiting, { reports: new Map() }).condition, 'Unknown WaitingForReplicas');
+  assert.equal(new History().see(29, waiting).condition, 'Unknown WaitingForReplicas');
+  assert.equal(new History().see(30, waiting).condition, 'False BackupFailed');
+});

@@ -1,0 +1,144 @@
+/**
+ * `status.backup`, and the events of its changes. The archiver's report changes every few seconds, so the status follows it in coarse
+ * steps: an idle cluster costs the API server one write in five minutes.
+ */
+import { type BackupStatus, REQUEST_CHARACTERS_MAX, statusMessage } from '../resource/status/backup.ts';
+import type { PlannedEvent } from './decision.ts';
+import type { ArchiverReport, Observed, ObservedArchiver, RecordedStatus } from './observed.ts';
+
+const WINDOW_STEP_MS = 300_000;
+const PERCENT_STEP = 10;
+const REQUEST_ID = new RegExp(`^[\\w.:+-]{1,${REQUEST_CHARACTERS_MAX}}$`);
+
+export function backupStatusOf(observed: Observed): BackupStatus | undefined {
+  if (isLogAboutToFollow(observed.archiver?.report)) return observed.status.backup;
+  const request = requestOf(observed);
+  const { request: _, ...before } = observed.status.backup ?? {};
+  const archive = observed.archiver === undefined ? {} : archiveOf(observed.archiver, before);
+  const status = { ...archive, ...(request && { request }) };
+  return Object.keys(status).length === 0 ? undefined : status;
+}
+
+/** The id of a backup that the archiver has yet to make. */
+export function openRequest(
+  { backupRequest: id = '' }: Observed,
+  { backup }: RecordedStatus,
+): string | undefined {
+  return REQUEST_ID.test(id) && backup?.request?.id === id && backup.request.phase !== 'Completed'
+    ? id
+    : undefined;
+}
+
+/** A new backup can be ahead of the archived log for some seconds. That looks like a gap, and is none. */
+function isLogAboutToFollow(report: ArchiverReport | undefined): boolean {
+  return report?.errors.log === null && (report.backups.at(-1)?.slot ?? 0) > (report.log?.slot ?? Infinity);
+}
+
+function archiveOf({ report, recordedUntilMs }: ObservedArchiver, before: BackupStatus): BackupStatus {
+  const { running: _, nextBackupAt: __, ...lasting } = before;
+  // What can be restored matters most when the archiver or the cluster is gone.
+  if (report === undefined) return lasting;
+  const { destination, backups, windows, nextBackupAt } = report;
+  const isUnread = backups.length === 0 && report.log === null;
+  if (isUnread) return destination === before.destination ? lasting : { destination };
+  const [last, window] = [backups.at(-1), windows.at(-1)];
+  const running = runningOf(report, before.running);
+  return {
+    destination,
+    backups: backups.length,
+    ...(last && { lastBackup: { name: last.name, time: last.time, bytes: last.bytes } }),
+    ...(nextBackupAt !== null && { nextBackupAt }),
+    ...(running && { running }),
+    ...(window && {
+      restorableFrom: window.from,
+      restorableUntil: isRoutine(report, before, recordedUntilMs)
+        ? (before.restorableUntil ?? window.to)
+        : window.to,
+      gaps: windows.length - 1,
+    }),
+  };
+}
+
+/** Whether nothing has happened but that the window has grown by less than a step. */
+function isRoutine(
+  { backups, windows, errors, untilMs = 0 }: ArchiverReport,
+  before: BackupStatus,
+  recordedUntilMs = 0,
+): boolean {
+  const isSame =
+    backups.at(-1)?.name === before.lastBackup?.name && windows.at(-1)?.from === before.restorableFrom;
+  return (
+    isSame && errors.log === null && untilMs >= recordedUntilMs && untilMs < recordedUntilMs + WINDOW_STEP_MS
+  );
+}
+
+function runningOf({ running }: ArchiverReport, before: BackupStatus['running']): BackupStatus['running'] {
+  // Attempts that fail at once are not shown one by one.
+  if (running === null || (running.phase === 'writing' && running.bytes === 0)) return undefined;
+  const { startedAt, bytes, totalBytes } = running;
+  const phase = running.phase === 'writing' ? 'Writing' : 'Verifying';
+  const percent = PERCENT_STEP * Math.floor((100 * bytes) / Math.max(totalBytes, bytes, 1) / PERCENT_STEP);
+  const isSame = before?.startedAt === startedAt && before.phase === phase && before.percent === percent;
+  return isSame ? before : { startedAt, phase, percent, bytes };
+}
+
+function requestOf({ backupRequest, archiver, status, spec }: Observed): BackupStatus['request'] {
+  if (backupRequest === undefined) return undefined;
+  const id = backupRequest.slice(0, REQUEST_CHARACTERS_MAX).toWellFormed();
+  const before = status.backup?.request?.id === id ? status.backup.request : undefined;
+  const failed = (message: string): BackupStatus['request'] => ({
+    id,
+    phase: 'Failed',
+    message: steadyMessage(message, before?.message),
+  });
+  if (!REQUEST_ID.test(backupRequest))
+    return failed(
+      `the annotation paxoskv.dev/backup must have 1 to ${REQUEST_CHARACTERS_MAX} letters, digits, "_", ".", ":", "+" and "-"`,
+    );
+  // Also after its backup has expired.
+  if (before?.phase === 'Completed') return before;
+  if (archiver === undefined) return failed('the cluster has no spec.backup: set spec.backup.destination');
+  const { report } = archiver;
+  const made = report?.backups.find(({ requests }) => requests.includes(id));
+  if (made !== undefined) return { id, phase: 'Completed', backup: made.name };
+  if (spec.paused) return { id, phase: 'Pending', message: 'spec.paused is true' };
+  if (report === undefined)
+    return { id, phase: 'Pending', message: 'waiting for the archiver: see the condition BackupsReady' };
+  if (before === undefined) return { id, phase: 'Pending' };
+  if (runningOf(report, undefined) !== undefined) return { id, phase: 'Running' };
+  const failure = backupFailure(report);
+  if (failure !== null) return failed(failure);
+  const { log } = report.errors;
+  return { id, phase: 'Pending', ...(log !== null && { message: steadyMessage(log, before.message) }) };
+}
+
+/** The archiver tries no backup before it has written to the log, so wrong keys show as an error of the log. */
+export function backupFailure({ errors, windows }: ArchiverReport): string | null {
+  return errors.backup ?? (windows.length === 0 ? errors.log : null);
+}
+
+/** Keeps the earlier message if only times, addresses or the ids of requests differ. */
+export function steadyMessage(text: string, before = ''): string {
+  const message = statusMessage(text);
+  const figures = /\S*\d\S*/g;
+  return message.replaceAll(figures, '') === before.replaceAll(figures, '') ? before : message;
+}
+
+export function backupEvents(before: RecordedStatus, next: RecordedStatus): PlannedEvent[] {
+  const events: PlannedEvent[] = [];
+  const { lastBackup: last, gaps = 0, restorableFrom } = next.backup ?? {};
+  if (last !== undefined && last.name !== before.backup?.lastBackup?.name) {
+    const message = `backup ${last.name} is written and checked: ${last.bytes} bytes`;
+    events.push({ type: 'Normal', reason: 'BackupCompleted', message });
+  }
+  if (gaps > (before.backup?.gaps ?? 0)) {
+    const message = `the archiver missed a part of the log: some moments before ${restorableFrom} cannot be restored`;
+    events.push({ type: 'Warning', reason: 'ArchiveGap', message });
+  }
+  const [was, is] = [before, next].map(({ conditions }) =>
+    conditions.find(({ type }) => type === 'BackupsReady'),
+  );
+  if (is?.status === 'False' && is.reason !== was?.reason)
+    events.push({ type: 'Warning', reason: is.reason, message: is.message });
+  return events;
+}

@@ -1,0 +1,80 @@
+import { backupFailure, steadyMessage } from '../backup-status.ts';
+import type { ClusterState } from '../cluster-state.ts';
+import type { Condition } from '../decision.ts';
+import type { ArchiverReport, Observed } from '../observed.ts';
+
+/** An election or the restart of a replica interrupts the log for less. */
+const LOG_PATIENCE_MS = 120_000;
+/** For the archiver to try again after the replicas have started. */
+const RETRY_PATIENCE_MS = 30_000;
+
+type Finding = Omit<Condition, 'type'>;
+
+/** Whether the archive can restore the cluster as it was a moment ago. It affects no other condition, since clients are served either way. */
+export function backupsReady(state: ClusterState): Condition {
+  const type = 'BackupsReady';
+  const { message, ...finding } = findingOf(state);
+  const { status, generation } = state.observed;
+  const before = status.conditions.find(
+    (each) => each.type === type && each.observedGeneration === generation,
+  );
+  return { type, ...finding, message: steadyMessage(message, before?.message) };
+}
+
+function findingOf({ observed, clusterId }: ClusterState): Finding {
+  const { archiver, spec, name, nowMs } = observed;
+  if (archiver === undefined)
+    return { status: 'True', reason: 'NotAskedFor', message: 'the spec asks for no backups' };
+  if (spec.hibernated)
+    return { status: 'Unknown', reason: 'Hibernated', message: 'the archiver is stopped with the replicas' };
+  if (archiver.report?.cluster === null && !hasServedAWhile(observed))
+    return {
+      status: 'Unknown',
+      reason: 'WaitingForReplicas',
+      message: 'the archiver waits for the replicas',
+    };
+  if (archiver.report !== undefined) return reported(archiver.report, nowMs);
+  if (archiver.trouble !== undefined)
+    return { status: 'False', reason: 'ArchiverFailing', message: `${name}-archiver: ${archiver.trouble}` };
+  return clusterId === undefined
+    ? {
+        status: 'Unknown',
+        reason: 'NotFounded',
+        message: 'the archiver starts when the cluster is bootstrapped',
+      }
+    : {
+        status: 'Unknown',
+        reason: 'NoAnswer',
+        message: `waiting for the pod of the Deployment ${name}-archiver to answer`,
+      };
+}
+
+function hasServedAWhile({ status, nowMs }: Observed): boolean {
+  const available = status.conditions.find(({ type }) => type === 'Available');
+  return available?.status === 'True' && nowMs - available.sinceMs >= RETRY_PATIENCE_MS;
+}
+
+function reported(report: ArchiverReport, nowMs: number): Finding {
+  const { errors, untilMs } = report;
+  const failure = backupFailure(report);
+  if (failure !== null) return { status: 'False', reason: 'BackupFailed', message: failure };
+  if (untilMs === undefined)
+    return {
+      status: 'Unknown',
+      reason: 'NoBackupYet',
+      message: 'the first backup is not complete yet',
+    };
+  if (nowMs - untilMs > LOG_PATIENCE_MS)
+    return {
+      status: 'False',
+      reason: 'LogArchiveBehind',
+      message: errors.log ?? 'the archived log ends more than two minutes ago',
+    };
+  if (errors.retention !== null)
+    return { status: 'False', reason: 'RetentionFailed', message: errors.retention };
+  return {
+    status: 'True',
+    reason: 'Archiving',
+    message: 'the last backup succeeded, and the log is being archived',
+  };
+}

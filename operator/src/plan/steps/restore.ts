@@ -1,0 +1,98 @@
+/**
+ * A cluster with `spec.bootstrap.recovery` is never bootstrapped empty, and restored only once. While no replica runs, a pod of its own
+ * fills the first volume. The status records its success before the replicas start, and the source is never read again.
+ */
+import { type RestoreStatus, statusMessage } from '../../resource/status/backup.ts';
+import type { PlannedEvent, Step } from '../decision.ts';
+import type { Observed, RestorePod } from '../observed.ts';
+
+/** While there is such a step, no replica may run. */
+export function restore(observed: Observed, clusterId: string | undefined): Step | undefined {
+  const { restorePod: pod, volumes, pods, name } = observed;
+  if (clusterId !== undefined || hasOtherData(observed)) return undefined;
+  if (!isOpen(observed)) return pod === undefined ? undefined : remove(pod);
+  const leaving = pods[0] ?? volumes.find(({ deleting }) => deleting);
+  if (pod === undefined) {
+    if (leaving !== undefined) return running(`waiting until ${leaving.name} is gone`);
+    return { ...running(`starting the pod ${name}-restore`), actions: [{ kind: 'startRestore' }] };
+  }
+  if (pod.deleting || pod.obsolete || leaving !== undefined) return remove(pod);
+  if (pod.result !== undefined) {
+    const message = statusMessage(pod.result);
+    return { ...running(message), restore: { phase: 'Completed', message } };
+  }
+  if (pod.trouble === undefined) return running(`${pod.name} is restoring the archive`);
+  const message = statusMessage(`${pod.name}: ${pod.trouble}`);
+  return { ...failed(message), restore: { phase: 'Failed', message } };
+}
+
+/** Takes the place of the bootstrap when all replicas are empty. */
+export function refuseEmptyCluster({ spec, status, name }: Observed): Step | undefined {
+  const claims = `the claims with the label paxoskv.dev/cluster=${name}`;
+  if (status.restore?.phase === 'Completed')
+    return failed(
+      `the restored volume was lost before its replica started: delete this PaxosCluster and ${claims}, and create it again`,
+    );
+  if (spec.restores !== true) return undefined;
+  return failed(`volumes from before hold no cluster and are in the way of the restore: delete ${claims}`);
+}
+
+export function restoreStatusOf(
+  observed: Observed,
+  clusterId: string | undefined,
+  step: Step | undefined,
+): RestoreStatus | undefined {
+  const before = observed.status.restore;
+  if (!isOpen(observed)) return isFinal(before) ? before : undefined;
+  if (clusterId === undefined) return step?.restore ?? before;
+  return {
+    phase: 'Skipped',
+    message: `the volumes hold cluster ${clusterId}, which continues with its data: to restore the archive, create a PaxosCluster of another name`,
+  };
+}
+
+const EVENTS = {
+  Running: { type: 'Normal', reason: 'Restoring' },
+  Failed: { type: 'Warning', reason: 'RestoreFailed' },
+  Completed: { type: 'Normal', reason: 'Restored' },
+  Skipped: { type: 'Warning', reason: 'RestoreSkipped' },
+} as const;
+
+export function restoreEvents(
+  before: RestoreStatus | undefined,
+  now: RestoreStatus | undefined,
+): PlannedEvent[] {
+  return now === undefined || now.phase === before?.phase
+    ? []
+    : [{ ...EVENTS[now.phase], message: now.message }];
+}
+
+function isFinal(status: RestoreStatus | undefined): boolean {
+  return status?.phase === 'Completed' || status?.phase === 'Skipped';
+}
+
+function isOpen({ spec, status }: Observed): boolean {
+  return spec.restores === true && !isFinal(status.restore);
+}
+
+/** Such volumes may hold a cluster: their replicas must start and report. The pod of the restore checks the first volume itself. */
+function hasOtherData({ volumes }: Observed): boolean {
+  return volumes.some(
+    ({ deleting, clusterId, ordinal }) => !deleting && (clusterId !== undefined || ordinal > 0),
+  );
+}
+
+function remove({ name, uid, deleting }: RestorePod): Step {
+  return {
+    ...running(`waiting until ${name} is gone`),
+    actions: deleting ? [] : [{ kind: 'deletePod', pod: { name, uid }, why: 'Restore', evicts: false }],
+  };
+}
+
+function running(message: string): Step {
+  return { reason: 'Restoring', message, actions: [], restore: { phase: 'Running', message } };
+}
+
+function failed(message: string): Step {
+  return { reason: 'RestoreFailed', message, actions: [], needsPerson: true };
+}

@@ -1,0 +1,105 @@
+/** Where an archive is: the destination of backups, and the source of a restore. */
+import { choice, matching, optional, record, required, text, type ValueOf } from '../schema/description.ts';
+import { objectName } from '../schema/names.ts';
+
+/** A key of S3 has 1,024 bytes, with the name of the file. */
+const PATH_CHARACTERS_MAX = 512;
+
+function relativePath(meaning: string) {
+  return text(meaning, {
+    charactersMax: PATH_CHARACTERS_MAX,
+    rules: [
+      matching(
+        /^\w[-\w.]*([/]\w[-\w.]*)*$/,
+        'must be names of letters, digits, "_", "-" and "." with "/" only between them, none beginning with "." or "-", such as shop/demo',
+      ),
+    ],
+  });
+}
+
+const S3 = record(
+  'A bucket of Amazon S3, or of a server with its API.',
+  {
+    bucket: required(
+      text('The name of the bucket, which must exist.', {
+        charactersMax: 63,
+        rules: [
+          matching(
+            /^[a-z0-9][-a-z0-9._]+[a-z0-9]$/,
+            'must be the name of a bucket, without s3:// and without a path, such as my-backups',
+          ),
+        ],
+      }),
+    ),
+    prefix: optional(relativePath('The folder in the bucket.')),
+    endpoint: optional(
+      text('The URL of the server, by default that of Amazon S3 in the region.', {
+        charactersMax: 270,
+        rules: [
+          matching(
+            /^https?:[/][/][-\w.:\x5b\x5d]+[/]?$/,
+            'must be a URL without a path, such as https://s3.example.com:9000',
+          ),
+        ],
+      }),
+    ),
+    region: optional(
+      text('The region of the bucket, by default us-east-1.', {
+        charactersMax: 63,
+        rules: [matching(/^[-\w]+$/, 'must be the name of a region, such as eu-west-1')],
+      }),
+    ),
+    addressing: optional(
+      choice(
+        'Whether the bucket is in the path or in the host name of requests. By default, Path with an endpoint, else Virtual.',
+        ['Path', 'Virtual'],
+      ),
+    ),
+    secretName: optional(
+      objectName(
+        'A Secret in the same namespace with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, for temporary keys, AWS_SESSION_TOKEN.',
+      ),
+    ),
+    serviceAccountName: optional(
+      objectName(
+        'In place of keys: a ServiceAccount of yours whose pods get a web identity, as by IAM roles for service accounts.',
+      ),
+    ),
+    authoritySecretName: optional(
+      objectName('A Secret with ca.crt, if the certificate of the server is from a private authority.'),
+    ),
+  },
+  {
+    rules: [
+      {
+        cel: 'has(self.secretName) != has(self.serviceAccountName)',
+        holds: ({ secretName, serviceAccountName }) =>
+          (secretName === undefined) !== (serviceAccountName === undefined),
+        must: 'must have either secretName or serviceAccountName',
+      },
+    ],
+  },
+);
+
+const VOLUME = record('A volume of yours. The operator never changes or deletes its claim.', {
+  claimName: required(objectName('A PersistentVolumeClaim in the same namespace.')),
+  path: optional(relativePath('The directory on the volume.')),
+});
+
+export function archiveLocation(meaning: string) {
+  return record(
+    meaning,
+    { s3: optional(S3), volume: optional(VOLUME) },
+    {
+      rules: [
+        {
+          cel: 'has(self.s3) != has(self.volume)',
+          holds: ({ s3, volume }) => (s3 === undefined) !== (volume === undefined),
+          must: 'must have either s3 or volume',
+        },
+      ],
+    },
+  );
+}
+
+export type ArchiveLocation = ValueOf<ReturnType<typeof archiveLocation>>;

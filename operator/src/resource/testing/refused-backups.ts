@@ -1,0 +1,32 @@
+/** Invalid values of `backup` and `bootstrap`, for `refused-specs.ts`. */
+const s3 = { bucket: 'backups', secretName: 'keys' };
+const volume = { claimName: 'backups' };
+
+function backup(fields: object, path: string, must: string) {
+  const spec = { backup: { destination: { s3 }, ...fields } };
+  return { what: `a backup with ${JSON.stringify(fields)}`, spec, path: `spec.backup.${path}`, must };
+}
+
+const bucket = (fields: object): object => ({ destination: { s3: { ...s3, ...fields } } });
+
+export const REFUSED_BACKUPS = [
+  backup({ destination: {} }, 'destination', 'must have either s3 or volume'),
+  backup({ destination: { s3, volume } }, 'destination', 'must have either s3 or volume'),
+  backup(bucket({ bucket: 's3://backups' }), 'destination.s3.bucket', 'must be the name of a bucket'),
+  backup(bucket({ endpoint: 'minio:9000' }), 'destination.s3.endpoint', 'must be a URL'),
+  backup(bucket({ serviceAccountName: 'a' }), 'destination.s3', 'must have either secretName or'),
+  backup(
+    { destination: { volume: { ...volume, path: 'a/../..' } } },
+    'destination.volume.path',
+    'must be names',
+  ),
+  ...['nightly', '0 24 * * *', '0 0 2 * * *', '*/0 * * * *'].map((schedule) =>
+    backup({ schedule }, 'schedule', 'must be @hourly'),
+  ),
+  {
+    what: 'a restore to a time and of a backup',
+    spec: { bootstrap: { recovery: { source: { s3 }, time: '2026-11-21T16:53:00Z', backup: 'a' } } },
+    path: 'spec.bootstrap.recovery',
+    must: 'must not have both time and backup',
+  },
+];

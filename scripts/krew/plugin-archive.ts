@@ -1,0 +1,85 @@
+/** An archive of `kubectl paxoskv` for one platform, and the manifest by which krew finds it. */
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { chmodSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { dump } from 'js-yaml';
+import { PAXOSKV_VERSION } from '../../node/src/resp/release.ts';
+
+const ROOT = path.join(import.meta.dirname, '../..');
+const LAUNCHER = 'operator/plugin/kubectl-paxoskv';
+const RELATIVE_IMPORT = /(?:^(?:import|export) (?!type )[^';]*|\bimport\()'(\.[^']+)'/gm;
+
+export interface Archive {
+  /** In krew's words: `linux_amd64`. */
+  readonly platform: string;
+  readonly name: string;
+  readonly sha256: string;
+}
+
+/** `runtime`: a folder with `bin/node` for that platform, and its `LICENSE`. */
+export function writeArchive(folder: string, platform: string, runtime: string): Archive {
+  const name = `kubectl-paxoskv_${PAXOSKV_VERSION}_${platform}.tar.gz`;
+  const archive = path.resolve(folder, name);
+  const content = mkdtempSync(path.join(tmpdir(), 'paxoskv-plugin-'));
+  try {
+    for (const file of ['LICENSE', LAUNCHER, ...sources()])
+      cpSync(path.join(ROOT, file), path.join(content, file));
+    for (const file of ['LICENSE', 'bin/node'])
+      cpSync(path.join(runtime, file), path.join(content, 'node_modules/node', file));
+    chmodSync(path.join(content, 'node_modules/node/bin/node'), 0o755);
+    writeFileSync(path.join(content, 'package.json'), '{ "type": "module" }\n');
+    // The same sources give the same checksum.
+    const alike = [
+      '--sort=name',
+      '--mtime=2000-01-01 UTC',
+      '--owner=0',
+      '--group=0',
+      '--numeric-owner',
+      '--mode=go=rX',
+    ];
+    execFileSync('tar', ['-czf', archive, ...alike, ...readdirSync(content).toSorted()], { cwd: content });
+  } finally {
+    rmSync(content, { recursive: true });
+  }
+  return { platform, name, sha256: createHash('sha256').update(readFileSync(archive)).digest('hex') };
+}
+
+/** The plugin and all that it imports. */
+function sources(): Set<string> {
+  const files = new Set(['operator/plugin/main.ts']);
+  for (const file of files)
+    for (const [, target = ''] of readFileSync(path.join(ROOT, file), 'utf8').matchAll(RELATIVE_IMPORT))
+      files.add(path.join(file, '..', target));
+  return files;
+}
+
+/** `url`: where the archives will be. */
+export function manifestOf(archives: readonly Archive[], url: string): string {
+  const platforms = archives.map(({ platform, name, sha256 }) => {
+    const [os, arch] = platform.split('_');
+    return {
+      selector: { matchLabels: { os, arch } },
+      uri: `${url.replace(/\/$/, '')}/${name}`,
+      sha256,
+      bin: LAUNCHER,
+    };
+  });
+  const spec = {
+    version: `v${PAXOSKV_VERSION}`,
+    shortDescription: 'Manage PaxosKV clusters',
+    description:
+      'Shows the status and the logs of a PaxosCluster, opens a Redis prompt, moves\nthe leader, takes and restores backups, hibernates a cluster, and collects a\nbug report without secrets.\n',
+    platforms,
+  };
+  return dump(
+    {
+      apiVersion: 'krew.googlecontainertools.github.com/v1alpha2',
+      kind: 'Plugin',
+      metadata: { name: 'paxoskv' },
+      spec,
+    },
+    { lineWidth: -1 },
+  );
+}
