@@ -29,7 +29,7 @@ export async function launch(name, program, heapFlags) {
     process.execve(process.execPath, [process.execPath, ...heapFlags, ...args], process.env);
   }
   enableCompileCache();
-  // Checkouts and images have the sources, an installed package has `dist`.
+  // Checkouts have the sources, images and installed packages have `dist`.
   const source = new URL(`../${program}.ts`, import.meta.url);
   await import(existsSync(source) ? source.href : `../../dist/${program}.js`);
   // Node.js would wait until the exit, which a killed replica never reaches.

@@ -1,0 +1,58 @@
+# Three replicas on one machine, at the ports of `npm start`: see docs/containers.md.
+name: paxoskv
+
+x-container: &container
+  image: ${PAXOSKV_IMAGE:-paxoskv/node:0.1.0}
+  # An image of this name in a public registry is not ours.
+  pull_policy: never
+  restart: unless-stopped
+  read_only: true
+  cap_drop: [ALL]
+  security_opt: [no-new-privileges]
+  stop_grace_period: 15s
+  environment:
+    PAXOSCTL_ENDPOINTS: replica-0,replica-1,replica-2
+
+# An empty replica bootstraps a cluster only if all of these answer, and are empty, too.
+x-peers: &peers '--peers=replica-0,replica-1,replica-2'
+
+x-replica: &replica
+  <<: *container
+  healthcheck:
+    # Bash, since starting Node.js for each check would cost more than an idle replica does.
+    test: >-
+      bash -c "exec 3<>/dev/tcp/127.0.0.1/9379
+      && printf 'GET /readyz HTTP/1.0\r\n\r\n' >&3 && grep '^HTTP/1.1 200' <&3"
+    interval: 2s
+    timeout: 5s
+    retries: 5
+    # For loading a large snapshot.
+    start_period: 5m
+
+services:
+  replica-0:
+    <<: *replica
+    command: [--host=replica-0, *peers]
+    volumes: ['replica-0:/data']
+    ports: ['127.0.0.1:6379:6379', '127.0.0.1:8379:8379', '127.0.0.1:9379:9379']
+  replica-1:
+    <<: *replica
+    command: [--host=replica-1, *peers]
+    volumes: ['replica-1:/data']
+    ports: ['127.0.0.1:6380:6379', '127.0.0.1:8380:8379', '127.0.0.1:9380:9379']
+  replica-2:
+    <<: *replica
+    command: [--host=replica-2, *peers]
+    volumes: ['replica-2:/data']
+    ports: ['127.0.0.1:6381:6379', '127.0.0.1:8381:8379', '127.0.0.1:9381:9379']
+  # Replaces a member that has lost its volume.
+  heal:
+    <<: *container
+    entrypoint: [paxosctl, heal, --watch]
+    # Instead of an anonymous volume.
+    tmpfs: [/data]
+
+volumes:
+  replica-0:
+  replica-1:
+  replica-2:

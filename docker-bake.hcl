@@ -1,0 +1,39 @@
+# Builds both images on the pinned base: see docs/containers.md.
+#
+#   docker buildx bake --load                                    for this machine
+#   REPOSITORY=HOST/PATH docker buildx bake release --push       for amd64 and arm64, with SBOM and provenance
+
+variable "BASE_IMAGE" {
+  # The digest is that of the index of all platforms. Renovate updates it.
+  default = "node:24-bookworm-slim@sha256:dc26ae92c9fb15cf6b1d63e20f0944b2efe0f115b20e00be48fb23fceb061c54"
+}
+
+variable "REPOSITORY" {
+  default = "paxoskv"
+}
+
+variable "REVISION" {
+  default = "unknown"
+}
+
+target "default" {
+  matrix     = { image = ["node", "operator"] }
+  name       = image
+  dockerfile = "Dockerfile.${image}"
+  tags       = ["${REPOSITORY}/${image}:0.1.0", "${REPOSITORY}/${image}:latest"]
+  args       = { BASE_IMAGE = BASE_IMAGE, REVISION = REVISION }
+}
+
+target "release" {
+  matrix    = { image = ["node", "operator"] }
+  name      = "${image}-release"
+  inherits  = [image]
+  platforms = ["linux/amd64", "linux/arm64"]
+  contexts  = { builder = "target:builder" }
+  attest    = ["type=sbom", "type=provenance,mode=max"]
+}
+
+# The base for the platform that builds. It runs the commands for all platforms.
+target "builder" {
+  dockerfile-inline = "FROM ${BASE_IMAGE}"
+}
