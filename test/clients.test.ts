@@ -28,7 +28,7 @@ test('third-party clients', async (t) => {
   await t.test('ioredis Cluster', (each) => ioredisCluster(each, clusterPort));
   await t.test('redis createClient()', (each) => nodeRedis(each, redisPort));
   await t.test('redis createCluster()', (each) => nodeRedisCluster(each, clusterPort));
-  await t.test('redis-cli', { skip: missing(REDIS_CLI) }, () => redisCli(redisPort, clusterPort));
+  await t.test('redis-cli', { skip: missing(REDIS_CLI) }, () => redisCli(cluster, redisPort));
   await t.test('redis-benchmark', { skip: missing(REDIS_BENCHMARK) }, () => benchmark(redisPort));
   await t.test(
     'redis-benchmark at the leader of the cluster port',
@@ -144,7 +144,7 @@ async function nodeRedisCluster(t: TestContext, port: number): Promise<void> {
   assert.equal(redis.masters.length, 1);
 }
 
-async function redisCli(redisPort: number, clusterPort: number): Promise<void> {
+async function redisCli(cluster: RealCluster, redisPort: number): Promise<void> {
   const cli = async (...words: string[]): Promise<string> => {
     const { stdout } = await run(REDIS_CLI, ['-h', HOST, ...words], { timeout: TIMEOUT_MS });
     return stdout.trimEnd();
@@ -157,6 +157,7 @@ async function redisCli(redisPort: number, clusterPort: number): Promise<void> {
   assert.deepEqual(scanned.split('\n').toSorted(), ['cli:a', 'cli:n']);
   assert.equal(await cli(...plain, '-r', '3', 'incr', 'cli:n'), '2\n3\n4');
 
+  const { clusterPort } = cluster.address(((await cluster.leader()) + 1) % 3);
   const clustered = ['-p', `${clusterPort}`];
   assert.match(await cli(...clustered, 'get', 'cli:a'), /^MOVED \d+ 127\.0\.0\.1:\d+$/);
   assert.equal(await cli(...clustered, '-c', 'get', 'cli:a'), 'one');

@@ -85,6 +85,7 @@ async function whenAllIsWell(scene: DashboardScene): Promise<void> {
   await scene.shows(CLUSTER, 'Commands', (rate) => rate > 5);
   await scene.shows(CLUSTER, 'Failed commands', (share) => share === 0);
   await scene.shows(CLUSTER, 'Spare voters', (count) => count === 1, ONE_CLUSTER);
+  await scene.shows(CLUSTER, 'Backup size', (bytes) => bytes > 0);
   await scene.shows(FLEET, 'Clusters', (count) => count === 1);
   await scene.shows(FLEET, 'Unreachable replicas', (count) => count === 0);
   await scene.shows(OPERATOR, 'Leader', (count) => count === 1);
@@ -116,20 +117,24 @@ async function withAnotherLeader(scene: DashboardScene): Promise<void> {
   const before = await demo.leader();
   await demo.kill(before);
   assert.notEqual(await demo.leader(), before);
+  await namesTheLeader(scene);
   demo.restart(before);
   await demo.allReady();
   await scene.window();
   assert.deepEqual(await scene.faults(CLUSTER, choicesOfCluster(PODS)), []);
   assert.deepEqual(await scene.faults(FLEET, FLEET_CHOICES), []);
-  await eventually('the panel names who leads now', async () => {
-    const leaders = (await scene.shown(CLUSTER, 'Leader', ONE_CLUSTER)).map(({ metric }) => metric['pod']);
-    const leader = `demo-${await demo.leader()}`;
-    return leaders.length === 1 && leaders[0] === leader && leader !== `demo-${before}` ? true : undefined;
-  });
+  await namesTheLeader(scene);
   await scene.shows(CLUSTER, 'Leader changes', (count) => count > 0, ONE_CLUSTER);
   const [annotation] = CLUSTER.annotations.list;
   assert.ok(annotation !== undefined);
   assert.notDeepEqual(await prometheus.lately(filledIn(annotation.expr, CLUSTER, {}, {}), 60), []);
+}
+
+async function namesTheLeader(scene: DashboardScene): Promise<void> {
+  await eventually('the panel names who leads now', async () => {
+    const leaders = (await scene.shown(CLUSTER, 'Leader', ONE_CLUSTER)).map(({ metric }) => metric['pod']);
+    return leaders.length === 1 && leaders[0] === `demo-${await scene.demo.leader()}`;
+  });
 }
 
 async function whenAClientGoesTooFar(scene: DashboardScene): Promise<void> {

@@ -8,14 +8,18 @@ import { podTemplate } from '../operator/src/desired/pod-template.ts';
 import { inputExample } from '../operator/src/desired/testing/input-example.ts';
 
 const root = path.join(import.meta.dirname, '..');
+const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
 
 for (const name of ['node', 'operator']) {
   const text = readFileSync(path.join(root, `Dockerfile.${name}`), 'utf8');
 
   test(`Dockerfile.${name} is of this release`, () => {
     assert.match(text, new RegExp(`^ARG VERSION=${VERSION.replaceAll('.', '\\.')}$`, 'm'));
-    assert.ok(text.includes(`--tag paxoskv/${name}:${VERSION} .`));
     assert.equal(NODE_IMAGE, `paxoskv/node:${VERSION}`);
+  });
+
+  test(`Dockerfile.${name} needs no variable that only BuildKit sets`, () => {
+    assert.doesNotMatch(text, /\$\{?(?:BUILD|TARGET)[A-Z]+/);
   });
 
   test(`Dockerfile.${name} ends unprivileged, with node as process 1, and runs nothing in its last stage`, () => {
@@ -36,4 +40,26 @@ test('the operator has the page of the consoles that it leads to', () => {
   const operator = readFileSync(path.join(root, 'Dockerfile.operator'), 'utf8');
   assert.match(operator, /^COPY node\/console node\/console$/m);
   assert.match(readFileSync(path.join(root, '.dockerignore'), 'utf8'), /^!node\/console\/$/m);
+});
+
+test('the build and the compose file are of this release, and Renovate finds the digest of the base', () => {
+  const bake = read('docker-bake.hcl');
+  assert.ok(bake.includes(`:${VERSION}"`));
+  assert.ok(read('deploy/compose.yaml').includes(NODE_IMAGE));
+  const { customManagers } = JSON.parse(read('renovate.json')) as {
+    customManagers: [{ matchStrings: [string] }];
+  };
+  const { depName, currentValue } = new RegExp(customManagers[0].matchStrings[0]).exec(bake)?.groups ?? {};
+  for (const file of ['Dockerfile.node', 'Dockerfile.operator'])
+    assert.ok(read(file).includes(`ARG BASE_IMAGE=${depName}:${currentValue}\n`), file);
+});
+
+test('no package in the images depends on the platform that installs it', () => {
+  const { packages } = JSON.parse(readFileSync(path.join(root, 'package-lock.json'), 'utf8')) as {
+    packages: Record<string, object>;
+  };
+  const native = Object.entries(packages).filter(
+    ([, entry]) => !('dev' in entry) && ('cpu' in entry || 'hasInstallScript' in entry),
+  );
+  assert.deepEqual(native, []);
 });

@@ -43,10 +43,7 @@ test('a leader stopped for seconds answers nothing stale when it goes on, and lo
   const throughOther = await RespConnection.open(cluster.address(other).redisPort);
   assert.equal(await throughStopped.ask('SET', 'stale', 'old'), '+OK\r\n');
   cluster.signal(stopped, 'SIGSTOP');
-  await eventually('the others have a leader of their own', async () => {
-    const others = await Promise.all([other, (stopped + 2) % 3].map((index) => cluster.status(index)));
-    return others.some((status) => status?.role === 'leader') ? true : undefined;
-  });
+  await eventually('the others have a leader of their own', async () => (await cluster.leader()) !== stopped);
   assert.equal(await throughOther.ask('SET', 'stale', 'new'), '+OK\r\n');
   // It lies in the stopped process's socket, and was sent after the acknowledgement above.
   const read = throughStopped.ask('GET', 'stale');

@@ -1,6 +1,5 @@
 /** What real replicas write to their logs: lines that programs can read, few, and never a secret. */
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -68,7 +67,7 @@ test('replicas tell their life in records that say who writes, and say nothing a
     const said = now.flatMap((each, index) => each.slice(before[index]?.length));
     // A machine that stands still makes them elect another leader: then they begin to rest anew.
     assert.ok(
-      said.every((event) => /^(?:leader-|link-|peer-unreachable)/.test(String(event))),
+      said.every((event) => /^(?:leader-|link-|peer-unreachable|peer-reached)/.test(String(event))),
       cluster.story(),
     );
     if (sinceMs === 0 || said.length > 0) [before, sinceMs] = [now, nowMs];
@@ -188,7 +187,9 @@ test('whatever clients send, no password, secret, key or value gets into the log
       const socket = connect({ host: HOST, port: ports[port] ?? 0 });
       socket.on('error', () => undefined);
       socket.resume().end(Buffer.from(text, 'latin1'));
-      await inTime(`the ${port} port ends a connection`, once(socket, 'close'));
+      // A reset is an end too, at which `once` of node:events would reject.
+      const closed = new Promise((resolve) => socket.once('close', resolve));
+      await inTime(`the ${port} port ends a connection`, closed);
     }),
     { numRuns: RUNS },
   );

@@ -7,6 +7,7 @@ import { CLUSTER_PERMISSIONS } from '../operator/src/controller/permissions.ts';
 import { customResourceDefinition } from '../operator/src/resource/custom-resource-definition.ts';
 import { digestLine, INSTALL_MANIFEST, installManifest } from '../scripts/install-manifest.ts';
 import { manifestFiles } from '../scripts/manifest-files.ts';
+import { bundleFiles } from '../scripts/operator-bundle.ts';
 import { leaseRules, rulesOf } from '../scripts/operator-chart.ts';
 import { helmMissing, objectsIn } from './testing/helm.ts';
 
@@ -21,7 +22,9 @@ for (const file of manifestFiles()) {
   });
 
   test(`${file.path} fits into the annotation of a client-side kubectl apply`, () => {
-    assert.ok(Buffer.byteLength(file.text) < ANNOTATION_BYTES_MAX);
+    // The annotation has the object as JSON, without the deep indentation of the definition.
+    const text = file.path.endsWith('/crd.yaml') ? JSON.stringify(customResourceDefinition()) : file.text;
+    assert.ok(Buffer.byteLength(text) < ANNOTATION_BYTES_MAX);
   });
 }
 
@@ -46,4 +49,13 @@ test(`${INSTALL_MANIFEST} holds the definition, and the rights that the operator
   assert.deepEqual(definition?.['spec'], customResourceDefinition()['spec']);
   assert.deepEqual(named('ClusterRole', 'paxoskv-operator')?.['rules'], rulesOf(CLUSTER_PERMISSIONS));
   assert.deepEqual(named('Role', 'paxoskv-operator-lease')?.['rules'], leaseRules('paxoskv-operator'));
+});
+
+test("the bundle names the publisher's images, also as the default for clusters, and no namespace", () => {
+  const all = bundleFiles('registry.example/kv')
+    .map(({ text }) => text)
+    .join('');
+  assert.match(all, /image: registry\.example\/kv\/operator:/);
+  assert.match(all, /default: registry\.example\/kv\/node:/);
+  assert.doesNotMatch(all, /paxoskv\/(?:node|operator)|paxoskv-system/);
 });

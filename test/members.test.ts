@@ -1,6 +1,7 @@
 /** Real processes come and go under load: from one replica to five and back, and nothing that was acknowledged is lost. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseReplicaStatus } from '../node/src/admin-api/replica-status.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { Load } from './testing/load.ts';
 import { CLUSTER_ID, RealOperator } from './testing/operator.ts';
@@ -9,6 +10,16 @@ import { RealCluster } from './testing/real-cluster.ts';
 const CLIENTS = 6;
 /** Requests between two changes: a fraction of a second of this load. */
 const SOME_REQUESTS = 100;
+
+/** Until a leader has seen the link end, it makes the changes that it should refuse. */
+async function missedBy(operator: RealOperator, indexes: readonly number[], id: string): Promise<void> {
+  for (const index of indexes) {
+    await eventually(`replica ${index} sees that ${id} is gone`, async () => {
+      const { members } = parseReplicaStatus(await operator.status(index));
+      return members.some((member) => member.id === id && !member.connected);
+    });
+  }
+}
 
 test('a cluster grows from one replica to five and shrinks to another one under load, and loses nothing', async (t) => {
   const cluster = await RealCluster.startUnjoined(t, 5);
@@ -71,18 +82,16 @@ test('requests to change members say why they are refused, and may be repeated',
   // With one of two voters down the other can do nothing; with a dead learner it can do everything.
   await operator.tell('POST', '/v1/members', { id: two.id, ...cluster.address(2) });
   await cluster.kill(2);
-  const early = await eventually('the leader sees that it is gone', async () => {
-    const answer = await operator.tell('POST', `/v1/members/${two.id}/promote`);
-    return answer.status === 409 ? answer : undefined;
-  });
+  await missedBy(operator, [0, 1], two.id);
+  const early = await operator.tell('POST', `/v1/members/${two.id}/promote`);
+  assert.equal(early.status, 409);
   assert.match(String(early.body['detail']), /has not caught up/);
   cluster.restart(2);
   await operator.add(2);
   await cluster.kill(2);
-  const risky = await eventually('the leader sees that it is gone', async () => {
-    const answer = await operator.tell('DELETE', `/v1/members/${one.id}`);
-    return answer.status === 409 ? answer : undefined;
-  });
+  await missedBy(operator, [0, 1], two.id);
+  const risky = await operator.tell('DELETE', `/v1/members/${one.id}`);
+  assert.equal(risky.status, 409);
   assert.match(String(risky.body['detail']), /only 1 of 2 voters would be connected/);
   await operator.insist('DELETE', `/v1/members/${two.id}`);
   const again = await operator.tell('DELETE', `/v1/members/${two.id}`);

@@ -191,6 +191,7 @@ test('caches at three replicas', async (suite) => {
     await reader.ask('GET k');
     await reader.through('invalidate k');
     for (const index of [1, 2]) cluster.signal(index, 'SIGCONT');
+    await cluster.allReady();
     await eventually('writes go on', async () => (await reader.ask('SET k 1')) === 'OK' || undefined);
   });
 

@@ -213,7 +213,7 @@ test('a follower whose disk hangs falls behind instead of gathering in memory wh
   t.after(() => client.close());
   let written = 0;
   await eventually('it has fallen behind', async () => {
-    assert.equal(await client.ask('SET', `key ${written % 10}`, 'v'.repeat(MIB)), '+OK\r\n');
+    await answered('OK', () => client.ask('SET', `key ${written % 10}`, 'v'.repeat(MIB)));
     written += 1;
     const [ahead, behind] = [await cluster.status(leader), await cluster.status(hung)];
     if ((ahead?.chosen ?? 0) <= (behind?.chosen ?? 0) + HUNG_SLOTS) return undefined;

@@ -10,6 +10,7 @@ import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
 import { runServer } from '../node/src/resp/testing/running-server.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { RealCluster } from './testing/real-cluster.ts';
+import { call, connectTo } from './testing/redis-contents.ts';
 
 const skip = !existsSync(REDIS) && 'Redis is not installed';
 
@@ -108,4 +109,53 @@ test('MONITOR shows a command once, when it begins to wait, and CLIENT UNBLOCK e
   await waiter.expect('*-1\r\n');
   assert.doesNotMatch(await monitor.expectMatch(/"llen"/), /blpop/);
   for (const client of [monitor, waiter, other]) client.close();
+});
+
+/** As RedisInsight's server sends them to connect, browse, edit and analyse. */
+const INSIGHT_REQUESTS = `client setname redisinsight-common; sentinel masters; cluster info; module list; FT._LIST; TFUNCTION LIST
+command info json.get ft.info; config get set-max-intset-entries; config get zset-max-ziplist-entries
+config set slowlog-max-len 64; slowlog reset; set t v EX 100 NX; set t w XX; ttl t; type t; strlen t; getrange t 0 499; renamenx t u; persist u
+hset h f v; hscan h 0 MATCH * COUNT 500; scan 0 MATCH * COUNT 10000 TYPE hash; scan 0 MATCH * COUNT 500 TYPE ReJSON-RL; dbsize
+rpush l a b; lpushx l c; lset l 0 d; lrange l 0 499; rpop l 2; sadd s a; sscan s 0 MATCH * COUNT 500; memory usage none samples 0
+zadd z 1 a; zadd z XX CH 2.5 a; zrevrange z 0 499 WITHSCORES; zscan z 0 MATCH a* COUNT 500
+xadd x 1-1 f v; xgroup create x g 0; xrevrange x + - COUNT 500; xinfo groups x; xinfo consumers x g; xpending x g; xpending x g - + 500 c
+xclaim x g c 0 1-1 FORCE justid; xack x g 1-1; xgroup delconsumer x g c; xgroup setid x g $; xgroup destroy x g`;
+
+/** Their values differ between servers. */
+const INSIGHT_REPORTS =
+  'hello; xinfo stream x; memory usage h samples 0; config get databases; config get hash-max-ziplist-entries; config get slowlog*; acl list';
+
+const INSIGHT_FIELDS = `redis_version uptime_in_seconds uptime_in_days connected_clients used_memory number_of_cached_scripts maxmemory_policy
+instantaneous_ops_per_sec instantaneous_input_kbps instantaneous_output_kbps keyspace_hits keyspace_misses role used_cpu_sys used_cpu_user db0`;
+
+function shapeOf(reply: unknown): unknown {
+  return Array.isArray(reply) ? reply.map(shapeOf) : typeof reply;
+}
+
+test('a replica answers the requests of RedisInsight as Redis does', { skip }, async (t) => {
+  const ours = await connectTo(t, (await RealCluster.start(t, 1)).address(0).redisPort);
+  const redis = await connectTo(t, await startRedis(t));
+  for (const words of INSIGHT_REQUESTS.split(/; |\n/).map((line) => line.split(' ')))
+    assert.deepEqual([words, await ours.ask(...words)], [words, await redis.ask(...words)]);
+  for (const words of INSIGHT_REPORTS.split('; ').map((line) => line.split(' ')))
+    assert.deepEqual(
+      [words, shapeOf(await call(ours, ...words))],
+      [words, shapeOf(await call(redis, ...words))],
+    );
+  const info = (await call(ours, 'info')) as string;
+  assert.deepEqual(
+    INSIGHT_FIELDS.split(/\s/).filter((field) => !info.includes(`\n${field}:`)),
+    [],
+  );
+});
+
+test('CLIENT PAUSE, MIGRATE and REPLICAOF are refused with what to use instead', async (t) => {
+  const ours = await connectTo(t, (await runServer(t, new StoreReplica())).port);
+  for (const [line, advice] of Object.entries({
+    'client pause 100 write': /^-ERR unknown subcommand 'pause': .*ACL SETUSER/,
+    'CLIENT UNPAUSE': /ACL SETUSER/,
+    migrate: /^-ERR unknown command 'migrate': .*paxosctl export/,
+    'REPLICAOF NO ONE': /paxosctl import --from/,
+  }))
+    assert.match((await ours.ask(...line.split(' '))) ?? '', advice);
 });

@@ -10,7 +10,14 @@ import { eventually } from '../node/src/testing/eventually.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 
 const CLUSTER_ID = 'c2'.repeat(16);
-const SOON = ['not-caught-up', 'older-release', 'change-under-way', 'not-done', 'quorum-at-risk'];
+const SOON = [
+  'not-leader',
+  'not-caught-up',
+  'older-release',
+  'change-under-way',
+  'not-done',
+  'quorum-at-risk',
+];
 
 /** Asks again while the answer is "not yet", as the operator does with each look. */
 async function untilDone(ask: () => Promise<void>): Promise<void> {
@@ -61,13 +68,16 @@ test('ReplicaClient bootstraps a cluster, changes its members and transfers lead
     led.members.map(({ id, voter }) => [id, voter]),
     founders.map(({ id }) => [id, true]),
   );
-  const indexOf = (id: string | undefined): number => reports.findIndex((report) => report.id === id);
-  let leader = indexOf(led.leader);
+  assert.ok(founders.some(({ id }) => id === led.leader));
 
-  await untilDone(() => client.addLearner(at(leader), member(3)));
-  await untilDone(() => client.promote(at(leader), member(3).id));
-  await untilDone(() => client.transfer(at(leader), member(3).id));
-  leader = 3;
+  await untilDone(async () => client.addLearner(at(await cluster.leader()), member(3)));
+  await untilDone(async () => client.promote(at(await cluster.leader()), member(3).id));
+  await untilDone(async () => client.transfer(at(await cluster.leader()), member(3).id));
+  const leader = 3;
+  await eventually(
+    'replica 0 knows the new leader',
+    async () => (await client.status(at(0)))?.leader === member(leader).id,
+  );
   await assert.rejects(client.promote(at(0), member(1).id), { code: 'not-leader' });
   await untilDone(() => client.remove(at(leader), member(0).id));
   await client.remove(at(leader), member(0).id);

@@ -1,7 +1,7 @@
 /** SIGTERM: a replica takes its leave within seconds, and no client is left without an answer or an end. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { inTime } from '../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../node/src/testing/eventually.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { RespConnection, valueOf } from './testing/resp-connection.ts';
 
@@ -38,7 +38,7 @@ async function endsWell(cluster: RealCluster, index: number, counter: string): P
   ).length;
   assert.equal(acknowledged + notDone + unknown, outcomes.length);
   assert.equal(await cluster.ended(index), 'exit code 0');
-  assert.ok(idle.isClosed, 'an idle connection is closed too');
+  await eventually('an idle connection is closed too', () => idle.isClosed);
 
   await cluster.leader();
   const survivor = await RespConnection.open(cluster.address((index + 1) % 3).redisPort);

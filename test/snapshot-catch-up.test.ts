@@ -30,7 +30,12 @@ async function write(cluster: RealCluster, index: number, round: number): Promis
   const connection = await open(cluster, index);
   for (let number = round - ROUNDS + 1; number <= round; number += 1) {
     for (let key = 0; key < KEYS; key += 1) {
-      assert.equal(await connection.ask('SET', `key ${key}`, valueOf(number, key)), '+OK\r\n');
+      // So much writing can stall a disk, and the quorum needs both that are left.
+      await eventually(`key ${key} is set`, async () => {
+        const reply = await connection.ask('SET', `key ${key}`, valueOf(number, key));
+        assert.match(reply ?? '', /^(?:\+OK|-CLUSTERDOWN|-UNKNOWNOUTCOME)/);
+        return reply === '+OK\r\n';
+      });
     }
   }
   connection.close();

@@ -32,6 +32,8 @@ test('a replica without its directory takes no part, and the other two go on', a
   assert.match((await refused.ask('SET', 'kept', 'no')) ?? '', /^-CLUSTERDOWN .*was not executed/);
 
   await cluster.ready(...others);
+  // They stay ready during an election.
+  await cluster.leader();
   assert.equal(await survivor.ask('INCR', 'counter'), ':1\r\n');
 
   // One of three members and a stranger are no quorum: if the stranger voted, this would be done.

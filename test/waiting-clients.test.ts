@@ -52,8 +52,7 @@ describe('clients that wait for an element', () => {
     const reader = await waitAt(cluster, 2, 1, 'XREAD', 'BLOCK', '0', 'STREAMS', 's', '$');
     await pusher.ask('XADD', 's', '1-1', 'field', 'value');
     assert.deepEqual(await valueIn(reader.reply), [['s', [['1-1', ['field', 'value']]]]]);
-    const late = await waitAt(cluster, 1, 1, 'BLPOP', 'q', '0.2');
-    assert.equal(await valueIn(late.reply), null);
+    assert.equal(await valueIn(first.connection.ask('BLPOP', 'q', '0.2')), null);
     assert.equal(await pusher.ask('RPUSH', 'q', '4'), ':1\r\n');
     assert.equal(await pusher.ask('LRANGE', 'q', '0', '-1'), '*1\r\n$1\r\n4\r\n');
     await cluster.assertSameState();
@@ -77,9 +76,8 @@ describe('clients that wait for an element', () => {
     );
     await cluster.kill(leader);
     assert.equal(await dead.reply, undefined);
-    await eventually('an element is added', async () =>
-      (await pusher.ask('RPUSH', 'q', '1')) === ':1\r\n' ? true : undefined,
-    );
+    await cluster.leader();
+    assert.equal(await pusher.ask('RPUSH', 'q', '1'), ':1\r\n');
     assert.deepEqual(await valueIn(first.reply), ['q', '1']);
     await pusher.ask('XADD', 's', '1-1', 'field', 'value');
     assert.deepEqual(await valueIn(consumer.reply), [['s', [['1-1', ['field', 'value']]]]]);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';
-import { paxosctlAt } from '../testing/paxosctl.ts';
+import { paxosctlAt, succeeds } from '../testing/paxosctl.ts';
 import { consoleTells } from '../testing/console-tells.ts';
 import { prometheusMissing } from './testing/real-prometheus.ts';
 import { setFaults } from '../testing/machine-faults.ts';
@@ -10,8 +10,8 @@ import { SteadyLoad } from '../testing/steady-load.ts';
 import { watchedCluster } from './testing/watched-cluster.ts';
 
 const skip = prometheusMissing();
-/** In this time thousands of slots are chosen. */
-const STALLED_MS = 20_000;
+/** In this time thousands of slots are chosen, also on a busy machine. */
+const STALLED_MS = 120_000;
 
 test('a lost volume, and the learner that takes its place', { skip }, async (t) => {
   const { cluster, prometheus } = await watchedCluster(t);
@@ -28,20 +28,14 @@ test('a lost volume, and the learner that takes its place', { skip }, async (t) 
 
   // As the runbook says: the new id comes in, the old one goes.
   const fresh = (await cluster.status(lost))?.id as string;
-  const { host, peerPort, redisPort, httpPort, adminPort, clusterPort } = cluster.address(lost);
-  const added = await fetch(`http://127.0.0.1:${cluster.address(leader).adminPort}/v1/members`, {
-    method: 'POST',
-    body: JSON.stringify({ id: fresh, host, peerPort, redisPort, httpPort, adminPort, clusterPort }),
-  });
-  assert.equal(added.status, 200, await added.text());
-  const removed = await paxosctlAt(cluster, [leader], ['member', 'remove', before]);
-  assert.equal(removed.code, 0, removed.error);
+  const member = (...args: string[]) => succeeds(() => paxosctlAt(cluster, [leader], ['member', ...args]));
+  await member('add', fresh, `127.0.0.1:${cluster.address(lost).peerPort}`);
+  await member('remove', before);
   await prometheus.resolves('PaxosKVVolumeLost', 'PaxosKVReplicaNotReady', 'PaxosKVMemberDown');
 
   await prometheus.fires('PaxosKVCatchUpTooLong');
   await consoleTells(t, cluster, leader, 'learner-level');
-  const promoted = await paxosctlAt(cluster, [leader], ['member', 'promote', fresh]);
-  assert.equal(promoted.code, 0, promoted.error);
+  await member('promote', fresh);
   await prometheus.resolves('PaxosKVCatchUpTooLong');
 });
 

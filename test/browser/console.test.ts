@@ -33,7 +33,7 @@ async function writing(cluster: RealCluster, t: TestContext): Promise<AbortContr
   const client = await RespConnection.open(cluster.address(0).redisPort);
   const end = new AbortController();
   const turn = async (): Promise<void> => {
-    for (let count = 1; !end.signal.aborted; count += 1) {
+    for (let count = 1; !end.signal.aborted && !client.isClosed; count += 1) {
       await client.ask('SET', `user:${count % 40}`, `{"name":"Ada","visits":${count}}`);
     }
     client.close();
@@ -234,7 +234,9 @@ suite('the console', { skip: withoutBrowser }, () => {
       );
       assert.deepEqual(unnamed, []);
       assert.equal(await opened.attribute('#spoken', 'role'), 'status');
-      assert.match(await opened.text('#spoken'), /^Healthy: Healthy: /);
+      await eventually('the verdict is read out', async () =>
+        (await opened.text('#spoken')).startsWith('Healthy: Healthy: '),
+      );
       assert.equal(await opened.attribute('html', 'lang'), 'en');
     });
 

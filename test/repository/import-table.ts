@@ -18,6 +18,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/kv/',
     'node/src/kv/collections/',
     'node/src/kv/definitions.ts',
+    'node/src/kv/key-record.ts',
     'node/src/kv/value-type.ts',
     'node/src/codec/',
     'node/src/errors.ts',
@@ -45,6 +46,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/events/',
     'type node/src/auth/',
     'type node/src/tls/',
+    'node/src/direct-writer.ts',
+    'node/src/shared-read-buffer.ts',
     'ws',
     'node:',
   ],
@@ -114,6 +117,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/pubsub/',
     'type node/src/codec/pubsub-message.ts',
     'node/src/connection-places.ts',
+    'node/src/direct-writer.ts',
     'node/src/shared-read-buffer.ts',
     'node/src/replica/replica-api.ts',
     'node/src/kv/',
@@ -154,6 +158,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/events/',
     'node/src/logging/',
     'node/src/codec/value-checksum.ts',
+    'node/src/codec/wal-record.ts',
     'node/src/reachable-host.ts',
     'type node/src/snapshot/backup.ts',
     // The admin port speaks HTTP, too.
@@ -184,7 +189,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'operator/src/resource': [],
   'operator/src/desired': ['operator/src/resource/'],
   // What to do next.
-  'operator/src/plan': ['operator/src/resource/'],
+  'operator/src/plan': ['type node/src/admin-api/archive-status.ts', 'operator/src/resource/'],
   // Asks and tells the replicas; their answers are what the plan reads.
   'operator/src/replica-client': ['node/src/admin-api/', 'type operator/src/plan/observed.ts', 'node:'],
   // Looks, decides by the plan, does it, tells.
@@ -208,17 +213,19 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // The operator. Its runtime speaks to any API server about any kind of object.
   'operator/src/kube': ['@kubernetes/client-node', 'node:'],
   'operator/src': ['operator/src/', 'node/src/logging/', 'prom-client', 'node:'],
+  // `kubectl paxoskv`. It imports no package: its archives hold only these files and Node.js.
+  'operator/plugin': ['operator/src/', 'node/ctl/', 'node/src/', 'node:'],
 
   // Never shipped, and imported by nothing that is.
   'node/simulation': ['node/src/', 'node:'],
   // Programs of their own, shipped with the replica.
   'node/local': ['node/src/', 'node:'],
-  'node/ctl': ['node/src/', 'node:'],
+  'node/ctl': ['node/src/', 'aws4', 'croner', 'prom-client', 'node:'],
   // It also runs in browsers.
   'node/client': [],
   // Stand-ins that the operator's tests run against.
   'operator/testing': ['operator/src/', 'node:'],
-  bench: ['node/src/', 'node/local/', 'node:'],
+  bench: ['node/src/', 'node/local/', 'node/ctl/redis-connection.ts', 'node:'],
   // What Grafana shows: a description, made into JSON by `scripts`.
   'monitoring/dashboards': ['@grafana/grafana-foundation-sdk/'],
   // What Prometheus is to watch for: a description, made into rules by `scripts`.
@@ -227,6 +234,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   scripts: [
     'node/src/',
     'operator/src/resource/',
+    'operator/src/controller/cluster-objects.ts',
     'operator/src/controller/permissions.ts',
     'monitoring/dashboards/',
     'monitoring/alerts/',

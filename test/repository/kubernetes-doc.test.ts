@@ -26,7 +26,7 @@ test('no condition is ever renamed: docs/kubernetes.md promises each of them, an
 });
 
 test('docs/kubernetes.md tells every condition, every reason of one, and every event', () => {
-  const page = read();
+  const page = readFileSync(path.join(root, 'docs/kubernetes-backups.md'), 'utf8') + read();
   const sources = globSync('operator/src/{plan,controller}/**/*.ts', { cwd: root }).filter(
     (name) => !name.endsWith('.test.ts'),
   );

@@ -16,6 +16,8 @@ const COLUMNS_MAX = 110;
 const DRAWER = /^(?:utils?|helpers?|common|shared|misc|types|index)$/;
 const IMPURE =
   /\b(?:async|await|Promise|setTimeout|setInterval|setImmediate|queueMicrotask)\b|\b(?:Date|performance|process|console)\.|\bnew Date\b|\bMath\.random\b/;
+/** Their last bit depends on the processor, and replicas must agree on every bit. */
+const APPROXIMATED = /\bMath\.(?:a?(?:sin|cos|tan)|exp|log|pow|cbrt|hypot)\w*/;
 /** Written so that this file doesn't hold the words itself. */
 const LEFT_OVER = /\b(?:TO[D]O|FIX[M]E|XX[X])\b/;
 const MACHINE_PATH = /(?<![\w.])\/(?:work|root)\//;
@@ -130,7 +132,9 @@ function importsOf(file: string, code: string): Import[] {
 
 function faultsOfPurity(file: string, code: string): string[] {
   if (isTest(file) || !PURE_FOLDERS.some((folder) => file.startsWith(`${folder}/`))) return [];
-  const found = IMPURE.exec(withoutStringsAndProperties(code));
+  const found =
+    IMPURE.exec(withoutStringsAndProperties(code)) ??
+    (file.startsWith('node/') ? APPROXIMATED.exec(code) : null);
   return found === null ? [] : [`${file} is in a pure folder and holds "${found[0]}"`];
 }
 

@@ -99,6 +99,9 @@ test('faultsOfSource() finds what is not pure, but neither in comments nor in te
   assert.deepEqual(faultsOfSource('node/src/kv/a.ts', 'const a = Math.random();\n'), [
     'node/src/kv/a.ts is in a pure folder and holds "Math.random"',
   ]);
+  assert.deepEqual(faultsOfSource('node/src/kv/a.ts', 'const a = Math.log2(3);\n'), [
+    'node/src/kv/a.ts is in a pure folder and holds "Math.log2"',
+  ]);
   assert.deepEqual(
     faultsOfSource(
       'node/src/kv/a.ts',

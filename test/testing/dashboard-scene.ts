@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../node/src/testing/eventually.ts';
+import { archiveDirectory, RunningArchiver } from '../archive/testing/running-archiver.ts';
 import {
   type Choices,
   type DashboardDocument,
@@ -51,12 +52,17 @@ export class DashboardScene {
     const single = await RealCluster.start(t, 1);
     const operator = await ObservedOperator.start(t, 'shop');
     const replicas = [...targetsOf(demo, 'shop', 'demo'), ...targetsOf(single, 'stage', 'single')];
+    const archivers = await Promise.all([
+      archiverOf(t, demo, 'shop', 'demo'),
+      archiverOf(t, single, 'stage', 'single'),
+    ]);
     const ofOperator = {
       address: `127.0.0.1:${operator.port}`,
       labels: { namespace: OPERATOR_NAMESPACE, pod: OPERATOR_POD },
     };
     const prometheus = await Prometheus.start(t, [
       { name: 'replicas', honorsLabels: false, targets: replicas },
+      { name: 'archivers', honorsLabels: false, targets: archivers },
       { name: 'operator', honorsLabels: true, targets: [ofOperator] },
     ]);
     for (const cluster of [demo, single]) {
@@ -68,7 +74,7 @@ export class DashboardScene {
     }
     await eventually('every target has answered', async () => {
       const [answering] = await prometheus.now('sum(up)');
-      return answering?.values[0] === replicas.length + 1 ? true : undefined;
+      return answering?.values[0] === replicas.length + archivers.length + 1 ? true : undefined;
     });
     const scene = new DashboardScene(demo, operator, prometheus);
     await scene.window();
@@ -194,6 +200,23 @@ function targetsOf(cluster: RealCluster, namespace: string, name: string): Scrap
     address: `${host}:${adminPort}`,
     labels: { namespace, pod: `${name}-${index}`, paxoskv_dev_cluster: name },
   }));
+}
+
+async function archiverOf(
+  t: TestContext,
+  cluster: RealCluster,
+  namespace: string,
+  name: string,
+): Promise<ScrapeTarget> {
+  const archiver = await RunningArchiver.start(t, cluster, [
+    '--to',
+    archiveDirectory(),
+    '--log-interval',
+    '1s',
+  ]);
+  await archiver.caughtUp();
+  const labels = { namespace, pod: `${name}-archiver`, container: 'archiver', paxoskv_dev_cluster: name };
+  return { address: new URL(archiver.url).host, labels };
 }
 
 async function watch(t: TestContext, cluster: RealCluster, index: number): Promise<void> {

@@ -250,8 +250,11 @@ export class Load {
   async #swap(connection: RespConnection, key: string, to: string): Promise<void> {
     const watched = this.#fateOf(connection, await connection.ask('WATCH', key));
     const from = watched.kind === 'done' ? await this.#get(connection, key) : undefined;
-    // A half-made transaction must not leak into what this client does next.
-    if (from === undefined) return connection.close();
+    if (from === undefined) {
+      // A half-made transaction must not leak into what this client does next. It stays: the next replica may be stopped.
+      if ((await connection.ask('UNWATCH')) !== '+OK\r\n') connection.close();
+      return;
+    }
     const calledAt = performance.now();
     const fate = await this.#execute(connection, [['SET', key, to]]);
     if (fate.kind === 'done' && fate.value === null) return;

@@ -16,7 +16,7 @@ const COLUMNS_MAX = 110;
 
 /** Kubernetes documents the fields of these types. */
 const DOCUMENTED_BY_KUBERNETES =
-  /(?:^|\.)(?:nodeAffinity|podAffinity|podAntiAffinity|labelSelector|podSelector|namespaceSelector)$/;
+  /(?:^|\.)(?:nodeAffinity|podAffinity|podAntiAffinity|labelSelector|podSelector|namespaceSelector|podTemplate\.spec)$/;
 /** What the type says already. */
 const PLAIN_RULE = /^(?:self\.matches|isQuantity|self\.all\(key, key\.matches)/;
 
@@ -53,7 +53,10 @@ function specTables(): string {
     const [first, ...rows] = rowsOf(name, field);
     if (field.node.kind === 'record') {
       const meaning = wrapped(`${meaningOf(field.node)}${ownDefault(field)}`, COLUMNS_MAX);
-      sections.push(`### spec.${name}\n\n${meaning}\n\n${table(SPEC_COLUMNS, rows)}`);
+      const own = field.node.fields;
+      const [model] = fields.find(([, { node }]) => node.kind === 'record' && node.fields === own) ?? [];
+      const body = model === name ? table(SPEC_COLUMNS, rows) : `It has the fields of \`spec.${model}\`.`;
+      sections.push(`### spec.${name}\n\n${meaning}\n\n${body}`);
     } else if (first !== undefined) alone.push(first, ...rows);
   }
   return [table(SPEC_COLUMNS, alone), ...sections].join('\n\n');

@@ -1,12 +1,13 @@
 /** Runs `paxosctl` as a process of its own, as a user would, and keeps what it says. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { EXIT } from '../../node/ctl/exit-code.ts';
 import type { RealCluster } from './real-cluster.ts';
 import { eventually, inTime } from '../../node/src/testing/eventually.ts';
 
-const PROGRAM = path.join(import.meta.dirname, '../../node/ctl/main.ts');
+export const PROGRAM = path.join(import.meta.dirname, '../../node/ctl/main.ts');
 
 export interface Said {
   readonly code: number | null;
@@ -21,6 +22,8 @@ export interface RunOptions {
   readonly cwd?: string;
   /** The file of another release's program. */
   readonly program?: string;
+  /** For a test that watches or signals the process, and limits its time by itself. */
+  readonly onStart?: (child: ChildProcessWithoutNullStreams) => void;
 }
 
 /** Resolves when it has ended. */
@@ -38,12 +41,14 @@ export async function paxosctl(args: readonly string[], options: RunOptions = {}
   child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
     error += chunk;
   });
+  options.onStart?.(child);
   child.stdin.end(options.input ?? '');
   const ended = new Promise<number | null>((resolve) => {
     child.once('close', (code) => resolve(code));
   });
   try {
-    return { code: await inTime(`paxosctl ${args.join(' ')} ends`, ended), out, error };
+    const isWatched = options.onStart !== undefined;
+    return { code: await (isWatched ? ended : inTime(`paxosctl ${args.join(' ')} ends`, ended)), out, error };
   } finally {
     child.kill('SIGKILL');
   }
@@ -99,14 +104,26 @@ export async function statusOnceLed(run: () => Promise<Said>): Promise<Said> {
   );
 }
 
+/** Before a kill, for commands that read directories: a replica outside of the quorum may apply a write before its disk has it. */
+export async function allOnDisk(cluster: RealCluster, lastValue: string): Promise<void> {
+  // The status does not tell: its `durable` counts what is chosen, too.
+  for (const directory of cluster.indexes.map((index) => cluster.directoryOf(index))) {
+    await eventually(`the log in ${directory} has ${lastValue}`, () =>
+      readdirSync(directory)
+        .filter((name) => /^log-\d+$/.test(name))
+        .some((name) => readFileSync(path.join(directory, name)).includes(lastValue)),
+    );
+  }
+}
+
 /** What it printed as JSON. */
 export function jsonOf(said: Said): unknown {
   return JSON.parse(Buffer.from(said.out, 'latin1').toString('utf8'));
 }
 
 /** A developer's own settings are none of a test's. */
-function withoutOurs(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => !name.startsWith('PAXOSCTL_')));
+export function withoutOurs(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => !/^(?:PAXOSCTL|AWS)_/.test(name)));
 }
 
 /** The options that give restored replicas the ports of a local cluster. */

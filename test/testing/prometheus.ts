@@ -8,7 +8,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
 import { dump } from 'js-yaml';
-import { inTime } from '../../node/src/testing/eventually.ts';
+import { eventually, inTime } from '../../node/src/testing/eventually.ts';
 
 export interface ScrapeTarget {
   /** `127.0.0.1:9379`. */
@@ -65,7 +65,10 @@ export class Prometheus {
       process.off('exit', vanish);
       rmSync(directory, { recursive: true, force: true });
     });
-    return new Prometheus(await inTime('Prometheus listens', listening(child)));
+    const address = await inTime('Prometheus listens', listening(child));
+    // It listens before its storage is open, and refuses queries until then.
+    await eventually('Prometheus is ready', async () => (await fetch(`http://${address}/-/ready`)).ok);
+    return new Prometheus(address);
   }
 
   /** What an expression is now. Rejects with what Prometheus says of one that is wrong. */

@@ -13,6 +13,7 @@ import { allReady, clusterStatus, leaderOf } from '../../node/local/cluster-watc
 import { freePortBase } from '../../node/local/free-ports.ts';
 import type { ReplicaProcessEvent } from '../../node/local/replica-process.ts';
 import { REPLICA_PROGRAM, Supervisor } from '../../node/local/supervisor.ts';
+import { compareBallotTexts, type ReplicaStatus } from '../../node/src/admin-api/replica-status.ts';
 import { type CredentialFiles, NO_CREDENTIALS } from '../../node/src/credential-options.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
@@ -54,6 +55,7 @@ export interface ClusterChoices {
   readonly portBase?: number;
   readonly dataQuota?: string;
   readonly drainTime?: string;
+  readonly loadBalancer?: string;
   /** Their consoles may change keys. */
   readonly consoleWrites?: boolean;
   /** Variables of the replicas' environment besides ours. */
@@ -123,6 +125,7 @@ export class RealCluster {
         program,
         dataQuota,
         drainTime,
+        loadBalancer: choices.loadBalancer,
         environment,
         join,
       },
@@ -221,9 +224,10 @@ export class RealCluster {
 
   /** Waits until all replicas are ready and agree on a leader. */
   async allReady(): Promise<void> {
-    await eventually('all replicas are ready', async () =>
-      allReady(await clusterStatus(this.addresses, this.#client)) ? true : undefined,
-    );
+    await eventually('all replicas are ready', async () => {
+      const status = await clusterStatus(this.addresses, this.#client);
+      return allReady(status) && lastingLeaderOf(status) !== undefined;
+    });
   }
 
   async ready(...indexes: readonly number[]): Promise<void> {
@@ -234,10 +238,10 @@ export class RealCluster {
     }
   }
 
-  /** Index of the replica that a majority calls the leader, once there is one. */
+  /** Index of the replica that a majority calls the leader, once its election is over. */
   async leader(): Promise<number> {
     return await eventually('somebody leads', async () =>
-      leaderOf(await clusterStatus(this.addresses, this.#client)),
+      lastingLeaderOf(await clusterStatus(this.addresses, this.#client)),
     );
   }
 
@@ -273,6 +277,20 @@ export class RealCluster {
       lines?.push(`[${event.index}] ${now} died: ${event.how}`);
     }
   }
+}
+
+/** Of two candidates the lower can win first, and lead until the prepare of the higher arrives. */
+function lastingLeaderOf(status: readonly (ReplicaStatus | undefined)[]): number | undefined {
+  const index = leaderOf(status);
+  const leader = index === undefined ? undefined : status[index];
+  if (leader === undefined) return undefined;
+  const isOutbid = status.some(
+    (each) =>
+      each !== undefined &&
+      each.cluster === leader.cluster &&
+      compareBallotTexts(each.promised, leader.promised) > 0,
+  );
+  return isOutbid ? undefined : index;
 }
 
 function byTime(left: string, right: string): number {

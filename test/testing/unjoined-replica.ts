@@ -1,5 +1,6 @@
 /** A replica that belongs to nobody yet, beside a cluster: one more process on this machine. */
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -48,8 +49,10 @@ export class UnjoinedReplica {
       ],
       { stdio: ['pipe', 'ignore', 'inherit'] },
     );
-    t.after(() => {
+    const closed = once(child, 'close');
+    t.after(async () => {
       child.kill('SIGKILL');
+      await closed;
       rmSync(directory, { recursive: true, force: true });
     });
     const id = await eventually('the fresh replica answers', async () => {
