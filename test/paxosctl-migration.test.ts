@@ -1,8 +1,11 @@
 /** `paxosctl import --from` with a real Redis. PAXOSKV_TEST_REDIS names another release of it, PAXOSKV_TEST_SEED another load. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import path from 'node:path';
+import { pipeline } from 'node:stream';
 import { test, type TestContext } from 'node:test';
 import { CONNECTION_OPTIONS, Connections } from '../node/ctl/connections.ts';
 import { Interrupted } from '../node/ctl/failure.ts';
@@ -36,6 +39,41 @@ interface Following {
   says(pattern: RegExp): Promise<void>;
 }
 
+/** Another way to a Redis, on which connections can be held up. */
+interface Gate {
+  readonly port: number;
+  /** Breaks all connections. Resolves when a new one waits. */
+  shut(): Promise<unknown>;
+  open(): void;
+}
+
+async function gateTo(t: TestContext, port: number): Promise<Gate> {
+  const sockets: Socket[] = [];
+  let opened = Promise.withResolvers<void>();
+  opened.resolve();
+  const server = createServer((socket) => {
+    sockets.push(socket.on('error', () => undefined));
+    void opened.promise.then(() => pipeline(socket, connect(port, '127.0.0.1'), socket, () => undefined));
+  });
+  const cut = (): void => {
+    for (const socket of sockets) socket.destroy();
+  };
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => {
+    server.close();
+    cut();
+  });
+  return {
+    port: (server.address() as AddressInfo).port,
+    shut() {
+      opened = Promise.withResolvers();
+      cut();
+      return once(server, 'connection');
+    },
+    open: () => opened.resolve(),
+  };
+}
+
 class Migration {
   readonly cluster: RealCluster;
   readonly redis: RespConnection;
@@ -62,12 +100,16 @@ class Migration {
   }
 
   begin(...args: string[]): Following {
+    return this.beginAt(this.port, ...args);
+  }
+
+  beginAt(port: number, ...args: string[]): Following {
     let child: ChildProcess | undefined;
     let said = '';
     const ended = paxosctlAt(
       this.cluster,
       this.cluster.indexes,
-      ['import', '--from', `redis://127.0.0.1:${this.port}`, ...args],
+      ['import', '--from', `redis://127.0.0.1:${port}`, ...args],
       {
         onStart(started) {
           child = started;
@@ -96,6 +138,19 @@ class Migration {
   /** paxosctl acknowledges what the cluster has stored. */
   async caughtUp({ ended }: Following): Promise<void> {
     assert.equal(await Promise.race([call(this.redis, 'WAIT', '1', '0'), ended]), 1);
+  }
+
+  /** Afterwards Redis can continue from no earlier position. */
+  async switchBehindBacklog(): Promise<void> {
+    const replication = async (field: string): Promise<number> =>
+      Number(new RegExp(`^${field}:(\\d+)`, 'm').exec((await call(this.redis, 'INFO')) as string)?.[1]);
+    const offset = await replication('master_repl_offset');
+    succeeded(await this.begin('--switch').ended);
+    await this.redis.ask('CONFIG', 'SET', 'repl-backlog-size', '16384');
+    await eventually('the backlog is trimmed', async () => {
+      await this.redis.ask('PUBLISH', 'filler', 'x'.repeat(20_000));
+      return (await replication('repl_backlog_first_byte_offset')) > offset + 1;
+    });
   }
 }
 
@@ -242,6 +297,32 @@ const STORIES: Readonly<Record<string, Story>> = {
     assert.equal(await call(ours, 'DEL', 'paxosctl-import:state'), 1);
     await copy.finish(begun, t.signal);
     await assertSameContents(ours, migration.redis);
+  },
+
+  async 'a paxosctl that starts while another one switches does not advise FLUSHALL'(t, cluster) {
+    const migration = await Migration.start(t, cluster);
+    await migration.follow();
+    const gate = await gateTo(t, migration.port);
+    const arrived = gate.shut();
+    const late = migration.beginAt(gate.port, '--timeout', '5m');
+    // It has read the position of the copy by then.
+    await Promise.race([arrived, late.ended]);
+    await migration.switchBehindBacklog();
+    gate.open();
+    assert.equal((await late.ended).error, 'paxosctl: the cluster holds no unfinished copy of a Redis\n');
+  },
+
+  async 'a paxosctl that reaches its Redis again after the switch does not advise FLUSHALL'(t, cluster) {
+    const migration = await Migration.start(t, cluster);
+    const gate = await gateTo(t, migration.port);
+    const cutOff = migration.beginAt(gate.port);
+    await cutOff.says(/following: lag/);
+    await Promise.race([gate.shut(), cutOff.ended]);
+    await migration.switchBehindBacklog();
+    gate.open();
+    const { error } = await cutOff.ended;
+    assert.doesNotMatch(error, /FLUSHALL/);
+    assert.match(error, /another paxosctl has taken over/);
   },
 
   async 'a copy that its Redis can not continue is left alone, and --keep ends it'(t, cluster, ours) {

@@ -128,7 +128,12 @@ export class Follower {
         `${source.name} accepts no replica: ${link.message}`,
         'allow PSYNC and REPLCONF for the user; or stop the writes, and copy with --once',
       );
-    if (link.beginsWithSnapshot && copy.stored !== undefined) throw cannotContinue(source);
+    if (link.beginsWithSnapshot && copy.stored !== undefined) {
+      // This write fails if another paxosctl has taken over meanwhile: then the copy may be complete.
+      await copy.add([], copy.stored);
+      await copy.flush();
+      throw cannotContinue(source);
+    }
     const timer = setInterval(() => link.acknowledge(copy.stored?.position), TICK_MS);
     try {
       if (link.beginsWithSnapshot)
