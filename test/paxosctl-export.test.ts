@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { temporaryDirectory } from '../node/src/storage/testing/temporary-directory.ts';
+import { startCutOffLeader } from './testing/cut-off-leader.ts';
 import { jsonOf, paxosctl, paxosctlAt, type RunOptions, succeeded } from './testing/paxosctl.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 
@@ -95,4 +96,10 @@ test('paxosctl backup replaces an interrupted one, waits for no other writer, an
   assert.ok(!existsSync(restored));
   succeeded(await paxosctl(['restore', '-', '--dir', restored], { input }));
   assert.ok(readdirSync(restored).length > 1);
+});
+
+test('paxosctl backup warns when no quorum confirms a replica that takes itself for the leader', async (t) => {
+  const endpoint = `127.0.0.1:${await startCutOffLeader(t)}`;
+  const { error } = succeeded(await paxosctl(['backup', '-', '--endpoints', endpoint]));
+  assert.match(error, /no contact with a quorum, so the backup from \w+ may lack acknowledged writes/);
 });

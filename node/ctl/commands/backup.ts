@@ -2,9 +2,10 @@
 import type { IncomingMessage } from 'node:http';
 import { type SnapshotSummary, SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
 import { Corruption } from '../../src/errors.ts';
+import { ReplicaReader } from '../archive/replica-reader.ts';
 import type { Command, Invocation } from '../command.ts';
 import { EXIT, type ExitCode } from '../exit-code.ts';
-import { CommandFailure, refused } from '../failure.ts';
+import { CommandFailure, refused, throwIfInterrupted } from '../failure.ts';
 import { openTarget, requireTarget, type Target, tellBeside } from '../new-file.ts';
 import { bytesText } from '../output.ts';
 import { failureOf, problemOf } from '../problem.ts';
@@ -20,7 +21,7 @@ export const BACKUP: Command = {
   operands: [{ name: 'FILE', isFile: true }],
   summary: 'Write a consistent backup of all data while the cluster serves',
   notes:
-    'Includes every write that was acknowledged before the command started, or warns that no leader answers. FILE appears when it is complete and synced; until then it is FILE.part. If FILE is -, writes to standard output.',
+    'Includes every write that was acknowledged before the command started, or warns that it may lack some. FILE appears when it is complete and synced; until then it is FILE.part. If FILE is -, writes to standard output.',
   options: [
     {
       name: 'replica',
@@ -32,7 +33,10 @@ export const BACKUP: Command = {
     const { operands, output } = invocation;
     const [file = ''] = operands;
     requireTarget(file);
-    const source = await sourceOf(invocation);
+    const { source, hasLeader } = await sourceOf(invocation);
+    const doubt = hasLeader ? await whyUnconfirmed(invocation, source) : 'no leader answers';
+    if (doubt !== undefined)
+      output.warn(`${doubt}, so the backup from ${source.status.id} may lack acknowledged writes`);
     const target = await openTarget(file);
     const response = await open(invocation, source, target);
     if (response.statusCode !== 200) {
@@ -61,8 +65,12 @@ export const BACKUP: Command = {
   },
 };
 
-/** Prefers a follower, which has less load. The replica must have applied every write that is acknowledged by now. */
-async function sourceOf({ line, connections, output, signal }: Invocation): Promise<Reached> {
+/** Prefers a follower, which has less load. The replica must have applied all that the leader knows to be chosen. */
+async function sourceOf({
+  line,
+  connections,
+  signal,
+}: Invocation): Promise<{ source: Reached; hasLeader: boolean }> {
   const wanted = line.text('replica');
   const found = await survey(connections, signal);
   const target =
@@ -77,23 +85,38 @@ async function sourceOf({ line, connections, output, signal }: Invocation): Prom
     const ids = found.reached.map(({ status }) => status.id).join(', ');
     throw refused(`no replica ${wanted ?? 'of a cluster'} answers`, `use one of ${ids}`);
   }
-  if (found.leader === undefined) {
-    output.warn(`no leader answers, so the backup from ${source.status.id} may lack acknowledged writes`);
-    return source;
-  }
-  if (source.status.applied >= target) return source;
+  const hasLeader = found.leader !== undefined;
+  if (!hasLeader || source.status.applied >= target) return { source, hasLeader };
   // The requested replica lags: wait until it has caught up.
   const deadline = performance.now() + connections.timeoutMs;
   while (performance.now() < deadline && !signal.aborted) {
     const again = (await survey(connections, signal)).reached.find(
       ({ status }) => status.id === source.status.id,
     );
-    if (again !== undefined && again.status.applied >= target) return again;
+    if (again !== undefined && again.status.applied >= target) return { source: again, hasLeader };
   }
   throw refused(
     `replica ${source.status.id} has not caught up: it has applied slot ${source.status.applied} of ${target}`,
     'use another replica, or repeat the command later',
   );
+}
+
+/**
+ * Lets the replica catch up as for a linearizable read. The leader's status is no proof: it may be deposed without knowing, or too new to know
+ * all that its predecessor chose.
+ */
+async function whyUnconfirmed(
+  { connections, signal }: Invocation,
+  { endpoint, status }: Reached,
+): Promise<string | undefined> {
+  try {
+    await new ReplicaReader(connections, endpoint, status.cluster ?? '', signal).end();
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof CommandFailure)) throw error;
+    throwIfInterrupted(signal);
+    return error.message;
+  }
 }
 
 async function open(
