@@ -12,6 +12,8 @@ const FULL = 3 / 4;
 const SPARSE = 1 / 16;
 /** Entries that one change takes over: the old table is empty long before the new one is full. */
 const MOVED_PER_CHANGE = 40;
+/** The same between changes: some tenths of a millisecond. */
+const MOVED_PER_TIDY = 4096;
 /** The number comes from a file, which may turn out to be wrong. Beyond this one the table grows as the keys come. */
 const RESERVED_KEYS_MAX = 50_000_000;
 
@@ -140,6 +142,12 @@ export class KeyIndex {
     if (this.#size < places * SPARSE && places > ENTRIES_MIN) this.#replace();
   }
 
+  /** Takes some entries over. Reads and overwrites don't, and would search two tables for ever. True when more are left. */
+  tidy(): boolean {
+    this.#moveSome(MOVED_PER_TIDY);
+    return this.#before !== undefined;
+  }
+
   #search(entries: Int32Array, key: string, hash: number): number {
     const mask = entries.length - 1;
     for (let at = (hash << 1) & mask; ; at = (at + 2) & mask) {
@@ -183,10 +191,10 @@ export class KeyIndex {
     this.#used = 0;
   }
 
-  #moveSome(): void {
+  #moveSome(places = MOVED_PER_CHANGE): void {
     const before = this.#before;
     if (before === undefined) return;
-    const end = Math.min(before.length, this.#moved + MOVED_PER_CHANGE * 2);
+    const end = Math.min(before.length, this.#moved + places * 2);
     for (; this.#moved < end; this.#moved += 2) {
       const id = before[this.#moved + 1] as number;
       if (id <= EMPTY) continue;

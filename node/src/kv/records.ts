@@ -105,6 +105,11 @@ export class Records {
     this.#index.prefetch(keys);
   }
 
+  /** Does some of the work that changes have left to the hash table and the heap. True when more is left. */
+  tidy(): boolean {
+    return this.#index.tidy() || this.heap.tidy();
+  }
+
   /** See `KeyIndex.reserve`. */
   reserve(keys: number): void {
     this.#index.reserve(keys);

@@ -37,6 +37,9 @@ export interface StoreHeader {
  */
 const COPY_SHARDS = 256;
 
+/** Records that follow each other by key lie anywhere in memory: so many are prefetched at a time. */
+const READ_AHEAD = 32;
+
 /** What is read from a view. */
 export type ViewContent = Pick<
   StoreView,
@@ -57,6 +60,10 @@ export class StoreView {
     { length: COPY_SHARDS },
     () => new Map<number, number>(),
   );
+  /** Ids that the reader has given, and how many of them are done. */
+  readonly #ahead = new Int32Array(READ_AHEAD);
+  #aheadCount = 0;
+  #aheadDone = 0;
   #lastKey: string | undefined;
   #isRead = false;
   #isClosed = false;
@@ -84,7 +91,7 @@ export class StoreView {
 
   /** The next record in key order, undefined after the last. What it returns never changes. */
   next(): RecordImage | undefined {
-    const id = this.#isClosed ? undefined : this.#reader.next();
+    const id = this.#isClosed ? undefined : this.#nextId();
     if (id === undefined) {
       this.#isRead = true;
       return undefined;
@@ -103,6 +110,21 @@ export class StoreView {
       heap.remove(copy);
     }
     return image;
+  }
+
+  #nextId(): number | undefined {
+    if (this.#aheadDone === this.#aheadCount) {
+      this.#aheadDone = 0;
+      for (this.#aheadCount = 0; this.#aheadCount < READ_AHEAD; this.#aheadCount += 1) {
+        const id = this.#reader.next();
+        if (id === undefined) break;
+        this.#ahead[this.#aheadCount] = id;
+      }
+      if (this.#aheadCount === 0) return undefined;
+      this.#records.heap.prefetch(this.#ahead, this.#aheadCount);
+    }
+    this.#aheadDone += 1;
+    return this.#ahead[this.#aheadDone - 1];
   }
 
   /** The store calls this before it changes a record of these. */
