@@ -26,6 +26,7 @@ test('RecordHeap holds what a map holds through a million changes of any size, a
   for (let step = 0; step < 1_000_000; step += 1) {
     const isFilling = step < 100_000;
     const isEmptying = step >= 900_000;
+    if (step % 50_000 === 0) heap.budgetBytes = step % 100_000 === 0 ? 0 : Number.POSITIVE_INFINITY;
     const kind = draw(10);
     const length = draw(50) === 0 ? draw(20_000) : draw(300);
     if (ids.length < 2_000 || (isFilling && kind < 8) || (!isEmptying && kind === 0)) {
@@ -51,6 +52,12 @@ test('RecordHeap holds what a map holds through a million changes of any size, a
         const tail = textOf(draw(100), step);
         record.value += tail;
         heap.append(id, tail);
+      } else if (kind === 3) {
+        const position = draw(record.value.length + 1);
+        const removed = draw(record.value.length - position + 1);
+        const inserted = textOf(length, step);
+        record.value = record.value.slice(0, position) + inserted + record.value.slice(position + removed);
+        heap.splice(id, position, removed, inserted);
       } else {
         record.value = textOf(length, step);
         heap.setValue(id, record.value);

@@ -5,6 +5,9 @@
  * new one comes to the end of the newest slab. What was deleted or has outgrown its place leaves a gap there. When the gaps are more
  * than a twelfth of everything, the records of the slab with the largest gaps are moved to the end of the newest, a few with each change, and the
  * slab is given back. So memory is used again whatever the sizes, no step takes long, and a store that shrinks returns what it took.
+ *
+ * A value that grows keeps room behind it. While the heap is over its `budgetBytes`, that room counts as gaps, and records that are moved
+ * leave it behind.
  */
 import assert from 'node:assert/strict';
 import { KeyRecord } from './key-record.ts';
@@ -52,12 +55,14 @@ const OWN_SLAB_UNITS = SLAB_UNITS_MAX / OWN_SLAB_SHARE;
 
 /** Gaps up to this share of everything are left as they are. */
 const GAPS_SHARE = 12;
+/** The same for gaps and room over the budget. To close the last ones would cost ever more. */
+const WASTE_SHARE = 24;
 /** A value that grows gets this share of its size as room for more. */
 const ROOM_SHARE = 8;
 /** A value that shrinks moves when its place is so much larger than a new one would be: the size of the data does not count that room. */
 const SHRUNK_SHARE = 1.125;
 /** With a change of so many units, this many times as many are moved: more than gaps can come up meanwhile. */
-const MOVED_PER_CHANGE = GAPS_SHARE;
+const MOVED_PER_CHANGE = WASTE_SHARE;
 /** But no more than half a mebibyte: some tenths of a millisecond. Longer values have slabs of their own, and leave no gaps. */
 const MOVED_UNITS_MAX = 65_536;
 
@@ -85,6 +90,8 @@ class Slab {
   end = 0;
   /** What the records in it take that are present. */
   live = 0;
+  /** What of that lies behind their values; not counted in a slab of one record. */
+  room = 0;
 
   constructor(units: number, isOwn: boolean) {
     const memory = new ArrayBuffer(units * UNIT);
@@ -98,6 +105,8 @@ class Slab {
 }
 
 export class RecordHeap {
+  /** What the records should take at most. */
+  budgetBytes = Number.POSITIVE_INFINITY;
   #slabs: (Slab | undefined)[] = [];
   readonly #freeSlabs: number[] = [];
   #newest = NONE;
@@ -107,14 +116,17 @@ export class RecordHeap {
   readonly #places: Int32Array[] = [];
   #freeId = NONE;
   #idsEnd = 0;
-  /** In units: up to the ends of all slabs, and of that, what records take. */
+  /** In units: up to the ends of all slabs, and of that, what records take, and their room. */
   #taken = 0;
   #live = 0;
+  #room = 0;
   /** A large slab that waits for its next use, so that a store whose values change does not ask the system each time. */
   #spare: Slab | undefined;
   /** The slab that is being emptied, and how far. */
   #emptying = NONE;
   #emptiedTo = 0;
+  /** Its records lose their room. */
+  #trims = false;
   /** Where the record begins whose slab was looked up last. */
   #unit = 0;
   /** See `locate`. */
@@ -160,22 +172,20 @@ export class RecordHeap {
   addPage(value: string, revision: number, roomBytes = value.length): number {
     const id = this.allocate('', Math.max(roomBytes, value.length), 0, revision, revision, 1, 0, 0);
     const slab = this.#slabOf(id);
-    slab.words[this.#unit * 2 + VALUE_BYTES] = value.length;
+    this.#setValueBytes(slab, value.length);
     slab.bytes.latin1Write(value, this.#unit * UNIT + HEADER_BYTES, value.length);
     return id;
   }
 
   /** The id may be given to another record from now on. What gap is left is the work of later changes, or of `tidy`. */
   remove(id: number): void {
-    const slab = this.#slabOf(id);
-    const units = slab.words[this.#unit * 2 + UNITS] as number;
     const places = this.#places[id >>> PLACES_SHIFT] as Int32Array;
     const place = (id & (PLACES - 1)) * 2;
     const number = (places[place] as number) - 1;
+    this.#release(number, places[place + 1] as number);
     places[place] = 0;
     places[place + 1] = this.#freeId;
     this.#freeId = id;
-    this.#release(number, units);
   }
 
   /** Does some of the work against gaps: half a mebibyte at most is moved. True when more is left. */
@@ -386,7 +396,7 @@ export class RecordHeap {
     const fits = units <= room && room - units <= room / GAPS_SHARE;
     const target = fits ? slab : this.#resize(id, slab, units, keyBytes);
     const unit = this.#unit;
-    target.words[unit * 2 + VALUE_BYTES] = value.length;
+    this.#setValueBytes(target, value.length);
     target.bytes.latin1Write(value, unit * UNIT + HEADER_BYTES + keyBytes, value.length);
     if (!fits) this.#moveSome(units);
   }
@@ -401,7 +411,7 @@ export class RecordHeap {
     const room = units + Math.floor((units - HEADER_UNITS) / ROOM_SHARE);
     const target = fits ? slab : this.#resize(id, slab, room, keyBytes + valueBytes);
     const unit = this.#unit;
-    target.words[unit * 2 + VALUE_BYTES] = valueBytes + tail.length;
+    this.#setValueBytes(target, valueBytes + tail.length);
     target.bytes.latin1Write(tail, unit * UNIT + HEADER_BYTES + keyBytes + valueBytes, tail.length);
     if (!fits) this.#moveSome(room);
   }
@@ -425,7 +435,7 @@ export class RecordHeap {
       );
     }
     if (inserted !== '') slab.bytes.latin1Write(inserted, start + position, inserted.length);
-    slab.words[this.#unit * 2 + VALUE_BYTES] = bytes;
+    this.#setValueBytes(slab, bytes);
     const isRoomy = removed > inserted.length && grown * SHRUNK_SHARE < room;
     if (isRoomy) this.#resize(id, slab, grown, keyBytes + bytes);
     if (isRoomy || units > room) this.#moveSome(grown);
@@ -455,9 +465,7 @@ export class RecordHeap {
     const from = this.#unit;
     const units = slab.words[from * 2 + UNITS] as number;
     const copied = this.#takeId();
-    const target = this.#reserve(copied, units);
-    copyUnits(slab, from, target, this.#unit, units);
-    target.words[this.#unit * 2 + ID] = copied;
+    this.#fill(this.#reserve(copied, units), slab, from, units * UNIT);
     this.#moveSome(units);
     return copied;
   }
@@ -532,12 +540,34 @@ export class RecordHeap {
     const number = this.#slabNumberOf(id);
     const unitsBefore = slab.words[from * 2 + UNITS] as number;
     const target = this.#reserveGap(id, units);
-    const to = this.#unit;
-    slab.bytes.copy(target.bytes, to * UNIT, from * UNIT, from * UNIT + HEADER_BYTES + contentBytes);
-    target.words[to * 2 + UNITS] = units;
+    this.#fill(target, slab, from, HEADER_BYTES + contentBytes);
     this.#gaps.add(unitsBefore, { slab: number, serial: slab.serial, unit: from });
-    this.#release(number, unitsBefore);
+    this.#release(number, from);
     return target;
+  }
+
+  /** Copies the first bytes of a record to the place that was reserved last, which keeps its id and its size. */
+  #fill(target: Slab, source: Slab, from: number, bytes: number): void {
+    const word = this.#unit * 2;
+    const id = target.words[word + ID] as number;
+    const units = target.words[word + UNITS] as number;
+    source.bytes.copy(target.bytes, this.#unit * UNIT, from * UNIT, from * UNIT + bytes);
+    target.words[word + ID] = id;
+    target.words[word + UNITS] = units;
+    this.#addRoom(target, units - unitsNeeded(target, this.#unit));
+  }
+
+  /** Of the record at `#unit`. */
+  #setValueBytes(slab: Slab, bytes: number): void {
+    const before = unitsNeeded(slab, this.#unit);
+    slab.words[this.#unit * 2 + VALUE_BYTES] = bytes;
+    this.#addRoom(slab, before - unitsNeeded(slab, this.#unit));
+  }
+
+  #addRoom(slab: Slab, units: number): void {
+    if (slab.isOwn) return;
+    slab.room += units;
+    this.#room += units;
   }
 
   #addSlab(units: number, isOwn: boolean): number {
@@ -557,9 +587,11 @@ export class RecordHeap {
     if (before !== NONE && this.#slabs[before]?.live === 0) this.#dropSlab(before);
   }
 
-  /** So much of a slab is not in use any more. */
-  #release(number: number, units: number): void {
+  /** The record that began at this unit of a slab has left it. */
+  #release(number: number, unit: number): void {
     const slab = this.#slabs[number] as Slab;
+    const units = slab.words[unit * 2 + UNITS] as number;
+    this.#addRoom(slab, unitsNeeded(slab, unit) - units);
     slab.live -= units;
     this.#live -= units;
     if (slab.live === 0 && number !== this.#newest) this.#dropSlab(number);
@@ -567,6 +599,7 @@ export class RecordHeap {
 
   #dropSlab(number: number): void {
     const slab = this.#slabs[number] as Slab;
+    assert(slab.room === 0, 'gaps-are-counted: a slab without records has no room behind them');
     this.#taken -= slab.end;
     slab.end = 0;
     if (this.#taken < LARGE_FROM_UNITS) this.#spare = undefined;
@@ -596,8 +629,9 @@ export class RecordHeap {
       const place = (id & (PLACES - 1)) * 2;
       if (places[place] !== number + 1 || places[place + 1] !== from) continue;
       left -= units;
-      copyUnits(slab, from, this.#reserve(id, units), this.#unit, units);
-      this.#release(number, units);
+      const needed = unitsNeeded(slab, from);
+      this.#fill(this.#reserve(id, this.#trims ? needed : units), slab, from, needed * UNIT);
+      this.#release(number, from);
     }
   }
 
@@ -606,16 +640,19 @@ export class RecordHeap {
     const newest = this.#slabs[this.#newest];
     // What is gone from the newest counts only when it is most of it: it is being filled.
     const isSparse = newest !== undefined && newest.end > newest.units / 2 && newest.live < newest.end / 2;
-    const gaps = this.#taken - this.#live - (newest === undefined || isSparse ? 0 : newest.end - newest.live);
-    if (gaps <= this.#taken / GAPS_SHARE) return false;
+    const trims = this.#taken * UNIT > this.budgetBytes;
+    const all = this.#taken - this.#live + (trims ? this.#room : 0);
+    const gaps = newest === undefined || isSparse ? all : all - gapsIn(newest, trims);
+    if (gaps <= this.#taken / (trims ? WASTE_SHARE : GAPS_SHARE)) return false;
     if (isSparse) this.#changeNewest(NONE);
     let largest = 0;
     for (const [number, slab] of this.#slabs.entries()) {
       if (slab === undefined || slab.isOwn || number === this.#newest) continue;
-      if (slab.end - slab.live <= largest) continue;
-      largest = slab.end - slab.live;
+      if (gapsIn(slab, trims) <= largest) continue;
+      largest = gapsIn(slab, trims);
       this.#emptying = number;
     }
+    this.#trims = trims;
     this.#emptiedTo = 0;
     return this.#emptying !== NONE;
   }
@@ -631,6 +668,11 @@ function withRoom(units: number): number {
   return (((units + (units >>> 4)) >>> shift) + 1) << shift;
 }
 
-function copyUnits(source: Slab, from: number, target: Slab, to: number, units: number): void {
-  source.bytes.copy(target.bytes, to * UNIT, from * UNIT, (from + units) * UNIT);
+/** Of the record at that unit, without its room. */
+function unitsNeeded({ words }: Slab, unit: number): number {
+  return unitsFor((words[unit * 2 + KEY_BYTES] as number) + (words[unit * 2 + VALUE_BYTES] as number));
+}
+
+function gapsIn(slab: Slab, countsRoom: boolean): number {
+  return slab.end - slab.live + (countsRoom ? slab.room : 0);
 }

@@ -64,6 +64,10 @@ import { type WaitImage, type WaitPlan, Waits } from './waits.ts';
 const KEYS_PER_FIELD = 3;
 /** Fewer keys stay in the processor's cache. */
 const PREFETCH_KEYS_MIN = 20_000;
+/** `bytes` is to be within a tenth of the memory. Above this ratio records give up their room to grow, which takes a while. */
+const MEMORY_TO_SIZE_MAX = 1.07;
+/** What the indexes take for a key, outside of the heap of records. */
+const INDEX_BYTES = 44;
 
 export class Store {
   /** For statistics; no part of the state. */
@@ -274,14 +278,22 @@ export class Store {
     const view = this.#closedViews[0];
     if (view !== undefined && !view.forgetSome(FORGOTTEN_PER_TURN)) this.#closedViews.shift();
     this.#records.byKey.forgetSome(FORGOTTEN_PER_TURN);
-    const mayRemove = this.#records.hasAbandoned && this.#views.length === 0;
+    const mayRemove = this.#views.length === 0;
     if (mayRemove) this.#records.removeAbandoned(FORGOTTEN_PER_TURN);
     const hasCopies = this.#records.pageHistory.forgetSome(FORGOTTEN_PER_TURN);
-    const isUntidy = this.#records.heap.tidy();
-    const isMoreKept =
-      hasCopies || isUntidy || mayRemove || this.#closedViews.length > 0 || this.#records.byKey.hasToForget;
-    this.#memoryReturn.note(this.#records.heap.capacityBytes, !isMoreKept && this.#views.length === 0);
-    return isMoreKept;
+    const hasToForget =
+      hasCopies ||
+      (mayRemove && this.#records.hasAbandoned) ||
+      this.#closedViews.length > 0 ||
+      this.#records.byKey.hasToForget;
+    const holdsOnlyData = mayRemove && !hasToForget;
+    const { heap } = this.#records;
+    heap.budgetBytes = holdsOnlyData
+      ? this.bytes * MEMORY_TO_SIZE_MAX - this.size * INDEX_BYTES
+      : Number.POSITIVE_INFINITY;
+    const isUntidy = this.#records.tidy();
+    this.#memoryReturn.note(heap.capacityBytes, holdsOnlyData && !isUntidy);
+    return hasToForget || isUntidy;
   }
 
   /** Executes a command as part of the present one: its changes share the revision. */

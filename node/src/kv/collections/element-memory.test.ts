@@ -15,6 +15,8 @@ const SIZES = [
   { elementBytes: 1_000, dataBytes: 30_000_000 },
 ];
 
+const COMMANDS_PER_TURN = 50;
+
 const ARGUMENTS: Record<string, (element: string, score: number) => string[]> = {
   HSET: (element) => [element.slice(0, 8), element.slice(8)],
   SADD: (element) => [element],
@@ -36,6 +38,7 @@ function bufferBytes(): number {
 class MeasuredStore {
   readonly #store = new Store();
   readonly #before = bufferBytes();
+  #commands = 0;
 
   constructor() {
     keptStores.push(this.#store);
@@ -47,9 +50,15 @@ class MeasuredStore {
   }
 
   execute(name: string, ...args: string[]): void {
+    this.executeOn('key', name, ...args);
+  }
+
+  executeOn(key: string, name: string, ...args: string[]): void {
     const command = commandByName(name);
     assert.ok(command !== undefined);
-    this.#store.begin(command.code, ['key', ...args], { nowMs: 1, random: 0 });
+    this.#store.begin(command.code, [key, ...args], { nowMs: 1, random: 0 });
+    this.#commands += 1;
+    if (this.#commands % COMMANDS_PER_TURN === 0) this.#store.forgetSome();
   }
 
   assertMemoryWithin(share: number): void {
@@ -83,5 +92,33 @@ test('the memory of a hash stays within 15 % of its size when its values become 
   const store = new MeasuredStore();
   for (const value of ['x'.repeat(700), 'x'.repeat(100)])
     for (let field = 0; field < 120_000; field += 1) store.execute('HSET', String(field), value);
+  // The unused part of the newest slab is a sixteenth of what is left.
   store.assertMemoryWithin(0.15);
 });
+
+test('the memory of a list stays within a tenth of its size when its elements become shorter', () => {
+  const store = new MeasuredStore();
+  const elements = 100_000;
+  for (let index = 0; index < elements; index += 1) store.execute('RPUSH', 'x'.repeat(700));
+  for (let index = 0; index < elements; index += 1)
+    store.execute('LSET', String((index * 7919) % elements), 'x'.repeat(300));
+  store.assertMemoryWithin(0.1);
+});
+
+test('the memory of a stream stays within a tenth of its size when entries are removed here and there', () => {
+  const store = new MeasuredStore();
+  const entries = 150_000;
+  for (let id = 1; id <= entries; id += 1) store.execute('XADD', `${id}-0`, 'field', 'x'.repeat(300));
+  for (let index = 0; index < entries / 3; index += 1)
+    store.execute('XDEL', `${((index * 7919) % entries) + 1}-0`);
+  store.assertMemoryWithin(0.1);
+});
+
+for (const name of ['RPUSH', 'APPEND']) {
+  test(`the memory of many short values stays within a tenth of their size while ${name} lets them grow`, () => {
+    const store = new MeasuredStore();
+    for (let round = 0; round < 5; round += 1)
+      for (let key = 0; key < 30_000; key += 1) store.executeOn(`key ${key}`, name, 'x'.repeat(300));
+    store.assertMemoryWithin(0.1);
+  });
+}
