@@ -121,3 +121,20 @@ test('what a large store gives back leaves the process', () => {
   const share = Number(execFileSync(process.execPath, args, { encoding: 'utf8' }));
   assert.ok(share <= 2 / 3, `${share} of the memory is still taken`);
 });
+
+test('over its budget RecordHeap leaves a value enough room that short appends do not move it', () => {
+  const heap = new RecordHeap();
+  const ids = Array.from({ length: 1_000 }, (_, index) => heap.allocate('key', 30_000, 0, 1, 1, 1, 0, index));
+  for (const id of ids) heap.append(id, 'grows beyond its place');
+  const roomy = heap.capacityBytes;
+  heap.budgetBytes = 0;
+  for (const id of ids.splice(0, 500).filter((_, index) => index % 2 === 0)) heap.remove(id);
+  while (heap.tidy());
+  const trimmed = heap.capacityBytes;
+  assert.ok(
+    trimmed < roomy * 0.75,
+    `${trimmed} of ${roomy} bytes are left for three quarters of the records`,
+  );
+  for (const id of ids) heap.append(id, 'fits behind the value');
+  assert.equal(heap.capacityBytes, trimmed);
+});

@@ -7,7 +7,7 @@
  * slab is given back. So memory is used again whatever the sizes, no step takes long, and a store that shrinks returns what it took.
  *
  * A value that grows keeps room behind it. While the heap is over its `budgetBytes`, that room counts as gaps, and records that are moved
- * leave it behind.
+ * leave most of it behind.
  */
 import assert from 'node:assert/strict';
 import { KeyRecord } from './key-record.ts';
@@ -58,7 +58,9 @@ const GAPS_SHARE = 12;
 /** The same for gaps and room over the budget. To close the last ones would cost ever more. */
 const WASTE_SHARE = 24;
 /** A value that grows gets this share of its size as room for more. */
-const ROOM_SHARE = 8;
+const ROOM_SHARE = 16;
+/** The value of a key keeps this share even over the budget: without any, each short `APPEND` would move all of it. */
+const KEPT_ROOM_SHARE = 32;
 /** A value that shrinks moves when its place is so much larger than a new one would be: the size of the data does not count that room. */
 const SHRUNK_SHARE = 1.125;
 /** With a change of so many units, this many times as many are moved: more than gaps can come up meanwhile. */
@@ -90,7 +92,7 @@ class Slab {
   end = 0;
   /** What the records in it take that are present. */
   live = 0;
-  /** What of that lies behind their values; not counted in a slab of one record. */
+  /** What of that they can give up: see `roomOf`. Not counted in a slab of one record. */
   room = 0;
 
   constructor(units: number, isOwn: boolean) {
@@ -554,14 +556,14 @@ export class RecordHeap {
     source.bytes.copy(target.bytes, this.#unit * UNIT, from * UNIT, from * UNIT + bytes);
     target.words[word + ID] = id;
     target.words[word + UNITS] = units;
-    this.#addRoom(target, units - unitsNeeded(target, this.#unit));
+    this.#addRoom(target, roomOf(target, this.#unit));
   }
 
   /** Of the record at `#unit`. */
   #setValueBytes(slab: Slab, bytes: number): void {
-    const before = unitsNeeded(slab, this.#unit);
+    const before = roomOf(slab, this.#unit);
     slab.words[this.#unit * 2 + VALUE_BYTES] = bytes;
-    this.#addRoom(slab, before - unitsNeeded(slab, this.#unit));
+    this.#addRoom(slab, roomOf(slab, this.#unit) - before);
   }
 
   #addRoom(slab: Slab, units: number): void {
@@ -591,7 +593,7 @@ export class RecordHeap {
   #release(number: number, unit: number): void {
     const slab = this.#slabs[number] as Slab;
     const units = slab.words[unit * 2 + UNITS] as number;
-    this.#addRoom(slab, unitsNeeded(slab, unit) - units);
+    this.#addRoom(slab, -roomOf(slab, unit));
     slab.live -= units;
     this.#live -= units;
     if (slab.live === 0 && number !== this.#newest) this.#dropSlab(number);
@@ -629,8 +631,8 @@ export class RecordHeap {
       const place = (id & (PLACES - 1)) * 2;
       if (places[place] !== number + 1 || places[place + 1] !== from) continue;
       left -= units;
-      const needed = unitsNeeded(slab, from);
-      this.#fill(this.#reserve(id, this.#trims ? needed : units), slab, from, needed * UNIT);
+      const target = this.#reserve(id, this.#trims ? units - roomOf(slab, from) : units);
+      this.#fill(target, slab, from, unitsNeeded(slab, from) * UNIT);
       this.#release(number, from);
     }
   }
@@ -671,6 +673,13 @@ function withRoom(units: number): number {
 /** Of the record at that unit, without its room. */
 function unitsNeeded({ words }: Slab, unit: number): number {
   return unitsFor((words[unit * 2 + KEY_BYTES] as number) + (words[unit * 2 + VALUE_BYTES] as number));
+}
+
+/** The room that the record at that unit can give up. */
+function roomOf(slab: Slab, unit: number): number {
+  const needed = unitsNeeded(slab, unit);
+  const kept = slab.words[unit * 2 + KEY_BYTES] === 0 ? 0 : Math.floor(needed / KEPT_ROOM_SHARE);
+  return Math.max(0, (slab.words[unit * 2 + UNITS] as number) - needed - kept);
 }
 
 function gapsIn(slab: Slab, countsRoom: boolean): number {
