@@ -287,10 +287,16 @@ class Recoverer {
   #cut(): void {
     if (this.#torn === undefined) return this.#syncSpares(0);
     const { file, from, to } = this.#torn;
-    fillWithZeros(file, from, to, (error) => {
-      if (error !== undefined) return this.#fail(error);
-      this.#syncSpares(0);
-    });
+    fillWithZeros(
+      file,
+      from,
+      to,
+      () => to,
+      (error) => {
+        if (error !== undefined) return this.#fail(error);
+        this.#syncSpares(0);
+      },
+    );
   }
 
   /** A crash may have come between the preparation of a spare and the sync of its length or name. */

@@ -9,11 +9,14 @@ import { extendSegment, prepareSegment, type Segment } from './segment.ts';
 
 /** The one that is written into, and its spare. */
 const PREPARED_SEGMENTS = 2;
+/** A spare grows so many times as fast as the log, at least: to give it its name takes a while, too. */
+const LEAD = 2;
 
 export class SegmentPool {
   readonly #files: Files;
   readonly #segmentBytes: number;
   readonly #ready: Done;
+  readonly #usedBytes: () => number;
   readonly #spares: Segment[];
   #lastNumber: number;
   #segments: number;
@@ -25,8 +28,9 @@ export class SegmentPool {
 
   /**
    * `spares` are what a recovery has found, of `segments` segments with `bytes` bytes in all, the last of
-   * which has the number `lastNumber`. `ready`
-   * is called whenever a preparation has ended: `take` may give more now. Its error is a failure of the disk.
+   * which has the number `lastNumber`. `usedBytes` tells how much of the present segment is written or spoken
+   * for. `ready` is called whenever a preparation has ended: `take` may give more now. Its error is a failure of
+   * the disk.
    */
   constructor(
     files: Files,
@@ -37,6 +41,7 @@ export class SegmentPool {
       readonly segments: number;
       readonly bytes: number;
     },
+    usedBytes: () => number,
     ready: Done,
   ) {
     this.#files = files;
@@ -45,6 +50,7 @@ export class SegmentPool {
     this.#lastNumber = found.lastNumber;
     this.#segments = found.segments;
     this.#bytes = found.bytes;
+    this.#usedBytes = usedBytes;
     this.#ready = ready;
   }
 
@@ -135,7 +141,8 @@ export class SegmentPool {
       extendSegment(spare, bytes, (error) => this.#made(error, bytes - bytesBefore));
       return;
     }
-    prepareSegment(this.#files, this.#lastNumber + 1, bytes, (error, segment) => {
+    const dueBytes = (): number => LEAD * this.#usedBytes();
+    prepareSegment(this.#files, this.#lastNumber + 1, bytes, dueBytes, (error, segment) => {
       if (error === undefined) {
         this.#spares.push(segment);
         this.#segments += 1;

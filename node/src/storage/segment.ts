@@ -35,14 +35,20 @@ export function isUnfinishedSegment(name: string): boolean {
 
 /**
  * Makes a segment of `bytes` zeros. It gets its name only when it is on disk as a whole; on an error
- * what there is of it is removed.
+ * what there is of it is removed. `dueBytes`: see `fillWithZeros`.
  */
-export function prepareSegment(files: Files, number: number, bytes: number, done: Done<Segment>): void {
+export function prepareSegment(
+  files: Files,
+  number: number,
+  bytes: number,
+  dueBytes: () => number,
+  done: Done<Segment>,
+): void {
   const name = segmentName(number);
   const unfinished = `${name}.new`;
   createAnew(files, unfinished, (createError, file) => {
     if (createError !== undefined) return done(createError, undefined as never);
-    fillWithZeros(file, 0, bytes, (fillError) => {
+    fillWithZeros(file, 0, bytes, dueBytes, (fillError) => {
       file.close((closeError) => {
         const error = fillError ?? closeError;
         if (error !== undefined) return removeUnfinished(files, unfinished, error, done);
@@ -57,23 +63,43 @@ export function prepareSegment(files: Files, number: number, bytes: number, done
 
 /** Makes an unused segment longer, for a record that is longer than segments are. */
 export function extendSegment(segment: Segment, bytes: number, done: Done): void {
-  fillWithZeros(segment.file, segment.bytes, bytes, (error) => {
-    if (error === undefined) segment.bytes = bytes;
-    done(error);
-  });
+  fillWithZeros(
+    segment.file,
+    segment.bytes,
+    bytes,
+    () => bytes,
+    (error) => {
+      if (error === undefined) segment.bytes = bytes;
+      done(error);
+    },
+  );
 }
 
 /**
  * Writes zeros from `from` to `to`. Each piece is synced by itself: one sync of a whole segment would
- * hold up the syncs of the segment that is being written meanwhile.
+ * hold up the syncs of the segment that is being written meanwhile. But each piece waits twice for
+ * the event loop, so it reaches at least as far as `dueBytes` says.
  */
-export function fillWithZeros(file: File, from: number, to: number, done: Done): void {
-  const length = Math.min(ZEROS.length, to - from);
-  file.write(from, [ZEROS.subarray(0, length)], (writeError) => {
+export function fillWithZeros(
+  file: File,
+  from: number,
+  to: number,
+  dueBytes: () => number,
+  done: Done,
+): void {
+  const chunks: Uint8Array[] = [];
+  const dueEnd = Math.min(to, dueBytes());
+  let end = from;
+  do {
+    const length = Math.min(ZEROS.length, to - end);
+    chunks.push(ZEROS.subarray(0, length));
+    end += length;
+  } while (end < dueEnd);
+  file.write(from, chunks, (writeError) => {
     if (writeError !== undefined) return done(writeError);
     file.sync((syncError) => {
-      if (syncError !== undefined || from + length === to) return done(syncError);
-      fillWithZeros(file, from + length, to, done);
+      if (syncError !== undefined || end === to) return done(syncError);
+      fillWithZeros(file, end, to, dueBytes, done);
     });
   });
 }

@@ -177,6 +177,22 @@ test('WriteAheadLog goes on over many segments, keeps a spare, and each begins w
   await closed(second.log);
 });
 
+test('WriteAheadLog has its spare in time when each pass of the event loop brings half a mebibyte of writes', async () => {
+  const { log } = await opened(new MemoryFiles(), { segmentBytes: 32 * 1024 * 1024 });
+  const value = 'v'.repeat(1024 * 1024);
+  let unwrittenBytesMax = 0;
+  for (let slot = 1; slot <= 80; slot += 1) {
+    log.append(entry(slot, value));
+    log.flush();
+    unwrittenBytesMax = Math.max(unwrittenBytesMax, log.unwrittenBytes);
+    // Files in memory complete one operation with each of these.
+    await Promise.resolve();
+    await Promise.resolve();
+  }
+  assert(unwrittenBytesMax < 4 * value.length, `${unwrittenBytesMax} bytes have waited for the disk`);
+  await closed(log);
+});
+
 test('WriteAheadLog read() gives the entry written last for a slot, at once and after a restart', async () => {
   const files = new MemoryFiles();
   const { log } = await opened(files);

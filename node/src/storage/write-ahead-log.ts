@@ -127,7 +127,8 @@ export class WriteAheadLog {
     this.#current = recovery.current;
     this.#end = recovery.end;
     this.#sequence = recovery.sequence;
-    this.#pool = new SegmentPool(files, options.segmentBytes, recovery, this.#onPoolReady);
+    const usedBytes = (): number => this.#spokenForBytes;
+    this.#pool = new SegmentPool(files, options.segmentBytes, recovery, usedBytes, this.#onPoolReady);
     this.#index = recovery.index;
     const reader = new LogReader(files, recovery.index);
     this.#reader = reader;
@@ -178,9 +179,13 @@ export class WriteAheadLog {
   get exhausted(): boolean {
     if (this.#writer.shortage !== undefined) return true;
     if (!this.full) return false;
-    const written = this.#writing?.batch.end ?? this.#end;
-    const left = (this.#current?.bytes ?? 0) - written - this.#buffer.bytes;
+    const left = (this.#current?.bytes ?? 0) - this.#spokenForBytes;
     return left < this.#options.segmentBytes * RESERVED_SHARE;
+  }
+
+  /** Where the present segment would be written to if it took all that waits. */
+  get #spokenForBytes(): number {
+    return (this.#writing?.batch.end ?? this.#end) + this.#buffer.bytes;
   }
 
   /** Memory that records take which are not on disk yet. */
