@@ -7,9 +7,10 @@
  * after a restart, without a sync of its own, is caught by the one following the other.
  */
 import assert from 'node:assert/strict';
+import { bytesOf } from '../src/codec/bytes.ts';
 import type { Done, File, Files } from '../src/storage/files.ts';
 import { type Change, Directory } from './directory.ts';
-import { Inode, SECTOR_BYTES, totalBytes } from './inode.ts';
+import { Inode, SECTOR_BYTES } from './inode.ts';
 import type { Trigger } from './crash-points.ts';
 import type { Process } from './process.ts';
 import type { Random } from './random.ts';
@@ -170,11 +171,11 @@ export class Disk {
   /** A write reaches its inode. The operating system's error when it does not. */
   write(inode: Inode, offset: number, chunks: readonly Uint8Array[]): Error | undefined {
     if (this.#fails('write')) return failure('EIO', 'write');
-    const growth = offset + totalBytes(chunks) - inode.size;
+    const growth = offset + bytesOf(chunks) - inode.size;
     if (growth > 0 && this.usedBytes + growth > this.capacityBytes) return failure('ENOSPC', 'write');
     this.counts.writes += 1;
     const leftBytes = this.capacityBytes - this.usedBytes;
-    if (this.overwritesTakeSpace === 'write' && totalBytes(chunks) > leftBytes) {
+    if (this.overwritesTakeSpace === 'write' && bytesOf(chunks) > leftBytes) {
       // Space is reserved by blocks: a write that runs out of it ends with one.
       const end = Math.floor((offset + leftBytes) / SECTOR_BYTES) * SECTOR_BYTES;
       inode.write(offset, chunks, Math.max(0, end - offset));
@@ -210,7 +211,7 @@ export class Disk {
   #tear(file: SimulatedFile, kind: CrashKind): void {
     const write = file.writeUnderWay;
     if (write === undefined) return;
-    const sectors = Math.ceil(totalBytes(write.chunks) / SECTOR_BYTES) + 1;
+    const sectors = Math.ceil(bytesOf(write.chunks) / SECTOR_BYTES) + 1;
     const tornBytes = this.#random.integer(0, sectors) * SECTOR_BYTES - (write.offset % SECTOR_BYTES);
     // With the power everything may have got as far as the disk: its sectors are then decided one by one.
     const bytes = kind === 'power' || this.#random.chance(0.5) ? Infinity : Math.max(0, tornBytes);

@@ -3,6 +3,7 @@
  * sector (512 bytes) is the unit that a disk writes whole or not at all; of each sector that was written
  * since the last sync the old content is remembered, for the crash that may bring it back.
  */
+import { bytesOf } from '../src/codec/bytes.ts';
 import type { Random } from './random.ts';
 
 export const SECTOR_BYTES = 512;
@@ -34,7 +35,7 @@ export class Inode {
 
   /** Writes the first `bytesMax` bytes of the chunks, one chunk after the other. */
   write(offset: number, chunks: readonly Uint8Array[], bytesMax: number): void {
-    const end = offset + Math.min(bytesMax, totalBytes(chunks));
+    const end = offset + Math.min(bytesMax, bytesOf(chunks));
     if (end === offset) return;
     this.#reserve(end);
     // Bytes that a write skips are part of the file from then on, though nobody wrote them.
@@ -122,10 +123,4 @@ export class Inode {
     grown.set(this.#data);
     this.#data = grown;
   }
-}
-
-export function totalBytes(chunks: readonly Uint8Array[]): number {
-  let bytes = 0;
-  for (const chunk of chunks) bytes += chunk.length;
-  return bytes;
 }

@@ -19,7 +19,7 @@ import type { Clock } from './clock.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import type { CrashKind, Disk } from './disk.ts';
 import { type Moment, sentKind, Trigger } from './crash-points.ts';
-import type { Network } from './network.ts';
+import { joined, type Network } from './network.ts';
 import { Process } from './process.ts';
 import type { Random } from './random.ts';
 import type { Time } from './time.ts';
@@ -203,7 +203,10 @@ export class Machine {
       return true;
     };
     return {
-      send: (peer, frame) => send(frame, () => links.send(peer, frame)),
+      send: (peer, ...parts) => {
+        const frame = joined(parts);
+        return send(frame, () => links.send(peer, frame));
+      },
       sendBulk: (peer, frame, sent) => send(frame, () => links.sendBulk(peer, frame, sent)),
       flush: () => links.flush(),
       roundTripMs: () => undefined,

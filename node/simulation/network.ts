@@ -88,7 +88,7 @@ export class Network {
     this.#endpoints[place] = endpoint;
     for (let other = 0; other < this.placeCount; other += 1) this.#tryConnect(place, other);
     return {
-      send: (peer, frame) => this.#send(endpoint, peer, frame, 0),
+      send: (peer, ...parts) => this.#send(endpoint, peer, joined(parts), 0),
       sendBulk: (peer, frame, sent) => {
         if (!this.#send(endpoint, peer, frame, 1)) return false;
         if (sent !== undefined) process.after(0, sent);
@@ -356,4 +356,9 @@ export class Network {
     this.#trace?.line(() => `link ${endpoint.place}: down to ${place}`);
     endpoint.process.run(() => endpoint.listener.down(view.peer));
   }
+}
+
+/** The frame that arrives. */
+export function joined(parts: readonly Uint8Array[]): Uint8Array {
+  return parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts);
 }

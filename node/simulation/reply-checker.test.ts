@@ -70,7 +70,7 @@ class Story {
     const stampMs = header.expireAtMs ?? 1;
     const expire = header.expireAtMs !== undefined;
     const number = header.number ?? (this.#batches += 1);
-    const bytes = encodeBatch({ tag, number, stampMs, expire }, segments);
+    const { bytes } = encodeBatch({ tag, number, stampMs, expire }, segments);
     this.chosen.note(0, { slot: this.chosen.last + 1, ballot: tag, value: { kind: 'commands', bytes } });
   }
 

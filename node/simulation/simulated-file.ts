@@ -1,9 +1,10 @@
 /** An open file of a simulated disk: its operations complete in their order, each after the latency that was drawn for it. */
 import assert from 'node:assert/strict';
+import { bytesOf } from '../src/codec/bytes.ts';
 import { isZero } from '../src/storage/zeros.ts';
 import type { Done, File } from '../src/storage/files.ts';
 import type { Disk, Mount } from './disk.ts';
-import { type Inode, totalBytes } from './inode.ts';
+import type { Inode } from './inode.ts';
 import type { DiskMoment } from './crash-points.ts';
 
 interface Operation {
@@ -60,11 +61,11 @@ export class SimulatedFile implements File {
       return () => done(error);
     };
     const write = { offset, chunks };
-    this.#ask({ kind: 'access', bytes: totalBytes(chunks), effect, moment: 'written', write });
+    this.#ask({ kind: 'access', bytes: bytesOf(chunks), effect, moment: 'written', write });
   }
 
   append(offset: number, chunks: readonly Uint8Array[], done: Done): void {
-    const behind = this.inode.read(offset + totalBytes(chunks), PADDING_BYTES_MAX);
+    const behind = this.inode.read(offset + bytesOf(chunks), PADDING_BYTES_MAX);
     assert(isZero(behind, 0, behind.length), `${this.name} holds data behind what is appended at ${offset}`);
     this.write(offset, chunks, done);
   }

@@ -1,4 +1,4 @@
-/** Little-endian integers of 48 bits, for everything that may pass 2^32: slots, rounds, ids, times. */
+/** Little-endian integers, of 48 bits for everything that may pass 2^32: slots, rounds, ids, times. */
 
 export function writeUint48(target: Uint8Array, offset: number, value: number): void {
   const low = (value % 0x1_0000_0000) >>> 0;
@@ -39,4 +39,11 @@ export function writeUint16(target: Uint8Array, offset: number, value: number): 
 
 export function readUint16(source: Uint8Array, offset: number): number {
   return (source[offset] ?? 0) | ((source[offset + 1] ?? 0) << 8);
+}
+
+/** Of all parts together. */
+export function bytesOf(parts: readonly Uint8Array[]): number {
+  let bytes = 0;
+  for (const part of parts) bytes += part.length;
+  return bytes;
 }

@@ -59,7 +59,7 @@ function readOrRefuse(bytes: Uint8Array): unknown {
 test('a batch comes back as it was made, bundle by bundle and command by command', () => {
   fc.assert(
     fc.property(someHeader, someBundles, (header, bundles) => {
-      const bytes = encodeBatch(
+      const { bytes } = encodeBatch(
         header,
         bundles.map(({ process, first, commands }) => sealed(process, first, commands)),
       );
@@ -72,7 +72,7 @@ test('a batch comes back as it was made, bundle by bundle and command by command
 });
 
 test('bundles can be skipped without reading their commands', () => {
-  const bytes = encodeBatch({ tag: { round: 1, replica: 1 }, stampMs: 0, number: 1, expire: false }, [
+  const { bytes } = encodeBatch({ tag: { round: 1, replica: 1 }, stampMs: 0, number: 1, expire: false }, [
     sealed(1, 1, [{ code: 1, args: ['a'] }]),
     sealed(2, 9, [{ code: 2, args: [] }]),
   ]);
@@ -91,10 +91,10 @@ test('a batch that is cut short is refused, or ends between two bundles', () => 
   fc.assert(
     fc.property(someHeader, someBundles, fc.nat(), (header, bundles, at) => {
       const parts = bundles.map(({ process, first, commands }) => sealed(process, first, commands));
-      const bytes = encodeBatch(header, parts);
+      const { bytes } = encodeBatch(header, parts);
       const length = at % bytes.length;
       const read = readOrRefuse(bytes.subarray(0, length));
-      const ends = parts.map((_, index) => encodeBatch(header, parts.slice(0, index)).length);
+      const ends = parts.map((_, index) => encodeBatch(header, parts.slice(0, index)).bytes.length);
       assert.equal(read !== undefined, ends.includes(length));
     }),
     { numRuns: 1_000 },
@@ -104,7 +104,7 @@ test('a batch that is cut short is refused, or ends between two bundles', () => 
 test('a batch with a flipped bit, or of noise, is read or refused, never more', () => {
   fc.assert(
     fc.property(someHeader, someBundles, fc.nat(), (header, bundles, at) => {
-      const bytes = encodeBatch(
+      const { bytes } = encodeBatch(
         header,
         bundles.map(({ process, first, commands }) => sealed(process, first, commands)),
       );
@@ -124,7 +124,7 @@ test('a batch with a flipped bit, or of noise, is read or refused, never more', 
 
 test('a command that claims more arguments than there are bytes is refused before room is made for them', () => {
   const bundle = sealed(1, 1, [{ code: 1, args: ['abc'] }]);
-  const bytes = encodeBatch({ tag: { round: 1, replica: 1 }, stampMs: 0, number: 1, expire: false }, [
+  const { bytes } = encodeBatch({ tag: { round: 1, replica: 1 }, stampMs: 0, number: 1, expire: false }, [
     bundle,
   ]);
   bytes.fill(0xff, 26 + 20 + 1, 26 + 20 + 5);
@@ -134,7 +134,7 @@ test('a command that claims more arguments than there are bytes is refused befor
 });
 
 test('a batch of another version is refused', () => {
-  const bytes = encodeBatch({ tag: { round: 1, replica: 1 }, stampMs: 0, number: 1, expire: false }, []);
+  const { bytes } = encodeBatch({ tag: { round: 1, replica: 1 }, stampMs: 0, number: 1, expire: false }, []);
   bytes[0] = 2;
   assert.throws(() => new BatchReader(bytes), new Corruption('a batch has version 2, this replica reads 1'));
   assert.throws(() => new BatchReader(new Uint8Array(0)), Corruption);
@@ -161,10 +161,10 @@ test('what has been sealed stays as it is while the writer goes on, also beyond 
   for (let index = 0; index < 30; index += 1) writer.add(2, [large]);
   const second = writer.seal(2);
   writer.add(3, ['y'.repeat(1000)]);
-  const batch = encodeBatch({ tag: { round: 1, replica: 1 }, stampMs: 0, number: 1, expire: false }, [
-    first,
-    second,
-  ]);
+  const { bytes: batch } = encodeBatch(
+    { tag: { round: 1, replica: 1 }, stampMs: 0, number: 1, expire: false },
+    [first, second],
+  );
   const reader = new BatchReader(batch);
   reader.nextBundle();
   reader.nextCommand();
@@ -188,7 +188,7 @@ test('looking ahead finds the short keys of all bundles, part by part, and leave
     return writer.seal(1);
   });
   const header = { tag: { round: 1, replica: 1 }, stampMs: 1, number: 1, expire: false };
-  const reader = new BatchReader(encodeBatch(header, bundles));
+  const reader = new BatchReader(encodeBatch(header, bundles).bytes);
   const keys: string[] = [];
   while (reader.nextBundle()) {
     for (const command of commands) {

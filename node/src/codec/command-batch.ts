@@ -17,12 +17,24 @@
 import { crc32 } from 'node:zlib';
 import { Corruption } from '../errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
-import { readUint16, readUint32, readUint48, writeUint16, writeUint32, writeUint48 } from './bytes.ts';
+import type { CommandsValue } from '../paxos/entry.ts';
+import {
+  bytesOf,
+  readUint16,
+  readUint32,
+  readUint48,
+  writeUint16,
+  writeUint32,
+  writeUint48,
+} from './bytes.ts';
+import { allocateCommands } from './wal-record.ts';
 
 const BATCH_VERSION = 1;
 const BATCH_HEADER_BYTES = 26;
 export const BUNDLE_HEADER_BYTES = 20;
 const INITIAL_BYTES = 64 * 1024;
+/** A writer keeps a buffer up to this size: a full bundle, and a last command as long as one. */
+const KEPT_BYTES_MAX = 4 * 1024 * 1024;
 /** Stands in front of a code of two bytes. */
 const LONG_CODE = 0;
 const LONG_CODE_BYTES = 3;
@@ -94,7 +106,7 @@ export class BundleWriter {
     target.copy(bundle, 0, 0, this.#offset);
     this.#offset = BUNDLE_HEADER_BYTES;
     this.#count = 0;
-    if (target.length > INITIAL_BYTES * 16) this.#target = Buffer.allocUnsafeSlow(INITIAL_BYTES);
+    if (target.length > KEPT_BYTES_MAX) this.#target = Buffer.allocUnsafeSlow(INITIAL_BYTES);
     return bundle;
   }
 
@@ -145,11 +157,9 @@ export function checkBundle(
   return weight;
 }
 
-export function encodeBatch(header: BatchHeader, bundles: readonly Uint8Array[]): Uint8Array {
-  let bytes = BATCH_HEADER_BYTES;
-  for (const bundle of bundles) bytes += bundle.length;
-  // From Node.js's pool: the log copies it into a record.
-  const batch = Buffer.allocUnsafe(bytes);
+export function encodeBatch(header: BatchHeader, bundles: readonly Uint8Array[]): CommandsValue {
+  const value = allocateCommands(BATCH_HEADER_BYTES + bytesOf(bundles));
+  const batch = value.bytes;
   batch[0] = BATCH_VERSION;
   writeUint48(batch, 1, header.tag.round);
   writeUint48(batch, 7, header.tag.replica);
@@ -161,7 +171,7 @@ export function encodeBatch(header: BatchHeader, bundles: readonly Uint8Array[])
     batch.set(bundle, offset);
     offset += bundle.length;
   }
-  return batch;
+  return value;
 }
 
 /**

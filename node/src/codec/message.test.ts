@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { Corruption } from '../errors.ts';
 import { BALLOT_NONE } from '../paxos/ballot.ts';
 import { someMessage } from './codec.arbitrary.ts';
-import { decodeMessage, encodeMessage, type PeerMessage } from './message.ts';
+import { decodeMessage, encodeInParts, encodeMessage, type PeerMessage } from './message.ts';
 import { isPubSubMessage } from './pubsub-message.ts';
 import { encodeRecord, entryRecord } from './wal-record.ts';
 
@@ -152,3 +152,15 @@ function withoutLastField(message: PeerMessage): PeerMessage | undefined {
       return undefined;
   }
 }
+
+test('the parts of a message make its frame, and hold its records without a copy', () => {
+  fc.assert(
+    fc.property(someMessage, (message) => {
+      const parts = encodeInParts(message);
+      assert.deepEqual(Buffer.concat(parts), Buffer.from(encodeMessage(message)));
+      if (message.kind === 'accept')
+        assert(message.entries.every((entry) => parts.includes(entryRecord(entry))));
+      else assert.equal(parts.length, message.kind === 'forward' ? 2 : 1);
+    }),
+  );
+});

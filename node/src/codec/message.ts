@@ -112,11 +112,23 @@ type Election = PreVote | PreVoteReply | Prepare | PromiseMessage | Refuse;
 type Leading = Accept | Accepted | Heartbeat | HeartbeatReply;
 type Kind = PeerMessage['kind'];
 
+const NO_BYTES = new Uint8Array(0);
+
 export function encodeMessage(message: PeerMessage): Uint8Array {
   const writer = new FrameWriter(sizeOf(message));
   writer.byte(KINDS.indexOf(message.kind) + 1);
   writeMessage(message, writer);
   return writer.finish();
+}
+
+/** The same bytes in parts, one after the other. What carries writes is not copied: the parts are its records, or its bundle. */
+export function encodeInParts(message: PeerMessage): readonly Uint8Array[] {
+  if (message.kind === 'forward') return [encodeMessage({ ...message, bundle: NO_BYTES }), message.bundle];
+  if (message.kind !== 'accept') return [encodeMessage(message)];
+  const { kind, ballot, from, chosen, entries } = message;
+  const parts = [encodeMessage({ kind, ballot, from, chosen, entries: [] })];
+  for (const entry of entries) parts.push(entryRecord(entry));
+  return parts;
 }
 
 /**

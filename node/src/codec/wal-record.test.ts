@@ -5,7 +5,15 @@ import * as fc from 'fast-check';
 import { Corruption } from '../errors.ts';
 import type { Entry } from '../paxos/entry.ts';
 import { someEntry, someRecord } from './codec.arbitrary.ts';
-import { bodyLength, decodeRecord, encodeRecord, entryRecord, isIntact, recordBytes } from './wal-record.ts';
+import {
+  allocateCommands,
+  bodyLength,
+  decodeRecord,
+  encodeRecord,
+  entryRecord,
+  isIntact,
+  recordBytes,
+} from './wal-record.ts';
 
 const someBytes = fc.oneof(
   someRecord.map((record) => encodeRecord(record)),
@@ -111,4 +119,19 @@ test('the commands of an encoded entry lie in its record, so that memory holds t
   assert.ok(entry.value.kind === 'commands');
   assert.equal(entry.value.bytes.buffer, record.buffer);
   assert.ok(bytes.equals(entry.value.bytes));
+});
+
+test('commands are not copied into their first record, which stays as it is when another ballot proposes them', () => {
+  const value = allocateCommands(5);
+  value.bytes.set([1, 2, 3, 4, 5]);
+  const ballot = { round: 1, replica: 7 };
+  const first = entryRecord({ slot: 3, ballot, value });
+  assert.equal(first.buffer, value.bytes.buffer);
+  assert(
+    first.byteOffset < value.bytes.byteOffset && value.bytes.byteOffset < first.byteOffset + first.length,
+  );
+  const second = entryRecord({ slot: 3, ballot: { round: 2, replica: 7 }, value });
+  const copied = { kind: 'commands', bytes: Uint8Array.of(1, 2, 3, 4, 5) } as const;
+  assert.deepEqual(first, entryRecord({ slot: 3, ballot, value: copied }));
+  assert.deepEqual(second, entryRecord({ slot: 3, ballot: { round: 2, replica: 7 }, value: copied }));
 });

@@ -26,7 +26,7 @@
 import { crc32 } from 'node:zlib';
 import { Corruption } from '../errors.ts';
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
-import { type Entry, NOOP, type Value } from '../paxos/entry.ts';
+import { type CommandsValue, type Entry, NOOP, type Value } from '../paxos/entry.ts';
 import { readUint16, readUint32, readUint48, writeUint16, writeUint32, writeUint48 } from './bytes.ts';
 import { decodeConfiguration, encodeConfiguration } from './configuration.ts';
 import { Slab } from './slab.ts';
@@ -135,21 +135,40 @@ export function valueBytes(value: Value): Uint8Array {
   return value.kind === 'configuration' ? encodeConfiguration(value.configuration) : EMPTY;
 }
 
+/** A value whose bytes are still to be written, and lie where the record of its entry will have them. */
+export function allocateCommands(bytes: number): CommandsValue {
+  const room = allocate(ENTRY_FIELDS_BYTES + bytes);
+  return { kind: 'commands', bytes: room.subarray(VALUE_OFFSET, VALUE_OFFSET + bytes), room };
+}
+
 function encodeEntry(entry: Entry): Uint8Array {
   const { value } = entry;
   const payload = valueBytes(value);
-  const record = allocate(ENTRY_FIELDS_BYTES + payload.length);
+  const record = takeRoom(value) ?? copyIntoRecord(entry, payload);
   record[8] = KIND_ENTRY;
   record[9] =
     value.kind === 'commands' ? VALUE_COMMANDS : value.kind === 'noop' ? VALUE_NOOP : VALUE_CONFIGURATION;
   writeUint48(record, 10, entry.ballot.round);
   writeUint48(record, 16, entry.ballot.replica);
   writeUint48(record, 22, entry.slot);
+  return seal(record, ENTRY_FIELDS_BYTES + payload.length);
+}
+
+/** Only once: the value may be proposed again in another ballot, while its first record is still being sent or written. */
+function takeRoom(value: Value): Uint8Array | undefined {
+  if (value.kind !== 'commands' || value.room === undefined) return undefined;
+  const { room } = value;
+  value.room = undefined;
+  return room;
+}
+
+function copyIntoRecord(entry: Entry, payload: Uint8Array): Uint8Array {
+  const record = allocate(ENTRY_FIELDS_BYTES + payload.length);
   record.set(payload, VALUE_OFFSET);
-  if (value.kind === 'commands') {
+  if (entry.value.kind === 'commands') {
     entry.value = { kind: 'commands', bytes: record.subarray(VALUE_OFFSET, VALUE_OFFSET + payload.length) };
   }
-  return seal(record, ENTRY_FIELDS_BYTES + payload.length);
+  return record;
 }
 
 export function encodeRecord(source: Exclude<LogRecord, { kind: 'entry' }>): Uint8Array {

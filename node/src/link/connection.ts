@@ -8,6 +8,7 @@ import { WebSocket } from 'ws';
 import type { RawData } from 'ws';
 
 import type { Secret } from '../auth/secret.ts';
+import { bytesOf } from '../codec/bytes.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { NodeError } from '../errors.ts';
 import { readIntoSlabs } from '../shared-read-buffer.ts';
@@ -102,10 +103,10 @@ export class Connection {
   }
 
   /** False when it is closed or its queue is full; the frame is then dropped. `sent`: see `Links.sendBulk`. */
-  send(frame: Uint8Array, sent?: () => void): boolean {
-    assert.ok(frame.length <= FRAME_BYTES_MAX, 'a frame fits FRAME_BYTES_MAX');
+  send(parts: readonly Uint8Array[], sent?: () => void): boolean {
+    assert.ok(bytesOf(parts) <= FRAME_BYTES_MAX, 'a frame fits FRAME_BYTES_MAX');
     if (!this.open || this.#webSocket.bufferedAmount > QUEUE_BYTES_MAX) return false;
-    this.#sender.send(frame, sent);
+    this.#sender.send(parts, sent);
     return true;
   }
 

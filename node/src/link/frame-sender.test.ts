@@ -8,7 +8,7 @@ import { WebSocket, WebSocketServer } from 'ws';
 import { FrameSender } from './frame-sender.ts';
 
 /** Around each length at which the header or the way of a frame changes. */
-const LENGTHS = [0, 1, 125, 126, 127, 40_000, 40_000, 65_527, 65_528, 65_529, 3, 65_536, 2];
+const LENGTHS = [0, 1, 125, 126, 127, 40_000, 40_000, 65_521, 65_522, 65_523, 3, 65_535, 65_536, 2];
 
 for (const isClient of [true, false]) {
   test(`ws reads the frames of a ${isClient ? 'client' : 'server'} whole and in order, also beyond what the kernel takes`, async (t) => {
@@ -29,7 +29,8 @@ for (const isClient of [true, false]) {
     while (near.bufferedAmount < 1_000_000) {
       for (const frame of LENGTHS.map((length) => randomBytes(length))) {
         frames.push(frame);
-        sender.send(frame);
+        const cut = frames.length % 50;
+        sender.send(cut < 25 ? [frame] : [frame.subarray(0, cut), frame.subarray(cut)]);
         near.ping();
       }
     }

@@ -1,24 +1,27 @@
 /**
  * Sends the binary frames of one WebSocket. Short ones gather in a buffer, and those of one turn of the event loop leave in one system call:
- * their way through `ws` and a stream would cost as much as the call itself.
+ * their way through `ws` and a stream would cost as much as the call itself. Long ones go to the stream in their parts, without a copy.
  */
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
+import { bytesOf } from '../codec/bytes.ts';
 import { DirectWriter } from '../direct-writer.ts';
 
 /** RFC 6455, section 5.2. */
 const FINAL_BINARY = 0x82;
 const MASKED = 0x80;
-const LENGTH_FOLLOWS = 126;
+const SHORT_LENGTH_FOLLOWS = 126;
+const SHORT_LENGTH_MAX = 0xffff;
+const LONG_LENGTH_FOLLOWS = 127;
 const MASK_BYTES = 4;
-const HEADER_BYTES_MAX = 4 + MASK_BYTES;
+const HEADER_BYTES_MAX = 10 + MASK_BYTES;
 
-/** The length of a frame that fits has 16 bits. */
+/** To copy more would cost as much as a system call of its own. */
 const BUFFER_BYTES = 64 * 1024;
-const SEND_OPTIONS = { binary: true, compress: false, fin: true } as const;
 
 export class FrameSender {
   readonly #webSocket: WebSocket;
+  readonly #socket: Socket;
   readonly #writer: DirectWriter;
   /** A client must mask its frames: see `zeroMask`. */
   readonly #isClient: boolean;
@@ -27,27 +30,46 @@ export class FrameSender {
 
   constructor(webSocket: WebSocket, socket: Socket, isClient: boolean) {
     this.#webSocket = webSocket;
+    this.#socket = socket;
     this.#writer = new DirectWriter(socket);
     this.#isClient = isClient;
   }
 
-  /** `sent`: see `Links.sendBulk`. */
-  send(frame: Uint8Array, sent?: () => void): void {
-    const bytes = HEADER_BYTES_MAX + frame.length;
-    if (sent !== undefined || bytes > BUFFER_BYTES) {
-      this.flush();
-      return this.#webSocket.send(frame, SEND_OPTIONS, sent);
+  /** The frame consists of `parts`. `sent`: see `Links.sendBulk`. */
+  send(parts: readonly Uint8Array[], sent?: () => void): void {
+    const bytes = bytesOf(parts);
+    const isShort = sent === undefined && HEADER_BYTES_MAX + bytes <= BUFFER_BYTES;
+    if (this.#length + HEADER_BYTES_MAX + (isShort ? bytes : 0) > BUFFER_BYTES) this.flush();
+    if (isShort && this.#length === 0) process.nextTick(this.flush);
+    this.#addHeader(bytes);
+    if (isShort) {
+      for (const part of parts) {
+        this.#buffer.set(part, this.#length);
+        this.#length += part.length;
+      }
+      return;
     }
-    if (this.#length + bytes > BUFFER_BYTES) this.flush();
-    if (this.#length === 0) process.nextTick(this.flush);
+    this.flush();
+    this.#socket.cork();
+    for (const [index, part] of parts.entries())
+      this.#socket.write(part, index === parts.length - 1 ? sent : undefined);
+    this.#socket.uncork();
+  }
+
+  #addHeader(bytes: number): void {
     const buffer = this.#buffer;
+    const masked = this.#isClient ? MASKED : 0;
     let at = this.#length + 2;
     buffer[at - 2] = FINAL_BINARY;
-    buffer[at - 1] = (this.#isClient ? MASKED : 0) | Math.min(frame.length, LENGTH_FOLLOWS);
-    if (frame.length >= LENGTH_FOLLOWS) at = buffer.writeUInt16BE(frame.length, at);
-    if (this.#isClient) at = buffer.writeUInt32BE(0, at);
-    buffer.set(frame, at);
-    this.#length = at + frame.length;
+    if (bytes < SHORT_LENGTH_FOLLOWS) buffer[at - 1] = masked | bytes;
+    else if (bytes <= SHORT_LENGTH_MAX) {
+      buffer[at - 1] = masked | SHORT_LENGTH_FOLLOWS;
+      at = buffer.writeUInt16BE(bytes, at);
+    } else {
+      buffer[at - 1] = masked | LONG_LENGTH_FOLLOWS;
+      at = buffer.writeBigUInt64BE(BigInt(bytes), at);
+    }
+    this.#length = this.#isClient ? buffer.writeUInt32BE(0, at) : at;
   }
 
   readonly flush = (): void => {

@@ -9,10 +9,10 @@ import type { ReplicaId } from '../paxos/ballot.ts';
 
 export interface Links {
   /**
-   * Queues a frame; false when there is no link to that peer or its queue is full (the frame is then
-   * dropped: consensus repeats what matters). The bytes belong to the link from here on.
+   * Queues one frame that consists of `parts`; false when there is no link to that peer or its queue is full (the
+   * frame is then dropped: consensus repeats what matters). The bytes must not change from here on.
    */
-  send(peer: ReplicaId, frame: Uint8Array): boolean;
+  send(peer: ReplicaId, ...parts: readonly Uint8Array[]): boolean;
   /** As `send`; with `sent` given the bytes stay the caller's, to be changed when it is called, after true only. */
   sendBulk(peer: ReplicaId, frame: Uint8Array, sent?: () => void): boolean;
   /** Sends now what `send` has queued; otherwise it leaves when the caller has returned to the event loop. */

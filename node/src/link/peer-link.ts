@@ -96,12 +96,12 @@ export class PeerLink implements ConnectionOwner {
     return this.#roundTripMs;
   }
 
-  send(frame: Uint8Array): boolean {
-    return this.#consensus !== undefined && this.#consensus.send(frame);
+  send(parts: readonly Uint8Array[]): boolean {
+    return this.#consensus !== undefined && this.#consensus.send(parts);
   }
 
   sendBulk(frame: Uint8Array, sent?: () => void): boolean {
-    return this.#bulk !== undefined && this.#bulk.send(frame, sent);
+    return this.#bulk !== undefined && this.#bulk.send([frame], sent);
   }
 
   flush(): void {

@@ -149,9 +149,9 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     }
   }
 
-  send(peer: ReplicaId, frame: Uint8Array): boolean {
+  send(peer: ReplicaId, ...parts: readonly Uint8Array[]): boolean {
     const link = this.#links.get(peer);
-    return link !== undefined && link.send(frame);
+    return link !== undefined && link.send(parts);
   }
 
   sendBulk(peer: ReplicaId, frame: Uint8Array, sent?: () => void): boolean {

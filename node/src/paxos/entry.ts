@@ -8,8 +8,15 @@ import type { Configuration } from './configuration.ts';
  */
 export type Value =
   | { readonly kind: 'noop' }
-  | { readonly kind: 'commands'; readonly bytes: Uint8Array }
+  | CommandsValue
   | { readonly kind: 'configuration'; readonly configuration: Configuration };
+
+export interface CommandsValue {
+  readonly kind: 'commands';
+  readonly bytes: Uint8Array;
+  /** Memory around `bytes` in which the codec makes the record of the first entry with this value, without a copy. */
+  room?: Uint8Array | undefined;
+}
 
 export interface Entry {
   readonly slot: Slot;

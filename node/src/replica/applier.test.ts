@@ -42,7 +42,7 @@ interface BatchGiven {
 /** The slot's accepted ballot differs from the tag on purpose: a re-proposed batch keeps its tag. */
 function batch(slot: number, given: BatchGiven): Entry {
   const { tag = FIRST, stampMs = 0, number = slot, expire = false, bundles = [] } = given;
-  const bytes = encodeBatch({ tag, stampMs, number, expire }, bundles);
+  const { bytes } = encodeBatch({ tag, stampMs, number, expire }, bundles);
   return { slot, ballot: { round: 9, replica: 9 }, value: { kind: 'commands', bytes } };
 }
 

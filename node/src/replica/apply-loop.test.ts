@@ -27,7 +27,7 @@ function follower(batches: number, values: readonly string[], changeMs: number) 
   for (let number = 1; number <= batches; number += 1) {
     const writer = new BundleWriter(2);
     for (const value of values) writer.add(SET, ['key', value]);
-    const bytes = encodeBatch({ tag, number, stampMs: 0, expire: false }, [writer.seal(1)]);
+    const { bytes } = encodeBatch({ tag, number, stampMs: 0, expire: false }, [writer.seal(1)]);
     const entry = { slot: number + 1, ballot: tag, value: { kind: 'commands', bytes } } as const;
     replica.hear(B, { kind: 'chosen', entries: [entry] });
   }

@@ -2,7 +2,8 @@
  * Messages on their way out. A message to several peers is encoded once; of the cumulative answers that
  * waited for the same write to disk only the last one is sent.
  */
-import { encodeMessage, type PeerMessage, writePieceHead } from '../codec/message.ts';
+import { bytesOf } from '../codec/bytes.ts';
+import { encodeInParts, type PeerMessage, writePieceHead } from '../codec/message.ts';
 import { PIECE_HEAD_BYTES } from '../codec/snapshot-message.ts';
 import type { Links } from '../link/links.ts';
 import type { Observer } from '../events/replica-events.ts';
@@ -12,7 +13,7 @@ import { messageText } from './message-text.ts';
 
 /**
  * Messages for the bulk connection. An offer of a snapshot is one of them because that connection opens a
- * little later than the other: a peer that gets the offer can also get the pieces.
+ * little later than the other: a peer that gets the offer can also get the pieces. Each of them is encoded in one part.
  */
 const BULK: ReadonlySet<PeerMessage['kind']> = new Set(['chosen', 'snapshotChunk', 'snapshotOffer']);
 
@@ -22,7 +23,7 @@ export class Outbox {
   readonly #links: Sending;
   readonly #observe: Observer;
   #encoded: PeerMessage | undefined;
-  #frame: Uint8Array = new Uint8Array(0);
+  #parts: readonly Uint8Array[] = [];
 
   constructor(links: Sending, observe: Observer) {
     this.#links = links;
@@ -32,13 +33,15 @@ export class Outbox {
   /** False when the link is down or its queue full: the message is lost, as any message may be. */
   send(to: ReplicaId, message: PeerMessage): boolean {
     if (message !== this.#encoded) {
-      this.#frame = encodeMessage(message);
+      this.#parts = encodeInParts(message);
       this.#encoded = message;
     }
-    const frame = this.#frame;
-    const sent = BULK.has(message.kind) ? this.#links.sendBulk(to, frame) : this.#links.send(to, frame);
+    const parts = this.#parts;
+    const sent = BULK.has(message.kind)
+      ? this.#links.sendBulk(to, parts[0] as Uint8Array)
+      : this.#links.send(to, ...parts);
     if (sent)
-      this.#observe({ kind: 'sent', peer: to, bytes: frame.length, text: () => messageText(message) });
+      this.#observe({ kind: 'sent', peer: to, bytes: bytesOf(parts), text: () => messageText(message) });
     return sent;
   }
 

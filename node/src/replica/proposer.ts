@@ -196,9 +196,9 @@ export class Proposer {
     const header = { tag: leadership.ballot, stampMs: this.#stampMs, number: this.#batchNumber, expire };
     // Never in a leadership's first batch, which is empty: what is agreed on may not be applied here yet.
     const sets = this.#batchNumber > 1 && this.#spaceLimitsAreDue();
-    const bytes = encodeBatch(header, sets ? [this.#spaceLimitsBundle(leadership), ...bundles] : bundles);
+    const value = encodeBatch(header, sets ? [this.#spaceLimitsBundle(leadership), ...bundles] : bundles);
     this.#proposedAtMs.set(leadership.last + 1, this.#options.clock.nowMs());
-    step({ kind: 'propose', value: { kind: 'commands', bytes }, urgent });
+    step({ kind: 'propose', value, urgent });
   }
 
   #spaceLimitsAreDue(): boolean {

@@ -3,7 +3,7 @@
  * for one request at a time, and can stop in the middle of a chunk.
  *
  * No byte is parsed twice, however the stream is split: an unfinished request keeps its finished arguments, and an unfinished bulk string
- * collects chunks until it is complete.
+ * collects its parts until it is complete.
  *
  * The parser skips a request that is over a limit, and keeps nothing of it. A client sends all of a request before it reads, so this way it
  * gets an error that names the limit, and its connection stays open.
@@ -76,19 +76,15 @@ export class RequestParser {
   #bulkLength = -1;
   /** Bytes still to come of a bulk string that is skipped. */
   #unwantedBytes = 0;
-  /** Copies of the chunks of an unfinished bulk string. */
-  #parts: Buffer[] = [];
+  /** What has come of an unfinished bulk string. Strings, because buffers would cost V8 a full collection for each 64 MiB. */
+  #parts: string[] = [];
+  /** Their bytes, and those that have come of the two behind it. */
   #partsBytes = 0;
   /** The last integer read; NaN when its digits are no integer. */
   #integer = 0;
 
   /** Adds the next bytes of the stream. The chunk must not change before `release`. */
   feed(chunk: Buffer): void {
-    if (this.#parts.length > 0) {
-      this.#parts.push(join([chunk]));
-      this.#partsBytes += chunk.length;
-      return;
-    }
     this.#ownsChunk = this.#at < this.#chunk.length;
     this.#chunk = this.#ownsChunk ? join([this.#chunk.subarray(this.#at), chunk]) : chunk;
     this.#at = 0;
@@ -113,7 +109,6 @@ export class RequestParser {
 
   next(): Parsed {
     if (this.error !== '') return 'error';
-    if (this.#parts.length > 0 && !this.#joinParts()) return 'more';
     while (this.#missing === 0) {
       if (this.#at >= this.#chunk.length) return this.#more();
       const read = this.#chunk[this.#at] === STAR ? this.#beginArray() : this.#readInline();
@@ -144,28 +139,38 @@ export class RequestParser {
   }
 
   #readBulks(): Parsed {
-    const chunk = this.#chunk;
     while (this.#missing > 0) {
       if (this.#bulkLength < 0) {
         const header = this.#readBulkHeader();
         if (header !== 'request') return header;
         if (this.excess !== '') return this.#skipBulks();
       }
-      const start = this.#at;
-      const length = this.#bulkLength;
-      if (start + length + 2 > chunk.length) return this.#collectParts();
-      // Redis does not look at the two bytes behind a bulk either: its length is what counts.
-      if (this.#nameMissing) {
-        this.name = this.#nameAt(start, length);
-        this.#nameMissing = false;
-      } else {
-        this.args.push(chunk.latin1Slice(start, start + length));
-      }
-      this.#at = start + length + 2;
-      this.#bulkLength = -1;
-      this.#missing -= 1;
+      if (!this.#readBulk()) return this.#more();
     }
     return 'request';
+  }
+
+  /** Reads the bulk string behind a header, as the name or as an argument. False when the chunk ends before it. */
+  #readBulk(): boolean {
+    const chunk = this.#chunk;
+    const start = this.#at;
+    // Redis does not look at the two bytes behind a bulk either: its length is what counts.
+    const end = start + this.#bulkLength - this.#partsBytes;
+    if (end + 2 > chunk.length) {
+      this.#addPart(start, Math.min(end, chunk.length));
+      this.#partsBytes += chunk.length - start;
+      return false;
+    }
+    let text: string;
+    if (this.#partsBytes > 0) text = this.#joinParts(start, end);
+    else text = this.#nameMissing ? this.#nameAt(start, end - start) : chunk.latin1Slice(start, end);
+    if (this.#nameMissing) this.name = text;
+    else this.args.push(text);
+    this.#nameMissing = false;
+    this.#at = end + 2;
+    this.#bulkLength = -1;
+    this.#missing -= 1;
+    return true;
   }
 
   /** Clients repeat commands. The same string again costs no allocation, and the command table does not have to hash it. */
@@ -187,8 +192,8 @@ export class RequestParser {
         if (header !== 'request') return header;
       }
       if (this.#nameMissing && this.#bulkLength <= NAME_BYTES_MAX) {
-        if (this.#at + this.#bulkLength + 2 > this.#chunk.length) return this.#collectParts();
-        this.name = this.#chunk.latin1Slice(this.#at, this.#at + this.#bulkLength);
+        if (!this.#readBulk()) return this.#more();
+        continue;
       }
       this.#nameMissing = false;
       if (this.#unwantedBytes === 0) this.#unwantedBytes = this.#bulkLength + 2;
@@ -297,20 +302,17 @@ export class RequestParser {
     return 'more';
   }
 
-  #collectParts(): Parsed {
-    this.#parts.push(join([this.#chunk.subarray(this.#at)]));
-    this.#partsBytes = this.#chunk.length - this.#at;
-    return this.#more();
+  #addPart(start: number, end: number): void {
+    if (start < end) this.#parts.push(this.#chunk.latin1Slice(start, end));
   }
 
-  #joinParts(): boolean {
-    if (this.#partsBytes < this.#bulkLength + 2) return false;
-    this.#chunk = join(this.#parts);
-    this.#at = 0;
-    this.#ownsChunk = true;
+  /** `start` and `end` are those of the last part. */
+  #joinParts(start: number, end: number): string {
+    this.#addPart(start, end);
+    const text = this.#parts.join('');
     this.#parts = [];
     this.#partsBytes = 0;
-    return true;
+    return text;
   }
 
   #fail(error: string): Parsed {

@@ -58,11 +58,12 @@ class World {
 
   async partsOf(self: ReplicaId, files: MemoryFiles): Promise<SnapshotParts> {
     const snapshots = await toPromise<Snapshots>((done) => Snapshots.open(files, done));
-    const send = (to: ReplicaId, frame: Uint8Array, sent?: () => void): boolean => {
+    const carry = (to: ReplicaId, frame: Uint8Array, sent?: () => void): boolean => {
       this.frames.push({ from: self, to, message: decodeMessage(frame), sent });
       return true;
     };
-    const sendBulk: typeof send = (...frame) => this.isBulkUp && send(...frame);
+    const send = (to: ReplicaId, ...parts: readonly Uint8Array[]): boolean => carry(to, Buffer.concat(parts));
+    const sendBulk: typeof carry = (...frame) => this.isBulkUp && carry(...frame);
     const observe = (event: ReplicaEvent): void => {
       this.events.push(event);
     };

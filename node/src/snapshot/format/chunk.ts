@@ -44,14 +44,15 @@ const BUFFER_BYTES = 2 * CHUNK_FIELDS_BYTES;
  * every few hundred chunks, 20 ms each time at a million keys: measured, it doubled the time that a snapshot takes.
  */
 export class ChunkBuffer {
-  readonly #buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
+  #buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
 
   /** Room for a chunk, in place of the one before. The fields begin at `CHUNK_HEADER_BYTES`. */
   begin(kind: number, fieldsBytes: number): Buffer {
     const bodyBytes = 1 + fieldsBytes;
     assert(bodyBytes <= CHUNK_BODY_BYTES_MAX, 'chunk-fits: no key and value are longer than a chunk may be');
     const bytes = LENGTH_AND_CHECKSUM_BYTES + bodyBytes;
-    const chunk = bytes <= BUFFER_BYTES ? this.#buffer.subarray(0, bytes) : Buffer.allocUnsafeSlow(bytes);
+    if (bytes > this.#buffer.length) this.#buffer = Buffer.allocUnsafeSlow(bytes + BUFFER_BYTES);
+    const chunk = this.#buffer.subarray(0, bytes);
     writeUint32(chunk, 0, bodyBytes);
     chunk[LENGTH_AND_CHECKSUM_BYTES] = kind;
     return chunk;
