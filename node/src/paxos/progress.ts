@@ -21,8 +21,9 @@ export interface Progress {
   heardAtMs: number;
   /** When `reported` last grew, or the stream was last rewound. */
   advancedAtMs: number;
-  /** How long the stream's tail may go unanswered before it is sent again. */
+  /** How long the stream's last entry may go unanswered before it is sent again, and when that was last done. */
   repeatMs: number;
+  repeatedAtMs: number;
   /** The newest heartbeat round that the member has answered. */
   round: number;
   /** The member's wall clock, and the monotonic time when it was reported. */
@@ -44,6 +45,7 @@ export function newProgress(id: ReplicaId, nowMs: number, repeatMs: number): Pro
     heardAtMs: nowMs,
     advancedAtMs: nowMs,
     repeatMs,
+    repeatedAtMs: nowMs,
     round: 0,
     clockMs: 0,
     clockAtMs: 0,

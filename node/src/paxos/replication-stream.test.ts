@@ -110,3 +110,14 @@ for (const [occasion, act] of Object.entries(OCCASIONS)) {
     assert.equal(slotsFor(C, act(leader))[0]?.[0], leader.core.chosen);
   });
 }
+
+test('a slow member gets only the last entry again, and the others when it reports a gap', () => {
+  const leader = busyLeader();
+  const mark = leader.core.chosen;
+  vote(leader, C);
+  for (let count = 0; count < 3; count += 1) round(leader);
+  assert.deepEqual(slotsFor(C, leader.tick(1, 1)), [[mark + 1, mark + 2, mark + 3]]);
+  assert.deepEqual(slotsFor(C, leader.tick(2 * TIMING.repeatMs)), [[mark + 3]]);
+  const gap = { kind: 'accepted', ballot: leader.core.promised, mark, gap: true, clockMs: 0 } as const;
+  assert.deepEqual(slotsFor(C, leader.hear(C, gap)), [[mark + 1, mark + 2, mark + 3]]);
+});

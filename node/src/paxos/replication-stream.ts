@@ -142,8 +142,7 @@ export class ReplicationStream {
       const entries: Entry[] = [];
       let bytes = 0;
       while (progress.next <= last && progress.next - progress.reported <= UNANSWERED_SLOTS_MAX) {
-        const entry = this.#acceptor.window.get(progress.next);
-        assert(entry !== undefined && sameBallot(entry.ballot, this.#ballot), 'StreamOfBallot');
+        const entry = this.#entryAt(progress.next);
         bytes += valueBytes(entry.value);
         if (entries.length > 0 && bytes > ACCEPT_BYTES_MAX) break;
         entries.push(entry);
@@ -175,13 +174,27 @@ export class ReplicationStream {
   onTick(last: Slot, nowMs: number, out: StepBuilder): void {
     for (const progress of this.#progress.values()) {
       const waiting = progress.streaming && progress.reported < progress.next - 1;
-      if (waiting && nowMs - progress.advancedAtMs >= progress.repeatMs) {
-        this.rewind(progress, nowMs);
-        // A slow disk looks like a lost frame: repeating at the same pace would only add to its load.
-        progress.repeatMs = Math.min(2 * progress.repeatMs, REPEAT_MS_MAX);
-      }
+      const sinceMs = Math.max(progress.advancedAtMs, progress.repeatedAtMs);
+      if (waiting && nowMs - sinceMs >= progress.repeatMs) this.#repeatLast(progress, nowMs, out);
       this.#sendNow(progress, last, out);
     }
+  }
+
+  /**
+   * A slow member looks like a lost frame, and to send it everything again would multiply its load. If it lacks more than the last entry,
+   * it reports a gap.
+   */
+  #repeatLast(progress: Progress, nowMs: number, out: StepBuilder): void {
+    progress.repeatedAtMs = nowMs;
+    progress.repeatMs = Math.min(2 * progress.repeatMs, REPEAT_MS_MAX);
+    if (progress.reported + 1 < this.from) return this.rewind(progress, nowMs);
+    out.send(progress.id, this.#acceptMessage([this.#entryAt(progress.next - 1)]));
+  }
+
+  #entryAt(slot: Slot): Entry {
+    const entry = this.#acceptor.window.get(slot);
+    assert(entry !== undefined && sameBallot(entry.ballot, this.#ballot), 'StreamOfBallot');
+    return entry;
   }
 
   /** The voter that has most of what was sent. */
