@@ -14,6 +14,10 @@ export const SNAPSHOT_MARGIN_BYTES = 2 * 1024 * 1024;
 
 /** What is written to a snapshot at a time: about a millisecond of work. */
 export const SNAPSHOT_WRITE_BYTES = 256 * 1024;
+/** A snapshot that the log outruns writes up to so much at a time: more than long values bring in two passes of a busy event loop. */
+export const SNAPSHOT_LATE_WRITE_BYTES_MAX = 16 * 1024 * 1024;
+/** The same in time, for short records: as long as a turn of reads. */
+export const SNAPSHOT_LATE_WRITE_MS_MAX = 10;
 
 /** What a start reads from its snapshot at a time. It serves no clients yet, and each read is a trip through the thread pool. */
 export const RESTORE_BYTES = 1024 * 1024;

@@ -36,6 +36,7 @@ class Cluster {
     heldBackBytes: 0,
     holdBack: (bytes: number): void => void (this.log.heldBackBytes = bytes),
   };
+  rest = (resume: () => void): void => resume();
   #grownBytes = 0;
 
   static async start(): Promise<Cluster> {
@@ -63,7 +64,7 @@ class Cluster {
       outbox: new Outbox({ send: lost, sendBulk: lost }, observe),
       clock: { nowMs: () => 0 },
       observe,
-      rest: (resume: () => void) => resume(),
+      rest: (resume: () => void) => this.rest(resume),
       defer: setImmediate,
       cluster: () => '00112233445566778899aabbccddeeff',
       failed: (what: string, error: Error) => assert.fail(`${what}: ${error.message}`),
@@ -155,6 +156,31 @@ test('no replica lets the log grow by more than is due before a snapshot', async
     const ways = taken.map((at, index) => at - (taken[index - 1] ?? 0));
     assert.ok(Math.max(...ways) <= EVERY_BYTES + STEP_BYTES);
   }
+});
+
+test('a snapshot rests while the log grows little, and no longer when the log outruns it', async () => {
+  const cluster = await Cluster.start();
+  const [{ self, applier, taker }] = cluster.members as [Member];
+  const store = new Store();
+  const valueBytes = 100_000;
+  const values = 40;
+  for (let index = 0; index < values; index += 1) {
+    const { code, args } = queued(['SET', `key:${index}`, 'x'.repeat(valueBytes)]);
+    store.execute(code, args, { nowMs: 1, random: 0.5 });
+  }
+  applier.takeOver({ applied: 1, epoch: { round: 1, replica: 1 }, batchNumber: 1, stampMs: 1 }, store);
+  const resting: (() => void)[] = [];
+  cluster.rest = (resume) => void resting.push(resume);
+  taker.grown(EVERY_BYTES + 1);
+  taker.takeIfDue(0);
+  await settle();
+  resting.pop()?.();
+  await settle();
+  assert.deepEqual([resting.length, cluster.taken.get(self)], [1, []]);
+  taker.grown((values * valueBytes) / 2 + EVERY_BYTES);
+  resting.pop()?.();
+  await settle();
+  assert.deepEqual([resting.length, cluster.taken.get(self)?.length], [0, 1]);
 });
 
 test('without space for the log a snapshot is taken at once, and room for the next one is held back', async () => {

@@ -7,6 +7,9 @@
  * Several events bring them into step: the first snapshot, a requested one, one of a peer, a deletion of much
  * data. The next interval is then shorter, by the replica's place among the members, and equal intervals keep
  * them apart afterwards.
+ *
+ * A snapshot gives way to clients, but not for ever: the log cannot be cut before it is whole. Once the log has grown by half of the
+ * shortest interval meanwhile, the snapshot no longer rests, and grows twice as fast as the log.
  */
 import { SnapshotWriter } from './format/snapshot.ts';
 import type { StoreView } from '../kv/store-view.ts';
@@ -14,7 +17,13 @@ import type { Slot } from '../paxos/ballot.ts';
 import { OLDER_RELEASE, SINCE } from '../paxos/cluster-version.ts';
 import type { Done } from '../storage/files.ts';
 import type { SnapshotPart } from './snapshot-part.ts';
-import { SNAPSHOT_MARGIN_BYTES, SNAPSHOT_SPACE_RETRY_MS, SNAPSHOT_WRITE_BYTES } from './limits.ts';
+import {
+  SNAPSHOT_LATE_WRITE_BYTES_MAX,
+  SNAPSHOT_LATE_WRITE_MS_MAX,
+  SNAPSHOT_MARGIN_BYTES,
+  SNAPSHOT_SPACE_RETRY_MS,
+  SNAPSHOT_WRITE_BYTES,
+} from './limits.ts';
 import type { SnapshotParts } from './parts.ts';
 
 /** One snapshot on its way to disk. */
@@ -27,6 +36,8 @@ interface Taking {
   readonly grownBytes: number;
   /** It began just when the log had grown by as much as it had to. */
   readonly isOnTime: boolean;
+  /** Several chunks go to disk with one write. */
+  piece: Uint8Array;
 }
 
 interface SnapshotRequest {
@@ -51,8 +62,6 @@ export class SnapshotTaker {
   #taking: Taking | undefined;
   /** Requests that wait for a snapshot of everything up to their slot. */
   #requests: SnapshotRequest[] = [];
-  /** Several chunks go to disk with one write. */
-  readonly #piece: Uint8Array = new Uint8Array(SNAPSHOT_WRITE_BYTES);
   /** The chunk that had no room in the last piece: good until the writer is asked for another. */
   #unwritten: Uint8Array | undefined;
   #notBeforeMs = 0;
@@ -156,7 +165,8 @@ export class SnapshotTaker {
     const configurations = core.configurations.through(slot);
     const header = { cluster, applier: applier.state, configurations, store: view.header };
     const writer = new SnapshotWriter(header, view);
-    const taking = { slot, view, writer, startedAtMs: nowMs, grownBytes: this.#grownBytes, isOnTime };
+    const piece = Buffer.allocUnsafeSlow(SNAPSHOT_WRITE_BYTES);
+    const taking = { slot, view, writer, startedAtMs: nowMs, grownBytes: this.#grownBytes, isOnTime, piece };
     this.#taking = taking;
     this.#unwritten = undefined;
     snapshots.create(slot, (error, part) => {
@@ -167,32 +177,46 @@ export class SnapshotTaker {
 
   #writeOn(taking: Taking, part: SnapshotPart): void {
     if (this.#closed) return;
-    const { view, writer } = taking;
     if (taking.slot <= (this.#parts.snapshots.newest?.slot ?? 0)) return this.#discard(taking, part);
-    const piece = this.#nextPiece(writer);
+    const piece = this.#nextPiece(taking);
     if (piece.length === 0) {
-      view.close();
+      taking.view.close();
       return this.#publish(taking, part);
     }
     part.write(part.bytes, piece, (error) => {
       if (error !== undefined) return this.#failed(taking, part, error);
-      this.#parts.rest(() => this.#writeOn(taking, part));
+      if (this.#lateBytes(taking) > 0) this.#writeOn(taking, part);
+      else this.#parts.rest(() => this.#writeOn(taking, part));
     });
   }
 
+  /** By how much the snapshot is shorter than it should be by now. */
+  #lateBytes({ grownBytes, writer }: Taking): number {
+    return 2 * (this.#grownBytes - grownBytes) - this.#everyBytes - writer.bytes;
+  }
+
   /** As many chunks as have room, at least one; none when the snapshot is whole. */
-  #nextPiece(writer: SnapshotWriter): Uint8Array {
+  #nextPiece(taking: Taking): Uint8Array {
+    const { clock } = this.#parts;
+    const bytesMax = Math.min(
+      SNAPSHOT_WRITE_BYTES + Math.max(0, this.#lateBytes(taking)),
+      SNAPSHOT_LATE_WRITE_BYTES_MAX,
+    );
+    // It takes only the memory that is written to.
+    if (bytesMax > taking.piece.length) taking.piece = Buffer.allocUnsafeSlow(SNAPSHOT_LATE_WRITE_BYTES_MAX);
+    const { piece, writer } = taking;
+    const endMs = clock.nowMs() + SNAPSHOT_LATE_WRITE_MS_MAX;
     let chunk = this.#unwritten ?? writer.next();
     this.#unwritten = undefined;
     let bytes = 0;
-    while (chunk !== undefined && bytes + chunk.length <= this.#piece.length) {
-      this.#piece.set(chunk, bytes);
+    while (chunk !== undefined && bytes + chunk.length <= bytesMax && clock.nowMs() < endMs) {
+      piece.set(chunk, bytes);
       bytes += chunk.length;
       chunk = writer.next();
     }
-    if (bytes === 0) return chunk ?? this.#piece.subarray(0, 0);
+    if (bytes === 0) return chunk ?? piece.subarray(0, 0);
     this.#unwritten = chunk;
-    return this.#piece.subarray(0, bytes);
+    return piece.subarray(0, bytes);
   }
 
   #publish(taking: Taking, part: SnapshotPart): void {
