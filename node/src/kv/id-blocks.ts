@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 
 /** Adding and removing shift half a block on average. */
 export const BLOCK = 128;
-/** Blocks that lie in one piece of memory: 64 KiB. */
-const BLOCKS_SHIFT = 6;
+/** Blocks that lie in one piece of memory: 32 KiB. */
+const BLOCKS_SHIFT = 5;
 const BLOCKS = 1 << BLOCKS_SHIFT;
+/** Stands for each piece that was given back. */
+const NO_PIECE = new Int32Array(0);
 
 export class IdBlocks {
   /** Counts the readers that were opened. */
@@ -17,14 +19,22 @@ export class IdBlocks {
   readonly #commons: number[] = [];
   /** The generation in which a block came to be: readers that were opened later may come to it. */
   readonly #madeIn: number[] = [];
-  readonly #freeBlocks: number[] = [];
+  #freeBlocks: number[] = [];
+  /** Of each piece, how many of its blocks are taken, and whether it goes with the last of them. */
+  readonly #taken: number[] = [];
+  readonly #isRetired: boolean[] = [];
+  #pieces = 0;
+
+  /** For how many ids there is memory, not counting one piece: any order may have just begun one. */
+  get capacity(): number {
+    return Math.max(0, this.#pieces - 1) * BLOCKS * BLOCK;
+  }
 
   take(common: number): number {
-    const block = this.#freeBlocks.pop() ?? this.#counts.length;
-    if (block === this.#ids.length * BLOCKS) {
-      this.#ids.push(new Int32Array(BLOCKS * BLOCK));
-      this.#marks.push(new Int32Array(BLOCKS * BLOCK));
-    }
+    if (this.#freeBlocks.length === 0) this.#addPiece();
+    const block = this.#freeBlocks.pop() as number;
+    const piece = block >>> BLOCKS_SHIFT;
+    this.#taken[piece] = (this.#taken[piece] as number) + 1;
     this.#counts[block] = 0;
     this.#commons[block] = common;
     this.#madeIn[block] = this.generation;
@@ -32,7 +42,42 @@ export class IdBlocks {
   }
 
   free(block: number): void {
-    this.#freeBlocks.push(block);
+    const piece = block >>> BLOCKS_SHIFT;
+    this.#taken[piece] = (this.#taken[piece] as number) - 1;
+    if (this.#isRetired[piece] === false) this.#freeBlocks.push(block);
+    else if (this.#taken[piece] === 0) this.#dropPiece(piece);
+  }
+
+  /** No more blocks are taken from the pieces that there are now. Each is given back as soon as all of its blocks are free. */
+  retire(): void {
+    this.#freeBlocks = [];
+    this.#isRetired.fill(true);
+    for (let piece = 0; piece < this.#ids.length; piece += 1) {
+      if (this.#taken[piece] === 0 && this.#ids[piece] !== NO_PIECE) this.#dropPiece(piece);
+    }
+  }
+
+  /** Under the lowest number, so that the lists by number can shrink. */
+  #addPiece(): void {
+    const piece = this.#pieces === this.#ids.length ? this.#pieces : this.#ids.indexOf(NO_PIECE);
+    this.#ids[piece] = new Int32Array(BLOCKS * BLOCK);
+    this.#marks[piece] = new Int32Array(BLOCKS * BLOCK);
+    this.#taken[piece] = 0;
+    this.#isRetired[piece] = false;
+    this.#pieces += 1;
+    for (let index = BLOCKS - 1; index >= 0; index -= 1) this.#freeBlocks.push(piece * BLOCKS + index);
+    for (const list of [this.#counts, this.#commons, this.#madeIn]) {
+      while (list.length < this.#ids.length * BLOCKS) list.push(0);
+    }
+  }
+
+  #dropPiece(piece: number): void {
+    this.#ids[piece] = NO_PIECE;
+    this.#marks[piece] = NO_PIECE;
+    this.#pieces -= 1;
+    const end = this.#ids.findLastIndex((ids) => ids !== NO_PIECE) + 1;
+    for (const list of [this.#ids, this.#marks, this.#taken, this.#isRetired]) list.length = end;
+    for (const list of [this.#counts, this.#commons, this.#madeIn]) list.length = end * BLOCKS;
   }
 
   isShared(block: number): boolean {
@@ -113,18 +158,19 @@ export class IdBlocks {
 
   /** `target` has room for all of `source`. */
   appendAll(target: number, source: number): void {
-    this.#appendFrom(target, source, 0);
+    this.append(target, source, 0, this.count(source));
   }
 
   /** Moves what stands from a position on into an empty block. */
   moveEnd(source: number, position: number, target: number): void {
-    this.#appendFrom(target, source, position);
+    this.append(target, source, position, this.count(source));
     this.#counts[source] = position;
   }
 
-  #appendFrom(target: number, source: number, position: number): void {
+  /** `target` has room for what stands between the two positions of `source`. */
+  append(target: number, source: number, position: number, endPosition: number): void {
     const from = startOf(source) + position;
-    const end = startOf(source) + (this.#counts[source] as number);
+    const end = startOf(source) + endPosition;
     const count = this.#counts[target] as number;
     for (const list of [this.#ids, this.#marks]) {
       const moved = (list[source >>> BLOCKS_SHIFT] as Int32Array).subarray(from, end);

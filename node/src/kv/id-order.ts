@@ -4,6 +4,8 @@
  *
  * A reader goes on over many turns with the order as it was when it was opened: what it may still come to is copied before it changes,
  * and an id that is removed is not given to another record before the reader is closed.
+ *
+ * Removals leave blocks half empty, and free ones between the others. A sweep then writes the whole order into new memory, in steps.
  */
 import assert from 'node:assert/strict';
 import { BLOCK, IdBlocks } from './id-blocks.ts';
@@ -11,6 +13,17 @@ import { NumberList } from './number-list.ts';
 
 /** With more marks than this that tell nothing, those of half a block are taken anew. */
 const TIES_MAX = 8;
+
+/** A sweep begins when there is memory for so many times the ids … */
+const SPARSE_FROM = 1.35;
+/** … and this share of them was removed since the last one began, which pays for it. */
+const REMOVED_SHARE = 8;
+/** It leaves some room in each block, or the next ids would divide them all. */
+const SWEPT_BLOCK = BLOCK * (7 / 8);
+/** Some tenths of a millisecond if all need new marks. */
+const SWEPT_PER_STEP = 2048;
+
+const NONE = -1;
 
 /**
  * Where a record stands, and how that compares with a place: negative, 0 or positive.
@@ -42,13 +55,23 @@ export class IdOrder<Place extends string | number> {
   #highest: Place | undefined;
   /** Oldest first. */
   readonly #generations: Generation[] = [];
+  #size = 0;
+  #removedSinceSweep = 0;
+  /** The index of the block at which the sweep goes on. */
+  #sweptTo = NONE;
 
   constructor(places: Places<Place>, forgotten: (id: number) => void) {
     this.#places = places;
     this.#forgotten = forgotten;
   }
 
+  /** The memory that grows with the order: an id and a mark take 4 bytes each. */
+  get bytes(): number {
+    return this.#blocks.capacity * 8;
+  }
+
   add(place: Place, id: number): void {
+    this.#size += 1;
     // New records come last by creation, and those of a snapshot by key.
     const isLast = this.#highest === undefined || this.#places.isBefore(this.#highest, place);
     if (isLast) this.#highest = place;
@@ -88,6 +111,8 @@ export class IdOrder<Place extends string | number> {
     const block = this.#changeable(index);
     // To search for the id itself looks at no record: each would miss the processor's cache.
     this.#blocks.remove(block, this.#blocks.positionOf(block, id));
+    this.#size -= 1;
+    this.#removedSinceSweep += 1;
     const generation = this.#generations.at(-1);
     if (generation === undefined) this.#forgotten(id);
     else generation.ids.push(id);
@@ -96,7 +121,7 @@ export class IdOrder<Place extends string | number> {
     else if (count < BLOCK / 4) this.#joinWithNext(index);
   }
 
-  /** The ids from a place on. Nothing may change before it has been read. */
+  /** The ids from a place on. Nothing may change, or be tidied, before it has been read. */
   *from(place: Place): Generator<number> {
     let index = Math.max(0, this.#indexAt(place));
     if (this.#order.length === 0) return;
@@ -182,6 +207,69 @@ export class IdOrder<Place extends string | number> {
     }
   }
 
+  /** Does a step of a sweep, if one is due. True when more may be left. It waits for readers: they would keep the old blocks. */
+  tidy(): boolean {
+    if (this.#generations.length > 0) return false;
+    if (this.#sweptTo === NONE) {
+      const isSparse = this.#blocks.capacity > this.#size * SPARSE_FROM;
+      if (!isSparse || this.#removedSinceSweep <= this.#size / REMOVED_SHARE) return false;
+      this.#blocks.retire();
+      this.#removedSinceSweep = 0;
+      this.#sweptTo = 0;
+    }
+    this.#sweepSome();
+    if (this.#sweptTo === this.#order.length) this.#sweptTo = NONE;
+    return true;
+  }
+
+  #sweepSome(): void {
+    const first = this.#sweptTo;
+    let end = first;
+    let ids = 0;
+    for (; end < this.#order.length && ids < SWEPT_PER_STEP; end += 1) {
+      ids += this.#blocks.count(this.#order[end] as number);
+    }
+    const blocks: number[] = [];
+    const starts: Place[] = [];
+    let index = first;
+    let position = 0;
+    for (let blocksLeft = Math.ceil(ids / SWEPT_BLOCK); blocksLeft > 0; blocksLeft -= 1) {
+      const count = Math.ceil(ids / blocksLeft);
+      const block = this.#blocks.take(0);
+      const parts: Part[] = [];
+      while (this.#blocks.count(block) < count) {
+        const source = this.#order[index] as number;
+        const from = this.#blocks.count(block);
+        const length = Math.min(count - from, this.#blocks.count(source) - position);
+        this.#blocks.append(block, source, position, position + length);
+        parts.push({ from, end: from + length, common: this.#blocks.common(source) });
+        position = (position + length) % this.#blocks.count(source);
+        if (position === 0) index += 1;
+      }
+      const start = this.#places.placeOf(this.#blocks.get(block, 0));
+      this.#markParts(block, start, parts);
+      blocks.push(block);
+      starts.push(start);
+      ids -= count;
+    }
+    for (const block of this.#order.splice(first, end - first, ...blocks)) this.#blocks.free(block);
+    this.#starts.splice(first, end - first, ...starts);
+    this.#sweptTo += blocks.length;
+  }
+
+  /** Looks into the records only of those parts whose marks do not fit the block. */
+  #markParts(block: number, start: Place, parts: readonly Part[]): void {
+    const common = this.#commonFrom(start, block);
+    this.#blocks.setCommon(block, common);
+    for (const part of parts) if (part.common !== common) this.#mark(block, part.from, part.end);
+  }
+
+  /** What a place has in common with the last record of a block. */
+  #commonFrom(start: Place, block: number): number {
+    const last = this.#places.placeOf(this.#blocks.get(block, this.#blocks.count(block) - 1));
+    return this.#places.common(start, last);
+  }
+
   #append(place: Place, id: number): void {
     const common = this.#places.common(place, place);
     const block = this.#blocks.take(common);
@@ -225,7 +313,12 @@ export class IdOrder<Place extends string | number> {
 
   #markAll(block: number, common: number): void {
     this.#blocks.setCommon(block, common);
-    for (let position = this.#blocks.count(block) - 1; position >= 0; position -= 1) {
+    this.#mark(block, 0, this.#blocks.count(block));
+  }
+
+  #mark(block: number, from: number, end: number): void {
+    const common = this.#blocks.common(block);
+    for (let position = from; position < end; position += 1) {
       this.#blocks.setMark(block, position, this.#places.markOf(this.#blocks.get(block, position), common));
     }
   }
@@ -234,8 +327,7 @@ export class IdOrder<Place extends string | number> {
   #markAnew(index: number): void {
     const block = this.#order[index] as number;
     if (this.#blocks.ties(block) <= TIES_MAX) return;
-    const last = this.#places.placeOf(this.#blocks.get(block, this.#blocks.count(block) - 1));
-    const common = this.#places.common(this.#starts[index] as Place, last);
+    const common = this.#commonFrom(this.#starts[index] as Place, block);
     if (common > this.#blocks.common(block)) this.#markAll(block, common);
   }
 
@@ -259,6 +351,7 @@ export class IdOrder<Place extends string | number> {
     this.#free(this.#order[index] as number);
     this.#order.splice(index, 1);
     this.#starts.splice(index, 1);
+    if (index < this.#sweptTo) this.#sweptTo -= 1;
   }
 
   #divide(index: number): void {
@@ -267,6 +360,7 @@ export class IdOrder<Place extends string | number> {
     this.#blocks.moveEnd(left, BLOCK / 2, right);
     this.#order.splice(index + 1, 0, right);
     this.#starts.splice(index + 1, 0, this.#places.placeOf(this.#blocks.get(right, 0)));
+    if (index < this.#sweptTo) this.#sweptTo += 1;
     this.#markAnew(index);
     this.#markAnew(index + 1);
   }
@@ -285,6 +379,13 @@ export class IdOrder<Place extends string | number> {
     if (!isMarkedAlike) this.#markAll(block, common);
     this.#drop(index + 1);
   }
+}
+
+/** Positions in a new block whose ids came from one old block, with the marks that they had there. */
+interface Part {
+  readonly from: number;
+  readonly end: number;
+  readonly common: number;
 }
 
 /** What has gone while the reader was the newest one: older ones may come to it, too. */

@@ -1,16 +1,22 @@
 /**
- * Finds the id of a record by its key: a hash table outside of the JavaScript heap, with open addressing. When it is full, another one takes
- * its place, and each change takes some entries over, so that no step of it stops the world.
+ * Finds the id of a record by its key: a hash table outside of the JavaScript heap, with open addressing. When it is full or sparse, another
+ * one takes its place, and each change takes some entries over, so that no step of it stops the world. A table may have any size, so that
+ * its memory follows the number of keys closely.
  */
+import assert from 'node:assert/strict';
 import type { RecordHeap } from './record-heap.ts';
 
 /** Little enough for a store without keys. */
-const ENTRIES_MIN = 64;
-/** The table is half full at most after it has grown, and three quarters full before. */
-const FULL = 3 / 4;
-/** A table that holds less than this share is replaced by a smaller one. */
-const SPARSE = 1 / 16;
-/** Entries that one change takes over: the old table is empty long before the new one is full. */
+const PLACES_MIN = 64;
+/** A table is replaced when more than this share of it is used … */
+const FULL = 0.75;
+/** … or when removals leave less than this one, which is 18 bytes for each key. */
+const SPARSE = 0.45;
+/** What the next one holds: far enough from both bounds that the changes until then pay for it. */
+const FITTED = 0.55;
+/** The same while keys only come, which is faster in a table that doubles. */
+const GROWN = FULL / 2;
+/** Places of the old table that one change takes over: it is empty long before the new one is full. */
 const MOVED_PER_CHANGE = 40;
 /** The same between changes: some tenths of a millisecond. */
 const MOVED_PER_TIDY = 4096;
@@ -28,13 +34,15 @@ const GONE = -1;
 export class KeyIndex {
   readonly #heap: RecordHeap;
   readonly #seed: number;
-  #entries = new Int32Array(ENTRIES_MIN * 2);
+  #entries = new Int32Array(PLACES_MIN * 2);
   /** Places that are not empty: records, and what is gone. */
   #used = 0;
   /** What is still to be taken over, and up to where that is done. */
   #before: Int32Array | undefined;
   #moved = 0;
   #size = 0;
+  /** Since the last table that suited the number of keys was begun. */
+  #hasRemoved = false;
   /** What was asked for last: a command asks for one key several times. */
   #key: string | undefined;
   #hash = 0;
@@ -54,6 +62,11 @@ export class KeyIndex {
     return this.#size;
   }
 
+  /** Without a table that is being emptied. */
+  get bytes(): number {
+    return this.#entries.byteLength;
+  }
+
   hash(key: string): number {
     if (key === this.#key) return this.#hash;
     this.#key = key;
@@ -67,7 +80,7 @@ export class KeyIndex {
 
   /** Makes room in an empty index for so many keys, which are about to come. */
   reserve(keys: number): void {
-    this.#entries = entriesFor(Math.min(keys, RESERVED_KEYS_MAX) / FULL);
+    this.#entries = entriesFor(Math.min(keys, RESERVED_KEYS_MAX) / FITTED);
   }
 
   /**
@@ -82,16 +95,15 @@ export class KeyIndex {
     const hashes = this.#expectedHashes;
     const ids = this.#guesses;
     const entries = this.#entries;
-    const mask = entries.length - 1;
     for (let index = 0; index < count; index += 1)
       hashes[index] = seededHash(expected[index] as string, this.#seed);
     // Without a branch that depends on what is read.
     for (let index = 0; index < count; index += 1)
-      ids[index] = entries[((hashes[index] as number) << 1) & mask] as number;
+      ids[index] = entries[homeOf(entries, hashes[index] as number)] as number;
     for (let index = 0; index < count; index += 1) {
       const hash = hashes[index] as number;
-      let at = (hash << 1) & mask;
-      while (entries[at + 1] !== EMPTY && entries[at] !== hash) at = (at + 2) & mask;
+      let at = homeOf(entries, hash);
+      while (entries[at + 1] !== EMPTY && entries[at] !== hash) at = after(entries, at);
       ids[index] = (entries[at + 1] as number) - 1;
     }
     this.#heap.prefetch(ids, count);
@@ -123,7 +135,7 @@ export class KeyIndex {
     const hashes = ids.map((id) => this.#heap.hashOf(id));
     const entries = this.#entries;
     let read = 0;
-    for (const hash of hashes) read ^= entries[(hash << 1) & (entries.length - 1)] as number;
+    for (const hash of hashes) read ^= entries[homeOf(entries, hash)] as number;
     // The compiler leaves out reads whose result goes nowhere.
     this.#guesses[0] = read;
     for (let index = 0; index < ids.length; index += 1)
@@ -137,20 +149,20 @@ export class KeyIndex {
     if (end === EMPTY) this.#used -= 1;
     else if (end === undefined && this.#before !== undefined) this.#end(this.#before, id, hash);
     this.#size -= 1;
+    this.#hasRemoved = true;
     this.#moveSome();
-    const places = this.#entries.length / 2;
-    if (this.#size < places * SPARSE && places > ENTRIES_MIN) this.#replace();
+    this.#shrinkIfSparse();
   }
 
   /** Takes some entries over. Reads and overwrites don't, and would search two tables for ever. True when more are left. */
   tidy(): boolean {
     this.#moveSome(MOVED_PER_TIDY);
+    this.#shrinkIfSparse();
     return this.#before !== undefined;
   }
 
   #search(entries: Int32Array, key: string, hash: number): number {
-    const mask = entries.length - 1;
-    for (let at = (hash << 1) & mask; ; at = (at + 2) & mask) {
+    for (let at = homeOf(entries, hash); ; at = after(entries, at)) {
       const id = entries[at + 1] as number;
       if (id === EMPTY) return GONE;
       if (id !== GONE && entries[at] === hash && this.#heap.hasKey(id - 1, key)) return id - 1;
@@ -159,13 +171,12 @@ export class KeyIndex {
 
   /** Takes an entry away, and says what stands there now; undefined when it is in the other table. */
   #end(entries: Int32Array, id: number, hash: number): number | undefined {
-    const mask = entries.length - 1;
-    for (let at = (hash << 1) & mask; ; at = (at + 2) & mask) {
+    for (let at = homeOf(entries, hash); ; at = after(entries, at)) {
       const found = entries[at + 1] as number;
       if (found === EMPTY) return undefined;
       if (found !== id + 1) continue;
       // At the end of a run nothing is searched for behind it.
-      const left = entries[((at + 2) & mask) + 1] === EMPTY ? EMPTY : GONE;
+      const left = entries[after(entries, at) + 1] === EMPTY ? EMPTY : GONE;
       entries[at + 1] = left;
       return left;
     }
@@ -173,22 +184,35 @@ export class KeyIndex {
 
   #insert(id: number, hash: number): void {
     const entries = this.#entries;
-    const mask = entries.length - 1;
-    let at = (hash << 1) & mask;
-    while ((entries[at + 1] as number) > EMPTY) at = (at + 2) & mask;
+    let at = homeOf(entries, hash);
+    while ((entries[at + 1] as number) > EMPTY) at = after(entries, at);
     if (entries[at + 1] === EMPTY) this.#used += 1;
     entries[at] = hash;
     entries[at + 1] = id + 1;
   }
 
-  /** Begins a table with room for twice as many as there are. */
+  #isSparse(): boolean {
+    const places = this.#entries.length / 2;
+    return this.#size < places * SPARSE && places > PLACES_MIN;
+  }
+
+  #shrinkIfSparse(): void {
+    if (this.#hasRemoved && this.#before === undefined && this.#isSparse()) this.#replace();
+  }
+
   #replace(): void {
-    // A table is full again only after as many changes as it has places: what was before is empty by then.
-    while (this.#before !== undefined) this.#moveSome();
+    assert(
+      this.#before === undefined,
+      'indexes-agree: a table is not full before it has taken over all keys',
+    );
     this.#before = this.#entries;
     this.#moved = 0;
-    this.#entries = entriesFor(this.#size * 2);
+    // Each change until the old table is empty may add a key. That counts where far more was reserved than has come.
+    const addedMax = Math.ceil(this.#before.length / 2 / MOVED_PER_CHANGE);
+    const share = this.#hasRemoved ? FITTED : GROWN;
+    this.#entries = entriesFor(Math.max(this.#size / share, (this.#size + addedMax) / FULL));
     this.#used = 0;
+    this.#hasRemoved &&= this.#isSparse();
   }
 
   #moveSome(places = MOVED_PER_CHANGE): void {
@@ -206,9 +230,16 @@ export class KeyIndex {
 }
 
 function entriesFor(placesMin: number): Int32Array<ArrayBuffer> {
-  let places = ENTRIES_MIN;
-  while (places < placesMin) places *= 2;
-  return new Int32Array(places * 2);
+  return new Int32Array(Math.max(PLACES_MIN, Math.ceil(placesMin)) * 2);
+}
+
+/** Where the search for a hash begins. It ascends with the hash, so entries that are taken over lie as evenly as they did before. */
+function homeOf(entries: Int32Array, hash: number): number {
+  return ((hash >>> 1) * (entries.length * 2 ** -32)) << 1;
+}
+
+function after(entries: Int32Array, at: number): number {
+  return at + 2 === entries.length ? 0 : at + 2;
 }
 
 /**

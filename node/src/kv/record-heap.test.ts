@@ -101,6 +101,36 @@ test('RecordHeap gives back the memory of what is deleted', () => {
   assert.ok(heap.capacityBytes < full / 8, `${heap.capacityBytes} of ${full} bytes`);
 });
 
+test('RecordHeap keeps ids through mass deletes and refills, and uses the free ones again', () => {
+  const draw = generator(7);
+  const heap = new RecordHeap();
+  const expected = new Map<number, string>();
+  let made = 0;
+  for (const size of [30_000, 20_000, 23_000, 3_000, 9_000, 40, 30_000, 29_000, 0, 30_000]) {
+    const ids = [...expected.keys()];
+    while (ids.length > size) {
+      const id = ids.splice(draw(ids.length), 1)[0] as number;
+      heap.remove(id);
+      expected.delete(id);
+      // The record moves, while its neighbours may be packed.
+      const other = ids[draw(ids.length)];
+      if (other === undefined) continue;
+      expected.set(other, `${expected.get(other)}, more`);
+      heap.append(other, ', more');
+    }
+    for (; expected.size < size; made += 1) {
+      const id = heap.addPage(`page ${made}`, 1);
+      assert.ok(!expected.has(id) && id < 32_768, `id ${id}`);
+      expected.set(id, `page ${made}`);
+    }
+    heap.tidy();
+    for (let id = 0; id < 30_000; id += 1) {
+      assert.equal(heap.isSame(id, 0, 1) ? heap.valueOf(id) : undefined, expected.get(id));
+    }
+    assert.ok(heap.addressBytes < 30_000 + size * 10, `${heap.addressBytes} bytes for ${size} ids`);
+  }
+});
+
 test('what a large store gives back leaves the process', () => {
   // In a process of its own, whose memory nothing else changes.
   const program = `

@@ -1,7 +1,7 @@
 /**
  * The records themselves, as bytes outside of the JavaScript heap, so that V8 has nothing to mark however many there are.
  *
- * A record has an id while it is present, and `places` says where its bytes lie. They lie one behind the other in slabs, as in a log: a
+ * A record has an id while it is present, and `RecordAddresses` says where its bytes lie. They lie one behind the other in slabs, as in a log: a
  * new one comes to the end of the newest slab. What was deleted or has outgrown its place leaves a gap there. When the gaps are more
  * than a twelfth of everything, the records of the slab with the largest gaps are moved to the end of the newest, a few with each change, and the
  * slab is given back. So memory is used again whatever the sizes, no step takes long, and a store that shrinks returns what it took.
@@ -12,6 +12,7 @@
 import assert from 'node:assert/strict';
 import { KeyRecord } from './key-record.ts';
 import { RecentGaps } from './recent-gaps.ts';
+import { RecordAddresses } from './record-addresses.ts';
 import { VALUE_TYPES, type ValueType } from './value-type.ts';
 
 /** Everything is aligned to units of 8 bytes. */
@@ -41,6 +42,11 @@ const HEADER_BYTES = HEADER_UNITS * UNIT;
 const SLAB_UNITS_MIN = 1024;
 const SLAB_UNITS_MAX = 131_072;
 const SLAB_SHARE = 8;
+/**
+ * The unused end of the newest is memory that the size of the data does not count. So this share will do, if it holds so many records like
+ * the first one.
+ */
+const SMALL_SLAB_SHARE = 64;
 /** From so much on, which is 128 MiB, each slab is a large one. */
 const LARGE_FROM_UNITS = 16 * 1024 * 1024;
 /**
@@ -74,8 +80,6 @@ const CACHE_LINE_WORDS = CACHE_LINE_BYTES / 4;
 /** A header, a key and a short value. The processor reads ahead in longer ones by itself. */
 const PREFETCHED_WORDS = 6 * CACHE_LINE_WORDS;
 
-const PLACES_SHIFT = 11;
-const PLACES = 1 << PLACES_SHIFT;
 const NONE = -1;
 
 class Slab {
@@ -112,12 +116,11 @@ export class RecordHeap {
   #slabs: (Slab | undefined)[] = [];
   readonly #freeSlabs: number[] = [];
   #newest = NONE;
+  /** What was taken when it was begun, which its size suits. */
+  #takenAtNewest = 0;
   #serial = 0;
   readonly #gaps = new RecentGaps();
-  /** Of each id the number of its slab, counted from 1, and the unit at which it begins there; of a free one 0, and the next free one. */
-  readonly #places: Int32Array[] = [];
-  #freeId = NONE;
-  #idsEnd = 0;
+  readonly #addresses = new RecordAddresses();
   /** In units: up to the ends of all slabs, and of that, what records take, and their room. */
   #taken = 0;
   #live = 0;
@@ -140,6 +143,11 @@ export class RecordHeap {
     return (this.#taken + (this.#spare?.units ?? 0)) * UNIT;
   }
 
+  /** What it takes beside that to find records by their ids. */
+  get addressBytes(): number {
+    return this.#addresses.bytes;
+  }
+
   /** A record whose value is still to be written: by `setValue`, or where `locate` says. */
   allocate(
     key: string,
@@ -151,7 +159,7 @@ export class RecordHeap {
     expiresAtMs: number,
     createSequence: number,
   ): number {
-    const id = this.#takeId();
+    const id = this.#addresses.take();
     const units = unitsFor(key.length + valueBytes);
     const slab = this.#reserve(id, units);
     const unit = this.#unit;
@@ -181,13 +189,9 @@ export class RecordHeap {
 
   /** The id may be given to another record from now on. What gap is left is the work of later changes, or of `tidy`. */
   remove(id: number): void {
-    const places = this.#places[id >>> PLACES_SHIFT] as Int32Array;
-    const place = (id & (PLACES - 1)) * 2;
-    const number = (places[place] as number) - 1;
-    this.#release(number, places[place + 1] as number);
-    places[place] = 0;
-    places[place + 1] = this.#freeId;
-    this.#freeId = id;
+    const number = this.#addresses.slabOf(id);
+    this.#release(number, this.#addresses.unit);
+    this.#addresses.free(id);
   }
 
   /** Does some of the work against gaps: half a mebibyte at most is moved. True when more is left. */
@@ -215,12 +219,12 @@ export class RecordHeap {
     );
   }
 
-  /** Reads the places of records, then their first bytes: see `KeyIndex.prefetch`. Negative ids are skipped. */
+  /** Reads the addresses of records, then their first bytes: see `KeyIndex.prefetch`. Negative ids are skipped. */
   prefetch(ids: Int32Array, count: number): void {
     let read = 0;
     for (let index = 0; index < count; index += 1) {
       const id = ids[index] as number;
-      if (id >= 0) read ^= this.#slabNumberOf(id);
+      if (id >= 0) read ^= this.#addresses.slabOf(id);
     }
     for (let index = 0; index < count; index += 1) {
       const id = ids[index] as number;
@@ -343,7 +347,7 @@ export class RecordHeap {
 
   /** False for an id that is free, or was given to another record since. */
   isSame(id: number, createSequence: number, modifyRevision: number): boolean {
-    if (this.#slabNumberOf(id) === NONE) return false;
+    if (this.#addresses.slabOf(id) === NONE) return false;
     const slab = this.#slabOf(id);
     return (
       slab.numbers[this.#unit + CREATE_SEQUENCE] === createSequence &&
@@ -466,34 +470,17 @@ export class RecordHeap {
     const slab = this.#slabOf(id);
     const from = this.#unit;
     const units = slab.words[from * 2 + UNITS] as number;
-    const copied = this.#takeId();
+    const copied = this.#addresses.take();
     this.#fill(this.#reserve(copied, units), slab, from, units * UNIT);
     this.#moveSome(units);
     return copied;
   }
 
-  /** −1 for an id that is free. */
-  #slabNumberOf(id: number): number {
-    return ((this.#places[id >>> PLACES_SHIFT] as Int32Array)[(id & (PLACES - 1)) * 2] as number) - 1;
-  }
-
   /** Sets `#unit`, too. */
   #slabOf(id: number): Slab {
-    const places = this.#places[id >>> PLACES_SHIFT] as Int32Array;
-    const place = (id & (PLACES - 1)) * 2;
-    this.#unit = places[place + 1] as number;
-    return this.#slabs[(places[place] as number) - 1] as Slab;
-  }
-
-  #takeId(): number {
-    const id = this.#freeId;
-    if (id === NONE) {
-      if (this.#idsEnd === this.#places.length * PLACES) this.#places.push(new Int32Array(PLACES * 2));
-      this.#idsEnd += 1;
-      return this.#idsEnd - 1;
-    }
-    this.#freeId = (this.#places[id >>> PLACES_SHIFT] as Int32Array)[(id & (PLACES - 1)) * 2 + 1] as number;
-    return id;
+    const number = this.#addresses.slabOf(id);
+    this.#unit = this.#addresses.unit;
+    return this.#slabs[number] as Slab;
   }
 
   /** A new place for a record, which is noted as its place. Sets `#unit`, too. */
@@ -506,7 +493,13 @@ export class RecordHeap {
           ? LARGE_SLAB_UNITS
           : Math.min(SLAB_UNITS_MAX, Math.max(SLAB_UNITS_MIN, Math.floor(this.#taken / SLAB_SHARE)));
       const isOwn = units > Math.min(OWN_SLAB_UNITS, usual / OWN_SLAB_SHARE);
-      number = this.#addSlab(isOwn ? units : usual, isOwn);
+      const enough = Math.max(
+        SLAB_UNITS_MIN,
+        Math.floor(this.#taken / SMALL_SLAB_SHARE),
+        units * SMALL_SLAB_SHARE,
+      );
+      const shared = usual === LARGE_SLAB_UNITS ? usual : Math.min(usual, enough);
+      number = this.#addSlab(isOwn ? units : shared, isOwn);
       slab = this.#slabs[number] as Slab;
       if (!isOwn) this.#changeNewest(number);
     }
@@ -529,9 +522,7 @@ export class RecordHeap {
     this.#live += units;
     slab.words[unit * 2 + ID] = id;
     slab.words[unit * 2 + UNITS] = units;
-    const places = this.#places[id >>> PLACES_SHIFT] as Int32Array;
-    places[(id & (PLACES - 1)) * 2] = number + 1;
-    places[(id & (PLACES - 1)) * 2 + 1] = unit;
+    this.#addresses.set(id, number, unit);
     this.#unit = unit;
     return slab;
   }
@@ -539,7 +530,7 @@ export class RecordHeap {
   /** Gives a record another place with so much room, and takes its first bytes along. Sets `#unit`, too. */
   #resize(id: number, slab: Slab, units: number, contentBytes: number): Slab {
     const from = this.#unit;
-    const number = this.#slabNumberOf(id);
+    const number = this.#addresses.slabOf(id);
     const unitsBefore = slab.words[from * 2 + UNITS] as number;
     const target = this.#reserveGap(id, units);
     this.#fill(target, slab, from, HEADER_BYTES + contentBytes);
@@ -586,6 +577,7 @@ export class RecordHeap {
   #changeNewest(number: number): void {
     const before = this.#newest;
     this.#newest = number;
+    this.#takenAtNewest = this.#taken;
     if (before !== NONE && this.#slabs[before]?.live === 0) this.#dropSlab(before);
   }
 
@@ -627,9 +619,7 @@ export class RecordHeap {
       const units = slab.words[from * 2 + UNITS] as number;
       this.#emptiedTo += units;
       left -= HEADER_UNITS;
-      const places = this.#places[id >>> PLACES_SHIFT] as Int32Array;
-      const place = (id & (PLACES - 1)) * 2;
-      if (places[place] !== number + 1 || places[place + 1] !== from) continue;
+      if (this.#addresses.slabOf(id) !== number || this.#addresses.unit !== from) continue;
       left -= units;
       const target = this.#reserve(id, this.#trims ? units - roomOf(slab, from) : units);
       this.#fill(target, slab, from, unitsNeeded(slab, from) * UNIT);
@@ -640,6 +630,14 @@ export class RecordHeap {
   /** The one with the largest gaps, once there are too many. */
   #chooseSlab(): boolean {
     const newest = this.#slabs[this.#newest];
+    if (newest !== undefined && newest.units > SLAB_UNITS_MIN && this.#taken < this.#takenAtNewest / 2) {
+      // Its unused end is too large for a heap that has shrunk so much.
+      this.#emptying = this.#newest;
+      this.#emptiedTo = 0;
+      this.#trims = false;
+      this.#changeNewest(NONE);
+      return this.#emptying !== NONE || this.#chooseSlab();
+    }
     // What is gone from the newest counts only when it is most of it: it is being filled.
     const isSparse = newest !== undefined && newest.end > newest.units / 2 && newest.live < newest.end / 2;
     const trims = this.#taken * UNIT > this.budgetBytes;

@@ -73,6 +73,11 @@ export class Records {
     return this.#contentBytes;
   }
 
+  /** What the indexes of all keys take. */
+  get indexBytes(): number {
+    return this.heap.addressBytes + this.#index.bytes + this.byKey.bytes + this.byCreation.bytes;
+  }
+
   /** The id of the record with the earliest deadline, its own or that of a field. */
   get firstDue(): number | undefined {
     return this.#expiry.first;
@@ -105,9 +110,10 @@ export class Records {
     this.#index.prefetch(keys);
   }
 
-  /** Does some of the work that changes have left to the hash table and the heap. True when more is left. */
+  /** Does some of the work that changes have left to the indexes and the heap. True when more is left. */
   tidy(): boolean {
-    return this.#index.tidy() || this.heap.tidy();
+    // The heap is last: its budget is what the indexes leave.
+    return this.#index.tidy() || this.byKey.tidy() || this.byCreation.tidy() || this.heap.tidy();
   }
 
   /** See `KeyIndex.reserve`. */

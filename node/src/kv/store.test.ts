@@ -284,3 +284,29 @@ test('prefetching present, deleted and unknown keys changes no value while the i
     assert.equal(store.valueOf(key), index % 3 === 0 ? null : key);
   }
 });
+
+test('Store answers alike whether or not it tidies up after mass deletes, and a view keeps its keys', () => {
+  const [tidy, untidy] = [new Store(), new Store()];
+  const keys = Array.from({ length: 20_000 }, (_, index) => `key:${Math.imul(index, 0x9e3779b1) >>> 0}`);
+  const both = (...words: string[]) => assert.deepEqual(run(tidy, ...words), run(untidy, ...words));
+  for (const kept of [2, 10]) {
+    for (const key of keys) both('SET', key, `value of ${key}`);
+    for (const [index, key] of keys.entries()) {
+      if (index % kept !== 0) both('DEL', key);
+      if (index % 100 === 0) tidy.forgetSome();
+      if (index % 1_000 === 0) both('SCAN', String(index), 'COUNT', '200');
+    }
+    const expected = contents(untidy);
+    const view = tidy.openView();
+    for (const key of keys.slice(0, 10_000)) both('DEL', key);
+    for (const image of expected) {
+      tidy.forgetSome();
+      assert.deepEqual(view.next(), image);
+    }
+    view.close();
+    while (tidy.forgetSome());
+    both('RANDOMKEY');
+    assert.deepEqual(contents(tidy), contents(untidy));
+    assert.deepEqual([tidy.bytes, tidy.workCounted], [untidy.bytes, untidy.workCounted]);
+  }
+});

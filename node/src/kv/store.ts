@@ -66,8 +66,6 @@ const KEYS_PER_FIELD = 3;
 const PREFETCH_KEYS_MIN = 20_000;
 /** `bytes` is to be within a tenth of the memory. Above this ratio records give up their room to grow, which takes a while. */
 const MEMORY_TO_SIZE_MAX = 1.07;
-/** What the indexes take for a key, outside of the heap of records. */
-const INDEX_BYTES = 44;
 
 export class Store {
   /** For statistics; no part of the state. */
@@ -289,7 +287,7 @@ export class Store {
     const holdsOnlyData = mayRemove && !hasToForget;
     const { heap } = this.#records;
     heap.budgetBytes = holdsOnlyData
-      ? this.bytes * MEMORY_TO_SIZE_MAX - this.size * INDEX_BYTES
+      ? this.bytes * MEMORY_TO_SIZE_MAX - this.#records.indexBytes
       : Number.POSITIVE_INFINITY;
     const isUntidy = this.#records.tidy();
     this.#memoryReturn.note(heap.capacityBytes, holdsOnlyData && !isUntidy);
