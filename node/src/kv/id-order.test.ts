@@ -189,6 +189,18 @@ test('IdOrder finds each key after a sweep has put keys with different beginning
   for (const [key, id] of ids) assert.equal(order.from(key).next().value, id);
 });
 
+test('a sweep ends when all ids are removed in the middle of it', () => {
+  const numbered = new Numbered();
+  const { order, ids } = numbered;
+  for (let place = 0; place < 30_000; place += 1) numbered.add(place);
+  for (let place = 0; place < 30_000; place += 2) numbered.remove(place);
+  assert.ok(order.tidy());
+  for (const place of ids.keys()) numbered.remove(place);
+  for (let step = 0; step < 2; step += 1) order.tidy();
+  assert.ok(!order.tidy());
+  assert.equal(order.bytes, 0);
+});
+
 test('IdOrder refuses a place twice', () => {
   const numbered = new Numbered();
   numbered.add(7);
