@@ -96,7 +96,9 @@ export const FORWARD_REPEAT_MS = 300;
 export const FORWARD_REPEAT_BYTES = 1024 * 1024;
 
 /** One chunk of catch-up: 10 ms of a disk's and a link's time, so that writes hardly wait behind it. */
-export const FETCH_BYTES_MAX = 1024 * 1024;
+export const FETCH_BYTES = 1024 * 1024;
+/** A chunk is longer, up to this, while the log grows fast: half of the longest frame. */
+export const FETCH_BYTES_MAX = 16 * 1024 * 1024;
 
 /** Writes that wait for the disk: over it what brings more is dropped, and comes again. A disk that hangs must not fill the memory. */
 export const UNWRITTEN_BYTES_MAX = 64 * 1024 * 1024;

@@ -1,7 +1,8 @@
 /**
  * Reads entries back: for peers that catch up, and for the replay at a start. One request at a time,
  * stretch by stretch of the slot index, through a file handle of its own: operations on one handle
- * wait for each other, and no write shall wait for a read.
+ * wait for each other, and no write shall wait for a read. Each read waits for a pass of the event loop,
+ * so it takes all the following stretches of its segment that the request has room for.
  */
 import {
   BATCH_RECORD_BYTES,
@@ -34,6 +35,16 @@ interface Request {
   before: number | undefined;
   /** Stretches read for this request, by position. */
   readonly held: Map<number, HeldStretch>;
+  /** What was read last for it. */
+  part: SegmentPart | undefined;
+}
+
+interface SegmentPart {
+  readonly segment: number;
+  readonly offset: number;
+  /** As it was asked for: the image of a file that was cut is shorter. */
+  readonly end: number;
+  readonly image: Uint8Array;
 }
 
 /** The entry written last for each slot. */
@@ -62,6 +73,7 @@ export class LogReader {
       next: from,
       before: undefined,
       held: new Map(),
+      part: undefined,
     });
     if (this.#requests.length === 1 && this.#forgetting === undefined) this.#serveNext();
   }
@@ -104,11 +116,19 @@ export class LogReader {
 
   #serve(request: Request): void {
     while (request.next <= request.through) {
+      if (request.entries.length > 0 && request.bytes >= request.bytesMax) break;
       const position = this.#index.newest(request.next, request.before);
       const stretch = this.#index.stretch(position);
       if (stretch === undefined) return this.#notFound(request);
       const held = request.held.get(position);
-      if (held === undefined) return this.#load(request, position, stretch);
+      if (held === undefined) {
+        const { part } = request;
+        if (part?.segment !== stretch.segment || stretch.offset < part.offset || stretch.end > part.end)
+          return this.#load(request, position, stretch);
+        const error = hold(request, position, stretch, part);
+        if (error !== undefined) return this.#finish(request, error);
+        continue;
+      }
       const entry = held.get(request.next);
       if (entry === undefined) {
         request.before = position;
@@ -130,21 +150,18 @@ export class LogReader {
   }
 
   #load(request: Request, position: number, stretch: Stretch): void {
-    const { segment, offset, end } = stretch;
+    const { segment, offset } = stretch;
+    let { end } = stretch;
+    for (let later = position + 1; end - offset < request.bytesMax - request.bytes; later += 1) {
+      const next = this.#index.stretch(later);
+      if (next?.segment !== segment || next.lowest > request.through) break;
+      end = next.end;
+    }
     this.#openSegment(segment, (openError, file) => {
       if (openError !== undefined) return this.#finish(request, openError);
       file.read(offset, end - offset, (readError, image) => {
         if (readError !== undefined) return this.#finish(request, readError);
-        let entries: Map<Slot, Entry>;
-        try {
-          entries = decodeStretch(image, segment, offset, end);
-        } catch (error) {
-          if (!(error instanceof NodeError)) throw error;
-          return this.#finish(request, error);
-        }
-        const [oldest] = request.held.keys();
-        if (request.held.size === HELD_MAX && oldest !== undefined) request.held.delete(oldest);
-        request.held.set(position, entries);
+        request.part = { segment, offset, end, image };
         this.#serve(request);
       });
     });
@@ -169,6 +186,26 @@ export class LogReader {
     this.#requests.shift();
     this.#serveNext();
     request.done(error, request.entries);
+  }
+}
+
+/** Decodes a stretch that lies in `part`. Answers with the damage that it has found. */
+function hold(
+  request: Request,
+  position: number,
+  stretch: Stretch,
+  part: SegmentPart,
+): NodeError | undefined {
+  const { segment, offset, end } = stretch;
+  const [oldest] = request.held.keys();
+  if (request.held.size === HELD_MAX && oldest !== undefined) request.held.delete(oldest);
+  try {
+    const image = part.image.subarray(offset - part.offset, end - part.offset);
+    request.held.set(position, decodeStretch(image, segment, offset, end));
+    return undefined;
+  } catch (error) {
+    if (error instanceof NodeError) return error;
+    throw error;
   }
 }
 

@@ -215,6 +215,22 @@ test('WriteAheadLog read() gives the entry written last for a slot, at once and 
   await closed(again.log);
 });
 
+test('WriteAheadLog read() takes a mebibyte of short entries in a few passes of the event loop', async () => {
+  const { log } = await opened(new MemoryFiles(), { segmentBytes: 4 * 1024 * 1024 });
+  const value = 'v'.repeat(1_000);
+  for (let slot = 1; slot <= 2_000; slot += 1) await appended(log, [entry(slot, `${slot}${value}`)]);
+  let entries: Entry[] = [];
+  log.read(100, 2_000, 1024 * 1024, (error, found) => (entries = error === undefined ? found : []));
+  // Files in memory complete one operation with each of these: to open, and to read once or twice.
+  for (let pass = 0; pass < 3; pass += 1) await Promise.resolve();
+  assert(entries.length > 1_000);
+  assert.deepEqual(
+    entries.map(text),
+    entries.map((_, index) => `${100 + index}:${100 + index}${value}`),
+  );
+  await closed(log);
+});
+
 test('WriteAheadLog read() serves several readers, and keeps to its limits', async () => {
   const { log } = await opened(new MemoryFiles());
   for (let slot = 1; slot <= 50; slot += 1) await appended(log, [entry(slot, 'v'.repeat(1_000))]);

@@ -102,6 +102,7 @@ export class WriteAheadLog {
     failed: (what, error) => this.#fail(what, error),
   });
   #writing: Writing | undefined;
+  #writtenBytes = 0;
   /** A write is due although no record waits for it: the first header, the last chosen mark. */
   #due = false;
   #startDue = true;
@@ -193,6 +194,11 @@ export class WriteAheadLog {
     const { batch, buffered } = this.#writing ?? {};
     const records = this.#buffer.bytes + (batch === undefined ? 0 : batch.end - batch.writeStart);
     return records + (this.#buffer.count + (buffered?.writes.length ?? 0)) * RECORD_MEMORY_BYTES;
+  }
+
+  /** By how much the log has grown since it was opened. */
+  get writtenBytes(): number {
+    return this.#writtenBytes;
   }
 
   /** Length of all segments, used or not. */
@@ -373,6 +379,7 @@ export class WriteAheadLog {
     const { batch, segment, buffered } = writing;
     this.#index.addAll(buffered, segment.number, writing.firstOffset);
     this.#durability.written(buffered.writes.length);
+    this.#writtenBytes += batch.end - batch.writeStart;
     this.#end = batch.end;
     this.#writing = undefined;
     this.#options.onSynced?.(batch.end - batch.writeStart, buffered.writes.length);
