@@ -213,7 +213,7 @@ export class NaiveStore {
   }
 
   /** Deletes what is due at the stamp, earliest deadline first, then by key; each takes a revision. Returns how many. */
-  expireDue(stampMs: number, keysMax = Infinity): number {
+  expireDue(stampMs: number, keysMax = Infinity, afterEach?: () => void): number {
     const due = [...this.#entries].filter(([, entry]) => dueMs(entry) <= stampMs);
     due.sort((a, b) => dueMs(a[1]) - dueMs(b[1]) || compareBytes(a[0], b[0]));
     let keys = 0;
@@ -227,6 +227,7 @@ export class NaiveStore {
         fields += entry.hash.fields.length - hash.fields.length;
         this.#putCollection(key, { hash });
       }
+      afterEach?.();
     }
     return keys + fields;
   }

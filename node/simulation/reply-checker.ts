@@ -32,7 +32,7 @@ export class ReplyChecker {
   readonly #byRequest = new Map<string, Operation>();
   readonly #refused = new Map<string, Operation[]>();
   readonly #readsAt = new Map<Slot, Operation[]>();
-  /** Reads that did not see the end of their slot: they must have been done between two commands of the next. */
+  /** Reads that did not see the end of their slot: they must have been done between two commands or expired keys of the next. */
   readonly #unexplained = new Map<Operation, Violation>();
   readonly #executed = new Set<string>();
   #epoch = BALLOT_NONE;
@@ -100,7 +100,8 @@ export class ReplyChecker {
     this.#stampMs = Math.max(this.#stampMs, batch.header.stampMs);
     this.#store.nowMs = this.#stampMs;
     this.#store.scripts.beginBatch();
-    if (batch.header.expire) this.#store.expireDue(this.#stampMs, this.#limits.expireKeysMax);
+    if (batch.header.expire)
+      this.#store.expireDue(this.#stampMs, this.#limits.expireKeysMax, () => this.#explainReads());
     while (batch.nextBundle()) {
       for (let request = batch.firstRequest; batch.nextCommand(); request += 1) {
         this.#explainReads();

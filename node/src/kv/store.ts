@@ -449,6 +449,14 @@ export class Store {
    * counts as three keys. Each key takes a revision, and the fields of a hash together. Returns how many went.
    */
   expireDue(stampMs: number, keysMax: number): number {
+    const steps = this.expireInSteps(stampMs, keysMax);
+    let step = steps.next();
+    while (step.done !== true) step = steps.next();
+    return step.value;
+  }
+
+  /** The same, one key in each step. Reads may run in between, once the effects are released. */
+  *expireInSteps(stampMs: number, keysMax: number): Generator<undefined, number> {
     let count = 0;
     let left = keysMax;
     while (left > 0) {
@@ -468,6 +476,7 @@ export class Store {
       }
       this.#digest.mix(keyHash(record.key));
       this.#digest.mix(this.#revision);
+      yield;
     }
     this.waits.offer(this);
     return count;

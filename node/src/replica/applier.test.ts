@@ -177,6 +177,36 @@ test('in a cluster with an older release keys end when they are deleted, a thous
   assert.equal(get(applier, 'k999'), 'x');
 });
 
+test('a batch pauses between the keys that it deletes, with the same state and events at its end', () => {
+  const writes = ['a', 'b', 'c', 'd'].map((key): Command => [PSETEX, key, '10', 'v']);
+  const [whole, paused] = [false, true].map((isTurnOver) => {
+    const { applier } = replica();
+    const { store } = applier;
+    applier.apply(batch(1, { bundles: [bundle(THEIRS, 1, writes)] }));
+    const expired: string[] = [];
+    store.effects.recordsKeys = true;
+    store.effects.listener = (effects) =>
+      expired.push(...effects.flatMap((effect) => (effect.kind === 'expired' ? [effect.key] : [])));
+    const sizes: number[] = [];
+    const entry = batch(2, { stampMs: 10, expire: true });
+    while (applier.applyStep(entry, () => isTurnOver) === undefined) {
+      sizes.push(store.size);
+      assert.deepEqual([applier.applied, get(applier, 'd')], [1, null]);
+    }
+    return { sizes, expired, digest: applier.digest, revision: store.revision };
+  });
+  assert.deepEqual([whole?.sizes, whole?.expired], [[], ['a', 'b', 'c', 'd']]);
+  assert.deepEqual(paused, { ...whole, sizes: [3, 2, 1, 0] });
+});
+
+test('a leadership has not opened while its first batch pauses (BatchesInOrder)', () => {
+  const { applier } = replica();
+  applier.apply(batch(1, { bundles: [bundle(THEIRS, 1, [[PSETEX, 'a', '10', 'v']])] }));
+  const entry = batch(2, { tag: SECOND, number: 1, stampMs: 10, expire: true });
+  assert.deepEqual([applier.applyStep(entry, () => true), applier.epoch], [undefined, FIRST]);
+  assert.deepEqual([applier.applyStep(entry)?.opened, applier.epoch], [true, SECOND]);
+});
+
 test('a deadline that the stamp has not reached is left alone', () => {
   const { applier } = replica();
   applier.apply(batch(1, { stampMs: 1_000, bundles: [bundle(THEIRS, 1, [[PSETEX, 'a', '500', 'x']])] }));

@@ -179,16 +179,27 @@ export class Applier {
     const { tag, number } = batch.header;
     const order = compareBallots(tag, this.#epoch);
     if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return NOTHING;
-    this.#epoch = tag;
     this.#batchNumber = number;
     this.#stampMs = Math.max(this.#stampMs, batch.header.stampMs);
     this.#store.mixBatch(slot, batchChecksum(bytes));
     this.#store.timeMs = this.#stampMs;
-    if (batch.header.expire) this.#store.expireDue(this.#stampMs, this.#expireKeysMax);
+    if (batch.header.expire) yield* this.#expire();
     this.#store.effects.release();
     let commands = 0;
     while (batch.nextBundle()) commands += yield* this.#applyBundle(slot, batch);
+    // Only now: writes that are submitted to a leadership before `opened` is told would be submitted again.
+    this.#epoch = tag;
     return { commands, opened: order > 0 };
+  }
+
+  /** Keys with one deadline are ordered by comparing them: among a million, each takes ten times as long as a write. */
+  *#expire(): Generator<undefined, void> {
+    const steps = this.#store.expireInSteps(this.#stampMs, this.#expireKeysMax);
+    while (steps.next().done !== true) {
+      if (this.#isTurnOver?.() !== true) continue;
+      this.#store.effects.release();
+      yield* this.#pause(undefined, 0);
+    }
   }
 
   get #expireKeysMax(): number {

@@ -104,7 +104,7 @@ export const FETCH_BYTES_MAX = 16 * 1024 * 1024;
 export const UNWRITTEN_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
- * Expired keys that one batch deletes, on every replica: some 10 ms, as much as commands may take. The rest
+ * Expired keys that one batch deletes, on every replica: as much work as its commands may be. The rest
  * follow with the next batches, at once; commands do not see them any more.
  */
 export const EXPIRE_KEYS_MAX = 2_500;
