@@ -6,12 +6,14 @@
 import { encodeBatch } from '../codec/command-batch.ts';
 import type { Forward } from '../codec/message.ts';
 import type { Observer } from '../events/replica-events.ts';
+import { DEADLINES_AND_MORE_KEYS_SINCE } from '../kv/feature-versions.ts';
 import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../paxos/ballot.ts';
 import type { Leader } from '../paxos/leader.ts';
 import type { Event } from '../paxos/message.ts';
 import type { Paxos } from '../paxos/paxos.ts';
 import type { AppliedBatch, Applier } from './applier.ts';
 import { SPACE_LIMITS_VERSION, SpaceLimitProposer } from './space-limit-proposer.ts';
+import { ExpiryPace } from './expiry-pace.ts';
 import { ForwardedWrites } from './forwarded-writes.ts';
 import {
   BATCH_BYTES_MAX,
@@ -57,6 +59,14 @@ export interface LogSpace {
   readonly exhausted: boolean;
 }
 
+/** What goes into one batch. */
+interface Gathered {
+  readonly bundles: readonly Uint8Array[];
+  /** See `workExpected`. */
+  readonly work: number;
+  readonly urgent: boolean;
+}
+
 export class Proposer {
   readonly #core: Paxos;
   readonly #applier: Applier;
@@ -66,6 +76,7 @@ export class Proposer {
   readonly #forwardedWrites = new ForwardedWrites();
   readonly #spaceLimits: SpaceLimitProposer;
   readonly #eagerBytes: number;
+  #expiryPace = new ExpiryPace();
   #diskFull = false;
   /** The leadership whose first batch has been proposed here. */
   #opened: Leader | undefined;
@@ -132,24 +143,22 @@ export class Proposer {
       this.#batchNumber = 0;
       this.#forwardedWrites.begin(leadership.ballot);
       this.#spaceLimits.begin();
+      this.#expiryPace = new ExpiryPace();
       this.#proposedAtMs.clear();
       // The first batch of a leadership carries no commands: it opens the ballot for everybody's servers,
       // holds reads back until it is chosen, and lets keys expire whose time came without a leader.
-      this.#proposeBatch(leadership, [], true, step);
+      this.#proposeBatch(leadership, { bundles: [], work: 0, urgent: true }, step);
       return;
     }
     if (!mayWrite || !sameBallot(this.#applier.epoch, leadership.ballot)) return;
-    while (this.#mayProposeMore(leadership)) {
-      const { bundles, urgent } = this.#gather(leadership);
-      this.#proposeBatch(leadership, bundles, urgent, step);
-    }
+    while (this.#mayProposeMore(leadership)) this.#proposeBatch(leadership, this.#gather(leadership), step);
   }
 
   /**
    * The bundles of the next batch: this replica's own and those of followers, in turns first, so that
    * neither starves the other. A bundle may be larger than a batch should be, but no two such go together.
    */
-  #gather(leadership: Leader): { readonly bundles: Uint8Array[]; readonly urgent: boolean } {
+  #gather(leadership: Leader): Gathered {
     this.#ownFirst = !this.#ownFirst;
     const bundles: Uint8Array[] = [];
     let bytesLeft = BATCH_BYTES_MAX;
@@ -168,7 +177,7 @@ export class Proposer {
         workLeft -= bundle.work;
       }
     }
-    return { bundles, urgent };
+    return { bundles, work: BATCH_WORK_MAX - workLeft, urgent };
   }
 
   #mayProposeMore(leadership: Leader): boolean {
@@ -184,13 +193,8 @@ export class Proposer {
     return this.#forwardedWrites.bytes + this.#pendingWrites.unsubmittedBytes >= this.#eagerBytes;
   }
 
-  #proposeBatch(
-    leadership: Leader,
-    bundles: readonly Uint8Array[],
-    urgent: boolean,
-    step: (event: Event) => void,
-  ): void {
-    const expire = this.#expiryIsDue(leadership);
+  #proposeBatch(leadership: Leader, { bundles, work, urgent }: Gathered, step: (event: Event) => void): void {
+    const expire = this.#expiryIsDue(leadership) && this.#mayExpire(leadership.last + 1, work);
     this.#stampMs = this.#stamp(leadership);
     this.#batchNumber += 1;
     const header = { tag: leadership.ballot, stampMs: this.#stampMs, number: this.#batchNumber, expire };
@@ -218,6 +222,13 @@ export class Proposer {
   #expiryIsDue(leadership: Leader): boolean {
     const deadlineMs = this.#applier.store.earliestDeadlineMs();
     return deadlineMs !== undefined && deadlineMs <= this.#stamp(leadership);
+  }
+
+  #mayExpire(slot: Slot, work: number): boolean {
+    const { applied, store } = this.#applier;
+    // For an older release a key is there until it is deleted.
+    if (store.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE) return true;
+    return this.#expiryPace.admits(slot, work, applied);
   }
 
   #forward(): void {
