@@ -9,7 +9,7 @@ import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import { NotHeld } from '../storage/failures.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
-import { FETCH_BYTES, FETCH_BYTES_MAX } from './limits.ts';
+import { FETCH_BYTES, FETCH_BYTES_MAX, FETCH_ENTRIES_MAX } from './limits.ts';
 import type { Outbox } from './outbox.ts';
 
 /** The last chunk that a peer got. */
@@ -52,7 +52,7 @@ export class CatchUpServer {
     const { writtenBytes } = this.#log;
     const grownBytes = last?.next === from ? writtenBytes - last.writtenBytes : 0;
     const bytesMax = Math.min(FETCH_BYTES + 2 * grownBytes, FETCH_BYTES_MAX);
-    this.#log.read(from, through, bytesMax, (error, entries) => {
+    this.#log.read(from, Math.min(through, from + FETCH_ENTRIES_MAX - 1), bytesMax, (error, entries) => {
       this.#busy.delete(peer);
       if (error instanceof NotHeld && this.#offerSnapshot(peer, from)) return;
       if (error !== undefined) {

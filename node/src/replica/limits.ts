@@ -99,6 +99,8 @@ export const FORWARD_REPEAT_BYTES = 1024 * 1024;
 export const FETCH_BYTES = 1024 * 1024;
 /** A chunk is longer, up to this, while the log grows fast: half of the longest frame. */
 export const FETCH_BYTES_MAX = 16 * 1024 * 1024;
+/** Both ends handle a chunk in one step, a microsecond or two for each entry. A usual chunk holds so many of the shortest writes. */
+export const FETCH_ENTRIES_MAX = 10_000;
 
 /** Writes that wait for the disk: over it what brings more is dropped, and comes again. A disk that hangs must not fill the memory. */
 export const UNWRITTEN_BYTES_MAX = 64 * 1024 * 1024;
