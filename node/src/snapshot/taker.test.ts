@@ -177,7 +177,7 @@ test('a snapshot rests while the log grows little, and no longer when the log ou
   resting.pop()?.();
   await settle();
   assert.deepEqual([resting.length, cluster.taken.get(self)], [1, []]);
-  taker.grown((values * valueBytes) / 2 + EVERY_BYTES);
+  taker.grown((values * valueBytes) / 2 + 3 * EVERY_BYTES);
   resting.pop()?.();
   await settle();
   assert.deepEqual([resting.length, cluster.taken.get(self)?.length], [0, 1]);

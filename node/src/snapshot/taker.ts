@@ -8,7 +8,7 @@
  * data. The next interval is then shorter, by the replica's place among the members, and equal intervals keep
  * them apart afterwards.
  *
- * A snapshot gives way to clients, but not for ever: the log cannot be cut before it is whole. Once the log has grown by half of the
+ * A snapshot gives way to clients, but not for ever: the log cannot be cut before it is whole. Once the log has grown by twice the
  * shortest interval meanwhile, the snapshot no longer rests, and grows twice as fast as the log.
  */
 import { SnapshotWriter } from './format/snapshot.ts';
@@ -192,7 +192,7 @@ export class SnapshotTaker {
 
   /** By how much the snapshot is shorter than it should be by now. */
   #lateBytes({ grownBytes, writer }: Taking): number {
-    return 2 * (this.#grownBytes - grownBytes) - this.#everyBytes - writer.bytes;
+    return 2 * (this.#grownBytes - grownBytes - 2 * this.#everyBytes) - writer.bytes;
   }
 
   /** As many chunks as have room, at least one; none when the snapshot is whole. */
