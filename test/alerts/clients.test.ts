@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { test } from 'node:test';
+import { eventually } from '../../node/src/testing/eventually.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { prometheusMissing } from './testing/real-prometheus.ts';
 import { watchedCluster } from './testing/watched-cluster.ts';
@@ -55,11 +56,15 @@ test('requests that never end, and watchers that do not read', { skip }, async (
   for (const socket of sockets.splice(0)) socket.destroy();
 
   for (let index = 0; index < WATCHERS; index += 1) {
-    const socket = await begin(
-      'GET /v1/watch?prefix=w HTTP/1.1\r\nHost: x\r\nAccept: text/event-stream\r\n\r\n',
-    );
-    await once(socket, 'data');
-    socket.pause();
+    // On a busy machine the bodies can cost the replica its leadership, and without a leader it refuses watches.
+    await eventually('a watch begins', async () => {
+      const socket = await begin(
+        'GET /v1/watch?prefix=w HTTP/1.1\r\nHost: x\r\nAccept: text/event-stream\r\n\r\n',
+      );
+      const [answer] = (await once(socket, 'data')) as [Buffer];
+      socket.pause();
+      return answer.includes('event: created');
+    });
   }
   const writer = await RespConnection.open(redisPort);
   for (let sent = 0; sent < WATCHED_BYTES; sent += VALUE_BYTES) {
