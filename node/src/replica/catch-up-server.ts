@@ -21,10 +21,8 @@ interface Served {
   readonly writtenBytes: number;
 }
 
-type Log = Pick<WriteAheadLog, 'read' | 'writtenBytes'>;
-
 export class CatchUpServer {
-  readonly #log: Log;
+  readonly #log: WriteAheadLog;
   readonly #outbox: Outbox;
   readonly #observe: Observer;
   readonly #offerSnapshot: (peer: ReplicaId, from: Slot) => boolean;
@@ -33,7 +31,7 @@ export class CatchUpServer {
 
   /** `offerSnapshot` answers whether there is one that holds `from`. */
   constructor(
-    log: Log,
+    log: WriteAheadLog,
     outbox: Outbox,
     observe: Observer,
     offerSnapshot: (peer: ReplicaId, from: Slot) => boolean,

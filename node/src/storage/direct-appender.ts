@@ -5,6 +5,7 @@
  * disk gets the same blocks as from the page cache. Reads still use that cache, whose pages the kernel drops before and after a direct write.
  */
 import fs from 'node:fs';
+import { bytesOf } from '../codec/bytes.ts';
 import { hasDirectIo } from './file-system.ts';
 import type { Done } from './files.ts';
 
@@ -44,8 +45,7 @@ export class DirectAppender {
 
   /** See `File.append`. Completes with false when direct I/O can't do it: the caller writes all of it through the page cache. */
   append(offset: number, chunks: readonly Uint8Array[], done: Done<boolean>): void {
-    let end = offset;
-    for (const chunk of chunks) end += chunk.length;
+    const end = offset + bytesOf(chunks);
     if (end === offset || roundUp(end) > this.#fileBytes) return done(undefined, false);
     const head = offset % BLOCK_BYTES;
     const start = offset - head;

@@ -1,4 +1,5 @@
 /** `Files` in memory, for tests of what stands on the seam: no faults, nothing survives the process. */
+import { bytesOf } from '../codec/bytes.ts';
 import type { Done, File, Files } from './files.ts';
 
 interface Content {
@@ -91,8 +92,7 @@ class MemoryFile implements File {
 
   write(offset: number, chunks: readonly Uint8Array[], done: Done): void {
     queueMicrotask(() => {
-      let end = offset;
-      for (const chunk of chunks) end += chunk.length;
+      const end = offset + bytesOf(chunks);
       if (end > this.#content.bytes.length) {
         const grown = new Uint8Array(end);
         grown.set(this.#content.bytes);
