@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { earlierStateMissing, writeEarlierState } from '../upgrade/testing/earlier-state.ts';
-import { FROM_NODE_IMAGE, FROM_OPERATOR_IMAGE, NODE_IMAGE, OPERATOR_IMAGE } from './images.ts';
+import { writeSources } from '../testing/commit-sources.ts';
+import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { FROM_NODE_IMAGE, FROM_OPERATOR_IMAGE, FROM_RELEASE, NODE_IMAGE, OPERATOR_IMAGE } from './images.ts';
 import { Cluster } from './testing/cluster.ts';
 import { installCluster } from './testing/cluster-chart.ts';
 import type { Namespace } from './testing/kube.ts';
@@ -20,11 +21,12 @@ story(
   'the operator is upgraded, rolled back and upgraded again, and no pod of a cluster restarts',
   async (world) => {
     const { operator } = world;
-    const missing = earlierStateMissing();
+    const release = releaseNamed(FROM_RELEASE);
+    const missing = sourcesMissing(release);
     assert.ok(missing === false, String(missing));
     const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-upgrade-'));
     world.context.after(() => rmSync(directory, { recursive: true, force: true }));
-    writeEarlierState(directory, 'charts');
+    writeSources(release.commit, directory, ['charts']);
     const earlier: Release = {
       chart: path.join(directory, 'charts', 'paxoskv-operator'),
       image: FROM_OPERATOR_IMAGE,

@@ -1,6 +1,6 @@
 /**
  * The two promises to everybody who uses a release: programs written against it keep working, and the data that it stored opens whole. What each
- * release offered and stored stands in a folder of its commit; `testing/record.ts` made it.
+ * release offered and stored stands in a folder of its name; `testing/record.ts` made it.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -15,7 +15,7 @@ import { MENDED } from './testing/mended.ts';
 import { type Names, namesOf } from './testing/names.ts';
 import { unpackDirectory } from './testing/packed-directory.ts';
 
-const RELEASES = ['547f851'] as const;
+const RELEASES = ['0.1.0'] as const;
 
 /** Every kind of record, and of value, that a log has had so far; those of batches are what the reader itself goes by. */
 const RECORD_KINDS = 'chosen commands configuration header joined noop promise skipped start trimmed'.split(

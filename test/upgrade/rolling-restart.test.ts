@@ -1,5 +1,5 @@
 /**
- * A rolling upgrade under load: replicas of the commit named in `FROM` are ended and started again with the
+ * A rolling upgrade under load: replicas of release 0.1.0 are ended and started again with the
  * present sources, one after the other, the leader last. Nothing acknowledged may be lost, no read be stale.
  */
 import assert from 'node:assert/strict';
@@ -14,20 +14,8 @@ import { endTogether } from '../released/testing/stored-data.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { Load } from '../testing/load.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
+import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
-import { earlierStateMissing, writeEarlierState } from './testing/earlier-state.ts';
-
-const root = path.join(import.meta.dirname, '..', '..');
-
-/**
- * Writes the earlier sources below `folder`, with the packages of today: what only that release needs, sorted-btree, is among
- * those for development. Returns the file of its replica.
- */
-function earlierReplica(folder: string): string {
-  writeEarlierState(folder, 'node');
-  symlinkSync(path.join(root, 'node_modules'), path.join(folder, 'node_modules'));
-  return path.join(folder, 'node', 'src', 'main.ts');
-}
 
 /** A name for a program that can be given to another program: what starts from then on is that one. */
 class CurrentProgram {
@@ -66,12 +54,13 @@ async function writeWhatDiffers(cluster: RealCluster, older: number, upgraded: n
   atUpgraded.close();
 }
 
-const skip = earlierStateMissing();
+const release = releaseNamed('0.1.0');
+const skip = sourcesMissing(release);
 
 test('a cluster is upgraded replica by replica under load and loses nothing', { skip }, async (t) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'paxoskv-upgrade-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
-  const older = earlierReplica(folder);
+  const older = writePrograms(release, folder).replica;
   const program = new CurrentProgram(path.join(folder, 'replica.ts'), older);
   const cluster = await RealCluster.start(t, 3, { program: program.file });
   const load = new Load(t, cluster, 8);

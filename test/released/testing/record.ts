@@ -1,10 +1,10 @@
 /**
  * Records what a release offers to programs and what it stores, for the tests beside this file:
  *
- *     node_modules/.bin/node test/released/testing/record.ts 547f851
+ *     node_modules/.bin/node test/released/testing/record.ts 0.2.0
  *
- * It takes the release from git, runs its replicas with the same programs as the tests, and writes `COMMIT/answers.json`, `COMMIT/names.json` and
- * three data directories below `COMMIT/data/`: of a replica with its whole log, of one whose log was trimmed, and of one that got a snapshot from a peer.
+ * It takes the release from git, runs its replicas with the same programs as the tests, and writes `RELEASE/answers.json`, `RELEASE/names.json` and
+ * three data directories below `RELEASE/data/`: of a replica with its whole log, of one whose log was trimmed, and of one that got a snapshot from a peer.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,6 +15,7 @@ import { writeSources } from '../../testing/commit-sources.ts';
 import { eventually } from '../../../node/src/testing/eventually.ts';
 import { paxosctlAt, succeeded } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
+import { releaseNamed } from '../../testing/releases.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
 import { answersOf } from './answers.ts';
 import { contentOf } from './content.ts';
@@ -22,8 +23,8 @@ import { namesOf } from './names.ts';
 import { packDirectory } from './packed-directory.ts';
 import { fillStore, overfillLog } from './stored-data.ts';
 
-const [commit = 'HEAD'] = process.argv.slice(2);
-const target = path.join(import.meta.dirname, '..', commit);
+const { name: releaseName, commit } = releaseNamed(process.argv[2] ?? '');
+const target = path.join(import.meta.dirname, '..', releaseName);
 
 /** The release as it was, with its own packages. */
 function checkout(t: TestContext): string {
@@ -39,7 +40,7 @@ function write(name: string, content: unknown): void {
   writeFileSync(path.join(target, name), `${JSON.stringify(content, undefined, 1)}\n`);
 }
 
-test(`records ${commit}`, async (t) => {
+test(`records ${releaseName}`, async (t) => {
   const release = checkout(t);
   const program = path.join(release, 'node/src/main.ts');
   write('names.json', namesOf(release));

@@ -1,0 +1,56 @@
+/** The earlier releases, as the table in docs/upgrade-notes.md lists them, and their sources. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readFileSync, symlinkSync } from 'node:fs';
+import path from 'node:path';
+import { writeSources } from './commit-sources.ts';
+
+const ROOT = path.join(import.meta.dirname, '..', '..');
+
+export interface Release {
+  /** Such as `0.2.0`. */
+  readonly name: string;
+  readonly commit: string;
+  /** The newest cluster version that it supports. */
+  readonly version: number;
+}
+
+const TABLE_ROW = /^\| (\d+\.\d+\.\d+) \| `([0-9a-f]{7,40})` \| (?:\d+, )*(\d+) \|/gm;
+
+/** Oldest first. The release in development has no commit yet, and is not among them. */
+export const RELEASES: readonly Release[] = [
+  ...readFileSync(path.join(ROOT, 'docs/upgrade-notes.md'), 'utf8').matchAll(TABLE_ROW),
+].map(([, name = '', commit = '', version]) => ({ name, commit, version: Number(version) }));
+
+export function releaseNamed(name: string): Release {
+  const release = RELEASES.find((each) => each.name === name);
+  assert.ok(release !== undefined, `docs/upgrade-notes.md lists no commit for the release "${name}"`);
+  return release;
+}
+
+/** The reason to skip a test in a checkout without history, or false if the sources are available. */
+export function sourcesMissing({ name, commit }: Release): string | false {
+  const { status } = spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], {
+    cwd: ROOT,
+    stdio: 'ignore',
+  });
+  return status === 0 ? false : `the git history does not contain release ${name}`;
+}
+
+export interface ReleasePrograms {
+  readonly replica: string;
+  readonly paxosctl: string;
+}
+
+/**
+ * Writes the `node` folder of a release below `directory`. It runs with today's packages: sorted-btree, which only
+ * 0.1.0 needs, is a development dependency.
+ */
+export function writePrograms(release: Release, directory: string): ReleasePrograms {
+  writeSources(release.commit, directory, ['package.json', 'node']);
+  symlinkSync(path.join(ROOT, 'node_modules'), path.join(directory, 'node_modules'));
+  return {
+    replica: path.join(directory, 'node/src/main.ts'),
+    paxosctl: path.join(directory, 'node/ctl/main.ts'),
+  };
+}
