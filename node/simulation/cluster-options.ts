@@ -10,7 +10,7 @@ import type { Random } from './random.ts';
  * A cluster of an older release, of any version there was, is upgraded when the last of its programs is
  * replaced.
  */
-const VERSION_CHOICES = [VERSION_OLDEST, VERSION - 1, VERSION, VERSION, VERSION];
+const VERSION_CHOICES = [VERSION_OLDEST, 2, 3, VERSION, VERSION, VERSION, VERSION, VERSION];
 /** Small, so that a run hits the window's end now and then. */
 const ALPHA_CHOICES = [2, 4, 16, 256];
 /** From "always" to what a real replica has, which the load of a run never reaches: one batch at a time. */

@@ -2,7 +2,7 @@
 import { Cluster } from './cluster.ts';
 import { endlessKey } from './deadlines.ts';
 import { drawDiskOptions } from './disk.ts';
-import { SPACE_LIMITS_VERSION } from '../src/replica/space-limit-proposer.ts';
+import { SINCE } from '../src/paxos/cluster-version.ts';
 import { drawFaultOptions, type FaultCounts } from './fault-options.ts';
 import { Nemesis } from './nemesis.ts';
 import { History } from './history.ts';
@@ -253,7 +253,7 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
     if (applied !== last) return `Liveness: replica ${place} has applied ${applied} of ${last} slots`;
     if (!ready) return `Liveness: replica ${place} is not ready: ${unreadyReasons.join(', ')}`;
     const isAgreeable =
-      dataQuotaBytes !== undefined && replica.core.configurations.version >= SPACE_LIMITS_VERSION;
+      dataQuotaBytes !== undefined && replica.core.configurations.version >= SINCE.spaceLimits;
     if (isAgreeable && data.quotaBytes !== dataQuotaBytes) {
       return `Liveness: replica ${place} does not know the quota of ${dataQuotaBytes} bytes`;
     }

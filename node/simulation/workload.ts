@@ -3,7 +3,7 @@
  * (some pipeline), and goes to another replica when its own is gone.
  */
 import { SCRIPT_SUBCOMMANDS } from '../src/kv/commands/scripts.ts';
-import { isAgreedOn } from '../src/kv/feature-versions.ts';
+import { isAgreedOn, versionNeeded } from '../src/kv/version-needed.ts';
 import { INTERNAL } from '../src/kv/internal-codes.ts';
 import { commandByName } from '../src/kv/commands.ts';
 import { ErrorReply } from '../src/kv/reply.ts';
@@ -259,7 +259,7 @@ export class Client implements ReplySink {
     // The replica would hold it back and number it later, which the history can't follow.
     if (
       !isAgreedOn(call.code, call.args, replica.core.configurations.version) &&
-      !replica.versionUpgrade.hasOlderMember
+      !replica.versionUpgrade.hasMemberBelow(versionNeeded(call.code, call.args))
     ) {
       return this.settle(token, new Failure('notDone', 'not sent before the version is agreed on'));
     }

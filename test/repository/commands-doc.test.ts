@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { versionNeeded } from '../../node/src/kv/feature-versions.ts';
 import { COMMAND_TABLE } from '../../node/src/resp/command-table.ts';
 import type { CommandGroup } from '../../node/src/resp/manual/command-texts.ts';
 import { manualOf, type ManualPage } from '../../node/src/resp/manual/manual.ts';
@@ -32,7 +31,7 @@ const HEADINGS: Readonly<Record<CommandGroup, string>> = {
 
 /** Of the commands that have no code in the log, which would tell their version. */
 const SINCE_VERSION_3 = new Set(
-  `acl lastsave module monitor pubsub subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe
+  `acl function script lastsave module monitor pubsub subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe
   client|unblock client|tracking client|caching command|getkeysandflags config|rewrite
   latency|graph latency|doctor latency|histogram memory|usage memory|stats memory|purge`.split(/\s+/),
 );
@@ -61,16 +60,14 @@ function tableOf([group, heading]: readonly [string, string]): string {
 }
 
 function rowOf({ name, syntax, summary, difference, entry }: ManualPage): string {
-  const isNew =
-    SINCE_VERSION_3.has(name) ||
-    SINCE_VERSION_3.has(entry.name) ||
-    (entry.data !== undefined && versionNeeded(entry.data.code, []) === 3);
+  // The first release had versions 1 and 2.
+  const least = SINCE_VERSION_3.has(name) || SINCE_VERSION_3.has(entry.name) ? 3 : 2;
   const usage = `${name.toUpperCase().replace('|', ' ')} ${syntax}`.trim();
   const cells = [
     `\`${usage}\``,
     summary.replaceAll(/<([^>]+)>/g, '`$1`'),
     entry.flags.includes('pubsub') ? '' : (entry.data?.access ?? ''),
-    isNew ? '3' : '2',
+    String(Math.max(least, entry.data?.since ?? 0)),
     difference,
   ];
   return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |\n`;

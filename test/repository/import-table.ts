@@ -11,7 +11,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // The pure parts: values in, values out.
   'node/src/paxos': [],
   'node/src/lua': [],
-  'node/src/kv': ['node/src/lua/', 'node:crypto', 'node:zlib'],
+  'node/src/kv': ['node/src/lua/', 'node/src/paxos/cluster-version.ts', 'node:crypto', 'node:zlib'],
   'node/src/codec': ['type node/src/kv/effects.ts', 'node/src/paxos/', 'node/src/errors.ts', 'node:zlib'],
   'node/src/snapshot/format': [
     'type node/src/paxos/',
@@ -116,6 +116,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/resp': [
     'node/src/pubsub/',
     'type node/src/codec/pubsub-message.ts',
+    'node/src/paxos/cluster-version.ts',
     'node/src/connection-places.ts',
     'node/src/direct-writer.ts',
     'node/src/shared-read-buffer.ts',

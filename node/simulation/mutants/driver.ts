@@ -114,7 +114,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'expiry by deletion alone',
     file: 'src/kv/store.ts',
-    replace: 'return this.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE ? 0 : this.timeMs;',
+    replace: 'return this.agreedVersion < SINCE.absentWhenExpired ? 0 : this.timeMs;',
     by: 'return 0;',
     why: 'when many keys end together, locks are held and values are read long after their time',
   },

@@ -1,12 +1,12 @@
 /** What a command is: how it is called, what it touches, and the function that executes it. */
-import { INTERNAL } from './internal-codes.ts';
 import { COPIED_BYTES, LOGGED_KEYS_MAX, OLDER_LOGGED_KEYS_MAX, STRING_BYTES_MAX } from './limits.ts';
 import { ErrorReply } from './reply.ts';
 import type { Reply } from './reply.ts';
 import type { Store } from './store.ts';
 import type { PlanWait } from './waits.ts';
-import { BOUNDED_SINCE, DEADLINES_AND_MORE_KEYS_SINCE } from './feature-versions.ts';
+import { SINCE, versionOfCode } from '../paxos/cluster-version.ts';
 import type { LongWork } from './long-work.ts';
+import { isWrapper } from './wrapped-commands.ts';
 
 /** What a command may know beside the store and its arguments: only what the log (or the reader) hands in. */
 export interface Context {
@@ -41,6 +41,10 @@ export interface Walk {
 export interface Command {
   /** From 1 on, written in the log, those above 255 since version 3: never changed, never used again for another command. */
   readonly code: number;
+  /** The first cluster version that has the command. */
+  readonly since: number;
+  /** For a command that gained arguments in a later version: the version that these arguments need. */
+  readonly versionOfArguments: ((args: readonly string[]) => number) | undefined;
   /** Upper case; internal commands have a dot in their name and lower case, so no Redis client can call them. */
   readonly name: string;
   /** Redis's convention: the name counts; −n means at least n. */
@@ -85,6 +89,8 @@ export function command(
   const [first = 0, last = 0, step = 0] = keys === '' ? [] : keys.split(' ').map(Number);
   return {
     code,
+    since: versionOfCode(code),
+    versionOfArguments: undefined,
     name,
     arity,
     access: words.includes('write') ? 'write' : 'read',
@@ -97,14 +103,6 @@ export function command(
     watching: undefined,
   };
 }
-
-/** Commands of the log that hold others. */
-const HOLDS_COMMANDS: ReadonlySet<number> = new Set([
-  INTERNAL.exec,
-  INTERNAL.txn,
-  INTERNAL.once,
-  INTERNAL.asUser,
-]);
 
 /** From `EVAL` to `FCALL_RO`. */
 export function runsScript(code: number): boolean {
@@ -151,7 +149,7 @@ export function workExpected(target: Command, argumentCount: number): number {
   if (COPIES_VALUE.has(target.name)) return COPY_WORK_MAX;
   if (runsScript(target.code)) return SCRIPT_WORK;
   if (target.name === 'APPEND') return APPEND_WORK;
-  if (HOLDS_COMMANDS.has(target.code)) return Math.max(1, argumentCount / 3);
+  if (isWrapper(target.code)) return Math.max(1, argumentCount / 3);
   return keysNamed(target, argumentCount);
 }
 
@@ -162,14 +160,14 @@ export function refuseArguments(
   agreedVersion: number,
 ): ErrorReply | undefined {
   if (!arityIsRight(target, argumentCount)) return wrongArity(target.name.toLowerCase());
-  return agreedVersion < BOUNDED_SINCE
+  return agreedVersion < SINCE.boundedCommands
     ? undefined
     : refuseKeys(target, argumentCount, loggedKeysMax(agreedVersion));
 }
 
 /** How many keys a command of the log may name, under a version that has such a bound. */
 export function loggedKeysMax(agreedVersion: number): number {
-  return agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE ? OLDER_LOGGED_KEYS_MAX : LOGGED_KEYS_MAX;
+  return agreedVersion < SINCE.moreKeys ? OLDER_LOGGED_KEYS_MAX : LOGGED_KEYS_MAX;
 }
 
 /** Undefined unless the command names more keys than that. */

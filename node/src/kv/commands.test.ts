@@ -251,3 +251,15 @@ test('arityIsRight follows the convention of Redis', () => {
     [false, true, true],
   );
 });
+
+test('DELIFEQ deletes a string only if it has exactly the given value', () => {
+  const client = new Client();
+  client.call('SET lock mine');
+  client.call('RPUSH list mine');
+  const attempts = ['lock other', 'lock MINE', 'missing mine', 'lock mine', 'lock mine'];
+  assert.deepEqual(
+    attempts.map((words) => client.call(`DELIFEQ ${words}`)),
+    [0, 0, 0, 1, 0],
+  );
+  assert.match((client.call('DELIFEQ list mine') as ErrorReply).message, /^WRONGTYPE/);
+});

@@ -1,7 +1,7 @@
 /** The table of all commands: what a server looks a name up in, and the log a code. */
 import assert from 'node:assert/strict';
+import { VERSION } from '../paxos/cluster-version.ts';
 import type { Command } from './command.ts';
-import { decodeAsUser } from './acl/logged-requests.ts';
 import { asUserCommands } from './commands/as-user.ts';
 import { BITFIELD_COMMANDS } from './commands/bitfields.ts';
 import { BITMAP_COMMANDS } from './commands/bitmaps.ts';
@@ -40,9 +40,8 @@ import { TXN_COMMANDS } from './commands/txn.ts';
 import { USER_COMMANDS } from './commands/users.ts';
 import { WAIT_COMMANDS } from './commands/waits.ts';
 import { INTERNAL } from './internal-codes.ts';
-import { commandOfOnce } from './session-command.ts';
-import { decodeTransaction, type QueuedCommand } from './multi-exec.ts';
-import { decodeTxn } from './conditional-txn.ts';
+import type { QueuedCommand } from './multi-exec.ts';
+import { isWrapper, wrappedCommands } from './wrapped-commands.ts';
 
 /** All that Redis clients may call. */
 export const COMMANDS: readonly Command[] = [
@@ -95,9 +94,13 @@ const BY_CODE = indexByCode([
   ...WAIT_COMMANDS,
 ]);
 
-/** `name` in upper case; internal commands are not found. */
-export function commandByName(name: string): Command | undefined {
-  return BY_NAME.get(name);
+/**
+ * Looks up a client command by its upper-case name. Commands of a later cluster version than `version` are not found. Code that runs
+ * while an entry is applied must call `Store.commandByName`, which passes the agreed version.
+ */
+export function commandByName(name: string, version: number = VERSION): Command | undefined {
+  const command = BY_NAME.get(name);
+  return command !== undefined && command.since <= version ? command : undefined;
 }
 
 export function commandByCode(code: number): Command | undefined {
@@ -113,27 +116,11 @@ export function knownCommand(code: number): Command {
 
 /** Whether a command may make the data larger, as one that holds others does when one of these may. */
 export function growsData(command: Command, args: readonly string[]): boolean {
-  switch (command.code) {
-    case INTERNAL.exec:
-      return decodeTransaction(args).commands.some(grows);
-    case INTERNAL.txn: {
-      const { success, failure } = decodeTxn(args);
-      return success.some(grows) || failure.some(grows);
-    }
-    case INTERNAL.once:
-      return grows(commandOfOnce(args));
-    case XGROUP_CODE:
-      return createsInGroup(args);
-    case INTERNAL.beginWait:
-      return grows({ code: Number(args[3]), args: args.slice(4) });
-    case INTERNAL.asUser: {
-      // A session judges what is in it, once it knows that it was not done before.
-      const inner = decodeAsUser(args);
-      return inner.code !== INTERNAL.once && grows(inner);
-    }
-    default:
-      return command.grows;
-  }
+  const { code } = command;
+  if (code === XGROUP_CODE) return createsInGroup(args);
+  if (!isWrapper(code)) return command.grows;
+  // A session checks the command inside it, once it knows that the request is not a repetition.
+  return wrappedCommands(code, args).some((inner) => inner.code !== INTERNAL.once && grows(inner));
 }
 
 function grows({ code, args }: QueuedCommand): boolean {

@@ -81,6 +81,7 @@ const ROWS: readonly (readonly [string, ...KeySpec[]])[] = [
   ],
   ['xgroup|delconsumer xgroup|destroy', at(2, 'RW delete')],
   ['getdel lpop rpop spop zpopmax zpopmin', at(1, TAKE)],
+  ['delifeq', at(1, 'RM access delete')],
   ['blpop brpop bzpopmax bzpopmin', from(1, TAKE, -2)],
   ['lmpop zmpop', counted(1, TAKE)],
   ['blmpop bzmpop', counted(2, TAKE)],

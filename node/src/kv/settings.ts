@@ -1,13 +1,13 @@
-/**
- * The parameters that CONFIG SET changes, for the whole cluster. All replicas must accept the same values: a change of this table
- * needs a new version of agreement.
- */
+/** The parameters that CONFIG SET changes for the whole cluster. All replicas must accept the same names and values. */
 import assert from 'node:assert/strict';
+import { SINCE } from '../paxos/cluster-version.ts';
 import type { ReadonlyDefinitions } from './definitions.ts';
 import { NOTIFY_SETTING, parseEventClasses } from './event-classes.ts';
 import { parseInteger } from './integer.ts';
 
 export interface Setting {
+  /** The first cluster version that has the setting. Until it is agreed, a CONFIG SET that names it stays out of the log. */
+  readonly since: number;
   readonly initial: string;
   /** The value as CONFIG GET shows it, or the rule that it breaks. */
   readonly parse: (text: string) => string | { readonly rule: string };
@@ -16,7 +16,7 @@ export interface Setting {
 /** An entry of the slow log or of `ACL LOG` takes up to 5 KiB. */
 const LOG_ENTRIES_MAX = 10_000;
 
-export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
+export const SETTINGS: ReadonlyMap<string, Setting> = settingsSince(SINCE.settings, [
   ['acllog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
   ['latency-monitor-threshold', integer(0)],
   [NOTIFY_SETTING, { initial: '', parse: parseEventClasses }],
@@ -57,7 +57,13 @@ export function settingOf(definitions: ReadonlyDefinitions, name: string): strin
   return definitions.get('setting', name) ?? setting.initial;
 }
 
-function integer(initial: number, min = 0, max = Number.MAX_SAFE_INTEGER): Setting {
+type Values = Omit<Setting, 'since'>;
+
+function settingsSince(since: number, rows: readonly (readonly [string, Values])[]): Map<string, Setting> {
+  return new Map(rows.map(([name, values]) => [name, { ...values, since }]));
+}
+
+function integer(initial: number, min = 0, max = Number.MAX_SAFE_INTEGER): Values {
   return {
     initial: String(initial),
     parse: (text) => {

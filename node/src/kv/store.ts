@@ -12,7 +12,8 @@
  * absent, and is deleted a little later, when many end at once (`expireDue`), or by the command that makes it anew.
  */
 import assert from 'node:assert/strict';
-import { decodeAsUser, refuseLogged } from './acl/logged-requests.ts';
+import { decodeAsUser } from './acl/as-user-command.ts';
+import { refuseLogged } from './acl/logged-requests.ts';
 import { usersOf } from './acl/users.ts';
 import type { ChangeListener } from './change-listener.ts';
 import { keysNamed, refuseArguments, runsScript } from './command.ts';
@@ -55,7 +56,7 @@ import { SESSION_LIMITS, type SessionLimits } from './session-limits.ts';
 import { Sessions } from './sessions.ts';
 import { StoreView } from './store-view.ts';
 import type { StoreHeader } from './store-view.ts';
-import { DEADLINES_AND_MORE_KEYS_SINCE } from './feature-versions.ts';
+import { SINCE, VERSION } from '../paxos/cluster-version.ts';
 import { UndoJournal } from './undo-journal.ts';
 import type { ValueType } from './value-type.ts';
 import { type WaitImage, type WaitPlan, Waits } from './waits.ts';
@@ -89,11 +90,8 @@ export class Store {
   #revisionOfChange = 0;
   #createSequence = 0;
   #growth: GrowthBounds = NO_BOUNDS;
-  /**
-   * Agreed on by the log: see `feature-versions.ts`. Below the newest, commands are executed as by an older release, for one state on
-   * all replicas.
-   */
-  agreedVersion = DEADLINES_AND_MORE_KEYS_SINCE;
+  /** The cluster version at the current slot. Below the newest version, commands apply exactly as in the release that had it. */
+  agreedVersion = VERSION;
   /** The log's time: the stamp of the newest batch that is applied, or is being applied. */
   timeMs = 0;
   #work = 0;
@@ -152,13 +150,12 @@ export class Store {
 
   /** A key whose deadline is not above it is absent. 0 while a key is there until it is deleted, as in an older release. */
   get endedMs(): number {
-    return this.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE ? 0 : this.timeMs;
+    return this.agreedVersion < SINCE.absentWhenExpired ? 0 : this.timeMs;
   }
 
   /** About how much memory the data takes; the same on every replica. */
   get bytes(): number {
-    const recordBytes =
-      this.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE ? OLDER_RECORD_BYTES : RECORD_BYTES;
+    const recordBytes = this.agreedVersion < SINCE.smallRecords ? OLDER_RECORD_BYTES : RECORD_BYTES;
     return this.#records.contentBytes + this.#records.size * recordBytes + this.definitions.bytes;
   }
 
@@ -170,7 +167,7 @@ export class Store {
   /** Why nothing that makes the data larger is executed now; undefined while it is. */
   get growthRefusal(): ErrorReply | undefined {
     const { diskFull, quotaBytes } = this.#growth;
-    if (diskFull) return this.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE ? OLDER_DISK_FULL : DISK_FULL;
+    if (diskFull) return this.agreedVersion < SINCE.errorsAboutThisRequest ? OLDER_DISK_FULL : DISK_FULL;
     return quotaBytes !== 0 && this.bytes > quotaBytes ? OUT_OF_MEMORY : undefined;
   }
 
@@ -351,9 +348,14 @@ export class Store {
     if (this.#access === 'write') this.#runawayScripts += 1;
   }
 
-  /** For scripts, which the table of commands holds itself. */
+  /** The command as the agreed version knows it. Scripts and ACL rules cannot import the table of commands, which contains them. */
   commandByName(name: string): Command | undefined {
-    return commandByName(name);
+    return commandByName(name, this.agreedVersion);
+  }
+
+  /** Whether the name belongs to a command of a later version than the agreed one. */
+  isLaterCommand(name: string): boolean {
+    return this.commandByName(name) !== commandByName(name);
   }
 
   /** For what can't be undone: done now, or when the present `attempt` has succeeded. */
@@ -870,7 +872,7 @@ export class Store {
     if (elements === undefined) this.#releaseElements(record);
     const revision = this.#takeRevision();
     // Who watched an absent key wants to know whether it has been there since: from its creation on, and not when it had ended already.
-    const isOlder = this.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE;
+    const isOlder = this.agreedVersion < SINCE.watchSeesCreation;
     this.afterCommit(() =>
       this.#deletions.add(keyHash(record.key), isOlder ? revision : record.createRevision),
     );

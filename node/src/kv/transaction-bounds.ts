@@ -6,7 +6,7 @@ import { SCRIPT_STEPS_MAX, STEPS_PER_WORK, TRANSACTION_SCRIPTS_BYTES_MAX } from 
 import { scriptText } from './scripts/stored-scripts.ts';
 import type { Store } from './store.ts';
 import type { QueuedCommand } from './multi-exec.ts';
-import { DEADLINES_AND_MORE_KEYS_SINCE } from './feature-versions.ts';
+import { SINCE } from '../paxos/cluster-version.ts';
 
 /** Undefined unless there are more commands, or keys or scripts in them, or keys that are compared, than are allowed: nothing is done then. */
 export function refuseTransaction(
@@ -42,7 +42,7 @@ function refuseScripts(store: Store, commands: readonly QueuedCommand[]): ErrorR
 
 /** How much work a transaction may take: see `TRANSACTION_WORK_MAX`. */
 export function transactionWorkMax(store: Store, commands: readonly QueuedCommand[]): number {
-  if (store.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE) return TRANSACTION_WORK_MAX;
+  if (store.agreedVersion < SINCE.moreKeys) return TRANSACTION_WORK_MAX;
   const ofScripts = commands.some(({ code }) => runsScript(code)) ? SCRIPT_STEPS_MAX / STEPS_PER_WORK : 0;
   return TRANSACTION_WORK_MAX + ofScripts + WORK_OF_KEY * keysOf(store, commands);
 }

@@ -1,20 +1,18 @@
 /**
- * What a cluster has agreed on being able to do: which formats stand in its log, which commands its replicas apply.
- * The number stands in the configuration, and so is agreed on like any other value of the log. A replica does
- * nothing that needs a later version than that, though it could; so replicas of two releases, one version apart,
- * agree on every slot, and one can be replaced by the other while the cluster serves.
+ * The cluster version determines which formats may appear in the log and how entries are applied. It is part of the
+ * configuration, so the members agree on it like on any other value of the log. A replica uses no feature of a later
+ * version, even if it supports it. Replicas of different releases therefore compute the same result for every slot.
  *
- * | version | what came with it |
- * | --- | --- |
- * | 1 | one configuration for ever, a log that is kept whole |
- * | 2 | snapshots and a log that loses its oldest segments, changes of membership, transfers, leases, sessions, transactions with conditions, a data quota |
- * | 3 | keys past their deadline are absent for every command, commands and transactions may name more keys, errors speak of the present request alone, leaders tell the time of the log, requests for reads name a ballot, `GETBIT`, `SETBIT`, and all command codes from 256 on: Redis's data types, clients that wait, scripts, messages between clients, users, settings |
+ * A version is closed when it is released. From then on, every change to a reply, an error text, a limit or a work count
+ * that is produced while applying an entry needs a feature of the next version.
  */
 
-/**
- * The first version that has each of these features: below it a member may run a release without it.
- * `kv/feature-versions.ts` has the versions that commands need.
- */
+/** The newest version that this program supports. New clusters start with it. */
+export const VERSION = 4;
+/** The oldest version whose clusters this program can join and upgrade. */
+export const VERSION_OLDEST = 1;
+
+/** The first version that has each feature. Compare versions with this table, never with a number. */
 export const SINCE = {
   changes: 2,
   transfers: 2,
@@ -22,15 +20,52 @@ export const SINCE = {
   snapshots: 2,
   startCounts: 2,
   fullDisks: 2,
+  /** The data quota and the state of the leader's disk are in the log. */
+  spaceLimits: 2,
+  /** HTTP writes can be conditional on a list of entity tags. */
+  tagConditions: 2,
+  /** The number of keys and the work of a command or a transaction are limited. */
+  boundedCommands: 2,
+  /** Commands with many keys process them in key order. */
+  sortedKeys: 2,
+
   logTimes: 3,
   ballotsInReads: 3,
   messages: 3,
+  settings: 3,
+  scripts: 3,
+  /** An expired key is absent for every command, whether or not it has been deleted yet. */
+  absentWhenExpired: 3,
+  /** Commands and transactions may name more keys, and the work limit of a transaction grows with its keys. */
+  moreKeys: 3,
+  /** A key counts 112 instead of 240 bytes towards the data size. */
+  smallRecords: 3,
+  /** Errors say that "this request" was not executed, because an earlier attempt may have been. */
+  errorsAboutThisRequest: 3,
+  /** The size of an `MGET` reply is limited, and nested replies count towards the work of a transaction. */
+  boundedReplies: 3,
+  /** `WATCH` on an absent key fails only if the key was created after the `WATCH`. */
+  watchSeesCreation: 3,
 } as const;
 
-/** The newest version that this program supports. New clusters begin with it. */
-export const VERSION = 3;
-/** The oldest version whose clusters it can join and upgrade. */
-export const VERSION_OLDEST = 1;
+/** The command codes of each closed version, as inclusive ranges. Every other code belongs to `VERSION`. */
+// oxfmt-ignore
+const CLOSED_CODES: readonly (readonly [version: number, ...ranges: (readonly [number, number])[]])[] = [
+  [1, [1, 16], [20, 24], [30, 45], [50, 58], [200, 206]],
+  [2, [210, 213], [220, 220]],
+  [
+    3, [17, 18], [256, 280], [288, 315], [320, 336], [352, 364], [368, 379], [384, 390], [396, 398], [400, 408],
+    [432, 441], [448, 457], [480, 485], [512, 513], [544, 549], [576, 591], [608, 609], [640, 644], [672, 672],
+  ],
+];
+
+/** The first version that has the command with this code. */
+export function versionOfCode(code: number): number {
+  const closed = CLOSED_CODES.find(([, ...ranges]) =>
+    ranges.some(([first, last]) => first <= code && code <= last),
+  );
+  return closed?.[0] ?? VERSION;
+}
 
 /** The refusal of a request that needs a later version than the cluster uses. */
 export const OLDER_RELEASE = 'a member runs an older release, which does not support this: upgrade it first';

@@ -17,7 +17,7 @@ import { type Context, likelyKeyIndex } from '../kv/command.ts';
 import type { DigestHistory } from '../kv/digest-history.ts';
 import type { SessionLimits } from '../kv/session-limits.ts';
 import { Store } from '../kv/store.ts';
-import { DEADLINES_AND_MORE_KEYS_SINCE } from '../kv/feature-versions.ts';
+import { SINCE } from '../paxos/cluster-version.ts';
 import { BALLOT_NONE, type Ballot, compareBallots, type Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
 import { EXPIRE_KEYS_MAX, EXPIRE_KEYS_MAX_BEFORE, UNPAUSED_WORK_MAX } from './limits.ts';
@@ -204,9 +204,7 @@ export class Applier {
 
   get #expireKeysMax(): number {
     if (this.#expireKeysMaxGiven !== undefined) return this.#expireKeysMaxGiven;
-    return this.#store.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE
-      ? EXPIRE_KEYS_MAX_BEFORE
-      : EXPIRE_KEYS_MAX;
+    return this.#store.agreedVersion < SINCE.absentWhenExpired ? EXPIRE_KEYS_MAX_BEFORE : EXPIRE_KEYS_MAX;
   }
 
   *#applyBundle(slot: Slot, batch: BatchReader): Generator<undefined, number> {

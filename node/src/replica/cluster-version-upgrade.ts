@@ -27,10 +27,10 @@ export class ClusterVersionUpgrade {
   /** The newest version that the peer's program supports; 0 while it is unknown. */
   readonly supports = (peer: ReplicaId): number => this.#known.get(peer) ?? 0;
 
-  /** Whether a member has said that it runs an older release. */
-  get hasOlderMember(): boolean {
+  /** Whether a member has reported that it does not support this version. */
+  hasMemberBelow(version: number): boolean {
     const members = this.#core.configurations.latest?.members ?? [];
-    return members.some(({ id }) => (this.#known.get(id) ?? VERSION) < VERSION);
+    return members.some(({ id }) => (this.#known.get(id) ?? VERSION) < version);
   }
 
   /** A peer's hello says what its program knows. */

@@ -6,13 +6,13 @@
 import { encodeBatch } from '../codec/command-batch.ts';
 import type { Forward } from '../codec/message.ts';
 import type { Observer } from '../events/replica-events.ts';
-import { DEADLINES_AND_MORE_KEYS_SINCE } from '../kv/feature-versions.ts';
+import { SINCE } from '../paxos/cluster-version.ts';
 import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../paxos/ballot.ts';
 import type { Leader } from '../paxos/leader.ts';
 import type { Event } from '../paxos/message.ts';
 import type { Paxos } from '../paxos/paxos.ts';
 import type { AppliedBatch, Applier } from './applier.ts';
-import { SPACE_LIMITS_VERSION, SpaceLimitProposer } from './space-limit-proposer.ts';
+import { SpaceLimitProposer } from './space-limit-proposer.ts';
 import { ExpiryPace } from './expiry-pace.ts';
 import { ForwardedWrites } from './forwarded-writes.ts';
 import {
@@ -207,7 +207,7 @@ export class Proposer {
 
   #spaceLimitsAreDue(): boolean {
     const { store, applied } = this.#applier;
-    if (this.#core.configurations.version < SPACE_LIMITS_VERSION) return false;
+    if (this.#core.configurations.version < SINCE.spaceLimits) return false;
     return this.#spaceLimits.isDue(applied, store.growth, this.#diskFull);
   }
 
@@ -227,7 +227,7 @@ export class Proposer {
   #mayExpire(slot: Slot, work: number): boolean {
     const { applied, store } = this.#applier;
     // For an older release a key is there until it is deleted.
-    if (store.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE) return true;
+    if (store.agreedVersion < SINCE.absentWhenExpired) return true;
     return this.#expiryPace.admits(slot, work, applied);
   }
 

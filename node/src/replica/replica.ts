@@ -102,7 +102,7 @@ export class Replica implements ReplicaApi {
   readonly #waitingReads: WaitingReads;
   readonly #versionGate = new VersionGate({
     version: () => this.#core.configurations.version,
-    hasOlderMember: () => this.versionUpgrade.hasOlderMember,
+    hasMemberBelow: (version) => this.versionUpgrade.hasMemberBelow(version),
     nowMs: () => this.#options.clock.nowMs(),
     write: (code, args, sink, token) => this.#writeAgreed(code, args, sink, token),
   });

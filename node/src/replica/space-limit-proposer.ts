@@ -9,12 +9,8 @@ import { INTERNAL } from '../kv/internal-codes.ts';
 import { keyOfOnce } from '../kv/session-command.ts';
 import type { ErrorReply } from '../kv/reply.ts';
 import type { Store } from '../kv/store.ts';
-import { versionNeeded } from '../kv/feature-versions.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import { Failure } from './replica-api.ts';
-
-/** Replicas of an older release don't know how to apply it. */
-export const SPACE_LIMITS_VERSION = versionNeeded(INTERNAL.growth, []);
 
 /** The process number of the leader's own bundle: no client waits for an answer. */
 const NOBODY = 0;

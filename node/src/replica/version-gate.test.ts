@@ -7,13 +7,13 @@ import { VersionGate } from './version-gate.ts';
 
 class World {
   version = 1;
-  hasOlderMember = false;
+  oldestMember = 4;
   nowMs = 0;
   readonly logged: string[] = [];
   readonly refusals: string[] = [];
   readonly gate = new VersionGate({
     version: () => this.version,
-    hasOlderMember: () => this.hasOlderMember,
+    hasMemberBelow: (version) => this.oldestMember < version,
     nowMs: () => this.nowMs,
     write: (_code, [key = '']) => this.logged.push(key),
   });
@@ -42,11 +42,22 @@ test('a new command is refused at once beside an older release, and otherwise wh
   world.send('RPUSH a 1');
   world.nowMs = WRITE_DEADLINE_MS;
   world.gate.review();
-  world.hasOlderMember = true;
+  world.oldestMember = 2;
   world.send('RPUSH a 1');
   assert.match(
     world.refusals.join('\n'),
     /^this replica does not know yet.*\na member runs an older release/,
   );
   assert.deepEqual(world.logged, []);
+});
+
+test('a command that the oldest member supports waits for its version, while a newer one is refused', () => {
+  const world = new World();
+  world.oldestMember = 3;
+  world.send('RPUSH a 1');
+  world.send('DELIFEQ b 1');
+  world.version = 3;
+  world.gate.review();
+  assert.deepEqual(world.logged, ['a']);
+  assert.match(world.refusals.join('\n'), /^a member runs an older release[^\n]*$/);
 });

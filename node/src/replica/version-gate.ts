@@ -2,7 +2,7 @@
  * Keeps commands out of the log that need a version on which the cluster has not agreed. If a member runs an older release they are
  * refused at once. Otherwise they wait: this replica has not learned the version yet, or the leader is about to raise it.
  */
-import { isAgreedOn } from '../kv/feature-versions.ts';
+import { isAgreedOn, versionNeeded } from '../kv/version-needed.ts';
 import { OLDER_RELEASE } from '../paxos/cluster-version.ts';
 import { WRITE_DEADLINE_MS } from './limits.ts';
 import { Failure, type ReplicaApi, type ReplySink } from './replica-api.ts';
@@ -12,7 +12,8 @@ const NOT_AGREED =
 
 export interface VersionGateOptions {
   readonly version: () => number;
-  readonly hasOlderMember: () => boolean;
+  /** Whether a member has reported that it does not support this version. */
+  readonly hasMemberBelow: (version: number) => boolean;
   readonly nowMs: () => number;
   /** Takes what may pass. */
   readonly write: ReplicaApi['write'];
@@ -35,11 +36,12 @@ export class VersionGate {
   }
 
   write(code: number, args: readonly string[], sink: ReplySink, token: number): void {
-    const { version, hasOlderMember, nowMs, write } = this.#options;
+    const { version, hasMemberBelow, nowMs, write } = this.#options;
     const earlier = this.#held.size === 0 ? undefined : this.#held.get(sink);
     if (earlier === undefined) {
       if (isAgreedOn(code, args, version())) return write(code, args, sink, token);
-      if (hasOlderMember()) return sink.settle(token, new Failure('notDone', OLDER_RELEASE));
+      if (hasMemberBelow(versionNeeded(code, args)))
+        return sink.settle(token, new Failure('notDone', OLDER_RELEASE));
       this.#held.set(sink, []);
     }
     this.#held.get(sink)?.push({ code, args, token, deadlineMs: nowMs() + WRITE_DEADLINE_MS });
@@ -48,12 +50,13 @@ export class VersionGate {
   /** To be called in every turn. */
   review(): void {
     if (this.#held.size === 0) return;
-    const { version, hasOlderMember, nowMs, write } = this.#options;
+    const { version, hasMemberBelow, nowMs, write } = this.#options;
     for (const [sink, writes] of this.#held) {
       for (let first = writes[0]; first !== undefined; first = writes[0]) {
         const { code, args, token, deadlineMs } = first;
         if (isAgreedOn(code, args, version())) write(code, args, sink, token);
-        else if (hasOlderMember()) sink.settle(token, new Failure('notDone', OLDER_RELEASE));
+        else if (hasMemberBelow(versionNeeded(code, args)))
+          sink.settle(token, new Failure('notDone', OLDER_RELEASE));
         else if (nowMs() >= deadlineMs) sink.settle(token, new Failure('notDone', NOT_AGREED));
         else break;
         writes.shift();

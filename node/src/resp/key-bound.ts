@@ -4,7 +4,7 @@
  */
 import { COMMAND_KEYS_MAX, OLDER_COMMAND_KEYS_MAX } from '../kv/limits.ts';
 import { ErrorReply } from '../kv/reply.ts';
-import { DEADLINES_AND_MORE_KEYS_SINCE } from '../kv/feature-versions.ts';
+import { SINCE } from '../paxos/cluster-version.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 
 /** Replicas whose cluster has agreed on the higher limit. Versions never fall, and to ask costs more than to queue a command. */
@@ -12,7 +12,7 @@ const agreed = new WeakSet<ReplicaApi>();
 
 function hasAgreed(replica: ReplicaApi): boolean {
   if (agreed.has(replica)) return true;
-  if ((replica.status().version ?? 0) < DEADLINES_AND_MORE_KEYS_SINCE) return false;
+  if ((replica.status().version ?? 0) < SINCE.moreKeys) return false;
   agreed.add(replica);
   return true;
 }

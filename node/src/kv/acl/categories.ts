@@ -1,6 +1,7 @@
 /**
  * The names that rules may use, and their categories, as in Redis 7.2. Commands that only Redis has are here too, so that rules written for it
- * are valid. Replicas consult this while they apply the log: it changes only with the agreed version.
+ * are valid. Replicas consult this table while they apply the log, so the categories of a released command must not change. `ACL SETUSER`
+ * accepts the name of a new command only when its version is agreed.
  */
 
 export const CATEGORIES: readonly string[] =
@@ -92,7 +93,7 @@ const COMMANDS_OF: Readonly<Record<string, string>> = {
   'read string': 'getrange lcs substr',
   'read string fast': 'get mget strlen',
   'write string': 'mset msetnx psetex set setex setrange',
-  'write string fast': 'append decr decrby getdel getex getset incr incrby incrbyfloat setnx',
+  'write string fast': 'append decr decrby delifeq getdel getex getset incr incrby incrbyfloat setnx',
   'fast transaction': 'discard multi unwatch watch',
   transaction: 'exec pxkv.session|help',
   'write fast transaction': 'pxkv.stoponerror',

@@ -1,32 +1,21 @@
-/**
- * What a command of the log asks for in the words of the rules, and for whom. The command of a user stands inside of another:
- *
- *     user, proof, code, then the command's own arguments
- */
+/** What a command of the log asks for, in the terms of ACL rules. */
 import type { Command } from '../command.ts';
 import { decodeTxn } from '../conditional-txn.ts';
 import { INTERNAL } from '../internal-codes.ts';
-import { decodeTransaction, type QueuedCommand } from '../multi-exec.ts';
+import type { QueuedCommand } from '../multi-exec.ts';
 import { ErrorReply } from '../reply.ts';
-import { commandOfOnce } from '../session-command.ts';
+import { wrappedCommands } from '../wrapped-commands.ts';
+import { decodeAsUser } from './as-user-command.ts';
 import { hasSubcommands } from './categories.ts';
 import { denialError } from './denial.ts';
 import type { Request } from './selector.ts';
-import type { Login, Users } from './users.ts';
+import type { Users } from './users.ts';
 
 export type CommandOf = (code: number) => Command;
 
 const NO_LONGER_OPEN = new ErrorReply(
   'NOPERM the user default was restricted meanwhile: this request was not executed',
 );
-
-export function encodeAsUser({ user, proof }: Login, code: number, args: readonly string[]): string[] {
-  return [user, proof, String(code), ...args];
-}
-
-export function decodeAsUser(args: readonly string[]): Login & QueuedCommand {
-  return { user: args[0] as string, proof: args[1] as string, code: Number(args[2]), args: args.slice(3) };
-}
 
 /** Judges a write at its place in the log: the replica that sent it may have been behind. */
 export function refuseLogged(
@@ -47,19 +36,19 @@ export function refuseLogged(
 
 /** None for what replicas send on their own behalf. */
 export function requestsIn(commandOf: CommandOf, { code, args }: QueuedCommand): Request[] {
-  const inner = (command: QueuedCommand): Request[] => requestsIn(commandOf, command);
+  // A blocking command is checked each time it is tried.
+  if (code === INTERNAL.beginWait) return [];
+  const own = ownRequests(commandOf, code, args);
+  const wrapped = wrappedCommands(code, args);
+  return wrapped.length === 0 ? own : [...own, ...wrapped.flatMap((inner) => requestsIn(commandOf, inner))];
+}
+
+function ownRequests(commandOf: CommandOf, code: number, args: readonly string[]): Request[] {
   switch (code) {
-    case INTERNAL.exec:
-      return decodeTransaction(args).commands.flatMap(inner);
     case INTERNAL.once:
-      return [{ name: 'pxkv.once', args: [] }, ...inner(commandOfOnce(args))];
-    case INTERNAL.txn: {
-      const { comparisons, success, failure } = decodeTxn(args);
-      return [
-        ...comparisons.map(({ key }) => ({ name: 'get', args: [key] })),
-        ...[...success, ...failure].flatMap(inner),
-      ];
-    }
+      return [{ name: 'pxkv.once', args: [] }];
+    case INTERNAL.txn:
+      return decodeTxn(args).comparisons.map(({ key }) => ({ name: 'get', args: [key] }));
     case INTERNAL.get:
     case INTERNAL.elements:
       return [{ name: 'get', args }];

@@ -61,8 +61,15 @@ export function newUser(): UserRecord {
   };
 }
 
+/** Whether a rule may name this command or subcommand, which is in lower case. */
+export type IsKnown = (name: string) => boolean;
+
 /** A copy of the user with all rules applied, or the error of the first that is wrong. */
-export function withRules(before: UserRecord, words: readonly string[]): UserRecord | ErrorReply {
+export function withRules(
+  before: UserRecord,
+  words: readonly string[],
+  isKnown: IsKnown = isCommandName,
+): UserRecord | ErrorReply {
   const text = words.join(' ');
   if (text.length > USER_BYTES_MAX || text.split(' ').length > RULES_MAX) return TOO_LARGE;
   const user = structuredClone(before);
@@ -73,7 +80,7 @@ export function withRules(before: UserRecord, words: readonly string[]): UserRec
     if (count === 0)
       return new ErrorReply(`ERR Unmatched parenthesis in acl selector starting at '${quotable(first)}'.`);
     const rule = words.slice(start, start + count).join(' ');
-    const fault = applyToUser(user, rule);
+    const fault = applyToUser(user, rule, isKnown);
     if (fault !== undefined)
       return new ErrorReply(`ERR Error in ACL SETUSER modifier '${quotable(rule)}': ${fault}`);
     start += count;
@@ -83,7 +90,7 @@ export function withRules(before: UserRecord, words: readonly string[]): UserRec
 
 // The functions that apply a rule return what is wrong with it.
 
-function applyToUser(user: UserRecord, rule: string): string | undefined {
+function applyToUser(user: UserRecord, rule: string, isKnown: IsKnown): string | undefined {
   const word = rule.toLowerCase();
   if (word === 'on' || word === 'off') user.enabled = word === 'on';
   else if (word === 'sanitize-payload' || word === 'skip-sanitize-payload') user.payloadFlag = word;
@@ -93,8 +100,8 @@ function applyToUser(user: UserRecord, rule: string): string | undefined {
     user.nopass = word === 'nopass';
     user.hashes = [];
   } else if (/^[#!]/.test(rule)) return applyHash(user, rule);
-  else if (rule.startsWith('(')) return addSelector(user, rule.slice(1, -1));
-  else return applyToSelector(user.root, rule);
+  else if (rule.startsWith('(')) return addSelector(user, rule.slice(1, -1), isKnown);
+  else return applyToSelector(user.root, rule, isKnown);
   return undefined;
 }
 
@@ -112,17 +119,17 @@ function applyHash(user: UserRecord, rule: string): string | undefined {
   return undefined;
 }
 
-function addSelector(user: UserRecord, rules: string): string | undefined {
+function addSelector(user: UserRecord, rules: string, isKnown: IsKnown): string | undefined {
   const selector = newSelector();
   for (const rule of rules.split(' ')) {
-    const fault = applyToSelector(selector, rule);
+    const fault = applyToSelector(selector, rule, isKnown);
     if (fault !== undefined) return fault;
   }
   user.selectors.push(selector);
   return undefined;
 }
 
-function applyToSelector(selector: SelectorRecord, given: string): string | undefined {
+function applyToSelector(selector: SelectorRecord, given: string, isKnown: IsKnown): string | undefined {
   const rule = ALIASES.get(given.toLowerCase()) ?? given;
   const word = rule.toLowerCase();
   if (SPACE_OR_NULL.test(rule)) return SYNTAX;
@@ -130,7 +137,7 @@ function applyToSelector(selector: SelectorRecord, given: string): string | unde
   else if (word === 'resetchannels') selector.channels = [];
   else if (/^[~%]/.test(rule)) return addKeys(selector, rule);
   else if (rule.startsWith('&')) return addChannels(selector, rule.slice(1));
-  else if (/^[+-]/.test(rule)) return addCommands(selector, word);
+  else if (/^[+-]/.test(rule)) return addCommands(selector, word, isKnown);
   else if (rule !== '') return SYNTAX;
   return undefined;
 }
@@ -162,12 +169,12 @@ function patternAfterAll(what: string, items: string): string {
   );
 }
 
-function addCommands(selector: SelectorRecord, rule: string): string | undefined {
+function addCommands(selector: SelectorRecord, rule: string, isKnown: IsKnown): string | undefined {
   const name = rule.slice(1);
-  const isKnown = name.startsWith('@')
+  const isValid = name.startsWith('@')
     ? name === '@all' || CATEGORIES.includes(name.slice(1))
-    : isCommandName(name);
-  const fault = isKnown ? undefined : faultOfFirstArgument(rule);
+    : isKnown(name);
+  const fault = isValid ? undefined : faultOfFirstArgument(rule, isKnown);
   if (fault !== undefined) return fault;
   const isOverridden = (other: string): boolean => name === '@all' || `${other}|`.startsWith(`${name}|`, 1);
   selector.commands = [...selector.commands.filter((other) => !isOverridden(other)), rule];
@@ -175,9 +182,9 @@ function addCommands(selector: SelectorRecord, rule: string): string | undefined
 }
 
 /** `+select|0` allows a command without subcommands for one first argument. */
-function faultOfFirstArgument(rule: string): string | undefined {
+function faultOfFirstArgument(rule: string, isKnown: IsKnown): string | undefined {
   const [, name = '', argument] = /^\+(.*)\|(.*)$/.exec(rule) ?? [];
-  if (!isCommandName(name)) return UNKNOWN;
+  if (!isKnown(name)) return UNKNOWN;
   if (name.includes('|')) return 'Allowing first-arg of a subcommand is not supported';
   if (argument === '') return SYNTAX;
   return hasSubcommands(name) ? UNKNOWN : undefined;

@@ -1,5 +1,6 @@
 /** A command of a user whose permissions must be checked. The store has judged its arguments; scripts are judged as they run. */
-import { type CommandOf, decodeAsUser } from '../acl/logged-requests.ts';
+import { decodeAsUser } from '../acl/as-user-command.ts';
+import type { CommandOf } from '../acl/logged-requests.ts';
 import { ScriptPermissions } from '../acl/script-permissions.ts';
 import { command } from '../command.ts';
 import type { Command, Context } from '../command.ts';

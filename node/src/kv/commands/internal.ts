@@ -15,13 +15,19 @@ import { decodeTransaction } from '../multi-exec.ts';
 import type { Transaction } from '../multi-exec.ts';
 import { refuseTransaction, transactionWorkMax } from '../transaction-bounds.ts';
 import { DEADLINE_KINDS, positiveDeadlineMs } from './deadline.ts';
-import { BOUNDED_SINCE, DEADLINES_AND_MORE_KEYS_SINCE } from '../feature-versions.ts';
+import { SINCE, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
 
 export const INTERNAL_COMMANDS: readonly Command[] = [
   // Whether it grows depends on what is in it: see `growsData`.
   command(INTERNAL.exec, 'kv.exec', -3, 'write', '', executeTransaction),
-  command(INTERNAL.put, 'kv.put', 6, 'write denyoom', '1 1 1', put),
-  command(INTERNAL.delete, 'kv.delete', 4, 'write', '1 1 1', remove),
+  {
+    ...command(INTERNAL.put, 'kv.put', 6, 'write denyoom', '1 1 1', put),
+    versionOfArguments: ([, , condition]) => versionOfCondition(condition),
+  },
+  {
+    ...command(INTERNAL.delete, 'kv.delete', 4, 'write', '1 1 1', remove),
+    versionOfArguments: ([, condition]) => versionOfCondition(condition),
+  },
   command(INTERNAL.get, 'kv.get', 2, 'readonly', '1 1 1', get),
   command(INTERNAL.list, 'kv.list', 5, 'readonly', '', list),
   command(INTERNAL.nop, 'kv.nop', 1, 'write', '', () => 0),
@@ -52,7 +58,7 @@ const LIST_LIMIT = new ErrorReply(`ERR limit must be an integer from 1 to ${LIST
 /** Replies in order; an error of one command leaves the others be, except behind `STOP_ON_ERROR`. Nil when something watched has changed. */
 function executeTransaction(store: Store, args: readonly string[], context: Context): Reply {
   const transaction = decodeTransaction(args);
-  const isBounded = store.agreedVersion >= BOUNDED_SINCE;
+  const isBounded = store.agreedVersion >= SINCE.boundedCommands;
   const refusal = isBounded
     ? refuseTransaction(store, transaction.watches.length, transaction.commands)
     : undefined;
@@ -61,7 +67,7 @@ function executeTransaction(store: Store, args: readonly string[], context: Cont
   const replies: Reply[] = [];
   const workMax = isBounded ? transactionWorkMax(store, transaction.commands) : Number.POSITIVE_INFINITY;
   // The texts are held until the whole reply has gone out, and looked at for the digest.
-  const bytesOf = store.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE ? outerTextBytes : textBytes;
+  const bytesOf = store.agreedVersion < SINCE.boundedReplies ? outerTextBytes : textBytes;
   store.countWork();
   let stopsOnError = false;
   for (const { code, args: own } of transaction.commands) {
@@ -89,6 +95,10 @@ function outerTextBytes(reply: Reply): number {
   let length = 0;
   for (const element of reply as readonly Reply[]) if (typeof element === 'string') length += element.length;
   return length;
+}
+
+function versionOfCondition(kind: string | undefined): number {
+  return kind === 'tags' ? SINCE.tagConditions : VERSION_OLDEST;
 }
 
 function watchesHold(store: Store, { watches, storeRevision }: Transaction): boolean {

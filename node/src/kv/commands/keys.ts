@@ -7,7 +7,7 @@ import { NOT_AN_INTEGER, NO_SUCH_KEY, SYNTAX_ERROR } from '../error-replies.ts';
 import { ErrorReply, OK, Status } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
-import { BOUNDED_SINCE } from '../feature-versions.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 import { type ElementPlaces, elementPlaces, placesValue } from '../collections/collection-value.ts';
 import type { SequenceRoot } from '../collections/sequence.ts';
 import type { KeyRecord } from '../key-record.ts';
@@ -51,7 +51,7 @@ const SAME_KEY = new ErrorReply('ERR source and destination objects are the same
 
 function remove(store: Store, args: readonly string[]): Reply {
   let count = 0;
-  const isSorted = args.length > KEYS_UNSORTED_MAX && store.agreedVersion >= BOUNDED_SINCE;
+  const isSorted = args.length > KEYS_UNSORTED_MAX && store.agreedVersion >= SINCE.sortedKeys;
   for (const key of isSorted ? args.toSorted() : args) {
     const record = store.find(key);
     if (record === undefined) continue;

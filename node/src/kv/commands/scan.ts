@@ -14,7 +14,7 @@ import {
 import { ErrorReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { KeysReader, Store } from '../store.ts';
-import { BOUNDED_SINCE } from '../feature-versions.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 import { parseScan, PATTERN_TOO_LONG, TOO_MANY_STEPS, workOf } from './scan-options.ts';
 
 export const SCAN_COMMANDS: readonly Command[] = [
@@ -48,7 +48,7 @@ function scan(store: Store, args: readonly string[]): Reply {
     const isMatch = glob === undefined || matchesInTime(store, glob, key);
     if (isMatch === undefined) return TOO_MANY_STEPS;
     if (isMatch) found.push(key);
-    if (glob === undefined || glob.steps <= MATCH_SLICE_STEPS || store.agreedVersion < BOUNDED_SINCE)
+    if (glob === undefined || glob.steps <= MATCH_SLICE_STEPS || store.agreedVersion < SINCE.boundedCommands)
       continue;
     isLast &&= createSequence === visited.at(-1)?.createSequence;
     break;
@@ -60,7 +60,7 @@ function scan(store: Store, args: readonly string[]): Reply {
 /** Undefined when it takes too long. An older release goes on, and so does every replica of a cluster with one. */
 function matchesInTime(store: Store, glob: Glob, key: string): boolean | undefined {
   glob.stepsMax =
-    store.agreedVersion >= BOUNDED_SINCE ? glob.steps + MATCH_STEPS_MAX : Number.POSITIVE_INFINITY;
+    store.agreedVersion >= SINCE.boundedCommands ? glob.steps + MATCH_STEPS_MAX : Number.POSITIVE_INFINITY;
   const isMatch = glob.matches(key);
   if (!glob.isSpent) return isMatch;
   store.spend(workOf(glob));
@@ -99,7 +99,8 @@ class KeysWalk implements Walk {
     if (this.#glob !== undefined) {
       store.spend(workOf(this.#glob));
       // At once means as a part of the log, where all do as has been agreed on.
-      if (!this.#inSlices && store.agreedVersion >= BOUNDED_SINCE) this.#glob.stepsMax = MATCH_STEPS_MAX;
+      if (!this.#inSlices && store.agreedVersion >= SINCE.boundedCommands)
+        this.#glob.stepsMax = MATCH_STEPS_MAX;
     }
     this.#keys = this.#glob === undefined ? undefined : store.openKeys(this.#glob.prefix);
   }

@@ -6,7 +6,10 @@ import { OK, type Reply } from '../reply.ts';
 import { settingName, SETTINGS } from '../settings.ts';
 import type { Store } from '../store.ts';
 
-export const CONFIGURE = command(512, 'kv.config.set', -4, 'write', '', configure);
+export const CONFIGURE: Command = {
+  ...command(512, 'kv.config.set', -4, 'write', '', configure),
+  versionOfArguments: versionOfSettings,
+};
 export const MEMORY_USAGE = command(513, 'kv.memory.usage', 2, 'readonly', '1 1 1', memoryUsage);
 
 export const SERVER_COMMANDS: readonly Command[] = [CONFIGURE, MEMORY_USAGE];
@@ -15,10 +18,20 @@ export const SERVER_COMMANDS: readonly Command[] = [CONFIGURE, MEMORY_USAGE];
 function configure(store: Store, args: readonly string[]): Reply {
   for (let at = 1; at + 1 < args.length; at += 2) {
     const name = settingName(args[at] as string);
-    const value = SETTINGS.get(name)?.parse(args[at + 1] as string);
+    const setting = SETTINGS.get(name);
+    // An older replica may have logged the name as a parameter that it cannot change.
+    if (setting === undefined || setting.since > store.agreedVersion) continue;
+    const value = setting.parse(args[at + 1] as string);
     if (typeof value === 'string') store.definitions.set('setting', name, value);
   }
   return OK;
+}
+
+function versionOfSettings(args: readonly string[]): number {
+  let version = 0;
+  for (let at = 1; at < args.length; at += 2)
+    version = Math.max(version, SETTINGS.get(settingName(args[at] as string))?.since ?? 0);
+  return version;
 }
 
 function memoryUsage(store: Store, [key = '']: readonly string[]): Reply {

@@ -1,7 +1,7 @@
 /** Reading and writing whole values: `GET`, `SET` and their family. */
 import { command, wrongArity } from '../command.ts';
 import type { Command, Context } from '../command.ts';
-import { KEYS_UNSORTED_MAX, STRING_BYTES_MAX } from '../limits.ts';
+import { COPIED_BYTES, KEYS_UNSORTED_MAX, STRING_BYTES_MAX } from '../limits.ts';
 import { STRING_TOO_LONG, SYNTAX_ERROR } from '../error-replies.ts';
 import { ErrorReply, OK } from '../reply.ts';
 import type { Reply } from '../reply.ts';
@@ -9,7 +9,7 @@ import { readTexts } from '../reply-size.ts';
 import type { Store } from '../store.ts';
 import { DEADLINE_KINDS, positiveDeadlineMs } from './deadline.ts';
 import type { DeadlineKind } from './deadline.ts';
-import { BOUNDED_SINCE, DEADLINES_AND_MORE_KEYS_SINCE } from '../feature-versions.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 
 export const STRING_COMMANDS: readonly Command[] = [
   command(1, 'GET', 2, 'readonly fast', '1 1 1', get),
@@ -27,6 +27,7 @@ export const STRING_COMMANDS: readonly Command[] = [
   command(9, 'MGET', -2, 'readonly fast', '1 -1 1', getMany),
   command(10, 'MSET', -3, 'write denyoom', '1 -1 2', setMany),
   command(11, 'MSETNX', -3, 'write denyoom', '1 -1 2', setManyIfAbsent),
+  command(486, 'DELIFEQ', 3, 'write fast', '1 1 1', deleteIfEqual),
 ];
 
 function get(store: Store, args: readonly string[]): Reply {
@@ -112,6 +113,15 @@ function getAndDelete(store: Store, args: readonly string[]): Reply {
   return value;
 }
 
+function deleteIfEqual(store: Store, [key = '', expected = '']: readonly string[]): Reply {
+  const record = store.findOf('string', key);
+  if (record?.valueBytes !== expected.length) return 0;
+  store.spend(expected.length / COPIED_BYTES);
+  if (record.value !== expected) return 0;
+  store.remove(record);
+  return 1;
+}
+
 function getAndExpire(store: Store, args: readonly string[], context: Context): Reply {
   const options = parseOptions(args, 1, GETEX_WORDS);
   if (options === undefined) return SYNTAX_ERROR;
@@ -131,7 +141,7 @@ function getAndExpire(store: Store, args: readonly string[], context: Context): 
 
 function getMany(store: Store, args: readonly string[]): Reply {
   store.spend(args.length / 4);
-  if (store.agreedVersion >= DEADLINES_AND_MORE_KEYS_SINCE)
+  if (store.agreedVersion >= SINCE.boundedReplies)
     return readTexts(store, args, (key) => store.stringOf(key) ?? null);
   // Replies are a part of what replicas agree on, and an older release has no limit here. It holds each value once.
   const values = new Map([...new Set(args)].map((key) => [key, store.stringOf(key)]));
@@ -164,7 +174,7 @@ function refusePairs(args: readonly string[], name: string): ErrorReply | undefi
 }
 
 function putPairs(store: Store, args: readonly string[]): void {
-  if (args.length > 2 * KEYS_UNSORTED_MAX && store.agreedVersion >= BOUNDED_SINCE)
+  if (args.length > 2 * KEYS_UNSORTED_MAX && store.agreedVersion >= SINCE.sortedKeys)
     return putSorted(store, args);
   for (let index = 0; index < args.length; index += 2) {
     store.put(args[index] as string, args[index + 1] as string, 0);

@@ -10,7 +10,7 @@ import type { Store } from '../store.ts';
 import type { QueuedCommand } from '../multi-exec.ts';
 import { refuseTransaction } from '../transaction-bounds.ts';
 import { decodeTxn } from '../conditional-txn.ts';
-import { DEADLINES_AND_MORE_KEYS_SINCE } from '../feature-versions.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 
 export const TXN_COMMANDS: readonly Command[] = [
   // Whether it grows depends on what is in it: see `growsData`.
@@ -33,7 +33,7 @@ function executeTxn(store: Store, args: readonly string[], context: Context): Re
   );
   const branch = holds ? success : failure;
   if (readBytesMax(store, branch) > TXN_REPLY_BYTES_MAX) {
-    return store.agreedVersion < DEADLINES_AND_MORE_KEYS_SINCE ? OLDER_REPLY_TOO_LARGE : REPLY_TOO_LARGE;
+    return store.agreedVersion < SINCE.errorsAboutThisRequest ? OLDER_REPLY_TOO_LARGE : REPLY_TOO_LARGE;
   }
   const replies = branch.map(({ code, args: own }) => store.executeWithin(code, own, context));
   return [holds ? 1 : 0, replies, store.revision];

@@ -1,5 +1,6 @@
 /** The commands that change users. Servers have put hashes in the place of passwords. */
-import { newUser, SPACE_OR_NULL, type UserRecord, withRules } from '../acl/rules.ts';
+import { isCommandName } from '../acl/categories.ts';
+import { type IsKnown, newUser, SPACE_OR_NULL, type UserRecord, withRules } from '../acl/rules.ts';
 import { DEFAULT_USER, USERS_MAX, usersOf } from '../acl/users.ts';
 import { command } from '../command.ts';
 import type { Command } from '../command.ts';
@@ -31,8 +32,10 @@ export function refuseUserName(name: string): ErrorReply | undefined {
 
 /** SETUSER, name, rules → OK. */
 function setUser(store: Store, [, name = '', ...rules]: readonly string[]): Reply {
+  const isKnown: IsKnown = (ruleName) =>
+    isCommandName(ruleName) && !store.isLaterCommand(ruleName.replace(/\|.*/, '').toUpperCase());
   const user: UserRecord | ErrorReply =
-    refuseUserName(name) ?? withRules(usersOf(store).get(name)?.record ?? newUser(), rules);
+    refuseUserName(name) ?? withRules(usersOf(store).get(name)?.record ?? newUser(), rules, isKnown);
   return user instanceof ErrorReply ? user : keep(store, name, JSON.stringify(user));
 }
 

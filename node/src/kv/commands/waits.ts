@@ -8,6 +8,7 @@ import type { Reply } from '../reply.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import type { Store } from '../store.ts';
 import { type PopPlan, type Wait, WAITING, type WaitPlan } from '../waits.ts';
+import { commandOfWait } from '../wrapped-commands.ts';
 
 export const WAIT_COMMANDS: readonly Command[] = [
   // Whether it grows depends on what is in it: see `growsData`.
@@ -72,14 +73,11 @@ function pop(store: Store, plan: PopPlan, ticket: number, mode?: 'refuses other 
 }
 
 /** process, number, ticket (0 for a new one), code, arguments of the command → its reply, or `WAITING`. */
-function begin(
-  store: Store,
-  [process, number, place, codeText, ...args]: readonly string[],
-  context: Context,
-): Reply {
+function begin(store: Store, waitArgs: readonly string[], context: Context): Reply {
+  const [process, number, place] = waitArgs;
   // Sent again, because its process did not hear of the first one.
   if (store.waits.get(process as string, number as string) !== undefined) return WAITING;
-  const code = Number(codeText);
+  const { code, args } = commandOfWait(waitArgs);
   const plan = store.refuseAccess(code, args) ?? store.planWait(code, args);
   if (plan instanceof ErrorReply) return plan;
   const isNew = place === '0';

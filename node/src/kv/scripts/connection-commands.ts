@@ -2,6 +2,7 @@
  * Commands that a connection answers, as scripts see them. A script runs on every replica, so it can call only those whose reply is the
  * same on all of them.
  */
+import { SINCE } from '../../paxos/cluster-version.ts';
 import { command, type Command, wrongArity } from '../command.ts';
 import { NOT_AN_INTEGER } from '../error-replies.ts';
 import { parseInteger } from '../integer.ts';
@@ -32,7 +33,8 @@ export const CONNECTION_COMMANDS: ReadonlyMap<string, Command> = new Map([
 ]);
 
 function entry(name: string, arity: number, flags: string): [string, Command] {
-  return [name, command(NO_CODE, name, arity, flags, '', (_, args) => connectionReply(name, args))];
+  const answered = command(NO_CODE, name, arity, flags, '', (_, args) => connectionReply(name, args));
+  return [name, { ...answered, since: SINCE.scripts }];
 }
 
 export function connectionReply(name: string, args: readonly string[]): Reply {

@@ -121,7 +121,8 @@ export class ScriptClient {
 
   #find(name: string): Callable | undefined {
     const known = spellings.get(name);
-    if (known !== undefined) return known;
+    // The cache serves all stores of the process, whatever their versions are.
+    if (known !== undefined && known.command.since <= this.store.agreedVersion) return known;
     const upper = name.toUpperCase();
     const command = this.store.commandByName(upper) ?? CONNECTION_COMMANDS.get(upper);
     if (command === undefined) return undefined;

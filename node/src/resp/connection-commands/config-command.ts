@@ -4,7 +4,7 @@
  */
 import { CONFIGURE } from '../../kv/commands/server.ts';
 import { SETTING_ALIASES, settingName, settingOf, SETTINGS } from '../../kv/settings.ts';
-import { isAgreedOn } from '../../kv/feature-versions.ts';
+import { isAgreedOn } from '../../kv/version-needed.ts';
 import { Glob } from '../../kv/glob.ts';
 import { SPARSE_BYTES_MAX } from '../../kv/hyperloglog.ts';
 import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';

@@ -32,6 +32,7 @@ SETEX key seconds value -- Set a value with a lifetime
 PSETEX key milliseconds value -- Set a value with a lifetime
 GETSET key value -- Set a value and return the old one
 GETDEL key -- Return a value and delete it
+DELIFEQ key value -- Delete a key if it has this value -- From Valkey 9.0
 GETEX key [${LIFETIME}|PERSIST] -- Return a value and change its deadline
 MGET key ... -- Return several values
 MSET (key value) ... -- Set several values
