@@ -1,0 +1,36 @@
+/** The commands that a release can apply, by their codes in the log. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+
+/** By code: the name, and `read` or `write`. */
+export type CommandList = Readonly<Record<string, string>>;
+
+/** Two bytes hold a code. */
+const CODES_END = 2 ** 16;
+
+/** Asks the sources below `root`. */
+export async function commandListOf(root: string): Promise<CommandList> {
+  const { commandByCode } = (await import(path.join(root, 'node/src/kv/commands.ts'))) as {
+    commandByCode: (code: number) => { readonly name: string; readonly access: string } | undefined;
+  };
+  const list: Record<string, string> = {};
+  for (let code = 0; code < CODES_END; code += 1) {
+    const command = commandByCode(code);
+    if (command !== undefined) list[code] = `${command.name} ${command.access}`;
+  }
+  return list;
+}
+
+export interface RecordedCommand {
+  readonly code: number;
+  readonly name: string;
+  readonly access: string;
+}
+
+export function recordedCommands(release: string): RecordedCommand[] {
+  const file = path.join(import.meta.dirname, '..', release, 'commands.json');
+  return Object.entries(JSON.parse(readFileSync(file, 'utf8')) as CommandList).map(([code, text]) => {
+    const [name = '', access = ''] = text.split(' ');
+    return { code: Number(code), name, access };
+  });
+}
