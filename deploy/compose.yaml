@@ -2,7 +2,7 @@
 name: paxoskv
 
 x-container: &container
-  image: ${PAXOSKV_IMAGE:-paxoskv/node:0.1.0}
+  image: ${PAXOSKV_IMAGE:-paxoskv/node:0.3.0}
   # An image of this name in a public registry is not ours.
   pull_policy: never
   restart: unless-stopped

@@ -2,7 +2,7 @@
 openapi: 3.1.0
 info:
   title: PaxosKV
-  version: 0.1.0
+  version: 0.3.0
   description: >-
     The routes below /v1 of the HTTP port of any replica; http.md and watch.md explain them. /v1/kv?key={key}
     is the same as /v1/kv/{key}, for keys such as .. that a path cannot hold.

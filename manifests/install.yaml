@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: e046de921dd07f8a915f5e59720c0f5236c9e4b22cab020c8c394a3e8fd2b01e
+# sha256 of the chart's files: 86c3715368488f24af0846783fa19cfe94288fe7cef74849e6f16b7f34b3b424
 ---
 apiVersion: v1
 kind: Namespace
@@ -23,7 +23,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.3.0
 spec:
   podSelector:
     matchLabels:
@@ -64,7 +64,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.3.0
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -75,7 +75,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.3.0
   annotations:
     argocd.argoproj.io/sync-options: Prune=false,ServerSideApply=true
 spec:
@@ -182,10 +182,10 @@ spec:
                   maxLength: 512
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[a-z0-9]([-a-zA-Z0-9._/]|:[0-9]+[/])*[a-zA-Z0-9](:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}|@sha256:[a-f0-9]{64}|:[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}@sha256:[a-f0-9]{64})$')
-                      message: must be an image with a tag or a digest, such as paxoskv/node:0.1.0
+                      message: must be an image with a tag or a digest, such as paxoskv/node:0.3.0
                     - rule: '!self.endsWith('':latest'')'
-                      message: 'must name a version, such as paxoskv/node:0.1.0: with "latest", pods of one cluster can run different releases'
-                  default: paxoskv/node:0.1.0
+                      message: 'must name a version, such as paxoskv/node:0.3.0: with "latest", pods of one cluster can run different releases'
+                  default: paxoskv/node:0.3.0
                 imagePullPolicy:
                   description: When nodes pull the image.
                   type: string
@@ -3315,7 +3315,7 @@ spec:
                   fieldPath: .tls
               default:
                 replicas: 3
-                image: paxoskv/node:0.1.0
+                image: paxoskv/node:0.3.0
                 imagePullPolicy: IfNotPresent
                 storage:
                   size: 10Gi
@@ -3754,7 +3754,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.3.0
 rules:
   - apiGroups:
       - paxoskv.dev
@@ -3939,7 +3939,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.3.0
     rbac.authorization.k8s.io/aggregate-to-view: 'true'
     servicebinding.io/controller: 'true'
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
@@ -3965,7 +3965,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.3.0
     rbac.authorization.k8s.io/aggregate-to-edit: 'true'
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'
 rules:
@@ -3990,7 +3990,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -4010,7 +4010,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.3.0
 rules:
   - apiGroups:
       - coordination.k8s.io
@@ -4038,7 +4038,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -4058,7 +4058,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.3.0
 spec:
   type: ClusterIP
   selector:
@@ -4081,7 +4081,7 @@ metadata:
     app.kubernetes.io/instance: paxoskv-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: paxoskv
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.3.0
 spec:
   replicas: 1
   strategy:
@@ -4098,7 +4098,7 @@ spec:
         app.kubernetes.io/instance: paxoskv-operator
         app.kubernetes.io/component: operator
         app.kubernetes.io/part-of: paxoskv
-        app.kubernetes.io/version: 0.1.0
+        app.kubernetes.io/version: 0.3.0
     spec:
       serviceAccountName: paxoskv-operator
       automountServiceAccountToken: true
@@ -4110,7 +4110,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: paxoskv/operator:0.1.0
+          image: paxoskv/operator:0.3.0
           imagePullPolicy: IfNotPresent
           args:
             - --lease-namespace=paxoskv-system

@@ -1,8 +1,10 @@
-/** `npm run manifests`: writes what is made below `manifests/` and `charts/`. A test fails when it is stale. */
+/**
+ * `npm run manifests`: copies the release number from `package.json` to the files that repeat it, and generates the files
+ * below `manifests/` and `charts/`. A test fails when one of them is stale.
+ */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { INSTALL_MANIFEST, installManifest } from './install-manifest.ts';
-import { manifestFiles } from './manifest-files.ts';
+import { filesToRenumber, releaseNumber } from './release-number.ts';
 
 const root = path.join(import.meta.dirname, '..');
 
@@ -13,6 +15,10 @@ function write(file: string, text: string): void {
   console.log(`${file}: ${text.length} bytes`);
 }
 
+for (const file of filesToRenumber(releaseNumber())) write(file.path, file.text);
+// The generators import the release number from the sources, so they are loaded after it is written.
+const { manifestFiles } = await import('./manifest-files.ts');
+const { INSTALL_MANIFEST, installManifest } = await import('./install-manifest.ts');
 for (const file of manifestFiles()) write(file.path, file.text);
 // Of the chart, whose parts are written by now.
 const install = installManifest();

@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
+import { PAXOSKV_VERSION } from '../node/src/resp/release.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { jsonOf, paxosctl, paxosctlAt, statusOnceLed, succeeded, succeeds } from './testing/paxosctl.ts';
 import { RealCluster } from './testing/real-cluster.ts';
@@ -32,7 +33,7 @@ test('paxosctl status finds all replicas from one endpoint, names the leader, an
   assert.equal(rows.length, 3);
   assert.equal(rows.filter(({ role }) => role === 'leader').length, 1);
   assert.equal(rows.filter(({ role }) => role === 'follower').length, 2);
-  assert.ok(rows.every(({ ready, release }) => ready === true && release === '0.1.0'));
+  assert.ok(rows.every(({ ready, release }) => ready === true && release === PAXOSKV_VERSION));
 
   const { httpPort, peerPort, redisPort } = cluster.address(0);
   for (const port of [httpPort, peerPort, redisPort]) {

@@ -10,7 +10,7 @@ annotations: {}
 # -- The number of replicas: 1, 3, 5 or 7. A cluster of 3 survives the loss of one, 5 of two, 7 of three. A change adds or removes one at a time.
 replicas: 3
 # -- The image of the replicas, with its version. A change restarts the pods one at a time, the leader last.
-image: paxoskv/node:0.1.0
+image: paxoskv/node:0.3.0
 # -- When nodes pull the image.
 imagePullPolicy: IfNotPresent
 # -- Secrets with credentials for image registries.

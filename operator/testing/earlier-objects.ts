@@ -6,7 +6,7 @@ import type { KubeObject } from '../src/kube/kube-object.ts';
 export const EARLIER_OBJECTS = path.join(import.meta.dirname, 'earlier-objects.json');
 
 export interface EarlierObjects {
-  readonly commit: string;
+  readonly release: string;
   /** As they were stored. */
   readonly objects: readonly KubeObject[];
   /** What a process of it applies when it comes back. */

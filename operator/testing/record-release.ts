@@ -1,16 +1,16 @@
 /**
- * Records what the operator of an earlier commit makes of a cluster, as `earlier-objects.json`: its objects, with who owns which field, and the
+ * Records what the operator of an earlier release makes of a cluster, as `earlier-objects.json`: its objects, with who owns which field, and the
  * requests by which a process of it that has just started writes them again. So a test can put the present operator in its place, and it back.
  *
- *   node_modules/.bin/node operator/testing/record-release.ts 547f851
+ *   node_modules/.bin/node operator/testing/record-release.ts 0.1.0
  *
- * The commit's own operator runs against the commit's own stand-in for an API server. Its cluster has been as large as five: two volumes are kept.
+ * The release's own operator runs against its own stand-in for an API server. Its cluster has been as large as five: two volumes are kept.
  */
-import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { writeSources } from '../../test/testing/commit-sources.ts';
+import { releaseNamed } from '../../test/testing/releases.ts';
 import type { PaxosClusterStatus } from '../src/resource/status/status.ts';
 import { EARLIER_OBJECTS, type EarlierObjects } from './earlier-objects.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
@@ -20,13 +20,12 @@ const ROOT = path.join(import.meta.dirname, '..', '..');
 const NAMESPACE = 'shop';
 const NAME = { namespace: NAMESPACE, name: 'demo' };
 
-const [commit = ''] = process.argv.slice(2);
-assert.match(commit, /^[0-9a-f]{7,40}$/, 'the argument is the commit of a release');
+const release = releaseNamed(process.argv[2] ?? '');
 const tree = mkdtempSync(path.join(tmpdir(), 'paxoskv-release-'));
 try {
-  writeSources(commit, tree, ['package.json', 'operator', 'node']);
+  writeSources(release.commit, tree, ['package.json', 'operator', 'node']);
   symlinkSync(path.join(ROOT, 'node_modules'), path.join(tree, 'node_modules'));
-  const recorded = { commit, ...(await record()) };
+  const recorded = { release: release.name, ...(await record()) };
   writeFileSync(EARLIER_OBJECTS, `${JSON.stringify(recorded, undefined, 2)}\n`);
 } finally {
   rmSync(tree, { recursive: true, force: true });
@@ -36,12 +35,12 @@ function isApply({ contentType }: SeenRequest): boolean {
   return contentType.includes('apply');
 }
 
-/** A module of that commit; what is used of it here has kept its types. */
+/** A module of that release; what is used of it here has kept its types. */
 async function earlier<T>(file: string): Promise<T> {
   return (await import(path.join(tree, 'operator', file))) as T;
 }
 
-async function record(): Promise<Omit<EarlierObjects, 'commit'>> {
+async function record(): Promise<Omit<EarlierObjects, 'release'>> {
   const { FakeApiServer } = await earlier<typeof import('./fake-api-server.ts')>(
     'testing/fake-api-server.ts',
   );

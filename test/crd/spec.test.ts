@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { parsePaxosCluster } from '../../operator/src/resource/paxos-cluster.ts';
+import { VERSION } from '../../operator/src/resource/release.ts';
 import {
   ACCEPTED_SPECS,
   ACCEPTED_UPDATES,
@@ -167,6 +168,6 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
     assert.match(row ?? '', /^shown +2\/3 +True +shown-1 +Serving +\d+s *$/);
     const wide = await mustKubectl(['-n', namespace, 'get', 'pxc', 'shown', '-o', 'wide']);
     assert.match(wide, /QUORUM +PROGRESSING +DEGRADED +UPDATED +IMAGE +CLUSTER-ID/);
-    assert.match(wide, /True .* 3 +paxoskv\/node:0\.1\.0/);
+    assert.match(wide, new RegExp(`True .* 3 +paxoskv/node:${VERSION}`));
   });
 });

@@ -13,7 +13,7 @@ const ADDRESSES = {
   adminPort: 5,
 };
 
-/** The answer of a follower, as release 0.1.0 (commit 547f851) sends it. */
+/** The answer of a follower, as release 0.1.0 sends it. */
 const FOLLOWER = {
   release: '0.1.0',
   version: 1,

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ParsedPaxosCluster, parsePaxosCluster } from './paxos-cluster.ts';
+import { VERSION } from './release.ts';
 import { faultText } from './schema/parse.ts';
 import { ACCEPTED_SPECS } from './testing/accepted-specs.ts';
 import { REFUSED_SPECS } from './testing/refused-specs.ts';
@@ -50,7 +51,7 @@ test('parsePaxosCluster() puts every default in its place', () => {
   assert.equal(result.kind, 'parsed');
   assert.deepEqual(result.cluster.spec, {
     replicas: 3,
-    image: 'paxoskv/node:0.1.0',
+    image: `paxoskv/node:${VERSION}`,
     imagePullPolicy: 'IfNotPresent',
     storage: { size: '10Gi', retentionPolicy: { whenDeleted: 'Retain', whenScaled: 'Retain' } },
     resources: { requests: { cpu: '100m', memory: '256Mi' } },
@@ -95,7 +96,7 @@ test('parsePaxosCluster() tells all faults at once, each with what was written',
     [
       'metadata.name: Invalid value: "No": must have only lower-case letters, digits and "-" in metadata.name, and begin with a letter, such as my-cluster',
       'spec.replicas: Invalid value: 2: must be 1, 3, 5 or 7: an even number survives no more losses than the odd number below it',
-      'spec.image: Invalid value: "a": must be an image with a tag or a digest, such as paxoskv/node:0.1.0',
+      `spec.image: Invalid value: "a": must be an image with a tag or a digest, such as paxoskv/node:${VERSION}`,
       'spec.storage: Invalid value: 7: must be an object',
     ].join('\n'),
   );

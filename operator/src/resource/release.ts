@@ -1,5 +1,5 @@
-/** What belongs to this release. A test sees to it that the version is the package's. */
-export const VERSION = '0.1.0';
+/** `npm run manifests` copies this number from the root `package.json`. */
+export const VERSION = '0.3.0';
 export const NODE_IMAGE = `paxoskv/node:${VERSION}`;
 
 /** The machinery of other names: `paxosclusters.paxoskv.dev`, `kubectl get pxc`. */

@@ -14,7 +14,7 @@ export async function watchedCluster(
   replicas = 3,
   choices: ClusterChoices = {},
 ): Promise<Watched> {
-  const cluster = await RealCluster.start(t, replicas, { ...choices, program: FAULTY_REPLICA });
+  const cluster = await RealCluster.start(t, replicas, { program: FAULTY_REPLICA, ...choices });
   const prometheus = await RealPrometheus.start(t, [
     jobOf(cluster, choices.access?.tls === undefined ? 'http' : 'https'),
   ]);

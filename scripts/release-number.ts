@@ -1,0 +1,73 @@
+/**
+ * The `version` in the root `package.json` is the only source of the release number. This module lists the files that
+ * repeat it, and `npm run manifests` updates them. Generated files take it from the constants that are listed here.
+ */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+
+const ROOT = path.join(import.meta.dirname, '..');
+const NUMBER = String.raw`\d+\.\d+\.\d+(?:-[0-9A-Za-z]+(?:\.\d+)*)?`;
+
+/** Regular expressions for the text that precedes the number. */
+const IMAGE = String.raw`paxoskv/(?:node|operator|bundle):`;
+const TARBALL = String.raw`paxoskv-(?=${NUMBER}\.tgz)`;
+const PACKAGE = String.raw`"name": "(?:paxoskv|@paxoskv/\w+)",\s+"version": "`;
+const CHART = ['^version: ', '^appVersion: ', IMAGE];
+/** The column `RELEASE` in the example output of a status command. */
+const STATUS_ROW = String.raw`^.*\b[0-9a-f]{12}  .* (?:yes|no) (?:.* )?`;
+
+const PLACES: Readonly<Record<string, readonly string[]>> = {
+  'package-lock.json': [PACKAGE],
+  'node/package.json': [PACKAGE],
+  'operator/package.json': [PACKAGE],
+  'node/src/resp/release.ts': ["PAXOSKV_VERSION = '"],
+  'operator/src/resource/release.ts': ["const VERSION = '"],
+  'charts/paxoskv-cluster/Chart.yaml': CHART,
+  'charts/paxoskv-operator/Chart.yaml': CHART,
+  'Dockerfile.node': ['^ARG VERSION='],
+  'Dockerfile.operator': ['^ARG VERSION='],
+  'docker-bake.hcl': [String.raw`\$\{image\}:`],
+  'deploy/compose.yaml': [IMAGE],
+  'manifests/samples/production.yaml': [IMAGE],
+  'README.md': [TARBALL],
+  'docs/containers.md': [IMAGE, 'tagged '],
+  'docs/gitops.md': [IMAGE],
+  'docs/install.md': [TARBALL],
+  'docs/kubectl-plugin.md': [IMAGE, STATUS_ROW, 'kubectl-paxoskv_'],
+  'docs/kubernetes-pods.md': [IMAGE],
+  'docs/kubernetes.md': [IMAGE],
+  'docs/openapi.yaml': ['^  version: '],
+  'docs/operations.md': [STATUS_ROW],
+  'docs/paxoscluster.md': [IMAGE],
+  'docs/paxosctl.md': [STATUS_ROW],
+  'docs/systemd.md': [TARBALL],
+};
+
+export function releaseNumber(): string {
+  const { version } = JSON.parse(read('package.json')) as { version: string };
+  if (!new RegExp(`^${NUMBER}$`).test(version)) {
+    throw new Error(`the version in package.json is "${version}", but must look like 1.2.3 or 1.2.3-rc.1`);
+  }
+  return version;
+}
+
+/** Returns the files that need a change to state this release number, each with its new text. */
+export function filesToRenumber(version: string): { path: string; text: string }[] {
+  return Object.entries(PLACES).flatMap(([file, prefixes]) => {
+    const before = read(file);
+    let text = before;
+    for (const prefix of prefixes) {
+      // The lookahead keeps IP addresses from matching.
+      const place = new RegExp(String.raw`(${prefix})${NUMBER}(?!\.?\d)`, 'gm');
+      if (text.search(place) < 0) {
+        throw new Error(`${file} has no release number after /${prefix}/: update scripts/release-number.ts`);
+      }
+      text = text.replace(place, (_match, kept: string) => kept + version);
+    }
+    return text === before ? [] : [{ path: file, text }];
+  });
+}
+
+function read(file: string): string {
+  return readFileSync(path.join(ROOT, file), 'utf8');
+}

@@ -1,0 +1,49 @@
+/** Everything that states the number of this release agrees with the root `package.json`. */
+import assert from 'node:assert/strict';
+import { globSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { test } from 'node:test';
+import { filesToRenumber } from '../../scripts/release-number.ts';
+
+const root = path.join(import.meta.dirname, '../..');
+const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
+const { version } = JSON.parse(read('package.json')) as { version: string };
+
+test('every file that repeats the release number is up to date', () => {
+  const stale = filesToRenumber(version).map((file) => file.path);
+  assert.deepEqual(stale, [], 'run `npm run manifests`');
+});
+
+test('a new release number replaces the current one in packages, programs, charts and images', () => {
+  const renumbered = new Map(filesToRenumber('71.2.3-rc.1').map((file) => [file.path, file.text]));
+  for (const file of globSync(
+    '{{node,operator}/package.json,{node,operator}/src/*/release.ts,charts/*/Chart.yaml,Dockerfile.*,*.hcl}',
+    { cwd: root },
+  )) {
+    assert.equal(renumbered.get(file), read(file).replaceAll(version, '71.2.3-rc.1'), file);
+  }
+  assert.equal(renumbered.get('package-lock.json')?.split('71.2.3-rc.1').length, 5);
+});
+
+/** This also finds generated files that are stale, and files that `scripts/release-number.ts` does not list. */
+test('no manifest, chart or manual page names an image or a package of another release', () => {
+  const files = globSync('{README.md,{charts,deploy,docs,manifests}/**/*.{md,yaml,json,tpl,txt,service}}', {
+    cwd: root,
+  }).filter((file) => file !== 'docs/upgrade-notes.md');
+  const stated = files.flatMap((file) =>
+    [
+      ...read(file).matchAll(
+        /(?:paxoskv\/\w+:|paxoskv[-_]|app\.kubernetes\.io\/version: )(\d+\.\d+\.\d+(?:-\w+\.\d+)?)/g,
+      ),
+    ].map(([, number]) => ({ file, number })),
+  );
+  assert.ok(stated.some(({ file }) => file === 'manifests/install.yaml'));
+  assert.deepEqual(
+    stated.filter(({ number }) => number !== version),
+    [],
+  );
+});
+
+test('the changelog begins with this release', () => {
+  assert.equal(/^## (.*)$/m.exec(read('CHANGELOG.md'))?.[1], version);
+});
