@@ -1,7 +1,7 @@
 /** Standard output and standard error of `paxosctl` and `kubectl paxoskv`. */
-import { InvalidInput } from '../src/errors.ts';
+import { InvalidInput, NewerData } from '../src/errors.ts';
 import { EXIT, type ExitCode } from './exit-code.ts';
-import { CommandFailure, isExpected } from './failure.ts';
+import { CommandFailure, isExpected, refused } from './failure.ts';
 import type { Streams } from './output.ts';
 
 /** In a URL that stands in the wrong place among the arguments, and is quoted as JSON. */
@@ -23,6 +23,14 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 /** Throws what is a bug. */
 export function reportFailure(program: string, error: unknown, json: boolean): ExitCode {
   if (!isExpected(error)) throw error;
+  if (error instanceof NewerData) {
+    const message = `${error.finding}. The data is not damaged, but a newer release wrote it`;
+    return reportFailure(
+      program,
+      refused(message, `use the ${program} of that release or of a later one`),
+      json,
+    );
+  }
   const exitCode =
     error instanceof CommandFailure ? error.exitCode : error instanceof InvalidInput ? EXIT.usage : EXIT.no;
   const hint =

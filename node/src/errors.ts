@@ -18,3 +18,20 @@ export class InvalidInput extends NodeError {
 export class Corruption extends NodeError {
   readonly code = 'CORRUPTION';
 }
+
+/**
+ * Intact data that only a newer release can read: a later cluster version, a later format, or an unknown kind of record
+ * under a valid checksum. It is not `Corruption`, so nothing may skip, truncate or replace it.
+ */
+export class NewerData extends NodeError {
+  readonly code = 'NEWER_DATA';
+  /** The message without the advice. */
+  readonly finding: string;
+
+  constructor(finding: string) {
+    super(
+      `${finding}. The data is not damaged, but a newer release wrote it: run that release or a later one`,
+    );
+    this.finding = finding;
+  }
+}

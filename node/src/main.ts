@@ -10,7 +10,7 @@ import { optionsOrExit } from './command-line.ts';
 import { directoryFailure } from './directory-failure.ts';
 import { ConnectionPlaces } from './connection-places.ts';
 import { descriptorsMax, shareDescriptors } from './descriptors.ts';
-import { InvalidInput } from './errors.ts';
+import { InvalidInput, NewerData } from './errors.ts';
 import { HttpApiServer } from './http/server.ts';
 import { processLogger } from './logging/process-logger.ts';
 import { ReportThrottle } from './link/report-throttle.ts';
@@ -42,6 +42,7 @@ import { copyingFileSystem, copyingText } from './storage/file-system.ts';
 import { lockDirectory } from './storage/lock.ts';
 import type { WriteAheadLog } from './storage/write-ahead-log.ts';
 import { LogPrinter } from './storage/log-printer.ts';
+import { requireKnownVersion } from './stored-version.ts';
 import { missingPackagesText } from './trace/missing-packages.ts';
 import type { TracingParts } from './trace/open-tracing.ts';
 import type { TracesChoice } from './traces-options.ts';
@@ -131,6 +132,14 @@ function end(code: number, event: string, text: string): never {
 }
 
 function refuseDirectory(error: Error): never {
+  if (error instanceof NewerData) {
+    observe({
+      kind: 'retired',
+      why: 'outdated',
+      reason: `cannot use ${options.directory}: ${error.message}`,
+    });
+    process.exit(EXIT_RETIRED.outdated);
+  }
   const { isTemporary, text } = directoryFailure(options.directory, error);
   if (isTemporary) end(EXIT_TRY_AGAIN, 'directory-unavailable', text);
   end(EXIT_REFUSED, 'refused-directory', text);
@@ -204,6 +213,7 @@ function start(): void {
   try {
     mkdirSync(options.directory, { recursive: true, mode: DIRECTORY_MODE });
     lockDirectory(options.directory);
+    requireKnownVersion(options.directory);
   } catch (error) {
     refuseDirectory(error as Error);
   }

@@ -1,7 +1,6 @@
 /** The state of a cluster at a past moment: a backup, and the archived log up to the first batch of a later time. */
 import type { ArchivedBackup } from '../../src/admin-api/archive-status.ts';
 import { Corruption } from '../../src/errors.ts';
-import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { EXIT } from '../exit-code.ts';
 import { CommandFailure, refused } from '../failure.ts';
 import { ReplicaState } from '../offline/replica-state.ts';
@@ -130,7 +129,6 @@ async function loadBackup(
   if (header.cluster !== cluster || header.applier.applied !== slot) {
     throw new Corruption(`it holds slot ${header.applier.applied} of cluster ${header.cluster}`);
   }
-  requireKnownVersion(state);
   return state;
 }
 
@@ -161,21 +159,11 @@ async function replay(
     for (const entry of entries.slice(applier.applied + 1 - span.first)) {
       if (stampOf(entry) > untilMs) return;
       state.apply(entry);
-      requireKnownVersion(state);
     }
     reachedMs = Math.max(reachedMs, span.timeMs);
     progress(`applied the log up to ${timeText(reachedMs)}`);
   }
   if (applier.applied < needed) throw logEnds(applier.applied + 1, reachedMs);
-}
-
-function requireKnownVersion({ applier }: ReplicaState): void {
-  const version = applier.store.agreedVersion;
-  if (version > VERSION)
-    throw refused(
-      `the cluster had agreed on version ${version}, and this program knows ${VERSION}`,
-      'use a newer paxosctl',
-    );
 }
 
 function logEnds(slot: number, timeMs: number): CommandFailure {

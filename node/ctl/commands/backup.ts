@@ -1,7 +1,7 @@
 /** `paxosctl backup FILE`: writes the whole state of one replica to a file, and checks it on the way. */
 import type { IncomingMessage } from 'node:http';
 import { type SnapshotSummary, SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
-import { Corruption } from '../../src/errors.ts';
+import { Corruption, NewerData } from '../../src/errors.ts';
 import { ReplicaReader } from '../archive/replica-reader.ts';
 import type { Command, Invocation } from '../command.ts';
 import { EXIT, type ExitCode } from '../exit-code.ts';
@@ -163,6 +163,7 @@ async function receive(
     return summary;
   } catch (error) {
     await target.discard();
+    if (error instanceof NewerData) throw error;
     if (error instanceof Corruption) {
       throw new CommandFailure(
         EXIT.no,

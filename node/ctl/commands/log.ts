@@ -5,6 +5,7 @@ import { InvalidInput } from '../../src/errors.ts';
 import { parseInteger } from '../../src/command-line.ts';
 import { ballotText, replicaText } from '../../src/paxos/ballot.ts';
 import { recordText } from '../../src/storage/log-printer.ts';
+import { requireKnownVersion } from '../../src/stored-version.ts';
 import type { Command, Invocation } from '../command.ts';
 import { endpointOf } from '../endpoint.ts';
 import { EXIT, type ExitCode } from '../exit-code.ts';
@@ -64,6 +65,7 @@ function printDirectory({ line, output }: Invocation, directory: string): ExitCo
   const unknown = kinds?.find((kind) => !KINDS.includes(kind));
   if (unknown !== undefined) throw new InvalidInput('--kind', unknown, `must be among ${KINDS.join(', ')}`);
   requireDirectory(directory);
+  requireKnownVersion(directory);
   let printed = 0;
   for (const found of readRecords(directory)) {
     if (found.kind === 'damage')

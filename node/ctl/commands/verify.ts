@@ -1,6 +1,6 @@
 /** `paxosctl verify`: compares the data of running replicas, or checks the checksums of directories. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { NodeError } from '../../src/errors.ts';
+import { NewerData, NodeError } from '../../src/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
 import { DirectoryNotLocked, lockForReading } from '../../src/storage/lock.ts';
@@ -166,7 +166,7 @@ async function judged(what: string, check: () => Promise<string>): Promise<Row> 
   try {
     return { what, state: 'ok', detail: await check() };
   } catch (error) {
-    if (!(error instanceof NodeError)) throw error;
+    if (!(error instanceof NodeError) || error instanceof NewerData) throw error;
     return { what, state: error instanceof CommandFailure ? 'missing' : 'damaged', detail: error.message };
   }
 }

@@ -1,5 +1,6 @@
 /** Generators of what travels and of what is written: entries, records, messages. */
 import * as fc from 'fast-check';
+import { VERSION } from '../paxos/cluster-version.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Configuration } from '../paxos/configuration.ts';
 import { type Entry, NOOP, type Value } from '../paxos/entry.ts';
@@ -34,7 +35,7 @@ export const someBallot: fc.Arbitrary<Ballot> = record({ round: uint48, replica:
 const port = fc.integer({ min: 1, max: 65_535 });
 
 export const someConfiguration: fc.Arbitrary<Configuration> = record({
-  version: fc.integer({ min: 1, max: 5_000 }),
+  version: fc.integer({ min: 1, max: VERSION }),
   alpha: fc.integer({ min: 1, max: 65_536 }),
   members: fc.uniqueArray(
     record({

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { Corruption } from '../errors.ts';
+import { Corruption, NewerData } from '../errors.ts';
+import { VERSION } from '../paxos/cluster-version.ts';
 import { someConfiguration } from './codec.arbitrary.ts';
 import { decodeConfiguration, encodeConfiguration } from './configuration.ts';
 
@@ -41,6 +42,11 @@ test('as many removed ids as are remembered come back, the oldest first', () => 
 test('a configuration of the first release has version 1 and no removed ids', () => {
   const written = Buffer.from(JSON.stringify({ alpha: 1, members: [MEMBER] }));
   assert.deepEqual(decodeConfiguration(written), { version: 1, alpha: 1, members: [MEMBER], removed: [] });
+});
+
+test('a later version is refused before the other fields are read', () => {
+  const written = Buffer.from(JSON.stringify({ version: VERSION + 1, members: 'in another form' }));
+  assert.throws(() => decodeConfiguration(written), NewerData);
 });
 
 test('what is wrong is named', () => {

@@ -7,7 +7,8 @@ import {
   REMOVED_MAX,
 } from '../paxos/configuration.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
-import { Corruption } from '../errors.ts';
+import { VERSION } from '../paxos/cluster-version.ts';
+import { Corruption, NewerData } from '../errors.ts';
 
 /** Room for a release a week for a century. */
 const VERSIONS_MAX = 5_000;
@@ -16,7 +17,11 @@ export function encodeConfiguration(configuration: Configuration): Uint8Array {
   return Buffer.from(JSON.stringify(configuration), 'utf8');
 }
 
-/** Throws `Corruption` that names the field when the bytes are not a configuration. */
+/**
+ * Throws `Corruption` that names the field when the bytes are not a configuration, and `NewerData` when it has a version
+ * that this release does not support. Logs, snapshots, archives and frames all pass through here, so nothing of such a
+ * version is ever applied.
+ */
 export function decodeConfiguration(bytes: Uint8Array): Configuration {
   let parsed: unknown;
   try {
@@ -27,6 +32,11 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
   const record = fields(parsed, 'configuration');
   // Version 1 did not say so.
   const version = integer(record['version'] ?? 1, 'version', 1, VERSIONS_MAX);
+  if (version > VERSION) {
+    throw new NewerData(
+      `the cluster uses version ${version}, but this program supports versions up to ${VERSION}`,
+    );
+  }
   const alpha = integer(record['alpha'], 'alpha', 1, 65_536);
   const members = record['members'];
   if (!Array.isArray(members) || members.length === 0 || members.length > MEMBERS_MAX) {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { Corruption } from '../errors.ts';
+import { Corruption, NewerData } from '../errors.ts';
 import type { Entry } from '../paxos/entry.ts';
 import { someEntry, someRecord } from './codec.arbitrary.ts';
 import {
@@ -93,14 +93,17 @@ test('zeros, noise and absurd lengths are no records', () => {
 test('bytes with a matching checksum that we do not write are refused by name', () => {
   const unknownKind = encodeRecord({ kind: 'chosen', slot: 1 });
   unknownKind[8] = 99;
-  assert.throws(() => decodeRecord(unknownKind, 0), new Corruption('a record has the unknown kind 99'));
+  assert.throws(() => decodeRecord(unknownKind, 0), new NewerData('a log record has the unknown kind 99'));
   const unknownValue = entryRecord({
     slot: 1,
     ballot: { round: 1, replica: 1 },
     value: { kind: 'noop' },
   });
   unknownValue[9] = 7;
-  assert.throws(() => decodeRecord(unknownValue, 0), new Corruption('an entry has the unknown value kind 7'));
+  assert.throws(
+    () => decodeRecord(unknownValue, 0),
+    new NewerData('a log entry has the unknown value kind 7'),
+  );
   const short = encodeRecord({ kind: 'promise', ballot: { round: 1, replica: 1 } });
   short[0] = 12;
   assert.throws(() => decodeRecord(short, 0), new Corruption('a promise record has 12 bytes instead of 13'));

@@ -24,7 +24,7 @@
  * An entry's record is also what travels on a link: the follower writes the bytes that it received.
  */
 import { crc32 } from 'node:zlib';
-import { Corruption } from '../errors.ts';
+import { Corruption, NewerData } from '../errors.ts';
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import { type CommandsValue, type Entry, NOOP, type Value } from '../paxos/entry.ts';
 import { readUint16, readUint32, readUint48, writeUint16, writeUint32, writeUint48 } from './bytes.ts';
@@ -249,7 +249,7 @@ export function isIntact(source: Uint8Array, offset: number): boolean {
 
 /**
  * Decodes the record at `offset`, whose checksum the caller has checked with `isIntact`. An entry
- * keeps a view of `source` as its `record`, not a copy. Throws `Corruption` on an unknown kind.
+ * keeps a view of `source` as its `record`, not a copy. Throws `Corruption`, or `NewerData` on an unknown kind.
  */
 export function decodeRecord(source: Uint8Array, offset: number): LogRecord {
   const length = bodyLength(source, offset);
@@ -301,7 +301,7 @@ export function decodeRecord(source: Uint8Array, offset: number): LogRecord {
         slot: readUint48(source, offset + 15),
       };
     default:
-      throw new Corruption(`a record has the unknown kind ${kind}`);
+      throw new NewerData(`a log record has the unknown kind ${kind}`);
   }
 }
 
@@ -343,7 +343,7 @@ function decodeValue(kind: number | undefined, payload: Uint8Array): Value {
     case VALUE_CONFIGURATION:
       return { kind: 'configuration', configuration: decodeConfiguration(payload) };
     default:
-      throw new Corruption(`an entry has the unknown value kind ${kind}`);
+      throw new NewerData(`a log entry has the unknown value kind ${kind}`);
   }
 }
 

@@ -6,14 +6,6 @@ import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Event } from '../paxos/message.ts';
 import type { Paxos } from '../paxos/paxos.ts';
 import { VERSION } from '../paxos/cluster-version.ts';
-import type { PermanentExit } from './peer-registry.ts';
-
-/** Set when the cluster uses a version that this program does not support: it cannot take part any more. */
-export function outdatedBy({ version }: { readonly version: number }): PermanentExit | undefined {
-  if (version <= VERSION) return undefined;
-  const reason = `the cluster uses version ${version}, but this program supports versions up to ${VERSION}: run a later release`;
-  return { kind: 'outdated', reason };
-}
 
 export class ClusterVersionUpgrade {
   readonly #core: Paxos;

@@ -14,7 +14,7 @@ import { decodeMessage, type PeerMessage } from '../codec/message.ts';
 import type { SnapshotHeader } from '../snapshot/format/header.ts';
 import { isSnapshotMessage } from '../codec/snapshot-message.ts';
 import { isPubSubMessage } from '../codec/pubsub-message.ts';
-import { Corruption } from '../errors.ts';
+import { Corruption, NewerData } from '../errors.ts';
 import type { ReadonlyDefinitions } from '../kv/definitions.ts';
 import type { ChannelMessage } from '../kv/effects.ts';
 import type { Store } from '../kv/store.ts';
@@ -57,7 +57,7 @@ import { statusOf } from './status.ts';
 import { TimeKeeper } from './time-keeper.ts';
 import { WaitingClients } from './waiting-clients.ts';
 import { WaitingReads } from './waiting-reads.ts';
-import { outdatedBy, ClusterVersionUpgrade } from './cluster-version-upgrade.ts';
+import { ClusterVersionUpgrade } from './cluster-version-upgrade.ts';
 import { VersionGate } from './version-gate.ts';
 
 export class Replica implements ReplicaApi {
@@ -129,6 +129,7 @@ export class Replica implements ReplicaApi {
       sizes: options.snapshotSizes ?? SNAPSHOT_SIZES,
       grownBytes: options.replayedBytes,
       install: this.#install,
+      outdated: this.#retireOutdated,
     });
     const offer = (peer: ReplicaId, from: Slot): boolean => this.snapshots.offer(peer, from);
     this.#catchUpServer = new CatchUpServer(options.log, this.#outbox, options.observe, offer);
@@ -213,6 +214,7 @@ export class Replica implements ReplicaApi {
       if (this.#disk.mustDrop(message)) observe({ kind: 'droppedForDisk', peer });
       else this.#take(peer, message);
     } catch (error) {
+      if (error instanceof NewerData) return this.#retireOutdated(error);
       if (!(error instanceof Corruption)) throw error;
       observe({
         kind: 'notice',
@@ -266,6 +268,9 @@ export class Replica implements ReplicaApi {
     this.#options.observe({ kind: 'retired', why: exit.kind, reason: exit.reason });
     this.close();
   }
+
+  readonly #retireOutdated = ({ message }: NewerData): void =>
+    this.retire({ kind: 'outdated', reason: message });
 
   // --- What the servers ask -----------------------------------------------------------------------
 
@@ -448,8 +453,6 @@ export class Replica implements ReplicaApi {
     this.#reportLeaderChange();
     if (this.#core.isRemoved)
       return this.retire({ kind: 'removed', reason: 'this replica was removed from the cluster' });
-    const outdated = outdatedBy(this.#core.configurations);
-    if (outdated !== undefined) return this.retire(outdated);
     this.snapshots.endTurn(this.#options.clock.nowMs());
     if (this.#relieved.length > 0 && this.#pendingWrites.isRelieved && this.#pendingReads.isRelieved) {
       for (const wake of this.#relieved.splice(0)) wake();

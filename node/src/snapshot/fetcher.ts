@@ -15,6 +15,7 @@
  */
 import type { SnapshotHeader } from './format/header.ts';
 import type { SnapshotOffer, SnapshotPiece } from '../codec/snapshot-message.ts';
+import { NewerData } from '../errors.ts';
 import type { Store } from '../kv/store.ts';
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { SnapshotPart } from './snapshot-part.ts';
@@ -217,6 +218,7 @@ export class SnapshotFetcher {
     if (this.#fetching !== fetching || fetching.isOver) return;
     const { restore } = fetching;
     const damage = restore.add(bytes.subarray(0, RESTORE_STEP_BYTES));
+    if (damage instanceof NewerData) return this.#refuseNewer(fetching, part, damage);
     const fault = damage?.message ?? (restore.header && this.#faultOf(fetching, restore.header));
     if (fault !== undefined) return this.#discard(fetching, part, fault);
     if (bytes.length > RESTORE_STEP_BYTES)
@@ -271,6 +273,14 @@ export class SnapshotFetcher {
       this.#fetching = undefined;
       if (error !== undefined) this.#parts.failed('receiving a snapshot', error);
     });
+  }
+
+  /** The file is removed first, because the process ends afterwards. */
+  #refuseNewer(fetching: Fetching, part: SnapshotPart, newer: NewerData): void {
+    fetching.isOver = true;
+    this.#parts.snapshots.discard(part, (error) =>
+      this.#parts.failed('receiving a snapshot', error ?? newer),
+    );
   }
 
   /** What has arrived stays on disk: the next offer of the same snapshot, from any peer, continues with it. */

@@ -8,6 +8,7 @@
  */
 import type { SnapshotHeader } from './format/header.ts';
 import type { SnapshotMessage } from '../codec/snapshot-message.ts';
+import { NewerData } from '../errors.ts';
 import type { Store } from '../kv/store.ts';
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import { DiskFailure, isOutOfSpace } from '../storage/failures.ts';
@@ -41,6 +42,8 @@ export interface SnapshotKeeperOptions extends Omit<SnapshotParts, 'failed'> {
   /** What the log is ahead of the newest snapshot at the start. */
   readonly grownBytes: number;
   readonly fatal: (error: Error) => void;
+  /** A peer has sent a snapshot that only a newer release can read. */
+  readonly outdated: (error: NewerData) => void;
   /** A snapshot further than what is chosen here is on disk for good: takes over its state. */
   readonly install: (header: SnapshotHeader, store: Store) => void;
 }
@@ -113,6 +116,7 @@ export class SnapshotKeeper {
   }
 
   readonly #failed = (what: string, error: Error): void => {
+    if (error instanceof NewerData) return this.#options.outdated(error);
     if (isOutOfSpace(error)) {
       this.#options.observe({
         kind: 'notice',

@@ -4,7 +4,7 @@
  */
 import { SnapshotReader } from './format/snapshot.ts';
 import type { SnapshotHeader } from './format/header.ts';
-import { Corruption } from '../errors.ts';
+import { Corruption, NewerData } from '../errors.ts';
 import type { Store } from '../kv/store.ts';
 import type { Done } from '../storage/files.ts';
 import { RESTORE_BYTES } from './limits.ts';
@@ -32,8 +32,8 @@ export class SnapshotRestore {
     return this.#reader.header;
   }
 
-  /** Takes over the next bytes, which are the caller's again. Answers with the damage that it has found. */
-  add(bytes: Uint8Array): Corruption | undefined {
+  /** Takes over the next bytes, which are the caller's again. Returns the reason if they cannot be used. */
+  add(bytes: Uint8Array): Corruption | NewerData | undefined {
     this.bytes += bytes.length;
     return damageIn(() => {
       this.#reader.push(bytes);
@@ -42,17 +42,17 @@ export class SnapshotRestore {
   }
 
   /** After the last bytes: undefined when the store is what it was when the snapshot was made. */
-  finish(): Corruption | undefined {
+  finish(): Corruption | NewerData | undefined {
     return damageIn(() => this.#reader.finish());
   }
 }
 
-function damageIn(work: () => void): Corruption | undefined {
+function damageIn(work: () => void): Corruption | NewerData | undefined {
   try {
     work();
     return undefined;
   } catch (damage) {
-    if (damage instanceof Corruption) return damage;
+    if (damage instanceof Corruption || damage instanceof NewerData) return damage;
     throw damage;
   }
 }

@@ -15,11 +15,6 @@ export function isOutOfSpace(error: Error): boolean {
   return code === 'ENOSPC' || code === 'EDQUOT';
 }
 
-/** The directory was written by a version of this program that this one doesn't know. */
-export class FormatNotSupported extends NodeError {
-  readonly code = 'FORMAT_NOT_SUPPORTED';
-}
-
 /** The log holds no entry for a slot (any more): a snapshot covers it. */
 export class NotHeld extends NodeError {
   readonly code = 'NOT_HELD';

@@ -185,8 +185,8 @@ test('an unknown format version is refused by name', async () => {
   const image = new Uint8Array(SEGMENT_BYTES);
   image.set(Buffer.concat(batch.chunks));
   await assert.rejects(openedSmall(new MemoryFiles(new Map([['log-000000000001', image]]))), {
-    code: 'FORMAT_NOT_SUPPORTED',
-    message: 'log-000000000001 has format version 7; this program supports version 1',
+    code: 'NEWER_DATA',
+    finding: 'log-000000000001 has format version 7; this program supports version 1',
   });
 });
 

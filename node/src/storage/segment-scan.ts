@@ -49,8 +49,8 @@ import {
   recordBytes,
   RECORD_HEADER_BYTES,
 } from '../codec/wal-record.ts';
-import { NodeError } from '../errors.ts';
-import { FormatNotSupported, logCorruption } from './failures.ts';
+import { Corruption, NewerData } from '../errors.ts';
+import { logCorruption } from './failures.ts';
 import { batchStart, SECTOR_BYTES, sectorEnd, zeroSectors } from './sectors.ts';
 import { segmentName } from './segment.ts';
 import { endOfNonzero, isZero } from './zeros.ts';
@@ -71,7 +71,7 @@ export type Visit = (record: LogRecord, offset: number, bytes: number) => void;
 
 /**
  * Scans the image of segment `number`, whose first batch must have the number `sequence`; any, when that is
- * undefined, because what lay before it was removed. Throws `Corruption` or `FormatNotSupported`.
+ * undefined, because what lay before it was removed. Throws `Corruption` or `NewerData`.
  */
 export function scanSegment(
   image: Uint8Array,
@@ -122,7 +122,7 @@ class Scan {
     const header = this.#intactEnd(0) > 0 ? this.#decode(0) : undefined;
     if (header?.kind !== 'header') throw this.#corruption(0, 'the header of the file is damaged');
     if (header.formatVersion !== FORMAT_VERSION) {
-      throw new FormatNotSupported(
+      throw new NewerData(
         `${segmentName(this.#number)} has format version ${header.formatVersion}; ` +
           `this program supports version ${FORMAT_VERSION}`,
       );
@@ -230,7 +230,7 @@ class Scan {
     try {
       return decodeRecord(this.#image, offset);
     } catch (error) {
-      if (!(error instanceof NodeError)) throw error;
+      if (!(error instanceof Corruption)) throw error;
       throw this.#corruption(offset, error.message, error);
     }
   }

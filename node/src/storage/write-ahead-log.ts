@@ -145,7 +145,7 @@ export class WriteAheadLog {
 
   /**
    * Reads what the directory holds; an empty one is formatted, as a replica that never was. Fails with
-   * `Corruption`, with `FormatNotSupported`, or as the system does.
+   * `Corruption`, with `NewerData`, or as the system does.
    */
   static open(
     files: Files,

@@ -8,7 +8,7 @@
  *
  * Nothing in it belongs to one replica: whoever has applied the same slots writes the same bytes.
  */
-import { Corruption } from '../../errors.ts';
+import { Corruption, NewerData } from '../../errors.ts';
 import type { StoreHeader } from '../../kv/store-view.ts';
 import type { Ballot, Slot } from '../../paxos/ballot.ts';
 import type { ActiveConfiguration } from '../../paxos/configuration.ts';
@@ -92,12 +92,14 @@ export function encodeHeader(header: SnapshotHeader, buffer: ChunkBuffer): Buffe
   return chunk;
 }
 
-/** Throws `Corruption` when the fields are none of a header, or of another version. */
+/** Throws `Corruption` when the fields are none of a header, and `NewerData` when they are of a later version. */
 export function decodeHeader(fields: Buffer): SnapshotHeader {
   if (MAGIC.compare(fields, 0, 8) !== 0) throw new Corruption('it does not begin with "PaxosKVS"');
   const version = readUint16(fields, 8);
   if (version !== SNAPSHOT_VERSION) {
-    throw new Corruption(`its format has the version ${version}, this program reads ${SNAPSHOT_VERSION}`);
+    throw new NewerData(
+      `a snapshot has format version ${version}; this program supports version ${SNAPSHOT_VERSION}`,
+    );
   }
   if (fields.length < FIXED_BYTES) throw new Corruption('the header is too short');
   return {

@@ -304,7 +304,10 @@ test('a snapshot of another version is refused by its number', () => {
   sealChunk(header, 0);
   const verifier = new SnapshotVerifier();
   verifier.push(header);
-  assert.throws(() => verifier.step(), /at byte 0: its format has the version 2, this program reads 1/);
+  assert.throws(
+    () => verifier.step(),
+    /NewerData: a snapshot has format version 2; this program supports version 1/,
+  );
 });
 
 test('the error says at which byte the damaged chunk begins', () => {

@@ -10,7 +10,7 @@
  * Writing and reading go chunk by chunk, each a fraction of a millisecond, so that whoever drives them can let
  * others have the event loop in between.
  */
-import { Corruption } from '../../errors.ts';
+import { Corruption, NewerData } from '../../errors.ts';
 import type { Store } from '../../kv/store.ts';
 import type { ViewContent } from '../../kv/store-view.ts';
 import { readUint48, writeUint48 } from '../../codec/bytes.ts';
@@ -194,7 +194,8 @@ export class SnapshotVerifier {
     } else if (kind === KIND_END) this.#checkEnd(fields, offset, this.#header);
     else if (kind === KIND_HEADER || kind < this.#kind) {
       throw new Corruption(`a chunk of kind ${kind} after one of kind ${this.#kind}`);
-    } else if (!SECTION_READERS.has(kind)) throw new Corruption(`a chunk of the unknown kind ${kind}`);
+    } else if (!SECTION_READERS.has(kind))
+      throw new NewerData(`a snapshot has a section of the unknown kind ${kind}`);
     else {
       const count = countOf(fields);
       this.#items += count;

@@ -38,6 +38,6 @@ test('definitions come back from their chunks in their order, and count as many 
   );
 });
 
-test('a definition of an unknown kind is corrupt', () => {
+test('a definition of an unknown kind is refused', () => {
   assert.throws(() => restored([['module', 'a', 'b']]), /unknown kind/);
 });

@@ -4,7 +4,7 @@
  *
  *     length 4 · texts of `WaitImage` or `DefinitionImage`, each with its length in front
  */
-import { Corruption } from '../../errors.ts';
+import { Corruption, NewerData } from '../../errors.ts';
 import { textsIn, withLength } from '../../kv/collections/entry-text.ts';
 import type { Store } from '../../kv/store.ts';
 import { DEFINITION_KINDS } from '../../kv/definitions.ts';
@@ -57,7 +57,7 @@ export function readWaits(fields: Buffer, _header: SnapshotHeader, store: Store)
 export function readDefinitions(fields: Buffer, _header: SnapshotHeader, store: Store): void {
   for (const [written, name, text] of itemsOf(fields)) {
     const kind = DEFINITION_KINDS.find((each) => each === written);
-    if (kind === undefined) throw new Corruption(`a definition of the unknown kind ${written}`);
+    if (kind === undefined) throw new NewerData(`a snapshot has a definition of the unknown kind ${written}`);
     if (name === undefined || text === undefined) throw new Corruption('a definition lacks its text');
     store.definitions.restore([kind, name, text]);
   }
