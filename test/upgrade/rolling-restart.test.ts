@@ -1,36 +1,18 @@
 /**
- * A rolling upgrade under load: replicas of release 0.1.0 are ended and started again with the
- * present sources, one after the other, the leader last. Nothing acknowledged may be lost, no read be stale.
+ * A rolling upgrade under load: replicas of the earlier releases are stopped and started again with newer sources, one
+ * after the other, the leader last. No acknowledged write may be lost, and no read may be stale.
  */
 import assert from 'node:assert/strict';
-import { mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { OLDER_COMMAND_KEYS_MAX } from '../../node/src/kv/limits.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { endTogether } from '../released/testing/stored-data.ts';
-import { eventually } from '../../node/src/testing/eventually.ts';
 import { Load } from '../testing/load.ts';
-import { RealCluster } from '../testing/real-cluster.ts';
-import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
+import type { RealCluster } from '../testing/real-cluster.ts';
+import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
-
-/** A name for a program that can be given to another program: what starts from then on is that one. */
-class CurrentProgram {
-  readonly file: string;
-
-  constructor(file: string, target: string) {
-    this.file = file;
-    symlinkSync(target, file);
-  }
-
-  set(target: string): void {
-    symlinkSync(target, `${this.file}.next`);
-    renameSync(`${this.file}.next`, this.file);
-  }
-}
+import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
 
 /** One more than a command may name until all members know version 3. */
 const MANY_KEYS = OLDER_COMMAND_KEYS_MAX + 1;
@@ -54,38 +36,35 @@ async function writeWhatDiffers(cluster: RealCluster, older: number, upgraded: n
   atUpgraded.close();
 }
 
-const release = releaseNamed('0.1.0');
-const skip = sourcesMissing(release);
+const [first, second] = [releaseNamed('0.1.0'), releaseNamed('0.2.0')];
+const skip = sourcesMissing(first) || sourcesMissing(second);
 
 test('a cluster is upgraded replica by replica under load and loses nothing', { skip }, async (t) => {
-  const folder = mkdtempSync(path.join(tmpdir(), 'paxoskv-upgrade-'));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
-  const older = writePrograms(release, folder).replica;
-  const program = new CurrentProgram(path.join(folder, 'replica.ts'), older);
-  const cluster = await RealCluster.start(t, 3, { program: program.file });
+  const [oldest, older] = [programsOf(t, first).replica, programsOf(t, second).replica];
+  const mixed = await MixedCluster.start(t, 3, oldest);
+  const { cluster } = mixed;
   const load = new Load(t, cluster, 8);
   await load.progress(300);
-  const restart = async (index: number, target: string): Promise<void> => {
-    program.set(target);
-    cluster.signal(index, 'SIGTERM');
-    assert.equal(await cluster.ended(index), 'exit code 0');
-    cluster.restart(index);
-    await cluster.ready(index);
+  const restart = async (index: number, program: string): Promise<void> => {
+    await mixed.restart(index, program);
     await load.progress(200);
   };
   const leader = await cluster.leader();
-  const followers = cluster.indexes.filter((each) => each !== leader);
-  const [first = 0] = followers;
-  await restart(first, REPLICA_PROGRAM);
+  const [one = 0, other = 0] = cluster.indexes.filter((each) => each !== leader);
+  await restart(one, REPLICA_PROGRAM);
   // Until all are upgraded there is a way back, and what one release does otherwise has one outcome on all.
-  await writeWhatDiffers(cluster, leader, first);
-  await restart(first, older);
-  for (const index of [...followers, leader]) await restart(index, REPLICA_PROGRAM);
-  await eventually(`the cluster has agreed on version ${VERSION}`, async () => {
-    const statuses = await Promise.all(cluster.indexes.map((index) => cluster.status(index)));
-    return statuses.every((status) => status?.version === VERSION) ? true : undefined;
-  });
-  const connection = await RespConnection.open(cluster.address(first).redisPort);
+  await writeWhatDiffers(cluster, leader, one);
+  await restart(one, oldest);
+
+  // One replica skips 0.2.0, so that three releases run side by side.
+  await restart(one, REPLICA_PROGRAM);
+  for (const index of [other, leader]) await restart(index, older);
+  await mixed.agreesOn(second.version);
+  await load.progress(200);
+
+  for (const index of [other, leader]) await restart(index, REPLICA_PROGRAM);
+  await mixed.agreesOn(VERSION);
+  const connection = await RespConnection.open(cluster.address(one).redisPort);
   assert.equal(await writeKeys(connection, MANY_KEYS), '+OK\r\n');
   connection.close();
   await load.progress(300);

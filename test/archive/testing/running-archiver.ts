@@ -30,6 +30,7 @@ export class RunningArchiver {
     cluster: RealCluster,
     options: readonly string[],
     environment: Readonly<Record<string, string>> = {},
+    program = PROGRAM,
   ): Promise<RunningArchiver> {
     const endpoints = cluster.addresses.map(({ adminPort }) => `127.0.0.1:${adminPort}`).join(',');
     const defaults = Object.entries({
@@ -38,7 +39,7 @@ export class RunningArchiver {
       '--endpoints': endpoints,
     });
     const all = [...options, ...defaults.filter(([name]) => !options.includes(name)).flat()];
-    const archiver = new RunningArchiver(await freePort(), all, environment);
+    const archiver = new RunningArchiver(await freePort(), all, environment, program);
     t.after(() => archiver.stop('SIGKILL'));
     await archiver.until('it answers', () => true);
     return archiver;
@@ -48,9 +49,10 @@ export class RunningArchiver {
     port: number,
     options: readonly string[],
     environment: Readonly<Record<string, string>>,
+    program: string,
   ) {
     this.url = `http://127.0.0.1:${port}`;
-    const child = spawn(process.execPath, [PROGRAM, 'archive', '--port', String(port), ...options], {
+    const child = spawn(process.execPath, [program, 'archive', '--port', String(port), ...options], {
       env: { ...withoutOurs(process.env), ...environment },
     });
     for (const stream of [child.stdout, child.stderr]) {

@@ -1,0 +1,73 @@
+/** A cluster of real processes in which each replica can be restarted with another release. */
+import assert from 'node:assert/strict';
+import { mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import type { TestContext } from 'node:test';
+import { eventually } from '../../../node/src/testing/eventually.ts';
+import { paxosctlAt } from '../../testing/paxosctl.ts';
+import { RealCluster } from '../../testing/real-cluster.ts';
+import { type Release, type ReleasePrograms, writePrograms } from '../../testing/releases.ts';
+
+export function temporaryFolder(t: TestContext): string {
+  const folder = mkdtempSync(path.join(tmpdir(), 'paxoskv-upgrade-'));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+export function programsOf(t: TestContext, release: Release): ReleasePrograms {
+  return writePrograms(release, temporaryFolder(t));
+}
+
+export class MixedCluster {
+  readonly cluster: RealCluster;
+  /** All replicas are started by this symbolic link. */
+  readonly #link: string;
+
+  static async start(t: TestContext, replicas: number, program: string): Promise<MixedCluster> {
+    const link = path.join(temporaryFolder(t), 'replica.ts');
+    symlinkSync(program, link);
+    return new MixedCluster(await RealCluster.start(t, replicas, { program: link }), link);
+  }
+
+  private constructor(cluster: RealCluster, link: string) {
+    this.cluster = cluster;
+    this.#link = link;
+  }
+
+  async stop(index: number): Promise<void> {
+    this.cluster.signal(index, 'SIGTERM');
+    assert.equal(await this.cluster.ended(index), 'exit code 0');
+  }
+
+  /** Starts a replica that has ended. Wait for it to answer or to end before another program is launched. */
+  launch(index: number, program: string): void {
+    symlinkSync(program, `${this.#link}.next`);
+    renameSync(`${this.#link}.next`, this.#link);
+    this.cluster.restart(index);
+  }
+
+  async restart(index: number, program: string): Promise<void> {
+    await this.stop(index);
+    this.launch(index, program);
+    await this.cluster.ready(index);
+  }
+
+  /** Waits until these replicas report the version. */
+  async agreesOn(version: number, indexes = this.cluster.indexes): Promise<void> {
+    await eventually(`the cluster has agreed on version ${version}`, async () => {
+      const statuses = await Promise.all(indexes.map((index) => this.cluster.status(index)));
+      return statuses.every((status) => status?.version === version);
+    });
+  }
+
+  async makeLeader(index: number): Promise<void> {
+    const id = (await this.cluster.status(index))?.id ?? '';
+    await eventually(`replica ${index} leads`, async () => {
+      if ((await this.cluster.leader()) === index) return true;
+      await paxosctlAt(this.cluster, [index], ['transfer', id]);
+      return false;
+    });
+    await this.cluster.allReady();
+  }
+}
