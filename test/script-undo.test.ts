@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { queued, wordsArbitrary } from '../node/src/kv/commands.arbitrary.ts';
+import { commandByName } from '../node/src/kv/commands.ts';
 import { INTERNAL } from '../node/src/kv/internal-codes.ts';
 import { encodeTransaction } from '../node/src/kv/multi-exec.ts';
 import { ErrorReply, type Reply } from '../node/src/kv/reply.ts';
@@ -53,6 +54,10 @@ function script(commands: readonly Words[], ending?: 'runs away'): Words {
   return ['EVAL', SCRIPT, ...keys, ...commands.flatMap((each) => [String(each.length), ...each])];
 }
 
+function upperCased([name = '', ...args]: Words): Words {
+  return [name.toUpperCase(), ...args];
+}
+
 /** One transaction in a batch of its own, and what a replica does between batches. */
 function apply(caller: Caller, ...commands: Words[]): { replies: Reply[]; work: number } {
   const { store } = caller;
@@ -71,7 +76,7 @@ function apply(caller: Caller, ...commands: Words[]): { replies: Reply[]; work: 
 function listen({ store }: Caller): unknown[] {
   const heard: unknown[] = [];
   const note = (...event: unknown[]): void => void heard.push(event);
-  store.tell({ put: note, removed: note, cleared: note });
+  store.tell({ put: note, removed: note, cleared: note, skipped: note, revisionBytesMax: Infinity });
   store.effects.recordsKeys = true;
   store.effects.listener = (effects) => note(effects.filter(({ kind }) => kind !== 'command'));
   return heard;
@@ -93,8 +98,9 @@ for (const [title, family] of Object.entries(FAMILIES)) {
     maxLength: 30,
     size: 'max',
   });
-  const filled = (before: readonly Words[]): Caller => {
+  const filled = (before: readonly Words[], version = 4): Caller => {
     const caller = new Caller();
+    caller.store.agreedVersion = version;
     apply(caller, script([...(FILLINGS[title] ?? []), ['COPY', 'a', 'b'], ...before]));
     return caller;
   };
@@ -106,7 +112,8 @@ for (const [title, family] of Object.entries(FAMILIES)) {
       commands,
       commands,
       (before, kept, undone, after) => {
-        const [tried, twin] = [filled(before), filled(before)];
+        // Version 3 undoes the script alone, and keeps the rest of its transaction.
+        const [tried, twin] = [filled(before, 3), filled(before, 3)];
         const [first, second] = [tried, twin].map((caller) => {
           const heard = listen(caller);
           const runAway = (): void => {
@@ -122,6 +129,40 @@ for (const [title, family] of Object.entries(FAMILIES)) {
           const snapshot = snapshotOf(caller.store, () => {
             if (replies !== undefined) return;
             runAway();
+            replies = apply(caller, script(after)).replies;
+          });
+          return { heard, replies, snapshot: snapshot.toString('latin1') };
+        });
+        assert.deepEqual(first, second);
+        assertSameState(tried, twin);
+      },
+    );
+    fc.assert(property, RUNS);
+  });
+
+  test(`a transaction that reaches a limit leaves ${title}, their listeners and an open snapshot untouched`, () => {
+    const endings = fc.constantFrom(script([], 'runs away'), ['SETBIT', 'bits', String(2 ** 30), '1']);
+    const property = fc.property(
+      commands,
+      commands,
+      commands,
+      endings,
+      commands,
+      (before, direct, scripted, ending, after) => {
+        const [tried, twin] = [filled(before), filled(before)];
+        const known = direct.filter(([name = '']) => commandByName(name.toUpperCase()) !== undefined);
+        const [first, second] = [tried, twin].map((caller) => {
+          const heard = listen(caller);
+          const fail = (): void => {
+            const changes = caller === tried ? [...known.map(upperCased), script(scripted)] : [];
+            const { replies } = apply(caller, ...changes, ending);
+            assert.match((replies as Reply as ErrorReply).message, /transaction was rolled back/);
+          };
+          fail();
+          let replies: Reply[] | undefined;
+          const snapshot = snapshotOf(caller.store, () => {
+            if (replies !== undefined) return;
+            fail();
             replies = apply(caller, script(after)).replies;
           });
           return { heard, replies, snapshot: snapshot.toString('latin1') };

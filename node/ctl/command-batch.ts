@@ -1,5 +1,5 @@
 /** Commands that are executed together, in their order and exactly once. */
-import { STOP_ON_ERROR, TRANSACTION_TOO_LONG } from '../src/kv/commands/internal.ts';
+import { STOP_ON_ERROR, TRANSACTION_TOO_LONG } from '../src/kv/commands/exec.ts';
 import { ErrorReply, type Reply } from '../src/kv/reply.ts';
 import { bytesOf } from './key-commands.ts';
 import type { RedisCommand } from './redis-connection.ts';

@@ -1,6 +1,6 @@
 /** Parses a file of Redis commands: in Redis's protocol, or one on each line as `redis-cli` takes them. */
 import { isUtf8 } from 'node:buffer';
-import { STOP_ON_ERROR } from '../src/kv/commands/internal.ts';
+import { STOP_ON_ERROR } from '../src/kv/commands/exec.ts';
 import { splitInlineCommand } from '../src/kv/inline-command.ts';
 import { STRING_BYTES_MAX } from '../src/kv/limits.ts';
 import { commandEntry } from '../src/resp/command-table.ts';

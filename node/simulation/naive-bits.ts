@@ -1,6 +1,6 @@
 /** Bitmaps, bitfields and HyperLogLogs of the naive store. All are strings, which watchers get byte for byte. */
 import { observe, REGISTER_BITS } from '../src/kv/hyperloglog-hash.ts';
-import type { Reply } from '../src/kv/reply.ts';
+import { ErrorReply, type Reply } from '../src/kv/reply.ts';
 
 export const BIT_COMMANDS: ReadonlyMap<number, string> = new Map([
   [18, 'SETBIT'],
@@ -9,6 +9,9 @@ export const BIT_COMMANDS: ReadonlyMap<number, string> = new Map([
   [437, 'PFADD'],
   [438, 'PFCOUNT'],
 ]);
+
+/** A value has at most 8 MiB, where Redis allows 512. */
+export const BITS_MAX = 2 ** 26;
 
 /** Of a sparse HyperLogLog without a cached count. */
 const HEADER = `HYLL\u0001${'\0'.repeat(10)}\u0080`;
@@ -21,6 +24,8 @@ export function executeOnBits(name: string, args: readonly string[], value: stri
     const after = sparseValue(registersOf(value).set(register, count));
     return [Number(after !== value), after];
   }
+  if (name === 'SETBIT' && Number(args[0]) >= BITS_MAX)
+    return [new ErrorReply('ERR bit offset is not an integer or out of range'), value];
   const bits = Array.from(value, (byte) => binary(byte.charCodeAt(0), 8)).join('');
   if (name === 'BITCOUNT') return [bits.replaceAll('0', '').length, value];
   if (name === 'SETBIT')

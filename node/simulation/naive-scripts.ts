@@ -15,11 +15,11 @@ export const SCRIPT_ENDINGS = ['returns', 'returns', 'fails', 'runs away'];
 const DEFINITION_BYTES = 96;
 
 export class NaiveScripts {
-  #isStored = false;
+  isStored = false;
   #batchHasRunaway = false;
 
   get bytes(): number {
-    return this.#isStored ? DEFINITION_BYTES + SCRIPT_SHA.length + SCRIPT.length : 0;
+    return this.isStored ? DEFINITION_BYTES + SCRIPT_SHA.length + SCRIPT.length : 0;
   }
 
   beginBatch(): void {
@@ -27,7 +27,7 @@ export class NaiveScripts {
   }
 
   flush(): Reply {
-    this.#isStored = false;
+    this.isStored = false;
     return OK;
   }
 
@@ -37,8 +37,8 @@ export class NaiveScripts {
     refuseGrowth: () => Reply | undefined,
     call: (name: string, ...args: string[]) => Reply,
   ): Reply {
-    this.#isStored ||= script === SCRIPT;
-    if (!this.#isStored) return new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
+    this.isStored ||= script === SCRIPT;
+    if (!this.isStored) return new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
     const refusal = refuseGrowth();
     if (refusal instanceof ErrorReply) return errorAt(1, refusal.message);
     if (ending === 'runs away') return this.#runAway();

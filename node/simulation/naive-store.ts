@@ -15,6 +15,7 @@ import { BIT_COMMANDS, executeOnBits } from './naive-bits.ts';
 import { executeOnHash, HASH_COMMANDS, hashBytes, type NaiveHash, withoutExpired } from './naive-hashes.ts';
 import { NaiveScripts } from './naive-scripts.ts';
 import { NaiveSessions } from './naive-sessions.ts';
+import { isCausedByLimit } from './whole-or-nothing.ts';
 import {
   COLLECTION_COMMANDS,
   executeOnCollection,
@@ -75,6 +76,7 @@ const NAMES = new Map([
   [205, 'kv.nop'],
   [206, 'kv.watch'],
   [220, 'kv.growth'],
+  [486, 'DELIFEQ'],
   [576, 'EVAL'],
   [577, 'EVALSHA'],
   [584, 'kv.script.flush'],
@@ -106,11 +108,11 @@ const LARGE_LIST_BYTES = 17;
 const LARGE_ELEMENT_BYTES = 8;
 
 export class NaiveStore {
-  readonly #entries = new Map<string, Entry>();
+  #entries = new Map<string, Entry>();
   /** The revision of each key's last change, its deletion included. */
-  readonly #changedAt = new Map<string, number>();
+  #changedAt = new Map<string, number>();
   /** The revision at which each key was last created. */
-  readonly #cameAt = new Map<string, number>();
+  #cameAt = new Map<string, number>();
   readonly scripts = new NaiveScripts();
   readonly #sessions: NaiveSessions;
   #flushedAt = 0;
@@ -126,6 +128,8 @@ export class NaiveStore {
   nowMs = 0;
   #quotaBytes = 0;
   #diskFull = false;
+  /** The present transaction began when there was room. */
+  #mayGrow = false;
   /** Whether the present command has changed anything, and so taken a revision. */
   #changed = false;
 
@@ -169,7 +173,7 @@ export class NaiveStore {
   }
 
   #refuseGrowth(commands: readonly NaiveCommand[]): Reply | undefined {
-    if (!commands.some(({ name }) => GROWING.has(name))) return undefined;
+    if (this.#mayGrow || !commands.some(({ name }) => GROWING.has(name))) return undefined;
     if (this.#diskFull) return this.agreedVersion < 3 ? OLDER_DISK_FULL : DISK_FULL;
     return this.#quotaBytes !== 0 && this.bytes > this.#quotaBytes ? OUT_OF_MEMORY : undefined;
   }
@@ -206,10 +210,55 @@ export class NaiveStore {
       // A flush ends the history of deletions: nobody knows any longer which absent keys were there.
       if (isAbsent && this.#flushedAt > storeRevision) return null;
     }
+    if (this.agreedVersion >= 4) return this.#wholeOrNothing(commands, nowMs);
     return commands.map((command) => {
       const refused = this.agreedVersion >= 2 ? this.#refuseGrowth([command]) : undefined;
       return refused ?? this.#execute(command, nowMs);
     });
+  }
+
+  #wholeOrNothing(commands: readonly NaiveCommand[], nowMs: number): Reply {
+    const putBack = this.#saveState();
+    const lack = (): Reply | undefined => this.#refuseGrowth([{ name: 'SET', args: [] }]);
+    this.#mayGrow = lack() === undefined;
+    const replies: Reply[] = [];
+    for (const command of commands) {
+      replies.push(this.#execute(command, nowMs));
+      if (isCausedByLimit(replies.at(-1))) break;
+    }
+    const last = replies.at(-1);
+    const refusal = last instanceof ErrorReply && /^(OOM|MISCONF) /.test(last.message) ? lack() : undefined;
+    this.#mayGrow = false;
+    if (!isCausedByLimit(last)) return replies;
+    putBack();
+    return (
+      refusal ??
+      new ErrorReply(
+        `ERR the transaction was rolled back and has changed nothing, because one of its commands exceeded a limit: ${last.message}`,
+      )
+    );
+  }
+
+  /** Returns a function that puts everything back as it is now. */
+  #saveState(): () => void {
+    const before = {
+      entries: new Map(this.#entries),
+      changedAt: new Map(this.#changedAt),
+      cameAt: new Map(this.#cameAt),
+      flushedAt: this.#flushedAt,
+      revision: this.#revision,
+      changes: this.changes.length,
+      isStored: this.scripts.isStored,
+    };
+    return () => {
+      this.#entries = before.entries;
+      this.#changedAt = before.changedAt;
+      this.#cameAt = before.cameAt;
+      this.#flushedAt = before.flushedAt;
+      this.#revision = before.revision;
+      this.changes.length = before.changes;
+      this.scripts.isStored = before.isStored;
+    };
   }
 
   /** Deletes what is due at the stamp, earliest deadline first, then by key; each takes a revision. Returns how many. */
@@ -257,6 +306,8 @@ export class NaiveStore {
       case 'PEXPIRE':
         assert.equal(args.length, 2, 'conditions of PEXPIRE are not modelled');
         return this.#expireIn(key, second, nowMs);
+      case 'DELIFEQ':
+        return Number(this.#value(key) === second && this.#delete(key));
       case 'FLUSHALL':
         return this.#flush();
       case 'PUBLISH':

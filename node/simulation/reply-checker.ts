@@ -4,14 +4,17 @@
  * linearizable, nothing acknowledged is lost, and nothing is executed twice.
  */
 import { BatchReader } from '../src/codec/command-batch.ts';
+import { INTERNAL } from '../src/kv/internal-codes.ts';
 import type { SessionLimits } from '../src/kv/session-limits.ts';
+import { isAgreedOn } from '../src/kv/version-needed.ts';
 import { BALLOT_NONE, compareBallots, type Slot } from '../src/paxos/ballot.ts';
-import { VERSION } from '../src/paxos/cluster-version.ts';
+import { SINCE, VERSION } from '../src/paxos/cluster-version.ts';
 import { Failure } from '../src/replica/replica-api.ts';
 import type { ChosenLog } from './agreement-checker.ts';
 import { Violation } from './violation.ts';
 import type { History, Operation } from './history.ts';
 import { type NaiveChange, NaiveStore } from './naive-store.ts';
+import { checkWholeOrNothing } from './whole-or-nothing.ts';
 
 interface Command {
   readonly code: number;
@@ -106,6 +109,8 @@ export class ReplyChecker {
       for (let request = batch.firstRequest; batch.nextCommand(); request += 1) {
         this.#explainReads();
         const { process, code, args } = batch;
+        if (!isAgreedOn(code, args, this.#store.agreedVersion))
+          throw new Violation(`VersionIsAgreed: slot ${slot} holds command ${code} of a later version`);
         const reply = this.#store.execute(code, args, this.#stampMs);
         // What a leader has agreed on is nobody's request.
         if (process !== 0) this.#checkReply(slot, `${process}/${request}`, { code, args }, reply);
@@ -129,6 +134,9 @@ export class ReplyChecker {
       );
     }
     this.checked += 1;
+    const isRepeated = command.code === INTERNAL.once && Array.isArray(reply) && reply[0] === 1;
+    // A session may repeat the reply of an earlier version.
+    if (this.#store.agreedVersion >= SINCE.wholeUnits && !isRepeated) checkWholeOrNothing(operation);
     const violation = difference(slot, operation, reply);
     if (violation !== undefined) throw violation;
   }

@@ -19,6 +19,7 @@ import { CatchUpChecker } from './catch-up.ts';
 import { Trace } from './trace.ts';
 import { WatchChecker } from './watch-checker.ts';
 import { Watchers, type WatchCounts } from './watchers.ts';
+import { isRolledBack } from './whole-or-nothing.ts';
 import { Client, drawWorkloadOptions, readingOnly } from './workload.ts';
 import { Violation } from './violation.ts';
 
@@ -83,6 +84,7 @@ export interface RunResult {
   readonly notDone: number;
   readonly unknown: number;
   readonly stale: number;
+  readonly rolledBack: number;
   readonly replayed: number;
   readonly sessionsGone: number;
   readonly checked: number;
@@ -160,6 +162,7 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
     notDone: history.notDone,
     unknown: history.unknown,
     stale: history.stale,
+    rolledBack: history.operations.filter(isRolledBack).length,
     replayed: history.replayed,
     sessionsGone: history.sessionsGone,
     checked: checker.checked,

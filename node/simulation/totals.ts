@@ -33,6 +33,7 @@ export class Totals {
       'watcher too slow': result.watched.slow,
       'message delivered': result.deliveries,
       'stale read': result.stale,
+      'transaction rolled back': result.rolledBack,
       'reply repeated': result.replayed,
       'session missing': result.sessionsGone,
       slot: result.slots,

@@ -12,6 +12,7 @@ import { Failure, type Outcome, type ReplySink } from '../src/replica/replica-ap
 import type { History, Operation } from './history.ts';
 import { CHANNEL } from './listeners.ts';
 import type { Machine } from './machine.ts';
+import { BITS_MAX } from './naive-bits.ts';
 import { SCRIPT, SCRIPT_ENDINGS, SCRIPT_SHA } from './naive-scripts.ts';
 import type { Random } from './random.ts';
 import { type Call, SessionClient } from './session-client.ts';
@@ -68,6 +69,8 @@ const CODES = {
   get: codeOf('GET'),
   set: codeOf('SET'),
   del: codeOf('DEL'),
+  delifeq: codeOf('DELIFEQ'),
+  setbit: codeOf('SETBIT'),
   incrby: codeOf('INCRBY'),
   append: codeOf('APPEND'),
   mget: codeOf('MGET'),
@@ -339,13 +342,30 @@ export class Client implements ReplySink {
     const watched = this.#watched;
     this.#watched = undefined;
     const key = watched?.key ?? this.#key();
-    const commands = [
+    const commands: Call[] = [
       { code: CODES.incrby, args: [`n${key}`, '1'] },
       { code: CODES.set, args: [key, this.#value()] },
       { code: CODES.get, args: [this.#key()] },
     ];
+    if (this.#random.chance(0.4)) commands.splice(0, this.#random.pick([0, 3]), ...this.#drawNearLimits(key));
     const watches = watched === undefined ? [] : [{ key, revision: watched.revision }];
     return { code: INTERNAL.exec, args: encodeTransaction(watches, watched?.storeRevision ?? 0, commands) };
+  }
+
+  /** Changes of several kinds, and then a command that may reach a limit. Some of these make the data larger only in a script. */
+  #drawNearLimits(key: string): Call[] {
+    const change = (): Call =>
+      this.#random.pick([
+        { code: CODES.del, args: [key, `l${key}`] },
+        { code: CODES.lpop, args: [`l${key}`] },
+        { code: CODES.delifeq, args: [`n${key}`, String(this.#random.integer(1, 9))] },
+        drawCollectionWrite(this.#random, key, this.#value()),
+        this.#random.chance(0.1) ? { code: CODES.flushall, args: [] } : this.#drawScript(key),
+      ]);
+    const last = this.#random.chance(0.25)
+      ? { code: CODES.setbit, args: [`b${key}`, String(BITS_MAX), '1'] }
+      : this.#drawScript(key);
+    return [change(), change(), last];
   }
 
   #remember(operation: Operation, outcome: Outcome): void {

@@ -140,6 +140,20 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     why: 'a transaction grows the data beyond the quota, and where it was refused at a replica it is not',
   },
   {
+    name: 'transaction goes on after a limit',
+    file: 'src/kv/commands/exec.ts',
+    replace: 'if (store.agreedVersion < SINCE.wholeUnits) return executeUntilLimit',
+    by: 'if (store.agreedVersion > 0) return executeUntilLimit',
+    why: 'the commands before and after the one that reached a limit take effect without it',
+  },
+  {
+    name: 'transaction not rolled back',
+    file: 'src/kv/store.ts',
+    replace: 'this.#withJournal(commands, isFailure)',
+    by: 'this.#withJournal(commands, () => false)',
+    why: 'a transaction that says it has changed nothing has done its first commands',
+  },
+  {
     name: 'quota never agreed on',
     file: 'src/replica/space-limit-proposer.ts',
     replace: 'isDue(applied: Slot, present: GrowthBounds, diskFull: boolean): boolean {',
@@ -148,14 +162,14 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'WATCH not compared at apply',
-    file: 'src/kv/commands/internal.ts',
+    file: 'src/kv/commands/exec.ts',
     replace: 'if (!watchesHold(store, transaction)) return null;',
     by: '',
     why: 'a transaction overwrites what was changed since it was watched',
   },
   {
     name: 'deletion since WATCH not seen',
-    file: 'src/kv/commands/internal.ts',
+    file: 'src/kv/commands/exec.ts',
     replace: 'if (record === undefined && store.mayHaveBeenThereSince(key, storeRevision)) return false;',
     by: '',
     why: 'a key that was made and deleted since it was watched as absent has changed',

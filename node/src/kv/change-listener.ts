@@ -5,7 +5,7 @@ import type { Store } from './store.ts';
 import type { ValueType } from './value-type.ts';
 
 /** Called in the middle of a command: a listener keeps what it needs, and does not touch the store. */
-export interface ChangeListener {
+export interface ChangeSink {
   /**
    * A key was created, or its value or deadline has changed. `previous` is its value before, undefined when it was absent or held a
    * collection. The value of a collection is empty.
@@ -24,6 +24,13 @@ export interface ChangeListener {
   removed(key: string, previous: string, revision: number, expired: boolean, type: ValueType): void;
   /** Every key was deleted at once. One call, however many they were: a flush must not stall the replica. */
   cleared(revision: number): void;
+}
+
+export interface ChangeListener extends ChangeSink {
+  /** The most that the listener keeps of the keys and values of one revision. */
+  readonly revisionBytesMax: number;
+  /** Reports a revision that exceeds that size, in the place of its changes. Undefined among the keys stands for a flush. */
+  skipped(revision: number, keys: readonly (string | undefined)[]): void;
 }
 
 /** Gets the changes of the replica's store, also after a snapshot has replaced it. */

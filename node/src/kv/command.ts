@@ -1,6 +1,6 @@
 /** What a command is: how it is called, what it touches, and the function that executes it. */
 import { COPIED_BYTES, LOGGED_KEYS_MAX, OLDER_LOGGED_KEYS_MAX, STRING_BYTES_MAX } from './limits.ts';
-import { ErrorReply } from './reply.ts';
+import { ErrorReply, limitError } from './reply.ts';
 import type { Reply } from './reply.ts';
 import type { Store } from './store.ts';
 import type { PlanWait } from './waits.ts';
@@ -174,7 +174,7 @@ export function loggedKeysMax(agreedVersion: number): number {
 function refuseKeys(target: Command, argumentCount: number, keysMax: number): ErrorReply | undefined {
   if (argumentCount <= keysMax || keysNamed(target, argumentCount) <= keysMax) return undefined;
   // Replies are a part of what replicas agree on: an older release says just this.
-  return new ErrorReply(`ERR too many keys: a command or a transaction names at most ${keysMax}`);
+  return limitError(`ERR too many keys: a command or a transaction names at most ${keysMax}`);
 }
 
 /** `argumentCount` is without the name. */

@@ -9,6 +9,7 @@ import { COUNTER_COMMANDS } from './commands/counters.ts';
 import { ELEMENT_PAGE_COMMANDS } from './commands/element-pages.ts';
 import { SUBSEQUENCE_COMMANDS } from './commands/common-subsequence.ts';
 import { DUMP_COMMANDS } from './commands/dump.ts';
+import { EXEC, STOP_ON_ERROR } from './commands/exec.ts';
 import { EXPIRY_COMMANDS } from './commands/expiry.ts';
 import { FUNCTION_SUBCOMMANDS } from './commands/functions.ts';
 import { GEO_SEARCH_COMMANDS } from './commands/geo-search.ts';
@@ -16,7 +17,7 @@ import { GEO_COMMANDS } from './commands/geo.ts';
 import { FIELD_DEADLINE_COMMANDS } from './commands/field-deadlines.ts';
 import { HASH_COMMANDS } from './commands/hashes.ts';
 import { HYPERLOGLOG_COMMANDS } from './commands/hyperloglog.ts';
-import { INTERNAL_COMMANDS, STOP_ON_ERROR } from './commands/internal.ts';
+import { INTERNAL_COMMANDS } from './commands/internal.ts';
 import { KEY_COMMANDS } from './commands/keys.ts';
 import { BLOCKING_LIST_COMMANDS } from './commands/blocking-lists.ts';
 import { BLOCKING_SORTED_SET_COMMANDS } from './commands/blocking-sorted-sets.ts';
@@ -82,6 +83,7 @@ const CODES_END = 1024;
 const BY_NAME = new Map(COMMANDS.map((command) => [command.name, command]));
 const BY_CODE = indexByCode([
   ...COMMANDS,
+  EXEC,
   ...INTERNAL_COMMANDS,
   ...ELEMENT_PAGE_COMMANDS,
   ...SESSION_COMMANDS,

@@ -26,8 +26,7 @@ class Table {
   bytes = 0;
   listeners = new Set<() => void>();
 
-  changed(): void {
-    this.derived.clear();
+  notify(): void {
     for (const listener of this.listeners) listener();
   }
 }
@@ -42,6 +41,9 @@ export class Definitions {
   };
   readonly #digest: Digest;
   #bytes = 0;
+  #isInTransaction = false;
+  /** The texts of each kind that the present transaction has changed, as they were before. */
+  readonly #before = new Map<DefinitionKind, readonly (readonly [name: string, text: string])[]>();
 
   constructor(digest: Digest) {
     this.#digest = digest;
@@ -73,23 +75,50 @@ export class Definitions {
   /** Name and text are latin1, and at most 8 MiB each. The same text again is no change. */
   set(kind: DefinitionKind, name: string, text: string): void {
     if (this.get(kind, name) === text) return;
+    this.#keep(kind);
     this.restore([kind, name, text]);
     this.#digest.mixString(text);
-    this.#tables[kind].changed();
+    this.#changed(kind);
   }
 
   /** False if there is none of that name. */
   delete(kind: DefinitionKind, name: string): boolean {
     if (this.get(kind, name) === undefined) return false;
+    this.#keep(kind);
     this.#remove(kind, name);
-    this.#tables[kind].changed();
+    this.#changed(kind);
     return true;
   }
 
   clear(kind: DefinitionKind): void {
     if (this.all(kind).size === 0) return;
+    this.#keep(kind);
     for (const name of this.all(kind).keys()) this.#remove(kind, name);
-    this.#tables[kind].changed();
+    this.#changed(kind);
+  }
+
+  /** Until `commit` or `rollBack`, changes can be undone and listeners are not called. */
+  beginTransaction(): void {
+    this.#isInTransaction = true;
+  }
+
+  commit(): void {
+    this.#isInTransaction = false;
+    if (this.#before.size === 0) return;
+    for (const kind of this.#before.keys()) this.#tables[kind].notify();
+    this.#before.clear();
+  }
+
+  rollBack(): void {
+    this.#isInTransaction = false;
+    for (const [kind, texts] of this.#before) {
+      const table = this.#tables[kind];
+      this.#grow(kind, -table.bytes);
+      table.texts.clear();
+      table.derived.clear();
+      for (const [name, text] of texts) this.restore([kind, name, text]);
+    }
+    this.#before.clear();
   }
 
   /** The result of `derive`, which is called again only after a change of that kind. Pass the same function each time. */
@@ -113,7 +142,7 @@ export class Definitions {
   replace(previous: Definitions): void {
     for (const kind of DEFINITION_KINDS) {
       this.#tables[kind].listeners = previous.#tables[kind].listeners;
-      this.#tables[kind].changed();
+      this.#changed(kind);
     }
   }
 
@@ -128,6 +157,15 @@ export class Definitions {
     this.#grow(kind, bytesOf(name, text) - bytesOf(name, this.get(kind, name)));
     this.#tables[kind].texts.set(name, text);
     this.#tables[kind].derived.clear();
+  }
+
+  #keep(kind: DefinitionKind): void {
+    if (this.#isInTransaction && !this.#before.has(kind)) this.#before.set(kind, [...this.all(kind)]);
+  }
+
+  #changed(kind: DefinitionKind): void {
+    this.#tables[kind].derived.clear();
+    if (!this.#isInTransaction) this.#tables[kind].notify();
   }
 
   #grow(kind: DefinitionKind, bytes: number): void {

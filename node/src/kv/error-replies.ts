@@ -1,6 +1,6 @@
 /** Errors that several commands give, in Redis 7.0's words. */
 import { CREATED_KEY_BYTES_MAX } from './limits.ts';
-import { ErrorReply } from './reply.ts';
+import { ErrorReply, limitError } from './reply.ts';
 
 export const SYNTAX_ERROR = new ErrorReply('ERR syntax error');
 export const NOT_AN_INTEGER = new ErrorReply('ERR value is not an integer or out of range');
@@ -8,21 +8,21 @@ export const NOT_A_FLOAT = new ErrorReply('ERR value is not a valid float');
 export const OUT_OF_RANGE_SUM = new ErrorReply('ERR increment or decrement would overflow');
 export const WRONG_TYPE = new ErrorReply('WRONGTYPE Operation against a key holding the wrong kind of value');
 export const NO_SUCH_KEY = new ErrorReply('ERR no such key');
-export const KEY_TOO_LONG = new ErrorReply(
+export const KEY_TOO_LONG = limitError(
   `ERR the key is too long: the limit is ${CREATED_KEY_BYTES_MAX} bytes`,
 );
-export const STRING_TOO_LONG = new ErrorReply('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
+export const STRING_TOO_LONG = limitError('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
 /** In Redis's words. Nothing was done; what makes the data smaller goes on. */
-export const OUT_OF_MEMORY = new ErrorReply("OOM command not allowed when used memory > 'maxmemory'.");
+export const OUT_OF_MEMORY = limitError("OOM command not allowed when used memory > 'maxmemory'.");
 /**
  * The disk of the leader is full: what makes the data larger waits until there is room. It speaks of the present request alone: a client
  * that got no answer sends a request again by itself, and the first attempt may have been executed.
  */
-export const DISK_FULL = new ErrorReply(
+export const DISK_FULL = limitError(
   'MISCONF the disk is full: this request was not executed, only reads and commands that free memory are allowed',
 );
 /** The same below version 3: replies are a part of what replicas agree on. */
-export const OLDER_DISK_FULL = new ErrorReply(
+export const OLDER_DISK_FULL = limitError(
   'MISCONF the disk is full: nothing was done, only reads and commands that free memory are allowed',
 );
 

@@ -83,13 +83,22 @@ export const KEYS_UNSORTED_MAX = 256;
 export const TRANSACTION_COMMANDS_MAX = COMMAND_KEYS_MAX;
 
 /**
- * Work (`Store.work`) of one transaction, for commands that cost more than their keys tell: `SCAN`, `KEYS`, whatever makes or
- * answers with long values (128 MiB of them, those that are replaced included). About 60 ms, beside `WORK_OF_KEY` for each key. Over it: `ERR` for the commands that come after, inside of the reply of `EXEC`.
+ * The work (`Store.work`) that any transaction may do, whatever its size: about 0.3 s, which is enough for one script that uses its whole
+ * budget. A transaction that needs more than it may do is rolled back.
  */
-export const TRANSACTION_WORK_MAX = 16_000;
+export const TRANSACTION_WORK_MIN = 96_000;
 
-/** What a command that changes one key by a little takes of that work: since version 3 it comes on top of the bound. */
-export const WORK_OF_KEY = 2;
+/** Each argument adds this much, so that the limit stops costly commands long before it stops a large number of ordinary ones. */
+export const WORK_OF_ARGUMENT = 4;
+
+/** A transaction is applied without a pause, and a leader is replaced when it has been silent for about as long as this work takes. */
+export const TRANSACTION_WORK_MAX = 200_000;
+
+/** The limit of versions 2 and 3, which skip the remaining commands when it is reached. */
+export const OLDER_TRANSACTION_WORK_MAX = 16_000;
+
+/** Version 3 adds this much for each key. */
+export const OLDER_WORK_OF_KEY = 2;
 
 /** Copying so many bytes of a value counts as one unit of work. */
 export const COPIED_BYTES = 8192;

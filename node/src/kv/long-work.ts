@@ -4,7 +4,7 @@
  * In a transaction or a script all steps are done at once, under a lower limit.
  */
 import { COST_AT_ONCE_MAX, REPLY_BYTES_MAX, STEP_COST } from './limits.ts';
-import { ErrorReply, MapReply, PairsReply, type Reply, SetReply } from './reply.ts';
+import { ErrorReply, limitError, MapReply, PairsReply, type Reply, SetReply } from './reply.ts';
 import type { Store } from './store.ts';
 
 /** What an element costs: to read it in its order, to look it up by name, to add or remove it, and the same in a sorted set. A byte costs more in a name that is looked up. */
@@ -18,9 +18,9 @@ export const COST = {
 } as const;
 
 /** So much counts as one unit of `Store.work`. */
-const COST_OF_WORK = 16;
+export const COST_OF_WORK = 16;
 
-export const REPLY_TOO_LONG = new ErrorReply(
+export const REPLY_TOO_LONG = limitError(
   `ERR the elements are too long for one reply, which has at most ${REPLY_BYTES_MAX} bytes: use several commands`,
 );
 
@@ -49,7 +49,7 @@ export function refuseCost(store: Store, cost: number, costMax = COST_AT_ONCE_MA
 }
 
 export function tooCostly(cost: number, costMax: number): ErrorReply {
-  return new ErrorReply(
+  return limitError(
     `ERR too many elements: the command costs as much as reading ${Math.ceil(cost)}, and the limit here is ${costMax}; use several commands`,
   );
 }

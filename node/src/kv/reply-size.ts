@@ -1,9 +1,17 @@
 /** Each text of a reply is a copy in the JavaScript heap, so commands count their bytes while they read. */
 import { COPIED_BYTES, CREATED_KEY_BYTES_MAX, REPLY_BYTES_MAX } from './limits.ts';
-import { ErrorReply, KeyedReply, MapReply, PairsReply, type Reply, SetReply } from './reply.ts';
+import {
+  type ErrorReply,
+  KeyedReply,
+  limitError,
+  MapReply,
+  PairsReply,
+  type Reply,
+  SetReply,
+} from './reply.ts';
 import type { Store } from './store.ts';
 
-export const REPLY_TOO_LARGE = new ErrorReply(
+export const REPLY_TOO_LARGE = limitError(
   `ERR the reply is too large: the limit is ${REPLY_BYTES_MAX} bytes, request it in parts`,
 );
 

@@ -32,9 +32,28 @@ export class Status {
 /** An error with Redis's own text, code word first: `WRONGTYPE Operation against …`. */
 export class ErrorReply {
   readonly message: string;
-  constructor(message: string) {
+  readonly #isLimit: boolean;
+  constructor(message: string, isLimit = false) {
     this.message = message;
+    this.#isLimit = isLimit;
   }
+
+  /** See `limitError`. */
+  get isLimit(): boolean {
+    return this.#isLimit;
+  }
+}
+
+/**
+ * An error for a command that Redis would execute, and that exceeds a limit of PaxosKV. Programs do not expect it, so it rolls back the
+ * transaction or script in which it occurs (invariant WholeOrNothing).
+ */
+export function limitError(message: string): ErrorReply {
+  return new ErrorReply(message, true);
+}
+
+export function isLimitError(reply: unknown): reply is ErrorReply & { readonly isLimit: true } {
+  return reply instanceof ErrorReply && reply.isLimit;
 }
 
 /** A floating-point number: RESP3 has a type for it, RESP2 sends its text as a bulk string. */

@@ -138,6 +138,8 @@ test('of keys that end together none is seen any more, however many are left to 
     removed: (key, _previous, at, expired) =>
       heard.push(`${expired ? 'expired' : 'deleted'} ${key} at ${at}`),
     cleared: () => heard.push('cleared'),
+    skipped: () => heard.push('skipped'),
+    revisionBytesMax: Infinity,
   });
   const { revision } = store;
   assert.equal(run(store, 'DEL', 'lock/499'), 0);

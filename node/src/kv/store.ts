@@ -15,7 +15,7 @@ import assert from 'node:assert/strict';
 import { decodeAsUser } from './acl/as-user-command.ts';
 import { refuseLogged } from './acl/logged-requests.ts';
 import { usersOf } from './acl/users.ts';
-import type { ChangeListener } from './change-listener.ts';
+import type { ChangeListener, ChangeSink } from './change-listener.ts';
 import { keysNamed, refuseArguments, runsScript } from './command.ts';
 import type { Command, Context, Walk } from './command.ts';
 import { elementMemory, elementPlaces, placesValue } from './collections/collection-value.ts';
@@ -37,6 +37,7 @@ import { isPast } from './key-record.ts';
 import type { KeyRecord, LocatedRecord, RecordImage } from './key-record.ts';
 import {
   COPIED_BYTES,
+  COST_AT_ONCE_MAX,
   FORGOTTEN_PER_TURN,
   OLDER_RECORD_BYTES,
   RECORD_BYTES,
@@ -51,7 +52,7 @@ import { PausedRead, PausedWrite } from './paused-command.ts';
 import { Records } from './records.ts';
 import { REFUSED_TYPE, RefusedCommand } from './refused-command.ts';
 import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from './error-replies.ts';
-import type { ErrorReply, Reply } from './reply.ts';
+import { ErrorReply, type Reply } from './reply.ts';
 import { SESSION_LIMITS, type SessionLimits } from './session-limits.ts';
 import { Sessions } from './sessions.ts';
 import { StoreView } from './store-view.ts';
@@ -98,7 +99,12 @@ export class Store {
   /** What was done before `countWork`, or by this replica alone. */
   #workBefore = 0;
   #listener: ChangeListener | undefined;
+  /** Gets each change when it is made: the listener, or the journal that defers changes for it. */
+  #changes: ChangeSink | undefined;
   #journal: UndoJournal | undefined;
+  /** Set during `transact`. */
+  #transaction: { readonly mayGrow: boolean; hasFailedScript: boolean } | undefined;
+  #isInScript = false;
   /** That of the outermost command: a read is executed by one replica alone. */
   #access: Command['access'] = 'read';
   #runawayScripts = 0;
@@ -166,6 +172,7 @@ export class Store {
 
   /** Why nothing that makes the data larger is executed now; undefined while it is. */
   get growthRefusal(): ErrorReply | undefined {
+    if (this.#transaction?.mayGrow === true) return undefined;
     const { diskFull, quotaBytes } = this.#growth;
     if (diskFull) return this.agreedVersion < SINCE.errorsAboutThisRequest ? OLDER_DISK_FULL : DISK_FULL;
     return quotaBytes !== 0 && this.bytes > quotaBytes ? OUT_OF_MEMORY : undefined;
@@ -212,7 +219,7 @@ export class Store {
 
   /** The listener for all changes from now on. */
   tell(listener: ChangeListener): void {
-    this.#listener = listener;
+    this.#changes = this.#listener = listener;
   }
 
   /** Executes a command, of the log or a read. Wrong arguments are answered with an error; an unknown code is our bug. */
@@ -292,37 +299,73 @@ export class Store {
   }
 
   /** Executes a command as part of the present one: its changes share the revision. */
-  executeWithin(code: number, args: readonly string[], context: Context): Reply {
+  executeWithin(code: number, args: readonly string[], context: Context, costMax = COST_AT_ONCE_MAX): Reply {
     const command = knownCommand(code);
     this.#work += 1;
     return (
       refuseArguments(command, args.length, this.agreedVersion) ??
-      (this.#perform(command, args, context, false) as Reply)
+      (this.#perform(command, args, context, false, costMax) as Reply)
     );
   }
 
   /**
-   * Runs a part of the present command. If it returns undefined, all that it has changed is undone, and listeners hear nothing of it. Meanwhile
-   * `workCounted` is its own work alone.
+   * Runs the commands of a transaction. If they end with an error instead of a list of replies, all their changes are rolled back. The quota and
+   * the disk are checked now: a transaction that may grow the data at its start may do so until its end.
    */
-  attempt<Result>(part: () => Result | undefined): Result | undefined {
-    assert(this.#journal === undefined, 'undo-is-whole: attempts do not nest');
+  transact(commands: () => Reply[] | ErrorReply): Reply[] | ErrorReply {
+    const transaction = { mayGrow: this.growthRefusal === undefined, hasFailedScript: false };
+    this.#transaction = transaction;
+    this.definitions.beginTransaction();
+    const result = this.#withJournal(commands, isFailure);
+    this.#transaction = undefined;
+    assert(
+      isFailure(result) || !transaction.hasFailedScript,
+      'WholeOrNothing: a script that reaches a limit rolls back its transaction',
+    );
+    if (isFailure(result)) this.definitions.rollBack();
+    else this.definitions.commit();
+    return result;
+  }
+
+  get isInTransaction(): boolean {
+    return this.#transaction !== undefined;
+  }
+
+  /** The size of the data together with the copies that a rollback needs. */
+  get bytesWithCopies(): number {
+    return this.bytes + (this.#journal?.copiedBytes ?? 0);
+  }
+
+  /**
+   * Runs a script. If it returns undefined, its changes are rolled back: at once, or together with its transaction, which must fail then.
+   * Meanwhile `workCounted` is the work of the script alone.
+   */
+  attempt<Result>(script: () => Result | undefined): Result | undefined {
+    const work = this.#work;
+    this.#work = 0;
+    this.#isInScript = true;
+    const result = this.#transaction === undefined ? this.#withJournal(script, isUndefined) : script();
+    this.#isInScript = false;
+    this.#work += work;
+    if (result === undefined && this.#transaction !== undefined) this.#transaction.hasFailedScript = true;
+    return result;
+  }
+
+  #withJournal<Result>(part: () => Result, mustUndo: (result: Result) => boolean): Result {
+    assert(this.#journal === undefined, 'undo-is-whole: one journal holds all changes of a command');
     const records = this.#records;
     const { contentBytes } = records;
+    const { expiredKeys } = this;
     const revision = this.#revision;
     const createSequence = this.#createSequence;
-    const listener = this.#listener;
-    const work = this.#work;
     const effects = this.effects.mark();
-    const journal = new UndoJournal(revision, listener);
+    const journal = new UndoJournal(records, revision, this.#listener);
     this.#journal = this.#pages.journal = journal;
-    if (listener !== undefined) this.#listener = journal;
-    this.#work = 0;
+    this.#changes = journal.changes;
     const result = part();
-    this.#work += work;
-    this.#listener = listener;
+    this.#changes = this.#listener;
     this.#journal = this.#pages.journal = undefined;
-    if (result === undefined) {
+    if (mustUndo(result)) {
       journal.undo();
       this.effects.dropFrom(effects);
       records.addElementBytes(contentBytes - records.contentBytes);
@@ -330,11 +373,12 @@ export class Store {
       this.#pages = this.#pagesOf(records);
       this.#revision = revision;
       this.#createSequence = createSequence;
+      this.expiredKeys = expiredKeys;
     } else journal.commit();
     return result;
   }
 
-  /** What the present `attempt` holds in memory. */
+  /** What scripts are charged for the copies that a rollback needs. */
   get undoBytes(): number {
     return this.#journal?.bytes ?? 0;
   }
@@ -358,7 +402,7 @@ export class Store {
     return this.commandByName(name) !== commandByName(name);
   }
 
-  /** For what can't be undone: done now, or when the present `attempt` has succeeded. */
+  /** For what can't be undone: done now, or when the present transaction or script commits. */
   afterCommit(action: () => void): void {
     if (this.#journal === undefined) action();
     else this.#journal.afterCommit(action);
@@ -369,12 +413,13 @@ export class Store {
     args: readonly string[],
     context: Context,
     mayPause: boolean,
+    costMax = COST_AT_ONCE_MAX,
   ): Reply | PausedRead | PausedWrite {
     try {
       let reply = command.execute(this, args, context);
       if (reply instanceof LongWork) {
         if (mayPause && reply.cost > STEP_COST) return this.#pause(command, args, reply);
-        reply = refuseCost(this, reply.cost) ?? runAtOnce(reply.steps);
+        reply = refuseCost(this, reply.cost, costMax) ?? runAtOnce(reply.steps);
       }
       if (this.effects.recordsKeys) this.effects.add({ kind: 'command', command, args, reply });
       return reply;
@@ -678,8 +723,8 @@ export class Store {
       createSequence: this.#createSequence,
     });
     if (this.effects.recordsKeys) this.effects.add({ kind: 'created', key, type });
-    if (this.#listener !== undefined)
-      this.#listener.put(key, textFor(type, value), undefined, revision, revision, 1, expiresAtMs, type);
+    if (this.#changes !== undefined)
+      this.#changes.put(key, textFor(type, value), undefined, revision, revision, 1, expiresAtMs, type);
   }
 
   /** Gives a collection another value, and leaves its deadline. `grownBytes`: what its elements in sequences take more or less than before. */
@@ -727,7 +772,7 @@ export class Store {
 
   append(record: KeyRecord, tail: string): void {
     this.#work += (record.valueBytes + tail.length + record.valueBytes) / COPIED_BYTES;
-    const previous = this.#listener === undefined ? undefined : record.value;
+    const previous = this.#changes === undefined ? undefined : record.value;
     this.#touch(record);
     this.#records.append(record.id, tail);
     this.#tellPut(record, 'string', `${previous}${tail}`, previous, record.expiresAtMs);
@@ -735,7 +780,7 @@ export class Store {
 
   /** 0 takes the deadline away. */
   setDeadline(record: KeyRecord, expiresAtMs: number): void {
-    const value = this.#listener === undefined || record.type !== 'string' ? '' : record.value;
+    const value = this.#changes === undefined || record.type !== 'string' ? '' : record.value;
     const fieldsFromMs =
       record.type === 'hash' ? (hashDeadlines('hash', this.collectionValueOf(record))?.firstMs ?? 0) : 0;
     this.#touch(record);
@@ -759,7 +804,7 @@ export class Store {
     // Open views go on reading the others.
     this.#records = new Records(this.#hashSeed);
     this.#pages = this.#pagesOf(this.#records);
-    if (this.#listener !== undefined) this.#listener.cleared(this.#revision);
+    if (this.#changes !== undefined) this.#changes.cleared(this.#revision);
   }
 
   /** What the cluster agrees on about growth; no change of the data. */
@@ -864,8 +909,9 @@ export class Store {
 
   /** Before a record changes or goes. */
   #keepForUndo(record: KeyRecord): void {
-    if (this.#journal !== undefined)
-      this.#work += this.#journal.keepRecord(this.#records, record) / COPIED_BYTES;
+    const copiedBytes = this.#journal?.keepRecord(this.#records, record) ?? 0;
+    // Other commands count the same work inside a transaction as outside.
+    if (this.#isInScript) this.#work += copiedBytes / COPIED_BYTES;
   }
 
   #remove(record: KeyRecord, expired: boolean, elements?: 'keeps elements'): void {
@@ -884,15 +930,15 @@ export class Store {
       this.effects.add({ kind: expired ? ending : 'removed', key, type });
     }
     if (type === 'stream') this.waits.noteChange(key);
-    if (this.#listener !== undefined) {
+    if (this.#changes !== undefined) {
       const text = textFor(type, record.value);
-      this.#listener.removed(key, text, this.#revision, expired, type);
+      this.#changes.removed(key, text, this.#revision, expired, type);
     }
     this.#records.remove(record.id, record.key);
   }
 
   #overwrite(record: KeyRecord, type: ValueType, value: string, expiresAtMs: number): void {
-    const previous = this.#listener === undefined || record.type !== 'string' ? undefined : record.value;
+    const previous = this.#changes === undefined || record.type !== 'string' ? undefined : record.value;
     this.#touch(record);
     this.#records.setValue(record.id, value);
     if (record.type !== type) {
@@ -915,10 +961,10 @@ export class Store {
   ): void {
     const { key, createRevision, version } = record;
     if (this.effects.recordsKeys) this.effects.add({ kind: 'changed', key, type });
-    if (this.#listener === undefined) return;
+    if (this.#changes === undefined) return;
     const before = record.type === 'string' ? previous : undefined;
     const now = textFor(type, value);
-    this.#listener.put(key, now, before, this.#revision, createRevision, version + 1, expiresAtMs, type);
+    this.#changes.put(key, now, before, this.#revision, createRevision, version + 1, expiresAtMs, type);
   }
 
   #touch(record: KeyRecord): void {
@@ -929,6 +975,14 @@ export class Store {
     }
     this.#records.heap.touch(id, this.#takeRevision());
   }
+}
+
+function isFailure(result: Reply): boolean {
+  return result instanceof ErrorReply;
+}
+
+function isUndefined(result: unknown): boolean {
+  return result === undefined;
 }
 
 /** Of the fields of a hash; undefined when none has one. */

@@ -1,8 +1,19 @@
 /** What a transaction may hold, whichever server it came through: it is applied in one piece, and others wait meanwhile. */
 import { loggedKeysMax, runsScript } from './command.ts';
-import { TRANSACTION_WORK_MAX, WORK_OF_KEY } from './limits.ts';
+import {
+  OLDER_TRANSACTION_WORK_MAX,
+  OLDER_WORK_OF_KEY,
+  TRANSACTION_WORK_MAX,
+  TRANSACTION_WORK_MIN,
+  WORK_OF_ARGUMENT,
+} from './limits.ts';
 import { ErrorReply } from './reply.ts';
-import { SCRIPT_STEPS_MAX, STEPS_PER_WORK, TRANSACTION_SCRIPTS_BYTES_MAX } from './scripts/limits.ts';
+import {
+  SCRIPT_MEMORY_BYTES_MAX,
+  SCRIPT_STEPS_MAX,
+  STEPS_PER_WORK,
+  TRANSACTION_SCRIPTS_BYTES_MAX,
+} from './scripts/limits.ts';
 import { scriptText } from './scripts/stored-scripts.ts';
 import type { Store } from './store.ts';
 import type { QueuedCommand } from './multi-exec.ts';
@@ -40,11 +51,24 @@ function refuseScripts(store: Store, commands: readonly QueuedCommand[]): ErrorR
   return undefined;
 }
 
-/** How much work a transaction may take: see `TRANSACTION_WORK_MAX`. */
-export function transactionWorkMax(store: Store, commands: readonly QueuedCommand[]): number {
-  if (store.agreedVersion < SINCE.moreKeys) return TRANSACTION_WORK_MAX;
+/** How much work a transaction may do before its last command. `argumentCount` is that of the whole `kv.exec`. */
+export function transactionWorkMax(
+  store: Store,
+  commands: readonly QueuedCommand[],
+  argumentCount: number,
+): number {
+  const version = store.agreedVersion;
+  if (version >= SINCE.wholeUnits)
+    return Math.min(TRANSACTION_WORK_MAX, TRANSACTION_WORK_MIN + WORK_OF_ARGUMENT * argumentCount);
+  if (version < SINCE.boundedCommands) return Number.POSITIVE_INFINITY;
+  if (version < SINCE.moreKeys) return OLDER_TRANSACTION_WORK_MAX;
   const ofScripts = commands.some(({ code }) => runsScript(code)) ? SCRIPT_STEPS_MAX / STEPS_PER_WORK : 0;
-  return TRANSACTION_WORK_MAX + ofScripts + WORK_OF_KEY * keysOf(store, commands);
+  return OLDER_TRANSACTION_WORK_MAX + ofScripts + OLDER_WORK_OF_KEY * keysOf(store, commands);
+}
+
+/** How much memory the replies and the new values of a transaction may take before its last command. */
+export function transactionMemoryBytesMax(_store: Store): number {
+  return 2 * SCRIPT_MEMORY_BYTES_MAX;
 }
 
 function keysOf(store: Store, commands: readonly QueuedCommand[]): number {

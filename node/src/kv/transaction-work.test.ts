@@ -1,4 +1,4 @@
-/** What a transaction may cost everybody, however little its commands say. */
+/** What a transaction may cost everybody, however little its commands say. Version 3 cuts it short, which shows how work is counted. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { queued } from './commands.arbitrary.ts';
@@ -10,6 +10,12 @@ import { encodeTransaction } from './multi-exec.ts';
 
 const CONTEXT = { nowMs: 1_000, random: 0.5 };
 const LONG = 'x'.repeat(4 * 1024 * 1024);
+
+function storeOfVersion3(): Store {
+  const store = new Store();
+  store.agreedVersion = 3;
+  return store;
+}
 
 function run(store: Store, ...words: string[]): Reply {
   const { code, args } = queued(words);
@@ -47,7 +53,7 @@ test('a transaction that changes long values by a little is cut short', () => {
     ['GET', () => ['GET', 'long']],
     ['GETRANGE', () => ['GETRANGE', 'long', '0', '-1']],
   ] as const) {
-    const store = new Store();
+    const store = storeOfVersion3();
     run(store, 'SET', 'long', LONG);
     const bytesBefore = store.bytes;
     assert.ok(executed(store, repeated(300, words)) < 50, name);
@@ -56,7 +62,7 @@ test('a transaction that changes long values by a little is cut short', () => {
 });
 
 test('behind PXKV.STOPONERROR the first error ends a transaction', () => {
-  const store = new Store();
+  const store = storeOfVersion3();
   const [counts, fails] = [
     ['INCR', 'n'],
     ['LPOP', 'n'],
@@ -74,7 +80,7 @@ test('behind PXKV.STOPONERROR the first error ends a transaction', () => {
 const SLOW_PATTERN = `*${'a'.repeat(3_990)}b`;
 
 test('a command that matches keys with a pattern for too long is refused', () => {
-  const store = new Store();
+  const store = storeOfVersion3();
   run(store, 'SET', 'a'.repeat(64 * 1024), '1');
   for (const words of [
     ['SCAN', '0', 'MATCH', SLOW_PATTERN],
@@ -100,7 +106,7 @@ const PATIENT_PATTERN = `*${'a'.repeat(500)}[0-9]*b`;
 const PATIENT_KEYS = Array.from({ length: 20 }, (_, index) => `${'a'.repeat(2_000)}${index}b`).toSorted();
 
 test('KEYS lets others run after some steps, and finds all the same', () => {
-  const store = new Store();
+  const store = storeOfVersion3();
   for (const name of PATIENT_KEYS) run(store, 'SET', name, '1');
   const walk = store.walk(queued(['KEYS', '*']).code, [PATIENT_PATTERN]);
   let reply = walk.step();
@@ -111,7 +117,7 @@ test('KEYS lets others run after some steps, and finds all the same', () => {
 });
 
 test('SCAN ends early where its pattern takes long, and finds everything over several calls', () => {
-  const store = new Store();
+  const store = storeOfVersion3();
   for (const name of PATIENT_KEYS) run(store, 'SET', name, '1');
   const found: string[] = [];
   let cursor = '0';
@@ -128,7 +134,7 @@ test('SCAN ends early where its pattern takes long, and finds everything over se
 });
 
 test('a transaction with patterns that are costly to read is cut short', () => {
-  const store = new Store();
+  const store = storeOfVersion3();
   const words = ['SCAN', '0', 'MATCH', '[a]'.repeat(1_365)];
   assert.ok(
     executed(
@@ -139,7 +145,7 @@ test('a transaction with patterns that are costly to read is cut short', () => {
 });
 
 test('an older release matches for as long as it takes, and so do we where it is a part of the state', () => {
-  const store = new Store();
+  const store = storeOfVersion3();
   store.agreedVersion = 1;
   run(store, 'SET', 'a'.repeat(10_000), '1');
   assert.deepEqual(
@@ -152,7 +158,7 @@ test('an older release matches for as long as it takes, and so do we where it is
 });
 
 test('a transaction that counts with extreme numbers is cut short', () => {
-  const store = new Store();
+  const store = storeOfVersion3();
   for (const [value, amount] of [
     ['1e4900', '1e-4900'],
     ['0', '9e4932'],
@@ -174,7 +180,7 @@ test('a transaction that counts with extreme numbers is cut short', () => {
 });
 
 test('a transaction passes the quota by one command at most, and what makes the data smaller goes on', () => {
-  const store = new Store();
+  const store = storeOfVersion3();
   run(store, 'SET', 'long', 'x'.repeat(100_000));
   store.setGrowth({ quotaBytes: 1_000_000, diskFull: false });
   const copies = repeated(50, (index) => ['COPY', 'long', `copy${index}`]);
@@ -188,7 +194,7 @@ test('a transaction passes the quota by one command at most, and what makes the 
 });
 
 test('a transaction is cut at the same command whatever a replica did before', () => {
-  const stores = [new Store(), new Store()] as const;
+  const stores = [storeOfVersion3(), storeOfVersion3()] as const;
   for (const store of stores) run(store, 'SET', 'long', LONG);
   for (let index = 0; index < 1_000; index += 1) stores[1].spend(0.1);
   const commands = repeated(300, (index) => ['APPEND', 'long', 'x'.repeat(index)]);
@@ -198,7 +204,7 @@ test('a transaction is cut at the same command whatever a replica did before', (
 });
 
 test('an older release cuts no transaction, and neither do we while the cluster has agreed on its version', () => {
-  const store = new Store();
+  const store = storeOfVersion3();
   store.agreedVersion = 1;
   run(store, 'SET', 'long', LONG);
   assert.equal(
@@ -212,7 +218,7 @@ test('an older release cuts no transaction, and neither do we while the cluster 
 
 test('a transaction of many small commands is done whole, and as in an older release below version 3', () => {
   const sets = repeated(20_000, (index) => ['SET', `k${index}`, '1']);
-  const store = new Store();
+  const store = storeOfVersion3();
   assert.ok(execute(store, sets).every((reply) => reply === OK));
   store.agreedVersion = 2;
   assert.deepEqual(

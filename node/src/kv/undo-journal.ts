@@ -1,96 +1,106 @@
 /**
- * Makes a series of changes of the store revocable, for a script that may run out of its budget. The store changes in place, as ever. The
- * journal keeps each record and page as it was before, and holds back what can't be taken back: giving back pages, and telling listeners.
+ * Makes the changes of a transaction or a script reversible. The store changes in place. The journal keeps a copy of each record and page
+ * from before its first change, and defers what cannot be reversed: freeing pages, and notifying the listener.
  *
- * It lives within one command of the log, so no view is opened or read meanwhile.
+ * The copies are in the record heap, outside of the JavaScript heap, and a deleted record frees as much as its copy takes. So the journal needs
+ * memory in proportion to what is written. It lives within one command of the log, so no view is opened or read in the meantime.
  */
 import type { ChangeListener } from './change-listener.ts';
-import { type KeyRecord, withValue } from './key-record.ts';
+import { DeferredChanges } from './deferred-changes.ts';
+import { imageOf, type KeyRecord } from './key-record.ts';
 import type { RecordHeap } from './record-heap.ts';
 import type { Records } from './records.ts';
 
-type Action = () => void;
+/** In the place of a copy: the page did not exist. */
+const CREATED = -1;
 
-export class UndoJournal implements ChangeListener {
-  /** At most so much of values is held; the same on every replica. */
+export class UndoJournal {
+  /** What scripts are charged for the values that are kept here. It is the same on every replica. */
   bytes = 0;
-  readonly #listener: ChangeListener | undefined;
-  /** The store's revision at the beginning: what has a higher one is in the journal already. */
+  /** What the copies of records take, about. It is the same on every replica, too. */
+  copiedBytes = 0;
+  /** Takes the place of the store's listener. */
+  readonly changes: DeferredChanges | undefined;
+  /** Those that the store had at the beginning. After a flush it has new ones, which an undo drops as a whole. */
+  readonly #records: Records;
+  /** The store's revision at the beginning: a record with a higher one is in the journal already. */
   readonly #revision: number;
-  readonly #onUndo: Action[] = [];
-  readonly #onCommit: Action[] = [];
-  #keptPages: Set<number> | undefined;
+  /** In the order of the changes: a key that was created, or the id of the copy of a record. */
+  readonly #keys: (string | number)[] = [];
+  /** The id of the copy of each page that has changed. */
+  #pages: Map<number, number> | undefined;
+  readonly #onCommit: (() => void)[] = [];
 
-  constructor(revision: number, listener: ChangeListener | undefined) {
+  constructor(records: Records, revision: number, listener: ChangeListener | undefined) {
+    this.#records = records;
     this.#revision = revision;
-    this.#listener = listener;
+    this.changes = listener === undefined ? undefined : new DeferredChanges(listener);
   }
 
   commit(): void {
+    this.#freeCopies();
     for (const action of this.#onCommit) action();
+    this.changes?.deliver();
   }
 
   undo(): void {
-    for (const action of this.#onUndo.toReversed()) action();
+    const records = this.#records;
+    const { heap } = records;
+    for (const entry of this.#keys.toReversed()) {
+      const image = typeof entry === 'string' ? undefined : imageOf(heap.read(entry));
+      const key = image?.key ?? (entry as string);
+      const id = records.idOf(key);
+      if (id >= 0) records.remove(id, key);
+      if (image === undefined) continue;
+      heap.remove(entry as number);
+      // The record returns under another id. Open views keep the old one, as after any deletion.
+      records.add(image);
+    }
+    for (const [page, copy] of this.#pages ?? []) {
+      if (copy !== CREATED) {
+        heap.setValue(page, heap.valueOf(copy));
+        heap.touch(page, heap.modifyRevisionOf(copy));
+      }
+      heap.remove(copy === CREATED ? page : copy);
+    }
   }
 
-  afterCommit(action: Action): void {
+  afterCommit(action: () => void): void {
     this.#onCommit.push(action);
   }
 
   keyCreated(records: Records, key: string): void {
-    this.#onUndo.push(() => removeKey(records, key));
+    if (records === this.#records) this.#keys.push(key);
   }
 
-  /** Before a record changes or goes. Returns how many bytes were copied. */
+  /** To be called before a record changes or is deleted. Returns how many bytes count as copied. */
   keepRecord(records: Records, record: KeyRecord): number {
-    // For the listener, the value before and after.
+    const { heap } = records;
+    // The listener gets the values before and after the change.
     if (record.type === 'string') this.bytes += 2 * record.valueBytes;
-    if (records.heap.modifyRevisionOf(record.id) > this.#revision) return 0;
-    const kept = records.heap.read(record.id, record.key);
-    const value = kept.type === 'string' ? kept.value : records.collectionValueOf(kept.id);
-    this.#onUndo.push(() => {
-      // It comes back under another id. Open views keep the old one, as after any deletion.
-      removeKey(records, kept.key);
-      records.add(withValue(kept, value));
-    });
-    this.bytes += value.length;
-    return value.length;
+    if (heap.modifyRevisionOf(record.id) > this.#revision) return 0;
+    const valueBytes = heap.valueBytesOf(record.id);
+    if (records === this.#records) {
+      this.#keys.push(heap.copy(record.id));
+      this.copiedBytes += record.key.length + valueBytes;
+    }
+    this.bytes += valueBytes;
+    return valueBytes;
   }
 
   pageCreated(heap: RecordHeap, page: number): void {
-    this.#onUndo.push(() => heap.remove(page));
+    if (heap === this.#records.heap) (this.#pages ??= new Map()).set(page, CREATED);
   }
 
-  /** Before a page changes. */
+  /** To be called before a page changes. */
   keepPage(heap: RecordHeap, page: number): void {
-    const revision = heap.modifyRevisionOf(page);
-    if (revision > this.#revision) return;
-    // In a transaction the revision may have been taken before the script began.
-    this.#keptPages ??= new Set();
-    if (this.#keptPages.has(page)) return;
-    this.#keptPages.add(page);
-    const bytes = heap.valueOf(page);
-    this.#onUndo.push(() => {
-      heap.setValue(page, bytes);
-      heap.touch(page, revision);
-    });
+    if (heap !== this.#records.heap || this.#pages?.has(page) === true) return;
+    (this.#pages ??= new Map()).set(page, heap.copy(page));
   }
 
-  put(...change: Parameters<ChangeListener['put']>): void {
-    this.afterCommit(() => this.#listener?.put(...change));
+  #freeCopies(): void {
+    const { heap } = this.#records;
+    for (const entry of this.#keys) if (typeof entry === 'number') heap.remove(entry);
+    for (const copy of this.#pages?.values() ?? []) if (copy !== CREATED) heap.remove(copy);
   }
-
-  removed(...change: Parameters<ChangeListener['removed']>): void {
-    this.afterCommit(() => this.#listener?.removed(...change));
-  }
-
-  cleared(revision: number): void {
-    this.afterCommit(() => this.#listener?.cleared(revision));
-  }
-}
-
-function removeKey(records: Records, key: string): void {
-  const id = records.idOf(key);
-  if (id >= 0) records.remove(id, key);
 }

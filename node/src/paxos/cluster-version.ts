@@ -46,6 +46,9 @@ export const SINCE = {
   boundedReplies: 3,
   /** `WATCH` on an absent key fails only if the key was created after the `WATCH`. */
   watchSeesCreation: 3,
+
+  /** A transaction or a script that reaches one of our limits is rolled back, and the quota is checked only at its start. */
+  wholeUnits: 4,
 } as const;
 
 /** The command codes of each closed version, as inclusive ranges. Every other code belongs to `VERSION`. */

@@ -121,6 +121,17 @@ export class WatchHub implements ChangeListener, StoreListener {
     this.#note('clear', '', '', undefined, revision, 0, 0, 0, 'string');
   }
 
+  get revisionBytesMax(): number {
+    return this.#options.limits.revisionBytesMax;
+  }
+
+  skipped(revision: number, keys: readonly (string | undefined)[]): void {
+    this.#history.reset(revision);
+    // The history keeps nothing of this revision now, so each change only ends the watches that it matches.
+    for (const key of keys)
+      this.#note(key === undefined ? 'clear' : 'put', key ?? '', '', undefined, revision, 0, 0, 0, 'string');
+  }
+
   /** The arguments are those of a `ChangeEvent`: no object is made of them unless a watch needs it. */
   #note(
     kind: ChangeKind,

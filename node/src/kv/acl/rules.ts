@@ -1,6 +1,6 @@
 /** The language of `ACL SETUSER`: rules make the record of a user, and a record reads as rules again. Passwords arrive here as hashes. */
 import { quotable } from '../error-replies.ts';
-import { ErrorReply } from '../reply.ts';
+import { ErrorReply, limitError } from '../reply.ts';
 import { CATEGORIES, hasSubcommands, isCommandName } from './categories.ts';
 
 /** Each rule is compared with all that the user has: this bounds one change to milliseconds. */
@@ -34,7 +34,7 @@ export interface UserRecord {
 
 const SYNTAX = 'Syntax error';
 const UNKNOWN = 'Unknown command or category name in ACL';
-const TOO_LARGE = new ErrorReply(
+const TOO_LARGE = limitError(
   `ERR the user is too large: the limits are ${RULES_MAX} rules at once, and ${USER_BYTES_MAX} bytes`,
 );
 

@@ -8,7 +8,7 @@ import { COPIED_BYTES, STRING_BYTES_MAX } from '../limits.ts';
 import { ErrorReply } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
-import { BIT_OFFSET_MAX, NOT_A_BIT_OFFSET } from './substrings.ts';
+import { BIT_OFFSET_MAX, BIT_OFFSET_TOO_HIGH, NOT_A_BIT_OFFSET } from './substrings.ts';
 
 export const BITFIELD_COMMANDS: readonly Command[] = [
   command(435, 'BITFIELD', -2, 'write denyoom', '1 1 1', readAndWrite),
@@ -129,7 +129,7 @@ function parseField(type: string, offsetText: string, isWritten: boolean): Field
   const number = parseInteger(isCounted ? offsetText.slice(1) : offsetText);
   const offset = number === undefined ? undefined : multiplyIntegers(number, isCounted ? bits : 1);
   if (typeof offset !== 'number' || offset < 0 || offset > BIT_OFFSET_MAX) return NOT_A_BIT_OFFSET;
-  if (isWritten && offset + bits > 8 * STRING_BYTES_MAX) return NOT_A_BIT_OFFSET;
+  if (isWritten && offset + bits > 8 * STRING_BYTES_MAX) return BIT_OFFSET_TOO_HIGH;
   return { isSigned, bits, offset };
 }
 

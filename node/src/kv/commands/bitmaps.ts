@@ -5,7 +5,7 @@ import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
 import { type Integer, parseInteger } from '../integer.ts';
 import type { KeyRecord } from '../key-record.ts';
 import { COMBINED_BYTES_MAX, COPIED_BYTES } from '../limits.ts';
-import { ErrorReply } from '../reply.ts';
+import { ErrorReply, limitError } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { fromStart } from './substrings.ts';
@@ -18,7 +18,7 @@ export const BITMAP_COMMANDS: readonly Command[] = [
 
 const NOT_A_BIT = new ErrorReply('ERR The bit argument must be 1 or 0.');
 const ONE_SOURCE = new ErrorReply('ERR BITOP NOT must be called with a single source key.');
-const TOO_LONG_TOGETHER = new ErrorReply(
+const TOO_LONG_TOGETHER = limitError(
   `ERR the source values are too long: the limit is ${COMBINED_BYTES_MAX} bytes together`,
 );
 

@@ -10,7 +10,7 @@ import { parseInteger } from '../integer.ts';
 import { isPast } from '../key-record.ts';
 import { DUMP_ROWS_MAX, STRING_BYTES_MAX } from '../limits.ts';
 import { COST, inBatches, LongWork, type Steps } from '../long-work.ts';
-import { ErrorReply, OK, type Reply } from '../reply.ts';
+import { ErrorReply, limitError, OK, type Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { VALUE_TYPES, type ValueType } from '../value-type.ts';
 import { deadlineMs } from './deadline.ts';
@@ -20,7 +20,7 @@ export const DUMP_COMMANDS: readonly Command[] = [
   command(481, 'RESTORE', -4, 'write denyoom', '1 1 1', restore),
 ];
 
-const TOO_LARGE = new ErrorReply(
+const TOO_LARGE = limitError(
   `ERR the value is too large: a DUMP payload holds at most ${DUMP_ROWS_MAX} elements and ${STRING_BYTES_MAX} bytes, read it in parts`,
 );
 const KEY_EXISTS = new ErrorReply('BUSYKEY Target key name already exists.');

@@ -5,7 +5,7 @@ import { checkedTexts, openPayload, sealPayload } from '../dump/payload.ts';
 import { quotable } from '../error-replies.ts';
 import { Glob } from '../glob.ts';
 import { COPIED_BYTES, MATCH_STEPS, MATCH_STEPS_MAX, PATTERN_BYTES_MAX } from '../limits.ts';
-import { ErrorReply, mapOf, OK, type Reply, SetReply, Status } from '../reply.ts';
+import { ErrorReply, limitError, mapOf, OK, type Reply, SetReply, Status } from '../reply.ts';
 import { addLibraries, allLibraries, functionCount, type Library } from '../scripts/libraries.ts';
 import { FUNCTIONS_MAX } from '../scripts/limits.ts';
 import type { Store } from '../store.ts';
@@ -21,7 +21,7 @@ export const FUNCTION_SUBCOMMANDS = {
   restore: command(591, 'kv.function.restore', -3, 'write denyoom', '', restore),
 } as const;
 
-const COSTLY_PATTERN = new ErrorReply(
+const COSTLY_PATTERN = limitError(
   'ERR the pattern of LIBRARYNAME takes too long to match: use a simpler one',
 );
 
@@ -110,7 +110,7 @@ function restore(store: Store, args: readonly string[], context: Context): Reply
   const added = addLibraries(store, context, codes, policy);
   // Here Redis names a library without quotes.
   return added instanceof ErrorReply
-    ? new ErrorReply(added.message.replace(/^(ERR Library) '(\w+)'/, '$1 $2'))
+    ? new ErrorReply(added.message.replace(/^(ERR Library) '(\w+)'/, '$1 $2'), added.isLimit)
     : OK;
 }
 

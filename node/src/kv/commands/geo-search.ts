@@ -9,7 +9,7 @@ import { cellsOf, distanceWithin, type Shape } from '../geo-shape.ts';
 import { type Place, placeOf, scoresIn } from '../geohash.ts';
 import { integerOf, parseInteger } from '../integer.ts';
 import { PLACES_FOUND_MAX } from '../limits.ts';
-import { ErrorReply } from '../reply.ts';
+import { ErrorReply, limitError } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { COST, inBatches, LongWork, readInParts, type Steps } from '../long-work.ts';
@@ -38,7 +38,7 @@ export const GEO_SEARCH_COMMANDS: readonly Command[] = [
   ),
 ];
 
-const TOO_MANY = new ErrorReply(
+const TOO_MANY = limitError(
   `ERR too many elements: a search finds at most ${PLACES_FOUND_MAX}, search a smaller area`,
 );
 const NO_MEMBER = new ErrorReply('ERR could not decode requested zset member');

@@ -5,7 +5,7 @@ import { quotable } from '../error-replies.ts';
 import { countOf, HyperLogLog, isHyperLogLog, REGISTERS, type Run } from '../hyperloglog.ts';
 import { MERGED_COUNTERS_MAX } from '../limits.ts';
 import { RefusedCommand } from '../refused-command.ts';
-import { ErrorReply, OK, Status } from '../reply.ts';
+import { ErrorReply, limitError, OK, Status } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 
@@ -20,7 +20,7 @@ export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
 const NOT_A_HYPERLOGLOG = new RefusedCommand(
   new ErrorReply('WRONGTYPE Key is not a valid HyperLogLog string value.'),
 );
-const TOO_MANY = new ErrorReply(`ERR too many keys: at most ${MERGED_COUNTERS_MAX} are merged at a time`);
+const TOO_MANY = limitError(`ERR too many keys: at most ${MERGED_COUNTERS_MAX} are merged at a time`);
 const NO_KEY = new ErrorReply('ERR The specified key does not exist');
 const NOT_SPARSE = new ErrorReply('ERR HLL encoding is not sparse');
 

@@ -1,25 +1,19 @@
-/** Commands of our own servers: reading and writing with revisions for HTTP, and transactions. */
+/** Commands of our own servers: reading and writing with revisions for HTTP. */
 import { command } from '../command.ts';
 import type { Command, Context } from '../command.ts';
 import { conditionHolds } from '../condition.ts';
 import { decodeGrowth } from '../space-limits.ts';
 import { integerOf, parseInteger } from '../integer.ts';
 import { INTERNAL } from '../internal-codes.ts';
-import { COPIED_BYTES, LIST_BYTES_MAX, LIST_KEYS_MAX, STRING_BYTES_MAX } from '../limits.ts';
+import { LIST_BYTES_MAX, LIST_KEYS_MAX, STRING_BYTES_MAX } from '../limits.ts';
 import { STRING_TOO_LONG, SYNTAX_ERROR } from '../error-replies.ts';
 import { ErrorReply, OK } from '../reply.ts';
 import type { Reply } from '../reply.ts';
-import { textBytes } from '../reply-size.ts';
 import type { Store } from '../store.ts';
-import { decodeTransaction } from '../multi-exec.ts';
-import type { Transaction } from '../multi-exec.ts';
-import { refuseTransaction, transactionWorkMax } from '../transaction-bounds.ts';
 import { DEADLINE_KINDS, positiveDeadlineMs } from './deadline.ts';
 import { SINCE, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
 
 export const INTERNAL_COMMANDS: readonly Command[] = [
-  // Whether it grows depends on what is in it: see `growsData`.
-  command(INTERNAL.exec, 'kv.exec', -3, 'write', '', executeTransaction),
   {
     ...command(INTERNAL.put, 'kv.put', 6, 'write denyoom', '1 1 1', put),
     versionOfArguments: ([, , condition]) => versionOfCondition(condition),
@@ -35,79 +29,10 @@ export const INTERNAL_COMMANDS: readonly Command[] = [
   command(INTERNAL.growth, 'kv.growth', 3, 'write', '', setGrowth),
 ];
 
-/** `executeTransaction` gives it its meaning. */
-export const STOP_ON_ERROR: Command = command(
-  485,
-  'PXKV.STOPONERROR',
-  1,
-  'write noscript fast',
-  '',
-  () => WITHOUT_MULTI,
-);
-
-const WITHOUT_MULTI = new ErrorReply('ERR PXKV.STOPONERROR without MULTI');
-const STOPPED = new ErrorReply(
-  'ERR an earlier command of the transaction failed: this command was not executed',
-);
-const NESTED = new ErrorReply('ERR a transaction holds no transaction');
-export const TRANSACTION_TOO_LONG = new ErrorReply(
-  'ERR the transaction takes too long: this command was not executed',
-);
 const LIST_LIMIT = new ErrorReply(`ERR limit must be an integer from 1 to ${LIST_KEYS_MAX}`);
-
-/** Replies in order; an error of one command leaves the others be, except behind `STOP_ON_ERROR`. Nil when something watched has changed. */
-function executeTransaction(store: Store, args: readonly string[], context: Context): Reply {
-  const transaction = decodeTransaction(args);
-  const isBounded = store.agreedVersion >= SINCE.boundedCommands;
-  const refusal = isBounded
-    ? refuseTransaction(store, transaction.watches.length, transaction.commands)
-    : undefined;
-  if (refusal !== undefined) return refusal;
-  if (!watchesHold(store, transaction)) return null;
-  const replies: Reply[] = [];
-  const workMax = isBounded ? transactionWorkMax(store, transaction.commands) : Number.POSITIVE_INFINITY;
-  // The texts are held until the whole reply has gone out, and looked at for the digest.
-  const bytesOf = store.agreedVersion < SINCE.boundedReplies ? outerTextBytes : textBytes;
-  store.countWork();
-  let stopsOnError = false;
-  for (const { code, args: own } of transaction.commands) {
-    if (stopsOnError && replies.at(-1) instanceof ErrorReply) replies.push(STOPPED);
-    else if (code === INTERNAL.exec) replies.push(NESTED);
-    else if (store.workCounted > workMax) replies.push(TRANSACTION_TOO_LONG);
-    else if (code === STOP_ON_ERROR.code) {
-      stopsOnError = true;
-      replies.push(OK);
-    } else {
-      // Those before it may have used up the quota.
-      const refused = isBounded ? store.refuseGrowth(code, own) : undefined;
-      const reply = refused ?? store.executeWithin(code, own, context);
-      store.spend(bytesOf(reply) / COPIED_BYTES);
-      replies.push(reply);
-    }
-  }
-  return replies;
-}
-
-/** As an older release counts: without the texts of nested replies. */
-function outerTextBytes(reply: Reply): number {
-  if (typeof reply === 'string') return reply.length;
-  if (!Array.isArray(reply)) return 0;
-  let length = 0;
-  for (const element of reply as readonly Reply[]) if (typeof element === 'string') length += element.length;
-  return length;
-}
 
 function versionOfCondition(kind: string | undefined): number {
   return kind === 'tags' ? SINCE.tagConditions : VERSION_OLDEST;
-}
-
-function watchesHold(store: Store, { watches, storeRevision }: Transaction): boolean {
-  for (const { key, revision } of watches) {
-    const record = store.find(key);
-    if ((record?.modifyRevision ?? 0) !== revision) return false;
-    if (record === undefined && store.mayHaveBeenThereSince(key, storeRevision)) return false;
-  }
-  return true;
 }
 
 /**

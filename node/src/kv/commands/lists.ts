@@ -5,7 +5,7 @@ import { ListElements } from '../collections/list.ts';
 import { NOT_AN_INTEGER, NO_SUCH_KEY, STRING_TOO_LONG, SYNTAX_ERROR } from '../error-replies.ts';
 import { parseInteger } from '../integer.ts';
 import { LIST_ELEMENTS_MAX, STEP_COST, STRING_BYTES_MAX } from '../limits.ts';
-import { ErrorReply, NULL_ARRAY, OK } from '../reply.ts';
+import { ErrorReply, limitError, NULL_ARRAY, OK } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import { poppedBytesMax } from '../reply-size.ts';
 import type { Store } from '../store.ts';
@@ -51,7 +51,7 @@ const RANK_OUT_OF_RANGE = new ErrorReply(
 const INT64_MIN = -(2n ** 63n);
 const NEGATIVE_COUNT = new ErrorReply("ERR COUNT can't be negative");
 const NEGATIVE_MAXLEN = new ErrorReply("ERR MAXLEN can't be negative");
-const TOO_MANY_ELEMENTS = new ErrorReply(
+const TOO_MANY_ELEMENTS = limitError(
   `ERR too many elements: a command about a list finds or takes at most ${LIST_ELEMENTS_MAX}, use several commands`,
 );
 

@@ -5,7 +5,7 @@
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
 import { type Integer, parseInteger } from '../integer.ts';
 import { RANDOM_ELEMENTS_MAX, REPLY_BYTES_MAX, STEP_COST } from '../limits.ts';
-import { ErrorReply } from '../reply.ts';
+import { ErrorReply, limitError } from '../reply.ts';
 import { COST, inBatches, LongWork, REPLY_TOO_LONG, type ReplyPart, type Steps } from '../long-work.ts';
 
 /** Redis's `LONG_MAX`. */
@@ -14,9 +14,7 @@ const OUT_OF_RANGE = new ErrorReply(
   `ERR value is out of range, value must between ${-COUNT_MAX} and ${COUNT_MAX}`,
 );
 const TOO_LARGE_FOR_PAIRS = new ErrorReply('ERR value is out of range');
-const TOO_MANY = new ErrorReply(
-  `ERR value is out of range, at most ${RANDOM_ELEMENTS_MAX} elements at a time`,
-);
+const TOO_MANY = limitError(`ERR value is out of range, at most ${RANDOM_ELEMENTS_MAX} elements at a time`);
 
 /** Its multiples spread evenly over [0, 1). */
 const GOLDEN_RATIO = 0.618_033_988_749_895;

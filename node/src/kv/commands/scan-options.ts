@@ -9,12 +9,12 @@ import {
   SCAN_KEYS_MAX,
 } from '../limits.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
-import { ErrorReply } from '../reply.ts';
+import { ErrorReply, limitError } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 
 const INVALID_CURSOR = new ErrorReply('ERR invalid cursor');
-export const PATTERN_TOO_LONG = new ErrorReply(`ERR pattern is longer than ${PATTERN_BYTES_MAX} bytes`);
-export const TOO_MANY_STEPS = new ErrorReply(
+export const PATTERN_TOO_LONG = limitError(`ERR pattern is longer than ${PATTERN_BYTES_MAX} bytes`);
+export const TOO_MANY_STEPS = limitError(
   `ERR matching keys with this pattern takes more than ${MATCH_STEPS_MAX} steps`,
 );
 

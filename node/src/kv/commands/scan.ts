@@ -11,7 +11,7 @@ import {
   MATCH_STEPS_MAX,
   PATTERN_BYTES_MAX,
 } from '../limits.ts';
-import { ErrorReply } from '../reply.ts';
+import { ErrorReply, limitError } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { KeysReader, Store } from '../store.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
@@ -22,10 +22,8 @@ export const SCAN_COMMANDS: readonly Command[] = [
   command(40, 'KEYS', 2, 'readonly', '', keys, (store, args) => new KeysWalk(store, args, 'in slices')),
 ];
 
-const KEYS_TOO_LARGE = new ErrorReply(
-  `ERR the names are over the limit of ${KEYS_BYTES_MAX} bytes, use SCAN`,
-);
-const KEYS_IN_ONE_PIECE = new ErrorReply(
+const KEYS_TOO_LARGE = limitError(`ERR the names are over the limit of ${KEYS_BYTES_MAX} bytes, use SCAN`);
+const KEYS_IN_ONE_PIECE = limitError(
   `ERR KEYS in a transaction visits at most ${KEYS_IN_TRANSACTION_MAX} keys, use SCAN`,
 );
 

@@ -8,7 +8,7 @@ import { openSet } from '../collections/set.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../error-replies.ts';
 import { parseInteger } from '../integer.ts';
 import { LIST_ELEMENTS_MAX, REPLY_BYTES_MAX, SORT_ELEMENTS_MAX } from '../limits.ts';
-import { ErrorReply } from '../reply.ts';
+import { ErrorReply, limitError } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import type { ValueType } from '../value-type.ts';
@@ -62,8 +62,8 @@ const SORTABLE: Readonly<Partial<Record<ValueType, (store: Store, key: string) =
 };
 
 const NO_NUMBER = new ErrorReply("ERR One or more scores can't be converted into double");
-const TOO_MANY = new ErrorReply(`ERR too many elements: SORT sorts at most ${SORT_ELEMENTS_MAX}`);
-const TOO_LONG = new ErrorReply(`ERR SORT answers with at most ${LIST_ELEMENTS_MAX} values: use LIMIT`);
+const TOO_MANY = limitError(`ERR too many elements: SORT sorts at most ${SORT_ELEMENTS_MAX}`);
+const TOO_LONG = limitError(`ERR SORT answers with at most ${LIST_ELEMENTS_MAX} values: use LIMIT`);
 
 interface SortOptions {
   isDescending: boolean;

@@ -5,7 +5,7 @@ import type { Consumer } from '../collections/stream-group.ts';
 import { idAfter, idText, parseId, type StreamId } from '../collections/stream-id.ts';
 import { COPIED_BYTES, STREAM_ENTRIES_DELIVERED_MAX, STRING_BYTES_MAX } from '../limits.ts';
 import { RefusedCommand } from '../refused-command.ts';
-import { ErrorReply, KeyedReply, NULL_ARRAY } from '../reply.ts';
+import { ErrorReply, KeyedReply, limitError, NULL_ARRAY } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import type { GroupWaitPlan } from '../waits.ts';
@@ -76,7 +76,7 @@ function parseGroupRead(args: readonly string[]): GroupRead | ErrorReply {
   const nameBytes = groupName.length + consumerName.length;
   const streamsMax = Math.min(STREAM_ENTRIES_DELIVERED_MAX, Math.ceil(STRING_BYTES_MAX / nameBytes));
   if (request.keys.length > streamsMax)
-    return new ErrorReply(`ERR too many streams: this consumer reads at most ${streamsMax} at a time`);
+    return limitError(`ERR too many streams: this consumer reads at most ${streamsMax} at a time`);
   const count = Math.min(request.count || Number.POSITIVE_INFINITY, STREAM_ENTRIES_DELIVERED_MAX);
   return { ...request, groupName, consumerName, count };
 }

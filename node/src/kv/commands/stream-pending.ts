@@ -6,7 +6,7 @@ import { FIRST_ID, idText, LAST_ID, parseId, type StreamId } from '../collection
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
 import { type Integer, parseInteger } from '../integer.ts';
 import { COPIED_BYTES, COST_AT_ONCE_MAX, REPLY_BYTES_MAX, STREAM_ENTRIES_READ_MAX } from '../limits.ts';
-import { ErrorReply, NULL_ARRAY } from '../reply.ts';
+import { ErrorReply, limitError, NULL_ARRAY } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { refuseChanges } from './element-limits.ts';
@@ -100,7 +100,7 @@ function listRange(store: Store, group: StreamGroup, range: PendingRange, nowMs:
     looks += 1;
     store.spend(STREAM_ENTRIES_READ_MAX / looksMax);
     if (looks > looksMax)
-      return new ErrorReply(
+      return limitError(
         `ERR too many entries: XPENDING looks at ${looksMax} at most, use a narrower range or XAUTOCLAIM`,
       );
     const idle = idleMs(pending.deliveredMs, nowMs);

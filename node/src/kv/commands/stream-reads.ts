@@ -13,7 +13,7 @@ import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
 import { parseInteger } from '../integer.ts';
 import { REPLY_BYTES_MAX, STREAM_ENTRIES_READ_MAX } from '../limits.ts';
 import { RefusedCommand } from '../refused-command.ts';
-import { ErrorReply, KeyedReply, NULL_ARRAY } from '../reply.ts';
+import { ErrorReply, KeyedReply, limitError, NULL_ARRAY } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import type { WatchPlan } from '../command.ts';
@@ -26,12 +26,10 @@ const ENTRY_COST = 8 * COST.read;
 const NO_START = new ErrorReply('ERR invalid start ID for the interval');
 const NO_END = new ErrorReply('ERR invalid end ID for the interval');
 export const TOO_MANY_ENTRIES = new RefusedCommand(
-  new ErrorReply(`ERR too many entries: at most ${STREAM_ENTRIES_READ_MAX} are read at a time, use COUNT`),
+  limitError(`ERR too many entries: at most ${STREAM_ENTRIES_READ_MAX} are read at a time, use COUNT`),
 );
 export const TOO_MANY_BYTES = new RefusedCommand(
-  new ErrorReply(
-    `ERR the entries are too long: at most ${REPLY_BYTES_MAX} bytes are read at a time, use COUNT`,
-  ),
+  limitError(`ERR the entries are too long: at most ${REPLY_BYTES_MAX} bytes are read at a time, use COUNT`),
 );
 const ID_OF_GROUPS = new ErrorReply(
   'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',

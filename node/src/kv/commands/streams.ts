@@ -18,7 +18,7 @@ import {
 import { NO_SUCH_KEY, NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
 import { type Integer, parseInteger } from '../integer.ts';
 import { STRING_BYTES_MAX } from '../limits.ts';
-import { ErrorReply, OK } from '../reply.ts';
+import { ErrorReply, limitError, OK } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { about } from './stream-info.ts';
@@ -44,7 +44,7 @@ const NO_ID_LEFT = new ErrorReply(
 const NOT_ABOVE_LAST = new ErrorReply(
   'ERR The ID specified in XADD is equal or smaller than the target stream top item',
 );
-const TOO_LARGE = new ErrorReply('ERR Elements are too large to be stored');
+const TOO_LARGE = limitError('ERR Elements are too large to be stored');
 
 const NEGATIVE_ADDED = new ErrorReply('ERR entries_added must be positive');
 const BELOW_GIVEN_DELETED = new ErrorReply(

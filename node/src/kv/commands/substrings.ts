@@ -4,7 +4,7 @@ import type { Command } from '../command.ts';
 import { parseInteger } from '../integer.ts';
 import { COPIED_BYTES, STRING_BYTES_MAX } from '../limits.ts';
 import { NOT_AN_INTEGER, STRING_TOO_LONG } from '../error-replies.ts';
-import { ErrorReply } from '../reply.ts';
+import { ErrorReply, limitError } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 
@@ -21,6 +21,11 @@ export const SUBSTRING_COMMANDS: readonly Command[] = [
 const OFFSET_OUT_OF_RANGE = new ErrorReply('ERR offset is out of range');
 const NOT_A_BIT = new ErrorReply('ERR bit is not an integer or out of range');
 export const NOT_A_BIT_OFFSET = new ErrorReply('ERR bit offset is not an integer or out of range');
+
+/** The same text for an offset that Redis accepts. */
+export const BIT_OFFSET_TOO_HIGH = limitError(NOT_A_BIT_OFFSET.message);
+/** For a length that Redis refuses, too. */
+const LONGER_THAN_IN_REDIS = new ErrorReply(STRING_TOO_LONG.message);
 
 /** Redis's: the last bit of 512 MiB. Our values are shorter, and behind their end all bits are 0. */
 export const BIT_OFFSET_MAX = 2 ** 32 - 1;
@@ -97,6 +102,7 @@ function setRange(store: Store, args: readonly string[]): Reply {
   const value = record?.value ?? '';
   if (part.length === 0) return value.length;
   const start = Number(offset);
+  if (8 * (start + part.length) > BIT_OFFSET_MAX + 1) return LONGER_THAN_IN_REDIS;
   if (start + part.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
   const head = value.length >= start ? value.slice(0, start) : value.padEnd(start, '\0');
   const whole = head + part + value.slice(start + part.length);
@@ -110,7 +116,8 @@ function setRange(store: Store, args: readonly string[]): Reply {
 function setBit(store: Store, args: readonly string[]): Reply {
   const [key, offsetText, bit] = args as [string, string, string];
   const offset = parseInteger(offsetText);
-  if (offset === undefined || offset < 0 || offset >= 8 * STRING_BYTES_MAX) return NOT_A_BIT_OFFSET;
+  if (offset === undefined || offset < 0 || offset > BIT_OFFSET_MAX) return NOT_A_BIT_OFFSET;
+  if (offset >= 8 * STRING_BYTES_MAX) return BIT_OFFSET_TOO_HIGH;
   if (bit !== '0' && bit !== '1') return NOT_A_BIT;
   const position = Math.floor(Number(offset) / 8);
   const mask = 0x80 >> (Number(offset) % 8);

@@ -35,8 +35,26 @@ function executeTxn(store: Store, args: readonly string[], context: Context): Re
   if (readBytesMax(store, branch) > TXN_REPLY_BYTES_MAX) {
     return store.agreedVersion < SINCE.errorsAboutThisRequest ? OLDER_REPLY_TOO_LARGE : REPLY_TOO_LARGE;
   }
-  const replies = branch.map(({ code, args: own }) => store.executeWithin(code, own, context));
-  return [holds ? 1 : 0, replies, store.revision];
+  const replies =
+    store.agreedVersion < SINCE.wholeUnits
+      ? branch.map(({ code, args: own }) => store.executeWithin(code, own, context))
+      : store.transact(() => executeWhole(store, branch, context));
+  return replies instanceof ErrorReply ? replies : [holds ? 1 : 0, replies, store.revision];
+}
+
+/** The server has validated the operations, so any error is one that the client cannot have expected. It fails the whole branch. */
+function executeWhole(
+  store: Store,
+  branch: readonly QueuedCommand[],
+  context: Context,
+): Reply[] | ErrorReply {
+  const replies: Reply[] = [];
+  for (const { code, args } of branch) {
+    const reply = store.executeWithin(code, args, context);
+    if (reply instanceof ErrorReply) return reply;
+    replies.push(reply);
+  }
+  return replies;
 }
 
 /** What the branch may read, at most: of a key that it also writes, the longest value that it may find. */

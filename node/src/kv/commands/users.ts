@@ -5,7 +5,7 @@ import { DEFAULT_USER, USERS_MAX, usersOf } from '../acl/users.ts';
 import { command } from '../command.ts';
 import type { Command } from '../command.ts';
 import { INTERNAL } from '../internal-codes.ts';
-import { ErrorReply, OK } from '../reply.ts';
+import { ErrorReply, limitError, OK } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 
@@ -20,13 +20,13 @@ const NAME_BYTES_MAX = 256;
 /** To parse and write the record of a user costs as much as to change a key, for each so many bytes. */
 const BYTES_PER_WORK = 16;
 
-const TOO_MANY = new ErrorReply(`ERR too many users: the limit is ${USERS_MAX}`);
+const TOO_MANY = limitError(`ERR too many users: the limit is ${USERS_MAX}`);
 
 export function refuseUserName(name: string): ErrorReply | undefined {
   if (SPACE_OR_NULL.test(name))
     return new ErrorReply("ERR Usernames can't contain spaces or null characters");
   return name.length > NAME_BYTES_MAX
-    ? new ErrorReply(`ERR Usernames can't be longer than ${NAME_BYTES_MAX} bytes`)
+    ? limitError(`ERR Usernames can't be longer than ${NAME_BYTES_MAX} bytes`)
     : undefined;
 }
 

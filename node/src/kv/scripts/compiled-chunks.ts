@@ -1,7 +1,7 @@
 /** Scripts and libraries that this process has compiled. No part of the state: neither a reply nor a budget depends on what is here. */
 import { hash } from 'node:crypto';
 import { type Chunk, compile } from '../../lua/compiler.ts';
-import { ErrorReply } from '../reply.ts';
+import { type ErrorReply, limitError } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { COMPILED_BYTES, SCRIPT_BYTES_MAX } from './limits.ts';
 import { withoutShebang } from './shebang.ts';
@@ -44,5 +44,5 @@ export function sha1(text: string): string {
 
 export function refuseLength(text: string): ErrorReply | undefined {
   if (text.length <= SCRIPT_BYTES_MAX) return undefined;
-  return new ErrorReply(`ERR the script has ${text.length} bytes, the limit is ${SCRIPT_BYTES_MAX}`);
+  return limitError(`ERR the script has ${text.length} bytes, the limit is ${SCRIPT_BYTES_MAX}`);
 }

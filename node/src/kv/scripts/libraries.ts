@@ -8,7 +8,7 @@ import { LuaError } from '../../lua/call-stack.ts';
 import { call } from '../../lua/calls.ts';
 import { toText } from '../../lua/numbers.ts';
 import type { Context } from '../command.ts';
-import { ErrorReply } from '../reply.ts';
+import { ErrorReply, limitError } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { CompiledChunks, refuseLength } from './compiled-chunks.ts';
 import { FUNCTION_GLOBALS, type FunctionInfo, runBody } from './library-body.ts';
@@ -27,7 +27,7 @@ export interface Library {
 export type LoadPolicy = 'APPEND' | 'REPLACE' | 'FLUSH';
 
 const NOT_FOUND = new ErrorReply('ERR Function not found');
-const NO_ROOM = new ErrorReply(
+const NO_ROOM = limitError(
   `ERR the libraries are too large: the limit is ${FUNCTIONS_MAX} functions and ${LIBRARIES_BYTES_MAX} bytes in all, remove some with FUNCTION DELETE`,
 );
 
@@ -61,7 +61,7 @@ export function addLibraries(
   const client = new ScriptClient(store, context, true, undefined);
   const added = withinBudget(client, FUNCTION_GLOBALS, context.random, () => loadAll(codes));
   if (added instanceof BudgetExceeded)
-    return new ErrorReply(`ERR FUNCTION LOAD timeout: the library ${excessText(added)}`);
+    return limitError(`ERR FUNCTION LOAD timeout: the library ${excessText(added)}`);
   if (added instanceof ErrorReply) return added;
   const replaced = new Set(policy === 'REPLACE' ? added.map(({ name }) => name) : []);
   const kept = policy === 'FLUSH' ? [] : allLibraries(store).filter(({ name }) => !replaced.has(name));

@@ -1,16 +1,18 @@
-/** Runs Lua against the store within a budget. An error of Lua keeps the writes before it, as in Redis; the end of the budget undoes them. */
+/** Runs Lua against the store within a budget. An error of Lua keeps the writes before it, as in Redis; a limit of ours rolls them back. */
 import assert from 'node:assert/strict';
 import { budget, BudgetExceeded } from '../../lua/budget.ts';
-import { LuaError } from '../../lua/call-stack.ts';
+import { LuaError, StackOverflow } from '../../lua/call-stack.ts';
 import { numberText } from '../../lua/numbers.ts';
 import { runLua } from '../../lua/run.ts';
 import { firstResult, LuaTable, type Results, typeName } from '../../lua/values.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Context } from '../command.ts';
-import { ErrorReply, type Reply } from '../reply.ts';
+import { isForWantOfRoom } from '../error-replies.ts';
+import { ErrorReply, limitError, type Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { oneLine, replyOfLua } from './conversions.ts';
 import { SCRIPT_MEMORY_BYTES_MAX, SCRIPT_STEPS_MAX, STEPS_PER_WORK } from './limits.ts';
-import { ScriptClient } from './script-client.ts';
+import { LimitReached, ScriptClient } from './script-client.ts';
 import type { ScriptFlag } from './shebang.ts';
 
 export interface Script {
@@ -30,7 +32,7 @@ export interface Invocation {
 }
 
 const MAY_WRITE = new ErrorReply('ERR Can not execute a script with write flag using *_ro command.');
-const AFTER_RUNAWAY = new ErrorReply(
+const AFTER_RUNAWAY = limitError(
   'BUSY a script just before this one ran out of its budget, which left too little for this one: it has changed nothing, try again',
 );
 
@@ -64,11 +66,14 @@ export function runScript(store: Store, context: Context, script: Script, invoca
     } catch (error) {
       if (!(error instanceof LuaError)) throw error;
       const place = error.site === undefined ? '' : `, on ${error.site.source}:${error.site.line}`;
-      return new ErrorReply(oneLine(`${errorText(error)} script: ${script.name}${place}.`));
+      const message = oneLine(`${errorText(error)} script: ${script.name}${place}.`);
+      if (error instanceof StackOverflow && store.agreedVersion >= SINCE.wholeUnits)
+        throw new LimitReached(limitError(message.slice(0, -1)));
+      return new ErrorReply(message);
     }
   });
   if (!(outcome instanceof BudgetExceeded)) return outcome;
-  return new ErrorReply(
+  return limitError(
     `ERR the script ${excessText(outcome)}: it has changed nothing, do the work in parts. script: ${script.name}`,
   );
 }
@@ -88,7 +93,7 @@ export function withinBudget<Result extends Reply | object>(
     seed: Math.floor(random * 2 ** 31),
     globals,
   };
-  let exceeded: BudgetExceeded | undefined;
+  let exceeded: BudgetExceeded | LimitReached | undefined;
   let stepsLeft = 0;
   running = client;
   const outcome = store.attempt(() => {
@@ -101,7 +106,7 @@ export function withinBudget<Result extends Reply | object>(
         }
       });
     } catch (error) {
-      if (!(error instanceof BudgetExceeded)) throw error;
+      if (!(error instanceof BudgetExceeded || error instanceof LimitReached)) throw error;
       exceeded = error;
       return undefined;
     }
@@ -109,8 +114,14 @@ export function withinBudget<Result extends Reply | object>(
   running = undefined;
   store.spend(Math.max(0, steps - stepsLeft - client.storeSteps) / STEPS_PER_WORK);
   if (exceeded === undefined) return outcome as Result;
+  if (exceeded instanceof LimitReached) return rolledBack(exceeded.reply);
   store.countRunawayScript();
   return divisor === 1 ? exceeded : AFTER_RUNAWAY;
+}
+
+function rolledBack(error: ErrorReply): ErrorReply {
+  if (isForWantOfRoom(error)) return error;
+  return limitError(`${error.message}. The script was rolled back and has changed nothing.`);
 }
 
 export function excessText({ resource }: BudgetExceeded): string {

@@ -1,13 +1,14 @@
 /** What a connection is to a client, this is to one run of a script: it checks the script's commands, and has the store execute them. */
 import { spendBytes, spendSteps, spendString } from '../../lua/budget.ts';
 import type { LuaValue } from '../../lua/values.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 import { refuseLongKey } from '../command-keys.ts';
 import { arityIsRight, type Command, type Context } from '../command.ts';
 import { nextRandom } from '../commands/random-choice.ts';
 import { doubleText } from '../double.ts';
 import { STRING_TOO_LONG } from '../error-replies.ts';
 import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from '../limits.ts';
-import { ErrorReply, type Reply } from '../reply.ts';
+import { ErrorReply, limitError, type Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { CONNECTION_COMMANDS, connectionReply, NO_CODE, NOT_ALLOWED } from './connection-commands.ts';
 import type { ScriptProtocol } from './conversions.ts';
@@ -19,7 +20,7 @@ const UNKNOWN = new ErrorReply('ERR Unknown Redis command called from script');
 const UNKNOWN_TO_CHECK = new ErrorReply('ERR Invalid command passed to redis.acl_check_cmd()');
 const WRONG_ARITY = new ErrorReply('ERR Wrong number of args calling Redis command from script');
 const READ_ONLY = new ErrorReply('ERR Write commands are not allowed from read-only scripts.');
-const TOO_LARGE = new ErrorReply(`ERR the arguments of a command take at most ${2 * STRING_BYTES_MAX} bytes`);
+const TOO_LARGE = limitError(`ERR the arguments of a command take at most ${2 * STRING_BYTES_MAX} bytes`);
 
 const ARGUMENT_STEPS = 20;
 const ERROR_STEPS = 1500;
@@ -51,6 +52,16 @@ interface Request {
   readonly bytes: number;
 }
 
+/** Ends a script whose command has exceeded a limit. It is not a `LuaError`, so `pcall` does not catch it. */
+export class LimitReached extends Error {
+  readonly reply: ErrorReply;
+
+  constructor(reply: ErrorReply) {
+    super(reply.message);
+    this.reply = reply;
+  }
+}
+
 export class ScriptClient {
   protocol: ScriptProtocol = 2;
   /** What of the script's steps the store has counted as its own work. */
@@ -76,8 +87,17 @@ export class ScriptClient {
   /** `words`: the name of a command and its arguments. */
   call(words: readonly LuaValue[]): Reply {
     const reply = this.#answer(words);
-    if (reply instanceof ErrorReply) spendSteps(ERROR_STEPS);
+    if (!(reply instanceof ErrorReply)) return reply;
+    spendSteps(ERROR_STEPS);
+    if (this.#endsScript(reply)) throw new LimitReached(reply);
     return reply;
+  }
+
+  #endsScript(error: ErrorReply): boolean {
+    const { agreedVersion, isInTransaction } = this.store;
+    if (!error.isLimit || agreedVersion < SINCE.wholeUnits) return false;
+    // As in Redis, a script may handle a lack of room, which it meets only before its first write. But its transaction may have written already.
+    return isInTransaction || error !== this.#growthRefusal;
   }
 
   #answer(words: readonly LuaValue[]): Reply {

@@ -8,7 +8,7 @@ import { toText } from '../../lua/numbers.ts';
 import { createGlobals } from '../../lua/sandbox.ts';
 import { tableOf } from '../../lua/values.ts';
 import type { Definitions } from '../definitions.ts';
-import { ErrorReply } from '../reply.ts';
+import { ErrorReply, limitError } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { CompiledChunks, refuseLength, sha1 } from './compiled-chunks.ts';
 import { COMPILED_BYTES, STORED_SCRIPTS_BYTES_MAX, STORED_SCRIPTS_MAX } from './limits.ts';
@@ -19,7 +19,7 @@ import { parseScriptFlags, withoutShebang } from './shebang.ts';
 type ScriptKind = 'script' | 'evaluated';
 
 const NO_SCRIPT = new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
-const NO_ROOM = new ErrorReply(
+const NO_ROOM = limitError(
   `ERR too many scripts are loaded: the limit is ${STORED_SCRIPTS_MAX} with ${STORED_SCRIPTS_BYTES_MAX} bytes in all, remove them with SCRIPT FLUSH`,
 );
 

@@ -1,0 +1,57 @@
+/** Holds back the changes of a transaction or a script until it commits, so that a listener never hears of one that is rolled back. */
+import type { ChangeListener, ChangeSink } from './change-listener.ts';
+
+type Put = Parameters<ChangeListener['put']>;
+type Removal = Parameters<ChangeListener['removed']>;
+type Change = Put | Removal | readonly [key: undefined];
+
+/** Tells a `Put` from a `Removal`. */
+const PUT_LENGTH: Put['length'] = 8;
+
+export class DeferredChanges implements ChangeSink {
+  readonly #listener: ChangeListener;
+  #changes: Change[] = [];
+  /** Once the changes exceed what the listener keeps of a revision, their values are dropped and only these remain. */
+  #keys: (string | undefined)[] | undefined;
+  #bytes = 0;
+  #revision = 0;
+
+  constructor(listener: ChangeListener) {
+    this.#listener = listener;
+  }
+
+  put(...change: Put): void {
+    const [key, value, previous, revision] = change;
+    this.#add(change, revision, key.length + value.length + (previous?.length ?? 0));
+  }
+
+  removed(...change: Removal): void {
+    const [key, previous, revision] = change;
+    this.#add(change, revision, key.length + previous.length);
+  }
+
+  cleared(revision: number): void {
+    this.#add([undefined], revision, 0);
+  }
+
+  deliver(): void {
+    const listener = this.#listener;
+    if (this.#keys !== undefined) listener.skipped(this.#revision, this.#keys);
+    for (const change of this.#changes) {
+      if (change.length === 1) listener.cleared(this.#revision);
+      else if (change.length === PUT_LENGTH) listener.put(...change);
+      else listener.removed(...change);
+    }
+  }
+
+  #add(change: Change, revision: number, bytes: number): void {
+    this.#revision = revision;
+    this.#bytes += bytes;
+    if (this.#bytes <= this.#listener.revisionBytesMax) {
+      this.#changes.push(change);
+      return;
+    }
+    this.#keys ??= this.#changes.splice(0).map(([key]) => key);
+    this.#keys.push(change[0]);
+  }
+}

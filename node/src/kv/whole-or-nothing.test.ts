@@ -1,0 +1,247 @@
+/** WholeOrNothing: a transaction or a script that reaches one of our limits changes nothing and says so. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { queued } from './commands.arbitrary.ts';
+import { encodeTxn } from './conditional-txn.ts';
+import { INTERNAL } from './internal-codes.ts';
+import { encodeTransaction, type QueuedCommand } from './multi-exec.ts';
+import { ErrorReply, OK, type Reply } from './reply.ts';
+import { encodeOnce } from './session-command.ts';
+import { Caller } from './testing/caller.ts';
+
+type Words = readonly string[];
+
+const MIB = 1024 * 1024;
+const SESSION = '0123456789abcdef';
+const ROLLED_BACK = /^ERR the transaction was rolled back and has changed nothing/;
+const RUNAWAY = ['EVAL', "string.rep('x', 2 ^ 29)", '0'];
+
+function repeated<Item>(count: number, item: (index: number) => Item): Item[] {
+  return Array.from({ length: count }, (_, index) => item(index));
+}
+
+function transaction(commands: readonly (Words | QueuedCommand)[]): QueuedCommand {
+  const all = commands.map((command) => ('code' in command ? command : queued(command)));
+  return { code: INTERNAL.exec, args: encodeTransaction([], 0, all) };
+}
+
+function send({ store, nowMs }: Caller, { code, args }: QueuedCommand): Reply {
+  store.mixBatch(1, 0);
+  return store.execute(code, args, { nowMs, random: 0.5 });
+}
+
+function library(name: string): string {
+  return `#!lua name=${name}\nredis.register_function('${name}', function() return 1 end)`;
+}
+
+function put(key: string, bytes: number): QueuedCommand {
+  return { code: INTERNAL.put, args: [key, 'x'.repeat(bytes), '', '', ''] };
+}
+
+function messageOf(reply: Reply): string {
+  assert.ok(reply instanceof ErrorReply, 'the reply is one error');
+  return reply.message;
+}
+
+/** Has values that are close to the limits of single commands. */
+function filled(): Caller {
+  const caller = new Caller();
+  caller.words('SET', 'live', 'old');
+  caller.words('SET', 'long', 'x'.repeat(8 * MIB));
+  for (let part = 0; part < 10; part += 1) {
+    caller.words('RPUSH', 'list', ...repeated(27_000, String));
+    caller.words('MSET', ...repeated(12_000, (index) => `k${part}.${index}`));
+  }
+  return caller;
+}
+
+const OVER_A_LIMIT: readonly (readonly [Words, RegExp])[] = [
+  [['APPEND', 'long', 'x'], /string exceeds maximum/],
+  [['SETRANGE', 'other', String(8 * MIB), 'x'], /string exceeds maximum/],
+  [['SETBIT', 'other', String(2 ** 26), '1'], /bit offset/],
+  [['BITFIELD', 'other', 'SET', 'u8', String(2 ** 26), '1'], /bit offset/],
+  [['BITOP', 'OR', 'other', ...repeated(5, () => 'long')], /source values are too long/],
+  [['MGET', ...repeated(9, () => 'long')], /reply is too large/],
+  [['KEYS', '*'], /KEYS in a transaction/],
+  [['SCAN', '0', 'MATCH', 'x'.repeat(5_000)], /pattern is longer/],
+  [['SORT', 'list'], /SORT sorts at most/],
+  [['LPOP', 'list', '270000'], /too many elements/],
+  [['DUMP', 'list'], /too large/],
+  [['PFCOUNT', ...repeated(513, String)], /too many keys/],
+];
+
+test('a command over its own limit rolls back its transaction or script, also through pcall', () => {
+  const caller = filled();
+  const { revision, bytes } = caller.store;
+  for (const [words, limit] of OVER_A_LIMIT) {
+    const whole = messageOf(send(caller, transaction([['DEL', 'live'], words, ['SET', 'after', '1']])));
+    assert.match(whole, ROLLED_BACK);
+    assert.match(whole, limit);
+    for (const call of ['call', 'pcall']) {
+      const script = `redis.call('DEL', 'live') redis.${call}(unpack(ARGV)) return redis.call('SET', 'after', 1)`;
+      const message = messageOf(send(caller, queued(['EVAL', script, '0', ...words])));
+      assert.match(message, /has changed nothing/, words[0]);
+    }
+    assert.deepEqual(caller.words('MGET', 'live', 'after'), ['old', null], words[0]);
+  }
+  caller.store.definitions.clear('evaluated');
+  assert.deepEqual([caller.store.revision, caller.store.bytes], [revision, bytes]);
+});
+
+test('errors that Redis gives too fail only their own command', () => {
+  const caller = new Caller();
+  const replies = send(
+    caller,
+    transaction([
+      ['SET', 'a', 'text'],
+      ['LPUSH', 'a', '1'],
+      ['INCR', 'a'],
+      ['SETBIT', 'a', String(2 ** 32), '1'],
+      ['SETRANGE', 'a', String(512 * MIB), 'x'],
+      ['EVAL', "redis.call('SET', 'b', 1) error('failed')", '0'],
+      ['MGET', 'a', 'b'],
+    ]),
+  ) as Reply[];
+  assert.deepEqual(
+    replies.map((reply) => (reply instanceof ErrorReply ? 'error' : reply)),
+    [OK, 'error', 'error', 'error', 'error', 'error', ['text', '1']],
+  );
+});
+
+test('a script that overflows the stack is rolled back', () => {
+  const caller = new Caller();
+  const script =
+    "redis.call('SET', 'a', 1) local function f(n) return n > 0 and 1 + f(n - 1) or 0 end f(15000)";
+  assert.match(messageOf(caller.words('EVAL', script, '0')), /stack overflow.*has changed nothing/);
+  assert.equal(caller.call('EXISTS a'), 0);
+});
+
+test('a transaction that needs too much work, or too much memory, changes nothing', () => {
+  const caller = new Caller();
+  caller.words('SET', 'long', 'x'.repeat(4 * MIB));
+  const copies = repeated(1_000, () => ['COPY', 'long', 'copy', 'REPLACE']);
+  assert.match(messageOf(send(caller, transaction(copies))), /changed nothing.*work limit after \d+ of 1000/);
+  const reads = [['SET', 'a', '1'], ...repeated(150, () => ['GET', 'long'])];
+  assert.match(messageOf(send(caller, transaction(reads))), /changed nothing.*its replies and the values/);
+  const distinct = repeated(150, (index) => ['COPY', 'long', `copy${index}`]);
+  assert.match(messageOf(send(caller, transaction(distinct))), /changed nothing.*exceeded/);
+  assert.deepEqual(caller.call('KEYS *'), ['long']);
+});
+
+test('large transactions that version 3 cut short run whole', () => {
+  const caller = new Caller();
+  const members = repeated(20_000, (index) => [String(index), `m${index}`]).flat();
+  const ranking = [
+    ['DEL', 'live'],
+    ['ZADD', 'new', ...members],
+    ['RENAME', 'new', 'live'],
+  ];
+  assert.deepEqual(send(caller, transaction(ranking)), [0, 20_000, OK]);
+  caller.words('ZADD', 'more', ...members.map((word) => word.replace('m', 'n')));
+  const union = [
+    ['ZUNIONSTORE', 'new', '2', 'live', 'more'],
+    ['RENAME', 'new', 'live'],
+  ];
+  assert.deepEqual(send(caller, transaction(union)), [40_000, OK]);
+  const fields = repeated(20, (index) => [`f${index}`, '1']).flat();
+  const hashes = repeated(5_000, (index) => ['HSET', `h${index}`, ...fields]);
+  assert.deepEqual(
+    send(caller, transaction(hashes)),
+    repeated(5_000, () => 20),
+  );
+});
+
+test('deleting more than the JavaScript heap could hold is reversible, and watchers learn which keys it changed', () => {
+  const caller = new Caller();
+  const keys = repeated(40, (index) => `k${index}`);
+  for (const key of keys) caller.words('SET', key, key.padEnd(4 * MIB, '.'));
+  const heard: unknown[] = [];
+  const note = (...event: unknown[]): void => void heard.push(event);
+  caller.store.tell({ put: note, removed: note, cleared: note, skipped: note, revisionBytesMax: MIB });
+  assert.match(messageOf(send(caller, transaction([['DEL', ...keys], RUNAWAY]))), ROLLED_BACK);
+  assert.deepEqual([caller.call('GETRANGE k39 0 3'), heard], ['k39.', []]);
+  assert.deepEqual(send(caller, transaction([['DEL', ...keys]])), [40]);
+  assert.deepEqual(heard, [[41, keys]]);
+});
+
+test('a rollback restores users, settings, scripts and functions, and their listeners hear nothing', () => {
+  const caller = new Caller();
+  const { definitions } = caller.store;
+  const changes = (name: string): QueuedCommand[] => [
+    { code: INTERNAL.setUser, args: ['SETUSER', name, 'on'] },
+    { code: 512, args: ['SET', 'slowlog-max-len', String(name.length)] },
+    { code: 584, args: ['FLUSH'] },
+    { code: 582, args: ['LOAD', `return '${name}'`] },
+    { code: 587, args: ['FLUSH'] },
+    { code: 585, args: ['LOAD', library(name)] },
+  ];
+  let notified = 0;
+  definitions.onChange('user', () => (notified += 1));
+  assert.ok(Array.isArray(send(caller, transaction(changes('ann')))));
+  const before = [definitions.image(), definitions.bytes];
+  const deleteAnn = { code: INTERNAL.deleteUsers, args: ['DELUSER', 'ann'] };
+  assert.match(messageOf(send(caller, transaction([deleteAnn, ...changes('bobby'), RUNAWAY]))), ROLLED_BACK);
+  assert.deepEqual([definitions.image(), definitions.bytes], before);
+  assert.deepEqual([caller.call('FCALL ann 0'), notified], [1, 1]);
+});
+
+test('the quota is checked once: a transaction that starts below it runs whole', () => {
+  const caller = new Caller();
+  caller.words('SET', 'long', 'x'.repeat(100_000));
+  caller.store.setGrowth({ quotaBytes: 1_000_000, diskFull: false });
+  const copies = repeated(20, (index) => ['COPY', 'long', `copy${index}`]);
+  const script = ['EVAL', "return redis.call('INCR', 'n')", '0'];
+  assert.deepEqual(
+    send(caller, transaction([...copies, script])),
+    repeated(21, () => 1),
+  );
+  assert.match(
+    messageOf(
+      send(
+        caller,
+        transaction([
+          ['DEL', 'n'],
+          ['SET', 'a', '1'],
+        ]),
+      ),
+    ),
+    /^OOM /,
+  );
+  assert.match(messageOf(send(caller, transaction([['DEL', 'n'], script]))), /^OOM /);
+  assert.equal(caller.call('GET n'), '1');
+  const makesRoom = [['DEL', ...copies.map(([, , key = '']) => key)], script];
+  assert.deepEqual(send(caller, transaction(makesRoom)), [20, 2]);
+});
+
+test('in a session, a script that meets a full disk rolls back its transaction and leaves the number free', () => {
+  const caller = new Caller();
+  caller.call('SET live old');
+  send(caller, { code: INTERNAL.openSession, args: [SESSION] });
+  const { code, args } = transaction([
+    ['DEL', 'live'],
+    ['EVAL', "return redis.pcall('INCR', 'n')", '0'],
+  ]);
+  const once = { code: INTERNAL.once, args: encodeOnce({ session: SESSION, sequence: 1 }, '', code, args) };
+  caller.store.setGrowth({ quotaBytes: 0, diskFull: true });
+  assert.match(messageOf(send(caller, once)), /^MISCONF /);
+  assert.equal(caller.call('GET live'), 'old');
+  caller.store.setGrowth({ quotaBytes: 0, diskFull: false });
+  assert.deepEqual(
+    [send(caller, once), send(caller, once)],
+    [
+      [0, [1, 1]],
+      [1, [1, 1]],
+    ],
+  );
+});
+
+test('an HTTP transaction passes the quota whole, and changes nothing if one operation fails', () => {
+  const caller = new Caller();
+  const txn = (...success: QueuedCommand[]): Reply =>
+    send(caller, { code: INTERNAL.txn, args: encodeTxn({ comparisons: [], success, failure: [] }) });
+  assert.match(messageOf(txn(put('a', 1), put('b', 8 * MIB + 1))), /string exceeds maximum/);
+  assert.equal(caller.store.size, 0);
+  caller.store.setGrowth({ quotaBytes: 1_000, diskFull: false });
+  txn(put('a', 2_000), put('b', 1));
+  assert.deepEqual(caller.call('KEYS *'), ['a', 'b']);
+});
