@@ -279,6 +279,14 @@ export class RecordHeap {
     return slab.bytes.latin1Slice(base + start, base + end);
   }
 
+  /** Writes the value into `target`, from `position` on. */
+  copyValue(id: number, target: Buffer, position: number): void {
+    const slab = this.#slabOf(id);
+    const word = this.#unit * 2;
+    const start = this.#unit * UNIT + HEADER_BYTES + (slab.words[word + KEY_BYTES] as number);
+    slab.bytes.copy(target, position, start, start + (slab.words[word + VALUE_BYTES] as number));
+  }
+
   valueBytesOf(id: number): number {
     const slab = this.#slabOf(id);
     return slab.words[this.#unit * 2 + VALUE_BYTES] as number;

@@ -2,17 +2,25 @@
  * Makes the changes of a transaction or a script reversible. The store changes in place. The journal keeps a copy of each record and page
  * from before its first change, and defers what cannot be reversed: freeing pages, and notifying the listener.
  *
- * The copies are in the record heap, outside of the JavaScript heap, and a deleted record frees as much as its copy takes. So the journal needs
+ * The copies are outside of the JavaScript heap, and a deleted record frees as much as its copy takes. So the journal needs
  * memory in proportion to what is written. It lives within one command of the log, so no view is opened or read in the meantime.
  */
 import type { ChangeListener } from './change-listener.ts';
 import { DeferredChanges } from './deferred-changes.ts';
-import { imageOf, type KeyRecord } from './key-record.ts';
+import { type KeyRecord, type RecordHead, withValue } from './key-record.ts';
 import type { RecordHeap } from './record-heap.ts';
 import type { Records } from './records.ts';
+import { textOf, ValueCopies, type ValueCopy } from './value-copies.ts';
 
-/** In the place of a copy: the page did not exist. */
-const CREATED = -1;
+interface KeptRecord {
+  readonly head: RecordHead;
+  readonly value: ValueCopy;
+}
+
+interface KeptPage {
+  readonly revision: number;
+  readonly value: ValueCopy;
+}
 
 export class UndoJournal {
   /** What scripts are charged for the values that are kept here. It is the same on every replica. */
@@ -25,10 +33,11 @@ export class UndoJournal {
   readonly #records: Records;
   /** The store's revision at the beginning: a record with a higher one is in the journal already. */
   readonly #revision: number;
-  /** In the order of the changes: a key that was created, or the id of the copy of a record. */
-  readonly #keys: (string | number)[] = [];
-  /** The id of the copy of each page that has changed. */
-  #pages: Map<number, number> | undefined;
+  /** In the order of the changes: a key that was created, or a record as it was before. */
+  readonly #keys: (string | KeptRecord)[] = [];
+  /** Each page that has changed, as it was before; undefined if it did not exist. */
+  #pages: Map<number, KeptPage | undefined> | undefined;
+  readonly #copies = new ValueCopies();
   readonly #onCommit: (() => void)[] = [];
 
   constructor(records: Records, revision: number, listener: ChangeListener | undefined) {
@@ -38,7 +47,6 @@ export class UndoJournal {
   }
 
   commit(): void {
-    this.#freeCopies();
     for (const action of this.#onCommit) action();
     this.changes?.deliver();
   }
@@ -47,21 +55,19 @@ export class UndoJournal {
     const records = this.#records;
     const { heap } = records;
     for (const entry of this.#keys.toReversed()) {
-      const image = typeof entry === 'string' ? undefined : imageOf(heap.read(entry));
-      const key = image?.key ?? (entry as string);
+      const key = typeof entry === 'string' ? entry : entry.head.key;
       const id = records.idOf(key);
       if (id >= 0) records.remove(id, key);
-      if (image === undefined) continue;
-      heap.remove(entry as number);
       // The record returns under another id. Open views keep the old one, as after any deletion.
-      records.add(image);
+      if (typeof entry !== 'string') records.add(withValue(entry.head, textOf(entry.value)));
     }
-    for (const [page, copy] of this.#pages ?? []) {
-      if (copy !== CREATED) {
-        heap.setValue(page, heap.valueOf(copy));
-        heap.touch(page, heap.modifyRevisionOf(copy));
+    for (const [page, kept] of this.#pages ?? []) {
+      if (kept === undefined) {
+        heap.remove(page);
+        continue;
       }
-      heap.remove(copy === CREATED ? page : copy);
+      heap.setValue(page, textOf(kept.value));
+      heap.touch(page, kept.revision);
     }
   }
 
@@ -81,7 +87,7 @@ export class UndoJournal {
     if (heap.modifyRevisionOf(record.id) > this.#revision) return 0;
     const valueBytes = heap.valueBytesOf(record.id);
     if (records === this.#records) {
-      this.#keys.push(heap.copy(record.id));
+      this.#keys.push({ head: heap.read(record.id, record.key), value: this.#copies.add(heap, record.id) });
       this.copiedBytes += record.key.length + valueBytes;
     }
     this.bytes += valueBytes;
@@ -89,18 +95,13 @@ export class UndoJournal {
   }
 
   pageCreated(heap: RecordHeap, page: number): void {
-    if (heap === this.#records.heap) (this.#pages ??= new Map()).set(page, CREATED);
+    if (heap === this.#records.heap) (this.#pages ??= new Map()).set(page, undefined);
   }
 
   /** To be called before a page changes. */
   keepPage(heap: RecordHeap, page: number): void {
     if (heap !== this.#records.heap || this.#pages?.has(page) === true) return;
-    (this.#pages ??= new Map()).set(page, heap.copy(page));
-  }
-
-  #freeCopies(): void {
-    const { heap } = this.#records;
-    for (const entry of this.#keys) if (typeof entry === 'number') heap.remove(entry);
-    for (const copy of this.#pages?.values() ?? []) if (copy !== CREATED) heap.remove(copy);
+    const kept = { revision: heap.modifyRevisionOf(page), value: this.#copies.add(heap, page) };
+    (this.#pages ??= new Map()).set(page, kept);
   }
 }
