@@ -1,21 +1,34 @@
 /**
- * The two promises to everybody who uses a release: programs written against it keep working, and the data that it stored opens whole. What each
- * release offered and stored stands in a folder of its name; `testing/record.ts` made it.
+ * The two promises to everybody who uses a release: programs written against it keep working, and the data that it
+ * stored opens whole. What each release offered and stored is in the folder of its name; `testing/record.ts` made it.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { readRecords } from '../../node/ctl/offline/log-records.ts';
+import { ReadOnlyFiles } from '../../node/ctl/offline/read-only-files.ts';
+import { ReplicaDirectory } from '../../node/ctl/offline/replica-directory.ts';
+import { ReplicaState } from '../../node/ctl/offline/replica-state.ts';
+import { freePortBase } from '../../node/local/free-ports.ts';
+import { commandByCode } from '../../node/src/kv/commands.ts';
+import { VERSION } from '../../node/src/paxos/cluster-version.ts';
+import { eventually } from '../../node/src/testing/eventually.ts';
+import { execute } from '../testing/keys-of-all-types.ts';
+import { addressesFor, paxosctl, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
+import { type Release, RELEASES } from '../testing/releases.ts';
 import { type Answers, answersOf } from './testing/answers.ts';
-import { type Content, contentOf } from './testing/content.ts';
+import { commandListOf, recordedCommands } from './testing/command-list.ts';
+import { type Content, contentOf, definitionsOf } from './testing/content.ts';
 import { MENDED } from './testing/mended.ts';
 import { type Names, namesOf } from './testing/names.ts';
-import { unpackDirectory } from './testing/packed-directory.ts';
+import { unpackDirectory, unpackFile } from './testing/packed-directory.ts';
+import { BLOCKED_CLIENTS } from './testing/stored-types.ts';
 
-const RELEASES = ['0.1.0'] as const;
+const ROOT = path.join(import.meta.dirname, '../..');
+const DIRECTORIES = ['log-alone', 'trimmed', 'from-a-peer'];
 
 /** Every kind of record, and of value, that a log has had so far; those of batches are what the reader itself goes by. */
 const RECORD_KINDS = 'chosen commands configuration header joined noop promise skipped start trimmed'.split(
@@ -26,38 +39,66 @@ function recorded(release: string, name: string): unknown {
   return JSON.parse(readFileSync(path.join(import.meta.dirname, release, name), 'utf8'));
 }
 
-for (const release of RELEASES) {
-  test(`programs written against ${release} get the answers that they got`, async (t) => {
+/** 0.1.0 had only strings. */
+const hasTypes = ({ name }: Release): boolean => name !== '0.1.0';
+
+const dataOf = ({ name }: Release, kept: string): string =>
+  path.join(import.meta.dirname, name, 'data', kept);
+
+function temporaryDirectory(t: TestContext): string {
+  const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-released-'));
+  t.after(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+}
+
+test('programs written against a release get the answers that they got', async (t) => {
+  const is = await answersOf(t);
+  const wrong: string[] = [];
+  for (const { name: release } of RELEASES) {
     const was = recorded(release, 'answers.json') as Answers;
-    const is = await answersOf(t);
-    const wrong: string[] = [];
-    for (const port of ['redis', 'redisCluster', 'http', 'paxosctl'] as const) {
-      for (const [request, answer] of Object.entries(was[port])) {
+    for (const port of ['redis', 'redisCluster', 'dataTypes', 'http', 'paxosctl'] as const) {
+      for (const [request, answer] of Object.entries(was[port] ?? {})) {
         const name = `${port} ${request}`;
-        const holds = isKept(answer, is[port][request]);
-        if (holds === name in MENDED)
-          wrong.push(`${name}: ${JSON.stringify(answer)} -> ${JSON.stringify(is[port][request])}`);
+        if (isKept(answer, is[port]?.[request]) === name in (MENDED[release] ?? {}))
+          wrong.push(
+            `${release} ${name}: ${JSON.stringify(answer)} -> ${JSON.stringify(is[port]?.[request])}`,
+          );
       }
     }
-    assert.deepEqual(wrong, []);
-  });
+  }
+  assert.deepEqual(wrong, []);
+});
 
-  test(`names that programs, charts and alerts of ${release} go by are there`, () => {
-    const is = namesOf(path.join(import.meta.dirname, '../..'));
+test('the names that programs, charts and alerts of a release use still exist', () => {
+  const is = namesOf(ROOT);
+  for (const { name: release } of RELEASES) {
     for (const [kind, names] of Object.entries(recorded(release, 'names.json') as Names)) {
       const missing = names.filter((name) => is[kind]?.includes(name) !== true);
-      assert.deepEqual(missing, [], kind);
+      assert.deepEqual(missing, [], `${release}: ${kind}`);
     }
-  });
+  }
+});
 
-  for (const kept of ['log-alone', 'trimmed', 'from-a-peer']) {
-    test(`data that ${release} stored opens whole: ${kept}`, async (t) => {
+test('the version of a release has exactly its commands, with their codes, names and access', async () => {
+  assert.ok(RELEASES.length >= 2 && RELEASES.every(({ version }) => version < VERSION));
+  const today = Object.entries(await commandListOf(ROOT));
+  for (const release of RELEASES) {
+    assert.deepEqual(
+      today.filter(([code]) => (commandByCode(Number(code))?.since ?? 0) <= release.version),
+      recordedCommands(release.name).map(({ code, name, access }) => [String(code), `${name} ${access}`]),
+      release.name,
+    );
+  }
+});
+
+for (const release of RELEASES) {
+  for (const kept of DIRECTORIES) {
+    test(`data that ${release.name} stored opens whole: ${kept}`, async (t) => {
       const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-released-'));
-      unpackDirectory(
-        path.join(import.meta.dirname, release, 'data', kept),
-        path.join(directory, 'replica-0'),
-      );
-      const was = recorded(release, `data/${kept}.json`) as Content;
+      unpackDirectory(dataOf(release, kept), path.join(directory, 'replica-0'));
+      if (hasTypes(release))
+        assert.equal(await blockedClientsIn(path.join(directory, 'replica-0')), BLOCKED_CLIENTS.length);
+      const was = recorded(release.name, `data/${kept}.json`) as Content;
       const cluster = await RealCluster.start(t, 1, { directory });
 
       const is = await contentOf(cluster, 0);
@@ -73,15 +114,15 @@ for (const release of RELEASES) {
         { ...was, keys: undefined, revision: is.revision, digest: is.digest },
       );
       assert.deepEqual(is.keys, withoutEnded(was.keys));
+      if (hasTypes(release)) await assertTypesWork(cluster, release, kept);
     });
   }
 
-  test(`the data of ${release} has every kind of record`, (t) => {
+  test(`the data of ${release.name} has every kind of record`, (t) => {
     const kinds = new Set<string>();
-    for (const kept of ['log-alone', 'trimmed', 'from-a-peer']) {
-      const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-released-'));
-      t.after(() => rmSync(directory, { recursive: true }));
-      unpackDirectory(path.join(import.meta.dirname, release, 'data', kept), directory);
+    for (const kept of DIRECTORIES) {
+      const directory = temporaryDirectory(t);
+      unpackDirectory(dataOf(release, kept), directory);
       for (const found of readRecords(directory)) {
         assert.notEqual(found.kind, 'damage');
         if (found.kind === 'record')
@@ -90,6 +131,57 @@ for (const release of RELEASES) {
     }
     assert.deepEqual([...kinds].toSorted(), RECORD_KINDS);
   });
+}
+
+for (const release of RELEASES.filter(hasTypes)) {
+  test(`a backup that ${release.name} wrote is restored whole`, async (t) => {
+    const file = path.join(temporaryDirectory(t), 'backup');
+    unpackFile(dataOf(release, 'backup.zst'), file);
+    await assertRestored(t, release, [file]);
+  });
+
+  test(`an archive that ${release.name} wrote is restored whole`, async (t) => {
+    await assertRestored(t, release, ['--from', dataOf(release, 'archive')]);
+  });
+}
+
+async function assertRestored(t: TestContext, release: Release, source: readonly string[]): Promise<void> {
+  const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-released-'));
+  const portBase = await freePortBase(1);
+  succeeded(
+    await paxosctl([
+      'restore',
+      ...source,
+      '--dir',
+      path.join(directory, 'replica-0'),
+      ...addressesFor(portBase, 1),
+    ]),
+  );
+  const cluster = await RealCluster.start(t, 1, { directory, portBase });
+  const was = recorded(release.name, 'data/log-alone.json') as Content;
+  const is = await contentOf(cluster, 0);
+  assert.deepEqual(is.keys, withoutEnded(was.keys));
+  assert.equal(is.sentAgain, was.sentAgain);
+  await assertTypesWork(cluster, release, 'log-alone');
+}
+
+async function blockedClientsIn(name: string): Promise<number> {
+  const directory = await ReplicaDirectory.open(name, new ReadOnlyFiles(name));
+  const state = await ReplicaState.of(directory, () => {});
+  for (const entry of directory.accepted) state.apply(entry);
+  await directory.close();
+  return state.applier.store.waits.size;
+}
+
+async function assertTypesWork(cluster: RealCluster, release: Release, kept: string): Promise<void> {
+  assert.deepEqual(await definitionsOf(cluster, 0), recorded(release.name, `data/${kept}.definitions.json`));
+  // The blocked clients ended with their process, so an element goes to the next client.
+  await execute(cluster, ['RPUSH awaited:list job']);
+  const [popped] = await eventually('the element is handed out', async () => {
+    const replies = await execute(cluster, ['BLPOP awaited:list 0.2']);
+    return replies[0] !== null && replies;
+  });
+  assert.deepEqual(popped, ['awaited:list', 'job']);
 }
 
 /** Fields and names may come, none may go; everything else is the same. */

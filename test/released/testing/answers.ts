@@ -1,8 +1,9 @@
-/** Runs the three programs against a cluster of one, and gathers what was answered. */
+/** Runs the programs against a cluster of one, and gathers what was answered. */
 import type { TestContext } from 'node:test';
 import { paxosctlAt } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
+import { DATA_TYPES_PROGRAM } from './data-types-program.ts';
 import { type HttpAnswer, runHttpProgram } from './http-program.ts';
 import { type PaxosctlAnswer, runPaxosctlProgram } from './paxosctl-program.ts';
 import { type Answer, runRedisProgram } from './redis-program.ts';
@@ -11,6 +12,8 @@ export interface Answers {
   readonly redis: Readonly<Record<string, Answer>>;
   /** The same at the port for cluster clients. */
   readonly redisCluster: Readonly<Record<string, Answer>>;
+  /** Not recorded for 0.1.0. */
+  readonly dataTypes?: Readonly<Record<string, Answer>>;
   readonly http: Readonly<Record<string, HttpAnswer>>;
   readonly paxosctl: Readonly<Record<string, PaxosctlAnswer>>;
 }
@@ -31,16 +34,22 @@ export async function answersOf(t: TestContext, release: Release = {}): Promise<
     paxosctlAt(cluster, [0], args, { ...options, cwd: cluster.directory }),
   );
   const { redisPort, clusterPort } = cluster.address(0);
-  const answers = { redis: await atPort(redisPort), redisCluster: await atPort(clusterPort), http, paxosctl };
+  const answers = {
+    redis: await atPort(redisPort),
+    redisCluster: await atPort(clusterPort),
+    dataTypes: await atPort(redisPort, DATA_TYPES_PROGRAM),
+    http,
+    paxosctl,
+  };
   await Promise.all([overHttp.end(), cluster.end()]);
   return answers;
 }
 
-async function atPort(port: number): Promise<Record<string, Answer>> {
+async function atPort(port: number, program?: readonly string[]): Promise<Record<string, Answer>> {
   const connection = await RespConnection.open(port);
   try {
     await connection.ask('FLUSHALL');
-    return await runRedisProgram(connection);
+    return await runRedisProgram(connection, program);
   } finally {
     connection.close();
   }

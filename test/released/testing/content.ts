@@ -1,8 +1,10 @@
 /** All that a replica has to say of the data that it holds, by the API that every release has. */
 import { createHash } from 'node:crypto';
+import type { ValueType } from '../../../node/src/kv/value-type.ts';
 import type { RealCluster, Status } from '../../testing/real-cluster.ts';
-import { RespConnection } from '../../testing/resp-connection.ts';
+import { type RawReply, RespConnection } from '../../testing/resp-connection.ts';
 import { LAST_SEQUENCE } from './stored-data.ts';
+import { DEFINITION_READS } from './stored-types.ts';
 
 export interface Content {
   readonly cluster: string | null;
@@ -17,9 +19,26 @@ export interface Content {
   readonly keys: Readonly<Record<string, string>>;
 }
 
+/** By type: the requests that read a whole value, without the key. */
+const READS: Readonly<Record<ValueType, readonly (readonly string[])[]>> = {
+  string: [['GET']],
+  list: [['LRANGE', '0', '-1']],
+  set: [['SMEMBERS']],
+  zset: [['ZRANGE', '0', '-1', 'WITHSCORES']],
+  hash: [['HGETALL']],
+  stream: [['XRANGE', '-', '+'], ['XLEN']],
+};
+
+/** The replies to `DEFINITION_READS`. */
+export async function definitionsOf(cluster: RealCluster, index: number): Promise<RawReply[]> {
+  const connection = await RespConnection.open(cluster.address(index).redisPort);
+  return await connection.pipeline(DEFINITION_READS).finally(() => connection.close());
+}
+
 interface Item {
   readonly key: string;
   readonly keyEncoding?: string;
+  readonly type?: ValueType;
   readonly revision: number;
 }
 
@@ -35,12 +54,11 @@ export async function contentOf(cluster: RealCluster, index: number): Promise<Co
   while (next !== undefined) {
     const response = await fetch(`http://${host}:${httpPort}${next}`);
     const page = (await response.json()) as { readonly items: readonly Item[]; readonly next?: string };
-    for (const { key, keyEncoding, revision } of page.items) {
+    for (const { key, keyEncoding, revision, type = 'string' } of page.items) {
       const bytes = Buffer.from(key, keyEncoding === 'base64' ? 'base64' : 'utf8').toString('latin1');
-      const [value = '', deadline = ''] = await connection.pipeline([
-        ['GET', bytes],
-        ['PEXPIRETIME', bytes],
-      ]);
+      const reads = READS[type].map(([name = '', ...args]) => [name, bytes, ...args]);
+      const [deadline = '', ...parts] = await connection.pipeline([['PEXPIRETIME', bytes], ...reads]);
+      const value = parts.join('');
       const hash = createHash('sha256').update(value, 'latin1').digest('hex').slice(0, 16);
       keys[key] = `revision ${revision}, deadline ${deadline.slice(1).trim()}, value ${hash}`;
     }

@@ -1,20 +1,22 @@
 /**
- * What a release answered wrongly and is mended since, by the port and the request as `answers.json` has them. Nothing else may differ: a program that is
+ * What a release answered wrongly and is mended since, by the release, then by the port and the request as `answers.json` has them. Nothing else may differ: a program that is
  * written against the release keeps working.
  */
 const STANDALONE =
   'a Redis that is no cluster refuses it, and clients that got an answer went on as if it were one';
 const SUPPORTED = 'it was refused, and is supported now';
 
-export const MENDED: Readonly<Record<string, string>> = {
-  'redis 128 ASKING': STANDALONE,
-  'redis 154 CLIENT TRACKING ON': SUPPORTED,
-  'redisCluster 154 CLIENT TRACKING ON': SUPPORTED,
-  'redis 172 CLUSTER INFO': STANDALONE,
-  'redis 173 CLUSTER SLOTS': STANDALONE,
-  'redis 174 CLUSTER SHARDS': STANDALONE,
-  'redis 175 CLUSTER NODES': STANDALONE,
-  'redis 176 CLUSTER MYID': STANDALONE,
-  'redis 177 CLUSTER KEYSLOT a': STANDALONE,
-  'redis 179 CLUSTER HELP': STANDALONE,
+export const MENDED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  '0.1.0': {
+    'redis 128 ASKING': STANDALONE,
+    'redis 154 CLIENT TRACKING ON': SUPPORTED,
+    'redisCluster 154 CLIENT TRACKING ON': SUPPORTED,
+    'redis 172 CLUSTER INFO': STANDALONE,
+    'redis 173 CLUSTER SLOTS': STANDALONE,
+    'redis 174 CLUSTER SHARDS': STANDALONE,
+    'redis 175 CLUSTER NODES': STANDALONE,
+    'redis 176 CLUSTER MYID': STANDALONE,
+    'redis 177 CLUSTER KEYSLOT a': STANDALONE,
+    'redis 179 CLUSTER HELP': STANDALONE,
+  },
 };

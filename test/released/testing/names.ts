@@ -31,16 +31,21 @@ interface Rules {
   }[];
 }
 
-const PROGRAMS = {
-  'node/src/main.ts': [[]],
-  'node/local/main.ts': [[]],
-  'operator/src/main.ts': [[]],
-  'node/ctl/main.ts':
-    `status|get|put|del|watch|load|transfer|bootstrap|log-level|snapshot|backup|restore|recover|prepare|verify|diff
-    |log|completion|member add|member promote|member remove`
-      .split(/\s*\|/)
-      .map((command) => command.split(' ')),
-} as const;
+/** By program: its commands, each as words. */
+function programsOf(root: string): Record<string, string[][]> {
+  const list = `const { COMMANDS } = await import('./node/ctl/command-list.ts');
+    console.log(JSON.stringify(COMMANDS.map(({ name }) => name.split(' '))))`;
+  const printed = execFileSync(process.execPath, ['--input-type=module', '--eval', list], {
+    cwd: root,
+    encoding: 'utf8',
+  });
+  return {
+    'node/src/main.ts': [[]],
+    'node/local/main.ts': [[]],
+    'operator/src/main.ts': [[]],
+    'node/ctl/main.ts': JSON.parse(printed) as string[][],
+  };
+}
 
 /** `root` is the checkout, with its packages installed. */
 export function namesOf(root: string): Names {
@@ -58,7 +63,7 @@ export function namesOf(root: string): Names {
     ),
     reasons: reasonsOf(root),
     ...Object.fromEntries(
-      Object.entries(PROGRAMS).map(([program, commands]) => [
+      Object.entries(programsOf(root)).map(([program, commands]) => [
         program,
         commands.flatMap((command) => optionsOf(root, program, command)),
       ]),

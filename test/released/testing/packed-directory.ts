@@ -9,14 +9,21 @@ export function packDirectory(from: string, into: string): void {
   rmSync(into, { recursive: true, force: true });
   mkdirSync(into, { recursive: true });
   for (const name of readdirSync(from)) {
-    writeFileSync(path.join(into, `${name}.zst`), zstdCompressSync(readFileSync(path.join(from, name))));
+    packFile(path.join(from, name), path.join(into, `${name}.zst`));
   }
+}
+
+export function packFile(from: string, into: string): void {
+  writeFileSync(into, zstdCompressSync(readFileSync(from)));
+}
+
+export function unpackFile(from: string, into: string): void {
+  writeFileSync(into, zstdDecompressSync(readFileSync(from)));
 }
 
 export function unpackDirectory(from: string, into: string): void {
   mkdirSync(into, { recursive: true });
   for (const name of readdirSync(from)) {
-    const content = zstdDecompressSync(readFileSync(path.join(from, name)));
-    writeFileSync(path.join(into, name.replace(PACKED, '')), content);
+    unpackFile(path.join(from, name), path.join(into, name.replace(PACKED, '')));
   }
 }

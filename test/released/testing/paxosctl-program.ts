@@ -33,6 +33,7 @@ export const PAXOSCTL_PROGRAM: readonly string[] = requests(`
   restore saved --dir restored --address ${NEW_ADDRESS}
   recover ${DIRECTORY} --into recovered --address ${NEW_ADDRESS} | prepare ${PREPARE}
   status --endpoints 127.0.0.1:1 --timeout 1s | nonsense | status --nonsense | --help
+  list | list a --limit 1 | export exported | import exported | del --prefix none | archive list --from restored
 `);
 
 /** `run` is given the arguments, with JSON asked for. */

@@ -3,14 +3,16 @@
  *
  *     node_modules/.bin/node test/released/testing/record.ts 0.2.0
  *
- * It takes the release from git, runs its replicas with the same programs as the tests, and writes `RELEASE/answers.json`, `RELEASE/names.json` and
- * three data directories below `RELEASE/data/`: of a replica with its whole log, of one whose log was trimmed, and of one that got a snapshot from a peer.
+ * It takes the release from git, runs its replicas with the same programs as the tests, and writes `answers.json`,
+ * `names.json` and `commands.json` into the folder of the release. Below `data/` it keeps three data directories (of a
+ * replica with its whole log, of one whose log was trimmed, and of one that got a snapshot from a peer), a backup and an
+ * archive. Record a release once: what is recorded never changes.
  */
-import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { RunningArchiver } from '../../archive/testing/running-archiver.ts';
 import { writeSources } from '../../testing/commit-sources.ts';
 import { eventually } from '../../../node/src/testing/eventually.ts';
 import { paxosctlAt, succeeded } from '../../testing/paxosctl.ts';
@@ -18,20 +20,22 @@ import { RealCluster } from '../../testing/real-cluster.ts';
 import { releaseNamed } from '../../testing/releases.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
 import { answersOf } from './answers.ts';
-import { contentOf } from './content.ts';
+import { commandListOf } from './command-list.ts';
+import { contentOf, definitionsOf } from './content.ts';
 import { namesOf } from './names.ts';
-import { packDirectory } from './packed-directory.ts';
+import { packDirectory, packFile } from './packed-directory.ts';
 import { fillStore, overfillLog } from './stored-data.ts';
+import { blockClients, storeTypes } from './stored-types.ts';
 
 const { name: releaseName, commit } = releaseNamed(process.argv[2] ?? '');
 const target = path.join(import.meta.dirname, '..', releaseName);
 
-/** The release as it was, with its own packages. */
+/** The release as it was, with today's packages. */
 function checkout(t: TestContext): string {
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-release-'));
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   writeSources(commit, directory);
-  execFileSync('node', ['scripts/install.mjs'], { cwd: directory, stdio: 'inherit' });
+  symlinkSync(path.join(import.meta.dirname, '../../../node_modules'), path.join(directory, 'node_modules'));
   return directory;
 }
 
@@ -44,15 +48,16 @@ test(`records ${releaseName}`, async (t) => {
   const release = checkout(t);
   const program = path.join(release, 'node/src/main.ts');
   write('names.json', namesOf(release));
-  write('answers.json', await answersOf(t, { program, paxosctl: path.join(release, 'node/ctl/main.ts') }));
+  write('commands.json', await commandListOf(release));
+  const paxosctl = path.join(release, 'node/ctl/main.ts');
+  write('answers.json', await answersOf(t, { program, paxosctl }));
 
-  const alone = await RealCluster.start(t, 1, { program });
-  await fillStore(alone, 0);
-  await keep(alone, 0, 'log-alone');
+  await recordAlone(t, program, paxosctl);
 
   const full = await RealCluster.start(t, 3, { program, dataQuota: '1GiB' });
   const left = (await full.leader()) === 0 ? 1 : 0;
   await fillStore(full, await full.leader());
+  await storeTypes(full, await full.leader());
   await full.kill(left);
   await overfillLog(full, await full.leader());
   full.restart(left);
@@ -73,17 +78,50 @@ test(`records ${releaseName}`, async (t) => {
     cpSync(copy, directory, { recursive: true });
     const cluster = await RealCluster.start(t, 3, { program, directory, portBase });
     await removeOthers(cluster, last);
+    await blockClients(t, cluster, last);
+    succeeded(await paxosctlAt(cluster, [last], ['snapshot']));
     const connection = await RespConnection.open(cluster.address(last).redisPort);
     await connection.ask('SET', 'written last', name);
     connection.close();
+    await describe(cluster, last, name);
     await keep(cluster, last, name);
   }
   rmSync(copy, { recursive: true, force: true });
 });
 
-/** Keeps the directory of a replica, and what it says itself of the data in it. */
-async function keep(cluster: RealCluster, index: number, name: string): Promise<void> {
+/** The directory, the backup and the archive have the same data. In the archive, all of it is in the log. */
+async function recordAlone(t: TestContext, program: string, paxosctl: string): Promise<void> {
+  const alone = await RealCluster.start(t, 1, { program });
+  const archive = path.join(target, 'data/archive');
+  rmSync(archive, { recursive: true, force: true });
+  mkdirSync(archive, { recursive: true });
+  const archiver = await RunningArchiver.start(
+    t,
+    alone,
+    ['--to', archive, '--log-interval', '2s'],
+    {},
+    paxosctl,
+  );
+  await archiver.backUp('first');
+  await fillStore(alone, 0);
+  await storeTypes(alone, 0);
+  await blockClients(t, alone, 0);
+  await describe(alone, 0, 'log-alone');
+  const backup = path.join(alone.directory, 'backup');
+  succeeded(await paxosctlAt(alone, [0], ['backup', backup], { program: paxosctl }));
+  packFile(backup, path.join(target, 'data/backup.zst'));
+  await archiver.caughtUp();
+  await archiver.stop('SIGTERM');
+  await keep(alone, 0, 'log-alone');
+}
+
+/** Records what the replica itself says about its data. */
+async function describe(cluster: RealCluster, index: number, name: string): Promise<void> {
   write(path.join('data', `${name}.json`), await contentOf(cluster, index));
+  write(path.join('data', `${name}.definitions.json`), await definitionsOf(cluster, index));
+}
+
+async function keep(cluster: RealCluster, index: number, name: string): Promise<void> {
   await cluster.kill(index);
   packDirectory(cluster.directoryOf(index), path.join(target, 'data', name));
   await cluster.end();
@@ -101,5 +139,4 @@ async function removeOthers(cluster: RealCluster, last: number): Promise<void> {
     });
     await cluster.ended(index);
   }
-  succeeded(await paxosctlAt(cluster, [last], ['snapshot']));
 }

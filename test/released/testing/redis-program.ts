@@ -62,10 +62,13 @@ export function requests(text: string): string[] {
 }
 
 /** Sends the whole program and tells each answer, as far as programs may rely on it. */
-export async function runRedisProgram(connection: RespConnection): Promise<Record<string, Answer>> {
+export async function runRedisProgram(
+  connection: RespConnection,
+  program = REDIS_PROGRAM,
+): Promise<Record<string, Answer>> {
   const answers: Record<string, Answer> = {};
   let session = '';
-  for (const [index, line] of REDIS_PROGRAM.entries()) {
+  for (const [index, line] of program.entries()) {
     const words = line.split(' ').map((word) => (word === '<id>' ? session : word));
     const [name = ''] = words;
     const raw = await connection.ask(...words);
