@@ -5,7 +5,7 @@ import type { Observer } from '../src/events/replica-events.ts';
 import type { ReplicaId, Slot } from '../src/paxos/ballot.ts';
 import type { Member } from '../src/paxos/configuration.ts';
 import type { SnapshotSizes } from '../src/snapshot/keeper.ts';
-import { VERSION, VERSION_OLDEST } from '../src/paxos/cluster-version.ts';
+import { VERSION, SINCE, VERSION_OLDEST } from '../src/paxos/cluster-version.ts';
 import { ChosenLog } from './agreement-checker.ts';
 import { Violation } from './violation.ts';
 import { Placement, type RetirementKind } from './placement.ts';
@@ -245,6 +245,13 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
 
   supports(peer: ReplicaId): number {
     return this.#machineOf(peer)?.supports ?? VERSION_OLDEST;
+  }
+
+  affordableScriptBytes(peer: ReplicaId): number | undefined {
+    const machine = this.#machineOf(peer);
+    return machine === undefined || machine.supports < SINCE.scriptMemory
+      ? undefined
+      : machine.affordableScriptBytes;
   }
 
   clusterOf(peer: ReplicaId): string | undefined {

@@ -26,6 +26,9 @@ import type { Time } from './time.ts';
 
 const REPLICA_ID_MAX = 2 ** 48 - 1;
 
+/** Each life of a machine may have another size. The large script of the load needs one of the upper two. */
+const AFFORDABLE_SCRIPT_MIB_CHOICES = [16, 32, 64, 64, 64, 1024, 1024, 1024];
+
 /** As long as real links are kept: see `LinkTiming`. */
 const FAREWELL_MS = 2_000;
 
@@ -38,6 +41,8 @@ export interface MachineOwner {
   mayLink(machine: Machine, peer: ReplicaId): boolean;
   /** The newest version that a peer's program knows, as its hello would say. */
   supports(peer: ReplicaId): number;
+  /** The memory that a peer can afford for scripts, as its hello would say. */
+  affordableScriptBytes(peer: ReplicaId): number | undefined;
   /** The cluster that a peer belongs to, as its hello would say. */
   clusterOf(peer: ReplicaId): string | undefined;
   /** A removed member's link to this machine has been kept long enough. */
@@ -53,6 +58,7 @@ export class Machine {
   readonly place: number;
   /** The newest version that its program knows: this one's, or an older release's. */
   supports = VERSION;
+  affordableScriptBytes = 0;
   readonly disk: Disk;
   readonly clock: Clock;
   readonly #time: Time;
@@ -132,6 +138,7 @@ export class Machine {
     const process = new Process(this.#time);
     this.#process = process;
     this.incarnation = random.integer(1, REPLICA_ID_MAX);
+    this.affordableScriptBytes = random.fork('memory').pick(AFFORDABLE_SCRIPT_MIB_CHOICES) * 2 ** 20;
     const coreRandom = random.fork('core');
     const hub = new WatchHub({
       defer: (turn) => process.after(0, turn),
@@ -167,6 +174,7 @@ export class Machine {
         applyWorkMax: this.#owner.options.applyWorkMax,
         unwrittenBytesMax: this.#owner.options.unwrittenBytesMax,
         dataQuotaBytes: this.#owner.options.dataQuotaBytes,
+        affordableScriptBytes: this.affordableScriptBytes,
         makeLinks: (recovered) => {
           this.#attached = true;
           const links = this.#network.attach(process, this.place, recovered.replica, {
@@ -294,6 +302,7 @@ export class Machine {
     const cluster = this.#owner.clusterOf(peer);
     if (cluster !== undefined) replica.peerRegistry.join(cluster);
     replica.versionUpgrade.note(peer, this.#owner.supports(peer));
+    replica.scriptBudget.note(peer, this.#owner.affordableScriptBytes(peer));
     replica.linkUp(peer);
   }
 

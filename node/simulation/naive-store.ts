@@ -77,6 +77,7 @@ const NAMES = new Map([
   [206, 'kv.watch'],
   [220, 'kv.growth'],
   [486, 'DELIFEQ'],
+  [221, 'kv.scriptmemory'],
   [576, 'EVAL'],
   [577, 'EVALSHA'],
   [584, 'kv.script.flush'],
@@ -325,6 +326,7 @@ export class NaiveStore {
       case 'EVALSHA':
         return this.scripts.run(
           args,
+          this.agreedVersion,
           () => this.#refuseGrowth([{ name: 'INCRBY', args: [] }]),
           (called, ...own) => this.#execute({ name: called, args: own }, nowMs),
         );
@@ -332,6 +334,9 @@ export class NaiveStore {
         return this.scripts.flush();
       case 'kv.nop':
         return 0;
+      case 'kv.scriptmemory':
+        this.scripts.budgetBytes = Number(key);
+        return OK;
       case 'kv.growth':
         this.#quotaBytes = Number(key);
         this.#diskFull = second === '1';

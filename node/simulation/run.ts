@@ -250,15 +250,19 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
   if (cluster.leader === undefined) return 'Liveness: no leader after the faults have ended';
   const { last } = cluster.chosen;
   const { dataQuotaBytes } = cluster.options;
+  const smallest = Math.min(...cluster.members.map((machine) => machine.affordableScriptBytes));
   for (const { place, replica } of cluster.members) {
     if (replica === undefined) return `Liveness: replica ${place} does not run after the faults have ended`;
-    const { applied, ready, unreadyReasons, data } = replica.status();
+    const { applied, ready, unreadyReasons, data, scriptMemory } = replica.status();
     if (applied !== last) return `Liveness: replica ${place} has applied ${applied} of ${last} slots`;
     if (!ready) return `Liveness: replica ${place} is not ready: ${unreadyReasons.join(', ')}`;
     const isAgreeable =
       dataQuotaBytes !== undefined && replica.core.configurations.version >= SINCE.spaceLimits;
     if (isAgreeable && data.quotaBytes !== dataQuotaBytes) {
       return `Liveness: replica ${place} does not know the quota of ${dataQuotaBytes} bytes`;
+    }
+    if (replica.core.configurations.version >= SINCE.scriptMemory && scriptMemory.budgetBytes !== smallest) {
+      return `ScriptsFitEveryMember: replica ${place} allows scripts ${scriptMemory.budgetBytes} bytes, and the smallest member can afford ${smallest}`;
     }
   }
   const [lingering] = cluster.lingering;

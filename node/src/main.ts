@@ -19,6 +19,7 @@ import { DigestCheckpoints } from './observe/digest-checkpoints.ts';
 import type { NoticeName, ReplicaEvent } from './events/replica-events.ts';
 import { logLines } from './observe/log-lines.ts';
 import { ReplicaMetrics } from './observe/metrics.ts';
+import { heapLimitBytes, memoryLimitBytes } from './observe/process-gauges.ts';
 import { WriteTimer } from './observe/write-timer.ts';
 import { MemberAddresses, REVIEW_INTERVAL_MS } from './member-addresses.ts';
 import { parseOptions } from './options.ts';
@@ -29,6 +30,7 @@ import { isAnswered } from './port-trial.ts';
 import { TICK_MS } from './replica/limits.ts';
 import type { ReplicaApi } from './replica/replica-api.ts';
 import type { Replica } from './replica/replica.ts';
+import { affordableScriptBytes } from './replica/script-budget.ts';
 import { type Started, startReplica } from './replica/start.ts';
 import { BackgroundThrottle } from './background-throttle.ts';
 import { ClientMemory } from './resp/client-memory.ts';
@@ -106,6 +108,7 @@ const observe = (event: ReplicaEvent): void => {
 let leave = (code: number): void => process.exit(code);
 /** Undefined: tracing is off, and its packages are not loaded. */
 const tracing = options.traces === undefined ? undefined : await traces(options.traces);
+const scriptMemory = affordableScriptBytes({ heapBytes: heapLimitBytes(), memoryBytes: memoryLimitBytes() });
 const incarnation = randomInt(1, 2 ** 48 - 1);
 
 // Opened after the observer, which gets a message when a file changes, and before all other parts, since an invalid file is an invalid option.
@@ -153,7 +156,7 @@ function makeLinks(self: ReplicaId): WebSocketLinks {
         const { cluster, diskState } = replica.peerRegistry;
         const bootstrapped = cluster !== undefined && replica.core.role !== 'unjoined';
         const intent = cluster === undefined ? bootstrap?.intent : undefined;
-        return { cluster, replica: self, bootstrapped, intent, diskState, supports: VERSION };
+        return { cluster, replica: self, bootstrapped, intent, diskState, supports: VERSION, scriptMemory };
       },
       listenHost: options.listenHost,
       listenPort: options.listenPorts.peerPort,
@@ -169,6 +172,7 @@ function makeLinks(self: ReplicaId): WebSocketLinks {
       hello: (peer, hello) => {
         if (hello.cluster !== undefined) replica?.peerRegistry.join(hello.cluster);
         replica?.versionUpgrade.note(peer, hello.supports);
+        replica?.scriptBudget.note(peer, hello.scriptMemory);
         memberAddresses?.note(peer, hello);
       },
       probed: (hello) => bootstrap?.hear(hello),
@@ -247,6 +251,7 @@ function start(): void {
       traceHook: tracing?.traceHook,
       lease: options.lease,
       dataQuotaBytes: options.dataQuotaBytes,
+      affordableScriptBytes: scriptMemory,
       makeLinks: ({ replica: self }) => {
         links = makeLinks(self);
         return links;

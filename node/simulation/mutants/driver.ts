@@ -154,6 +154,13 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     why: 'a transaction that says it has changed nothing has done its first commands',
   },
   {
+    name: 'budget of scripts follows the leader alone',
+    file: 'src/replica/script-budget.ts',
+    replace: 'this.#affordable.get(id) ?? current',
+    by: 'this.#affordable.get(self) ?? current',
+    why: 'a script that fits the leader exhausts the memory of a smaller member',
+  },
+  {
     name: 'quota never agreed on',
     file: 'src/replica/space-limit-proposer.ts',
     replace: 'isDue(applied: Slot, present: GrowthBounds, diskFull: boolean): boolean {',
@@ -184,8 +191,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'slots served as chosen that are not',
     file: REPLICA,
-    replace: 'this.#catchUpServer.serve(peer, message.from, this.#chosenDurable);',
-    by: 'this.#catchUpServer.serve(peer, message.from, this.#core.durableThrough);',
+    replace: 'this.#catchUpServer.serve(peer, from, this.#chosenDurable);',
+    by: 'this.#catchUpServer.serve(peer, from, this.#core.durableThrough);',
     why: 'a replica that is behind learns a value that may lose',
   },
   {

@@ -20,6 +20,9 @@ export type Derive<Value> = (texts: ReadonlyMap<string, string>) => Value;
 /** What an entry of a map and the headers of its two strings take, about. */
 const ENTRY_BYTES = 96;
 
+/** Settings whose names begin like this are limits that the leader proposes. Clients cannot name them, and they do not count as data. */
+export const LIMIT_PREFIX = 'limit:';
+
 class Table {
   readonly texts = new Map<string, string>();
   readonly derived = new Map<Derive<unknown>, unknown>();
@@ -154,7 +157,7 @@ export class Definitions {
 
   /** In the order of `image`. */
   restore([kind, name, text]: DefinitionImage): void {
-    this.#grow(kind, bytesOf(name, text) - bytesOf(name, this.get(kind, name)));
+    this.#grow(kind, bytesOf(kind, name, text) - bytesOf(kind, name, this.get(kind, name)));
     this.#tables[kind].texts.set(name, text);
     this.#tables[kind].derived.clear();
   }
@@ -174,12 +177,13 @@ export class Definitions {
   }
 
   #remove(kind: DefinitionKind, name: string): void {
-    this.#grow(kind, -bytesOf(name, this.get(kind, name)));
+    this.#grow(kind, -bytesOf(kind, name, this.get(kind, name)));
     this.#tables[kind].texts.delete(name);
     this.#digest.mixString(name);
   }
 }
 
-function bytesOf(name: string, text: string | undefined): number {
-  return text === undefined ? 0 : ENTRY_BYTES + name.length + text.length;
+function bytesOf(kind: DefinitionKind, name: string, text: string | undefined): number {
+  if (text === undefined || (kind === 'setting' && name.startsWith(LIMIT_PREFIX))) return 0;
+  return ENTRY_BYTES + name.length + text.length;
 }

@@ -14,6 +14,8 @@ export const INTERNAL = {
   txn: 213,
   /** What the leader has the cluster agree on: the quota, and that its disk is full. */
   growth: 220,
+  /** The memory budget of scripts, which the leader also proposes: see `scripts/memory-budget.ts`. */
+  scriptMemory: 221,
   /** Clients that wait for an element: see `waits.ts`. */
   beginWait: 312,
   takeForWait: 313,

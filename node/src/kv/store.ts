@@ -53,6 +53,7 @@ import { Records } from './records.ts';
 import { REFUSED_TYPE, RefusedCommand } from './refused-command.ts';
 import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from './error-replies.ts';
 import { ErrorReply, type Reply } from './reply.ts';
+import { agreedScriptMemory, LARGE_HOST, type ScriptHost } from './scripts/memory-budget.ts';
 import { SESSION_LIMITS, type SessionLimits } from './session-limits.ts';
 import { Sessions } from './sessions.ts';
 import { StoreView } from './store-view.ts';
@@ -110,6 +111,7 @@ export class Store {
   #runawayScripts = 0;
   /** Gets what scripts pass to `redis.log`. */
   onScriptLog: ((text: string) => void) | undefined;
+  scriptHost: ScriptHost = LARGE_HOST;
   /** While a snapshot is restored: elements of collections that are still to come. */
   #elementsMissing = 0;
 
@@ -168,6 +170,16 @@ export class Store {
   /** What the cluster has agreed on about growth. */
   get growth(): GrowthBounds {
     return this.#growth;
+  }
+
+  /** The memory that one script may use: the same on every replica, and 256 MiB in version 3. */
+  get scriptMemoryBytes(): number {
+    return agreedScriptMemory(this);
+  }
+
+  /** Whether the current command is a read, which only this replica executes. */
+  get isReading(): boolean {
+    return this.#access === 'read';
   }
 
   /** Why nothing that makes the data larger is executed now; undefined while it is. */

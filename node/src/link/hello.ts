@@ -60,6 +60,8 @@ export interface Hello {
   readonly announces?: true | undefined;
   /** The newest version of agreement that the sender's program knows: see `paxos/cluster-version.ts`. */
   readonly supports: number;
+  /** The largest memory budget of scripts that the sender can afford, in bytes. Releases before 0.3.0 leave it out. */
+  readonly scriptMemory?: number | undefined;
   /** Drawn for this hello: 64 hexadecimal digits; undefined when the sender has no cluster secret. */
   readonly nonce: string | undefined;
 }
@@ -82,6 +84,7 @@ export function encodeHello(hello: Hello): string {
     promised: ballotText(hello.promised),
     held: hello.held,
     supports: hello.supports,
+    scriptMemory: hello.scriptMemory,
     addresses: hello.addresses,
     announces: hello.announces === true,
   });
@@ -114,6 +117,9 @@ export function parseHello(value: unknown): Hello {
     ...parseDiskState(fields),
     // Version 1 has no such field.
     supports: fields['supports'] === undefined ? 1 : count(fields['supports'], 'supports'),
+    ...(fields['scriptMemory'] === undefined
+      ? {}
+      : { scriptMemory: count(fields['scriptMemory'], 'scriptMemory') }),
     addresses: decodeAddresses(fields['addresses']),
     ...(fields['announces'] === true ? { announces: true } : {}),
     nonce,

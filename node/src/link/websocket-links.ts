@@ -47,6 +47,8 @@ export interface Identity {
   readonly diskState: DiskState;
   /** The newest version of agreement that this program knows. */
   readonly supports: number;
+  /** See `Hello`. */
+  readonly scriptMemory?: number;
 }
 
 export interface Peer extends PeerTarget {
@@ -219,11 +221,19 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   // For the peer server and the peer links.
 
   myHello(purpose: Purpose, receiver: ReplicaId | undefined): Hello {
-    const { cluster, replica, bootstrapped, intent, diskState, supports } = this.#options.identity();
+    const { cluster, replica, bootstrapped, intent, diskState, supports, scriptMemory } =
+      this.#options.identity();
     const { addresses, announces, secrets } = this.#options;
     const nonce = secrets === undefined ? undefined : drawNonce();
     const own = { cluster, sender: replica, bootstrapped, intent, ...diskState, addresses, supports };
-    return { purpose, receiver, ...own, nonce, ...(announces === true ? { announces } : {}) };
+    return {
+      purpose,
+      receiver,
+      ...own,
+      ...(scriptMemory === undefined ? {} : { scriptMemory }),
+      nonce,
+      ...(announces === true ? { announces } : {}),
+    };
   }
 
   greeted(greeting: Greeting, webSocket: WebSocket, socket: Socket, admit: () => void): void {

@@ -1,11 +1,16 @@
 /**
  * What the current run may still spend. Every replica must end a script at the same point, so costs depend
  * only on the script and its input, and may change only with the version that the members agree on.
+ *
+ * Memory is counted twice. `bytes` limits what a script allocates, and is the same in every cluster. The footprint adds
+ * the overhead of the host, and is limited by what the machines can afford. Cluster version 3 does not limit the footprint.
  */
 
 /** Ends a run. It is no `LuaError`, so `pcall` does not catch it. */
 export class BudgetExceeded extends Error {
   readonly resource: 'steps' | 'memory';
+  /** The limit of memory that the script could not have stayed within. */
+  readonly bytesMax: number = Math.min(footprint.bytesMax, budget.bytes < 0 ? budget.bytesMax : UNLIMITED);
 
   constructor(resource: 'steps' | 'memory') {
     super(`the script has used up its budget of ${resource}`);
@@ -20,7 +25,17 @@ export const BUDGET_BYTES_MAX = 500 * 1024 * 1024;
 export const UNLIMITED = Number.POSITIVE_INFINITY;
 
 /** What is left. Bytes are never given back: when garbage is collected differs between replicas. */
-export const budget = { steps: UNLIMITED, bytes: UNLIMITED };
+export const budget = { steps: UNLIMITED, bytes: UNLIMITED, bytesMax: UNLIMITED };
+
+/** An upper estimate of the memory that the run has taken from the process so far. */
+const footprint = { bytes: 0, bytesMax: UNLIMITED, nextCheckBytes: UNLIMITED };
+let onGrowth: FootprintListener | undefined;
+
+/** Called about once for each MiB, before the memory is allocated. */
+export type FootprintListener = (bytes: number) => void;
+
+/** Rare enough to cost nothing, and small against any budget. */
+const CHECK_INTERVAL_BYTES = 1024 * 1024;
 
 const STRING_HEADER_BYTES = 32;
 const BYTES_PER_STEP_LOG2 = 5;
@@ -36,6 +51,25 @@ export function spendSteps(count: number): void {
 
 export function spendBytes(count: number): void {
   if ((budget.bytes -= count) < 0) throw new BudgetExceeded('memory');
+  spendOverhead(count);
+}
+
+/** For memory that counts only towards the footprint. */
+export function spendOverhead(count: number): void {
+  if ((footprint.bytes += count) > footprint.nextCheckBytes) checkFootprint();
+}
+
+function checkFootprint(): void {
+  if (footprint.bytes > footprint.bytesMax) throw new BudgetExceeded('memory');
+  footprint.nextCheckBytes = Math.min(footprint.bytesMax, footprint.bytes + CHECK_INTERVAL_BYTES);
+  onGrowth?.(footprint.bytes);
+}
+
+export function resetFootprint(bytesMax: number, listener?: FootprintListener): void {
+  footprint.bytes = 0;
+  footprint.bytesMax = bytesMax;
+  footprint.nextCheckBytes = Math.min(bytesMax, CHECK_INTERVAL_BYTES);
+  onGrowth = listener;
 }
 
 /** For bytes that are compared or copied in one piece. */

@@ -1,5 +1,5 @@
 /** The calls that are under way, and the errors that name a place in them. */
-import { spendSteps, spendString } from './budget.ts';
+import { spendOverhead, spendSteps, spendString } from './budget.ts';
 import type { OperandName, Site } from './site.ts';
 import { type LuaFunction, type LuaValue, typeName } from './values.ts';
 
@@ -57,8 +57,12 @@ export function chunkLabel(source: string, width: number = 60): string {
   return `[string "${start}${start.length < source.length ? '...' : ''}"]`;
 }
 
+/** For the position, and for the pieces that V8 joins a message from. */
+const MESSAGE_OVERHEAD_BYTES = 192;
+
 export function withPosition(site: Site | undefined, message: string): string {
   spendString(message.length);
+  spendOverhead(MESSAGE_OVERHEAD_BYTES);
   return site === undefined ? message : `${chunkLabel(site.source)}:${site.line}: ${message}`;
 }
 

@@ -14,15 +14,24 @@ const CHUNK_STEPS = 20_000;
 const CHUNK_BYTES = 4096;
 const STEPS_PER_SOURCE_BYTE = 100;
 const BYTES_PER_SOURCE_BYTE = 100;
+/** The peak for the syntax tree, the JavaScript and V8's compilation of it, measured with the densest code. */
+const COMPILING_BYTES_PER_TOKEN = 2048;
 const PROLOGUE = `'use strict';const {${Object.keys(RUNTIME).join()}}=runtime;`;
 
 /**
  * Throws a `LuaError` for bad syntax. Success costs no budget, so a cache of chunks changes no result.
  * Resumable functions are slower, so a chunk gets them only if it names coroutines or `isResumable` says so.
+ * `onMemory` is told in small steps how much memory compiling will take, and may throw to prevent it.
  */
-export function compile(source: string, chunkName: string, isResumable: boolean = false): Chunk {
+export function compile(
+  source: string,
+  chunkName: string,
+  isResumable: boolean = false,
+  onMemory?: (bytes: number) => void,
+): Chunk {
   const unit: Unit = { chunkName, isResumable: isResumable || source.includes('coroutine'), constants: [] };
-  const main = closureCode(parse(source, chunkName), unit);
+  const tree = parse(source, chunkName, () => onMemory?.(COMPILING_BYTES_PER_TOKEN));
+  const main = closureCode(tree, unit);
   // oxlint-disable-next-line typescript/no-implied-eval -- the code holds no text of the script
   const link = new Function(
     'runtime',

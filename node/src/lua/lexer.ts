@@ -42,9 +42,11 @@ export class Lexer {
   readonly #chunkName: string;
   #at = 0;
   #ahead: Token | undefined = undefined;
+  readonly #onToken: () => void;
   #tokenCount = 0;
 
-  constructor(source: string, chunkName: string) {
+  constructor(source: string, chunkName: string, onToken: () => void) {
+    this.#onToken = onToken;
     this.#source = source;
     this.#chunkName = chunkName;
     if (source.length > SOURCE_BYTES_MAX) throw this.error(`chunk has more than ${SOURCE_BYTES_MAX} bytes`);
@@ -93,6 +95,7 @@ export class Lexer {
 
   #scan(): Token {
     if (++this.#tokenCount > TOKENS_MAX) throw this.error(`chunk has more than ${TOKENS_MAX} tokens`);
+    this.#onToken();
     this.#skipSpace();
     const word = this.#take(/[A-Za-z_]\w*/y);
     if (word !== '') return tokenOf(KEYWORDS.has(word) ? word : '<name>', word);

@@ -43,8 +43,9 @@ class Scope {
   }
 }
 
-export function parse(source: string, chunkName: string): FunctionNode {
-  return new Parser(new Lexer(source, chunkName)).chunk();
+/** `onToken` is called before each token is read, and may throw. */
+export function parse(source: string, chunkName: string, onToken: () => void): FunctionNode {
+  return new Parser(new Lexer(source, chunkName, onToken)).chunk();
 }
 
 class Parser {

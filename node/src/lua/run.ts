@@ -1,12 +1,15 @@
 /** One run of a script. Nothing of it is left for the next. */
 import assert from 'node:assert/strict';
-import { budget, BUDGET_BYTES_MAX, UNLIMITED } from './budget.ts';
+import { budget, BUDGET_BYTES_MAX, type FootprintListener, resetFootprint, UNLIMITED } from './budget.ts';
 import { callStack, STACK_BYTES_MAX } from './call-stack.ts';
 import type { LuaTable } from './values.ts';
 
 export interface RunSettings {
   readonly steps: number;
   readonly bytes: number;
+  /** Unlimited unless given: see `budget.ts`. */
+  readonly footprintBytes?: number;
+  readonly onFootprint?: FootprintListener | undefined;
   /** Of `math.random`; its low 32 bits count. */
   readonly seed: number;
   /** Of the chunks that the script loads. */
@@ -23,12 +26,14 @@ export function runLua<Result>(settings: RunSettings, body: () => Result): Resul
   );
   current = settings;
   budget.steps = settings.steps;
-  budget.bytes = settings.bytes;
+  budget.bytes = budget.bytesMax = settings.bytes;
+  resetFootprint(settings.footprintBytes ?? UNLIMITED, settings.onFootprint);
   try {
     return body();
   } finally {
     current = undefined;
-    budget.steps = budget.bytes = UNLIMITED;
+    budget.steps = budget.bytes = budget.bytesMax = UNLIMITED;
+    resetFootprint(UNLIMITED);
     callStack.top = undefined;
     callStack.bytesMax = STACK_BYTES_MAX;
     while (cleanups.length > 0) cleanups.pop()?.();

@@ -1,5 +1,5 @@
 /** The values of Lua. `nil` is `undefined`, and a string has one character for each byte. */
-import { spendBytes, spendScan, spendSteps } from './budget.ts';
+import { spendBytes, spendOverhead, spendScan, spendSteps } from './budget.ts';
 import type { Site } from './site.ts';
 
 export type LuaValue = undefined | boolean | number | string | LuaTable | LuaFunction | LuaOpaque;
@@ -56,6 +56,11 @@ const TABLE_BYTES = 128;
 /** With room to grow, and for a number that V8 keeps in a box. */
 export const ELEMENT_BYTES = 24;
 const FIELD_BYTES = 80;
+/** V8 reserves 16 spare places when a short array grows. Its first elements pay for them. */
+const SPARE_PLACES_BYTES = 64;
+const SHORT_ARRAY_LENGTH = 3;
+/** For the spare places of the fields and of their index, and for boxed numbers. */
+const FIELD_OVERHEAD_BYTES = 24;
 /** Up to here a search through the keys is faster than a map. */
 const UNINDEXED_FIELDS_MAX = 8;
 /** V8 hashes longer strings by their length alone, so a lookup may compare all of them. */
@@ -108,6 +113,7 @@ export class LuaTable {
     let next = value;
     do {
       spendBytes(ELEMENT_BYTES);
+      if (this.elements.length < SHORT_ARRAY_LENGTH) spendOverhead(SPARE_PLACES_BYTES);
       this.elements.push(next);
       const place = this.#find(this.elements.length + 1);
       if (place < 0) return;
@@ -193,6 +199,7 @@ export class LuaTable {
       this.#fields = [key, value];
       return;
     }
+    spendOverhead(FIELD_OVERHEAD_BYTES);
     if (4 * this.#removedCount > this.#fields.length) this.#dropRemoved();
     const fields = this.#fields;
     fields.push(key, value);

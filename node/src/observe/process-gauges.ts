@@ -51,10 +51,7 @@ export function registerMachineGauges(registry: Registry, sources: MachineSource
     name: 'paxoskv_heap_limit_bytes',
     help: 'Limit of nodejs_heap_size_used_bytes without young objects; above it the process ends',
     registers,
-  }).set(
-    getHeapStatistics().heap_size_limit -
-      youngBytes([process.env['NODE_OPTIONS'] ?? '', ...process.execArgv]),
-  );
+  }).set(heapLimitBytes());
   const memory: Gauge = new Gauge({
     name: 'paxoskv_memory_limit_bytes',
     help: "Limit of process_resident_memory_bytes: the container's, or the memory of the machine",
@@ -79,6 +76,11 @@ export function registerMachineGauges(registry: Registry, sources: MachineSource
   });
   // Without labels it would be there as 0 from the start.
   certificate.remove();
+}
+
+export function heapLimitBytes(): number {
+  const nodeOptions = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv];
+  return getHeapStatistics().heap_size_limit - youngBytes(nodeOptions);
 }
 
 /** Without a limit the system tells none, or one that no machine has. */

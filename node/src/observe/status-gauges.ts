@@ -53,6 +53,16 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
     "1 while the leader's disk is full and writes that need space are refused",
     (status) => Number(status.data.diskFull),
   ],
+  [
+    'paxoskv_script_memory_budget_bytes',
+    'Memory that one script may use, as the cluster has agreed',
+    (status) => status.scriptMemory.budgetBytes,
+  ],
+  [
+    'paxoskv_script_memory_affordable_bytes',
+    'Largest memory budget of scripts that this replica can afford',
+    (status) => status.scriptMemory.affordableBytes,
+  ],
 ];
 
 export class StatusGauges {

@@ -49,6 +49,8 @@ export const SINCE = {
 
   /** A transaction or a script that reaches one of our limits is rolled back, and the quota is checked only at its start. */
   wholeUnits: 4,
+  /** The memory budget of scripts is in the log, and includes the overhead of the host. */
+  scriptMemory: 4,
 } as const;
 
 /** The command codes of each closed version, as inclusive ranges. Every other code belongs to `VERSION`. */

@@ -130,6 +130,7 @@ export class Applier {
     this.#stampMs = state.stampMs;
     store.timeMs = state.stampMs;
     store.onScriptLog = previous.onScriptLog;
+    store.scriptHost = previous.scriptHost;
     store.definitions.replace(previous.definitions);
   }
 

@@ -27,6 +27,7 @@ import {
 import type { Outbox } from './outbox.ts';
 import type { Clock } from './clock.ts';
 import type { Pending, PendingWrites } from './pending-writes.ts';
+import type { ScriptBudget } from './script-budget.ts';
 import type { TimeKeeper } from './time-keeper.ts';
 
 /**
@@ -37,6 +38,7 @@ export type TraceHook = (core: Pick<Paxos, 'window' | 'durableThrough' | 'chosen
 
 export interface ProposerOptions extends ProposalOptions {
   readonly time: TimeKeeper;
+  readonly scriptBudget: ScriptBudget;
 }
 
 export interface ProposalOptions {
@@ -143,6 +145,7 @@ export class Proposer {
       this.#batchNumber = 0;
       this.#forwardedWrites.begin(leadership.ballot);
       this.#spaceLimits.begin();
+      this.#options.scriptBudget.begin();
       this.#expiryPace = new ExpiryPace();
       this.#proposedAtMs.clear();
       // The first batch of a leadership carries no commands: it opens the ballot for everybody's servers,
@@ -186,6 +189,7 @@ export class Proposer {
     if (inFlight === 0) {
       if (this.#forwardedWrites.bytes > 0 || this.#pendingWrites.hasUnsubmitted || this.#spaceLimitsAreDue())
         return true;
+      if (this.#options.scriptBudget.isDue) return true;
       // What is chosen and not applied may let the same keys expire.
       return this.#applier.applied === this.#core.chosen && this.#expiryIsDue(leadership);
     }
@@ -200,7 +204,10 @@ export class Proposer {
     const header = { tag: leadership.ballot, stampMs: this.#stampMs, number: this.#batchNumber, expire };
     // Never in a leadership's first batch, which is empty: what is agreed on may not be applied here yet.
     const sets = this.#batchNumber > 1 && this.#spaceLimitsAreDue();
-    const value = encodeBatch(header, sets ? [this.#spaceLimitsBundle(leadership), ...bundles] : bundles);
+    const limits = sets ? [this.#spaceLimitsBundle(leadership)] : [];
+    const { scriptBudget } = this.#options;
+    if (this.#batchNumber > 1 && scriptBudget.isDue) limits.push(scriptBudget.bundle());
+    const value = encodeBatch(header, limits.length > 0 ? [...limits, ...bundles] : bundles);
     this.#proposedAtMs.set(leadership.last + 1, this.#options.clock.nowMs());
     step({ kind: 'propose', value, urgent });
   }

@@ -146,6 +146,8 @@ export interface ReplicaStatus {
   /** Keys that have expired since this process has this store. */
   readonly expiredKeys: number;
   readonly data: DataStatus;
+  /** The memory that the cluster allows one script, and the most that this replica could allow. */
+  readonly scriptMemory: { readonly budgetBytes: number; readonly affordableBytes: number };
   /** Of clients that want their writes done once: how many are open, and how many were evicted since this process has this store. */
   readonly sessions: { readonly open: number; readonly evicted: number };
   readonly digest: { readonly slot: Slot; readonly value: string };

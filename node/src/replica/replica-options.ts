@@ -7,6 +7,7 @@ import type { Timing } from '../paxos/timing.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { Snapshots } from '../snapshot/snapshots.ts';
 import type { Applier } from './applier.ts';
+import type { LargeScripts } from './large-scripts.ts';
 import type { ProposalOptions } from './proposer.ts';
 import type { PendingWrites } from './pending-writes.ts';
 import type { SnapshotSizes } from '../snapshot/keeper.ts';
@@ -25,6 +26,7 @@ export interface ReplicaOptions extends ProposalOptions {
   /** The disk has failed: the process has to end. */
   readonly fatal: (error: Error) => void;
   readonly applier: Applier;
+  readonly largeScripts: LargeScripts;
   readonly pendingWrites: PendingWrites;
   readonly restored: Restored;
   readonly links: Links;

@@ -52,6 +52,7 @@ import type { PendingWrites } from './pending-writes.ts';
 import { SNAPSHOT_SIZES, SnapshotKeeper } from '../snapshot/keeper.ts';
 import { DelayedAccepts } from './delayed-accepts.ts';
 import { DiskMonitor } from './disk-monitor.ts';
+import { ScriptBudget } from './script-budget.ts';
 import { StaleReads } from './stale-reads.ts';
 import { statusOf } from './status.ts';
 import { TimeKeeper } from './time-keeper.ts';
@@ -85,6 +86,7 @@ export class Replica implements ReplicaApi {
   readonly admin: ClusterAdmin;
   readonly drain: Drain;
   readonly versionUpgrade: ClusterVersionUpgrade;
+  readonly scriptBudget: ScriptBudget;
   #exit: PermanentExit | undefined;
   #inbox: Event[] = [];
   #messagesAfterSync: Envelope[] = [];
@@ -134,7 +136,8 @@ export class Replica implements ReplicaApi {
     const offer = (peer: ReplicaId, from: Slot): boolean => this.snapshots.offer(peer, from);
     this.#catchUpServer = new CatchUpServer(options.log, this.#outbox, options.observe, offer);
     this.#logTime = new TimeKeeper(this.#core, this.#applier, this.#outbox, options);
-    const timed = { ...options, time: this.#logTime };
+    this.scriptBudget = new ScriptBudget(this.#core, { ...options, connected: this.#connected });
+    const timed = { ...options, time: this.#logTime, scriptBudget: this.scriptBudget };
     this.#proposer = new Proposer(this.#core, this.#applier, this.#pendingWrites, this.#outbox, timed);
     const relayed = { ...options, readiness: this.#readiness, connected: this.#connected };
     this.#messages = new MessageRelay(this.#core, this.#outbox, { ...relayed, wake: () => this.#wake() });
@@ -182,6 +185,8 @@ export class Replica implements ReplicaApi {
     this.#logTime.tick();
     this.#pendingReads.retry();
     this.drain.review();
+    this.scriptBudget.review();
+    this.#options.largeScripts.review(clock.nowMs(), this.snapshots);
     this.#isDue = true;
     this.#turn();
     this.#staleReads.noteTurn();
@@ -229,7 +234,7 @@ export class Replica implements ReplicaApi {
       this.#proposer.offer(message);
       this.#wake();
     } else if (message.kind === 'fetch') {
-      this.#catchUpServer.serve(peer, message.from, this.#chosenDurable);
+      this.#serveCatchUp(peer, message.from);
     } else if (isSnapshotMessage(message)) {
       this.snapshots.take(peer, message);
     } else if (isPubSubMessage(message)) {
@@ -246,6 +251,18 @@ export class Replica implements ReplicaApi {
       this.#staleReads.noteMessage(peer);
       this.#receive(event);
     }
+  }
+
+  /** A peer skips scripts that are too large for it by a snapshot. It repeats its request while that is being taken. */
+  #serveCatchUp(peer: ReplicaId, from: Slot): void {
+    const { largeScripts } = this.#options;
+    const tooLarge = largeScripts.lastSlotOver(this.scriptBudget.affordableBy(peer));
+    if (
+      from <= tooLarge &&
+      (this.snapshots.offer(peer, tooLarge) || largeScripts.prepareSnapshot(this.snapshots))
+    )
+      return;
+    this.#catchUpServer.serve(peer, from, this.#chosenDurable);
   }
 
   /** Once in the life of a cluster, at one unjoined replica: sets the cluster's id and its first configuration. */

@@ -15,6 +15,13 @@ import { Failure } from './replica-api.ts';
 /** The process number of the leader's own bundle: no client waits for an answer. */
 const NOBODY = 0;
 
+/** A bundle with one command of the leader itself. */
+export function leaderBundle(code: number, args: readonly string[]): Uint8Array {
+  const writer = new BundleWriter(NOBODY);
+  writer.add(code, args);
+  return writer.seal(0);
+}
+
 export class SpaceLimitProposer {
   readonly #quotaBytes: number | undefined;
   /** Where it was proposed last in this leadership. */
@@ -40,9 +47,7 @@ export class SpaceLimitProposer {
   /** The bundle that goes into the batch of `slot`. */
   bundle(slot: Slot, present: GrowthBounds, diskFull: boolean): Uint8Array {
     this.#slot = slot;
-    const writer = new BundleWriter(NOBODY);
-    writer.add(INTERNAL.growth, encodeGrowth(this.#wanted(present, diskFull)));
-    return writer.seal(0);
+    return leaderBundle(INTERNAL.growth, encodeGrowth(this.#wanted(present, diskFull)));
   }
 
   #wanted(present: GrowthBounds, diskFull: boolean): GrowthBounds {

@@ -17,6 +17,7 @@ import { snapshotName } from '../snapshot/file-name.ts';
 import { Snapshots } from '../snapshot/snapshots.ts';
 import { Applier } from './applier.ts';
 import { type BackupSource, Backups } from '../snapshot/backup.ts';
+import { LargeScripts } from './large-scripts.ts';
 import { REPLAY_BYTES } from './limits.ts';
 import { Replica } from './replica.ts';
 import type { ReplicaOptions } from './replica-options.ts';
@@ -33,11 +34,14 @@ export type StartOptions = Omit<
   | 'replayedBytes'
   | 'fatal'
   | 'applier'
+  | 'largeScripts'
   | 'pendingWrites'
   | 'restored'
   | 'links'
 > & {
   readonly files: Files;
+  /** The largest memory budget of scripts that this process can afford: see `script-budget.ts`. */
+  readonly affordableScriptBytes: number;
   readonly logOptions: Omit<WalOptions, 'coveredThrough'>;
   /** Hears of the digest at each slot. */
   readonly digests?: DigestHistory;
@@ -72,12 +76,21 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
         // Before the replay, so that watches also get the changes that the log has kept, and continue after a
         // restart.
         options.storeListener?.attach(applier.store);
+        const largeScripts = new LargeScripts(applier, options.affordableScriptBytes, options.observe);
+        applier.store.scriptHost = largeScripts;
         const configurations = new ConfigurationHistory(active);
         const replay = new Replay(log, applier, configurations);
         replay.run(recovered, (replayError) => {
           if (replayError !== undefined) return fail(done, replayError);
           countStart(log, recovered, configurations.version, (identity) => {
-            const parts = { log, snapshots, applier, pendingWrites, replayedBytes: replay.bytes };
+            const parts = {
+              log,
+              snapshots,
+              applier,
+              largeScripts,
+              pendingWrites,
+              replayedBytes: replay.bytes,
+            };
             done(undefined, begin(options, identity, configurations, parts));
           });
         });
@@ -91,7 +104,10 @@ function begin(
   options: StartOptions,
   recovered: Recovered,
   configurations: ConfigurationHistory,
-  parts: Pick<ReplicaOptions, 'log' | 'snapshots' | 'applier' | 'pendingWrites' | 'replayedBytes'>,
+  parts: Pick<
+    ReplicaOptions,
+    'log' | 'snapshots' | 'applier' | 'largeScripts' | 'pendingWrites' | 'replayedBytes'
+  >,
 ): Started {
   const { applier, log } = parts;
   const { replica: self, cluster, start, promised } = recovered;

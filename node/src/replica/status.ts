@@ -39,6 +39,7 @@ export function statusOf(sources: StatusSources): ReplicaStatus {
     expiringKeys: store.expiring,
     meanDeadlineMs: () => store.meanDeadlineMs,
     data: { bytes: store.bytes, ...store.growth },
+    scriptMemory: { budgetBytes: store.scriptMemoryBytes, affordableBytes: store.scriptHost.affordableBytes },
     sessions: { open: store.sessions.size, evicted: store.sessions.evicted },
     digest: { slot: applier.applied, value: applier.digest },
     ready: sources.unreadyReasons.length === 0,

@@ -9,6 +9,7 @@ import { LIST_BYTES_MAX, LIST_KEYS_MAX, STRING_BYTES_MAX } from '../limits.ts';
 import { STRING_TOO_LONG, SYNTAX_ERROR } from '../error-replies.ts';
 import { ErrorReply, OK } from '../reply.ts';
 import type { Reply } from '../reply.ts';
+import { setScriptMemory } from '../scripts/memory-budget.ts';
 import type { Store } from '../store.ts';
 import { DEADLINE_KINDS, positiveDeadlineMs } from './deadline.ts';
 import { SINCE, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
@@ -27,6 +28,7 @@ export const INTERNAL_COMMANDS: readonly Command[] = [
   command(INTERNAL.nop, 'kv.nop', 1, 'write', '', () => 0),
   command(INTERNAL.watch, 'kv.watch', -2, 'readonly', '1 -1 1', watch),
   command(INTERNAL.growth, 'kv.growth', 3, 'write', '', setGrowth),
+  command(INTERNAL.scriptMemory, 'kv.scriptmemory', 2, 'write', '', setScriptMemory),
 ];
 
 const LIST_LIMIT = new ErrorReply(`ERR limit must be an integer from 1 to ${LIST_KEYS_MAX}`);

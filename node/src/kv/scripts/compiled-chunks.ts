@@ -4,38 +4,72 @@ import { type Chunk, compile } from '../../lua/compiler.ts';
 import { type ErrorReply, limitError } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { COMPILED_BYTES, SCRIPT_BYTES_MAX } from './limits.ts';
+import { footprintBytesMax } from './memory-budget.ts';
 import { withoutShebang } from './shebang.ts';
 
-/** Of the texts. Compiled they take some tens of times as much. */
-const CACHED_BYTES_MAX = 2 * 1024 * 1024;
-/** What the shortest text counts as. */
-const ENTRY_BYTES = 256;
+/** The cache takes at most half of what the process can afford for one script, and no more than this. */
+const CACHED_BYTES_MAX = 128 * 1024 * 1024;
+/** What the shortest chunk counts as. */
+const ENTRY_BYTES = 4096;
+/** A chunk keeps at most this share of the memory that compiling it took. */
+const KEPT_SHARE = 1 / 6;
+
+export interface Compiled {
+  readonly chunk: Chunk;
+  /** The memory that compiling takes. It depends only on the text. */
+  readonly compilingBytes: number;
+}
+
+/** Compiling the text would take more memory than a script may use. */
+export class TooComplex extends Error {
+  constructor(bytesMax: number) {
+    super(
+      `compiling it needs more than the memory budget of ${bytesMax} bytes: split it, or give the replicas more memory`,
+    );
+  }
+}
 
 export class CompiledChunks {
   readonly #chunkName: string;
   /** Not by SHA-1, which two texts can share. */
-  readonly #byText = new Map<string, Chunk>();
+  readonly #byText = new Map<string, Compiled>();
   #bytes = 0;
 
   constructor(chunkName: string) {
     this.#chunkName = chunkName;
   }
 
-  /** Throws a `LuaError` if the text is not Lua. */
-  get(store: Store, text: string): Chunk {
-    const known = this.#byText.get(text);
-    if (known !== undefined) return known;
-    store.spendLocally(text.length / COMPILED_BYTES);
-    const chunk = compile(withoutShebang(text), this.#chunkName);
-    this.#byText.set(text, chunk);
-    this.#bytes += ENTRY_BYTES + text.length;
-    for (const oldest of this.#byText.keys()) {
-      if (this.#bytes <= CACHED_BYTES_MAX) break;
-      this.#byText.delete(oldest);
-      this.#bytes -= ENTRY_BYTES + oldest.length;
-    }
-    return chunk;
+  /** Throws a `LuaError` if the text is not Lua, or `TooComplex`, whether or not the text is in the cache. */
+  get(store: Store, text: string): Compiled {
+    const bytesMax = footprintBytesMax(store);
+    const compiled = this.#byText.get(text) ?? this.#compile(store, text, bytesMax);
+    if (compiled.compilingBytes > bytesMax) throw new TooComplex(bytesMax);
+    return compiled;
   }
+
+  #compile(store: Store, text: string, bytesMax: number): Compiled {
+    store.spendLocally(text.length / COMPILED_BYTES);
+    let compilingBytes = 0;
+    const chunk = compile(withoutShebang(text), this.#chunkName, false, (bytes) => {
+      if ((compilingBytes += bytes) > bytesMax) throw new TooComplex(bytesMax);
+      if (!store.isReading) store.scriptHost.onFootprint?.(compilingBytes);
+    });
+    const compiled = { chunk, compilingBytes };
+    this.#byText.set(text, compiled);
+    this.#bytes += keptBytes(text, compiled);
+    const cachedBytesMax = Math.min(store.scriptHost.affordableBytes / 2, CACHED_BYTES_MAX);
+    for (const [oldest, entry] of this.#byText) {
+      if (this.#bytes <= cachedBytesMax || entry === compiled) break;
+      this.#byText.delete(oldest);
+      this.#bytes -= keptBytes(oldest, entry);
+    }
+    return compiled;
+  }
+}
+
+/** The text is kept as the key, and again in the string constants. */
+function keptBytes(text: string, { compilingBytes }: Compiled): number {
+  return ENTRY_BYTES + 2 * text.length + Math.ceil(compilingBytes * KEPT_SHARE);
 }
 
 export function sha1(text: string): string {

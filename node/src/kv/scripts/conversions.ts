@@ -1,5 +1,5 @@
 /** Replies as values of Lua and back, by the rules of Redis. Both ways spend of the script's budget. */
-import { spendBytes, spendSteps, spendString } from '../../lua/budget.ts';
+import { spendBytes, spendOverhead, spendSteps, spendString } from '../../lua/budget.ts';
 import { ELEMENT_BYTES, LuaTable, type LuaValue } from '../../lua/values.ts';
 import { coordinateText, doubleText } from '../double.ts';
 import {
@@ -22,6 +22,10 @@ export type ScriptProtocol = 2 | 3;
 const TOO_DEEP = new ErrorReply('ERR reached lua stack limit');
 /** To make an element of a reply, and to convert or encode it. */
 const ELEMENT_STEPS = 30;
+/** An array of a reply, with the places that V8 reserves in it. */
+const AGGREGATE_BYTES = 192;
+/** V8 copies shorter substrings. A longer one points into its source and keeps all of it in memory. */
+const SLICE_LENGTH_MIN = 13;
 const INTEGER_END = 2 ** 63;
 
 /** Such as `{ok = 'OK'}`. */
@@ -35,7 +39,7 @@ export function luaOfReply(reply: Reply, protocol: ScriptProtocol): LuaValue {
   spendSteps(ELEMENT_STEPS);
   if (typeof reply === 'string') {
     spendString(reply.length);
-    return reply;
+    return detached(reply);
   }
   if (typeof reply === 'number' || typeof reply === 'bigint') return Number(reply);
   if (reply === null || reply instanceof NullArray) return protocol === 2 ? false : undefined;
@@ -43,6 +47,12 @@ export function luaOfReply(reply: Reply, protocol: ScriptProtocol): LuaValue {
   if (reply instanceof ErrorReply) return tagged('err', reply.message);
   if (reply instanceof Resp3Scalar) return reply.inResp2;
   return protocol === 2 ? luaOfResp2(reply) : luaOfResp3(reply);
+}
+
+/** A short field may be a substring of a page with a large value, for which the script has not paid. */
+function detached(text: string): string {
+  // To take a substring of a concatenation, V8 first copies its parts into one new string.
+  return text.length < SLICE_LENGTH_MIN ? text : ` ${text}`.slice(1);
 }
 
 type DependsOnProtocol = Double | MapReply | PairsReply | KeyedReply | SetReply | readonly Reply[];
@@ -90,6 +100,7 @@ export function replyOfLua(value: LuaValue, protocol: ScriptProtocol, depth = 0)
   if (!(value instanceof LuaTable)) return value === true ? 1 : null;
   if (depth === RESULT_DEPTH_MAX) return TOO_DEEP;
   spendSteps(2 * ELEMENT_STEPS);
+  spendOverhead(AGGREGATE_BYTES);
   return scalarOf(value) ?? aggregateOf(value, (inner) => replyOfLua(inner, protocol, depth + 1));
 }
 

@@ -6,15 +6,16 @@ import assert from 'node:assert/strict';
 import { BudgetExceeded } from '../../lua/budget.ts';
 import { LuaError } from '../../lua/call-stack.ts';
 import { call } from '../../lua/calls.ts';
+import type { Chunk } from '../../lua/compiler.ts';
 import { toText } from '../../lua/numbers.ts';
 import type { Context } from '../command.ts';
 import { ErrorReply, limitError } from '../reply.ts';
 import type { Store } from '../store.ts';
-import { CompiledChunks, refuseLength } from './compiled-chunks.ts';
+import { CompiledChunks, refuseLength, TooComplex } from './compiled-chunks.ts';
 import { FUNCTION_GLOBALS, type FunctionInfo, runBody } from './library-body.ts';
 import { COMPILED_BYTES, FUNCTIONS_MAX, LIBRARIES_BYTES_MAX } from './limits.ts';
 import { errorText, excessText, runningClient, type Script, withinBudget } from './run-script.ts';
-import { ScriptClient } from './script-client.ts';
+import { LimitReached, ScriptClient } from './script-client.ts';
 import { parseLibraryName } from './shebang.ts';
 
 export interface Library {
@@ -88,7 +89,7 @@ function loadAll(codes: readonly string[]): Library[] | ErrorReply {
 function functionsOf(code: string): FunctionInfo[] | ErrorReply {
   let isCompiled = false;
   try {
-    const chunk = chunks.get(runningClient().store, code);
+    const { chunk } = chunks.get(runningClient().store, code);
     isCompiled = true;
     return Array.from(runBody(chunk, 'load').values(), ({ name, description, flags }) => ({
       name,
@@ -96,6 +97,7 @@ function functionsOf(code: string): FunctionInfo[] | ErrorReply {
       flags,
     }));
   } catch (error) {
+    if (error instanceof TooComplex) return tooLarge(error);
     if (!(error instanceof LuaError)) throw error;
     return new ErrorReply(
       isCompiled
@@ -103,6 +105,20 @@ function functionsOf(code: string): FunctionInfo[] | ErrorReply {
         : `ERR Error compiling function: ${toText(error.value)}`,
     );
   }
+}
+
+/** The budget may have been lowered since the library was loaded. */
+function chunkOfLoaded(code: string): Chunk {
+  try {
+    return chunks.get(runningClient().store, code).chunk;
+  } catch (error) {
+    if (error instanceof TooComplex) throw new LimitReached(tooLarge(error));
+    throw error;
+  }
+}
+
+function tooLarge({ message }: TooComplex): ErrorReply {
+  return limitError(`ERR the library is too large: ${message}`);
 }
 
 function refuseTogether(libraries: readonly Library[]): ErrorReply | undefined {
@@ -140,7 +156,7 @@ function indexFunctions(texts: ReadonlyMap<string, string>): Map<string, Script>
     for (const { name, flags } of functions) {
       const lower = name.toLowerCase();
       const run: Script['run'] = (keys, args) => {
-        const registration = runBody(chunks.get(runningClient().store, code), 'call').get(lower);
+        const registration = runBody(chunkOfLoaded(code), 'call').get(lower);
         assert(
           registration !== undefined,
           'library-is-constant: a library registers the same functions each time',

@@ -8,6 +8,12 @@ export const SCRIPT_STEPS_MAX = 40_000_000;
 /** All that one script allocates, adds to the data, and keeps for undoing it. Over it: `ERR`, and all is undone. */
 export const SCRIPT_MEMORY_BYTES_MAX = 256 * MIB;
 
+/** The memory budget until the log has set one. It is what a replica with 256 MiB of memory can afford. */
+export const SCRIPT_BUDGET_BYTES_DEFAULT = 32 * MIB;
+
+/** The highest memory budget: enough for `SCRIPT_MEMORY_BYTES_MAX` with its overhead, and to compile the longest script. */
+export const SCRIPT_BUDGET_BYTES_MAX = 1024 * MIB;
+
 /** A unit of `Store.work` takes as long as so many steps. */
 export const STEPS_PER_WORK = 500;
 

@@ -1,5 +1,5 @@
 /** The fields of the table `redis`. */
-import { spendSteps } from '../../lua/budget.ts';
+import { spendOverhead, spendSteps } from '../../lua/budget.ts';
 import { LuaError } from '../../lua/call-stack.ts';
 import { toNumber, toText } from '../../lua/numbers.ts';
 import { type LuaValue, NO_RESULTS, type Results } from '../../lua/values.ts';
@@ -15,7 +15,10 @@ const LOG_WARNING = 3;
 /** A message is one line for people; the rest is cut off. */
 const LOG_BYTES_MAX = 1024;
 const LOG_STEPS = 2000;
+/** A line may wait in memory until the script has ended. */
+const LOG_LINE_BYTES = 256;
 const SHA1_STEPS = 400;
+const SHA1_BYTES = 64;
 const REPL_ALL = 3;
 
 /** What a library may use while it is loaded, too. */
@@ -90,6 +93,7 @@ function sha1hex(args: LuaValue[]): Results {
   if (args.length !== 1) raise('ERR wrong number of arguments');
   const text = toText(args[0]) ?? '';
   spendSteps(SHA1_STEPS + (text.length >>> 1));
+  spendOverhead(SHA1_BYTES);
   return sha1(text);
 }
 
@@ -123,6 +127,7 @@ function log([first, ...parts]: LuaValue[]): Results {
   if (level < LOG_NOTICE) return NO_RESULTS;
   spendSteps(LOG_STEPS * parts.length);
   const text = parts.flatMap((part) => toText(part)?.slice(0, LOG_BYTES_MAX) ?? []).join(' ');
+  spendOverhead(LOG_LINE_BYTES + text.length);
   runningClient().store.onScriptLog?.(text.slice(0, LOG_BYTES_MAX));
   return NO_RESULTS;
 }

@@ -12,6 +12,7 @@ import { ErrorReply, limitError, type Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { oneLine, replyOfLua } from './conversions.ts';
 import { SCRIPT_MEMORY_BYTES_MAX, SCRIPT_STEPS_MAX, STEPS_PER_WORK } from './limits.ts';
+import { footprintBytesMax } from './memory-budget.ts';
 import { LimitReached, ScriptClient } from './script-client.ts';
 import type { ScriptFlag } from './shebang.ts';
 
@@ -90,6 +91,8 @@ export function withinBudget<Result extends Reply | object>(
   const settings = {
     steps,
     bytes: SCRIPT_MEMORY_BYTES_MAX / divisor,
+    footprintBytes: footprintBytesMax(store),
+    onFootprint: store.isReading ? undefined : store.scriptHost.onFootprint,
     seed: Math.floor(random * 2 ** 31),
     globals,
   };
@@ -124,8 +127,8 @@ function rolledBack(error: ErrorReply): ErrorReply {
   return limitError(`${error.message}. The script was rolled back and has changed nothing.`);
 }
 
-export function excessText({ resource }: BudgetExceeded): string {
-  return `ran out of its budget of ${resource === 'steps' ? `${SCRIPT_STEPS_MAX} steps` : `${SCRIPT_MEMORY_BYTES_MAX} bytes`}`;
+export function excessText({ resource, bytesMax }: BudgetExceeded): string {
+  return `ran out of its budget of ${resource === 'steps' ? `${SCRIPT_STEPS_MAX} steps` : `${bytesMax} bytes`}`;
 }
 
 /** With the code word in front. */

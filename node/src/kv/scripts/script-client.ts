@@ -1,5 +1,5 @@
 /** What a connection is to a client, this is to one run of a script: it checks the script's commands, and has the store execute them. */
-import { spendBytes, spendSteps, spendString } from '../../lua/budget.ts';
+import { spendBytes, spendOverhead, spendSteps, spendString } from '../../lua/budget.ts';
 import type { LuaValue } from '../../lua/values.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import { refuseLongKey } from '../command-keys.ts';
@@ -12,6 +12,7 @@ import { ErrorReply, limitError, type Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { CONNECTION_COMMANDS, connectionReply, NO_CODE, NOT_ALLOWED } from './connection-commands.ts';
 import type { ScriptProtocol } from './conversions.ts';
+import { writeOverheadBytes } from './write-overhead.ts';
 import { STEPS_PER_WORK } from './limits.ts';
 
 const NO_ARGUMENTS = new ErrorReply('ERR Please specify at least one argument for this redis lib call');
@@ -178,6 +179,7 @@ export class ScriptClient {
     this.storeSteps += work * STEPS_PER_WORK;
     spendSteps(steps * stepFactor);
     spendBytes(Math.max(0, store.bytes - bytes) + store.undoBytes - undoBytes);
+    spendOverhead(writeOverheadBytes(command, work));
     return reply;
   }
 }

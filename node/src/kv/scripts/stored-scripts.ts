@@ -10,8 +10,9 @@ import { tableOf } from '../../lua/values.ts';
 import type { Definitions } from '../definitions.ts';
 import { ErrorReply, limitError } from '../reply.ts';
 import type { Store } from '../store.ts';
-import { CompiledChunks, refuseLength, sha1 } from './compiled-chunks.ts';
+import { CompiledChunks, refuseLength, sha1, TooComplex } from './compiled-chunks.ts';
 import { COMPILED_BYTES, STORED_SCRIPTS_BYTES_MAX, STORED_SCRIPTS_MAX } from './limits.ts';
+import { footprintBytesMax } from './memory-budget.ts';
 import { SCRIPT_FIELDS } from './redis-library.ts';
 import type { Script } from './run-script.ts';
 import { parseScriptFlags, withoutShebang } from './shebang.ts';
@@ -29,7 +30,7 @@ const SHEBANG_BYTES_PER_WORK = 32;
 const globals = createGlobals({ redis: tableOf(SCRIPT_FIELDS), KEYS: false, ARGV: false });
 const chunks = new CompiledChunks('@user_script');
 /** What ran last is likely to run next. */
-let last: { readonly text: string; readonly script: Script } | undefined;
+let last: { readonly text: string; readonly script: Script; readonly compilingBytes: number } | undefined;
 
 /** `sha` in lower case. */
 export function scriptText({ definitions }: Store, sha: string): string | undefined {
@@ -80,19 +81,20 @@ function hasRoom(definitions: Definitions, kind: ScriptKind, text: string): bool
 
 function scriptOf(store: Store, sha: string, text: string): Script | ErrorReply {
   store.spend((text.length - withoutShebang(text).length) / SHEBANG_BYTES_PER_WORK);
-  if (text === last?.text) return last.script;
+  if (text === last?.text && last.compilingBytes <= footprintBytesMax(store)) return last.script;
   const flags = parseScriptFlags(text);
   if (flags instanceof ErrorReply) return flags;
   try {
-    const chunk = chunks.get(store, text);
+    const { chunk, compilingBytes } = chunks.get(store, text);
     const run: Script['run'] = (keys, args) => {
       globals.set('KEYS', keys);
       globals.set('ARGV', args);
       return call(chunk(globals), []);
     };
-    last = { text, script: { name: sha, flags, globals, run } };
+    last = { text, compilingBytes, script: { name: sha, flags, globals, run } };
     return last.script;
   } catch (error) {
+    if (error instanceof TooComplex) return limitError(`ERR the script is too large: ${error.message}`);
     if (!(error instanceof LuaError)) throw error;
     return new ErrorReply(`ERR Error compiling script (new function): ${toText(error.value)}`);
   }

@@ -10,7 +10,7 @@ import {
   tableArgument,
   VALUES_MAX,
 } from '../arguments.ts';
-import { budget, spendBytes, spendList, spendSteps, spendString } from '../budget.ts';
+import { budget, spendBytes, spendList, spendOverhead, spendSteps, spendString } from '../budget.ts';
 import { callStack, hostError, LuaError, stackLevel, withPosition } from '../call-stack.ts';
 import { call, protectedCall } from '../calls.ts';
 import { compile, spendOnCompiling } from '../compiler.ts';
@@ -170,7 +170,7 @@ function loadChunk(source: string, chunkName: string): Results {
   spendOnCompiling(source);
   const isResumable = callStack.top?.caller?.callee instanceof ResumableFunction;
   try {
-    return compile(source, beforeZero(chunkName), isResumable)(currentThread().globals);
+    return compile(source, beforeZero(chunkName), isResumable, spendOverhead)(currentThread().globals);
   } catch (error) {
     if (error instanceof LuaError) return [undefined, error.value];
     throw error;

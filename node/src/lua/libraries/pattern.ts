@@ -61,6 +61,11 @@ export class Matcher {
     this.isAnchored = allowsAnchor && pattern.startsWith('^');
   }
 
+  /** An upper bound: a capture takes at least two characters of the pattern. */
+  get capturesMax(): number {
+    return Math.min(this.#pattern.length >> 1, CAPTURES_MAX);
+  }
+
   /** Of the last match. */
   get start(): number {
     return this.#start;

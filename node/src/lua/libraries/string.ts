@@ -8,7 +8,7 @@ import {
   stringArgument,
   VALUES_MAX,
 } from '../arguments.ts';
-import { spendBytes, spendList, spendScan, spendSteps, spendString } from '../budget.ts';
+import { spendBytes, spendList, spendOverhead, spendScan, spendSteps, spendString } from '../budget.ts';
 import { hostError } from '../call-stack.ts';
 import { call } from '../calls.ts';
 import { isDigit, toText } from '../numbers.ts';
@@ -29,6 +29,10 @@ import { beforeZero, substring, TextBuilder } from './text-builder.ts';
 
 /** The function that `gmatch` returns, with the state of its match. */
 const ITERATOR_BYTES = 512;
+/** The iterator keeps each capture of its last match. */
+const CAPTURE_BYTES = 56;
+/** V8 repeats a string by doubling it, with one node for each step. */
+const DOUBLING_BYTES = 32;
 const BUFFER_STEPS = 30;
 /** V8 may compare a needle at each place of a text, so it gets only this much of one. */
 const NEEDLE_LENGTH_MAX = 4;
@@ -57,6 +61,7 @@ export const STRING: Library = {
     const text = stringArgument(args, 0);
     const count = Math.max(integerArgument(args, 1), 0);
     spendString(text.length * count);
+    spendOverhead(DOUBLING_BYTES * (32 - Math.clz32(count)));
     return text.repeat(count);
   },
   // oxlint-disable-next-line unicorn/no-array-reverse -- the bytes are a copy
@@ -144,6 +149,7 @@ function findPlain(text: string, needle: string, from: number): Results {
 function gmatch(args: Arguments): Results {
   const matcher = new Matcher(stringArgument(args, 0), stringArgument(args, 1), false);
   spendBytes(ITERATOR_BYTES);
+  spendOverhead(CAPTURE_BYTES * matcher.capturesMax);
   let from = 0;
   return new LuaFunction(() => {
     const end = matcher.search(from);

@@ -108,6 +108,7 @@ export class StoreReplica implements ReplicaApi {
       expiringKeys: this.store.expiring,
       meanDeadlineMs: () => this.store.meanDeadlineMs,
       data: { bytes: this.store.bytes, ...this.store.growth },
+      scriptMemory: { budgetBytes: this.store.scriptMemoryBytes, affordableBytes: 2 ** 30 },
       sessions: { open: this.store.sessions.size, evicted: this.store.sessions.evicted },
       digest: { slot: 11, value: this.store.digest },
       ready: true,

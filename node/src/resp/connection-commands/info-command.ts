@@ -97,6 +97,8 @@ function memoryFields(server: ServerContext, status: ReplicaStatus): Fields {
     number_of_libraries: definitions.all('library').size,
     used_memory_scripts:
       definitions.bytesOf('script') + definitions.bytesOf('evaluated') + definitions.bytesOf('library'),
+    script_memory_budget: status.scriptMemory.budgetBytes,
+    script_memory_affordable: status.scriptMemory.affordableBytes,
     // No state of Lua outlives a script.
     used_memory_lua: 0,
     maxmemory_policy: 'noeviction',

@@ -1,0 +1,12 @@
+/** The memory that a write of a script holds until the script ends, in addition to its keys and values. */
+import type { Command } from '../command.ts';
+
+/** For the entries of the undo journal, and for the changes and messages that wait for watchers and subscribers. */
+const BYTES_PER_WORK = 192;
+/** A flush creates empty indexes, and the undo journal keeps the previous ones. */
+const FLUSH_BYTES = 128 * 1024;
+
+export function writeOverheadBytes({ access, name }: Command, work: number): number {
+  if (access === 'read') return 0;
+  return Math.ceil(work * BYTES_PER_WORK) + (name === 'FLUSHALL' || name === 'FLUSHDB' ? FLUSH_BYTES : 0);
+}

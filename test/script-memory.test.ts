@@ -1,0 +1,137 @@
+/** The memory budget of scripts on real replicas with the heaps of small pods. */
+import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
+import { readdirSync } from 'node:fs';
+import { test } from 'node:test';
+import { snapshotSlot } from '../node/src/snapshot/file-name.ts';
+import { eventually } from '../node/src/testing/eventually.ts';
+import { RealCluster } from './testing/real-cluster.ts';
+import { RespConnection } from './testing/resp-connection.ts';
+
+const MIB = 2 ** 20;
+const ENDLESS_TABLES = 'local t = {} while true do t[#t + 1] = {} end';
+/** About 70 MiB. */
+const MANY_TABLES = 'local t = {} for i = 1, 480000 do t[i] = {} end return #t';
+
+/** The image gives the heap three quarters of the pod's memory. */
+function heapOfPod(mebibytes: number): string {
+  return `--max-old-space-size=${(mebibytes * 3) / 4}`;
+}
+
+/** Repeats the request after an election, which a long script can cause on a busy machine. */
+function ask(cluster: RealCluster, index: number, ...words: string[]): Promise<string> {
+  return eventually(`replica ${index} answers ${words[0]}`, async () => {
+    const connection = await RespConnection.open(cluster.address(index).redisPort);
+    const reply = await connection.ask(...words).finally(() => connection.close());
+    return /^-(CLUSTERDOWN|UNKNOWNOUTCOME|BUSY)/.test(reply ?? '') ? undefined : reply;
+  });
+}
+
+async function budgetMiB(cluster: RealCluster, index: number): Promise<number> {
+  const info = await ask(cluster, index, 'INFO', 'memory');
+  return Number(/script_memory_budget:(\d+)/.exec(info)?.[1]) / MIB;
+}
+
+async function budgetBecomes(cluster: RealCluster, mebibytes: number): Promise<void> {
+  for (const index of cluster.indexes) {
+    await eventually(
+      `replica ${index} allows scripts ${mebibytes} MiB`,
+      async () => (await budgetMiB(cluster, index)) === mebibytes,
+    );
+  }
+}
+
+function overBudget(mebibytes: number): RegExp {
+  return new RegExp(
+    `^-ERR the script ran out of its budget of ${mebibytes * MIB} bytes: it has changed nothing`,
+  );
+}
+
+test('three replicas with the heap of a 256Mi pod survive runaway scripts, and replay them', async (t) => {
+  const cluster = await RealCluster.start(t, 3, { environment: { NODE_OPTIONS: heapOfPod(256) } });
+  await ask(cluster, 0, 'SET', 'kept', 'yes');
+  for (const script of [
+    ENDLESS_TABLES,
+    "local t = {} while true do t[#t + 1] = cjson.decode('[[1],[2],[3]]') end",
+    "local t = {} while true do t[#t + 1] = loadstring(('a=a '):rep(3000) .. 'return ' .. #t) end",
+    "while true do redis.call('SET', 'a', 1) redis.call('FLUSHALL') end",
+  ]) {
+    assert.match(await ask(cluster, 0, 'EVAL', `redis.call('DEL', 'kept') ${script}`, '0'), overBudget(32));
+  }
+  assert.match(await ask(cluster, 1, 'EVAL', 'a=a '.repeat(60_000), '0'), /^-ERR the script is too large/);
+  assert.match(await ask(cluster, 2, 'EVALSHA_RO', await load(cluster, ENDLESS_TABLES), '0'), overBudget(32));
+  await cluster.assertSameState();
+
+  await cluster.kill(...cluster.indexes);
+  for (const index of cluster.indexes) cluster.restart(index);
+  await cluster.allReady();
+  assert.equal(await ask(cluster, 1, 'GET', 'kept'), '$3\r\nyes\r\n');
+  await cluster.assertSameState();
+  const { host, adminPort } = cluster.address(0);
+  const metrics = await (await fetch(`http://${host}:${adminPort}/metrics`)).text();
+  assert.match(metrics, /^paxoskv_script_memory_budget_bytes 33554432$/m);
+});
+
+async function load(cluster: RealCluster, script: string): Promise<string> {
+  await ask(cluster, 0, 'SCRIPT', 'LOAD', script);
+  return hash('sha1', script);
+}
+
+test('the budget follows the smallest member', async (t) => {
+  // A replica reads this at each start.
+  const environment = { NODE_OPTIONS: heapOfPod(1024) };
+  const cluster = await RealCluster.start(t, 3, { environment });
+  const startAs = async (index: number, podMiB: number): Promise<void> => {
+    environment.NODE_OPTIONS = heapOfPod(podMiB);
+    cluster.restart(index);
+    await cluster.ready(index);
+  };
+  await budgetBecomes(cluster, 288);
+  const small = ((await cluster.leader()) + 1) % 3;
+  const other = (small + 1) % 3;
+
+  await t.test('a member that comes back smaller skips the large scripts that it has missed', async () => {
+    await cluster.kill(small);
+    assert.equal(await ask(cluster, other, 'EVAL', MANY_TABLES, '0'), ':480000\r\n');
+    assert.match(await ask(cluster, other, 'EVAL', ENDLESS_TABLES, '0'), overBudget(256));
+    await startAs(small, 256);
+    await budgetBecomes(cluster, 32);
+    assert.match(await ask(cluster, other, 'EVAL', MANY_TABLES, '0'), overBudget(32));
+    await cluster.assertSameState();
+    const lines = cluster.lines(small).join('\n');
+    assert.match(lines, /scripts may use 288 MiB, but this replica can afford only 32 MiB/);
+    assert.doesNotMatch(lines, /a script in slot/);
+  });
+
+  await t.test(
+    'it stays low while that member is down, also under a leader that has never seen it',
+    async () => {
+      await cluster.kill(...cluster.indexes);
+      environment.NODE_OPTIONS = heapOfPod(1024);
+      const large = cluster.indexes.filter((index) => index !== small);
+      for (const index of large) cluster.restart(index);
+      await cluster.ready(...large);
+      assert.match(await ask(cluster, other, 'EVAL', MANY_TABLES, '0'), overBudget(32));
+    },
+  );
+
+  await t.test('it rises when the member returns with more memory', async () => {
+    await startAs(small, 512);
+    await budgetBecomes(cluster, 117);
+    await cluster.assertSameState();
+  });
+
+  await t.test('a member that has applied a large script can be restarted with less memory', async () => {
+    const before = (await cluster.status(small))?.applied ?? 0;
+    assert.equal(await ask(cluster, other, 'EVAL', MANY_TABLES, '0'), ':480000\r\n');
+    await eventually('it has a snapshot that covers the script', () =>
+      readdirSync(cluster.directoryOf(small)).some((name) => (snapshotSlot(name) ?? 0) > before),
+    );
+    await cluster.kill(small);
+    const seen = cluster.lines(small).length;
+    await startAs(small, 256);
+    await budgetBecomes(cluster, 32);
+    await cluster.assertSameState();
+    assert.doesNotMatch(cluster.lines(small).slice(seen).join('\n'), /a script in slot/);
+  });
+});
