@@ -111,6 +111,18 @@ test('prepare leaves a directory as it is, or sets it aside, and puts the next o
   succeeded(await prepare({ ...NOTHING, removedReplicas: ['0'.repeat(11) + '1'] }));
   assert.deepEqual(readdirSync(directory), files);
 
+  const withClaim = (uid: string): object => ({
+    ...NOTHING,
+    volumeClaims: { [SEED]: uid, other: 'another' },
+  });
+  for (const orders of [withClaim('first'), NOTHING, withClaim('first')]) succeeded(await prepare(orders));
+  assert.deepEqual(readdirSync(directory), files, 'the volume has kept its claim');
+  assert.match((await prepare(withClaim('second'))).error, /starts in quarantine/);
+  rmSync(path.join(directory, 'copied'));
+  succeeded(await prepare(withClaim('second')));
+  assert.deepEqual(readdirSync(directory), files, 'the new claim is recorded');
+  assert.match((await prepare({ ...NOTHING, volumeClaims: [] })).error, /must hold volumeClaims/);
+
   const id = status?.id ?? '';
   succeeded(await prepare({ ...NOTHING, removedReplicas: [id] }));
   assert.equal(existsSync(directory), false);

@@ -381,7 +381,7 @@ test(
 test('paxosctl refuses arguments that make no sense by option, value and rule, with 2, and tries nothing', async () => {
   const cases: [readonly string[], RegExp][] = [
     [['stauts'], /the command must be one that paxosctl --help lists .*: it is "stauts"/],
-    [['member'], /the command must be member add or member promote or member remove/],
+    [['member'], /the command must be member add or member promote or member remove or member trust/],
     [['status', '--colour'], /option must be one that --help lists: it is "--colour"/],
     [['status', 'x'], /argument must be an option: it is "x"/],
     [['status', '--output', 'yaml'], /--output must be text or json/],

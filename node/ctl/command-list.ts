@@ -14,6 +14,7 @@ import { LOAD } from './commands/load.ts';
 import { LOG } from './commands/log.ts';
 import { LOG_LEVEL } from './commands/log-level.ts';
 import { MEMBER_ADD, MEMBER_PROMOTE, MEMBER_REMOVE, TRANSFER } from './commands/member.ts';
+import { MEMBER_TRUST } from './commands/member-trust.ts';
 import { PREPARE } from './commands/prepare.ts';
 import { RECOVER } from './commands/recover.ts';
 import { RESTORE } from './commands/restore.ts';
@@ -35,6 +36,7 @@ export const COMMANDS: readonly Command[] = [
   MEMBER_ADD,
   MEMBER_PROMOTE,
   MEMBER_REMOVE,
+  MEMBER_TRUST,
   HEAL,
   TRANSFER,
   BOOTSTRAP,

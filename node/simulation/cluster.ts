@@ -4,6 +4,7 @@ import { Corruption } from '../src/errors.ts';
 import type { Observer } from '../src/events/replica-events.ts';
 import type { ReplicaId, Slot } from '../src/paxos/ballot.ts';
 import type { Member } from '../src/paxos/configuration.ts';
+import type { CopiedDirectory } from '../src/replica/quarantine-monitor.ts';
 import type { SnapshotSizes } from '../src/snapshot/keeper.ts';
 import { VERSION, SINCE, VERSION_OLDEST } from '../src/paxos/cluster-version.ts';
 import { ChosenLog } from './agreement-checker.ts';
@@ -12,6 +13,7 @@ import { Placement, type RetirementKind } from './placement.ts';
 import { type RequestTimeouts, stopCleanly } from './clean-stop.ts';
 import { Clock } from './clock.ts';
 import { type ClusterOptions, drawClusterOptions, drawSnapshotSizes } from './cluster-options.ts';
+import { CopiedDirectories } from './copied-directories.ts';
 import { type CrashKind, Disk, type DiskOptions } from './disk.ts';
 import { DiskLosses } from './disk-losses.ts';
 import { entriesOnDisk } from './entries-on-disk.ts';
@@ -42,6 +44,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   changeIsOpen = false;
   readonly #founders: number;
   readonly #losses: DiskLosses;
+  readonly copies: CopiedDirectories;
   leaderChanges = 0;
   deaths = 0;
   readonly #clusterId: string;
@@ -71,6 +74,14 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     this.options = drawClusterOptions(random);
     this.#founders = founders;
     this.#losses = new DiskLosses(this.machines, this.placement, this.chosen, this.#voteChecker, time);
+    this.copies = new CopiedDirectories({
+      placement: this.placement,
+      chosen: this.chosen,
+      voteChecker: this.#voteChecker,
+      time,
+      trace,
+      oldCopy: (place, id) => this.#losses.oldCopy(place, id),
+    });
     for (let place = 0; place < machineCount; place += 1) {
       const own = random.fork(`machine ${place}`);
       const disk = new Disk(time, own.fork('disk'), diskOptions, trace);
@@ -182,6 +193,10 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
 
   // --- What machines ask of their owner ---------------------------------------------------------
 
+  copied(machine: Machine): CopiedDirectory | undefined {
+    return this.copies.find(machine);
+  }
+
   started(machine: Machine): void {
     const { id, replica } = machine;
     assert(id !== undefined && replica !== undefined);
@@ -195,7 +210,8 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     if (status.applied > 0) this.chosen.noteDigest(machine.place, status.applied, status.digest.value);
     this.placement.settled(machine.place, id);
     // An older copy of the disk has lost reports: the question is whether a peer detects it.
-    if (!this.placement.lost.has(id)) this.#voteChecker.checkMemory(id, replica.core);
+    if (!this.placement.lost.has(id) && !this.copies.hasForgotten(id))
+      this.#voteChecker.checkMemory(id, replica.core);
     this.checkHeld(status.applied + 1);
     replica.peerRegistry.onNeighbours((neighbours) => {
       machine.meet(neighbours);
@@ -205,7 +221,11 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
 
   /** Every slot from `from` on that anybody has applied is held by a quorum. */
   checkHeld(from: Slot): void {
-    const holders = this.machines.map(({ place, replica }) => ({ id: this.placement.idAt(place), replica }));
+    const holders = this.machines.map(({ place, replica }) => {
+      const id = this.placement.idAt(place);
+      // An old copy counts like a replica that is down: no quorum relies on it while it is quarantined.
+      return { id, replica: this.copies.hasForgotten(id) ? undefined : replica };
+    });
     checkHeldByQuorum(holders, this.placement.lost, from, this.chosen);
   }
 
@@ -223,7 +243,8 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     if (replica === undefined || other?.replica === undefined || id === undefined) return false;
     const dialled = other.dials(machine.addresses.host);
     if (!machine.knows(peer) && !other.knows(id) && !dialled) return false;
-    const objection = replica.peerRegistry.judge(peer, other.replica.peerRegistry.diskState);
+    const verdict = replica.peerRegistry.judge(peer, other.replica.peerRegistry.diskState);
+    const objection = verdict?.kind !== 'removed' && this.copies.wasOld(peer) ? undefined : verdict;
     if (objection !== undefined) other.told(objection);
     return objection === undefined && (machine.knows(peer) || other.knows(id));
   }
@@ -373,8 +394,12 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   }
 
   restart(place: number): void {
-    if (this.placement.wipesBeforeStart(place)) this.#machine(place).disk.wipe();
-    this.#machine(place).start();
+    const machine = this.#machine(place);
+    if (this.placement.wipesBeforeStart(place)) {
+      machine.disk.wipe();
+      this.copies.wiped(place);
+    } else this.copies.perhapsCopy(machine);
+    machine.start();
   }
 
   pause(place: number): void {
@@ -386,15 +411,18 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   }
 
   mayWipe(place: number): boolean {
-    return this.isFormed && !this.changeIsOpen && this.#losses.mayWipe(place);
+    return (
+      this.isFormed && !this.changeIsOpen && !this.copies.hasQuarantinedMember && this.#losses.mayWipe(place)
+    );
   }
 
   wipe(place: number): void {
     this.#losses.wipe(place);
+    this.copies.wiped(place);
   }
 
   mayRollBack(place: number): boolean {
-    return this.#losses.mayRollBack(place);
+    return !this.copies.wasOld(this.placement.idAt(place)) && this.#losses.mayRollBack(place);
   }
 
   rollBack(place: number): void {

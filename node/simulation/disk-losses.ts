@@ -1,5 +1,7 @@
 /** Disks that are lost, or go back in time: who may lose one, and what was told by it that nobody may forget. */
 import assert from 'node:assert/strict';
+import type { ReplicaId } from '../src/paxos/ballot.ts';
+import type { Directory } from './directory.ts';
 import type { Placement } from './placement.ts';
 import type { ChosenLog } from './agreement-checker.ts';
 import type { Machine } from './machine.ts';
@@ -35,6 +37,10 @@ export class DiskLosses {
   /** The machines run: from now on copies of their disks are made. */
   begin(random: Random): void {
     this.#copies = new VolumeCopies(this.#machines, this.#time, random);
+  }
+
+  oldCopy(place: number, id: ReplicaId): Directory | undefined {
+    return this.#copies?.of(place, id);
   }
 
   mayWipe(place: number): boolean {

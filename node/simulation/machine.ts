@@ -10,6 +10,7 @@ import type { Addresses } from '../src/paxos/configuration.ts';
 import { VERSION } from '../src/paxos/cluster-version.ts';
 import type { Neighbours } from '../src/replica/peer-registry.ts';
 import { TICK_MS } from '../src/replica/limits.ts';
+import type { CopiedDirectory } from '../src/replica/quarantine-monitor.ts';
 import type { Replica } from '../src/replica/replica.ts';
 import type { SnapshotSizes } from '../src/snapshot/keeper.ts';
 import type { PermanentExit } from '../src/replica/peer-registry.ts';
@@ -35,6 +36,8 @@ const FAREWELL_MS = 2_000;
 export interface MachineOwner {
   readonly options: ClusterOptions;
   snapshotSizesOf(machine: Machine): SnapshotSizes;
+  /** Given if the machine's directory is marked as a copy. */
+  copied(machine: Machine): CopiedDirectory | undefined;
   /** The replica has recovered and runs. */
   started(machine: Machine): void;
   /** May these two speak? What the handshake of real links checks. */
@@ -156,6 +159,7 @@ export class Machine {
           drawReplicaId: () => random.integer(1, REPLICA_ID_MAX),
           fatal,
         },
+        copied: this.#owner.copied(this),
         incarnation: this.incarnation,
         addresses: this.addresses,
         clock: { nowMs: () => this.clock.monotonicMs(), clockMs: () => this.clock.wallMs() },

@@ -1,5 +1,6 @@
 /** One seed, one run: the seed decides the cluster, the faults and the load. */
 import { Cluster } from './cluster.ts';
+import type { CopyCounts } from './copied-directories.ts';
 import { endlessKey } from './deadlines.ts';
 import { drawDiskOptions } from './disk.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
@@ -70,6 +71,7 @@ export interface RunResult {
   readonly lease: boolean;
   readonly faults: FaultCounts;
   readonly operator: OperatorCounts;
+  readonly copies: CopyCounts;
   /** Replicas that ended for good: removed, or refused. */
   readonly retirements: number;
   readonly network: NetworkCounts;
@@ -119,6 +121,7 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
   const nemesis = startNemesis(random, cluster, network, time, trace, startMs + CALM_MS);
   const operator = startOperator(random, cluster, time, trace, startMs + LOAD_END_MS);
   const requestCounts = new Map<number, number>();
+  cluster.copies.begin({ random: random.fork('copies'), untilMs: startMs + CALM_MS, history, requestCounts });
   startClients(random, cluster, time, history, requestCounts, startMs + LOAD_END_MS);
   const watchers = new Watchers(random.fork('watchers'), () => cluster.servers, time, history, trace);
   watchers.start();
@@ -151,6 +154,7 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
     lease: cluster.options.lease,
     faults: nemesis.counts,
     operator: operator.counts,
+    copies: cluster.copies.counts,
     retirements: cluster.placement.retirements,
     network: network.counts,
     leaderChanges: cluster.leaderChanges,

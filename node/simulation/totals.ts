@@ -11,6 +11,7 @@ export class Totals {
     const all = {
       ...faults,
       ...operator,
+      ...result.copies,
       'replica ended for good': result.retirements,
       'run with leases': result.lease ? 1 : 0,
       'process ended by a disk error': result.deaths,

@@ -41,6 +41,12 @@ export class VolumeCopies {
     });
   }
 
+  /** The copy of the disk of `id`, if there is one. */
+  of(place: number, id: ReplicaId): Directory | undefined {
+    const copy = this.#copies.get(place);
+    return copy?.id === id ? copy.directory : undefined;
+  }
+
   rollBack(place: number): void {
     const copy = this.#copies.get(place);
     assert(copy !== undefined, `there is a copy of the disk of ${place}`);

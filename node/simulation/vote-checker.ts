@@ -92,6 +92,19 @@ export class VoteChecker {
     this.#told.delete(id);
   }
 
+  /** Its directory is an old copy: its promises no longer bind it, but its votes still count. Returns its last promise. */
+  forgive(id: ReplicaId): Ballot {
+    const told = this.#toldBy(id);
+    const { promised } = told;
+    told.promised = BALLOT_NONE;
+    return promised;
+  }
+
+  /** It need not remember the entries that it has accepted so far. */
+  forgetEntries(id: ReplicaId): void {
+    this.#toldBy(id).accepted.clear();
+  }
+
   /** The last slot that `id` has reported to have accepted, in any ballot. */
   lastAccepted(id: ReplicaId): Slot {
     return Math.max(0, ...this.#toldBy(id).marks.values());

@@ -7,6 +7,7 @@ import { RecentEvents } from './admin/console/recent-events.ts';
 import { AdminServer } from './admin/server.ts';
 import { Bootstrap } from './bootstrap.ts';
 import { optionsOrExit } from './command-line.ts';
+import { CopyCheck } from './copy-check.ts';
 import { directoryFailure } from './directory-failure.ts';
 import { ConnectionPlaces } from './connection-places.ts';
 import { descriptorsMax, shareDescriptors } from './descriptors.ts';
@@ -214,10 +215,12 @@ function reportNoDescriptor({ message }: Error): void {
 }
 
 function start(): void {
+  let copyCheck: CopyCheck;
   try {
     mkdirSync(options.directory, { recursive: true, mode: DIRECTORY_MODE });
     lockDirectory(options.directory);
     requireKnownVersion(options.directory);
+    copyCheck = new CopyCheck({ ...options, notice });
   } catch (error) {
     refuseDirectory(error as Error);
   }
@@ -237,6 +240,7 @@ function start(): void {
           observe({ kind: 'logSynced', durationMs: writes.end(), bytes, records });
         },
       },
+      copied: copyCheck.copied,
       incarnation,
       addresses: options.addresses,
       digests,
@@ -259,7 +263,7 @@ function start(): void {
     },
     (error, started) => {
       if (error !== undefined) refuseDirectory(error);
-      run(started);
+      run(started, copyCheck);
     },
   );
 }
@@ -332,7 +336,7 @@ function makeAdminServer(started: Started): AdminServer {
   });
 }
 
-function run(started: Started): void {
+function run(started: Started, copyCheck: CopyCheck): void {
   ({ replica, log } = started);
   const running = started.replica;
   const served = tracing?.around(running, started.recovered.replica) ?? running;
@@ -343,6 +347,7 @@ function run(started: Started): void {
     return { cluster: running.peerRegistry.cluster, replica: own, ballot };
   };
   logStart(own, started.recovered.cutBytes);
+  copyCheck.record();
   const clientServers = makeClientServers(served);
   const adminServer = makeAdminServer(started);
   for (const each of [...clientServers, adminServer]) each.listen(listening);

@@ -49,6 +49,7 @@ test('parseOptions() gives a replica on its own the default ports', () => {
     drainMs: 0,
     dataQuotaBytes: undefined,
     lease: false,
+    checksMarks: true,
     crashRoute: false,
     falsifiesDigests: false,
     consoleWrites: false,

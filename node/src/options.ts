@@ -38,6 +38,8 @@ export interface Options extends TracesSettings {
   readonly lease: boolean;
   /** Applies while this replica leads. 0: no quota; undefined: the quota stays as it is. */
   readonly dataQuotaBytes: number | undefined;
+  /** Inode numbers and birth times are used to detect a copy of the directory. */
+  readonly checksMarks: boolean;
   /** `GET /crash` ends the process. */
   readonly crashRoute: boolean;
   /** Reports wrong digests, to test alerts. */
@@ -123,6 +125,10 @@ const SPECS: readonly OptionSpec[] = [
     name: 'lease',
     help: 'answer reads faster, without a quorum; can be stale if a clock is wrong by a fifth',
   },
+  {
+    name: 'no-copy-check',
+    help: 'do not detect a copied directory; for file systems whose inode numbers change',
+  },
   ...CREDENTIAL_SPECS,
   { name: 'enable-crash-route', help: 'let GET /crash end the process' },
   {
@@ -164,6 +170,7 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
     drainMs: line.durationMs('drain-time', 0, DRAIN_MS_MAX) ?? 0,
     lease: line.has('lease'),
     dataQuotaBytes: line.bytes('data-quota', DATA_QUOTA_BYTES_MAX),
+    checksMarks: !line.has('no-copy-check'),
     crashRoute: line.has('enable-crash-route'),
     falsifiesDigests: line.has('debug-falsify-digests'),
     consoleWrites: line.has('console-writes'),

@@ -95,7 +95,7 @@ export const TRANSFER: Command = {
   },
 };
 
-function report({ output }: Invocation, { endpoint, body }: Done): ExitCode {
+export function report({ output }: Invocation, { endpoint, body }: Done): ExitCode {
   const { detail } = body;
   output.result({ ...body, endpoint }, typeof detail === 'string' ? detail : 'done');
   return EXIT.ok;

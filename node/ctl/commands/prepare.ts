@@ -24,6 +24,7 @@ import {
 } from '../offline/startup-instructions.ts';
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';
 import { ReplicaDirectory } from '../offline/replica-directory.ts';
+import { checkVolumeClaim } from '../offline/volume-claim.ts';
 import { Progress } from '../progress.ts';
 import { syncDirectory } from '../sync-directory.ts';
 import { examine, lockOrRefuse, make } from './recover.ts';
@@ -41,7 +42,7 @@ export const PREPARE: Command = {
   operands: [],
   summary: 'Prepare the directory of a replica in a pod, for the operator',
   notes:
-    'Runs before the replica starts. Moves the directory of a removed replica or a former cluster to removed-ID or retired-ID beside it, and moves a directory named next, if there is one, into its place. During a recovery from a lost quorum, waits and lets the pod of the new replica read the directory.',
+    'Runs before the replica starts. Moves the directory of a removed replica or a former cluster to removed-ID or retired-ID beside it, and moves a directory named next, if there is one, into its place. Marks the directory as a copy if its volume has another claim than before. During a recovery from a lost quorum, waits and lets the pod of the new replica read the directory.',
   options: [
     { name: 'dir', value: 'DIR', help: 'directory of the replica' },
     { name: 'orders', value: 'FILE', help: 'instructions of the operator, as JSON' },
@@ -68,6 +69,10 @@ export const PREPARE: Command = {
     const [directory, file, pod] = [path.resolve(required('dir')), required('orders'), required('pod')];
     const address = required('address');
     parseMemberAddress('--address', placeOf(address, pod));
+    // Before `takeNext`: the directory that it moves into place is not a copy.
+    const claim = readOrders(file).volumeClaims?.[pod];
+    const claimNote = claim === undefined ? undefined : checkVolumeClaim(directory, claim);
+    if (claimNote !== undefined) output.note(claimNote);
     takeNext(directory);
     for (;;) {
       const orders = readOrders(file);

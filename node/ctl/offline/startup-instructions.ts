@@ -10,6 +10,8 @@ export interface Orders {
   readonly removedReplicas: readonly string[];
   readonly retiredClusters: readonly string[];
   readonly recovery: RecoveryOrder | undefined;
+  /** The UID of each pod's volume claim, by the name of the pod. Operators before 0.3.0 do not write it. */
+  readonly volumeClaims?: Readonly<Record<string, string>>;
 }
 
 export interface RecoveryOrder {
@@ -75,7 +77,12 @@ export function readOrders(file: string): Orders {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new InvalidInput('--orders', file, `must hold JSON (${reason})`, { cause });
   }
-  const { removedReplicas, retiredClusters, recovery } = (value ?? {}) as Readonly<Record<string, unknown>>;
+  const {
+    removedReplicas,
+    retiredClusters,
+    recovery,
+    volumeClaims = {},
+  } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (!areTexts(removedReplicas) || !areTexts(retiredClusters) || !isRecoveryOrNone(recovery)) {
     throw new InvalidInput(
       '--orders',
@@ -83,7 +90,16 @@ export function readOrders(file: string): Orders {
       'must hold removedReplicas, retiredClusters and perhaps recovery',
     );
   }
-  return { removedReplicas, retiredClusters, recovery: recovery ?? undefined };
+  if (!isTextsByName(volumeClaims)) {
+    throw new InvalidInput('--orders', file, 'must hold volumeClaims as an object of pod names and UIDs');
+  }
+  return { removedReplicas, retiredClusters, recovery: recovery ?? undefined, volumeClaims };
+}
+
+function isTextsByName(value: unknown): value is Record<string, string> {
+  return (
+    typeof value === 'object' && value !== null && !Array.isArray(value) && areTexts(Object.values(value))
+  );
 }
 
 function areTexts(value: unknown): value is string[] {

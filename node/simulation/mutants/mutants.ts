@@ -4,6 +4,7 @@ import { DRIVER_MUTANTS } from './driver.ts';
 import { MEMBERSHIP_MUTANTS } from './membership.ts';
 import { MESSAGE_MUTANTS } from './messages.ts';
 import type { Mutant } from './mutant.ts';
+import { QUARANTINE_MUTANTS } from './quarantine.ts';
 import { SNAPSHOT_MUTANTS } from './snapshots.ts';
 import { SESSION_MUTANTS } from './sessions.ts';
 import { STORAGE_MUTANTS } from './storage.ts';
@@ -12,6 +13,7 @@ import { WATCH_MUTANTS } from './watch.ts';
 export const MUTANTS: readonly Mutant[] = [
   ...CONSENSUS_MUTANTS,
   ...MEMBERSHIP_MUTANTS,
+  ...QUARANTINE_MUTANTS,
   ...DRIVER_MUTANTS,
   ...WATCH_MUTANTS,
   ...MESSAGE_MUTANTS,

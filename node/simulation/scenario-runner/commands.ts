@@ -13,6 +13,7 @@
  *     persist A               A's writes are on disk: what speaks for them leaves
  *     crash A · restart A     A loses what was not on disk · starts again
  *     disk A 3 in 1.B x=1     while A is down: its disk holds this acceptance
+ *     copy A · restore A      A's disk is copied · while A is down: the copy replaces its disk
  *     propose A x=1 · read A  requests
  *     configure A ABC D       A proposes other members: voters, and perhaps learners
  *     transfer A B            A is to hand the lead to B
@@ -62,6 +63,15 @@ const COMMANDS: Readonly<Record<string, (world: World, words: readonly string[])
     const entry = { slot: number(words[1]), ballot: ballot(words[3]), value };
     replica.disk.write({ kind: 'promise', ballot: entry.ballot });
     replica.disk.write({ kind: 'entry', entry });
+  },
+  copy: (world, words) => {
+    for (const replica of words.map((name) => world.replica(id(name)))) replica.copy = replica.disk.copy();
+  },
+  restore: (world, words) => {
+    for (const replica of words.map((name) => world.replica(id(name)))) {
+      assert(!replica.isUp && replica.copy !== undefined, 'restore A, after copy A and while A is down');
+      replica.disk = replica.copy.copy();
+    }
   },
   propose: (world, words) => world.propose(world.replica(id(words[0])), words.slice(1).join(' ')),
   spare: (world, words) => world.addSpare(id(words[0])),

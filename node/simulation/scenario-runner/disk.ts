@@ -8,7 +8,18 @@ import { ConfigurationHistory } from '../../src/paxos/configuration-history.ts';
 export class ScenarioDisk {
   #promised: Ballot = BALLOT_NONE;
   #chosen: Slot = 0;
-  readonly #entries = new Map<Slot, Entry>();
+  #entries = new Map<Slot, Entry>();
+  /** Its marks say that it is a copy. */
+  isCopy = false;
+
+  copy(): ScenarioDisk {
+    const copy = new ScenarioDisk();
+    copy.#promised = this.#promised;
+    copy.#chosen = this.#chosen;
+    copy.#entries = new Map(this.#entries);
+    copy.isCopy = true;
+    return copy;
+  }
 
   /** The last slot that this disk knows to be chosen: as far as others are served from it. */
   get chosen(): Slot {

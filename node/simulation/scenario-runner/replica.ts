@@ -20,7 +20,9 @@ export interface RecentEvent {
 
 export class ScenarioReplica {
   readonly id: ReplicaId;
-  readonly disk = new ScenarioDisk();
+  disk = new ScenarioDisk();
+  /** The copy that was last made of the disk. */
+  copy: ScenarioDisk | undefined;
   nowMs = 0;
   #core: Paxos | undefined;
   #unwritten: LogWrite[] = [];
@@ -55,7 +57,7 @@ export class ScenarioReplica {
     // A waits least for a leader, then B, then C: elections go as the story needs them.
     const patience = (this.id - 1) / 4;
     this.#core = new Paxos(
-      { self: this.id, timing: TIMING, random: () => patience, lease: false },
+      { self: this.id, timing: TIMING, random: () => patience, lease: false, isCopy: this.disk.isCopy },
       this.disk.restored(),
     );
     this.#role = this.#roleText();
@@ -73,6 +75,7 @@ export class ScenarioReplica {
   step(event: Event, arrives: (to: ReplicaId) => boolean): RecentEvent {
     const chosenBefore = this.core.chosen;
     const step = this.core.step(event);
+    if (this.#hasLearnedProbe(chosenBefore)) this.core.step({ kind: 'newSlotApplied' });
     this.#unwritten.push(...step.writes);
     this.#held.push(...step.messagesAfterSync);
     this.#waitingReads.push(...step.reads);
@@ -91,6 +94,7 @@ export class ScenarioReplica {
   persist(): { readonly written: readonly string[]; readonly envelopes: readonly Envelope[] } {
     const written = this.#unwritten.filter((write) => write.kind !== 'chosen').map(writeName);
     for (const write of this.#unwritten) this.disk.write(write);
+    if (this.core.quarantine === undefined) this.disk.isCopy = false;
     const envelopes = withoutSuperseded(this.#held);
     this.#unwritten = [];
     this.#held = [];
@@ -111,7 +115,22 @@ export class ScenarioReplica {
     return lines;
   }
 
+  /** The value "probe B" stands for the read that a quarantined B sends through the log. */
+  #hasLearnedProbe(before: Slot): boolean {
+    const { window, chosen } = this.core;
+    return [...window.from(before + 1)].some(
+      ({ slot, value }) =>
+        slot <= chosen &&
+        value.kind === 'commands' &&
+        Buffer.from(value.bytes).toString() === `probe ${this.name}`,
+    );
+  }
+
   #roleText(): string {
+    return this.#leaderText() + (this.core.quarantine === undefined ? '' : ', in quarantine');
+  }
+
+  #leaderText(): string {
     const { role, leader, leadership } = this.core;
     if (leadership !== undefined) return `leads in ballot ${ballotName(leadership.ballot)}`;
     if (role === 'candidate') return 'is a candidate';

@@ -50,6 +50,8 @@ export interface ReplicaStatus {
   readonly revision: number;
   readonly keys: number;
   readonly digest: { readonly slot: number; readonly value: string };
+  /** Its votes are limited because its data directory is a copy. Releases before 0.3.0 do not report this. */
+  readonly quarantined?: boolean;
   readonly ready: boolean;
   readonly unreadyReasons: readonly string[];
   readonly uptimeMs: number;
@@ -90,6 +92,7 @@ export function parseReplicaStatus(answer: unknown): ReplicaStatus {
     revision: fields.number('revision'),
     keys: fields.number('keys'),
     digest: { slot: digest.number('slot'), value: digest.text('value') },
+    ...(fields.has('quarantined') ? { quarantined: fields.boolean('quarantined') } : {}),
     ready: fields.boolean('ready'),
     unreadyReasons: fields.texts('unreadyReasons'),
     uptimeMs: fields.number('uptimeMs'),

@@ -53,6 +53,13 @@ export function addMemberRoutes(routes: Express, admin: ReplicaAdmin, observer: 
     })
     .all(onlyMethods('POST'));
   routes
+    .route('/v1/members/:id/trust')
+    .post((request, response) => {
+      const id = parseReplica(request.params['id'], 'the id in the path');
+      admin.trust(id, (answer) => sendAnswer(request, response, answer));
+    })
+    .all(onlyMethods('POST'));
+  routes
     .route('/v1/transfer')
     .post(withBody((body, done) => admin.transfer(parseTransfer(body), done)))
     .all(onlyMethods('POST'));

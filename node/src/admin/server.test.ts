@@ -31,6 +31,10 @@ class ScriptedAdmin implements ReplicaAdmin {
     this.#ask(['promote', id], done);
   }
 
+  trust(id: number, done: Done): void {
+    this.#ask(['trust', id], done);
+  }
+
   remove(id: number, done: Done): void {
     this.#ask(['remove', id], done);
   }

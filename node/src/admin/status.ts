@@ -19,6 +19,7 @@ export function statusRecord(status: ReplicaStatus, release: string): Record<str
     revision: status.revision,
     keys: status.keys,
     digest: status.digest,
+    quarantined: status.quarantined === true,
     ready: status.ready,
     unreadyReasons: status.unreadyReasons,
     uptimeMs: status.uptimeMs,

@@ -8,6 +8,7 @@ import type { CatchUp } from './catch-up.ts';
 import type { ConfigurationHistory } from './configuration-history.ts';
 import { type Entry, NOOP, type Value } from './entry.ts';
 import type { Prepare, PromiseMessage } from './message.ts';
+import { isUnanimous } from './quarantine.ts';
 import type { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';
 
@@ -23,7 +24,7 @@ export interface Preparing {
   readonly kind: 'preparing';
   readonly ballot: Ballot;
   readonly first: Slot;
-  /** The ballot of the leader that told this replica to campaign; `BALLOT_NONE` when none did. */
+  /** See `Prepare.handedOver`. */
   readonly handedOver: Ballot;
   readonly promises: Map<ReplicaId, Promised>;
   readonly complete: Set<ReplicaId>;
@@ -133,7 +134,8 @@ export class Campaign {
     return { kind: 'preVoting', ballot, granted: new Set([this.#self]) };
   }
 
-  isGranted(preVoting: PreVoting): boolean {
+  isGranted(preVoting: PreVoting, needsAll: boolean): boolean {
+    if (needsAll && !this.#hasAll(this.#acceptor.configurations, preVoting.granted)) return false;
     return this.#acceptor.configurations.isQuorumFrom(this.#acceptor.chosen + 1, preVoting.granted);
   }
 
@@ -164,6 +166,10 @@ export class Campaign {
       this.#sendPrepares(preparing, configurations, out);
       return undefined;
     }
+    if (isUnanimous(preparing) && !this.#hasAll(configurations, preparing.complete)) {
+      this.#sendPrepares(preparing, configurations, out);
+      return undefined;
+    }
     const { chosen, holder } = highestChosen(preparing);
     if (chosen > this.#acceptor.chosen) {
       // Slots below a promised mark are not in the promises: they are fetched first, as chosen (T5).
@@ -186,6 +192,10 @@ export class Campaign {
 
   #configurationsAhead(preparing: Preparing): ConfigurationHistory {
     return configurationsAhead(preparing, this.#acceptor.configurations, this.#acceptor.chosen);
+  }
+
+  #hasAll(configurations: ConfigurationHistory, answered: ReadonlySet<ReplicaId>): boolean {
+    return answered.has(this.#self) && this.#others(configurations).every((id) => answered.has(id));
   }
 
   #others(configurations: ConfigurationHistory): ReplicaId[] {

@@ -15,7 +15,7 @@ export class CatchUp {
   /** Fetch at least up to here; the leader's stream brings the rest. */
   #through: Slot = 0;
   #askedAtMs = Number.NEGATIVE_INFINITY;
-  #askedUnjoinedAtMs = Number.NEGATIVE_INFINITY;
+  #askedAllAtMs = Number.NEGATIVE_INFINITY;
   #leaderChosen: Slot = 0;
 
   constructor(timing: Timing) {
@@ -50,10 +50,10 @@ export class CatchUp {
     this.#ask(source, nowMs, acceptor, out, 'now');
   }
 
-  /** An unjoined replica asks every peer that links to it: the first entry is the configuration. */
-  askUnjoined(peers: ReadonlySet<ReplicaId>, nowMs: number, acceptor: Acceptor, out: StepBuilder): void {
-    if (nowMs - this.#askedUnjoinedAtMs < this.#timing.repeatMs) return;
-    this.#askedUnjoinedAtMs = nowMs;
+  /** A replica that does not know the present configuration asks every peer that links to it. */
+  askAll(peers: ReadonlySet<ReplicaId>, nowMs: number, acceptor: Acceptor, out: StepBuilder): void {
+    if (nowMs - this.#askedAllAtMs < this.#timing.repeatMs) return;
+    this.#askedAllAtMs = nowMs;
     for (const peer of peers) out.send(peer, { kind: 'fetch', from: acceptor.chosen + 1 });
   }
 

@@ -30,6 +30,9 @@ export interface Prepare {
   /**
    * The ballot of the leader that told the sender to campaign (`campaignNow`), else `BALLOT_NONE`. Acceptors
    * ignore the lease of that ballot for this prepare. A lease of a later leader still binds them.
+   *
+   * If it equals `ballot`, the sender is quarantined and leads only with the promises of all voters. Earlier
+   * releases treat this as an ordinary prepare.
    */
   readonly handedOver: Ballot;
 }
@@ -197,6 +200,10 @@ export type Event =
   | { readonly kind: 'read'; readonly id: number; readonly nowMs: number }
   /** Followers shall hear now what is chosen, not with the next tick. */
   | { readonly kind: 'announce' }
+  /** This replica has applied a slot that was proposed after its start: see `Quarantine`. */
+  | { readonly kind: 'newSlotApplied' }
+  /** An operator ends the quarantine. */
+  | { readonly kind: 'trust' }
   | { readonly kind: 'linkUp'; readonly peer: ReplicaId }
   | { readonly kind: 'linkDown'; readonly peer: ReplicaId };
 

@@ -14,6 +14,7 @@ import { Leader, type LeaderOptions, ownVote } from './leader.ts';
 import { LeaderStickiness } from './leader-stickiness.ts';
 import type { Accept, Event, Heartbeat, Message, Prepare, Step } from './message.ts';
 import { SINCE } from './cluster-version.ts';
+import { isUnanimous, Quarantine, type QuarantineStatus } from './quarantine.ts';
 import { ReadIndex } from './read-index.ts';
 import { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';
@@ -24,6 +25,8 @@ export interface PaxosOptions extends LeaderOptions {
   readonly random: () => number;
   /** Of the log in memory: see `Window`. */
   readonly windowBytes?: number;
+  /** The directory is a copy: see `Quarantine`. */
+  readonly isCopy?: boolean;
 }
 
 /** Waits for a leader to be heard, or for its own time to campaign. */
@@ -45,6 +48,7 @@ export class Paxos {
   readonly #remoteReads = new ReadIndex();
   readonly #leaderStickiness: LeaderStickiness;
   #role: Role = { kind: 'following', leader: undefined };
+  #quarantine: Quarantine | undefined;
   #nowMs = 0;
   #clockMs = 0;
   #started = false;
@@ -62,6 +66,8 @@ export class Paxos {
     this.#catchUp = new CatchUp(options.timing);
     this.#campaign = new Campaign(options.self, this.#acceptor, this.#catchUp, options.timing);
     this.#roundSeen = this.#acceptor.promised.round;
+    if (options.isCopy === true)
+      this.#quarantine = new Quarantine(options.self, this.#acceptor, options.timing);
   }
 
   /** Every slot up to here may be applied: its value is chosen and held. */
@@ -102,6 +108,11 @@ export class Paxos {
   /** What the disk held when this replica started. */
   get diskAtStart(): Acceptor['diskAtStart'] {
     return this.#acceptor.diskAtStart;
+  }
+
+  /** Undefined unless this replica is quarantined. */
+  get quarantine(): QuarantineStatus | undefined {
+    return this.#quarantine?.status;
   }
 
   get role(): 'unjoined' | 'follower' | 'candidate' | 'leader' {
@@ -166,6 +177,12 @@ export class Paxos {
       case 'linkDown':
         this.#onLinkDown(event.peer);
         break;
+      case 'newSlotApplied':
+        this.#quarantine?.noteNewSlot();
+        break;
+      case 'trust':
+        this.#quarantine?.force();
+        break;
       case 'installed':
         this.#acceptor.install(event.slot, event.configurations, out);
         this.#catchUp.onInstalled(this.#nowMs, this.#acceptor, out);
@@ -196,6 +213,7 @@ export class Paxos {
 
   #onTick(clockMs: number, out: StepBuilder): void {
     this.#clockMs = clockMs;
+    if (this.#quarantine?.onTick(this.#nowMs, out) === true) this.#quarantine = undefined;
     if (this.#role.kind !== 'leading') this.#tickWithoutLead(out);
     else if (this.#role.isHealthy(this.#nowMs)) this.#role.onTick(this.#nowMs, out);
     else this.#follow(undefined, out);
@@ -204,7 +222,10 @@ export class Paxos {
 
   #tickWithoutLead(out: StepBuilder): void {
     if (!this.#acceptor.configurations.known)
-      return this.#catchUp.askUnjoined(this.#linked, this.#nowMs, this.#acceptor, out);
+      return this.#catchUp.askAll(this.#linked, this.#nowMs, this.#acceptor, out);
+    // The voters that a copy waits for may have been replaced since it was made.
+    if (!this.#mayVote && this.leader === undefined)
+      this.#catchUp.askAll(this.#linked, this.#nowMs, this.#acceptor, out);
     this.#catchUp.onTick(this.#nowMs, this.#acceptor, out);
     if (this.#role.kind === 'preparing' && this.#nowMs >= this.#role.repeatAtMs)
       this.#campaign.repeat(this.#role, this.#nowMs, out);
@@ -213,6 +234,7 @@ export class Paxos {
     if (this.#leaderStickiness.boundUntilMs > this.#nowMs)
       return this.#election.hasten(this.#leaderStickiness.boundUntilMs);
     this.#delayElection();
+    if (!this.#mayVote) return;
     if (this.#acceptor.configurations.isVoterFrom(this.#acceptor.chosen + 1, this.#self)) this.#preVote(out);
   }
 
@@ -222,6 +244,7 @@ export class Paxos {
         return this.#onPreVote(from, message.ballot, out);
       case 'preVoteReply':
         this.#roundSeen = Math.max(this.#roundSeen, message.promised.round);
+        this.#notePromiseOf(from, message.promised, out);
         if (this.#role.kind !== 'preVoting' || !sameBallot(this.#role.ballot, message.ballot)) return;
         if (message.granted) this.#role.granted.add(from);
         return this.#prepareIfGranted(this.#role, out);
@@ -264,6 +287,23 @@ export class Paxos {
     }
   }
 
+  /** False while this replica may have forgotten a promise. It then follows a leader without answering. */
+  get #mayVote(): boolean {
+    return this.#quarantine?.knowsPromises ?? true;
+  }
+
+  /** A quarantined replica may have promised that ballot, too, so it promises it again. */
+  #notePromiseOf(peer: ReplicaId, promised: Ballot, out: StepBuilder): void {
+    if (this.#quarantine?.awaits(peer) !== true) return;
+    if (compareBallots(promised, this.#acceptor.promised) > 0) {
+      // The peer is asked again after the lease.
+      if (this.#leaderStickiness.boundUntilMs > this.#nowMs) return;
+      this.#follow(undefined, out);
+      this.#promise(promised, out);
+    }
+    this.#quarantine.noteReport(peer);
+  }
+
   #preVote(out: StepBuilder): void {
     this.#follow(undefined, out);
     const preVoting = this.#campaign.preVote(this.#nextBallot(), out);
@@ -279,6 +319,7 @@ export class Paxos {
   #onPreVote(from: ReplicaId, ballot: Ballot, out: StepBuilder): void {
     const granted =
       this.#role.kind !== 'leading' &&
+      this.#mayVote &&
       !this.#leaderStickiness.discourages(this.#nowMs) &&
       compareBallots(ballot, this.#acceptor.promised) > 0 &&
       this.#acceptor.mayPromiseTo(from);
@@ -286,10 +327,11 @@ export class Paxos {
   }
 
   #prepareIfGranted(preVoting: PreVoting, out: StepBuilder): void {
-    if (!this.#campaign.isGranted(preVoting)) return;
+    const needsAll = this.#quarantine !== undefined;
+    if (!this.#campaign.isGranted(preVoting, needsAll)) return;
     const ballot = preVoting.ballot;
     if (compareBallots(ballot, this.#acceptor.promised) <= 0) return this.#follow(undefined, out);
-    this.#prepare(ballot, BALLOT_NONE, out);
+    this.#prepare(ballot, needsAll ? ballot : BALLOT_NONE, out);
   }
 
   /**
@@ -297,6 +339,7 @@ export class Paxos {
    * not count.
    */
   #onCampaignNow(from: ReplicaId, ballot: Ballot, out: StepBuilder): void {
+    if (this.#quarantine !== undefined) return;
     const { promised, configurations, chosen } = this.#acceptor;
     const isItsLeader = this.#role.kind === 'following' && this.#role.leader === from;
     if (!isItsLeader || !sameBallot(ballot, promised) || !configurations.isVoterFrom(chosen + 1, this.#self))
@@ -316,6 +359,7 @@ export class Paxos {
   #onPrepare(from: ReplicaId, message: Prepare, out: StepBuilder): void {
     if (!this.#acceptor.mayPromiseTo(from)) return;
     this.#roundSeen = Math.max(this.#roundSeen, message.ballot.round);
+    if (this.#quarantine !== undefined && !(this.#mayVote && isUnanimous(message))) return;
     const order = compareBallots(message.ballot, this.#acceptor.promised);
     if (order < 0) return this.#refuse(from, message.ballot, out);
     if (order > 0) {
@@ -351,6 +395,7 @@ export class Paxos {
 
   #onAccept(from: ReplicaId, message: Accept, out: StepBuilder): void {
     if (!this.#hear(from, message.ballot, out)) return;
+    if (!this.#mayVote) return this.#learnWithoutVoting(from, message, out);
     let gap = false;
     for (const entry of message.entries) {
       if (this.#acceptor.accept(entry, out) === 'gap') gap = true;
@@ -365,6 +410,7 @@ export class Paxos {
 
   #onHeartbeat(from: ReplicaId, message: Heartbeat, out: StepBuilder): void {
     if (!this.#hear(from, message.ballot, out)) return;
+    if (!this.#mayVote) return this.#learnWithoutVoting(from, message, out);
     this.#learnFromLeader(from, message, out);
     const reply = {
       kind: 'heartbeatReply',
@@ -400,6 +446,11 @@ export class Paxos {
   #learnFromLeader(from: ReplicaId, message: Accept | Heartbeat, out: StepBuilder): void {
     this.#acceptor.learnChosenMark(message.chosen, out);
     this.#catchUp.onLeader(from, message.from, message.chosen, this.#nowMs, this.#acceptor, out);
+  }
+
+  /** The leader streams nothing to a member that does not answer, so every chosen slot has to be fetched. */
+  #learnWithoutVoting(from: ReplicaId, message: Accept | Heartbeat, out: StepBuilder): void {
+    this.#learnFromLeader(from, { ...message, from: message.chosen + 1 }, out);
   }
 
   #onLinkUp(peer: ReplicaId, out: StepBuilder): void {
@@ -443,7 +494,9 @@ export class Paxos {
       this.#role.startReadRound(this.#nowMs, out);
       return;
     }
-    const promised = this.configurations.version >= SINCE.ballotsInReads ? this.promised : BALLOT_NONE;
+    // The leader counts the ballot as this replica's answer to a heartbeat.
+    const namesBallot = this.configurations.version >= SINCE.ballotsInReads && this.#mayVote;
+    const promised = namesBallot ? this.promised : BALLOT_NONE;
     this.#remoteReads.ask(id, this.leader, promised, this.#nowMs, out);
   }
 

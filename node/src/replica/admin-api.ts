@@ -47,6 +47,8 @@ export interface ReplicaAdmin {
   remove(id: ReplicaId, done: (answer: AdminAnswer) => void): void;
   /** Transfers leadership to `to`, or to the most advanced voter that has caught up. */
   transfer(to: ReplicaId | undefined, done: (answer: AdminAnswer) => void): void;
+  /** Ends the quarantine of this replica, which must be `id`, although it may lack acknowledged writes. */
+  trust(id: ReplicaId, done: (answer: AdminAnswer) => void): void;
   /** Bootstraps a cluster at this unjoined replica. */
   bootstrap(founding: BootstrapRequest, done: (answer: AdminAnswer) => void): void;
 }

@@ -80,6 +80,22 @@ export class ClusterAdmin implements ReplicaAdmin {
     });
   }
 
+  trust(id: ReplicaId, done: Done): void {
+    const { self, step } = this.#options;
+    const name = replicaText(id);
+    if (id !== self) {
+      return done(
+        refusal('other-replica', `this is ${replicaText(self)}: send the request to ${name} itself`),
+      );
+    }
+    if (this.#core.quarantine === undefined) return done(finished(`${name} is not quarantined`, true));
+    this.#wait(done, ADMIN_DEADLINE_MS, () => {
+      if (this.#core.quarantine === undefined) return finished(`${name} votes again`);
+      step({ kind: 'trust' });
+      return undefined;
+    });
+  }
+
   bootstrap(request: BootstrapRequest, done: Done): void {
     const { cluster } = request;
     const refused = this.#bootstrapRefusal(request);

@@ -4,6 +4,7 @@ import type { PeerMessage } from '../codec/message.ts';
 import { isPubSubMessage, listBytes } from '../codec/pubsub-message.ts';
 import { type Ballot, replicaText } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
+import { isUnanimous } from '../paxos/quarantine.ts';
 
 /** `nameOf` names a replica; by default by its id. */
 export function messageText(message: PeerMessage, nameOf: (id: number) => string = replicaText): string {
@@ -16,6 +17,8 @@ export function messageText(message: PeerMessage, nameOf: (id: number) => string
     case 'preVoteReply':
       return `${message.granted ? 'would promise' : 'would not promise'} ${ballot(message.ballot)}, promised ${ballot(message.promised)}`;
     case 'prepare': {
+      if (isUnanimous(message))
+        return `prepare ${ballot(message.ballot)} from slot ${message.first}, needs all voters`;
       const handedOver =
         message.handedOver.round === 0 ? '' : `, transfer from ${ballot(message.handedOver)}`;
       return `prepare ${ballot(message.ballot)} from slot ${message.first}${handedOver}`;

@@ -3,7 +3,9 @@
  * stay ready, and requests wait for the new leader.
  */
 import type { Slot } from '../paxos/ballot.ts';
+import type { QuarantineStatus } from '../paxos/quarantine.ts';
 import type { PeerRegistry } from './peer-registry.ts';
+import { quarantineReason } from './quarantine-monitor.ts';
 import { BEHIND_MS, BEHIND_SLOTS_MAX } from './limits.ts';
 
 export class Readiness {
@@ -27,12 +29,16 @@ export class Readiness {
     return this.#wasCaughtUp;
   }
 
-  reasons(nowMs: number, { membership, waitsFor }: Pick<PeerRegistry, 'membership' | 'waitsFor'>): string[] {
+  reasons(
+    nowMs: number,
+    { membership, waitsFor }: Pick<PeerRegistry, 'membership' | 'waitsFor'>,
+    quarantine?: QuarantineStatus,
+  ): string[] {
     if (membership === 'unjoined')
       return [`it belongs to no cluster: ${waitsFor() ?? 'waiting to be added to one'}`];
     if (membership === 'catchingUp')
       return ['it is catching up, and has not reached its own addition to the cluster yet'];
-    const reasons: string[] = [];
+    const reasons: string[] = quarantine === undefined ? [] : [quarantineReason(quarantine)];
     if (!this.#wasCaughtUp) reasons.push('it has not caught up with a leader since it started');
     if (nowMs - this.#caughtUpAtMs > BEHIND_MS)
       reasons.push(`it is more than ${BEHIND_SLOTS_MAX} slots behind`);

@@ -151,6 +151,8 @@ export interface ReplicaStatus {
   /** Of clients that want their writes done once: how many are open, and how many were evicted since this process has this store. */
   readonly sessions: { readonly open: number; readonly evicted: number };
   readonly digest: { readonly slot: Slot; readonly value: string };
+  /** True while its votes are limited because its data directory is a copy. */
+  readonly quarantined?: boolean;
   readonly ready: boolean;
   /** Why it is not ready, one sentence each; empty when it is. */
   readonly unreadyReasons: readonly string[];

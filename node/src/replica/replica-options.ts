@@ -9,6 +9,7 @@ import type { Snapshots } from '../snapshot/snapshots.ts';
 import type { Applier } from './applier.ts';
 import type { LargeScripts } from './large-scripts.ts';
 import type { ProposalOptions } from './proposer.ts';
+import type { CopiedDirectory } from './quarantine-monitor.ts';
 import type { PendingWrites } from './pending-writes.ts';
 import type { SnapshotSizes } from '../snapshot/keeper.ts';
 
@@ -19,6 +20,8 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly start: number;
   readonly incarnation: number;
   readonly cluster: string | undefined;
+  /** Given if the directory is a copy: the replica starts in quarantine. */
+  readonly copied?: CopiedDirectory | undefined;
   readonly log: WriteAheadLog;
   readonly snapshots: Snapshots;
   /** Bytes of the entries that were replayed behind the newest snapshot. */

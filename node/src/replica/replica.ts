@@ -46,6 +46,7 @@ import { messageText } from './message-text.ts';
 import { Outbox, withoutSuperseded } from './outbox.ts';
 import { Proposer } from './proposer.ts';
 import { PendingReads } from './pending-reads.ts';
+import { QuarantineMonitor } from './quarantine-monitor.ts';
 import { Readiness } from './readiness.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 import type { PendingWrites } from './pending-writes.ts';
@@ -76,6 +77,7 @@ export class Replica implements ReplicaApi {
   readonly #applying: ApplyLoop;
   readonly #delayedAccepts: DelayedAccepts;
   readonly #readiness = new Readiness();
+  readonly #quarantine: QuarantineMonitor;
   readonly #staleReads: StaleReads;
   readonly #messages: MessageRelay;
   readonly broker: Broker;
@@ -118,7 +120,8 @@ export class Replica implements ReplicaApi {
     this.#log = options.log;
     this.#applier = options.applier;
     this.#pendingWrites = options.pendingWrites;
-    this.#core = new Paxos(options, options.restored);
+    this.#core = new Paxos({ ...options, isCopy: options.copied !== undefined }, options.restored);
+    this.#quarantine = new QuarantineMonitor(this.#core, this, { ...options, step: this.#step });
     const identity = new ClusterIdentity(options.log, options.cluster);
     this.peerRegistry = new PeerRegistry(this.#core, identity, options);
     this.#pendingReads = new PendingReads(Math.floor(options.random() * 2 ** 46));
@@ -187,6 +190,7 @@ export class Replica implements ReplicaApi {
     this.drain.review();
     this.scriptBudget.review();
     this.#options.largeScripts.review(clock.nowMs(), this.snapshots);
+    if (!this.#closed) this.#quarantine.tick();
     this.#isDue = true;
     this.#turn();
     this.#staleReads.noteTurn();
@@ -357,7 +361,7 @@ export class Replica implements ReplicaApi {
     const nowMs = this.#options.clock.nowMs();
     const reasons = this.#closed
       ? [this.#refusalReason]
-      : [...this.drain.reasons, ...this.#readiness.reasons(nowMs, this.peerRegistry)];
+      : [...this.drain.reasons, ...this.#readiness.reasons(nowMs, this.peerRegistry, this.#core.quarantine)];
     return statusOf({
       self: this.#options.self,
       cluster: this.peerRegistry.cluster,

@@ -42,6 +42,7 @@ export function statusOf(sources: StatusSources): ReplicaStatus {
     scriptMemory: { budgetBytes: store.scriptMemoryBytes, affordableBytes: store.scriptHost.affordableBytes },
     sessions: { open: store.sessions.size, evicted: store.sessions.evicted },
     digest: { slot: applier.applied, value: applier.digest },
+    quarantined: core.quarantine !== undefined,
     ready: sources.unreadyReasons.length === 0,
     unreadyReasons: sources.unreadyReasons,
     uptimeMs: sources.uptimeMs,

@@ -59,9 +59,20 @@ suite('decide()', () => {
       assert.equal(decide(observed).requeueAfterMs, pauseMs, what);
   });
 
+  test('tells each pod the UID of its volume claim, also while the cluster is paused', () => {
+    const observed = healthy();
+    const volumes = observed.volumes.map((volume) => ({ ...volume, uid: `claim ${volume.ordinal}` }));
+    const expected = Object.fromEntries(
+      [0, 1, 2].map((index) => [`${observed.name}-${index}`, `claim ${index}`]),
+    );
+    for (const spec of [observed.spec, pausedSpec])
+      assert.deepEqual(decide({ ...observed, volumes, spec, orders }).orders.volumeClaims, expected);
+  });
+
   test('keeps the startup orders of a paused cluster', () => {
     const removed = answering(healthy(), { 0: { removed: ['a'.repeat(12)] } });
-    assert.deepEqual(decide({ ...removed, spec: pausedSpec, orders }).orders, orders);
+    const { volumeClaims: _, ...kept } = decide({ ...removed, spec: pausedSpec, orders }).orders;
+    assert.deepEqual(kept, orders);
     assert.deepEqual(decide({ ...removed, spec: pausedSpec }).orders.removedReplicas, ['a'.repeat(12)]);
     assert.deepEqual(decide({ ...removed, orders }).orders.removedReplicas, ['a'.repeat(12)]);
   });

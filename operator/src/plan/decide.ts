@@ -12,7 +12,7 @@ import { statusOf } from './status.ts';
 import { proposeBootstrap } from './steps/bootstrap.ts';
 import { replaceLostVolume } from './steps/replace-lost-volume.ts';
 import { isLeaderReachable, labelLeader } from './steps/leader-label.ts';
-import { ordersOf, setAside } from './steps/orders.ts';
+import { ordersOf, setAside, volumeClaims } from './steps/orders.ts';
 import { podCountOf } from './steps/pod-count.ts';
 import { recover } from './steps/recovery.ts';
 import { restore, restoreEvents } from './steps/restore.ts';
@@ -41,7 +41,11 @@ export function decide(observed: Observed): Decision {
   const events = observed.deleting ? [] : eventsOf(observed, plan, status);
   return {
     podCount: isReadOnly ? undefined : podCount,
-    orders: isReadOnly && observed.orders !== undefined ? observed.orders : ordersOf(observed, state.view),
+    orders: {
+      ...(isReadOnly && observed.orders !== undefined ? observed.orders : ordersOf(observed, state.view)),
+      // Also while the cluster is paused, which is when people restore volumes.
+      volumeClaims: volumeClaims(observed),
+    },
     leaderKnown: isLeaderReachable(observed, state.view),
     actions,
     status,

@@ -252,6 +252,8 @@ export interface Orders {
   readonly removedReplicas: readonly string[];
   /** The same for directories of these clusters. */
   readonly retiredClusters: readonly string[];
+  /** The UID of each pod's volume claim, by the name of the pod. A volume that gets another claim was restored or cloned. */
+  readonly volumeClaims?: Readonly<Record<string, string>> | undefined;
   readonly recovery:
     | {
         readonly fromCluster: string;

@@ -16,9 +16,15 @@ export class CoreUnderTest {
   nowMs = 0;
   #held: Envelope[] = [];
 
-  constructor(self: ReplicaId, memory: Restored, random: () => number = () => 0, lease = false) {
+  constructor(
+    self: ReplicaId,
+    memory: Restored,
+    random: () => number = () => 0,
+    lease = false,
+    isCopy = false,
+  ) {
     this.self = self;
-    this.core = new Paxos({ self, timing: TIMING, random, lease }, memory);
+    this.core = new Paxos({ self, timing: TIMING, random, lease, isCopy }, memory);
     this.step({ kind: 'tick', nowMs: 0, clockMs: 0 });
   }
 

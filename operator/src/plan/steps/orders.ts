@@ -35,6 +35,12 @@ export function ordersOf(observed: Observed, view: ClusterView | undefined): Ord
   };
 }
 
+/** See `Orders.volumeClaims`. */
+export function volumeClaims({ name, volumes }: Observed): Record<string, string> {
+  const sorted = volumes.toSorted((left, right) => left.ordinal - right.ordinal);
+  return Object.fromEntries(sorted.map(({ ordinal, uid }) => [`${name}-${ordinal}`, uid]));
+}
+
 /**
  * Former clusters that a recovery replaced, the newest last. A pod that did not run meanwhile may still belong to any of them. The
  * status has the last one, the stored orders have the others.

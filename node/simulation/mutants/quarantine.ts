@@ -1,0 +1,48 @@
+/** Mutants of the quarantine of a replica whose directory is a copy. */
+import type { Mutant } from './mutant.ts';
+
+const PAXOS = 'src/paxos/paxos.ts';
+const QUARANTINE = 'src/paxos/quarantine.ts';
+const TESTS = 'src/paxos/quarantine.test.ts';
+
+export const QUARANTINE_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'copy is not quarantined',
+    file: 'src/replica/replica.ts',
+    replace: 'isCopy: options.copied !== undefined',
+    by: 'isCopy: false',
+    why: 'a replica that has forgotten its votes votes again',
+  },
+  {
+    name: 'copy is trusted without a new slot',
+    file: QUARANTINE,
+    replace: '(this.knowsPromises && !this.#needsNewSlot)',
+    by: 'this.knowsPromises',
+    why: 'it promises before it holds again what it had accepted',
+  },
+  {
+    // This and the following ones need an election within a fraction of a second after the start of a copy.
+    name: 'copy promises to any candidate',
+    file: PAXOS,
+    replace: '!(this.#mayVote && isUnanimous(message))',
+    by: '!this.#mayVote',
+    why: 'a quorum elects a leader that does not hear of a chosen value',
+    seenBy: { file: TESTS, name: 'a copy promises only to a candidate that waits for all voters' },
+  },
+  {
+    name: 'copy leads with a quorum of promises',
+    file: 'src/paxos/candidate.ts',
+    replace: 'if (isUnanimous(preparing) && ',
+    by: 'if (false && ',
+    why: 'the copy becomes the leader without hearing of a chosen value',
+    seenBy: { file: TESTS, name: 'a copy becomes the leader only with the promises of all voters' },
+  },
+  {
+    name: 'copy hears only from a quorum',
+    file: QUARANTINE,
+    replace: 'this.#unheard.length === 0',
+    by: 'this.#unheard.length <= 1',
+    why: 'it votes below a ballot that it has promised to the voter that it has not heard',
+    seenBy: { file: TESTS, name: 'a copy answers no leader until every voter has reported its promise' },
+  },
+];

@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Ballot, BALLOT_NONE, type ReplicaId } from './ballot.ts';
+import type { Message, Step } from './message.ts';
+import { CoreUnderTest, heartbeat, ofKind, prepare, restored } from './testing/core-under-test.ts';
+import { A, B, C, commands, configuration } from './testing/members.ts';
+
+const FIRST: Ballot = { round: 1, replica: A };
+
+/** B, on a copy in which it has promised A's first ballot. */
+function copy(voters: readonly ReplicaId[] = [A, B, C]): CoreUnderTest {
+  const configurations = [{ from: 2, configuration: { ...configuration(voters), version: 3 } }];
+  return new CoreUnderTest(B, restored({ promised: FIRST, configurations }), () => 0, false, true);
+}
+
+function report(replica: CoreUnderTest, from: ReplicaId, promised = FIRST): void {
+  replica.hear(from, { kind: 'preVoteReply', ballot: BALLOT_NONE, granted: false, promised });
+}
+
+function kindsTo(peer: ReplicaId, { messages, messagesAfterSync }: Step): string[] {
+  return [...messages, ...messagesAfterSync]
+    .filter(({ to }) => to === peer)
+    .map(({ message }) => message.kind);
+}
+
+function prepareOf(ballot: Ballot, handedOver = BALLOT_NONE): Message {
+  return { kind: 'prepare', ballot, first: 2, handedOver };
+}
+
+test('a copy answers no leader until every voter has reported its promise', () => {
+  const replica = copy();
+  const entries = [{ slot: 2, ballot: FIRST, value: commands('x') }];
+  const accept: Message = { kind: 'accept', ballot: FIRST, from: 2, chosen: 1, entries };
+  report(replica, A);
+  replica.step({ kind: 'newSlotApplied' });
+  assert.deepEqual(ofKind(replica.tick(550).messages, 'preVote').at(-1)?.to, C);
+  assert.deepEqual(kindsTo(A, replica.hear(A, heartbeat(1, A))), []);
+  assert.deepEqual(kindsTo(A, replica.hear(A, accept)), []);
+  assert.deepEqual(ofKind(replica.read(1).messages, 'readIndexRequest')[0]?.message.promised, BALLOT_NONE);
+  assert.deepEqual(replica.core.quarantine?.unheard, [C]);
+
+  report(replica, C);
+  assert.deepEqual(kindsTo(A, replica.hear(A, heartbeat(1, A))), ['heartbeatReply']);
+  assert.deepEqual(kindsTo(A, replica.hear(A, accept)), ['accepted']);
+  assert.deepEqual(ofKind(replica.read(2).messages, 'readIndexRequest')[0]?.message.promised, FIRST);
+});
+
+test('a copy that does not vote fetches what is chosen', () => {
+  assert.deepEqual(kindsTo(A, copy().hear(A, heartbeat(1, A, 5, 2))), ['fetch']);
+});
+
+test('a copy promises the highest reported ballot again, after any lease that it may have granted', () => {
+  const replica = copy();
+  const higher = { round: 7, replica: C };
+  report(replica, A);
+  report(replica, C, higher);
+  assert.deepEqual([replica.core.promised, replica.core.quarantine?.unheard], [FIRST, [C]]);
+  replica.tick(500);
+  report(replica, C, higher);
+  assert.deepEqual(replica.core.promised, higher);
+  assert.deepEqual(kindsTo(A, replica.hear(A, heartbeat(1, A))), ['refuse']);
+});
+
+test('a copy promises only to a candidate that waits for all voters', () => {
+  const replica = copy();
+  const ballot = { round: 2, replica: C };
+  replica.tick(500);
+  report(replica, C);
+  assert.deepEqual(kindsTo(C, replica.hear(C, prepareOf(ballot, ballot))), [], 'A has not reported yet');
+  report(replica, A);
+  assert.deepEqual(kindsTo(C, replica.hear(C, prepareOf(ballot))), []);
+  assert.deepEqual(kindsTo(C, replica.hear(C, prepareOf(ballot, FIRST))), [], 'nor in a transfer');
+  assert.deepEqual(kindsTo(C, replica.hear(C, prepareOf(ballot, ballot))), ['promise']);
+});
+
+test('a copy becomes the leader only with the promises of all voters', () => {
+  const replica = copy();
+  for (const voter of [A, C]) report(replica, voter);
+  replica.hear(A, heartbeat(1, A));
+  assert.deepEqual(kindsTo(C, replica.hear(A, { kind: 'campaignNow', ballot: FIRST })), []);
+  const ballot = prepare(replica, [A, C]);
+  const promise: Message = { kind: 'promise', ballot, chosen: 1, part: 0, parts: 1, entries: [] };
+  replica.hear(C, promise);
+  assert.equal(replica.core.role, 'candidate');
+  replica.hear(A, promise);
+  assert.equal(replica.core.role, 'leader');
+  assert.notEqual(replica.core.quarantine, undefined, 'it does not hold what it has found yet');
+});
+
+test('a copy that is the only voter elects itself', () => {
+  const replica = copy([B]);
+  replica.tick(700);
+  replica.persist();
+  assert.equal(replica.core.role, 'leader');
+});
+
+test('the quarantine ends with all reports and a new slot, or by force, but not within a lease of the start', () => {
+  const [caughtUp, forced, behind] = [copy(), copy(), copy()];
+  for (const voter of [A, C]) for (const replica of [caughtUp, behind]) report(replica, voter);
+  caughtUp.step({ kind: 'newSlotApplied' });
+  forced.step({ kind: 'trust' });
+  const areOverAfter = (durationMs: number): boolean[] =>
+    [caughtUp, forced, behind].map((replica) => {
+      replica.tick(durationMs);
+      return replica.core.quarantine === undefined;
+    });
+  assert.deepEqual(areOverAfter(450), [false, false, false]);
+  assert.deepEqual(areOverAfter(50), [true, true, false]);
+});

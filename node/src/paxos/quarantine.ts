@@ -1,0 +1,93 @@
+/**
+ * Limits the votes of a replica whose directory is a copy, and may therefore have forgotten promises and
+ * accepted entries (invariant CopyIsQuarantined, docs/decisions/0027).
+ *
+ * - Forgotten promises: the replica votes on nothing until every other voter has reported its promised ballot.
+ *   A candidate stores its ballot before it asks for promises, so no forgotten promise is higher than these. A
+ *   quorum of reports is not enough, because it may not include the candidate.
+ * - Forgotten entries: the replica promises only to a candidate that waits for the promises of all voters. This
+ *   ends when it has applied a slot that was proposed after its start, and so holds everything that it may
+ *   have accepted before.
+ * - Forgotten leases: the quarantine lasts at least as long as a lease.
+ *
+ * The replica uses only messages that earlier releases understand.
+ */
+import type { Acceptor } from './acceptor.ts';
+import { BALLOT_NONE, type ReplicaId, sameBallot } from './ballot.ts';
+import type { Prepare } from './message.ts';
+import type { StepBuilder } from './step.ts';
+import type { Timing } from './timing.ts';
+
+export interface QuarantineStatus {
+  /** The voters that have not reported their promised ballots yet. */
+  readonly unheard: readonly ReplicaId[];
+  /** True until a slot is applied that was proposed after the start. */
+  readonly needsNewSlot: boolean;
+}
+
+/** True if the candidate leads only with the promises of all voters: see `Prepare.handedOver`. */
+export function isUnanimous({ ballot, handedOver }: Pick<Prepare, 'ballot' | 'handedOver'>): boolean {
+  return sameBallot(ballot, handedOver);
+}
+
+export class Quarantine {
+  readonly #self: ReplicaId;
+  readonly #acceptor: Acceptor;
+  readonly #timing: Timing;
+  readonly #heard = new Set<ReplicaId>();
+  #needsNewSlot = true;
+  #isForced = false;
+  #leasesEndMs: number | undefined;
+  #askedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(self: ReplicaId, acceptor: Acceptor, timing: Timing) {
+    this.#self = self;
+    this.#acceptor = acceptor;
+    this.#timing = timing;
+  }
+
+  get status(): QuarantineStatus {
+    return { unheard: this.#unheard, needsNewSlot: this.#needsNewSlot };
+  }
+
+  /** True when the promised ballot is at least as high as any that the directory has forgotten. */
+  get knowsPromises(): boolean {
+    return this.#acceptor.configurations.known && this.#unheard.length === 0;
+  }
+
+  awaits(peer: ReplicaId): boolean {
+    return !this.#heard.has(peer);
+  }
+
+  /** `peer` has reported its promised ballot since the start, and this replica has promised no less. */
+  noteReport(peer: ReplicaId): void {
+    this.#heard.add(peer);
+  }
+
+  noteNewSlot(): void {
+    this.#needsNewSlot = false;
+  }
+
+  /** An operator accepts the risk. */
+  force(): void {
+    this.#isForced = true;
+  }
+
+  /** Returns true when the quarantine is over. */
+  onTick(nowMs: number, out: StepBuilder): boolean {
+    this.#leasesEndMs ??= nowMs + this.#timing.leaseMs;
+    if (nowMs - this.#askedAtMs >= this.#timing.heartbeatMs) {
+      this.#askedAtMs = nowMs;
+      // No replica grants this pre-vote, but each answers with its promised ballot.
+      for (const id of this.#unheard) out.send(id, { kind: 'preVote', ballot: BALLOT_NONE });
+    }
+    if (nowMs < this.#leasesEndMs) return false;
+    return this.#isForced || (this.knowsPromises && !this.#needsNewSlot);
+  }
+
+  /** A voter that is being removed counts until its removal is complete, because it may still campaign. */
+  get #unheard(): ReplicaId[] {
+    const { configurations, settled } = this.#acceptor;
+    return configurations.otherVotersFrom(settled + 1, this.#self).filter((id) => this.awaits(id));
+  }
+}

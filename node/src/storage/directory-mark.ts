@@ -1,0 +1,94 @@
+/**
+ * Tells a copy of a data directory from the original. At each start, a replica creates an empty file whose name
+ * contains that file's own inode number and birth time. A copy has the name, but is another file. The marks
+ * hold no data, so they need no free blocks and cannot be torn. Earlier releases ignore them.
+ */
+import { closeSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { segmentNumber } from './segment.ts';
+
+/** A directory with this file is a copy, whatever its marks say. Operators may create it, too. */
+export const COPIED_NAME = 'copied';
+const MARK_NAME = /^mark-(\d+)-(\d+)$/;
+const UNFINISHED_NAME = 'mark.unfinished';
+
+interface FileIdentity {
+  readonly inode: bigint;
+  /** 0 if the file system does not record it. */
+  readonly birthNs: bigint;
+}
+
+/**
+ * Returns why the directory is a copy, or undefined if nothing suggests that. A directory without a log
+ * belongs to no replica yet, so it has nothing to forget.
+ */
+export function copyEvidence(directory: string, checksMarks: boolean): string | undefined {
+  const names = readdirSync(directory);
+  if (!names.some((name) => segmentNumber(name) !== undefined)) return undefined;
+  if (names.includes(COPIED_NAME)) return `it contains the file "${COPIED_NAME}"`;
+  if (!checksMarks) return undefined;
+  for (const name of names) {
+    const [, inode, birthNs] = MARK_NAME.exec(name) ?? [];
+    if (inode === undefined || birthNs === undefined) continue;
+    const found = identityOf(join(directory, name));
+    if (differs(BigInt(inode), found.inode)) return `the file ${name} has another inode number`;
+    if (differs(BigInt(birthNs), found.birthNs)) return `the file ${name} has another birth time`;
+  }
+  return undefined;
+}
+
+/** The directory counts as a copy until `markAsOriginal`, and so do all copies that are made of it. */
+export function markAsCopy(directory: string): void {
+  createEmpty(join(directory, COPIED_NAME));
+  syncDirectory(directory);
+}
+
+/**
+ * Replaces all marks by a new one. Since the name changes, even a copy that is later written over the
+ * directory's own files is recognized.
+ */
+export function markAsOriginal(directory: string): void {
+  const unfinished = join(directory, UNFINISHED_NAME);
+  rmSync(unfinished, { force: true });
+  createEmpty(unfinished);
+  const { inode, birthNs } = identityOf(unfinished);
+  let name = `mark-${inode}-${birthNs}`;
+  renameSync(unfinished, join(directory, name));
+  // Without birth times, Node.js may report the time of the last change instead, which a rename sets.
+  if (identityOf(join(directory, name)).birthNs !== birthNs) {
+    const withBirth = name;
+    name = `mark-${inode}-0`;
+    renameSync(join(directory, withBirth), join(directory, name));
+  }
+  syncDirectory(directory);
+  for (const old of readdirSync(directory)) {
+    if (old !== name && (old === COPIED_NAME || MARK_NAME.test(old))) rmSync(join(directory, old));
+  }
+  syncDirectory(directory);
+}
+
+/** A value that the file system does not report proves nothing. */
+function differs(recorded: bigint, found: bigint): boolean {
+  return recorded !== 0n && found !== 0n && recorded !== found;
+}
+
+function identityOf(file: string): FileIdentity {
+  const { ino, birthtimeNs } = statSync(file, { bigint: true });
+  return { inode: BigInt.asUintN(64, ino), birthNs: birthtimeNs > 0n ? birthtimeNs : 0n };
+}
+
+function createEmpty(file: string): void {
+  syncAndClose(openSync(file, 'a', 0o600));
+}
+
+function syncDirectory(directory: string): void {
+  syncAndClose(openSync(directory, 'r'));
+}
+
+function syncAndClose(descriptor: number): void {
+  try {
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
+}
