@@ -232,10 +232,11 @@ export class NaiveStore {
     this.#mayGrow = false;
     if (!isCausedByLimit(last)) return replies;
     putBack();
+    const rule = last.message.includes('bit offset') ? ' (a value has at most 8388608 bytes)' : '';
     return (
       refusal ??
       new ErrorReply(
-        `ERR the transaction was rolled back and has changed nothing, because one of its commands exceeded a limit: ${last.message}`,
+        `ERR the transaction was rolled back and has changed nothing, because one of its commands exceeded a limit: ${last.message}${rule}`,
       )
     );
   }

@@ -70,8 +70,8 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
   {
     name: 'expiry not reported to watchers',
     file: 'src/kv/store.ts',
-    replace: 'this.#listener.removed(key, text, this.#revision, expired, type);',
-    by: 'if (!expired) this.#listener.removed(key, text, this.#revision, expired, type);',
+    replace: 'this.#changes.removed(key, text, this.#revision, expired, type);',
+    by: 'if (!expired) this.#changes.removed(key, text, this.#revision, expired, type);',
     why: 'a cache keeps what is gone',
   },
   {

@@ -1,5 +1,5 @@
 /** Errors that several commands give, in Redis 7.0's words. */
-import { CREATED_KEY_BYTES_MAX } from './limits.ts';
+import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from './limits.ts';
 import { ErrorReply, limitError } from './reply.ts';
 
 export const SYNTAX_ERROR = new ErrorReply('ERR syntax error');
@@ -11,7 +11,11 @@ export const NO_SUCH_KEY = new ErrorReply('ERR no such key');
 export const KEY_TOO_LONG = limitError(
   `ERR the key is too long: the limit is ${CREATED_KEY_BYTES_MAX} bytes`,
 );
-export const STRING_TOO_LONG = limitError('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
+export const VALUE_RULE = `a value has at most ${STRING_BYTES_MAX} bytes`;
+export const STRING_TOO_LONG = limitError(
+  'ERR string exceeds maximum allowed size (proto-max-bulk-len)',
+  VALUE_RULE,
+);
 /** In Redis's words. Nothing was done; what makes the data smaller goes on. */
 export const OUT_OF_MEMORY = limitError("OOM command not allowed when used memory > 'maxmemory'.");
 /**

@@ -22,7 +22,7 @@ export class Records {
   readonly heap = new RecordHeap();
   readonly pageHistory = new PageHistory(this.heap);
   /** By key. */
-  readonly byKey = new IdOrder<string>(new KeyPlaces(this.heap), (id) => this.heap.remove(id));
+  readonly byKey = new IdOrder<string>(new KeyPlaces(this.heap), (id) => this.#free(id));
   /**
    * By creation, for `SCAN` and `RANDOMKEY`.
    *
@@ -43,6 +43,8 @@ export class Records {
   /** The collection whose value was read or written last, and that value: commands about one key often follow each other. */
   #openId = NONE;
   #openValue = '';
+  /** Records that stay in the heap after their deletion; true once nothing else needs them there. */
+  readonly #retained = new Map<number, boolean>();
 
   /** The seed of the hash table is no part of the state. */
   constructor(hashSeed: number) {
@@ -205,6 +207,21 @@ export class Records {
     // The last one: it gives the id back.
     this.byKey.remove(key, id);
     this.byKey.forgetSome(FORGOTTEN_PER_CHANGE);
+  }
+
+  /** Keeps the bytes of a record that is about to be deleted readable until `release`. */
+  retain(id: number): void {
+    this.#retained.set(id, false);
+  }
+
+  release(id: number): void {
+    if (this.#retained.get(id) === true) this.heap.remove(id);
+    this.#retained.delete(id);
+  }
+
+  #free(id: number): void {
+    if (this.#retained.size > 0 && this.#retained.has(id)) this.#retained.set(id, true);
+    else this.heap.remove(id);
   }
 
   setType(id: number, type: ValueType): void {

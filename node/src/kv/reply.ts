@@ -32,24 +32,29 @@ export class Status {
 /** An error with Redis's own text, code word first: `WRONGTYPE Operation against …`. */
 export class ErrorReply {
   readonly message: string;
-  readonly #isLimit: boolean;
-  constructor(message: string, isLimit = false) {
+  readonly #limitText: string | undefined;
+  constructor(message: string, limitText?: string) {
     this.message = message;
-    this.#isLimit = isLimit;
+    this.#limitText = limitText;
   }
 
   /** See `limitError`. */
   get isLimit(): boolean {
-    return this.#isLimit;
+    return this.#limitText !== undefined;
+  }
+
+  /** The message, with the limit where the message does not name it. */
+  get limitText(): string {
+    return this.#limitText ?? this.message;
   }
 }
 
 /**
  * An error for a command that Redis would execute, and that exceeds a limit of PaxosKV. Programs do not expect it, so it rolls back the
- * transaction or script in which it occurs (invariant WholeOrNothing).
+ * transaction or script in which it occurs (invariant WholeOrNothing). `rule` names the limit if the message, being that of Redis, does not.
  */
-export function limitError(message: string): ErrorReply {
-  return new ErrorReply(message, true);
+export function limitError(message: string, rule?: string): ErrorReply {
+  return new ErrorReply(message, rule === undefined ? message : `${message} (${rule})`);
 }
 
 export function isLimitError(reply: unknown): reply is ErrorReply & { readonly isLimit: true } {

@@ -59,7 +59,7 @@ import { Sessions } from './sessions.ts';
 import { StoreView } from './store-view.ts';
 import type { StoreHeader } from './store-view.ts';
 import { SINCE, VERSION } from '../paxos/cluster-version.ts';
-import { UndoJournal } from './undo-journal.ts';
+import { type RecordChange, UndoJournal } from './undo-journal.ts';
 import type { ValueType } from './value-type.ts';
 import { type WaitImage, type WaitPlan, Waits } from './waits.ts';
 
@@ -343,9 +343,14 @@ export class Store {
     return this.#transaction !== undefined;
   }
 
-  /** The size of the data together with the copies that a rollback needs. */
+  /** Whether a `limitError` undoes what the present command has changed so far. */
+  get rollsBackAtLimit(): boolean {
+    return this.#journal !== undefined && this.agreedVersion >= SINCE.wholeUnits;
+  }
+
+  /** The size of the data together with the old values that a rollback needs. */
   get bytesWithCopies(): number {
-    return this.bytes + (this.#journal?.copiedBytes ?? 0);
+    return this.bytes + (this.#journal?.keptBytes ?? 0);
   }
 
   /**
@@ -795,7 +800,7 @@ export class Store {
     const value = this.#changes === undefined || record.type !== 'string' ? '' : record.value;
     const fieldsFromMs =
       record.type === 'hash' ? (hashDeadlines('hash', this.collectionValueOf(record))?.firstMs ?? 0) : 0;
-    this.#touch(record);
+    this.#touch(record, 'deadline');
     this.#records.setDeadline(record.id, expiresAtMs, fieldsFromMs);
     this.#tellPut(record, record.type, value, value, expiresAtMs);
   }
@@ -920,8 +925,8 @@ export class Store {
   };
 
   /** Before a record changes or goes. */
-  #keepForUndo(record: KeyRecord): void {
-    const copiedBytes = this.#journal?.keepRecord(this.#records, record) ?? 0;
+  #keepForUndo(record: KeyRecord, change: RecordChange): void {
+    const copiedBytes = this.#journal?.keepRecord(this.#records, record, change) ?? 0;
     // Other commands count the same work inside a transaction as outside.
     if (this.#isInScript) this.#work += copiedBytes / COPIED_BYTES;
   }
@@ -934,7 +939,7 @@ export class Store {
     this.afterCommit(() =>
       this.#deletions.add(keyHash(record.key), isOlder ? revision : record.createRevision),
     );
-    this.#keepForUndo(record);
+    this.#keepForUndo(record, 'removal');
     if (expired) this.expiredKeys += 1;
     const { key, type } = record;
     if (this.effects.recordsKeys) {
@@ -979,9 +984,9 @@ export class Store {
     this.#changes.put(key, now, before, this.#revision, createRevision, version + 1, expiresAtMs, type);
   }
 
-  #touch(record: KeyRecord): void {
+  #touch(record: KeyRecord, change: RecordChange = 'value'): void {
     const { id } = record;
-    this.#keepForUndo(record);
+    this.#keepForUndo(record, change);
     for (let index = 0; index < this.#views.length; index += 1) {
       (this.#views[index] as StoreView).keep(this.#records, id);
     }

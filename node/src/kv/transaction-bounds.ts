@@ -8,12 +8,7 @@ import {
   WORK_OF_ARGUMENT,
 } from './limits.ts';
 import { ErrorReply } from './reply.ts';
-import {
-  SCRIPT_MEMORY_BYTES_MAX,
-  SCRIPT_STEPS_MAX,
-  STEPS_PER_WORK,
-  TRANSACTION_SCRIPTS_BYTES_MAX,
-} from './scripts/limits.ts';
+import { SCRIPT_STEPS_MAX, STEPS_PER_WORK, TRANSACTION_SCRIPTS_BYTES_MAX } from './scripts/limits.ts';
 import { scriptText } from './scripts/stored-scripts.ts';
 import type { Store } from './store.ts';
 import type { QueuedCommand } from './multi-exec.ts';
@@ -64,11 +59,6 @@ export function transactionWorkMax(
   if (version < SINCE.moreKeys) return OLDER_TRANSACTION_WORK_MAX;
   const ofScripts = commands.some(({ code }) => runsScript(code)) ? SCRIPT_STEPS_MAX / STEPS_PER_WORK : 0;
   return OLDER_TRANSACTION_WORK_MAX + ofScripts + OLDER_WORK_OF_KEY * keysOf(store, commands);
-}
-
-/** How much memory the replies and the new values of a transaction may take before its last command. */
-export function transactionMemoryBytesMax(_store: Store): number {
-  return 2 * SCRIPT_MEMORY_BYTES_MAX;
 }
 
 function keysOf(store: Store, commands: readonly QueuedCommand[]): number {

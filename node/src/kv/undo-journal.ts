@@ -1,20 +1,23 @@
 /**
- * Makes the changes of a transaction or a script reversible. The store changes in place. The journal keeps a copy of each record and page
- * from before its first change, and defers what cannot be reversed: freeing pages, and notifying the listener.
+ * Makes the changes of a transaction or a script reversible. The store changes in place. The journal keeps each record and page as it was before
+ * its first change, and defers what cannot be reversed: freeing deleted records and pages, and notifying the listener.
  *
- * The copies are outside of the JavaScript heap, and a deleted record frees as much as its copy takes. So the journal needs
- * memory in proportion to what is written. It lives within one command of the log, so no view is opened or read in the meantime.
+ * Only values that are overwritten are copied, outside of the JavaScript heap. The journal lives within one command of the log, so no view is
+ * opened or read in the meantime.
  */
 import type { ChangeListener } from './change-listener.ts';
 import { DeferredChanges } from './deferred-changes.ts';
-import { type KeyRecord, type RecordHead, withValue } from './key-record.ts';
+import { type KeyRecord, withValue } from './key-record.ts';
 import type { RecordHeap } from './record-heap.ts';
 import type { Records } from './records.ts';
 import { textOf, ValueCopies, type ValueCopy } from './value-copies.ts';
 
+export type RecordChange = 'value' | 'deadline' | 'removal';
+
 interface KeptRecord {
-  readonly head: RecordHead;
-  readonly value: ValueCopy;
+  readonly head: KeyRecord;
+  /** A copy if the value was overwritten. Otherwise it is still in the record: the present one, or the deleted one that is retained. */
+  readonly value: ValueCopy | 'deadline' | 'removal';
 }
 
 interface KeptPage {
@@ -25,8 +28,8 @@ interface KeptPage {
 export class UndoJournal {
   /** What scripts are charged for the values that are kept here. It is the same on every replica. */
   bytes = 0;
-  /** What the copies of records take, about. It is the same on every replica, too. */
-  copiedBytes = 0;
+  /** What the old values of records take, about. It is the same on every replica, too. */
+  keptBytes = 0;
   /** Takes the place of the store's listener. */
   readonly changes: DeferredChanges | undefined;
   /** Those that the store had at the beginning. After a flush it has new ones, which an undo drops as a whole. */
@@ -35,6 +38,8 @@ export class UndoJournal {
   readonly #revision: number;
   /** In the order of the changes: a key that was created, or a record as it was before. */
   readonly #keys: (string | KeptRecord)[] = [];
+  /** Records of which only the deadline has changed so far, so that their values are not kept yet. */
+  #withoutValue: Set<number> | undefined;
   /** Each page that has changed, as it was before; undefined if it did not exist. */
   #pages: Map<number, KeptPage | undefined> | undefined;
   readonly #copies = new ValueCopies();
@@ -47,6 +52,8 @@ export class UndoJournal {
   }
 
   commit(): void {
+    for (const entry of this.#keys)
+      if (typeof entry !== 'string' && entry.value === 'removal') this.#records.release(entry.head.id);
     for (const action of this.#onCommit) action();
     this.changes?.deliver();
   }
@@ -57,9 +64,10 @@ export class UndoJournal {
     for (const entry of this.#keys.toReversed()) {
       const key = typeof entry === 'string' ? entry : entry.head.key;
       const id = records.idOf(key);
+      const image = typeof entry === 'string' ? undefined : withValue(entry.head, this.#takeValue(entry, id));
       if (id >= 0) records.remove(id, key);
       // The record returns under another id. Open views keep the old one, as after any deletion.
-      if (typeof entry !== 'string') records.add(withValue(entry.head, textOf(entry.value)));
+      if (image !== undefined) records.add(image);
     }
     for (const [page, kept] of this.#pages ?? []) {
       if (kept === undefined) {
@@ -80,18 +88,19 @@ export class UndoJournal {
   }
 
   /** To be called before a record changes or is deleted. Returns how many bytes count as copied. */
-  keepRecord(records: Records, record: KeyRecord): number {
+  keepRecord(records: Records, record: KeyRecord, change: RecordChange): number {
     const { heap } = records;
+    const { id } = record;
     // The listener gets the values before and after the change.
     if (record.type === 'string') this.bytes += 2 * record.valueBytes;
-    if (heap.modifyRevisionOf(record.id) > this.#revision) return 0;
-    const valueBytes = heap.valueBytesOf(record.id);
+    const isFirstChange = heap.modifyRevisionOf(id) <= this.#revision;
     if (records === this.#records) {
-      this.#keys.push({ head: heap.read(record.id, record.key), value: this.#copies.add(heap, record.id) });
-      this.copiedBytes += record.key.length + valueBytes;
+      const lacksValue = change !== 'deadline' && this.#withoutValue?.delete(id) === true;
+      if (isFirstChange || lacksValue) this.#keep(heap.read(id, record.key), change);
     }
-    this.bytes += valueBytes;
-    return valueBytes;
+    const copiedBytes = isFirstChange ? heap.valueBytesOf(id) : 0;
+    this.bytes += copiedBytes;
+    return copiedBytes;
   }
 
   pageCreated(heap: RecordHeap, page: number): void {
@@ -103,5 +112,21 @@ export class UndoJournal {
     if (heap !== this.#records.heap || this.#pages?.has(page) === true) return;
     const kept = { revision: heap.modifyRevisionOf(page), value: this.#copies.add(heap, page) };
     (this.#pages ??= new Map()).set(page, kept);
+  }
+
+  #keep(head: KeyRecord, change: RecordChange): void {
+    const { id } = head;
+    if (change === 'deadline') (this.#withoutValue ??= new Set()).add(id);
+    else this.keptBytes += head.key.length + head.valueBytes;
+    if (change === 'removal') this.#records.retain(id);
+    this.#keys.push({ head, value: change === 'value' ? this.#copies.add(this.#records.heap, id) : change });
+  }
+
+  /** `presentId` is that of the record that has the key now, with all later changes undone. */
+  #takeValue({ head, value }: KeptRecord, presentId: number): string {
+    if (typeof value !== 'string') return textOf(value);
+    const text = this.#records.heap.valueOf(value === 'deadline' ? presentId : head.id);
+    if (value === 'removal') this.#records.release(head.id);
+    return text;
   }
 }

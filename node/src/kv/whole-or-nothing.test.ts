@@ -34,6 +34,17 @@ function library(name: string): string {
   return `#!lua name=${name}\nredis.register_function('${name}', function() return 1 end)`;
 }
 
+function changesOfDefinitions(name: string): QueuedCommand[] {
+  return [
+    { code: INTERNAL.setUser, args: ['SETUSER', name, 'on'] },
+    { code: 512, args: ['SET', 'slowlog-max-len', String(name.length)] },
+    { code: 584, args: ['FLUSH'] },
+    { code: 582, args: ['LOAD', `return '${name}'`] },
+    { code: 587, args: ['FLUSH'] },
+    { code: 585, args: ['LOAD', library(name)] },
+  ];
+}
+
 function put(key: string, bytes: number): QueuedCommand {
   return { code: INTERNAL.put, args: [key, 'x'.repeat(bytes), '', '', ''] };
 }
@@ -58,7 +69,7 @@ function filled(): Caller {
 const OVER_A_LIMIT: readonly (readonly [Words, RegExp])[] = [
   [['APPEND', 'long', 'x'], /string exceeds maximum/],
   [['SETRANGE', 'other', String(8 * MIB), 'x'], /string exceeds maximum/],
-  [['SETBIT', 'other', String(2 ** 26), '1'], /bit offset/],
+  [['SETBIT', 'other', String(2 ** 26), '1'], /bit offset.*at most 8388608 bytes/],
   [['BITFIELD', 'other', 'SET', 'u8', String(2 ** 26), '1'], /bit offset/],
   [['BITOP', 'OR', 'other', ...repeated(5, () => 'long')], /source values are too long/],
   [['MGET', ...repeated(9, () => 'long')], /reply is too large/],
@@ -108,19 +119,61 @@ test('errors that Redis gives too fail only their own command', () => {
   );
 });
 
-test('a script that overflows the stack is rolled back', () => {
+test('a script that fails after a limit of our Lua is rolled back, however the error travels', () => {
   const caller = new Caller();
-  const script =
-    "redis.call('SET', 'a', 1) local function f(n) return n > 0 and 1 + f(n - 1) or 0 end f(15000)";
-  assert.match(messageOf(caller.words('EVAL', script, '0')), /stack overflow.*has changed nothing/);
-  assert.equal(caller.call('EXISTS a'), 0);
+  const deep = 'local function deep(n) return n > 0 and 1 + deep(n - 1) or 0 end';
+  for (const failing of [
+    'deep(15000)',
+    'coroutine.wrap(deep)(15000)',
+    'local ok, e = pcall(deep, 15000) error(e)',
+    'local ok, e = pcall(deep, 15000) do return redis.error_reply(e) end',
+    "string.find(string.rep('a', 600), string.rep('a?', 600))",
+    "cmsgpack.unpack(string.rep('\\145', 600) .. '\\1')",
+    "cjson.decode_max_depth(2000) cjson.decode(string.rep('[', 1100) .. string.rep(']', 1100))",
+    "assert(loadstring('return {' .. string.rep('1,', 130000) .. '}'))",
+  ]) {
+    const reply = send(caller, queued(['EVAL', `${deep} redis.call('SET', 'a', 1) ${failing}`, '0']));
+    assert.match(messageOf(reply), /has changed nothing/, failing);
+    assert.equal(caller.call('EXISTS a'), 0, failing);
+  }
+  assert.equal(caller.words('EVAL', `${deep} pcall(deep, 15000) return redis.call('INCR', 'a')`, '0'), 1);
+});
+
+test('an XCLAIM that cannot claim all its entries rolls back its transaction', () => {
+  const caller = new Caller();
+  const ids = repeated(3_000, (index) => `1-${index + 1}`);
+  caller.call('XGROUP CREATE s g 0 MKSTREAM');
+  for (const id of ids) caller.call(`XADD s ${id} f v`);
+  for (let reads = 0; reads < 3; reads += 1) caller.call('XREADGROUP GROUP g a COUNT 1000 STREAMS s >');
+  const takeOver = [
+    ['XCLAIM', 's', 'g', 'b', '0', ...ids],
+    ['XGROUP', 'DELCONSUMER', 's', 'g', 'a'],
+  ];
+  assert.match(messageOf(send(caller, transaction(takeOver))), /changed nothing.*XCLAIM claims at most/);
+  assert.deepEqual(caller.call('XPENDING s g'), [3_000, '1-1', '1-3000', [['a', '3000']]]);
+});
+
+test('expiring and deleting values does not count against the memory budget', () => {
+  const caller = new Caller();
+  send(caller, { code: INTERNAL.scriptMemory, args: [String(8 * MIB)] });
+  const keys = repeated(20, (index) => `k${index}`);
+  for (const key of keys) caller.words('SET', key, 'x'.repeat(MIB));
+  const commands = [...keys.map((key) => ['EXPIRE', key, '100']), ...keys.map((key) => ['DEL', key])];
+  assert.match(messageOf(send(caller, transaction([...commands, RUNAWAY]))), ROLLED_BACK);
+  assert.deepEqual([caller.call('TTL k7'), caller.call('STRLEN k7')], [-1, MIB]);
+  assert.deepEqual(
+    send(caller, transaction(commands)),
+    repeated(40, () => 1),
+  );
 });
 
 test('a transaction that needs too much work, or too much memory, changes nothing', () => {
   const caller = new Caller();
   caller.words('SET', 'long', 'x'.repeat(4 * MIB));
+  send(caller, { code: INTERNAL.scriptMemory, args: [String(1024 * MIB)] });
   const copies = repeated(1_000, () => ['COPY', 'long', 'copy', 'REPLACE']);
   assert.match(messageOf(send(caller, transaction(copies))), /changed nothing.*work limit after \d+ of 1000/);
+  send(caller, { code: INTERNAL.scriptMemory, args: [String(64 * MIB)] });
   const reads = [['SET', 'a', '1'], ...repeated(150, () => ['GET', 'long'])];
   assert.match(messageOf(send(caller, transaction(reads))), /changed nothing.*its replies and the values/);
   const distinct = repeated(150, (index) => ['COPY', 'long', `copy${index}`]);
@@ -167,20 +220,15 @@ test('deleting more than the JavaScript heap could hold is reversible, and watch
 test('a rollback restores users, settings, scripts and functions, and their listeners hear nothing', () => {
   const caller = new Caller();
   const { definitions } = caller.store;
-  const changes = (name: string): QueuedCommand[] => [
-    { code: INTERNAL.setUser, args: ['SETUSER', name, 'on'] },
-    { code: 512, args: ['SET', 'slowlog-max-len', String(name.length)] },
-    { code: 584, args: ['FLUSH'] },
-    { code: 582, args: ['LOAD', `return '${name}'`] },
-    { code: 587, args: ['FLUSH'] },
-    { code: 585, args: ['LOAD', library(name)] },
-  ];
   let notified = 0;
   definitions.onChange('user', () => (notified += 1));
-  assert.ok(Array.isArray(send(caller, transaction(changes('ann')))));
+  assert.ok(Array.isArray(send(caller, transaction(changesOfDefinitions('ann')))));
   const before = [definitions.image(), definitions.bytes];
   const deleteAnn = { code: INTERNAL.deleteUsers, args: ['DELUSER', 'ann'] };
-  assert.match(messageOf(send(caller, transaction([deleteAnn, ...changes('bobby'), RUNAWAY]))), ROLLED_BACK);
+  assert.match(
+    messageOf(send(caller, transaction([deleteAnn, ...changesOfDefinitions('bobby'), RUNAWAY]))),
+    ROLLED_BACK,
+  );
   assert.deepEqual([definitions.image(), definitions.bytes], before);
   assert.deepEqual([caller.call('FCALL ann 0'), notified], [1, 1]);
 });
@@ -209,8 +257,10 @@ test('the quota is checked once: a transaction that starts below it runs whole',
   );
   assert.match(messageOf(send(caller, transaction([['DEL', 'n'], script]))), /^OOM /);
   assert.equal(caller.call('GET n'), '1');
+  const handles = ['EVAL', "return redis.pcall('INCR', 'n').err and redis.call('DEL', 'copy0')", '0'];
+  assert.deepEqual(send(caller, transaction([handles])), [1]);
   const makesRoom = [['DEL', ...copies.map(([, , key = '']) => key)], script];
-  assert.deepEqual(send(caller, transaction(makesRoom)), [20, 2]);
+  assert.deepEqual(send(caller, transaction(makesRoom)), [19, 2]);
 });
 
 test('in a session, a script that meets a full disk rolls back its transaction and leaves the number free', () => {

@@ -72,6 +72,15 @@ export function resetFootprint(bytesMax: number, listener?: FootprintListener): 
   onGrowth = listener;
 }
 
+/** Whether the run has met a limit that the Lua of Redis does not have, such as a shallower stack. */
+export const limits = { wasReached: false };
+
+/** Marks the error of such a limit. A script can catch it, and is rolled back if it fails afterwards, however it passes the error on. */
+export function overLimit<Failure>(failure: Failure): Failure {
+  limits.wasReached = true;
+  return failure;
+}
+
 /** For bytes that are compared or copied in one piece. */
 export function spendScan(length: number): void {
   spendSteps(length >>> BYTES_PER_STEP_LOG2);

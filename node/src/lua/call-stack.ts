@@ -39,9 +39,6 @@ export class LuaError {
   }
 }
 
-/** The stack of Redis is deeper, so a script that does not catch this error has reached a limit of ours. */
-export class StackOverflow extends LuaError {}
-
 function innermostSite(): Site | undefined {
   let frame = callStack.top;
   while (frame !== undefined && frame.site === undefined) frame = frame.caller;
@@ -68,10 +65,6 @@ export function withPosition(site: Site | undefined, message: string): string {
 
 export function errorAt(site: Site | undefined, message: string): LuaError {
   return new LuaError(withPosition(site, message), site);
-}
-
-export function stackOverflowAt(site: Site | undefined): StackOverflow {
-  return new StackOverflow(withPosition(site, 'stack overflow'), site);
 }
 
 export function operandError(

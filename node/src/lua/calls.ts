@@ -1,6 +1,6 @@
 /** Calls of functions, with a limit of depth that does not depend on V8. */
-import { spendSteps } from './budget.ts';
-import { callStack, type Frame, LuaError, operandError, stackOverflowAt } from './call-stack.ts';
+import { overLimit, spendSteps } from './budget.ts';
+import { callStack, errorAt, type Frame, LuaError, operandError } from './call-stack.ts';
 import type { Site } from './site.ts';
 import { metamethod } from './metatables.ts';
 import { CallRequest, LuaFunction, type LuaValue, type Results } from './values.ts';
@@ -75,7 +75,7 @@ export function replaceFrame(callee: LuaFunction): void {
 
 function enter(frame: Frame): void {
   spendSteps(CALL_STEPS);
-  if (frame.stackBytes > callStack.bytesMax) throw stackOverflowAt(frame.site);
+  if (frame.stackBytes > callStack.bytesMax) throw overLimit(errorAt(frame.site, 'stack overflow'));
   callStack.top = frame;
 }
 

@@ -1,4 +1,5 @@
 /** Splits source into tokens. */
+import { overLimit } from './budget.ts';
 import { chunkLabel, LuaError } from './call-stack.ts';
 import { parseNumber } from './numbers.ts';
 
@@ -49,7 +50,8 @@ export class Lexer {
     this.#onToken = onToken;
     this.#source = source;
     this.#chunkName = chunkName;
-    if (source.length > SOURCE_BYTES_MAX) throw this.error(`chunk has more than ${SOURCE_BYTES_MAX} bytes`);
+    if (source.length > SOURCE_BYTES_MAX)
+      throw overLimit(this.error(`chunk has more than ${SOURCE_BYTES_MAX} bytes`));
     this.next();
   }
 
@@ -94,7 +96,8 @@ export class Lexer {
   }
 
   #scan(): Token {
-    if (++this.#tokenCount > TOKENS_MAX) throw this.error(`chunk has more than ${TOKENS_MAX} tokens`);
+    if (++this.#tokenCount > TOKENS_MAX)
+      throw overLimit(this.error(`chunk has more than ${TOKENS_MAX} tokens`));
     this.#onToken();
     this.#skipSpace();
     const word = this.#take(/[A-Za-z_]\w*/y);

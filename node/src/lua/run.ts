@@ -1,6 +1,13 @@
 /** One run of a script. Nothing of it is left for the next. */
 import assert from 'node:assert/strict';
-import { budget, BUDGET_BYTES_MAX, type FootprintListener, resetFootprint, UNLIMITED } from './budget.ts';
+import {
+  budget,
+  BUDGET_BYTES_MAX,
+  type FootprintListener,
+  limits,
+  resetFootprint,
+  UNLIMITED,
+} from './budget.ts';
 import { callStack, STACK_BYTES_MAX } from './call-stack.ts';
 import type { LuaTable } from './values.ts';
 
@@ -25,6 +32,7 @@ export function runLua<Result>(settings: RunSettings, body: () => Result): Resul
     'run-is-alone: no other run is under way, and the budget fits V8',
   );
   current = settings;
+  limits.wasReached = false;
   budget.steps = settings.steps;
   budget.bytes = budget.bytesMax = settings.bytes;
   resetFootprint(settings.footprintBytes ?? UNLIMITED, settings.onFootprint);

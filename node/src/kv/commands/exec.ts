@@ -9,7 +9,7 @@ import { decodeTransaction, type QueuedCommand, type Transaction } from '../mult
 import { ErrorReply, isLimitError, limitError, OK, type Reply } from '../reply.ts';
 import { textBytes } from '../reply-size.ts';
 import type { Store } from '../store.ts';
-import { refuseTransaction, transactionMemoryBytesMax, transactionWorkMax } from '../transaction-bounds.ts';
+import { refuseTransaction, transactionWorkMax } from '../transaction-bounds.ts';
 
 // Whether it grows depends on what is in it: see `growsData`.
 export const EXEC: Command = command(INTERNAL.exec, 'kv.exec', -3, 'write', '', execute);
@@ -68,7 +68,7 @@ function executeWhole(
   context: Context,
 ): Reply[] | ErrorReply {
   const replies: Reply[] = [];
-  const memoryBytesMax = transactionMemoryBytesMax(store);
+  const memoryBytesMax = store.scriptMemoryBytes;
   const bytesBefore = store.bytesWithCopies;
   let repliesBytes = 0;
   let stopsOnError = false;
@@ -82,7 +82,9 @@ function executeWhole(
       if (store.workCounted > workMax)
         return tooLarge(`it exceeded the work limit after ${replies.length} of ${commands.length} commands`);
       if (repliesBytes + Math.max(0, store.bytesWithCopies - bytesBefore) > memoryBytesMax)
-        return tooLarge(`its replies and the values that it wrote exceeded ${memoryBytesMax} bytes`);
+        return tooLarge(
+          `its replies and the values that it wrote exceeded the memory budget of ${memoryBytesMax} bytes`,
+        );
       // One long command may use all the work that is left.
       const costMax = Math.max(COST_AT_ONCE_MAX, (workMax - store.workCounted) * COST_OF_WORK);
       const reply = store.executeWithin(code, args, context, Math.floor(costMax));
@@ -103,9 +105,9 @@ function tooLarge(reason: string): ErrorReply {
   );
 }
 
-function commandOverLimit({ message }: ErrorReply): ErrorReply {
+function commandOverLimit({ limitText }: ErrorReply): ErrorReply {
   return limitError(
-    `ERR the transaction was rolled back and has changed nothing, because one of its commands exceeded a limit: ${message}`,
+    `ERR the transaction was rolled back and has changed nothing, because one of its commands exceeded a limit: ${limitText}`,
   );
 }
 

@@ -109,9 +109,8 @@ function restore(store: Store, args: readonly string[], context: Context): Reply
   const codes = [...checkedTexts(content).take(FUNCTIONS_MAX + 1)];
   const added = addLibraries(store, context, codes, policy);
   // Here Redis names a library without quotes.
-  return added instanceof ErrorReply
-    ? new ErrorReply(added.message.replace(/^(ERR Library) '(\w+)'/, '$1 $2'), added.isLimit)
-    : OK;
+  if (!(added instanceof ErrorReply)) return OK;
+  return added.isLimit ? added : new ErrorReply(added.message.replace(/^(ERR Library) '(\w+)'/, '$1 $2'));
 }
 
 function tooManyArguments([subcommand]: readonly string[]): ErrorReply {

@@ -1,5 +1,4 @@
 /** Commands of sessions: to open one, to end it, and to do something in it exactly once. */
-import { SINCE } from '../../paxos/cluster-version.ts';
 import { command } from '../command.ts';
 import type { Command, Context } from '../command.ts';
 import { isForWantOfRoom } from '../error-replies.ts';
@@ -55,8 +54,8 @@ function once(store: Store, args: readonly string[], context: Context): Reply {
   const refusal = store.refuseGrowth(inner.code, inner.args);
   if (refusal !== undefined) return refusal;
   const reply = store.executeWithin(inner.code, inner.args, context);
-  // A script finds out only while it runs that there is no room. It has changed nothing then, nor has its transaction.
-  if (store.agreedVersion >= SINCE.wholeUnits && isForWantOfRoom(reply)) return reply;
+  // A transaction with a script finds out only while it runs that there is no room, and is rolled back.
+  if (inner.code === INTERNAL.exec && isForWantOfRoom(reply)) return reply;
   // A copy: the result of a script may be a slice of a far longer string, which it would keep in memory.
   const kept = structuredClone(replyText(reply, store.sessions.limits.replyBytesMax));
   store.sessions.replace({ id, sequence, fingerprint, reply: kept });

@@ -4,9 +4,9 @@ import type { Stream } from '../collections/stream.ts';
 import { FIRST_ID, idText, parseId, type StreamId } from '../collections/stream-id.ts';
 import { quotable, SYNTAX_ERROR } from '../error-replies.ts';
 import { type Integer, parseInteger } from '../integer.ts';
-import { STREAM_ENTRIES_DELIVERED_MAX } from '../limits.ts';
+import { REPLY_BYTES_MAX, STREAM_ENTRIES_DELIVERED_MAX } from '../limits.ts';
 import { RefusedCommand } from '../refused-command.ts';
-import { ErrorReply } from '../reply.ts';
+import { ErrorReply, limitError } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
 import { refuseChanges } from './element-limits.ts';
@@ -32,6 +32,10 @@ interface ClaimOptions {
   lastId: StreamId;
 }
 
+const TOO_MANY_CLAIMS = limitError(
+  `ERR too many entries: XCLAIM claims at most ${STREAM_ENTRIES_DELIVERED_MAX} entries or ${REPLY_BYTES_MAX / 2} bytes at a time`,
+);
+
 export function claim(store: Store, args: readonly string[], { nowMs }: Context): Reply {
   const [key = '', groupName = '', consumerName = '', idleText = ''] = args;
   const open = openGroup(store, key, groupName);
@@ -48,7 +52,11 @@ export function claim(store: Store, args: readonly string[], { nowMs }: Context)
   const budget = new DeliveryBudget(store);
   const claimed: Reply[] = [];
   for (const id of ids) {
-    if (budget.entriesLeft === 0) break;
+    if (budget.entriesLeft === 0) {
+      // The commands that follow may rely on all entries having been claimed.
+      if (store.rollsBackAtLimit) return TOO_MANY_CLAIMS;
+      break;
+    }
     const pending = group.pending(id);
     if (!stream.has(id)) group.acknowledge(id);
     else if (pending === undefined ? isForced : idleMs(pending.deliveredMs, nowMs) >= idleMsMin) {

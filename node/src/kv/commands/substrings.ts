@@ -3,7 +3,7 @@ import { command } from '../command.ts';
 import type { Command } from '../command.ts';
 import { parseInteger } from '../integer.ts';
 import { COPIED_BYTES, STRING_BYTES_MAX } from '../limits.ts';
-import { NOT_AN_INTEGER, STRING_TOO_LONG } from '../error-replies.ts';
+import { NOT_AN_INTEGER, STRING_TOO_LONG, VALUE_RULE } from '../error-replies.ts';
 import { ErrorReply, limitError } from '../reply.ts';
 import type { Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
@@ -23,7 +23,7 @@ const NOT_A_BIT = new ErrorReply('ERR bit is not an integer or out of range');
 export const NOT_A_BIT_OFFSET = new ErrorReply('ERR bit offset is not an integer or out of range');
 
 /** The same text for an offset that Redis accepts. */
-export const BIT_OFFSET_TOO_HIGH = limitError(NOT_A_BIT_OFFSET.message);
+export const BIT_OFFSET_TOO_HIGH = limitError(NOT_A_BIT_OFFSET.message, VALUE_RULE);
 /** For a length that Redis refuses, too. */
 const LONGER_THAN_IN_REDIS = new ErrorReply(STRING_TOO_LONG.message);
 

@@ -1,7 +1,7 @@
 /** Runs Lua against the store within a budget. An error of Lua keeps the writes before it, as in Redis; a limit of ours rolls them back. */
 import assert from 'node:assert/strict';
-import { budget, BudgetExceeded } from '../../lua/budget.ts';
-import { LuaError, StackOverflow } from '../../lua/call-stack.ts';
+import { budget, BudgetExceeded, limits } from '../../lua/budget.ts';
+import { LuaError } from '../../lua/call-stack.ts';
 import { numberText } from '../../lua/numbers.ts';
 import { runLua } from '../../lua/run.ts';
 import { firstResult, LuaTable, type Results, typeName } from '../../lua/values.ts';
@@ -61,22 +61,29 @@ export function runScript(store: Store, context: Context, script: Script, invoca
   }
   const client = new ScriptClient(store, context, hasNoWrites || invocation.isReadOnly, growthRefusal);
   const outcome = withinBudget(client, script.globals, context.random, (): Reply => {
-    try {
-      const results = script.run(new LuaTable(invocation.keys), new LuaTable(invocation.args));
-      return replyOfLua(firstResult(results), client.protocol);
-    } catch (error) {
-      if (!(error instanceof LuaError)) throw error;
-      const place = error.site === undefined ? '' : `, on ${error.site.source}:${error.site.line}`;
-      const message = oneLine(`${errorText(error)} script: ${script.name}${place}.`);
-      if (error instanceof StackOverflow && store.agreedVersion >= SINCE.wholeUnits)
-        throw new LimitReached(limitError(message.slice(0, -1)));
-      return new ErrorReply(message);
-    }
+    const reply = replyOfRun(script, invocation, client);
+    if (!(reply instanceof ErrorReply) || store.agreedVersion < SINCE.wholeUnits) return reply;
+    // A script may handle these errors. If it fails after one of them, a limit has cut it or its transaction short.
+    if (limits.wasReached) throw new LimitReached(limitError(reply.message.replace(/\.$/, '')));
+    if (client.refusedGrowth !== undefined && store.isInTransaction)
+      throw new LimitReached(client.refusedGrowth);
+    return reply;
   });
   if (!(outcome instanceof BudgetExceeded)) return outcome;
   return limitError(
     `ERR the script ${excessText(outcome)}: it has changed nothing, do the work in parts. script: ${script.name}`,
   );
+}
+
+function replyOfRun(script: Script, { keys, args }: Invocation, client: ScriptClient): Reply {
+  try {
+    const results = script.run(new LuaTable(keys), new LuaTable(args));
+    return replyOfLua(firstResult(results), client.protocol);
+  } catch (error) {
+    if (!(error instanceof LuaError)) throw error;
+    const place = error.site === undefined ? '' : `, on ${error.site.source}:${error.site.line}`;
+    return new ErrorReply(oneLine(`${errorText(error)} script: ${script.name}${place}.`));
+  }
 }
 
 export function withinBudget<Result extends Reply | object>(
@@ -124,7 +131,7 @@ export function withinBudget<Result extends Reply | object>(
 
 function rolledBack(error: ErrorReply): ErrorReply {
   if (isForWantOfRoom(error)) return error;
-  return limitError(`${error.message}. The script was rolled back and has changed nothing.`);
+  return limitError(`${error.limitText}. The script was rolled back and has changed nothing.`);
 }
 
 export function excessText({ resource, bytesMax }: BudgetExceeded): string {

@@ -67,6 +67,8 @@ export class ScriptClient {
   protocol: ScriptProtocol = 2;
   /** What of the script's steps the store has counted as its own work. */
   storeSteps = 0;
+  /** Set when a command was refused because of the quota or a full disk. */
+  refusedGrowth: ErrorReply | undefined;
   readonly store: Store;
   readonly #context: Context;
   readonly #isReadOnly: boolean;
@@ -90,15 +92,10 @@ export class ScriptClient {
     const reply = this.#answer(words);
     if (!(reply instanceof ErrorReply)) return reply;
     spendSteps(ERROR_STEPS);
-    if (this.#endsScript(reply)) throw new LimitReached(reply);
+    // As in Redis, a script may handle a lack of room, which it meets only before its first write.
+    if (reply === this.#growthRefusal) this.refusedGrowth = reply;
+    else if (reply.isLimit && this.store.agreedVersion >= SINCE.wholeUnits) throw new LimitReached(reply);
     return reply;
-  }
-
-  #endsScript(error: ErrorReply): boolean {
-    const { agreedVersion, isInTransaction } = this.store;
-    if (!error.isLimit || agreedVersion < SINCE.wholeUnits) return false;
-    // As in Redis, a script may handle a lack of room, which it meets only before its first write. But its transaction may have written already.
-    return isInTransaction || error !== this.#growthRefusal;
   }
 
   #answer(words: readonly LuaValue[]): Reply {

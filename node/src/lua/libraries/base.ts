@@ -10,7 +10,15 @@ import {
   tableArgument,
   VALUES_MAX,
 } from '../arguments.ts';
-import { budget, spendBytes, spendList, spendOverhead, spendSteps, spendString } from '../budget.ts';
+import {
+  budget,
+  overLimit,
+  spendBytes,
+  spendList,
+  spendOverhead,
+  spendSteps,
+  spendString,
+} from '../budget.ts';
 import { callStack, hostError, LuaError, stackLevel, withPosition } from '../call-stack.ts';
 import { call, protectedCall } from '../calls.ts';
 import { compile, spendOnCompiling } from '../compiler.ts';
@@ -166,7 +174,7 @@ function load(args: Arguments): Results {
 
 function loadChunk(source: string, chunkName: string): Results {
   if ((callStack.top?.stackBytes ?? 0) + COMPILER_STACK_BYTES > callStack.bytesMax)
-    return [undefined, 'stack overflow'];
+    return overLimit([undefined, 'stack overflow']);
   spendOnCompiling(source);
   const isResumable = callStack.top?.caller?.callee instanceof ResumableFunction;
   try {

@@ -1,6 +1,6 @@
 /** The library `cmsgpack`: MessagePack without the types for binary data and extensions, as in Redis. */
 import { argumentError, type Arguments, integerArgument, stringArgument, VALUES_MAX } from '../arguments.ts';
-import { spendList, spendSteps } from '../budget.ts';
+import { overLimit, spendList, spendSteps } from '../budget.ts';
 import { hostError } from '../call-stack.ts';
 import { toInteger } from '../numbers.ts';
 import { checkKey } from '../operators.ts';
@@ -150,7 +150,7 @@ class Reader {
 
   #table(count: number, isMap: boolean, depth: number): LuaTable {
     if (depth === UNPACK_DEPTH_MAX)
-      throw hostError(`stack overflow (more than ${UNPACK_DEPTH_MAX} nested tables)`);
+      throw overLimit(hostError(`stack overflow (more than ${UNPACK_DEPTH_MAX} nested tables)`));
     const table = new LuaTable();
     for (let done = 0; done < count; done++) {
       const first = this.value(depth + 1);

@@ -1,5 +1,5 @@
 /** `cjson.decode`, which takes bytes and more kinds of numbers than `JSON.parse`. */
-import { spendSteps } from '../budget.ts';
+import { overLimit, spendSteps } from '../budget.ts';
 import { hostError, type LuaError } from '../call-stack.ts';
 import { readNumber } from '../numbers.ts';
 import { LuaTable, type LuaValue } from '../values.ts';
@@ -72,7 +72,8 @@ class Decoder {
     const isObject = this.#kind === 'T_OBJ_BEGIN';
     if (!isObject && this.#kind !== 'T_ARR_BEGIN') throw this.#expected('value');
     if (depth > Math.min(this.#settings.decodeDepthMax, JSON_DEPTH_MAX)) {
-      throw hostError(`Found too many nested data structures (${depth}) at character ${this.#at}`);
+      const error = hostError(`Found too many nested data structures (${depth}) at character ${this.#at}`);
+      throw depth > this.#settings.decodeDepthMax ? error : overLimit(error);
     }
     const end = isObject ? 'T_OBJ_END' : 'T_ARR_END';
     const table = new LuaTable();

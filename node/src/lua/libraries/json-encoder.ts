@@ -1,4 +1,5 @@
 /** `cjson.encode`. */
+import { overLimit } from '../budget.ts';
 import { hostError, type LuaError } from '../call-stack.ts';
 import { floatText, numberText } from '../numbers.ts';
 import { LuaTable, type LuaValue, typeName } from '../values.ts';
@@ -20,8 +21,10 @@ export function encodeJson(value: LuaValue, settings: JsonSettings): string {
 function addValue(output: TextBuilder, value: LuaValue, settings: JsonSettings, depth: number): void {
   if (typeof value === 'string') return addQuoted(output, value, ESCAPES);
   if (!(value instanceof LuaTable)) return output.add(scalarText(value, settings));
-  if (depth > Math.min(settings.encodeDepthMax, JSON_DEPTH_MAX))
-    throw hostError(`Cannot serialise, excessive nesting (${depth})`);
+  if (depth > Math.min(settings.encodeDepthMax, JSON_DEPTH_MAX)) {
+    const error = hostError(`Cannot serialise, excessive nesting (${depth})`);
+    throw depth > settings.encodeDepthMax ? error : overLimit(error);
+  }
   const length = arrayLength(value, settings);
   if (length > 0) {
     for (let key = 1; key <= length; key++) {

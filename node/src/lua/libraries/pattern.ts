@@ -1,5 +1,5 @@
 /** The patterns of Lua, matched by backtracking that pays for each step. */
-import { spendSteps } from '../budget.ts';
+import { overLimit, spendSteps } from '../budget.ts';
 import { hostError } from '../call-stack.ts';
 import { isDigit } from '../numbers.ts';
 import { beforeZero, substring } from './text-builder.ts';
@@ -105,7 +105,7 @@ export class Matcher {
   }
 
   #match(from: number, firstItem: number, depth: number): number {
-    if (depth > DEPTH_MAX) throw hostError('pattern too complex');
+    if (depth > DEPTH_MAX) throw overLimit(hostError('pattern too complex'));
     const pattern = this.#pattern;
     let at = from;
     let item = firstItem;
