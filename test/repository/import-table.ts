@@ -22,6 +22,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/value-type.ts',
     'node/src/codec/',
     'node/src/errors.ts',
+    'node:crypto',
     'node:zlib',
   ],
 
@@ -58,6 +59,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/paxos/cluster-version.ts',
     'type node/src/paxos/',
     'type node/src/kv/',
+    'node/src/kv/collections/collection-value.ts',
+    'node/src/kv/store.ts',
     'node/src/codec/snapshot-message.ts',
     'node/src/storage/failures.ts',
     'type node/src/storage/',
@@ -82,6 +85,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The driver: the only loop.
   'node/src/replica': [
+    'type node/src/admin-api/content-checks.ts',
     'node/src/pubsub/',
     'node/src/paxos/',
     'node/src/kv/',
@@ -151,6 +155,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/connection-places.ts',
     'node/src/replica/replica-api.ts',
     'type node/src/replica/admin-api.ts',
+    'type node/src/replica/content-checks.ts',
     'node/src/kv/',
     'type node/src/paxos/',
     'node/src/paxos/ballot.ts',

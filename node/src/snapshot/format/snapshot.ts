@@ -30,12 +30,12 @@ import { KIND_SESSIONS, readSessions, SessionsWriter } from './sessions-section.
 import { KIND_DEFINITIONS, KIND_WAITS, readDefinitions, readWaits, TextsWriter } from './texts-sections.ts';
 import { countOf, type SectionReader, type SectionWriter } from './section.ts';
 
-const KIND_END = 9;
+export const KIND_END = 9;
 /** The sum of the fields above. */
 const END_BYTES = 18;
 
 /** The sections of a snapshot, in their order. */
-function sectionsOf(view: ViewContent): SectionWriter[] {
+export function sectionsOf(view: ViewContent): SectionWriter[] {
   const large: LargeCollection[] = [];
   return [
     new RecordsWriter(view, large),
@@ -249,13 +249,9 @@ export class SnapshotReader {
     const header = this.#verifier.header as SnapshotHeader;
     if (chunk.kind === KIND_HEADER) {
       this.#store.beginRestore(header.store);
-      const newest = header.configurations.at(-1);
-      if (newest !== undefined) this.#store.agreedVersion = newest.configuration.version;
+      this.#store.agreedVersion = agreedVersionOf(header) ?? this.#store.agreedVersion;
     } else if (chunk.kind === KIND_END) this.#store.endRestore(header.store.keys);
-    else {
-      const read = SECTION_READERS.get(chunk.kind) as SectionReader;
-      inChunk(chunk, () => read(chunk.fields, header, this.#store));
-    }
+    else readSection(chunk, header, this.#store);
     return true;
   }
 
@@ -263,6 +259,16 @@ export class SnapshotReader {
   finish(): SnapshotSummary {
     return this.#verifier.finish();
   }
+}
+
+/** Loads the items of a verified chunk into the store. Throws `Corruption`. */
+export function readSection(chunk: SnapshotChunk, header: SnapshotHeader, store: Store): void {
+  const read = SECTION_READERS.get(chunk.kind) as SectionReader;
+  inChunk(chunk, () => read(chunk.fields, header, store));
+}
+
+export function agreedVersionOf(header: SnapshotHeader): number | undefined {
+  return header.configurations.at(-1)?.configuration.version;
 }
 
 /** Says where the damage is that `work` finds in a chunk. */
