@@ -36,6 +36,17 @@ test('a value that its replica changes later was noted as it was', () => {
   assert.throws(() => chosen.note(1, entry(1, 'b')), /Agreement/);
 });
 
+test('SameContents: another content digest at a slot', () => {
+  const chosen = new ChosenLog();
+  chosen.noteContents(0, 32, 'x');
+  chosen.noteContents(1, 32, 'x');
+  chosen.noteContents(1, 64, 'y');
+  assert.throws(
+    () => chosen.noteContents(2, 32, 'y'),
+    /^Violation: SameContents: replica 2 has content digest y at slot 32/,
+  );
+});
+
 test('SameState: another digest at a slot', () => {
   const chosen = new ChosenLog();
   chosen.noteDigest(0, 5, 'x');

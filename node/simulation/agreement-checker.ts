@@ -11,6 +11,7 @@ export class ChosenLog {
   readonly #values: Uint8Array[] = [];
   readonly #batches = new Set<Slot>();
   readonly #digests = new Map<Slot, string>();
+  readonly #contents = new Map<Slot, string>();
   readonly configurations = new Configurations();
 
   get last(): Slot {
@@ -66,6 +67,17 @@ export class ChosenLog {
     else if (known !== digest) {
       throw new Violation(
         `SameState: replica ${place} has digest ${digest} at slot ${slot}, another has ${known}`,
+      );
+    }
+  }
+
+  /** Replicas that have applied a slot store the same data, whether or not a command has read it. */
+  noteContents(place: number, slot: Slot, digest: string): void {
+    const known = this.#contents.get(slot);
+    if (known === undefined) this.#contents.set(slot, digest);
+    else if (known !== digest) {
+      throw new Violation(
+        `SameContents: replica ${place} has content digest ${digest} at slot ${slot}, another has ${known}`,
       );
     }
   }

@@ -5,6 +5,7 @@ import type { Observer } from '../src/events/replica-events.ts';
 import type { ReplicaId, Slot } from '../src/paxos/ballot.ts';
 import type { Member } from '../src/paxos/configuration.ts';
 import type { CopiedDirectory } from '../src/replica/quarantine-monitor.ts';
+import { contentDigestOf } from '../src/snapshot/format/content-digest.ts';
 import type { SnapshotSizes } from '../src/snapshot/keeper.ts';
 import { VERSION, SINCE, VERSION_OLDEST } from '../src/paxos/cluster-version.ts';
 import { ChosenLog } from './agreement-checker.ts';
@@ -31,6 +32,8 @@ import { planUpgrades } from './upgrades.ts';
 
 /** After the loss of a disk no members are changed for so long: its replica may still count as caught up. */
 const MOURNING_MS = 6_000;
+/** A content digest costs as much as many slots do, so only the multiples of this slot number get one. */
+const CONTENTS_EVERY_SLOTS = 32;
 
 export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   readonly machines: Machine[] = [];
@@ -361,6 +364,20 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     this.chosen.noteDigest(machine.place, through, digest.value);
     this.#trace.number(through);
     this.#trace.text(digest.value);
+    if (through % CONTENTS_EVERY_SLOTS === 0) this.#noteContents(machine);
+  }
+
+  /** Compares the data of each running replica with that of the others at the same slot. */
+  checkContents(): void {
+    for (const machine of this.machines) this.#noteContents(machine);
+  }
+
+  #noteContents({ place, replica }: Machine): void {
+    const snapshot = replica?.backups.mustWait === false ? replica.backups.openBackup() : undefined;
+    if (snapshot === undefined) return;
+    const digest = contentDigestOf(snapshot);
+    snapshot.close();
+    this.chosen.noteContents(place, snapshot.slot, digest);
   }
 
   // --- What the nemesis may do ------------------------------------------------------------------

@@ -142,10 +142,7 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
   listeners.publishLast();
   within(time, LEVEL_MS_MAX, 50, () => watchers.fault ?? listeners.fault);
   listeners.check();
-  const checker = new ReplyChecker(cluster.chosen, history, cluster.options);
-  checker.check();
-  checkOnce(history);
-  new WatchChecker(checker).check(watchers.stories);
+  const checker = checkOutcome(cluster, history, watchers);
   return {
     seed,
     hash: trace.hash,
@@ -175,6 +172,16 @@ export function runSeed(seed: number, readable?: (line: string) => void): RunRes
     slots: cluster.chosen.last,
     virtualMs: time.now - startMs,
   };
+}
+
+/** Checks the data of the replicas and everything that clients have seen. */
+function checkOutcome(cluster: Cluster, history: History, watchers: Watchers): ReplyChecker {
+  cluster.checkContents();
+  const checker = new ReplyChecker(cluster.chosen, history, cluster.options);
+  checker.check();
+  checkOnce(history);
+  new WatchChecker(checker).check(watchers.stories);
+  return checker;
 }
 
 function runLoad(time: Time, history: History, endMs: number): void {

@@ -70,7 +70,7 @@ setFlagsFromString('--heap-growing-percent=300');
 const options = optionsOrExit(() => parseOptions(process.argv.slice(2), process));
 const logger = processLogger(options.log);
 
-const digests = new DigestCheckpoints(options.falsifiesDigests);
+const digests = new DigestCheckpoints(options.falsifiesDigests, () => replica?.contentChecks.latest);
 let replica: Replica | undefined;
 let links: WebSocketLinks | undefined;
 let bootstrap: Bootstrap | undefined;
@@ -254,6 +254,7 @@ function start(): void {
       storeListener: hub,
       traceHook: tracing?.traceHook,
       lease: options.lease,
+      verifyIntervalMs: options.verifyIntervalMs,
       dataQuotaBytes: options.dataQuotaBytes,
       affordableScriptBytes: scriptMemory,
       makeLinks: ({ replica: self }) => {
@@ -320,7 +321,8 @@ function makeAdminServer(started: Started): AdminServer {
     metrics,
     log: started.log,
     digests,
-    backups: started.backups,
+    backups: started.replica.backups,
+    contentChecks: started.replica.contentChecks,
     takeSnapshot: (done) => started.replica.snapshots.request(done),
     release: PAXOSKV_VERSION,
     console: {

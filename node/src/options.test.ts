@@ -51,6 +51,7 @@ test('parseOptions() gives a replica on its own the default ports', () => {
     lease: false,
     checksMarks: true,
     crashRoute: false,
+    verifyIntervalMs: 3_600_000,
     falsifiesDigests: false,
     consoleWrites: false,
     log: { format: 'json', level: 'info' },

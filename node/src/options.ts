@@ -40,6 +40,8 @@ export interface Options extends TracesSettings {
   readonly dataQuotaBytes: number | undefined;
   /** Inode numbers and birth times are used to detect a copy of the directory. */
   readonly checksMarks: boolean;
+  /** How often this replica starts a content check while it leads; 0: never. */
+  readonly verifyIntervalMs: number;
   /** `GET /crash` ends the process. */
   readonly crashRoute: boolean;
   /** Reports wrong digests, to test alerts. */
@@ -129,6 +131,12 @@ const SPECS: readonly OptionSpec[] = [
     name: 'no-copy-check',
     help: 'do not detect a copied directory; for file systems whose inode numbers change',
   },
+  {
+    name: 'verify-interval',
+    value: 'TIME',
+    help: 'how often all replicas compute a digest of their data, for the alerts; 0s: never',
+    fallback: '60m',
+  },
   ...CREDENTIAL_SPECS,
   { name: 'enable-crash-route', help: 'let GET /crash end the process' },
   {
@@ -171,6 +179,7 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
     lease: line.has('lease'),
     dataQuotaBytes: line.bytes('data-quota', DATA_QUOTA_BYTES_MAX),
     checksMarks: !line.has('no-copy-check'),
+    verifyIntervalMs: line.durationMs('verify-interval', 0) ?? 0,
     crashRoute: line.has('enable-crash-route'),
     falsifiesDigests: line.has('debug-falsify-digests'),
     consoleWrites: line.has('console-writes'),

@@ -224,19 +224,26 @@ export class Archiver {
     if (replicas[0].cluster !== archive.cluster) return;
     // After a failure, the next replica.
     const turn = this.#errors.backup === null ? 0 : this.totals.failures.backup;
-    const replica = replicas[turn % replicas.length] as ReplicaReader;
+    const source = replicas[turn % replicas.length] as ReplicaReader;
     try {
-      const backup = await takeBackup(replica, archive, [...this.#requests], (progress) => {
-        this.#running = progress;
+      const backup = await takeBackup({
+        source,
+        replicas,
+        archive,
+        requests: [...this.#requests],
+        report: (progress) => {
+          this.#running = progress;
+        },
+        warn: (message) => logger.tell('warn', 'backup-unconfirmed', message),
       });
-      const { name, slot, keys, bytes } = backup;
+      const { name, slot, keys, bytes, contentDigest, confirmedBy } = backup;
       await this.#hurryLog(archive, slot);
       await archive.publishBackup(backup);
       logger.tell(
         'info',
         'backup-verified',
         `backup ${name} is verified: ${keys} keys, ${bytesText(bytes)}`,
-        { name, keys, bytes },
+        { name, keys, bytes, contentDigest, confirmedBy },
       );
       this.#backupBeganMs = beganMs;
       this.#succeeded('backup');

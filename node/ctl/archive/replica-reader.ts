@@ -4,6 +4,7 @@ import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import { survey } from '../cluster-status.ts';
 import type { Connections } from '../connections.ts';
+import { type ContentAnswer, contentDigestAt } from '../content-check.ts';
 import type { Endpoint } from '../endpoint.ts';
 import { type CommandFailure, refused } from '../failure.ts';
 import { failureOf, problemOf } from '../problem.ts';
@@ -13,6 +14,8 @@ import { decodeEntries } from './format.ts';
 
 /** A replica sends a backup without pauses, and itself gives up on a reader that pauses for less. */
 const SILENCE_MS = 60_000;
+/** A replica that has not applied the slot of a backup so long after the backup was written has no say about it. */
+const CONTENT_WAIT_MS = 5_000;
 
 export interface LogPiece {
   readonly records: Buffer;
@@ -82,10 +85,18 @@ export class ReplicaReader {
     return end;
   }
 
-  /** The caller destroys the response. */
+  async contentDigestAt(slot: Slot): Promise<ContentAnswer> {
+    const wait = { waitMs: CONTENT_WAIT_MS, signal: this.#signal };
+    const answer = await contentDigestAt(this.#connections, this.endpoint, slot, wait);
+    if (this.#signal.aborted) throw refused('the archiver stopped before the backup was verified');
+    return answer;
+  }
+
+  /** Asks for a backup at the slot of a content check. The caller destroys the response. */
   async openBackup(): Promise<IncomingMessage> {
     const response = await this.#connections.open('admin', this.endpoint, {
       path: '/v1/backup',
+      headers: { 'PaxosKV-Content-Check': 'true' },
       signal: this.#signal,
     });
     response.setTimeout(SILENCE_MS, () => response.destroy(new Error(`silent for ${SILENCE_MS} ms`)));

@@ -1,29 +1,51 @@
-/** Streams one backup from a replica to the archive, and reads it back before it counts. */
+/** Streams one backup from a replica to the archive, and proves it by loading it and comparing it with the data of the replicas. */
+import { isDeepStrictEqual } from 'node:util';
 import type { ArchivedBackup, RunningBackup } from '../../src/admin-api/archive-status.ts';
 import { Corruption } from '../../src/errors.ts';
-import { type SnapshotSummary, SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
+import { SINCE } from '../../src/paxos/cluster-version.ts';
+import { ContentDigest } from '../../src/snapshot/format/content-digest.ts';
+import { SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
+import { type LoadedSnapshot, TrialLoad } from '../../src/snapshot/trial-load.ts';
 import { EXIT } from '../exit-code.ts';
-import { CommandFailure } from '../failure.ts';
+import { CommandFailure, refused } from '../failure.ts';
 import { timeText } from './catalog.ts';
-import type { ClusterArchive } from './cluster-archive.ts';
+import type { ClusterArchive, Warn } from './cluster-archive.ts';
 import { backupName } from './format.ts';
 import type { ReplicaReader } from './replica-reader.ts';
 
+export interface BackupOrder {
+  /** The replica that sends the backup. */
+  readonly source: ReplicaReader;
+  /** All replicas that answer, including the source. */
+  readonly replicas: readonly ReplicaReader[];
+  readonly archive: ClusterArchive;
+  readonly requests: readonly string[];
+  readonly report: (progress: RunningBackup) => void;
+  readonly warn: Warn;
+}
+
+interface SentBackup {
+  readonly name: string;
+  readonly timeMs: number;
+  readonly sent: LoadedSnapshot;
+  /** It was taken at the slot of a content check. */
+  readonly isChecked: boolean;
+}
+
 /** The caller publishes it. */
-export async function takeBackup(
-  replica: ReplicaReader,
-  archive: ClusterArchive,
-  requests: readonly string[],
-  report: (progress: RunningBackup) => void,
-): Promise<ArchivedBackup> {
+export async function takeBackup(order: BackupOrder): Promise<ArchivedBackup> {
+  const { source, archive, requests, report } = order;
   const [startedAt, startedMs] = [timeText(Date.now()), performance.now()];
-  const { name, timeMs, sent } = await copy(replica, archive, (bytes, totalBytes) =>
+  const copied = await copy(source, archive, (bytes, totalBytes) =>
     report({ phase: 'writing', startedAt, bytes, totalBytes }),
   );
+  const { name, timeMs, sent } = copied;
+  let confirmedBy: number;
   try {
-    await verify(archive, name, sent, (bytes) =>
+    await load(archive, name, sent, (bytes) =>
       report({ phase: 'verifying', startedAt, bytes, totalBytes: sent.bytes }),
     );
+    confirmedBy = await confirm(order, copied);
   } catch (error) {
     // If this fails too, retention removes it.
     await Promise.allSettled([archive.removeBackup(name)]);
@@ -39,6 +61,8 @@ export async function takeBackup(
     bytes: sent.bytes,
     durationMs: Math.round(performance.now() - startedMs),
     requests,
+    contentDigest: sent.contentDigest,
+    confirmedBy,
   };
 }
 
@@ -46,16 +70,18 @@ async function copy(
   replica: ReplicaReader,
   archive: ClusterArchive,
   progress: (bytes: number, totalBytes: number) => void,
-): Promise<{ name: string; timeMs: number; sent: SnapshotSummary }> {
+): Promise<SentBackup> {
   const end = await replica.end();
   const response = await replica.openBackup();
   const header = (name: string): number => Number(response.headers[`paxoskv-${name}`]);
   const verifier = new SnapshotVerifier();
+  const digest = new ContentDigest();
   async function* checked(): AsyncIterable<Buffer> {
     let bytes = 0;
     try {
       for await (const chunk of response as AsyncIterable<Buffer>) {
-        verifier.verify(chunk);
+        verifier.push(chunk);
+        for (let each = verifier.next(); each !== undefined; each = verifier.next()) digest.add(each);
         bytes += chunk.length;
         progress(bytes, Math.max(bytes, header('estimated-bytes')));
         yield chunk;
@@ -70,28 +96,65 @@ async function copy(
     const timeMs = Math.max(end.timeMs, header('time'));
     const name = backupName(timeMs, header('slot'));
     await archive.writeBackup(name, checked(), header('estimated-bytes'));
-    return { name, timeMs, sent: verifier.finish() };
+    const sent = { ...verifier.finish(), contentDigest: digest.finish() };
+    return { name, timeMs, sent, isChecked: response.headers['paxoskv-content-check'] === 'true' };
   } finally {
     response.destroy();
   }
 }
 
-async function verify(
+/** Reads the backup back from the destination. What is loaded from it must be what the replica sent. */
+async function load(
   archive: ClusterArchive,
   name: string,
-  sent: SnapshotSummary,
+  sent: LoadedSnapshot,
   progress: (bytes: number) => void,
 ): Promise<void> {
   const found = await archive.readBackup(name, async (chunks) => {
-    const verifier = new SnapshotVerifier();
+    const trial = new TrialLoad();
     let bytes = 0;
     for await (const chunk of chunks) {
-      verifier.verify(chunk);
+      trial.add(chunk);
       bytes += chunk.length;
       progress(bytes);
     }
-    return verifier.finish();
+    return trial.finish();
   });
-  if (JSON.stringify(found) !== JSON.stringify(sent))
+  if (found !== undefined && found.contentDigest !== sent.contentDigest) {
+    throw new Corruption(
+      `the data loaded from backup ${name} has the content digest ${found.contentDigest} instead of ${sent.contentDigest}`,
+    );
+  }
+  if (!isDeepStrictEqual(found, sent))
     throw new Corruption(`the destination did not return backup ${name} as it was written`);
+}
+
+/**
+ * Compares the backup with the data of the replicas at its slot, and resolves with the number of those that agree. It fails if more of
+ * them disagree. After a tie the backup is kept, because nobody can tell which side is right.
+ */
+async function confirm(
+  { source, replicas, warn }: BackupOrder,
+  { name, sent, isChecked }: SentBackup,
+): Promise<number> {
+  const slot = sent.header.applier.applied;
+  const answers = isChecked
+    ? await Promise.all(replicas.map((replica) => replica.contentDigestAt(slot)))
+    : [];
+  const agreeing = answers.filter(({ digest }) => digest === sent.contentDigest).length;
+  const differing = replicas
+    .filter((_, index) => (answers[index]?.digest ?? sent.contentDigest) !== sent.contentDigest)
+    .map(({ endpoint }) => endpoint);
+  const difference = `backup ${name} from ${source.endpoint} differs from the data of ${differing.join(', ')} at slot ${slot}`;
+  const advice = 'run paxosctl verify to find the damaged replica';
+  if (differing.length > agreeing) throw refused(difference, advice);
+  if (differing.length > 0) warn(`${difference}; ${advice}`);
+  else if (agreeing === 0) {
+    warn(
+      `backup ${name} was loaded, but not compared with the data of the replicas: ` +
+        (answers[0]?.reason ??
+          `that needs cluster version ${SINCE.contentChecks} and a cluster that can write to its log`),
+    );
+  }
+  return agreeing;
 }

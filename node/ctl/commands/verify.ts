@@ -2,6 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { NewerData, NodeError } from '../../src/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
+import { SINCE, VERSION_OLDEST } from '../../src/paxos/cluster-version.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
 import { DirectoryNotLocked, lockForReading } from '../../src/storage/lock.ts';
 import { snapshotSlot } from '../../src/snapshot/file-name.ts';
@@ -15,7 +16,9 @@ import { bytesText, type Row } from '../output.ts';
 import { Progress } from '../progress.ts';
 import { compareDigests, type DigestVerdict, DigestCollection } from '../digest-comparison.ts';
 import { digestsOf } from '../digests-call.ts';
-import { survey } from '../cluster-status.ts';
+import { type Reached, type Survey, survey } from '../cluster-status.ts';
+import { contentDigestAt, startContentCheck } from '../content-check.ts';
+import { combined, compareContents, type ContentVerdict, outvoted } from '../content-comparison.ts';
 
 const POLL_MS = 100;
 
@@ -24,7 +27,7 @@ export const VERIFY: Command = {
   operands: [],
   summary: 'Compare the data of all replicas, or check directories for damage',
   notes:
-    'Without --dir: compares digests of the data at one slot. Exits with 1 if they differ, with 5 if a replica does not answer.\n' +
+    'Without --dir: every replica computes a digest of all its data at the same slot, and these are compared. Exits with 1 if they differ, with 5 if a replica does not answer.\n' +
     'With --dir: checks every checksum of the log and the snapshots, and changes nothing. Exits with 1 if there is damage.',
   options: [
     {
@@ -50,13 +53,71 @@ export const VERIFY: Command = {
 
 // --- Running replicas -----------------------------------------------------------------------------
 
-async function verifyRunning({ connections, line, output, signal }: Invocation): Promise<ExitCode> {
+async function verifyRunning(invocation: Invocation): Promise<ExitCode> {
+  const { connections, output, signal } = invocation;
   const found = await survey(connections, signal);
-  const waitMs = line.durationMs('wait') ?? 0;
-  const deadline = performance.now() + waitMs;
+  const histories = await compareHistories(invocation, found);
+  const { slot, verdicts } = await checkContents(invocation, found);
+  const rows: Row[] = [
+    ...histories.map((history) => {
+      const contents = verdicts.get(history.id) as ContentVerdict;
+      return {
+        ...history,
+        slot: history.slot ?? null,
+        digest: history.digest ?? null,
+        ...combined(history, contents),
+        contents: contents.state,
+        contentSlot: slot ?? null,
+        contentDigest: contents.digest ?? null,
+      };
+    }),
+    ...found.unreached.map(({ member, endpoint, failure }) => ({
+      id: member?.id ?? endpoint,
+      state: 'unknown',
+      slot: null,
+      digest: null,
+      reason: failure.message.split('\n')[0],
+      contents: 'unknown',
+      contentSlot: null,
+      contentDigest: null,
+    })),
+  ];
+  output.rows(rows, [
+    { field: 'id' },
+    { field: 'state' },
+    { field: 'slot', align: 'right' },
+    { field: 'digest' },
+    { field: 'contentDigest', heading: 'CONTENTS' },
+    { field: 'reason' },
+  ]);
+  if (rows.length === 0) {
+    output.note(
+      'None of the reachable replicas belongs to a cluster. If there is one, name its other replicas with --endpoints.',
+    );
+    return EXIT.unknown;
+  }
+  if (rows.some(({ contents }) => contents === 'unsupported')) {
+    output.warn(
+      `the stored data was not compared, only the commands and their replies: the cluster is on version ${versionOf(found)}, ` +
+        `and content checks need version ${SINCE.contentChecks}. Upgrade all replicas to release 0.3.0 or later`,
+    );
+  }
+  for (const id of outvoted(verdicts))
+    output.note(
+      `The data of replica ${id} differs from that of the majority. Back it up as evidence, then replace it.`,
+    );
+  if (rows.some(({ state }) => state === 'different')) return EXIT.no;
+  return rows.some(({ state }) => state === 'unknown') ? EXIT.unknown : EXIT.ok;
+}
+
+/** Compares the rolling digests, which cover the commands that were applied and their replies. */
+async function compareHistories(
+  { connections, line, signal }: Invocation,
+  found: Survey,
+): Promise<readonly DigestVerdict[]> {
+  const deadline = performance.now() + (line.durationMs('wait') ?? 0);
   const collection = new DigestCollection();
-  const ids = found.reached.filter(({ status }) => status.role !== 'stranger').map(({ status }) => status.id);
-  let verdicts: readonly DigestVerdict[];
+  const ids = joined(found).map(({ status }) => status.id);
   for (;;) {
     await Promise.all(
       found.reached.map(async ({ endpoint, status }) => {
@@ -68,43 +129,76 @@ async function verifyRunning({ connections, line, output, signal }: Invocation):
         }
       }),
     );
-    verdicts = compareDigests(collection, ids, found.members.length === 1);
+    const verdicts = compareDigests(collection, ids, found.members.length === 1);
     const isComplete = verdicts.every(({ state }) => state !== 'unknown');
     if (isComplete || verdicts.some(({ state }) => state === 'different') || performance.now() > deadline)
-      break;
+      return verdicts;
     // An aborted pause is the normal end after Ctrl-C: the present result is printed.
     await pause(POLL_MS, undefined, { signal }).catch(() => undefined);
-    if (signal.aborted) break;
+    if (signal.aborted) return verdicts;
   }
-  const rows: Row[] = [
-    ...verdicts.map((verdict) => ({
-      ...verdict,
-      slot: verdict.slot ?? null,
-      digest: verdict.digest ?? null,
-    })),
-    ...found.unreached.map(({ member, endpoint, failure }) => ({
-      id: member?.id ?? endpoint,
-      state: 'unknown',
-      slot: null,
-      digest: null,
-      reason: failure.message.split('\n')[0],
-    })),
-  ];
-  output.rows(rows, [
-    { field: 'id' },
-    { field: 'state' },
-    { field: 'slot', align: 'right' },
-    { field: 'digest' },
-    { field: 'reason' },
-  ]);
-  if (rows.length === 0) {
-    output.note(
-      'None of the reachable replicas belongs to a cluster. If there is one, name its other replicas with --endpoints.',
-    );
-    return EXIT.unknown;
+}
+
+interface CheckedContents {
+  /** Undefined if no check was started. */
+  readonly slot: number | undefined;
+  /** By replica id. */
+  readonly verdicts: ReadonlyMap<string, ContentVerdict>;
+}
+
+/** Compares the stored data. Until `--wait` has passed, the check is repeated if it cannot start or if a replica skips it. */
+async function checkContents(invocation: Invocation, found: Survey): Promise<CheckedContents> {
+  const { connections, line, output, signal } = invocation;
+  const replicas = joined(found);
+  const withoutCheck = (state: ContentVerdict['state'], reason: string): CheckedContents => ({
+    slot: undefined,
+    verdicts: new Map(replicas.map(({ status }) => [status.id, { state, digest: undefined, reason }])),
+  });
+  if (versionOf(found) < SINCE.contentChecks) return withoutCheck('unsupported', '');
+  const waitMs = line.durationMs('wait') ?? 0;
+  const deadline = performance.now() + waitMs;
+  const isLastAttempt = (): boolean => signal.aborted || performance.now() > deadline;
+  const starters = replicas.toSorted((one, other) => Number(other.status.ready) - Number(one.status.ready));
+  for (let attempt = 0; ; attempt += 1) {
+    try {
+      const { endpoint } = starters[attempt % starters.length] as Reached;
+      const slot = await startContentCheck(connections, endpoint, signal);
+      const bar = new Progress(output.streams, 'verify');
+      const shares = replicas.map(() => 0);
+      const answers = await Promise.all(
+        replicas.map(async (replica, index) => {
+          const progress = (share: number): void => {
+            shares[index] = share;
+            bar.show(Math.min(...shares), `contents at slot ${slot}`);
+          };
+          const answer = await contentDigestAt(connections, replica.endpoint, slot, {
+            waitMs,
+            signal,
+            progress,
+          });
+          shares[index] = 1;
+          return [replica.status.id, answer] as const;
+        }),
+      );
+      bar.end();
+      if (isLastAttempt() || !answers.some(([, { wasSkipped }]) => wasSkipped))
+        return { slot, verdicts: compareContents(new Map(answers), found.members.length === 1) };
+    } catch (error) {
+      if (!(error instanceof CommandFailure)) throw error;
+      if (isLastAttempt())
+        return withoutCheck('unknown', `the content check could not start: ${error.message}`);
+    }
+    await Promise.allSettled([pause(POLL_MS, undefined, { signal })]);
   }
-  if (rows.some(({ state }) => state === 'different')) return EXIT.no;
-  return rows.some(({ state }) => state === 'unknown') ? EXIT.unknown : EXIT.ok;
+}
+
+function joined({ reached }: Survey): Reached[] {
+  return reached.filter(({ status }) => status.role !== 'stranger');
+}
+
+/** The cluster version never falls, so the highest one is the newest. */
+function versionOf(found: Survey): number {
+  return Math.max(VERSION_OLDEST, ...joined(found).map(({ status }) => status.version ?? VERSION_OLDEST));
 }
 
 // --- Directories ----------------------------------------------------------------------------------

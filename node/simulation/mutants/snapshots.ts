@@ -37,6 +37,13 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     why: 'the entry that holds it is gone, and with it the list of voters',
   },
   {
+    name: 'version of a key changed by a restore',
+    file: 'src/snapshot/format/records-section.ts',
+    replace: 'version: readUint48(fields, offset + 20),',
+    by: 'version: readUint48(fields, offset + 20) + 1,',
+    why: 'replicas store different data, although no reply of the workload shows it',
+  },
+  {
     name: 'snapshot renamed before it is synced',
     file: SNAPSHOTS,
     replace: 'part.sync((syncError) => {',

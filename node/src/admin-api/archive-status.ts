@@ -1,7 +1,7 @@
 /** What `paxosctl archive` answers at `/v1/status`. Times are RFC 3339, with milliseconds. */
 import { AnswerFields } from './answer-fields.ts';
 
-/** A backup that was read back and found whole. */
+/** A backup that was read back and loaded. */
 export interface ArchivedBackup {
   readonly name: string;
   /** It has every write that was acknowledged before this time of the log. */
@@ -13,6 +13,10 @@ export interface ArchivedBackup {
   readonly durationMs: number;
   /** The ids of the requests that it answers. */
   readonly requests: readonly string[];
+  /** Of the data that was loaded from it. Archivers before 0.3.0 did not load backups, and wrote neither this field nor the next. */
+  readonly contentDigest?: string;
+  /** How many replicas had the same content digest at its slot. */
+  readonly confirmedBy?: number;
 }
 
 export interface RunningBackup {
@@ -84,6 +88,9 @@ export function parseArchivedBackup(fields: AnswerFields): ArchivedBackup {
     bytes: fields.number('bytes'),
     durationMs: fields.number('durationMs'),
     requests: fields.texts('requests'),
+    ...(fields.has('contentDigest')
+      ? { contentDigest: fields.text('contentDigest'), confirmedBy: fields.number('confirmedBy') }
+      : {}),
   };
 }
 

@@ -52,6 +52,8 @@ export interface ReplicaStatus {
   readonly digest: { readonly slot: number; readonly value: string };
   /** Its votes are limited because its data directory is a copy. Releases before 0.3.0 do not report this. */
   readonly quarantined?: boolean;
+  /** The digest of the newest content check. Absent before the first check, and in releases before 0.3.0. */
+  readonly contents?: ReplicaStatus['digest'];
   readonly ready: boolean;
   readonly unreadyReasons: readonly string[];
   readonly uptimeMs: number;
@@ -76,7 +78,6 @@ const BALLOT = /^\d+\.[0-9a-f]{12}$/;
  */
 export function parseReplicaStatus(answer: unknown): ReplicaStatus {
   const fields = new AnswerFields(answer);
-  const digest = fields.object('digest');
   return {
     release: fields.text('release'),
     version: fields.numberOrNull('version'),
@@ -91,8 +92,9 @@ export function parseReplicaStatus(answer: unknown): ReplicaStatus {
     durable: fields.number('durable'),
     revision: fields.number('revision'),
     keys: fields.number('keys'),
-    digest: { slot: digest.number('slot'), value: digest.text('value') },
     ...(fields.has('quarantined') ? { quarantined: fields.boolean('quarantined') } : {}),
+    digest: parseDigest(fields.object('digest')),
+    ...(fields.has('contents') ? { contents: parseDigest(fields.object('contents')) } : {}),
     ready: fields.boolean('ready'),
     unreadyReasons: fields.texts('unreadyReasons'),
     uptimeMs: fields.number('uptimeMs'),
@@ -100,6 +102,10 @@ export function parseReplicaStatus(answer: unknown): ReplicaStatus {
     removed: fields.texts('removed', REPLICA_ID),
     changeUnderWay: fields.booleanOrNull('changeUnderWay'),
   };
+}
+
+function parseDigest(fields: AnswerFields): ReplicaStatus['digest'] {
+  return { slot: fields.number('slot'), value: fields.text('value') };
 }
 
 function parseMember(fields: AnswerFields): MemberStatus {

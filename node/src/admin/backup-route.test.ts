@@ -20,7 +20,9 @@ test('a client that takes a backup too slowly is cut, and the backup is closed',
     },
   };
   const listener = new HttpListener(
-    application((routes) => addBackupRoute(routes, { openBackup: () => endless }, 200)),
+    application((routes) =>
+      addBackupRoute(routes, { openBackup: () => endless }, { request: (begun) => begun(5) }, 200),
+    ),
     { secure: undefined, server: 'admin', observer: undefined },
   );
   t.after(() => new Promise<void>((resolve) => listener.close(resolve)));

@@ -1,11 +1,16 @@
 /**
  * `GET /v1/backup`: the state as one snapshot, chunk by chunk, as fast as the client takes it. While it goes out the
  * replica serves on; what changes meanwhile is copied first, so a client that stops reading is cut off.
+ *
+ * With the header `PaxosKV-Content-Check: true`, the backup is taken at the slot of a new content check, so that it can be compared with
+ * the data of all replicas. The response has the same header if that was possible.
  */
 import type { Express, Response } from 'express';
 import { busy, sendProblem } from '../http/problem.ts';
 import { onlyMethods } from '../http/routes.ts';
+import { Failure } from '../replica/replica-api.ts';
 import type { BackupSource, OpenBackup } from '../snapshot/backup.ts';
+import type { ContentChecking } from './content-check-routes.ts';
 
 /** Each backup keeps copies of changed data, so only one runs at a time. */
 const BACKUPS_MAX = 1;
@@ -14,35 +19,47 @@ const BYTES_PER_SECOND_MIN = 128 * 1024;
 const WINDOW_MS = 30_000;
 
 /** `windowMs` is the tests' to choose. */
-export function addBackupRoute(routes: Express, source: BackupSource, windowMs: number = WINDOW_MS): void {
+export function addBackupRoute(
+  routes: Express,
+  source: BackupSource,
+  checks: Pick<ContentChecking, 'request'>,
+  windowMs: number = WINDOW_MS,
+): void {
   let underWay = 0;
+  const begin = (response: Response, isChecked: boolean): void => {
+    if (response.closed) return;
+    if (source.mustWait === true) {
+      setImmediate(begin, response, false);
+      return;
+    }
+    if (underWay === BACKUPS_MAX) {
+      sendProblem(
+        response,
+        busy('another backup of this replica is under way: wait, or ask another replica'),
+      );
+      return;
+    }
+    const backup = source.openBackup();
+    if (backup === undefined) {
+      sendProblem(response, busy('this replica belongs to no cluster, or has applied nothing yet'));
+      return;
+    }
+    underWay += 1;
+    if (isChecked) response.setHeader('PaxosKV-Content-Check', 'true');
+    send(backup, response, windowMs);
+    response.once('close', () => {
+      underWay -= 1;
+      backup.close();
+    });
+  };
   routes
     .route('/v1/backup')
     .head(onlyMethods('GET'))
-    .get(function begin(request, response) {
-      if (response.closed) return;
-      if (source.mustWait === true) {
-        setImmediate(begin, request, response);
-        return;
-      }
-      if (underWay === BACKUPS_MAX) {
-        sendProblem(
-          response,
-          busy('another backup of this replica is under way: wait, or ask another replica'),
-        );
-        return;
-      }
-      const backup = source.openBackup();
-      if (backup === undefined) {
-        sendProblem(response, busy('this replica belongs to no cluster, or has applied nothing yet'));
-        return;
-      }
-      underWay += 1;
-      send(backup, response, windowMs);
-      response.once('close', () => {
-        underWay -= 1;
-        backup.close();
-      });
+    .get((request, response) => {
+      if (request.headers['paxoskv-content-check'] !== 'true' || underWay === BACKUPS_MAX)
+        begin(response, false);
+      // A cluster that cannot write the check to its log still needs its backup.
+      else checks.request((outcome) => begin(response, !(outcome instanceof Failure)));
     })
     .all(onlyMethods('GET'));
 }

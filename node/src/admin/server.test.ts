@@ -104,6 +104,7 @@ async function runAdmin(
     logger,
     digests,
     backups: { openBackup: () => undefined },
+    contentChecks: { request: (begun) => begun(7), status: () => ({ applied: 7, checks: [] }) },
     takeSnapshot: (done) => done(undefined, 7),
     secrets: undefined,
     tls: undefined,

@@ -19,6 +19,7 @@ import type { Tls } from '../tls/tls.ts';
 import { addBackupRoute } from './backup-route.ts';
 import { refusedBrowser } from './browser-guard.ts';
 import { Console, type ConsoleParts } from './console/console.ts';
+import { addContentCheckRoutes, type ContentChecking } from './content-check-routes.ts';
 import { type Exposition, MetricsPage } from './metrics-page.ts';
 import { type AdjustableLog, addLogLevelRoute } from './log-level-route.ts';
 import { addLogEntriesRoute } from './log-entries-route.ts';
@@ -36,6 +37,7 @@ export interface AdminServerOptions {
   readonly logger: AdjustableLog;
   readonly digests: DigestHistory;
   readonly backups: BackupSource;
+  readonly contentChecks: ContentChecking;
   /** Takes a snapshot and answers with its slot: see `SnapshotTaker.request`. */
   readonly takeSnapshot: SnapshotTaking;
   /** Of this program. */
@@ -116,6 +118,7 @@ function addRoutes(
     logger,
     digests,
     backups,
+    contentChecks,
     takeSnapshot,
     release,
     observer,
@@ -147,7 +150,8 @@ function addRoutes(
     .all(onlyReads);
   addLogRoute(routes, log, replica);
   addLogLevelRoute(routes, logger, observer);
-  addBackupRoute(routes, backups);
+  addBackupRoute(routes, backups, contentChecks);
+  addContentCheckRoutes(routes, contentChecks);
   addSnapshotRoute(routes, takeSnapshot);
   const page = new MetricsPage(metrics);
   routes

@@ -20,6 +20,8 @@ export function statusRecord(status: ReplicaStatus, release: string): Record<str
     keys: status.keys,
     digest: status.digest,
     quarantined: status.quarantined === true,
+    contents:
+      status.contents === undefined ? null : { slot: status.contents.slot, value: status.contents.digest },
     ready: status.ready,
     unreadyReasons: status.unreadyReasons,
     uptimeMs: status.uptimeMs,

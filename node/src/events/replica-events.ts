@@ -32,6 +32,7 @@ export type NoticeName =
   | 'bootstrap-waits'
   | 'clients-closed'
   | 'closing-client'
+  | 'contents-checked'
   | 'file-refused'
   | 'file-read-again'
   | 'founds-cluster'

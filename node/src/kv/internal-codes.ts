@@ -16,6 +16,8 @@ export const INTERNAL = {
   growth: 220,
   /** The memory budget of scripts, which the leader also proposes: see `scripts/memory-budget.ts`. */
   scriptMemory: 221,
+  /** Names the slot of a content check: see `replica/content-checks.ts`. */
+  check: 222,
   /** Clients that wait for an element: see `waits.ts`. */
   beginWait: 312,
   takeForWait: 313,

@@ -2,6 +2,8 @@
  * Digests that somebody who only scrapes can compare. Two replicas are never scraped at the same slot, so each also keeps its digest at the
  * last slot that is a multiple of some interval: when two name the same slot, the digests must be the same. A short interval is soon
  * reached on a quiet cluster, a long one stays the same from scrape to scrape on a busy one; so there are several.
+ *
+ * The newest content check is one more checkpoint, with `interval="contents"`, so the same alert rule compares it.
  */
 import { Gauge, type Registry } from 'prom-client';
 import { Digest } from '../kv/digest.ts';
@@ -21,14 +23,19 @@ interface Checkpoint {
   readonly digest: number;
 }
 
+/** The newest content check of the replica, with its digest in hexadecimal. */
+type LatestCheck = () => { readonly slot: number; readonly digest: string } | undefined;
+
 export class DigestCheckpoints extends DigestHistory {
   readonly #checkpoints = new Map<number, Checkpoint>();
   /** Undefined: digests are told as they are. */
   readonly #falsified: Digest | undefined;
+  readonly #latestCheck: LatestCheck;
 
   /** `falsify`: every digest that is noted or told is wrong, so that alarms can be tried. The state, and its own digest, stay right. */
-  constructor(falsify = false) {
+  constructor(falsify = false, latestCheck: LatestCheck = () => undefined) {
     super();
+    this.#latestCheck = latestCheck;
     this.#falsified = falsify ? new Digest() : undefined;
   }
 
@@ -54,13 +61,14 @@ export class DigestCheckpoints extends DigestHistory {
         labelNames: ['interval'],
         registers: [registry],
         collect: () => {
-          for (const [interval, checkpoint] of this.#checkpoints) made.set({ interval }, valueOf(checkpoint));
+          made.reset();
+          for (const [interval, checkpoint] of this.#all()) made.set({ interval }, valueOf(checkpoint));
         },
       });
     };
     gauge(
       'paxoskv_digest_checkpoint_slot',
-      'Last applied slot that is a multiple of the interval (in slots)',
+      'Last applied slot that is a multiple of the interval (in slots); for "contents", the slot of the last content check',
       ({ slot }) => slot,
     );
     gauge(
@@ -70,10 +78,22 @@ export class DigestCheckpoints extends DigestHistory {
     );
   }
 
+  *#all(): Generator<readonly [interval: number | string, Checkpoint]> {
+    yield* this.#checkpoints;
+    const check = this.#latestCheck();
+    if (check === undefined) return;
+    const word = (at: number): number => Number.parseInt(check.digest.slice(at, at + 8), 16);
+    yield ['contents', { slot: check.slot, digest: gaugeValue(word(0), word(8)) }];
+  }
+
   #keep(slot: number, { first, second }: Digest): void {
-    const digest = (first >>> 0) * 2 ** SECOND_BITS + (second >>> (32 - SECOND_BITS));
+    const digest = gaugeValue(first, second);
     for (const interval of CHECKPOINT_INTERVALS) {
       if (slot % interval === 0) this.#checkpoints.set(interval, { slot, digest });
     }
   }
+}
+
+function gaugeValue(first: number, second: number): number {
+  return (first >>> 0) * 2 ** SECOND_BITS + (second >>> (32 - SECOND_BITS));
 }

@@ -18,6 +18,7 @@ export const LINE_LEVELS = {
   'bootstrap-waits': 'warn',
   'clients-closed': 'info',
   'closing-client': 'info',
+  'contents-checked': 'info',
   'file-refused': 'warn',
   'file-read-again': 'info',
   'founds-cluster': 'info',

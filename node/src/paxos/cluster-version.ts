@@ -51,6 +51,8 @@ export const SINCE = {
   wholeUnits: 4,
   /** The memory budget of scripts is in the log, and includes the overhead of the host. */
   scriptMemory: 4,
+  /** `kv.check` makes all replicas compute a digest of their data at its slot. */
+  contentChecks: 4,
 } as const;
 
 /** The command codes of each closed version, as inclusive ranges. Every other code belongs to `VERSION`. */

@@ -15,6 +15,7 @@ import type { ApplierState } from '../snapshot/format/header.ts';
 import { commandByCode } from '../kv/commands.ts';
 import { type Context, likelyKeyIndex } from '../kv/command.ts';
 import type { DigestHistory } from '../kv/digest-history.ts';
+import { INTERNAL } from '../kv/internal-codes.ts';
 import type { SessionLimits } from '../kv/session-limits.ts';
 import { Store } from '../kv/store.ts';
 import { SINCE } from '../paxos/cluster-version.ts';
@@ -59,6 +60,7 @@ export class Applier {
   /** The last batch applied of that leadership. */
   #batchNumber = 0;
   #stampMs = 0;
+  #checkSlot: Slot = 0;
   #pauseAtWork = 0;
   #isTurnOver: (() => boolean) | undefined;
   /** The rest of the next slot, while it is paused. */
@@ -91,6 +93,11 @@ export class Applier {
   /** True while the store holds a part of the slot behind `applied`: no snapshot may be taken of it. */
   get isWithinSlot(): boolean {
     return this.#applying !== undefined;
+  }
+
+  /** The newest slot that has asked for a content check; 0 if there was none. */
+  get checkSlot(): Slot {
+    return this.#checkSlot;
   }
 
   /** The newest leadership that has opened. */
@@ -216,6 +223,7 @@ export class Applier {
     while (this.#nextCommand(batch)) {
       if (this.#store.work > this.#pauseAtWork || this.#isTurnOver?.() === true)
         yield* this.#pause(pending, index);
+      if (batch.code === INTERNAL.check) this.#checkSlot = slot;
       // A read in the log keeps its place behind the writes of its connection. Only the replica that was asked
       // executes it.
       if (pending !== undefined || commandByCode(batch.code)?.access !== 'read') {

@@ -25,6 +25,8 @@ export interface ApplyLoopOptions {
   readonly applier: Applier;
   readonly pendingWrites: PendingWrites;
   readonly deliveries: Pick<DeliveryQueue, 'deliverDue'>;
+  /** Called at the end of a slot that asks for a content check. */
+  readonly beginCheck?: () => void;
   readonly clock: Clock;
   readonly observe: Observer;
   readonly applyWorkMax?: number;
@@ -118,6 +120,7 @@ export class ApplyLoop {
     this.#excessBytes -= valueBytes(entry.value);
     this.#snapshots.grown(entry.record?.length ?? 0);
     this.#proposer.noteApplied(slot, batch, clock.nowMs());
+    if (applier.checkSlot === slot) this.#options.beginCheck?.();
     if (batch.opened) pendingWrites.resubmit();
     return batch.commands;
   }

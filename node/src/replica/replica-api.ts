@@ -153,6 +153,8 @@ export interface ReplicaStatus {
   readonly digest: { readonly slot: Slot; readonly value: string };
   /** True while its votes are limited because its data directory is a copy. */
   readonly quarantined?: boolean;
+  /** The content digest of the newest content check; undefined before the first. */
+  readonly contents?: { readonly slot: Slot; readonly digest: string } | undefined;
   readonly ready: boolean;
   /** Why it is not ready, one sentence each; empty when it is. */
   readonly unreadyReasons: readonly string[];

@@ -49,6 +49,8 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly unwrittenBytesMax?: number;
   /** See `PaxosOptions`. */
   readonly windowBytes?: number;
+  /** See `ContentCheckOptions`. */
+  readonly verifyIntervalMs?: number;
   /** `SNAPSHOT_SIZES` unless given. */
   readonly snapshotSizes?: SnapshotSizes;
 }

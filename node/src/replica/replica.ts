@@ -29,6 +29,7 @@ import { ClusterAdmin } from './cluster-admin.ts';
 import type { Applier } from './applier.ts';
 import { ApplyLoop } from './apply-loop.ts';
 import { CatchUpServer } from './catch-up-server.ts';
+import { ContentChecks } from './content-checks.ts';
 import { Drain, SHUTTING_DOWN } from './drain.ts';
 import type { Outcome, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from './replica-api.ts';
 import { Failure, waitingSinceMs } from './replica-api.ts';
@@ -50,6 +51,7 @@ import { QuarantineMonitor } from './quarantine-monitor.ts';
 import { Readiness } from './readiness.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 import type { PendingWrites } from './pending-writes.ts';
+import { Backups } from '../snapshot/backup.ts';
 import { SNAPSHOT_SIZES, SnapshotKeeper } from '../snapshot/keeper.ts';
 import { DelayedAccepts } from './delayed-accepts.ts';
 import { DiskMonitor } from './disk-monitor.ts';
@@ -74,6 +76,8 @@ export class Replica implements ReplicaApi {
   readonly #proposer: Proposer;
   readonly #catchUpServer: CatchUpServer;
   readonly snapshots: SnapshotKeeper;
+  readonly backups: Backups;
+  readonly contentChecks: ContentChecks;
   readonly #applying: ApplyLoop;
   readonly #delayedAccepts: DelayedAccepts;
   readonly #readiness = new Readiness();
@@ -146,7 +150,10 @@ export class Replica implements ReplicaApi {
     this.#messages = new MessageRelay(this.#core, this.#outbox, { ...relayed, wake: () => this.#wake() });
     const { broker, deliveries } = this.#messages;
     this.broker = broker;
-    this.#applying = new ApplyLoop(this.#core, this.#proposer, this.snapshots, { ...options, deliveries });
+    this.backups = new Backups(this.#applier, this.#core, () => this.peerRegistry.cluster);
+    this.contentChecks = new ContentChecks(this, options);
+    const applying = { ...options, deliveries, beginCheck: () => this.contentChecks.begin() };
+    this.#applying = new ApplyLoop(this.#core, this.#proposer, this.snapshots, applying);
     this.#delayedAccepts = new DelayedAccepts(this.#applying, () => options.clock.nowMs());
     this.#ballot = this.#core.promised;
     this.#staleReads = new StaleReads(this.#core, this.#applier, this.#readiness, timed);
@@ -191,6 +198,7 @@ export class Replica implements ReplicaApi {
     this.scriptBudget.review();
     this.#options.largeScripts.review(clock.nowMs(), this.snapshots);
     if (!this.#closed) this.#quarantine.tick();
+    this.contentChecks.tick();
     this.#isDue = true;
     this.#turn();
     this.#staleReads.noteTurn();
@@ -369,6 +377,7 @@ export class Replica implements ReplicaApi {
       applier: this.#applier,
       connected: this.#connected,
       roundTripMs: (peer) => this.#options.links.roundTripMs(peer),
+      contents: this.contentChecks.latest,
       unreadyReasons: reasons,
       uptimeMs: nowMs - this.#startedAtMs,
     });
@@ -405,6 +414,7 @@ export class Replica implements ReplicaApi {
     // Servers that wait for room go on, and get a refusal.
     for (const wake of this.#relieved.splice(0)) wake();
     this.snapshots.close();
+    this.contentChecks.abandon(this.#refusalReason);
   }
 
   // --- The turn ---------------------------------------------------------------------------------
@@ -531,6 +541,7 @@ export class Replica implements ReplicaApi {
     const slot = header.applier.applied;
     this.#pendingWrites.forgetSubmitted();
     this.#applier.takeOver(header.applier, store);
+    this.contentChecks.abandon('this replica has replaced its data with a snapshot');
     this.#options.storeListener?.attach(store);
     this.#waitingClients.attach(store);
     this.#waitingReads.attach();

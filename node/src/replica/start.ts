@@ -16,7 +16,6 @@ import type { WalOptions, Recovered } from '../storage/write-ahead-log.ts';
 import { snapshotName } from '../snapshot/file-name.ts';
 import { Snapshots } from '../snapshot/snapshots.ts';
 import { Applier } from './applier.ts';
-import { type BackupSource, Backups } from '../snapshot/backup.ts';
 import { LargeScripts } from './large-scripts.ts';
 import { REPLAY_BYTES } from './limits.ts';
 import { Replica } from './replica.ts';
@@ -59,7 +58,6 @@ export interface Started {
   readonly replica: Replica;
   readonly log: WriteAheadLog;
   readonly recovered: Recovered;
-  readonly backups: BackupSource;
 }
 
 export function startReplica(options: StartOptions, done: Done<Started>): void {
@@ -127,8 +125,7 @@ function begin(
   // record of its own.
   const stands = replica.core.promised;
   if (compareBallots(stands, promised) > 0) log.append({ kind: 'promise', ballot: stands });
-  const backups = new Backups(applier, replica.core, () => replica.status().cluster);
-  return { replica, log, recovered, backups };
+  return { replica, log, recovered };
 }
 
 /**

@@ -11,6 +11,7 @@ export interface StatusSources {
   readonly applier: Applier;
   readonly connected: ReadonlySet<ReplicaId>;
   readonly roundTripMs: (peer: ReplicaId) => number | undefined;
+  readonly contents: ReplicaStatus['contents'];
   readonly unreadyReasons: readonly string[];
   readonly uptimeMs: number;
 }
@@ -43,6 +44,7 @@ export function statusOf(sources: StatusSources): ReplicaStatus {
     sessions: { open: store.sessions.size, evicted: store.sessions.evicted },
     digest: { slot: applier.applied, value: applier.digest },
     quarantined: core.quarantine !== undefined,
+    contents: sources.contents,
     ready: sources.unreadyReasons.length === 0,
     unreadyReasons: sources.unreadyReasons,
     uptimeMs: sources.uptimeMs,

@@ -92,13 +92,13 @@ function notOfACluster({ here }: ClusterView): Finding[] {
 function disagreement({ replicas }: ClusterView): Finding[] {
   const answering = replicas.filter(({ status }) => status !== undefined);
   for (const [index, one] of answering.entries()) {
-    const other = answering.slice(index + 1).find((each) => differ(one, each));
+    const other = answering.slice(index + 1).find((each) => differingSlot(one, each) !== undefined);
     if (other === undefined) continue;
     return [
       {
         code: 'digests-differ',
         level: 'critical',
-        sentence: `${one.name} and ${other.name} hold different data at slot ${one.status?.digest.slot}.`,
+        sentence: `${one.name} and ${other.name} hold different data at slot ${differingSlot(one, other)}.`,
         advice:
           'Back up both replicas and keep their directories. paxosctl verify shows which one differs from the others: replace that one.',
         document: 'operations.md#something-looks-wrong',
@@ -108,11 +108,14 @@ function disagreement({ replicas }: ClusterView): Finding[] {
   return [];
 }
 
-function differ({ status: one }: ReplicaView, { status: other }: ReplicaView): boolean {
-  if (one === undefined || other === undefined) return false;
-  return (
-    one.digest.slot === other.digest.slot && one.digest.slot > 0 && one.digest.value !== other.digest.value
-  );
+/** The slot at which the rolling digests or the content digests of two replicas differ. */
+function differingSlot(one: ReplicaView, other: ReplicaView): number | undefined {
+  for (const field of ['digest', 'contents'] as const) {
+    const [own, theirs] = [one.status?.[field], other.status?.[field]];
+    if (own !== undefined && own.slot > 0 && own.slot === theirs?.slot && own.value !== theirs.value)
+      return own.slot;
+  }
+  return undefined;
 }
 
 function diskFull({ leader }: ClusterView): Finding[] {

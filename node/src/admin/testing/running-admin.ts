@@ -28,6 +28,7 @@ export async function runningAdmin(
     logger: new QuietLog(),
     digests: new DigestHistory(),
     backups: { openBackup: () => undefined },
+    contentChecks: { request: (begun) => begun(7), status: () => ({ applied: 7, checks: [] }) },
     takeSnapshot: (done) => done(undefined, 7),
     release: '0.1.0',
     host: HOST,

@@ -26,6 +26,7 @@ export const INTERNAL_COMMANDS: readonly Command[] = [
   command(INTERNAL.get, 'kv.get', 2, 'readonly', '1 1 1', get),
   command(INTERNAL.list, 'kv.list', 5, 'readonly', '', list),
   command(INTERNAL.nop, 'kv.nop', 1, 'write', '', () => 0),
+  command(INTERNAL.check, 'kv.check', 1, 'write', '', () => OK),
   command(INTERNAL.watch, 'kv.watch', -2, 'readonly', '1 -1 1', watch),
   command(INTERNAL.growth, 'kv.growth', 3, 'write', '', setGrowth),
   command(INTERNAL.scriptMemory, 'kv.scriptmemory', 2, 'write', '', setScriptMemory),

@@ -1,0 +1,51 @@
+/** Compares the content digests that replicas have computed at the same slot. */
+import type { ContentAnswer } from './content-check.ts';
+import type { DigestVerdict } from './digest-comparison.ts';
+
+export interface ContentVerdict {
+  /** `unsupported`: the cluster version has no content checks. */
+  readonly state: DigestVerdict['state'] | 'unsupported';
+  readonly digest: string | undefined;
+  readonly reason: string;
+}
+
+/** `answers` and the result are by replica id. `isAlone`: the cluster has only one member. */
+export function compareContents(
+  answers: ReadonlyMap<string, ContentAnswer>,
+  isAlone: boolean,
+): Map<string, ContentVerdict> {
+  const known = [...answers].filter(([, { digest }]) => digest !== undefined);
+  const verdictOf = ({ digest, reason }: ContentAnswer): ContentVerdict => {
+    if (digest === undefined) return { state: 'unknown', digest, reason };
+    const others = known.filter(([, answer]) => answer.digest !== digest).map(([id]) => id);
+    if (others.length > 0)
+      return { state: 'different', digest, reason: `its contents differ from those of ${others.join(', ')}` };
+    if (known.length > 1) return { state: 'same', digest, reason: '' };
+    return isAlone
+      ? { state: 'alone', digest, reason: '' }
+      : { state: 'unknown', digest, reason: 'no other replica has a content digest' };
+  };
+  return new Map([...answers].map(([id, answer]) => [id, verdictOf(answer)]));
+}
+
+/** The replicas that differ from a digest which more than half of the digests share. */
+export function outvoted(verdicts: ReadonlyMap<string, ContentVerdict>): string[] {
+  const known = [...verdicts].filter(([, { digest }]) => digest !== undefined);
+  const majority = known.find(
+    ([, one]) => 2 * known.filter(([, other]) => other.digest === one.digest).length > known.length,
+  );
+  if (majority === undefined) return [];
+  return known.filter(([, { digest }]) => digest !== majority[1].digest).map(([id]) => id);
+}
+
+/** The verdict on both digests of a replica. A difference counts most, and then a comparison that was not possible. */
+export function combined(
+  history: DigestVerdict,
+  contents: ContentVerdict,
+): Pick<DigestVerdict, 'state' | 'reason'> {
+  for (const state of ['different', 'unknown'] as const) {
+    const reasons = [history, contents].filter((each) => each.state === state).map(({ reason }) => reason);
+    if (reasons.length > 0) return { state, reason: [...new Set(reasons)].join('; ') };
+  }
+  return { state: history.state, reason: history.reason };
+}
