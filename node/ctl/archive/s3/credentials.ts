@@ -85,6 +85,13 @@ export class CredentialSource {
 function keysOf(place: string, valueOf: (name: string) => string | undefined): Credentials {
   const checked = (name: string, pattern: RegExp): string => {
     const value = valueOf(name)?.trim() ?? '';
+    const mistake = mistakeIn(value);
+    if (mistake !== undefined)
+      throw new CommandFailure(
+        EXIT.usage,
+        `invalid keys for S3: ${place} has ${name} with ${mistake}, which would be sent as part of the key`,
+        'write the key alone, without quotes or a comment',
+      );
     if (pattern.test(value)) return value;
     throw new CommandFailure(
       EXIT.usage,
@@ -97,6 +104,12 @@ function keysOf(place: string, valueOf: (name: string) => string | undefined): C
     secretAccessKey: checked('AWS_SECRET_ACCESS_KEY', /^.+$/),
     sessionToken: checked('AWS_SESSION_TOKEN', /^[ -~]*$/),
   };
+}
+
+/** Unlike a shell, the tools of AWS take everything after the equals sign literally. */
+function mistakeIn(value: string): string | undefined {
+  if (/^["'“”‘’].*["'“”‘’]$/.test(value)) return 'quotes around it';
+  return /\s[#;](?:\s|$)/.test(value) ? 'a comment after it' : undefined;
 }
 
 function textIn(file: string): string {
