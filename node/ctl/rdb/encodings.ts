@@ -77,6 +77,21 @@ export function ziplistItems(bytes: Buffer): string[] {
   return items;
 }
 
+/** The packed hash of Redis before 2.6: a count, then fields and values. Unused bytes may follow a value. */
+export function zipmapItems(bytes: Buffer): string[] {
+  const cursor = new Cursor(bytes);
+  const lengthFrom = (first: number): number => (first === 0xfe ? cursor.bytes(4).readUInt32LE() : first);
+  cursor.skip(1);
+  const items: string[] = [];
+  for (let first = cursor.byte(); first !== END_OF_SEQUENCE; first = cursor.byte()) {
+    items.push(cursor.text(lengthFrom(first)));
+    const [length, unused] = [lengthFrom(cursor.byte()), cursor.byte()];
+    items.push(cursor.text(length));
+    cursor.skip(unused);
+  }
+  return items;
+}
+
 export function intsetItems(bytes: Buffer): string[] {
   const cursor = new Cursor(bytes);
   const [width, length] = [Number(cursor.integer(4)), Number(cursor.integer(4))];

@@ -5,15 +5,21 @@ import { CommandFailure } from '../failure.ts';
 import type { ImportedKey } from '../import-lines.ts';
 import { Checksum } from './checksum.ts';
 import { damaged, readLength, readString, readTimeMs } from './encodings.ts';
-import { keyParts, skipModuleData, skipValue } from './values.ts';
+import { KEY_METADATA, skipKeyMetadata, skipModuleData } from './module-data.ts';
+import { keyParts, skipValue } from './values.ts';
 
 export const RDB_HEADER = /^(?:REDIS\d{4}|VALKEY\d{3})/;
 const HEADER_BYTES = 9;
+/** Versions 1 to 4 end without a checksum. */
+const WITHOUT_CHECKSUM = /^REDIS000[1-4]$/;
 /** A version and a checksum. */
 const PAYLOAD_FOOTER_BYTES = 10;
 
 /** A lower byte is the encoding of a value. */
 const OPCODE = {
+  hashTemplate: 242,
+  /** Valkey's meaning of `KEY_METADATA`. */
+  slotImport: 243,
   slotSizes: 244,
   library: 245,
   moduleData: 247,
@@ -22,6 +28,7 @@ const OPCODE = {
   property: 250,
   sizes: 251,
   deadline: 252,
+  deadlineInSeconds: 253,
   database: 254,
   end: 255,
 } as const;
@@ -46,22 +53,26 @@ export class RdbReader {
     const input = this.#input;
     const checksum = new Checksum();
     input.onParsed = (buffer, start, end) => checksum.add(buffer, start, end);
-    if (!RDB_HEADER.test(await input.read((cursor) => cursor.text(HEADER_BYTES))))
-      throw damaged('it has no header');
+    const header = await input.read((cursor) => cursor.text(HEADER_BYTES));
+    if (!RDB_HEADER.test(header)) throw damaged('it has no header');
     let database = 0;
     let expiresAtMs: number | undefined;
     for (let code = await input.read(readByte); code !== OPCODE.end; code = await input.read(readByte)) {
       if (code === OPCODE.database) database = await input.read(readLength);
       else if (code === OPCODE.deadline) expiresAtMs = Math.max(1, await input.read(readTimeMs));
+      else if (code === OPCODE.deadlineInSeconds)
+        expiresAtMs = Math.max(1, await input.read(readSecondsAsMs));
+      else if (code === KEY_METADATA && header.startsWith('REDIS')) await skipKeyMetadata(input);
       else if (code >= OPCODE_MIN) await this.#readOther(code);
       else {
         const key = await input.read(readString);
         if (isCopied(database, this.#database)) yield* keyParts(input, code, { key, expiresAtMs });
-        else await skipValue(input, code);
+        else await skipValue(input, code, key);
         expiresAtMs = undefined;
       }
     }
     input.onParsed = undefined;
+    if (WITHOUT_CHECKSUM.test(header)) return;
     if (!checksum.matches(await input.read((cursor) => cursor.bytes(8))))
       throw damaged('its checksum is wrong');
   }
@@ -76,12 +87,27 @@ export class RdbReader {
     else if (code === OPCODE.idleTime) await input.read(readLength);
     else if (code === OPCODE.sizes) await input.list(2, readLength);
     else if (code === OPCODE.slotSizes) await input.list(3, readLength);
-    else
-      throw new CommandFailure(
-        EXIT.no,
-        `the RDB data has opcode ${code}: it is damaged, or of a release that PaxosKV does not know`,
-      );
+    else throw unreadable(code);
   }
+}
+
+function unreadable(opcode: number): CommandFailure {
+  if (opcode === OPCODE.hashTemplate)
+    return new CommandFailure(
+      EXIT.no,
+      'the RDB data has hash templates of Redis 8.10, which paxosctl cannot read',
+      'replace each hash that has a template with a plain hash in Redis',
+    );
+  if (opcode === OPCODE.slotImport)
+    return new CommandFailure(
+      EXIT.no,
+      'the RDB data was saved while Valkey was importing hash slots, so these slots are incomplete',
+      'use a snapshot from after the end of the slot migration',
+    );
+  return new CommandFailure(
+    EXIT.no,
+    `the RDB data has opcode ${opcode}, so it is damaged or comes from a release after Redis 8.8 or Valkey 9.1`,
+  );
 }
 
 /** Whether the keys of a database are wanted. Throws `CommandFailure` rather than leave out keys without the user's choice. */
@@ -103,6 +129,10 @@ export function librariesIn(payload: string): string[] {
     libraries.push(readString(cursor));
   }
   return libraries;
+}
+
+function readSecondsAsMs(cursor: Cursor): number {
+  return 1_000 * Number(cursor.integer(4));
 }
 
 function readByte(cursor: Cursor): number {

@@ -1,4 +1,4 @@
-/** A value in the RDB format, in any encoding of Redis 3.2 to 8 and Valkey, as the parts that `import` sets. */
+/** A value in the RDB format, in any encoding of Redis up to 8.8 and Valkey up to 9.1, as the parts that `import` sets. */
 import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from '../../src/kv/limits.ts';
 import { doubleText } from '../../src/kv/double.ts';
 import type { CollectionType } from '../../src/kv/value-type.ts';
@@ -16,7 +16,9 @@ import {
   readTimeMs,
   readUnsigned,
   ziplistItems,
+  zipmapItems,
 } from './encodings.ts';
+import { KEY_METADATA, readModuleName, skipKeyMetadata, skipModuleData } from './module-data.ts';
 import { streamSteps } from './stream-value.ts';
 
 type Steps = (input: ByteInput) => AsyncGenerator<Step[]>;
@@ -24,6 +26,9 @@ type Named = Pick<ImportedKey, 'key' | 'expiresAtMs'>;
 
 const STRING = 0;
 const MODULE = 7;
+const ARRAY = 28;
+/** Kinds of array elements that are eight bytes instead of a string: integers and floats. */
+const ARRAY_NUMBERS: ReadonlySet<number> = new Set([1, 2]);
 /** A node of a list that is one long element. */
 const PLAIN_NODE = 1;
 /** In the place of the length of a score. */
@@ -45,6 +50,7 @@ const ENCODINGS: Readonly<Record<number, readonly [CollectionType, Steps]>> = {
   3: ['zset', counted((cursor) => scored([readString(cursor), readScoreText(cursor)]))],
   4: ['hash', counted((cursor) => fields([readString(cursor), readString(cursor)]))],
   5: ['zset', counted((cursor) => scored([readString(cursor), doubleText(cursor.bytes(8).readDoubleLE())]))],
+  9: ['hash', packed(zipmapItems, fields)],
   10: ['list', packed(ziplistItems, pushes)],
   11: ['set', packed(intsetItems, members)],
   12: ['zset', packed(ziplistItems, scored)],
@@ -63,6 +69,20 @@ const ENCODINGS: Readonly<Record<number, readonly [CollectionType, Steps]>> = {
   25: ['hash', packedDatedHash],
   26: ['stream', (input) => streamSteps(input, 4)],
   27: ['stream', (input) => streamSteps(input, 5)],
+};
+
+const TEMPLATE_HASH = 'it is a hash with a template of Redis 8.10, which paxosctl cannot read';
+const EXPIRING_SET = 'it is a set whose members have TTLs, which PaxosKV does not have';
+
+/** Why encodings that are missing above cannot be imported. */
+const REFUSALS: Readonly<Record<number, string>> = {
+  [ARRAY]: 'it is an array, a type that PaxosKV does not have',
+  29: TEMPLATE_HASH,
+  30: TEMPLATE_HASH,
+  31: TEMPLATE_HASH,
+  32: TEMPLATE_HASH,
+  34: EXPIRING_SET,
+  35: EXPIRING_SET,
 };
 
 /** Throws `CommandFailure` that names the key. */
@@ -93,36 +113,57 @@ export async function* keyParts(
     }
     yield part([], false);
   } catch (error) {
-    if (!(error instanceof CommandFailure) || error.exitCode !== EXIT.no) throw error;
-    throw new CommandFailure(EXIT.no, `${originOf({ key })} can't be imported: ${error.message}`, error.hint);
+    throw withKey(error, `${originOf({ key })} can't be imported`);
   }
 }
 
 /** The same for a payload of Redis's `DUMP`. */
-export function payloadParts(payload: string, named: Named): AsyncGenerator<ImportedKey> {
-  return keyParts(new ByteInput([Buffer.from(payload.slice(1), 'latin1')]), payload.charCodeAt(0), named);
-}
-
-export async function skipValue(input: ByteInput, encoding: number): Promise<void> {
-  if (encoding === STRING) await input.read(readBytes);
-  else if (encoding === MODULE) await skipModuleData(input);
-  else for await (const _ of encodingOf(encoding)[1](input));
-}
-
-/** The id of a module, then items that begin with their kind: 1 and 2 integers, 3 float, 4 double, 5 string, 0 the end. */
-export async function skipModuleData(input: ByteInput): Promise<void> {
-  await input.read(readUnsigned);
-  for (let kind = await input.read(readLength); kind !== 0; kind = await input.read(readLength)) {
-    if (kind <= 2) await input.read(readUnsigned);
-    else if (kind === 5) await input.read(readBytes);
-    else await input.read((cursor) => cursor.skip(kind === 3 ? 4 : 8));
+export async function* payloadParts(payload: string, named: Named): AsyncGenerator<ImportedKey> {
+  const input = new ByteInput([Buffer.from(payload, 'latin1')]);
+  if (payload.charCodeAt(0) === KEY_METADATA) {
+    await input.read((cursor) => cursor.byte());
+    await skipKeyMetadata(input);
   }
+  yield* keyParts(input, await input.read((cursor) => cursor.byte()), named);
+}
+
+/** For a key of a database that is not copied. Throws `CommandFailure` that names the key. */
+export async function skipValue(input: ByteInput, encoding: number, key: string): Promise<void> {
+  try {
+    if (encoding === STRING) await input.read(readBytes);
+    else if (encoding === MODULE) await skipModuleData(input);
+    else if (encoding === ARRAY) await skipArray(input);
+    else for await (const _ of encodingOf(encoding)[1](input));
+  } catch (error) {
+    throw withKey(error, `${originOf({ key })} of another database can't be skipped`);
+  }
+}
+
+/** A count, an optional insert position, then the index, kind and value of each element. */
+async function skipArray(input: ByteInput): Promise<void> {
+  const count = await input.read(readLength);
+  if ((await input.read(readLength)) === 1) await input.read(readUnsigned);
+  for await (const _ of input.groups(count, skipArrayElement));
+}
+
+function skipArrayElement(cursor: Cursor): void {
+  readUnsigned(cursor);
+  if (ARRAY_NUMBERS.has(readLength(cursor))) cursor.skip(8);
+  else readBytes(cursor);
+}
+
+function withKey(error: unknown, what: string): unknown {
+  if (!(error instanceof CommandFailure) || error.exitCode !== EXIT.no) return error;
+  return new CommandFailure(EXIT.no, `${what}: ${error.message}`, error.hint);
 }
 
 function encodingOf(encoding: number): readonly [CollectionType, Steps] {
   const found = ENCODINGS[encoding];
-  if (found === undefined) throw unsupported(`PaxosKV does not know RDB type ${encoding}`);
-  return found;
+  if (found !== undefined) return found;
+  throw unsupported(
+    REFUSALS[encoding] ??
+      `it has RDB type ${encoding}, so it is damaged or comes from a release after Redis 8.8 or Valkey 9.1`,
+  );
 }
 
 function unsupported(reason: string): CommandFailure {
@@ -132,13 +173,6 @@ function unsupported(reason: string): CommandFailure {
 function requireLength(what: string, text: string, bytesMax: number): void {
   if (text.length > bytesMax)
     throw unsupported(`${what} has ${text.length} bytes, and the limit is ${bytesMax}`);
-}
-
-/** Nine characters of six bits each, then a version. */
-function readModuleName(cursor: Cursor): string {
-  const id = Buffer.alloc(8);
-  id.writeBigUInt64BE(BigInt(readUnsigned(cursor)));
-  return id.toString('base64url').slice(0, 9);
 }
 
 function readScoreText(cursor: Cursor): string {
