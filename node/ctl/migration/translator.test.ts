@@ -67,6 +67,25 @@ test('lifetimes of Redis 6 and options of Redis 8 have the same effect', async (
   assert.deepEqual(ask('XRANGE s - +'), [['1-1', ['limit', '5']]]);
 });
 
+test('an entry that Redis 8.8 ignored as a duplicate is neither added nor trims the stream', async () => {
+  // As Redis 8.8.0 sent them to a replica.
+  const ask = await copied(
+    'XADD s IDMP p m1 1798260297467-0 f v',
+    'XADD s IDMP p m1 * f v',
+    'XADD s 1798260297467-1 f *',
+    'XADD s IDMP p m1 MAXLEN ~ 1 * f v',
+    'XADD s ACKED MAXLEN 1 IDMP p m1 * f v',
+    'XADD s NOMKSTREAM IDMPAUTO p 1798260297468-0 f v',
+    'XADD s IDMPAUTO p * f v',
+  );
+  assert.deepEqual(ask('XRANGE s - +'), [
+    ['1798260297467-0', ['f', 'v']],
+    ['1798260297467-1', ['f', '*']],
+    ['1798260297468-0', ['f', 'v']],
+  ]);
+  await assert.rejects(copied('XADD s * f v'), /did not send the id/);
+});
+
 test('a write that PaxosKV can not repeat is named', async () => {
   await assert.rejects(copied('JSON.SET doc $ 1'), /JSON.SET "doc" can't be copied/);
   await assert.rejects(copied('XTRIM s MAXLEN 1 ACKED'), /no option ACKED/);

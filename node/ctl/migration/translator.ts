@@ -30,6 +30,7 @@ const EXPIRE_UNITS: Readonly<Record<string, Unit>> = {
 };
 /** Options of `XADD` and `XTRIM` that do not change the outcome, with their number of words. */
 const SPENT_STREAM_OPTIONS: Readonly<Record<string, number>> = { LIMIT: 2, KEEPREF: 1, IDMP: 3, IDMPAUTO: 2 };
+const MISSING_STREAM_OPTIONS: ReadonlySet<string> = new Set(['DELREF', 'ACKED']);
 
 /** `HSETEX … KEEPTTL`, which is also what Redis 8 makes of `HINCRBYFLOAT`. */
 const SET_KEEPING_DEADLINES = `for at = 1, #ARGV, 2 do
@@ -103,7 +104,7 @@ export class Translator {
         return [['HDEL', key, ...words.slice(4)]];
       case 'XADD':
       case 'XTRIM':
-        return [withoutSpentOptions(words)];
+        return streamCommands(words);
       default:
         // A script would set deadlines that are not held. Redis 5 and later send its effects, unless told not to.
         if (commandByName(name) === undefined || name.startsWith('EVAL'))
@@ -173,19 +174,27 @@ function functionCommands(words: RedisCommand): RedisCommand[] {
   ];
 }
 
-function withoutSpentOptions(words: RedisCommand): RedisCommand {
+function streamCommands(words: RedisCommand): RedisCommand[] {
   const kept = [...words];
-  for (let at = 2; at < kept.length;) {
+  const options: string[] = [];
+  let at = 2;
+  while (at < kept.length) {
     const option = (kept[at] as string).toUpperCase();
     const spent = SPENT_STREAM_OPTIONS[option];
     if (spent !== undefined) kept.splice(at, spent);
     else if (option === 'MAXLEN' || option === 'MINID') at += /^[=~]$/.test(kept[at + 1] ?? '') ? 3 : 2;
-    else if (option === 'NOMKSTREAM') at += 1;
-    else if (option === 'DELREF' || option === 'ACKED')
-      throw unfollowable(words, `PaxosKV has no option ${option}`);
+    else if (option === 'NOMKSTREAM' || MISSING_STREAM_OPTIONS.has(option)) at += 1;
     else break;
+    options.push(option);
   }
-  return kept;
+  // An entry that was added arrives with its id. Redis 8.8 also sends a duplicate that it ignored, as the client wrote it.
+  if (words[0] === 'XADD' && kept[at]?.endsWith('*') === true) {
+    if (options.some((option) => option.startsWith('IDMP'))) return [];
+    throw unfollowable(words, 'the source did not send the id of the entry');
+  }
+  const missing = options.find((option) => MISSING_STREAM_OPTIONS.has(option));
+  if (missing !== undefined) throw unfollowable(words, `PaxosKV has no option ${missing}`);
+  return [kept];
 }
 
 /** The items behind `FIELDS` and their number, `width` for each field, and the options around them. */
