@@ -7,6 +7,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import path from 'node:path';
 import { pipeline } from 'node:stream';
 import { test, type TestContext } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
 import { CONNECTION_OPTIONS, Connections } from '../node/ctl/connections.ts';
 import { Interrupted } from '../node/ctl/failure.ts';
 import { Copy } from '../node/ctl/migration/copy.ts';
@@ -86,7 +87,7 @@ class Migration {
       '--repl-diskless-sync-delay',
       '0',
       '--repl-backlog-size',
-      '32mb',
+      '128mb',
       ...options,
     );
     return new Migration(t, cluster, await connectTo(t, port), port);
@@ -254,18 +255,96 @@ const STORIES: Readonly<Record<string, Story>> = {
 
   async 'a paxosctl takes over only between two writes of Redis, however large they are'(t, cluster, ours) {
     const migration = await Migration.start(t, cluster);
-    const inTwoParts = "for _ = 1, 1900 do redis.call('INCR', 'count') end";
-    let following = await migration.follow();
-    for (let round = 0; round < 4; round += 1) {
-      const next = migration.begin('--timeout', '30s');
+    // More bytes than one transaction may have.
+    const inParts =
+      "for _ = 1, 17 do redis.call('INCR', 'count') redis.call('SET', 'filler', string.rep('x', 1e6)) end";
+    const options = ['--timeout', '30s', '--split-transactions'];
+    let following = await migration.follow(...options);
+    for (let round = 0; round < 2; round += 1) {
+      const next = migration.begin(...options);
       const ended = Promise.race([following.ended, next.ended]);
-      do await migration.redis.ask('EVAL', inTwoParts, '0');
+      do await migration.redis.ask('EVAL', inParts, '0');
       while (typeof (await Promise.race([ended, call(migration.redis, 'WAIT', '1', '200')])) === 'number');
       assert.match((await ended).error, /another paxosctl has taken over/);
       following = next;
     }
-    succeeded(await migration.begin('--switch', '--timeout', '30s').ended);
+    succeeded(await migration.begin('--switch', ...options).ended);
     await assertSameContents(ours, migration.redis);
+  },
+
+  async 'a script of the source with more commands than a batch becomes one transaction'(t, cluster, ours) {
+    const migration = await Migration.start(t, cluster);
+    const following = await migration.follow();
+    const script =
+      "redis.call('SET', 'first', 1) for i = 1, 5000 do redis.call('RPUSH', 'jobs', i) end redis.call('SET', 'last', 1)";
+    await migration.redis.ask('EVAL', script, '0');
+    await migration.caughtUp(following);
+    assert.equal(await call(ours, 'LLEN', 'jobs'), 5_000);
+    const listing = await fetch(`http://127.0.0.1:${cluster.address(0).httpPort}/v1/kv`);
+    const { items } = (await listing.json()) as { items: { key: string; revision: number }[] };
+    const [first, last] = ['first', 'last'].map((name) => items.find(({ key }) => key === name)?.revision);
+    assert.ok(first !== undefined && first === last, `revisions ${first} and ${last}`);
+  },
+
+  async 'a transaction that is too large stops the copy before it, and --split-transactions continues'(
+    t,
+    cluster,
+    ours,
+  ) {
+    const migration = await Migration.start(t, cluster);
+    const following = await migration.follow();
+    await migration.redis.pipeline([
+      ['SET', 'before', '1'],
+      ['EVAL', "for _ = 1, 33000 do redis.call('INCR', 'count') end", '0'],
+      ['SET', 'after', '1'],
+    ]);
+    const { code, error } = await following.ended;
+    assert.equal(code, 1);
+    assert.match(
+      error,
+      /33000 commands, beginning with INCR "count", .*none of it was applied.*\n.*--split-transactions/,
+    );
+    assert.deepEqual(await call(ours, 'MGET', 'before', 'count', 'after'), ['1', null, null]);
+    const continued = succeeded(await migration.begin('--switch', '--split-transactions').ended);
+    assert.match(continued.error, /warning: a transaction of 33000 commands is applied in several parts/);
+    await assertSameContents(ours, migration.redis);
+  },
+
+  async 'FAILOVER promotes a real replica and never paxosctl, and the copy continues'(t, cluster, ours) {
+    const migration = await Migration.start(t, cluster, '--repl-ping-replica-period', '999');
+    const { redis } = migration;
+    const info = async (): Promise<string> => (await call(redis, 'INFO', 'replication')) as string;
+    const following = await migration.follow();
+    // First at offset 0, then after a write that paxosctl has acknowledged.
+    for (const value of ['1', '2']) {
+      assert.equal(await call(redis, 'FAILOVER', 'TIMEOUT', '300'), 'OK');
+      await eventually('the failover has ended', async () => !(await info()).includes('waiting-for-sync'));
+      assert.match(await info(), /role:master.*no-failover/s);
+      await redis.ask('SET', 'a', value);
+      await migration.caughtUp(following);
+    }
+
+    const port = await startRedis(t, '--replicaof', '127.0.0.1', String(migration.port));
+    const replica = await connectTo(t, port);
+    await eventually('the replica has the data', async () => (await call(replica, 'GET', 'a')) === '2');
+    const pid = Number(/process_id:(\d+)/.exec((await call(replica, 'INFO')) as string)?.[1]);
+    // So paxosctl catches up first.
+    process.kill(pid, 'SIGSTOP');
+    const switching = migration.begin('--switch');
+    const hasBegun = switching.says(/waiting/).then(() => true);
+    do await redis.ask('INCR', 'writes');
+    while (!(await Promise.race([hasBegun, pause(10, false)])));
+    await redis.pipeline([['INCR', 'writes'], ['FAILOVER']]);
+    // Paused writes are not the silence that a switch waits for.
+    await switching.says(/failover: .*FAILOVER ABORT/);
+    process.kill(pid, 'SIGCONT');
+    assert.match((await switching.ended).error, /is a replica, which may lack writes/);
+    await eventually(
+      'the replica is the master',
+      async () => (await call(replica, 'SET', 'a', '3')) === 'OK',
+    );
+    succeeded(await migration.beginAt(port, '--switch').ended);
+    assert.equal(await call(ours, 'GET', 'a'), '3');
   },
 
   async 'an idle paxosctl learns of a takeover after the switch, too'(t, cluster) {
@@ -287,7 +366,7 @@ const STORIES: Readonly<Record<string, Story>> = {
     const endpoints = `--endpoints=127.0.0.1:${cluster.address(0).adminPort}`;
     const connections = new Connections(new CommandLine(CONNECTION_OPTIONS, [endpoints]), {});
     const session = new RedisSession(connections, new RetryingClient(connections, t.signal));
-    const copy = new Copy(session, connections.timeoutMs);
+    const copy = new Copy(session, connections.timeoutMs, { splitsUnits: false, warn: assert.fail });
     t.after(() => copy.close());
     await assert.rejects(copy.finish(await copy.takeOver(), AbortSignal.abort()), Interrupted);
 

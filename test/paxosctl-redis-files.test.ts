@@ -1,7 +1,7 @@
 /** Files between PaxosKV and a real Redis: commands and RDB. */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { EXIT } from '../node/ctl/exit-code.ts';
@@ -60,6 +60,61 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
     const lines = `SETRANGE long 2000000 x\n${'COPY long twin REPLACE\nINCR copies\n'.repeat(80)}`;
     assert.equal(succeeded(await run(['import'], lines)).out, '161 commands executed\n');
     assert.equal(await call(ours, 'GET', 'copies'), '80');
+  });
+
+  await t.test('a transaction that is too large changes nothing, unless it may be split', async () => {
+    const lines = `SET before 1\nMULTI\n${'INCR count\n'.repeat(33_000)}EXEC\nSET after 1\n`;
+    const { code, error } = await run(['import'], lines);
+    assert.equal(code, 1);
+    assert.match(
+      error,
+      /lines 3 to 33002 was refused, and none of it .*up to line 1\)\n.*--split-transactions/,
+    );
+    assert.deepEqual(await call(ours, 'MGET', 'before', 'count', 'after'), ['1', null, null]);
+    succeeded(await run(['import', '--split-transactions'], lines));
+    assert.deepEqual(await call(ours, 'MGET', 'count', 'after'), ['33000', '1']);
+  });
+
+  await t.test(
+    'each file of an append-only directory is imported with a warning of what it lacks',
+    async (context) => {
+      const own = temporaryDirectory(context, 'append-only');
+      const source = await connectTo(context, await startRedis(context, '--dir', own));
+      await source.pipeline([
+        ['SET', 'early', '1'],
+        ['CONFIG', 'SET', 'appendfsync', 'always', 'appendonly', 'yes'],
+      ]);
+      await eventually('the base file is written', async () =>
+        /aof_rewrite_in_progress:0\s+aof_rewrite_scheduled:0/.test((await call(source, 'INFO')) as string),
+      );
+      await source.ask('SET', 'late', '1');
+      const files = path.join(own, 'appendonlydir');
+      const file = (ending: string): string =>
+        path.join(files, readdirSync(files).find((name) => name.endsWith(ending)) ?? '');
+      assert.match(
+        succeeded(await run(['import', file('.base.rdb')])).error,
+        /warning: .*lacks all later writes/,
+      );
+      assert.deepEqual(await call(ours, 'KEYS', '*'), ['early']);
+      assert.match(
+        succeeded(await run(['import', file('.incr.aof')])).error,
+        /warning: .*lacks all earlier data/,
+      );
+      assert.match((await run(['import', file('.manifest')])).error, /manifest of an append-only directory/);
+    },
+  );
+
+  await t.test('an RDB file of version 2 gives the same keys as in Redis', async (context) => {
+    const own = temporaryDirectory(context, 'old-rdb');
+    const file = path.join(own, 'dump.rdb');
+    // A string that expires at second 2^31 - 1, and a zipmap with unused bytes and a long value.
+    const zipmap = `\x02\x01a\x01\x02bxx\x01c\xfe\x2c\x01\0\0\0${'d'.repeat(300)}\xff`;
+    const hash = `\x09\x01h${String.fromCharCode(0x40 + (zipmap.length >> 8), zipmap.length & 0xff)}${zipmap}`;
+    writeFileSync(file, `REDIS0002\xfe\0\xfd\xff\xff\xff\x7f\0\x01k\x01v${hash}\xff`, 'latin1');
+    const loaded = await connectTo(context, await startRedis(context, '--dir', own));
+    await eventually('Redis has loaded the file', async () => (await call(loaded, 'DBSIZE')) === 2);
+    assert.equal(succeeded(await run(['import', file])).error, '');
+    await assertSameContents(ours, loaded);
   });
 
   await t.test('a command that fails is named by its line, with how far the import came', async () => {

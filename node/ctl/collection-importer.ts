@@ -4,8 +4,8 @@
  */
 import { randomBytes } from 'node:crypto';
 import { ErrorReply, type Reply } from '../src/kv/reply.ts';
+import { executeAll } from './batch-execution.ts';
 import { type CollectionPart, CollectionSteps, digitsOf, type Step, VARIADIC } from './collection-line.ts';
-import { executeAll } from './command-batch.ts';
 import { EXIT } from './exit-code.ts';
 import { CommandFailure } from './failure.ts';
 import { type ImportedKey, originOf } from './import-lines.ts';

@@ -5,6 +5,7 @@ import { splitInlineCommand } from '../src/kv/inline-command.ts';
 import { STRING_BYTES_MAX } from '../src/kv/limits.ts';
 import { commandEntry } from '../src/resp/command-table.ts';
 import { fitsArity } from '../src/resp/connection-commands/connection-command.ts';
+import { COPY_APPEND_ONLY, MANIFEST_START } from './append-only-files.ts';
 import { ByteInput } from './byte-input.ts';
 import { EXIT } from './exit-code.ts';
 import { CommandFailure } from './failure.ts';
@@ -12,6 +13,7 @@ import { quoted } from './json-bytes.ts';
 import { badLine } from './line-fields.ts';
 import type { RedisCommand } from './redis-connection.ts';
 import { readCommand } from './resp-input.ts';
+import { typingMistake } from './typing-mistakes.ts';
 
 export interface FileCommand {
   readonly line: number;
@@ -81,6 +83,11 @@ function typedWords(line: string): string[] {
   if (/^[ \t]*#/.test(line)) return [];
   if (!isUtf8(Buffer.from(line, 'latin1')))
     throw invalid(String.raw`it is not valid UTF-8: save it as UTF-8, and write other bytes as "\xHH"`);
+  if (MANIFEST_START.test(line))
+    throw invalid(`it is the manifest of an append-only directory: ${COPY_APPEND_ONLY}`);
+  // First, because an apostrophe in a comment or between curly quotes looks like an open quote.
+  const mistake = typingMistake(line);
+  if (mistake !== undefined) throw invalid(mistake);
   const words = splitInlineCommand(line);
   if (words === undefined) throw invalid('a quote is not closed, or no blank follows it');
   return words.map((word, index) => (index === 0 ? word.toUpperCase() : word));

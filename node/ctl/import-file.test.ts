@@ -43,6 +43,15 @@ test('what can not be read is refused by line and reason', async () => {
     ['{"key":"a","value":"1","ttl":3}', /unknown field, "ttl"/],
     ['{"key":"a","value":"?","valueEncoding":"base64"}', /must be base64/],
     ['{"key":"a","value":"","expiresAtMs":"soon"}', /"expiresAtMs" must be milliseconds since 1970/],
+    ['{"key":"a","value":"","expiresAtMs":1900000000}', /not seconds and not a TTL: it is 1900000000/],
+    ['{"key":"a","value":"","expiresAtMs":60000}', /not seconds and not a TTL/],
+    [
+      '{"key":"a","type":"hash","elements":[{"field":"f","value":"","expiresAtMs":1900000000.5}]}',
+      /"elements\[0\].expiresAtMs" .*not seconds/,
+    ],
+    ['[{"key":"a","value":"1"}]', /a JSON array, .*jq -c '.\[\]'/],
+    ['\ufeff[\r\n  {"key":"a","value":"1"}\r\n]', /a JSON array/],
+    ['{\n  "key": "a",\n  "value": "1"\n}', /spans several lines, .*jq -c \. /],
     ['{"key":"a","type":"tree"}', /"type" must be one of list, .*: it is "tree"/],
     ['{"key":"a","type":"zset","elements":[{"member":"m"}]}', /"elements\[0\].score" must be a number/],
     [
@@ -69,6 +78,18 @@ test("import reads commands as people type them and in Redis's protocol, and kee
     ]);
 });
 
+test('curly quotes and number signs are data where they cannot be syntax', async () => {
+  const lines = [
+    String.raw`RPUSH a "\" “b” # c" '\' # d' it’s`,
+    'SADD tags #red "#" http://host #',
+    'SORT a GET # STORE b',
+  ];
+  assert.deepEqual(
+    (await read(lines.join('\n'))).map((text) => Buffer.from(text, 'latin1').toString()),
+    [`1 RPUSH|a|" “b” # c|' # d|it’s`, '2 SADD|tags|#red|#|http://host|#', '3 SORT|a|GET|#|STORE|b'],
+  );
+});
+
 test('a command that can not be executed is refused by line and reason', async () => {
   const cases: [string | Buffer, RegExp][] = [
     ['SET a 1\nSTE b 2', /line 2 .*begins with "STE"/],
@@ -77,6 +98,14 @@ test('a command that can not be executed is refused by line and reason', async (
     ['RPUSH a 1\rRPUSH a 2\r', /end lines with LF or CRLF/],
     [Buffer.from('SET a 1', 'utf16le'), /UTF-16/],
     [Buffer.from('SET a é', 'latin1'), /not valid UTF-8/],
+    ['SET a “hello”', /line 1 .*"“hello”" begins with a curly quote/],
+    ["RPUSH a ‘it's here’", /curly quote/],
+    ['HSET „my key“ f', /curly quote/],
+    ['RPUSH a b\u00a0c', /no-break space/],
+    ['RPUSH a "b" # the first', /"#" and the words after it would be stored/],
+    ["SET a 1 # it's one", /put a comment on a line of its own/],
+    ['SADD a b // members', /"\/\/" and the words after it/],
+    ['file appendonly.aof.1.base.rdb seq 1 type b\n', /manifest of an append-only directory/],
     ['SELECT 2', /only database 0/],
     ['SUBSCRIBE a', /not a command about data/],
     ['SET a 1\nMULTI\nSET b 1', /line 2 .*MULTI has no EXEC/],

@@ -1,4 +1,5 @@
 /** Tells by its first bytes what the input of `paxosctl import` is. */
+import { BASE_FILE_WARNING } from './append-only-files.ts';
 import { ByteInput } from './byte-input.ts';
 import { type FileCommand, fileTransactions } from './command-file.ts';
 import { EXIT } from './exit-code.ts';
@@ -28,15 +29,35 @@ export async function openImportFile(chunks: AsyncIterable<Buffer>, database?: n
     throw badLine(1, 'it is UTF-16: save it as UTF-8');
   if (RDB_HEADER.test(start)) {
     const reader = new RdbReader(input, database);
-    return { format: 'rdb', items: wholeFile(reader, input), libraries: reader.libraries };
+    const warnings: string[] = [];
+    return {
+      format: 'rdb',
+      items: wholeFile(reader, input, warnings),
+      libraries: reader.libraries,
+      warnings,
+    };
   }
-  if (/^\s*(?:[{[]|$)/.test(start))
-    return { format: 'json', items: importedKeys(input.rest()), libraries: [] };
+  if (/^\s*\[/.test(start))
+    throw badLine(
+      1,
+      "the file is a JSON array, but it must have one object on each line: jq -c '.[]' FILE | paxosctl import",
+    );
+  if (/^\s*\{[ \t]*\r?\n/.test(start))
+    throw badLine(
+      1,
+      'the object spans several lines, but each must be on one line: jq -c . FILE | paxosctl import',
+    );
+  if (/^\s*(?:\{|$)/.test(start)) return { format: 'json', items: importedKeys(input.rest()), libraries: [] };
   return { format: 'commands', items: fileTransactions(input.rest()) };
 }
 
-async function* wholeFile(reader: RdbReader, input: ByteInput): AsyncGenerator<ImportedKey> {
+async function* wholeFile(
+  reader: RdbReader,
+  input: ByteInput,
+  warnings: string[],
+): AsyncGenerator<ImportedKey> {
   yield* reader.keys();
+  if (reader.properties.get('aof-base') === '1') warnings.push(BASE_FILE_WARNING);
   // `redis-cli --rdb -` leaves the mark that ends a transfer.
   if (/^(?:[0-9a-f]{40})?$/.test(await input.peek(41))) return;
   throw new CommandFailure(

@@ -1,7 +1,8 @@
 /** Sets the keys of a file or of a Redis, each as a whole, beside those that the cluster has. */
 import { ErrorReply } from '../src/kv/reply.ts';
+import { executeAll } from './batch-execution.ts';
 import { checkReply, CollectionImporter, type ImportCounts } from './collection-importer.ts';
-import { CommandBatch, executeAll } from './command-batch.ts';
+import { CommandBatch } from './command-batch.ts';
 import type { Invocation } from './command.ts';
 import { EXIT } from './exit-code.ts';
 import { CommandFailure, throwIfInterrupted } from './failure.ts';
@@ -24,6 +25,7 @@ export interface ImportedData {
   readonly items: AsyncIterable<ImportedKey>;
   /** The code of function libraries; complete once the items are read. */
   readonly libraries: readonly string[];
+  /** Reading the items may add more. */
   readonly warnings?: readonly string[];
 }
 
@@ -139,7 +141,7 @@ class RdbImporter {
     else {
       const command = [...setCommand(key, value, expiresAtMs), ...(this.#replaces ? [] : ['NX'])];
       if (!this.#batch.hasRoomFor([command])) await this.finish();
-      this.#batch.add(command);
+      this.#batch.add([command]);
       this.#strings.push(imported);
     }
   }
@@ -179,6 +181,7 @@ export async function importKeys(
   const summary = (): string =>
     `${counts.created} keys created, ${counts.replaced} replaced, ${counts.skipped} skipped, ${counts.expired} expired`;
   for (const warning of warnings) output.note(warning);
+  const shownWarnings = warnings.length;
   try {
     for await (const imported of items) {
       throwIfInterrupted(signal);
@@ -199,6 +202,7 @@ export async function importKeys(
   } finally {
     progress.end();
   }
+  for (const warning of warnings.slice(shownWarnings)) output.warn(warning);
   output.result({ ...counts, ...(warnings.length > 0 ? { warnings } : {}) }, summary());
 }
 

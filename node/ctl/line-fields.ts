@@ -2,6 +2,11 @@
 import { EXIT } from './exit-code.ts';
 import { CommandFailure } from './failure.ts';
 
+/** March 1973. A smaller expiry time is a time in seconds or a TTL, and the key would be dropped as expired. */
+const DEADLINE_MS_MIN = 1e11;
+/** An expiry time that scripts write for a key that is meant to be expired. */
+const LONG_AGO_MS = 1;
+
 export function badLine(line: number, reason: string): CommandFailure {
   return new CommandFailure(EXIT.no, `line ${line} can't be imported: ${reason}`);
 }
@@ -65,8 +70,11 @@ export class LineFields {
   deadline(): number | undefined {
     const value = this.get('expiresAtMs');
     if (value === undefined) return undefined;
-    if (typeof value === 'number' && value >= 1 && value <= 2 ** 63) return Math.round(value);
-    throw this.bad('expiresAtMs', 'must be milliseconds since 1970');
+    if (typeof value !== 'number' || value < 1 || value > 2 ** 63)
+      throw this.bad('expiresAtMs', 'must be milliseconds since 1970');
+    if (value < DEADLINE_MS_MIN && value !== LONG_AGO_MS)
+      throw this.bad('expiresAtMs', 'must be milliseconds since 1970, not seconds and not a TTL');
+    return Math.round(value);
   }
 
   object<Result>(name: string, parse: (fields: LineFields) => Result): Result {

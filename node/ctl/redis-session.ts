@@ -1,15 +1,33 @@
 /** Executes transactions exactly once, at any replica that answers. */
 import { ErrorReply, type Reply } from '../src/kv/reply.ts';
+import { REQUEST_BYTES_MAX } from '../src/resp/limits.ts';
 import type { ClientEndpoint } from './client-endpoint.ts';
 import type { Connections } from './connections.ts';
 import { EXIT } from './exit-code.ts';
 import { CommandFailure } from './failure.ts';
+import { bytesOf } from './key-commands.ts';
 import { type RedisCommand, RedisConnection, WRONG_PASSWORD } from './redis-connection.ts';
 import type { RetryingClient } from './retrying-client.ts';
 
 /** Errors after which the same request may succeed. */
 const TRANSIENT = /^(?:CLUSTERDOWN|UNKNOWNOUTCOME|TRYAGAIN|LOADING) /;
 const PASSWORD_HINT = 'pass the password by --password-file';
+
+/** Replies to `EXEC` which say that nothing was executed. */
+const ABORTED = /^(?:EXECABORT |ERR a transaction has at most |ERR the different scripts of a transaction )/;
+/** Causes of that which do not depend on the size of the transaction. */
+const NOT_ABOUT_SIZE = /^(?:EXECABORT .*because of: )?(?:OOM|MISCONF|NOPERM|NOAUTH) /;
+
+/** The transaction changed nothing. A smaller one may succeed. */
+export class TransactionAborted extends CommandFailure {
+  /** The cluster's error. */
+  readonly reason: string;
+
+  constructor(reason: string) {
+    super(EXIT.refused, `the cluster refused a transaction: ${reason}`);
+    this.reason = reason;
+  }
+}
 
 export class RedisSession {
   readonly #connections: Connections;
@@ -36,6 +54,10 @@ export class RedisSession {
 
   /** The reply of each command, errors included. One call at a time. Throws `CommandFailure` when the transaction is refused. */
   async transaction(commands: readonly RedisCommand[]): Promise<readonly Reply[]> {
+    // It could be too long for one string, and the cluster would refuse it anyway.
+    const bytes = commands.reduce((sum, words) => sum + bytesOf(words), 0);
+    if (bytes > REQUEST_BYTES_MAX)
+      throw new TransactionAborted(`it has ${bytes} bytes, and the limit is ${REQUEST_BYTES_MAX}`);
     this.#sequence += 1;
     const execute = ['PXKV.ONCE', await this.id(), String(this.#sequence), 'EXEC'];
     return (await this.#ask([['MULTI'], ...commands, execute])) as readonly Reply[];
@@ -65,9 +87,12 @@ export class RedisSession {
       const message = replies.find((reply) => reply instanceof ErrorReply)?.message;
       if (message === undefined) return replies.at(-1) as Reply;
       if (TRANSIENT.test(message)) return new CommandFailure(EXIT.unknown, `${address} answered: ${message}`);
+      const last = replies.at(-1);
+      if (last instanceof ErrorReply && ABORTED.test(last.message) && !NOT_ABOUT_SIZE.test(message))
+        throw new TransactionAborted(message);
       const [problem = ''] = message.split(' ');
       if (problem === 'REPLYNOTKEPT')
-        throw new CommandFailure(EXIT.unknown, `${address} answered: ${message}`);
+        throw new CommandFailure(EXIT.unknown, `${address} answered: ${message}`, undefined, { problem });
       const hint = problem === 'NOAUTH' ? PASSWORD_HINT : undefined;
       throw new CommandFailure(EXIT.refused, `${address} refused: ${message}`, hint, { problem });
     });

@@ -28,6 +28,7 @@ const GENERAL: fc.Arbitrary<Words> = fc.oneof(
   words(one('HSET', 'HINCRBYFLOAT'), 'dated', field, '1.5'),
   words('HSETEX', 'dated', 'PXAT', later, 'FIELDS', '2', field, '1', 'fields', '2'),
   words('HPEXPIREAT', 'dated', later, one('NX', 'GT', 'LT'), 'FIELDS', '2', 'fields', field),
+  words('XADD', 'deduplicated', 'IDMP', 'producer', field, '*', 'f', 'v'),
   words(one('HPERSIST', 'HGETDEL'), 'dated', 'FIELDS', '1', field),
 );
 

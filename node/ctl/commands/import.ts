@@ -1,6 +1,8 @@
 /** `paxosctl import`: sets the keys of a file, or copies a running Redis. */
 import { createReadStream, statSync } from 'node:fs';
 import { InvalidInput } from '../../src/errors.ts';
+import { appendOnlyWarning } from '../append-only-files.ts';
+import type { SplitPolicy } from '../batch-execution.ts';
 import { importCommands } from '../command-importer.ts';
 import type { Command, Invocation } from '../command.ts';
 import { EXIT, type ExitCode } from '../exit-code.ts';
@@ -51,6 +53,10 @@ export const IMPORT: Command = {
     { name: 'switch', help: 'with --from: follow until the writes have stopped, then end the copy' },
     { name: 'once', help: 'with --from: copy without following, also into a cluster with keys' },
     { name: 'keep', help: 'end a copy as it is, when its Redis is lost' },
+    {
+      name: 'split-transactions',
+      help: 'apply a transaction that is too large in parts, instead of stopping',
+    },
   ],
   async run(invocation): Promise<ExitCode> {
     const {
@@ -86,6 +92,10 @@ function checkCombination({ operands: [file], line }: Invocation): void {
   if (dependent !== undefined && !line.has('from')) throw usage(`--${dependent} needs --from`);
 }
 
+function splitPolicy({ line, output }: Invocation): SplitPolicy {
+  return { splitsUnits: line.has('split-transactions'), warn: (message) => output.warn(message) };
+}
+
 function usage(message: string): CommandFailure {
   return new CommandFailure(EXIT.usage, message, 'paxosctl import --help');
 }
@@ -103,8 +113,10 @@ async function importFile(file: string, replaces: boolean, invocation: Invocatio
     const content = await openImportFile(chunks, database);
     if (database !== undefined && content.format !== 'rdb')
       throw usage('--database needs an RDB file or --from');
+    const warning = appendOnlyWarning(file);
+    if (warning !== undefined) invocation.output.warn(warning);
     if (content.format !== 'commands') await importKeys(content, replaces, invocation);
-    else if (replaces) await importCommands(content.items, invocation);
+    else if (replaces) await importCommands(content.items, splitPolicy(invocation), invocation);
     else throw usage('--existing skip needs JSON lines or an RDB file: commands are executed as they are');
   } finally {
     chunks.destroy();
@@ -112,14 +124,13 @@ async function importFile(file: string, replaces: boolean, invocation: Invocatio
 }
 
 /** Without a source it ends the copy that the cluster has. */
-async function migrate(
-  source: Source | undefined,
-  { line, connections, output, signal }: Invocation,
-): Promise<void> {
+async function migrate(source: Source | undefined, invocation: Invocation): Promise<void> {
+  const { line, connections, output, signal } = invocation;
   // Ctrl-C does not abort writes: what was read is stored first.
   const copy = new Copy(
     new RedisSession(connections, new RetryingClient(connections, new AbortController().signal)),
     connections.timeoutMs,
+    splitPolicy(invocation),
   );
   const reporter = new Reporter(output);
   const switches = line.has('switch');

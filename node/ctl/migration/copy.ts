@@ -4,9 +4,11 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ErrorReply, type Reply } from '../../src/kv/reply.ts';
-import { CommandBatch, executeAll } from '../command-batch.ts';
+import { executeBatch, type Part, type SplitPolicy, UnitRefused } from '../batch-execution.ts';
+import { CommandBatch } from '../command-batch.ts';
 import { EXIT } from '../exit-code.ts';
 import { CommandFailure, refused } from '../failure.ts';
+import { quoted } from '../json-bytes.ts';
 import type { RedisCommand } from '../redis-connection.ts';
 import type { RedisSession } from '../redis-session.ts';
 import { releaseDeadlines } from './held-deadlines.ts';
@@ -44,14 +46,16 @@ export class Copy {
   stored: Checkpoint | undefined;
   readonly #session: RedisSession;
   readonly #timeoutMs: number;
+  readonly #policy: SplitPolicy;
   #batch = new CommandBatch();
-  /** Behind the last command of the batch. */
-  #reached: Checkpoint | undefined;
+  /** By the number of commands of the batch that lead to them. */
+  #checkpoints = new Map<number, Checkpoint>();
   #isChanged = false;
   /** The batch before; the next one is filled meanwhile. */
   #writing: Promise<void> = Promise.resolve();
 
-  constructor(session: RedisSession, timeoutMs: number) {
+  constructor(session: RedisSession, timeoutMs: number, policy: SplitPolicy) {
+    this.#policy = policy;
     this.#session = session;
     this.#timeoutMs = timeoutMs;
   }
@@ -86,15 +90,11 @@ export class Copy {
     return this.stored;
   }
 
-  /** The commands stay in one transaction if they fit. `reached` is behind them. */
-  async add(commands: readonly RedisCommand[], reached?: Checkpoint): Promise<void> {
-    if (!this.#batch.hasRoomFor(commands)) await this.#send();
-    this.#reached = undefined;
-    for (const command of commands) {
-      if (commands.length > 1 && !this.#batch.hasRoomFor([command])) await this.#send();
-      this.#batch.add(command);
-    }
-    this.#reached = reached;
+  /** The commands are applied in one transaction. `reached` is the position after them. */
+  async add(unit: readonly RedisCommand[], reached?: Checkpoint): Promise<void> {
+    if (!this.#batch.hasRoomFor(unit)) await this.#send();
+    this.#batch.add(unit);
+    if (reached !== undefined) this.#checkpoints.set(this.#batch.commands.length, reached);
     this.#isChanged = true;
   }
 
@@ -139,36 +139,55 @@ export class Copy {
 
   async #send(): Promise<void> {
     await this.#writing;
-    this.#writing = this.#write(this.#batch.commands, this.#reached);
+    this.#writing = this.#write(this.#batch, this.#checkpoints);
     // The next `#send` or `flush` throws it.
     this.#writing.catch(() => undefined);
     this.#batch = new CommandBatch();
+    this.#checkpoints = new Map();
     this.#isChanged = false;
   }
 
-  async #write(writes: readonly RedisCommand[], reached: Checkpoint | undefined): Promise<void> {
-    const checkpoint = reached === undefined ? [] : ['checkpoint', JSON.stringify(reached)];
-    // The session is set again because the source's FLUSHALL deletes it.
-    const id = await this.#session.id();
-    const commands = [
-      ['EVAL', REQUIRE_SESSION, '1', STATE_KEY, id],
-      // It stays away if a write fails, even if we die before we learn of that.
-      ['HDEL', STATE_KEY, 'checkpoint'],
-      ...writes,
-      ['HSET', STATE_KEY, 'session', id, ...checkpoint],
-    ];
-    const replies = await executeAll(this.#session, commands, 'stop').catch((error: unknown) => {
+  async #write(batch: CommandBatch, checkpoints: ReadonlyMap<number, Checkpoint>): Promise<void> {
+    try {
+      await executeBatch(this.#session, batch, this.#policy, (part) =>
+        this.#writePart(part, batch.commands.slice(part.start, part.end), checkpoints.get(part.end)),
+      );
+    } catch (error) {
+      if (error instanceof UnitRefused)
+        throw refusedWrites(batch.commands.slice(error.unit.start, error.unit.end), error.message);
       if (!(error instanceof CommandFailure) || error.exitCode !== EXIT.refused) throw error;
-      // A write that is too large for a request is alone in its batch.
-      if (error.problem === 'ERR' && writes.length === 1)
-        throw unfollowable(writes[0] as RedisCommand, error.message);
       if (error.problem === 'NOSESSION')
         throw new CommandFailure(
           EXIT.no,
           'another paxosctl has taken over the copy, or the cluster has evicted our session',
         );
       throw new CommandFailure(EXIT.no, error.message, error.hint);
-    });
+    }
+  }
+
+  async #writePart(
+    part: Part,
+    writes: readonly RedisCommand[],
+    reached: Checkpoint | undefined,
+  ): Promise<void> {
+    const checkpoint = reached === undefined ? [] : ['checkpoint', JSON.stringify(reached)];
+    const id = await this.#session.id();
+    const opening = [
+      ['EVAL', REQUIRE_SESSION, '1', STATE_KEY, id],
+      // It stays away if a write fails, even if we die before we learn of that.
+      ['HDEL', STATE_KEY, 'checkpoint'],
+    ];
+    // The session is set again because the source's FLUSHALL deletes it.
+    const closing = [['HSET', STATE_KEY, 'session', id, ...checkpoint]];
+    const replies = await part
+      .execute({ opening, closing })
+      .catch(async (error: unknown): Promise<Reply[]> => {
+        if (!(error instanceof CommandFailure) || error.problem !== 'REPLYNOTKEPT') throw error;
+        // The reply to a large transaction was lost. It has stored its checkpoint only if every write succeeded.
+        if ((await this.#session.repeatable(['HGET', STATE_KEY, 'checkpoint'])) !== checkpoint[1])
+          throw error;
+        return [];
+      });
     const failed = replies.findIndex((reply) => reply instanceof ErrorReply);
     if (failed < 0) {
       this.stored = reached ?? this.stored;
@@ -182,6 +201,16 @@ export class Copy {
         `a client of the cluster has deleted ${STATE_KEY}, and maybe other keys`,
         START_OVER,
       );
-    throw unfollowable(commands[failed] as RedisCommand, message);
+    throw unfollowable([...opening, ...writes, ...closing][failed] as RedisCommand, message);
   }
+}
+
+function refusedWrites(writes: readonly RedisCommand[], reason: string): CommandFailure {
+  const [first = []] = writes;
+  if (writes.length < 2) return unfollowable(first, reason);
+  return new CommandFailure(
+    EXIT.no,
+    `a transaction of the source with ${writes.length} commands, beginning with ${first[0]} ${quoted(first[1] ?? '')}, was refused, and none of it was applied: ${reason}`,
+    'run the command again with --split-transactions, which continues the copy and applies the transaction in several parts',
+  );
 }

@@ -10,7 +10,7 @@ import type { RedisCommand } from '../redis-connection.ts';
 import type { Checkpoint, Copy } from './copy.ts';
 import { ReplicationLink, SILENCE_MS_MAX } from './replication-link.ts';
 import type { Reporter } from './reporter.ts';
-import { canContinue, checkSource, isShard, requireMaster } from './source-checks.ts';
+import { canContinue, checkSource, isFailingOver, isShard, requireMaster } from './source-checks.ts';
 import { type Source, SourceConnection, SourceLost } from './source.ts';
 import { START_OVER, Translator } from './translator.ts';
 
@@ -25,6 +25,8 @@ const IDLE_MS = 50;
 const REPORTED_KEYS = 100;
 /** Expiry causes them, also when clients have stopped writing. */
 const DELETIONS: ReadonlySet<string | undefined> = new Set(['DEL', 'UNLINK', 'HDEL']);
+const FAILOVER_WAITS =
+  'the source has paused writes until one of its replicas catches up; paxosctl cannot become a master, so run FAILOVER ABORT there if it has no other replica';
 
 export interface FollowerParts {
   readonly source: Source;
@@ -172,7 +174,8 @@ export class Follower {
     }
     // A source that is a replica itself passes on its master's commands without a new SELECT.
     this.#translator.select(Number(reader.properties.get('repl-stream-db') ?? 0));
-    await copy.add(reader.libraries.map(loadCommand), this.#checkpoint(link));
+    for (const library of reader.libraries) await copy.add([loadCommand(library)]);
+    await copy.add([], this.#checkpoint(link));
     await copy.flush();
   }
 
@@ -186,14 +189,15 @@ export class Follower {
       // A failover stops the writes here, too, but they go on elsewhere.
       if (this.#parts.switches) requireMaster(this.#parts.source, info);
       const sample = { offset: Number(info.get('master_repl_offset')), atMs: performance.now() };
+      const isPaused = isFailingOver(info);
       const isQuiet = (): boolean =>
-        this.#parts.switches && before !== undefined && this.#writtenOffset <= before.offset;
+        this.#parts.switches && !isPaused && before !== undefined && this.#writtenOffset <= before.offset;
       const isDone = (): boolean => isQuiet() && link.position.offset >= sample.offset;
-      this.#report(link, sample);
+      this.#report(link, sample, isPaused);
       do await this.#applySome(link);
       while (performance.now() < sample.atMs + TICK_MS && !isDone());
       if (isDone()) return;
-      before = sample;
+      before = isPaused ? undefined : sample;
     }
   }
 
@@ -214,14 +218,15 @@ export class Follower {
     link.acknowledge(link.position);
   }
 
-  #report(link: ReplicationLink, sample: Sample): void {
+  #report(link: ReplicationLink, sample: Sample, isPaused: boolean): void {
     const { offset } = link.position;
     this.#samples = [...this.#samples, sample].filter((each) => each.offset > offset);
     const lagBytes = Math.max(0, sample.offset - offset);
     const lagSeconds = Math.round((sample.atMs - (this.#samples[0] ?? sample).atMs) / 1_000);
     const text = `lag ${bytesText(lagBytes)}, ${lagSeconds} s; ${this.#writes} writes`;
     const fields = { lagBytes, lagSeconds, writes: this.#writes };
-    if (this.#parts.switches)
+    if (isPaused) this.#parts.reporter.show('failover', FAILOVER_WAITS, fields);
+    else if (this.#parts.switches)
       this.#parts.reporter.show('waiting', `for a second without writes; ${text}`, fields);
     else this.#parts.reporter.show('following', text, fields);
   }

@@ -41,7 +41,14 @@ export class ReplicationLink {
       typeof reply === 'string' ? reply.split(' ') : [];
     if ((kind !== 'FULLRESYNC' && kind !== 'CONTINUE') || replicationId === undefined || offset === undefined)
       throw refused(`the source answered PSYNC with ${JSON.stringify(reply)}, unlike Redis`);
-    return new ReplicationLink(connection, { replicationId, offset: Number(offset) }, kind === 'FULLRESYNC');
+    const link = new ReplicationLink(
+      connection,
+      { replicationId, offset: Number(offset) },
+      kind === 'FULLRESYNC',
+    );
+    // The source assumes offset 0 until the first acknowledgement, so we would count as caught up.
+    if (link.position.offset === 0) link.acknowledge(link.position);
+    return link;
   }
 
   private constructor(connection: SourceConnection, position: Position, beginsWithSnapshot: boolean) {
@@ -93,6 +100,14 @@ export class ReplicationLink {
   /** Keeps the link alive, and tells the source what is stored: nothing, while the snapshot is copied. */
   acknowledge(stored: Position | undefined): void {
     if (stored === undefined) this.#connection.sendEmptyLine();
-    else this.#connection.send([['REPLCONF', 'ACK', String(stored.offset)]]);
+    else this.#connection.send([['REPLCONF', 'ACK', String(acknowledgedOffset(stored))]]);
   }
+}
+
+/**
+ * `FAILOVER` promotes the first replica whose offset equals the master's, so ours must never be equal. One byte less is enough for `WAIT`, because
+ * the master sends `REPLCONF GETACK` after the write. No offset is less than 0, but 1 is within the first command and so confirms no write.
+ */
+function acknowledgedOffset({ offset }: Position): number {
+  return offset === 0 ? 1 : offset - 1;
 }

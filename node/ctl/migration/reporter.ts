@@ -9,6 +9,7 @@ export type Phase =
   | 'copying'
   | 'following'
   | 'reconnecting'
+  | 'failover'
   | 'waiting'
   | 'switching'
   | 'switched'

@@ -27,6 +27,11 @@ export function requireMaster({ name }: Source, info: Info): void {
     );
 }
 
+/** `FAILOVER` has paused the writes of clients, which will continue later, here or at the new master. */
+export function isFailingOver(info: Info): boolean {
+  return info.get('master_failover_state') === 'waiting-for-sync';
+}
+
 export function isShard(info: Info): boolean {
   return info.get('cluster_enabled') === '1';
 }

@@ -1,0 +1,159 @@
+/** Executes a batch in order and exactly once. If it exceeds a limit of the cluster, it is divided between its units. */
+import { STOP_ON_ERROR, TRANSACTION_TOO_LONG } from '../src/kv/commands/exec.ts';
+import { ErrorReply, type Reply } from '../src/kv/reply.ts';
+import { CommandBatch } from './command-batch.ts';
+import { EXIT } from './exit-code.ts';
+import { CommandFailure } from './failure.ts';
+import type { RedisCommand } from './redis-connection.ts';
+import { type RedisSession, TransactionAborted } from './redis-session.ts';
+
+/** They answer with values, which may be more than a session keeps for a second attempt. A script drops their replies. */
+const RETURNS_VALUES = /^(?:[LRS]POP|LMOVE|RPOPLPUSH|ZPOPM(?:IN|AX)|GET(?:SET|DEL|EX))$/;
+const WITHOUT_REPLY =
+  "local reply = redis.pcall(unpack(ARGV)) if type(reply) == 'table' and reply.err then return reply end";
+
+const CUT_BY_CLUSTER =
+  'a transaction was applied in several parts, because the cluster stopped it at its work limit; from cluster version 4 on, transactions are applied whole';
+
+/** What to do with a unit that is too large for one transaction. */
+export interface SplitPolicy {
+  /** Apply it in several transactions instead of failing. */
+  readonly splitsUnits: boolean;
+  warn(message: string): void;
+}
+
+/** The commands of a batch from `start` up to, but not including, `end`. */
+export interface Range {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Commands that surround those of a part in its transaction, which then stops at its first error. */
+export interface Frame {
+  readonly opening: readonly RedisCommand[];
+  readonly closing: readonly RedisCommand[];
+}
+
+export interface Part extends Range {
+  /** Returns a reply for each command, including those of the frame. Throws `CommandFailure`. */
+  execute(frame?: Frame): Promise<Reply[]>;
+}
+
+/** The cluster refused a unit and applied none of it. All commands before the unit were applied. */
+export class UnitRefused extends CommandFailure {
+  readonly unit: Range;
+
+  constructor(unit: Range, { reason }: TransactionAborted) {
+    super(EXIT.refused, reason);
+    this.unit = unit;
+  }
+}
+
+/** Calls `apply` for the whole batch, and again for smaller parts of it if the cluster aborts the transaction. Throws `CommandFailure`. */
+export async function executeBatch(
+  session: RedisSession,
+  batch: CommandBatch,
+  policy: SplitPolicy,
+  apply: (part: Part) => Promise<void>,
+): Promise<void> {
+  const attempt = async (range: Range): Promise<void> => {
+    const { start, end } = range;
+    const inner = [...batch.boundaries].filter((index) => index > start && index < end);
+    const execute = async (frame?: Frame): Promise<Reply[]> => {
+      const commands = [
+        ...(frame?.opening ?? []),
+        ...batch.commands.slice(start, end),
+        ...(frame?.closing ?? []),
+      ];
+      const onCut = (executed: number): void => {
+        const index = start + executed - (frame?.opening.length ?? 0);
+        if (index > start && index < end && !batch.boundaries.has(index)) policy.warn(CUT_BY_CLUSTER);
+      };
+      const prefix = frame === undefined ? [] : [[STOP_ON_ERROR.name]];
+      const quiet = commands.map(withoutReply);
+      try {
+        return await executeTransaction(session, prefix, quiet, onCut);
+      } catch (error) {
+        // The budget of a script is smaller than what a client's command may cost.
+        const usesScripts = quiet.some((words, index) => words !== commands[index]);
+        if (!(error instanceof TransactionAborted) || inner.length > 0 || !usesScripts) throw error;
+        return await executeTransaction(session, prefix, commands, onCut);
+      }
+    };
+    try {
+      await apply({ start, end, execute });
+    } catch (error) {
+      if (!(error instanceof TransactionAborted)) throw error;
+      let cuts = inner.slice(inner.length >> 1).slice(0, 1);
+      if (cuts.length === 0) {
+        if (!policy.splitsUnits || end - start < 2) throw new UnitRefused(range, error);
+        if (batch.boundaries.has(start) && batch.boundaries.has(end))
+          policy.warn(
+            `a transaction of ${end - start} commands is applied in several parts: ${error.reason}`,
+          );
+        cuts = cutsWithinUnit(batch.commands, range);
+      }
+      for (const [index, cut] of [...cuts, end].entries())
+        await attempt({ start: cuts[index - 1] ?? start, end: cut });
+    }
+  };
+  await attempt({ start: 0, end: batch.commands.length });
+}
+
+/** Executes commands that need not share a transaction, and returns their replies. Throws `CommandFailure`. */
+export async function executeAll(session: RedisSession, commands: readonly RedisCommand[]): Promise<Reply[]> {
+  const batch = new CommandBatch();
+  for (const command of commands) batch.add([command]);
+  const replies: Reply[][] = [];
+  // A unit of one command is never split, so there is nothing to warn of.
+  await executeBatch(session, batch, { splitsUnits: false, warn: () => undefined }, async (part) => {
+    replies.push(await part.execute());
+  });
+  return replies.flat(1);
+}
+
+function withoutReply(words: RedisCommand): RedisCommand {
+  return RETURNS_VALUES.test(words[0] ?? '') ? ['EVAL', WITHOUT_REPLY, '0', ...words] : words;
+}
+
+/**
+ * Before version 4, a cluster executes a transaction up to its work limit and skips the rest. That cannot be undone, so the rest follows at once
+ * in another transaction.
+ */
+async function executeTransaction(
+  session: RedisSession,
+  prefix: readonly RedisCommand[],
+  commands: readonly RedisCommand[],
+  onCut: (executed: number) => void,
+): Promise<Reply[]> {
+  const replies: Reply[] = [];
+  while (replies.length < commands.length) {
+    if (replies.length > 0) onCut(replies.length);
+    const answered = await session
+      .transaction([...prefix, ...commands.slice(replies.length)])
+      .catch((error: unknown) => {
+        if (replies.length === 0 || !(error instanceof CommandFailure)) throw error;
+        // The caller must not take this for a transaction that changed nothing.
+        throw new CommandFailure(EXIT.unknown, `${error.message}; the transaction was applied in part`);
+      });
+    for (const reply of answered.slice(prefix.length)) {
+      if (reply instanceof ErrorReply && reply.message === TRANSACTION_TOO_LONG.message) break;
+      replies.push(reply);
+    }
+  }
+  return replies;
+}
+
+/** Divides a unit into parts of the usual size of a batch, or into halves if it is no larger than that. */
+function cutsWithinUnit(commands: readonly RedisCommand[], { start, end }: Range): number[] {
+  const cuts: number[] = [];
+  let part = new CommandBatch();
+  for (const [offset, command] of commands.slice(start, end).entries()) {
+    if (!part.hasRoomFor([command])) {
+      cuts.push(start + offset);
+      part = new CommandBatch();
+    }
+    part.add([command]);
+  }
+  return cuts.length > 0 ? cuts : [(start + end) >> 1];
+}
