@@ -310,6 +310,34 @@ const STORIES: Readonly<Record<string, Story>> = {
     await assertSameContents(ours, migration.redis);
   },
 
+  async 'a write that PaxosKV accepts from a client is followed, even if no transaction could hold it'(
+    t,
+    cluster,
+    ours,
+  ) {
+    const migration = await Migration.start(t, cluster);
+    const { redis } = migration;
+    await redis.ask('EVAL', "for i = 1, 110000 do redis.call('ZADD', 'all', i, i) end", '0');
+    await redis.ask('ZRANGESTORE', 'some', 'all', '0', '39999');
+    const following = await migration.follow('--timeout', '1m');
+    await redis.pipeline([
+      ['INCR', 'count'],
+      ['ZUNIONSTORE', 'union', '1', 'some'],
+      ['ZUNIONSTORE', 'largest', '1', 'all'],
+      ['ZPOPMIN', 'union', '20000'],
+      ['INCR', 'count'],
+    ]);
+    await migration.caughtUp(following);
+    assert.deepEqual(
+      [
+        await call(ours, 'ZCARD', 'union'),
+        await call(ours, 'ZCARD', 'largest'),
+        await call(ours, 'GET', 'count'),
+      ],
+      [20_000, 110_000, '2'],
+    );
+  },
+
   async 'FAILOVER promotes a real replica and never paxosctl, and the copy continues'(t, cluster, ours) {
     const migration = await Migration.start(t, cluster, '--repl-ping-replica-period', '999');
     const { redis } = migration;
@@ -445,7 +473,7 @@ const STORIES: Readonly<Record<string, Story>> = {
       ['SETRANGE', 'huge', '9000000', 'x'],
     ]);
     assert.match((await following.ended).error, /SETRANGE "huge" can't be copied: ERR string exceeds/);
-    assert.match((await migration.begin('--database', '2', '--switch').ended).error, /incomplete copy/);
+    assert.match((await migration.begin('--database', '2', '--switch').ended).error, /SETRANGE "huge"/);
   },
 
   async 'the transaction in which a write fails leaves no position to continue from'(t, cluster, ours) {
@@ -461,6 +489,8 @@ const STORIES: Readonly<Record<string, Story>> = {
     ]);
     assert.match((await following.ended).error, /RPUSH "list" can't be copied: WRONGTYPE/);
     assert.deepEqual(await call(ours, 'HKEYS', 'paxosctl-import:state'), ['session']);
+    const again = await migration.begin('--switch').ended;
+    assert.match(again.error, /incomplete copy/);
     // paxosctl might have died before a later transaction.
     const listing = await fetch(`http://127.0.0.1:${cluster.address(0).httpPort}/v1/kv`);
     const { items } = (await listing.json()) as { items: { key: string; revision: number }[] };
@@ -485,6 +515,7 @@ const STORIES: Readonly<Record<string, Story>> = {
     const second = await migration.follow();
     await migration.redis.ask('SET', 'huge', 'x'.repeat(9_000_000));
     assert.match((await second.ended).error, /SET "huge" can't be copied/);
+    assert.match(succeeded(await paxosctlAt(cluster, [0], ['import', '--keep'])).out, /has 1 keys/);
   },
 
   async 'the silence of a master that has become a replica does not end the copy'(t, cluster) {

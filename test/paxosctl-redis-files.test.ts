@@ -20,6 +20,9 @@ import {
   snapshotExtras,
 } from './testing/redis-contents.ts';
 
+/** More work than one transaction may do, if `long` has 8 MB. */
+const COSTLY = 'COPY long twin REPLACE\nINCR copies\n'.repeat(120);
+
 test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
   const cluster = await RealCluster.start(t, 1);
   const directory = temporaryDirectory(t, 'redis-files');
@@ -57,9 +60,19 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
   });
 
   await t.test('commands that are too much work for one transaction are each executed once', async () => {
-    const lines = `SETRANGE long 2000000 x\n${'COPY long twin REPLACE\nINCR copies\n'.repeat(80)}`;
-    assert.equal(succeeded(await run(['import'], lines)).out, '161 commands executed\n');
-    assert.equal(await call(ours, 'GET', 'copies'), '80');
+    const lines = `SETRANGE long 8000000 x\n${COSTLY}`;
+    assert.equal(succeeded(await run(['import'], lines)).out, '241 commands executed\n');
+    assert.equal(await call(ours, 'GET', 'copies'), '120');
+  });
+
+  await t.test('the same commands in a MULTI are rolled back, and the lines before them stay', async () => {
+    const { code, error } = await run(
+      ['import'],
+      `SETRANGE long 8000000 x\nMULTI\n${COSTLY}EXEC\nSET after 1\n`,
+    );
+    assert.equal(code, 1);
+    assert.match(error, /lines 3 to 242 was refused, and none of it was executed: EXECABORT /);
+    assert.deepEqual(await call(ours, 'KEYS', '*'), ['long']);
   });
 
   await t.test('a transaction that is too large changes nothing, unless it may be split', async () => {

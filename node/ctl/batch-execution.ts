@@ -34,6 +34,8 @@ export interface Frame {
   readonly closing: readonly RedisCommand[];
 }
 
+const NO_FRAME: Frame = { opening: [], closing: [] };
+
 export interface Part extends Range {
   /** Returns a reply for each command, including those of the frame. Throws `CommandFailure`. */
   execute(frame?: Frame): Promise<Reply[]>;
@@ -59,25 +61,22 @@ export async function executeBatch(
   const attempt = async (range: Range): Promise<void> => {
     const { start, end } = range;
     const inner = [...batch.boundaries].filter((index) => index > start && index < end);
-    const execute = async (frame?: Frame): Promise<Reply[]> => {
-      const commands = [
-        ...(frame?.opening ?? []),
-        ...batch.commands.slice(start, end),
-        ...(frame?.closing ?? []),
-      ];
+    const execute = async (frame = NO_FRAME): Promise<Reply[]> => {
+      const own = batch.commands.slice(start, end);
       const onCut = (executed: number): void => {
-        const index = start + executed - (frame?.opening.length ?? 0);
+        const index = start + executed - frame.opening.length;
         if (index > start && index < end && !batch.boundaries.has(index)) policy.warn(CUT_BY_CLUSTER);
       };
-      const prefix = frame === undefined ? [] : [[STOP_ON_ERROR.name]];
-      const quiet = commands.map(withoutReply);
+      const run = (commands: readonly RedisCommand[]): Promise<Reply[]> =>
+        executeTransaction(session, frame, [...frame.opening, ...commands, ...frame.closing], onCut);
       try {
-        return await executeTransaction(session, prefix, quiet, onCut);
+        return await run(own.map(withoutReply));
       } catch (error) {
-        // The budget of a script is smaller than what a client's command may cost.
-        const usesScripts = quiet.some((words, index) => words !== commands[index]);
-        if (!(error instanceof TransactionAborted) || inner.length > 0 || !usesScripts) throw error;
-        return await executeTransaction(session, prefix, commands, onCut);
+        if (!(error instanceof TransactionAborted) || inner.length > 0) throw error;
+        if (own.length === 1) return await executeAlone(session, frame, own[0] as RedisCommand);
+        // The scripts that drop replies have a budget of their own, which may be the cause.
+        if (own.some((words) => withoutReply(words) !== words)) return await run(own);
+        throw error;
       }
     };
     try {
@@ -122,13 +121,14 @@ function withoutReply(words: RedisCommand): RedisCommand {
  */
 async function executeTransaction(
   session: RedisSession,
-  prefix: readonly RedisCommand[],
+  frame: Frame,
   commands: readonly RedisCommand[],
-  onCut: (executed: number) => void,
+  onCut?: (executed: number) => void,
 ): Promise<Reply[]> {
+  const prefix = frame === NO_FRAME ? [] : [[STOP_ON_ERROR.name]];
   const replies: Reply[] = [];
   while (replies.length < commands.length) {
-    if (replies.length > 0) onCut(replies.length);
+    if (replies.length > 0) onCut?.(replies.length);
     const answered = await session
       .transaction([...prefix, ...commands.slice(replies.length)])
       .catch((error: unknown) => {
@@ -142,6 +142,15 @@ async function executeTransaction(
     }
   }
   return replies;
+}
+
+/** A command may cost more outside of a transaction than within one. Its frame takes a transaction before it and another after it. */
+async function executeAlone(session: RedisSession, frame: Frame, command: RedisCommand): Promise<Reply[]> {
+  const before = await executeTransaction(session, frame, frame.opening);
+  if (before.some((reply) => reply instanceof ErrorReply)) return before;
+  const reply = await session.atMostOnce(command);
+  if (reply instanceof ErrorReply) throw new TransactionAborted(reply.message);
+  return [...before, reply, ...(await executeTransaction(session, frame, frame.closing))];
 }
 
 /** Divides a unit into parts of the usual size of a batch, or into halves if it is no larger than that. */

@@ -63,6 +63,27 @@ export class RedisSession {
     return (await this.#ask([['MULTI'], ...commands, execute])) as readonly Reply[];
   }
 
+  /**
+   * Executes a command outside of the session, as any client would, and returns its reply, which may be an error. It is never sent a second time
+   * if it may have been executed. Throws `CommandFailure` then.
+   */
+  async atMostOnce(command: RedisCommand): Promise<Reply> {
+    return await this.#client.repeat(async (place) => {
+      const { connection, address, isOpen } = await this.#connectTo(place);
+      if (!isOpen) return new CommandFailure(EXIT.unreachable, `${address} does not answer`);
+      const [reply] = (await connection.send([command])) ?? [];
+      const message = reply instanceof ErrorReply ? reply.message : '';
+      if (reply === undefined || message.startsWith('UNKNOWNOUTCOME '))
+        throw new CommandFailure(
+          EXIT.unknown,
+          `${address} did not say whether it executed ${command[0]}, which is too large to be repeated safely`,
+        );
+      return TRANSIENT.test(message)
+        ? new CommandFailure(EXIT.unknown, `${address} answered: ${message}`)
+        : reply;
+    });
+  }
+
   /** Sends some last commands and ends the session, if it is still connected; otherwise the cluster evicts the session in time. */
   async close(commands: readonly RedisCommand[]): Promise<void> {
     const connection = this.#current?.connection;
@@ -70,18 +91,25 @@ export class RedisSession {
     connection?.close();
   }
 
+  async #connectTo(
+    place: ClientEndpoint,
+  ): Promise<{ connection: RedisConnection; address: string; isOpen: boolean }> {
+    if (this.#current?.place !== place) {
+      this.#current?.connection.close();
+      this.#current = { place, connection: new RedisConnection(this.#connections, place) };
+    }
+    const { connection } = this.#current;
+    const address = `the Redis port ${place.addresses.host}:${place.addresses.redisPort}`;
+    const reason = await connection.open();
+    if (reason === WRONG_PASSWORD)
+      throw new CommandFailure(EXIT.refused, `${address} refused: ${reason}`, PASSWORD_HINT);
+    return { connection, address, isOpen: reason === undefined };
+  }
+
   /** The reply of the last command. */
   async #ask(commands: readonly RedisCommand[]): Promise<Reply> {
     return await this.#client.repeat(async (place) => {
-      if (this.#current?.place !== place) {
-        this.#current?.connection.close();
-        this.#current = { place, connection: new RedisConnection(this.#connections, place) };
-      }
-      const { connection } = this.#current;
-      const address = `the Redis port ${place.addresses.host}:${place.addresses.redisPort}`;
-      const reason = await connection.open();
-      if (reason === WRONG_PASSWORD)
-        throw new CommandFailure(EXIT.refused, `${address} refused: ${reason}`, PASSWORD_HINT);
+      const { connection, address } = await this.#connectTo(place);
       const replies = await connection.send(commands);
       if (replies === undefined) return new CommandFailure(EXIT.unreachable, `${address} does not answer`);
       const message = replies.find((reply) => reply instanceof ErrorReply)?.message;

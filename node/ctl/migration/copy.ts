@@ -153,8 +153,13 @@ export class Copy {
         this.#writePart(part, batch.commands.slice(part.start, part.end), checkpoints.get(part.end)),
       );
     } catch (error) {
-      if (error instanceof UnitRefused)
-        throw refusedWrites(batch.commands.slice(error.unit.start, error.unit.end), error.message);
+      if (error instanceof UnitRefused) {
+        const { start, end } = error.unit;
+        // A single command was tried after the checkpoint had been deleted. It changed nothing, so the checkpoint still holds.
+        if (end - start === 1 && batch.boundaries.has(start) && this.stored !== undefined)
+          await this.#write(new CommandBatch(), new Map([[0, this.stored]]));
+        throw refusedWrites(batch.commands.slice(start, end), error.message);
+      }
       if (!(error instanceof CommandFailure) || error.exitCode !== EXIT.refused) throw error;
       if (error.problem === 'NOSESSION')
         throw new CommandFailure(
