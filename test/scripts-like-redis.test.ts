@@ -12,7 +12,7 @@ const skip = existsSync(REDIS) ? false : `${REDIS} is not installed`;
 const RESULTS = String.raw`
 {1, 2.9, -2.9, -0.1, 2^53, 2^62, 'a\255', true, false, {}, nil, 3}
 {{ok = 'a\r\nb'}, {err = 'MY error'}, {err = 'word'}, {ok = 1}, {double = 1.5}, {double = 1/0}, type}
-{{big_number = '12\r\n3'}, {verbatim_string = {format = 'md', string = 'a\nb'}}, {map = {a = true}}, {set = {a = 1}}}
+{{big_number = '-123456789012345678901234567890'}, {verbatim_string = {format = 'md', string = 'a\nb'}}, {map = {a = true}}, {set = {a = 1}}}
 {redis.error_reply('word'), redis.error_reply('-MY error\r\n'), redis.error_reply(1), redis.status_reply()}
 {KEYS, ARGV, redis.sha1hex('\255'), redis.sha1hex(12), redis.replicate_commands(), redis.breakpoint()}
 {redis.call('get', 'none'), 1}

@@ -58,6 +58,14 @@ export function integerOf(value: number): Integer {
   return Number.isSafeInteger(value) ? value : BigInt(value);
 }
 
+/** The nearest 64-bit integer towards zero. NaN gives 0. */
+export function clampedInteger(value: Integer): Integer {
+  if (value > INT64_MAX) return INT64_MAX;
+  if (value < INT64_MIN) return INT64_MIN;
+  if (typeof value === 'bigint') return value;
+  return Number.isNaN(value) ? 0 : integerOf(Math.trunc(value));
+}
+
 function narrow(value: bigint): Integer | undefined {
   if (value > INT64_MAX || value < INT64_MIN) return undefined;
   const number = Number(value);

@@ -1,6 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Double, ErrorReply, KeyedReply, MapReply, NULL_ARRAY, OK } from '../kv/reply.ts';
+import {
+  Double,
+  ErrorReply,
+  KeyedReply,
+  MapReply,
+  NULL_ARRAY,
+  OK,
+  Resp3Scalar,
+  Status,
+} from '../kv/reply.ts';
 import { Failure } from '../replica/replica-api.ts';
 import { NO_REPLY } from './client-reply.ts';
 import type { ClientReply } from './client-reply.ts';
@@ -13,6 +22,15 @@ const CASES: readonly (readonly [string, ClientReply, string, string])[] = [
   ['a status', OK, '+OK\r\n', '+OK\r\n'],
   ['an integer', -7, ':-7\r\n', ':-7\r\n'],
   ['a big integer', 2n ** 63n - 1n, ':9223372036854775807\r\n', ':9223372036854775807\r\n'],
+  ['an integer above 2^53', 2 ** 62, ':4611686018427387904\r\n', ':4611686018427387904\r\n'],
+  ['an integer above 64 bits', 2n ** 63n, ':9223372036854775807\r\n', ':9223372036854775807\r\n'],
+  ['an integer below 64 bits', -1e21, ':-9223372036854775808\r\n', ':-9223372036854775808\r\n'],
+  ['an infinite integer', Infinity, ':9223372036854775807\r\n', ':9223372036854775807\r\n'],
+  ['a fraction and NaN as integers', [-1.5, Number.NaN], '*2\r\n:-1\r\n:0\r\n', '*2\r\n:-1\r\n:0\r\n'],
+  ['a status with line ends', new Status('a\r\nb'), '+a  b\r\n', '+a  b\r\n'],
+  ['NaN as a double', new Double(Number.NaN), '$3\r\nnan\r\n', ',nan\r\n'],
+  ['a big number', new Resp3Scalar('(-12'), '$3\r\n-12\r\n', '(-12\r\n'],
+  ['a big number that is no number', new Resp3Scalar('(1 2'), '$3\r\n1 2\r\n', '$3\r\n1 2\r\n'],
   ['nil', null, '$-1\r\n', '_\r\n'],
   ['a nil array', NULL_ARRAY, '*-1\r\n', '_\r\n'],
   ['nothing', NO_REPLY, '', ''],

@@ -1,14 +1,19 @@
 /**
  * Encodes replies as RESP2 or RESP3 text, one character per byte. Text is joined by concatenation: V8 keeps it as a tree, and copies it
  * once, when the socket takes it.
+ *
+ * The result is well-formed for every `Reply`. The encoder cannot rely on the commands for that: under a closed cluster version they
+ * must return what they always did, and sessions keep such replies.
  */
 import { coordinateText, doubleText } from '../kv/double.ts';
+import { clampedInteger, type Integer } from '../kv/integer.ts';
 import {
   Double,
   ErrorReply,
   KeyedReply,
   MapReply,
   NullArray,
+  OK,
   PairsReply,
   Resp3Scalar,
   SetReply,
@@ -26,6 +31,7 @@ export const REPLY_NOT_SENT = new ErrorReply(
 );
 
 const LINE_ENDS = /[\r\n]/g;
+const BIG_NUMBER = /^\([+-]?\d+$/;
 
 /** The beginning of an array, before its elements. */
 export function encodeArrayHeader(length: number): string {
@@ -44,7 +50,7 @@ export function encodePush(elements: readonly Reply[], protocol: Protocol): stri
 /** The text to send; an error that names the limit if the reply is over `REPLY_BYTES_MAX`. */
 export function encodeReply(reply: ClientReply, protocol: Protocol): string {
   if (typeof reply === 'string') return encodeBulk(reply);
-  if (reply instanceof Status) return `+${reply.text}\r\n`;
+  if (reply instanceof Status) return encodeStatus(reply);
   if (reply instanceof Failure) return encodeFailure(reply);
   if (reply instanceof Pushes) return reply.encoded;
   if (reply instanceof Confirmations) return reply.pushes.map((push) => encodePush(push, protocol)).join('');
@@ -57,9 +63,9 @@ export function encodeReply(reply: ClientReply, protocol: Protocol): string {
 
 function appendReply(text: string, reply: Reply, protocol: Protocol): string {
   if (typeof reply === 'string') return text + encodeBulk(reply);
-  if (typeof reply === 'number' || typeof reply === 'bigint') return `${text}:${reply}\r\n`;
+  if (typeof reply === 'number' || typeof reply === 'bigint') return text + encodeInteger(reply);
   if (reply === null) return text + (protocol === 3 ? '_\r\n' : '$-1\r\n');
-  if (reply instanceof Status) return `${text}+${reply.text}\r\n`;
+  if (reply instanceof Status) return text + encodeStatus(reply);
   if (reply instanceof ErrorReply) return text + encodeError(reply.message);
   if (reply instanceof Double) return text + encodeDouble(reply, protocol);
   if (reply instanceof MapReply) return appendMap(text, reply, protocol);
@@ -102,6 +108,14 @@ function appendMap(text: string, map: MapReply | KeyedReply | PairsReply, protoc
   return joined;
 }
 
+function encodeInteger(value: Integer): string {
+  return `:${Number.isSafeInteger(value) ? value : clampedInteger(value)}\r\n`;
+}
+
+function encodeStatus(status: Status): string {
+  return status === OK ? '+OK\r\n' : `+${status.text.replace(LINE_ENDS, ' ')}\r\n`;
+}
+
 function encodeBulk(value: string): string {
   return `$${value.length}\r\n${value}\r\n`;
 }
@@ -112,7 +126,9 @@ function encodeVerbatim(text: string, protocol: Protocol): string {
 }
 
 function encodeScalar({ signed, inResp2 }: Resp3Scalar, protocol: Protocol): string {
-  if (protocol === 2) return encodeElement(inResp2, protocol);
+  // A script can return any text as a big number.
+  const isMalformed = signed.startsWith('(') && !BIG_NUMBER.test(signed);
+  if (protocol === 2 || isMalformed) return encodeElement(inResp2, protocol);
   return signed.startsWith('=') ? `=${signed.length - 1}\r\n${signed.slice(1)}\r\n` : `${signed}\r\n`;
 }
 

@@ -1,7 +1,8 @@
 /** Deadlines of keys: setting, asking, taking them away. */
+import { SINCE } from '../../paxos/cluster-version.ts';
 import { command } from '../command.ts';
 import type { Command, Execute } from '../command.ts';
-import { integerOf, parseInteger } from '../integer.ts';
+import { clampedInteger, integerOf, parseInteger } from '../integer.ts';
 import type { KeyRecord } from '../key-record.ts';
 import { NOT_AN_INTEGER, invalidExpireTime, quotable } from '../error-replies.ts';
 import { ErrorReply } from '../reply.ts';
@@ -44,7 +45,11 @@ function leftMs(record: KeyRecord, nowMs: number): number {
 function answer(store: Store, args: readonly string[], read: (record: KeyRecord) => number): Reply {
   const record = store.find(args[0] as string);
   if (record === undefined) return NO_SUCH_KEY;
-  return record.expiresAtMs === 0 ? NO_DEADLINE : integerOf(read(record));
+  if (record.expiresAtMs === 0) return NO_DEADLINE;
+  // Expiry times are doubles, so the highest ones are rounded up to 2^63.
+  return store.agreedVersion >= SINCE.clampedIntegers
+    ? clampedInteger(read(record))
+    : integerOf(read(record));
 }
 
 function persist(store: Store, args: readonly string[]): Reply {

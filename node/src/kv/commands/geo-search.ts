@@ -144,7 +144,9 @@ function readRequest(
   }
   for (let index = optionsAt; index < args.length; index += 1) {
     const word = (args[index] as string).toUpperCase();
-    const values = FLAGS.has(word) ? 0 : readValues(request, set, form, word, args.slice(index + 1));
+    const values = FLAGS.has(word)
+      ? 0
+      : readValues(request, set, form, word, args.slice(index + 1, index + 1 + OPTION_VALUES_MAX));
     if (values instanceof ErrorReply) return values;
     if (values === undefined) return SYNTAX_ERROR;
     if (word === 'ASC' || word === 'DESC') request.order = word;
@@ -153,6 +155,9 @@ function readRequest(
   }
   return undefined;
 }
+
+/** `BYBOX` has the most. Copying all remaining arguments for each option would take quadratic time. */
+const OPTION_VALUES_MAX = 3;
 
 const FLAGS: ReadonlySet<string> = new Set(['WITHDIST', 'WITHHASH', 'WITHCOORD', 'ANY', 'ASC', 'DESC']);
 

@@ -1,8 +1,10 @@
 /** Counts of different elements: `PFADD`, `PFCOUNT`, `PFMERGE`, and what Redis has to test them. */
+import { SINCE } from '../../paxos/cluster-version.ts';
 import { command } from '../command.ts';
 import type { Command } from '../command.ts';
 import { quotable } from '../error-replies.ts';
 import { countOf, HyperLogLog, isHyperLogLog, REGISTERS, type Run } from '../hyperloglog.ts';
+import { clampedInteger, type Integer } from '../integer.ts';
 import { MERGED_COUNTERS_MAX } from '../limits.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import { ErrorReply, limitError, OK, Status } from '../reply.ts';
@@ -60,9 +62,15 @@ function add(store: Store, args: readonly string[]): Reply {
 function count(store: Store, args: readonly string[]): Reply {
   if (args.length > MERGED_COUNTERS_MAX) return TOO_MANY;
   store.spend(args.length * WORK_OF_REGISTERS);
-  if (args.length === 1) return open(store, args[0] as string)?.count() ?? 0;
+  const estimate = estimateOf(store, args);
+  // Registers that were overwritten can give any estimate, up to infinity.
+  return store.agreedVersion >= SINCE.clampedIntegers ? clampedInteger(estimate) : estimate;
+}
+
+function estimateOf(store: Store, keys: readonly string[]): Integer {
+  if (keys.length === 1) return open(store, keys[0] as string)?.count() ?? 0;
   const registers = new Uint8Array(REGISTERS);
-  for (const key of args) open(store, key)?.mergeInto(registers);
+  for (const key of keys) open(store, key)?.mergeInto(registers);
   return countOf(registers);
 }
 

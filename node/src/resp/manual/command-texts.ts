@@ -218,7 +218,7 @@ BITFIELD key [GET type offset|SET type offset value|INCRBY type offset increment
 BITFIELD_RO key [GET type offset] ... -- Read integers within a value`,
   hyperloglog: `
 PFADD key [element ...] -- Add elements
-PFCOUNT key ... -- Estimate the number of distinct elements -- Does not write the estimate into the value
+PFCOUNT key ... -- Estimate the number of distinct elements -- Does not write the estimate into the value. An estimate above 2^63 - 1 is returned as 2^63 - 1, not as a negative number
 PFMERGE destination [source ...] -- Store the union
 PFDEBUG subcommand key -- Inspect the registers
 PFSELFTEST -- Check the estimates`,
