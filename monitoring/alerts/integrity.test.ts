@@ -52,6 +52,14 @@ testAlerts('integrity', [
       'Their digests differ at slot 8192: the same commands have led to different data or replies. This must never happen. Find out which replica is wrong before you restart anything.',
   },
   {
+    name: 'PaxosKVReplicaHalted',
+    series: [{ series: ofReplica(0, 'paxoskv_halted_slot'), well: 0, fault: { is: 12_345_678 } }],
+    labels: REPLICA_LABELS,
+    summary: 'The replica demo-0 of shop/demo-peers has halted',
+    description:
+      'It cannot apply slot 12345678, and no longer votes or serves clients. paxosctl status names the command and the remedy.',
+  },
+  {
     name: 'PaxosKVClockSkew',
     series: clocks,
     labels: CLUSTER_LABELS,

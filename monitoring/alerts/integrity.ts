@@ -15,6 +15,15 @@ export const INTEGRITY_ALERTS: readonly Alert[] = [
       'Their digests differ at slot {{ $value }}: the same commands have led to different data or replies. This must never happen. Find out which replica is wrong before you restart anything.',
   },
   {
+    name: 'PaxosKVReplicaHalted',
+    severity: 'critical',
+    for: '0m',
+    expr: 'paxoskv_halted_slot > 0',
+    summary: `The replica ${REPLICA} has halted`,
+    description:
+      'It cannot apply slot {{ $value | printf "%.0f" }}, and no longer votes or serves clients. paxosctl status names the command and the remedy.',
+  },
+  {
     name: 'PaxosKVClockSkew',
     severity: 'warning',
     for: '5m',

@@ -1,4 +1,5 @@
 /** What `paxosctl heal` does next. It follows from the cluster's status alone, so healing can be interrupted, and can run in several places. */
+import { haltText } from '../src/admin-api/halt.ts';
 import type { MemberAddresses, MemberStatus, ReplicaStatus } from '../src/admin-api/replica-status.ts';
 
 export type HealingStep =
@@ -10,7 +11,7 @@ export type HealingStep =
 /** A member as the leader sees it. */
 export interface Seat extends Pick<MemberStatus, 'id' | 'voter' | 'connected' | 'addresses'> {
   /** The replica that answers at the member's address. */
-  readonly occupant: Pick<ReplicaStatus, 'id' | 'cluster' | 'ready'> | undefined;
+  readonly occupant: Pick<ReplicaStatus, 'id' | 'cluster' | 'ready' | 'halt'> | undefined;
   /** The occupant is one of the replicas in `--endpoints`. */
   readonly isNamed: boolean;
 }
@@ -42,6 +43,10 @@ function stepFor(
   if (occupant === undefined)
     return wait('does not answer: start it, with an empty directory if its disk is lost');
   if (occupant.id === id) {
+    if (occupant.halt !== undefined)
+      return wait(
+        `has halted, because ${haltText(occupant.halt)}: restart it, with an empty directory if it halts again`,
+      );
     if (!connected) return wait('answers, but has no link to the leader: check its peer port and its log');
     if (voter || !isNamed) return { kind: 'none' };
     return rivals.length === 0 ? { kind: 'promote', id } : wait('is catching up');

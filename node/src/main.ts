@@ -1,10 +1,12 @@
 /** The program that runs one replica: it parses the options and connects the parts. */
 import { randomBytes, randomInt } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
+import path from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { openCredentials } from './credentials.ts';
 import { RecentEvents } from './admin/console/recent-events.ts';
 import { AdminServer } from './admin/server.ts';
+import { ApplyTrail, TRAIL_NAME } from './apply-trail.ts';
 import { Bootstrap } from './bootstrap.ts';
 import { optionsOrExit } from './command-line.ts';
 import { CopyCheck } from './copy-check.ts';
@@ -12,6 +14,7 @@ import { directoryFailure } from './directory-failure.ts';
 import { ConnectionPlaces } from './connection-places.ts';
 import { descriptorsMax, shareDescriptors } from './descriptors.ts';
 import { InvalidInput, NewerData } from './errors.ts';
+import { haltedEvent, interruptedEvent, readFailedEvent } from './halt-log.ts';
 import { HttpApiServer } from './http/server.ts';
 import { processLogger } from './logging/process-logger.ts';
 import { ReportThrottle } from './link/report-throttle.ts';
@@ -28,6 +31,8 @@ import { ballotText, type ReplicaId, replicaText } from './paxos/ballot.ts';
 import { TIMING } from './paxos/timing.ts';
 import { VERSION } from './paxos/cluster-version.ts';
 import { isAnswered } from './port-trial.ts';
+import { PROCESS_DIED } from './admin-api/halt.ts';
+import type { ApplyFailure } from './replica/apply-failure.ts';
 import { TICK_MS } from './replica/limits.ts';
 import type { ReplicaApi } from './replica/replica-api.ts';
 import type { Replica } from './replica/replica.ts';
@@ -107,6 +112,9 @@ const observe = (event: ReplicaEvent): void => {
 };
 /** Replaced by an orderly shutdown once the replica runs. */
 let leave = (code: number): void => process.exit(code);
+/** Closes everything but the admin port; set once the replica runs. */
+let stopServing: (() => void) | undefined;
+let trail: ApplyTrail | undefined;
 /** Undefined: tracing is off, and its packages are not loaded. */
 const tracing = options.traces === undefined ? undefined : await traces(options.traces);
 const scriptMemory = affordableScriptBytes({ heapBytes: heapLimitBytes(), memoryBytes: memoryLimitBytes() });
@@ -214,6 +222,27 @@ function reportNoDescriptor({ message }: Error): void {
   notice('no-space', `the log can't open a file, and tries again: ${message}. Raise the limit of open files`);
 }
 
+/** Call this only while the directory is locked. */
+function openTrail(): ApplyTrail {
+  const opened = new ApplyTrail(path.join(options.directory, TRAIL_NAME), ({ message }) =>
+    notice('apply-interrupted', `the progress of the replay cannot be recorded: ${message}`),
+  );
+  if (opened.previous !== undefined) observe(interruptedEvent(opened.previous));
+  trail = opened;
+  process.on('exit', () => trail?.remove());
+  return opened;
+}
+
+function halt(failure: ApplyFailure): void {
+  // The record of a command that ends the process stays for the next start.
+  if (failure.halt.error !== PROCESS_DIED) trail?.remove();
+  trail = undefined;
+  observe(haltedEvent(failure));
+  // Watches may have queued part of the failed command. A jump in the revision ends them all, and discards their queues.
+  hub.reset((replica?.status().revision ?? 0) + 1);
+  stopServing?.();
+}
+
 function start(): void {
   let copyCheck: CopyCheck;
   try {
@@ -226,6 +255,7 @@ function start(): void {
   }
   const copying = copyingFileSystem(options.directory);
   if (copying !== undefined) notice('no-space', copyingText(options.directory, copying));
+  const applyTrail = openTrail();
   startReplica(
     {
       files: new DiskFiles(options.directory, reportNoDescriptor),
@@ -252,6 +282,9 @@ function start(): void {
       observe,
       timing: TIMING,
       storeListener: hub,
+      makeGate: (through) => applyTrail.begin(through),
+      halted: halt,
+      readFailed: (command, details) => observe(readFailedEvent(command, details)),
       traceHook: tracing?.traceHook,
       lease: options.lease,
       verifyIntervalMs: options.verifyIntervalMs,
@@ -350,7 +383,9 @@ function run(started: Started, copyCheck: CopyCheck): void {
   };
   logStart(own, started.recovered.cutBytes);
   copyCheck.record();
-  const clientServers = makeClientServers(served);
+  // Whoever closes a part takes it out of its list: a halt closes these long before the shutdown.
+  const clientServers = started.failure === undefined ? makeClientServers(served) : [];
+  const peerLinks = started.failure === undefined && links !== undefined ? [links] : [];
   const adminServer = makeAdminServer(started);
   for (const each of [...clientServers, adminServer]) each.listen(listening);
   const heart = setInterval(() => running.tick(), TICK_MS);
@@ -358,7 +393,7 @@ function run(started: Started, copyCheck: CopyCheck): void {
   memberAddresses = links && makeMemberAddresses(started, links);
   const addressReview = setInterval(() => memberAddresses?.review(), REVIEW_INTERVAL_MS);
   running.peerRegistry.waitsFor = () => bootstrap?.waitsFor;
-  links?.listen((error) => {
+  peerLinks[0]?.listen((error) => {
     listening(error);
     running.peerRegistry.onNeighbours(({ members }) => {
       links?.setPeers(members.map(({ id, addresses: { host, peerPort } }) => ({ id, host, peerPort })));
@@ -366,23 +401,30 @@ function run(started: Started, copyCheck: CopyCheck): void {
     bootstrap?.begin();
   });
 
+  const stop = (): void => {
+    clearInterval(heart);
+    clearInterval(addressReview);
+    running.close();
+  };
   const shutdown = new Shutdown({
     drainMs: options.drainMs,
     leave: (done) => running.drain.begin(done),
     refuseRequests: () => running.drain.refuseRequests(),
-    closeServers: (done) => closeAll(clientServers, done),
-    stop: () => {
-      clearInterval(heart);
-      clearInterval(addressReview);
-      running.close();
-    },
+    closeServers: (done) => closeAll(clientServers.splice(0), done),
+    stop,
     closeRest: (done) => {
-      const rest = [adminServer, links, tracing].filter((part) => part !== undefined);
+      const rest = [adminServer, ...peerLinks.splice(0), tracing].filter((part) => part !== undefined);
       closeAll(rest, () => started.log.close(done));
     },
     notice: (text) => notice('shutting-down', text),
     exit: (code) => process.exit(code),
   });
+  stopServing = () => {
+    stop();
+    closeAll([...clientServers.splice(0), ...peerLinks.splice(0)], () => {});
+    shutdown.noteHalt();
+  };
+  if (started.failure !== undefined) halt(started.failure);
   leave = (code) => shutdown.end(code);
   const requestShutdown = (): void => shutdown.request();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, requestShutdown);
@@ -433,6 +475,7 @@ function logStart(own: string, cutBytes: number): void {
 }
 
 function closeAll(parts: readonly { close(done: () => void): void }[], done: () => void): void {
+  if (parts.length === 0) return done();
   let open = parts.length;
   const closed = (): void => {
     open -= 1;

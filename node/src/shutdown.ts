@@ -30,6 +30,7 @@ export class Shutdown {
   readonly #parts: ShutdownParts;
   #stage: 'running' | 'leaving' | 'closing' | 'stopped' = 'running';
   #code = 0;
+  #isHalted = false;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(parts: ShutdownParts) {
@@ -38,7 +39,7 @@ export class Shutdown {
 
   /** A signal has come, or the parent process has ended. */
   request(): void {
-    if (this.#stage === 'running') return this.#leave();
+    if (this.#stage === 'running') return this.#isHalted ? this.#close() : this.#leave();
     if (this.#stage === 'stopped') return;
     this.#parts.notice('shutting down at once, after a second signal');
     if (this.#stage === 'leaving') this.#close();
@@ -50,6 +51,12 @@ export class Shutdown {
     this.#code = code;
     if (this.#stage === 'running' || this.#stage === 'leaving') this.#close();
     this.#stop();
+  }
+
+  /** The replica has halted. The process runs until a signal comes, but has no leadership to transfer and no clients to drain. */
+  noteHalt(): void {
+    this.#isHalted = true;
+    if (this.#stage === 'leaving') this.#close();
   }
 
   #leave(): void {

@@ -86,6 +86,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // The driver: the only loop.
   'node/src/replica': [
     'type node/src/admin-api/content-checks.ts',
+    'node/src/admin-api/halt.ts',
     'node/src/pubsub/',
     'node/src/paxos/',
     'node/src/kv/',
@@ -195,7 +196,11 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'operator/src/resource': [],
   'operator/src/desired': ['operator/src/resource/'],
   // What to do next.
-  'operator/src/plan': ['type node/src/admin-api/archive-status.ts', 'operator/src/resource/'],
+  'operator/src/plan': [
+    'type node/src/admin-api/archive-status.ts',
+    'node/src/admin-api/halt.ts',
+    'operator/src/resource/',
+  ],
   // Asks and tells the replicas; their answers are what the plan reads.
   'operator/src/replica-client': ['node/src/admin-api/', 'type operator/src/plan/observed.ts', 'node:'],
   // Looks, decides by the plan, does it, tells.

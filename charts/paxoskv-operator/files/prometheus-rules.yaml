@@ -244,6 +244,15 @@ groups:
           summary: The replicas of {{ $labels.namespace }}/{{ $labels.job }} have different states
           description: 'Their digests differ at slot {{ $value }}: the same commands have led to different data or replies. This must never happen. Find out which replica is wrong before you restart anything.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVDigestsDiffer.md
+      - alert: PaxosKVReplicaHalted
+        expr: paxoskv_halted_slot > 0
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: The replica {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} has halted
+          description: It cannot apply slot {{ $value | printf "%.0f" }}, and no longer votes or serves clients. paxosctl status names the command and the remedy.
+          runbook_url: https://paxoskv.dev/runbooks/PaxosKVReplicaHalted.md
       - alert: PaxosKVClockSkew
         expr: paxoskv:clock_spread:seconds > 5
         for: 5m

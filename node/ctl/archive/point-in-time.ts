@@ -3,6 +3,8 @@ import type { ArchivedBackup } from '../../src/admin-api/archive-status.ts';
 import { Corruption } from '../../src/errors.ts';
 import { EXIT } from '../exit-code.ts';
 import { CommandFailure, refused } from '../failure.ts';
+import { type Omissions, replayAround } from '../offline/omissions.ts';
+import { NO_SKIPS } from '../offline/skip-rules.ts';
 import { ReplicaState } from '../offline/replica-state.ts';
 import { StreamedFile } from '../offline/streamed-file.ts';
 import { backupsFor, type Catalog, isEmpty, openGap, reachOf, timeText, windowsOf } from './catalog.ts';
@@ -22,6 +24,7 @@ export interface PastState {
   readonly cluster: string;
   readonly backup: string;
   readonly time: string;
+  readonly omissions: Omissions;
 }
 
 /** The clusters with a backup or a log whose ids begin with `cluster`. */
@@ -57,6 +60,21 @@ export async function stateAt(
   target: RestoreTarget,
   warn: Warn,
   progress: (text: string) => void,
+  rules = NO_SKIPS,
+): Promise<PastState> {
+  return await replayAround(rules, async (omissions) => {
+    const past = await readState(destination, target, warn, progress, omissions);
+    omissions.conclude(past.state);
+    return past;
+  });
+}
+
+async function readState(
+  destination: Destination,
+  target: RestoreTarget,
+  warn: Warn,
+  progress: (text: string) => void,
+  omissions: Omissions,
 ): Promise<PastState> {
   const listed = await archiveFor(destination, target, warn);
   const { archive, catalog } = listed;
@@ -68,9 +86,10 @@ export async function stateAt(
       loadBackup(chunks, archive.cluster, backup),
     );
     if (state === undefined) continue;
-    const past = { state, cluster: archive.cluster, backup: backup.name };
+    const past = { state, cluster: archive.cluster, backup: backup.name, omissions };
     if (target.backup !== undefined) return { ...past, time: backup.time };
-    await replay(listed, backup, state, target.timeMs ?? Infinity, progress);
+    await replay(listed, backup, past, target.timeMs ?? Infinity, progress);
+    if (omissions.hasStopped) return { ...past, time: timeText(state.applier.stampMs) };
     return { ...past, time: timeText(target.timeMs ?? reachOf(catalog, backup).timeMs) };
   }
   throw new CommandFailure(
@@ -135,11 +154,12 @@ async function loadBackup(
 async function replay(
   { archive, catalog }: ListedArchive,
   backup: ArchivedBackup,
-  state: ReplicaState,
+  { state, omissions }: Pick<PastState, 'state' | 'omissions'>,
   untilMs: number,
   progress: (text: string) => void,
 ): Promise<void> {
   const { applier } = state;
+  applier.gate = omissions;
   let reachedMs = Date.parse(backup.time);
   if (reachedMs >= untilMs) return;
   const behind = catalog.log.filter(({ last }) => last >= backup.slot);
@@ -159,6 +179,7 @@ async function replay(
     for (const entry of entries.slice(applier.applied + 1 - span.first)) {
       if (stampOf(entry) > untilMs) return;
       state.apply(entry);
+      if (omissions.hasStopped) return;
     }
     reachedMs = Math.max(reachedMs, span.timeMs);
     progress(`applied the log up to ${timeText(reachedMs)}`);

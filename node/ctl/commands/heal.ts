@@ -1,5 +1,6 @@
 /** `paxosctl heal`: replaces members that have lost their disk, where no operator does it. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { haltAdvice } from '../../src/admin-api/halt.ts';
 import { askFollowing } from '../admin-call.ts';
 import { survey } from '../cluster-status.ts';
 import type { Command, Invocation } from '../command.ts';
@@ -54,8 +55,13 @@ async function takeStep(invocation: Invocation): Promise<string> {
   const clusters = new Set(reached.flatMap(({ status }) => status.cluster ?? []));
   if (clusters.size > 1)
     return `the replicas belong to ${clusters.size} clusters, so nothing is changed: check --endpoints and paxosctl status`;
-  if (leader === undefined)
-    return 'no replica leads. If a majority of the disks is lost, see paxosctl recover --help';
+  if (leader === undefined) {
+    const progress = reached.map(({ status }) => ({ ...status, name: status.id }));
+    return (
+      haltAdvice(progress, unreached.length) ??
+      'no replica leads. If a majority of the disks is lost, see paxosctl recover --help'
+    );
+  }
   const named = new Set(connections.endpoints.map((endpoint) => answers.get(endpoint)?.id));
   const seats = leader.status.members.map((member): Seat => {
     const address = endpointOf(leader.endpoint, member.addresses, member.addresses.adminPort);

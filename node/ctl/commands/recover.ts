@@ -8,6 +8,7 @@ import path from 'node:path';
 import { InvalidInput } from '../../src/errors.ts';
 import { type ReplicaId, replicaText } from '../../src/paxos/ballot.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
+import type { ApplyGate } from '../../src/replica/apply-failure.ts';
 import { DiskFiles } from '../../src/storage/disk-files.ts';
 import { DirectoryNotLocked, type DirectoryLock, lockForReading } from '../../src/storage/lock.ts';
 import type { Command, Invocation } from '../command.ts';
@@ -15,6 +16,8 @@ import { EXIT, type ExitCode } from '../exit-code.ts';
 import { CommandFailure, refused } from '../failure.ts';
 import { localAddress, parseMemberAddress } from '../member-address.ts';
 import { makeDirectory, requireEmptyDirectory } from '../offline/empty-directory.ts';
+import { withFatalCommands } from '../offline/fatal-commands.ts';
+import { type Omissions, replayAround } from '../offline/omissions.ts';
 import { requireDirectory } from '../offline/read-only-files.ts';
 import { consequencesOf, highestRound, planRecovery, type RecoveryPlan } from '../offline/recovery-plan.ts';
 import { revisionBehind } from '../offline/new-revisions.ts';
@@ -22,6 +25,13 @@ import type { ReplicaDirectory } from '../offline/replica-directory.ts';
 import { ReplicaState } from '../offline/replica-state.ts';
 import { salvage } from '../offline/salvage.ts';
 import { type Seed, writeSeed } from '../offline/seed.ts';
+import {
+  NO_SKIPS,
+  SKIP_OPTIONS,
+  skipOptionsText,
+  type SkipRules,
+  skipRulesOf,
+} from '../offline/skip-rules.ts';
 import { bytesText } from '../output.ts';
 import { Progress } from '../progress.ts';
 import { bootstrapConfiguration, newReplicaId } from './restore.ts';
@@ -31,9 +41,10 @@ const CLUSTER_ID_BYTES = 16;
 export const RECOVER: Command = {
   name: 'recover',
   operands: [],
-  summary: 'Create a new cluster from what is left after the loss of a quorum',
+  summary: 'Create a new cluster after the loss of a quorum, or when all replicas halt',
   notes:
-    'Can lose acknowledged writes: if a quorum can still start, start it instead. Stop all replicas, and name ALL directories that can be read: each may hold writes that the others lack. Does not change them. Without --force, only reports what it would keep and what may be lost.',
+    'Can lose acknowledged writes: if a quorum can still start, start it instead. Stop all replicas, and name ALL directories that can be read: each may hold writes that the others lack. Does not change them. Without --force, only reports what it would keep and what may be lost.\n' +
+    'If no replica can apply an entry of the log, one directory is enough: choose --on-failure. A transaction or script is dropped as a whole. If any replica has applied the entry, replace the halted replicas instead.',
   options: [
     {
       name: 'dir',
@@ -48,11 +59,13 @@ export const RECOVER: Command = {
       help: 'address of the new replica, as for member add (default 127.0.0.1)',
     },
     { name: 'force', value: 'CLUSTER', help: 'recover now; CLUSTER is the ID of the old cluster' },
+    ...SKIP_OPTIONS,
   ],
-  async run({ line, output }: Invocation): Promise<ExitCode> {
+  async run({ line, output, signal }: Invocation): Promise<ExitCode> {
     const names = line.texts('dir');
     const into = line.text('into');
     const force = line.text('force');
+    const rules = skipRulesOf(line);
     if (names.length === 0)
       throw new InvalidInput('--dir', undefined, 'must name the directory of each survivor');
     if (force !== undefined && into === undefined)
@@ -74,10 +87,10 @@ export const RECOVER: Command = {
     const locks = names.map(lockOrRefuse);
     const progress = new Progress(output.streams, 'recover');
     try {
-      const found = await examine(names, progress);
+      const found = await examine(names, progress, await withFatalCommands(names, rules, signal));
       progress.end();
       if (into === undefined || force !== found.cluster)
-        return tellOnly(found, { names, into, force, output });
+        return tellOnly(found, { names, into, force, output, rules });
       requireEmptyDirectory(into);
       const made = await make(found, into, addresses, progress);
       progress.end();
@@ -92,7 +105,7 @@ export const RECOVER: Command = {
           revision: made.revisions.next,
         },
         `${consequences.join('\n')}\n\n${into}: replica ${replicaText(made.replica)} of the new cluster ${made.cluster}, ` +
-          `${state.applier.store.size} keys at slot ${plan.through}. Its revisions continue at ${made.revisions.next}, so that no revision known to clients is reused.\n` +
+          `${state.applier.store.size - found.omissions.omittedKeys.size} keys at slot ${plan.through}. Its revisions continue at ${made.revisions.next}, so that no revision known to clients is reused.\n` +
           'Start it, check the data, take a backup, then add replicas with empty directories.',
       );
       return EXIT.ok;
@@ -112,29 +125,52 @@ export interface Found {
   readonly state: ReplicaState;
   /** The revision up to which all data is certain. */
   readonly certainRevision: number;
+  readonly omissions: Omissions;
   readonly consequences: readonly string[];
 }
 
-export async function examine(names: readonly string[], progress: Progress): Promise<Found> {
+/** `beginPass`: see `replayAround`. */
+export async function examine(
+  names: readonly string[],
+  progress: Progress,
+  rules = NO_SKIPS,
+  beginPass?: () => ApplyGate,
+): Promise<Found> {
   const { survivors, unusable } = await openAll(names);
   const cluster = oneCluster(survivors);
   const plan = planRecovery(survivors);
   const { chosen } = plan.base;
-  const state = await ReplicaState.of(plan.base, (slot) =>
-    progress.show(slot / Math.max(1, chosen), `slot ${slot}`),
-  );
-  const { active } = state;
+  const showSlot = (slot: number): void => progress.show(slot / Math.max(1, chosen), `slot ${slot}`);
+  const replay = async (gate: Omissions) => {
+    const replayed = await ReplicaState.of(plan.base, showSlot, { gate });
+    const certain = { active: replayed.active, revision: replayed.applier.store.revision };
+    for (const entry of plan.entries) replayed.apply(entry);
+    gate.conclude(replayed);
+    return { ...certain, state: replayed, omissions: gate };
+  };
+  const { state, active, revision, omissions } = await replayAround(rules, replay, beginPass);
   if (active === undefined) throw refused(`no survivor knows the members of cluster ${cluster}`);
-  const certainRevision = state.applier.store.revision;
-  for (const entry of plan.entries) state.apply(entry);
+  const certainRevision = Math.min(revision, omissions.intactRevision);
   const consequences = [
-    ...consequencesOf(plan, survivors, active.configuration, replicaText),
+    ...consequencesOf(plan, survivors, active.configuration, replicaText, omissions.report),
+    ...omissionWarnings(omissions, survivors),
     ...unusable.map(
       ({ name, damage }) =>
         `${name} is not used because it is damaged: ${damage.join('; ')}. Keep this directory: it may contain the last copy of some data.`,
     ),
   ];
-  return { survivors, cluster, plan, state, certainRevision, consequences };
+  return { survivors, cluster, plan, state, certainRevision, omissions, consequences };
+}
+
+/** A snapshot proves that its replica has applied all slots in it. */
+function omissionWarnings({ dropped: [first] }: Omissions, survivors: readonly ReplicaDirectory[]): string[] {
+  if (first === undefined || first.error === null) return [];
+  const able = survivors.find(({ covered }) => covered >= first.slot);
+  return [
+    able === undefined
+      ? `Recover only if no replica can apply slot ${first.slot}. If one can, keep the old cluster and replace the halted replicas: that loses nothing.`
+      : `The replica of ${able.name} has applied slot ${first.slot}. Start it and replace the halted replicas instead: that loses nothing.`,
+  ];
 }
 
 function tellOnly(
@@ -144,17 +180,19 @@ function tellOnly(
     into,
     force,
     output,
+    rules,
   }: Pick<Invocation, 'output'> & {
     readonly names: readonly string[];
     readonly into: string | undefined;
     readonly force: string | undefined;
+    readonly rules: SkipRules;
   },
 ): ExitCode {
   const { cluster, consequences } = found;
   output.result(
     { ...rowOf(found), done: false },
     `${consequences.join('\n')}\n\nNothing was changed. To recover: paxosctl recover ` +
-      `${names.map((name) => `--dir ${name}`).join(' ')} --into ${into ?? 'NEWDIR'} --force ${cluster}`,
+      `${names.map((name) => `--dir ${name}`).join(' ')}${skipOptionsText(rules)} --into ${into ?? 'NEWDIR'} --force ${cluster}`,
   );
   if (force === undefined) return EXIT.refused;
   throw refused(`--force ${force} is not the id of the cluster of these directories: ${cluster}`);
@@ -162,7 +200,7 @@ function tellOnly(
 
 /** Writes the first replica of the new cluster into an empty directory. */
 export async function make(
-  { survivors, state, certainRevision }: Found,
+  { survivors, state, certainRevision, omissions }: Found,
   into: string,
   addresses: Addresses,
   progress: Progress,
@@ -176,6 +214,7 @@ export async function make(
     configuration: bootstrapConfiguration(state, [{ id: replica, voter: true, addresses }]),
     round: highestRound([state.applier.epoch, ...survivors.map(({ highestBallot }) => highestBallot)]),
     revisions: { certain: certainRevision, next: revisionBehind(revision, Date.now()) },
+    omittedKeys: omissions.omittedKeys,
   };
   makeDirectory(into);
   await writeSeed(new DiskFiles(into), seed, state.applier, (bytes) =>
@@ -184,9 +223,17 @@ export async function make(
   return seed;
 }
 
-function rowOf({ plan, cluster, consequences }: Found) {
+function rowOf({ plan, cluster, consequences, omissions }: Found) {
   const { base, certain, through, holes } = plan;
-  return { cluster, base: base.name, certainThrough: certain, through, holes, consequences };
+  return {
+    cluster,
+    base: base.name,
+    certainThrough: certain,
+    through,
+    holes,
+    consequences,
+    ...omissions.fields,
+  };
 }
 
 /** The lock is held until the end, so that no replica starts in the meantime. */

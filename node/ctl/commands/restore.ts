@@ -16,6 +16,7 @@ import { CommandFailure, refused } from '../failure.ts';
 import { localAddress, parseMemberAddress } from '../member-address.ts';
 import { STANDARD } from '../new-file.ts';
 import { revisionBehind } from '../offline/new-revisions.ts';
+import type { Omissions } from '../offline/omissions.ts';
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';
 import { ReplicaState } from '../offline/replica-state.ts';
 import {
@@ -25,6 +26,7 @@ import {
   requireRestorable,
 } from '../offline/restore-directory.ts';
 import { writeSeed } from '../offline/seed.ts';
+import { SKIP_OPTIONS, skipRulesOf } from '../offline/skip-rules.ts';
 import { StreamedFile } from '../offline/streamed-file.ts';
 import { bytesText } from '../output.ts';
 import { Progress } from '../progress.ts';
@@ -58,6 +60,7 @@ export const RESTORE: Command = {
       help: 'archive to read instead of FILE: s3://BUCKET/PREFIX or a directory',
     },
     ...TARGET_OPTIONS,
+    ...SKIP_OPTIONS,
     ...S3_OPTIONS,
   ],
   async run(invocation: Invocation): Promise<ExitCode> {
@@ -74,20 +77,23 @@ export const RESTORE: Command = {
     for (const directory of directories) requireRestorable(directory);
 
     // All data is checked before the first directory is created.
-    const { state, origin, time } = await read().finally(() => progress.end());
+    const { state, origin, time, omissions } = await read().finally(() => progress.end());
     const cluster = randomBytes(CLUSTER_ID_BYTES).toString('hex');
     const members = addresses.map((each): Member => ({ id: newReplicaId(), voter: true, addresses: each }));
     const configuration = bootstrapConfiguration(state, members);
     const { round } = state.applier.epoch;
-    const { size: keys, revision } = state.applier.store;
-    const revisions = { certain: revision, next: revisionBehind(revision, Date.now()) };
+    const { size, revision } = state.applier.store;
+    const omittedKeys = omissions?.omittedKeys;
+    const keys = size - (omittedKeys?.size ?? 0);
+    const certain = Math.min(revision, omissions?.intactRevision ?? revision);
+    const revisions = { certain, next: revisionBehind(revision, Date.now()) };
     for (const directory of directories) beginRestore(directory);
     for (const [index, directory] of directories.entries()) {
       const { id: replica } = members[index] as Member;
       signal.throwIfAborted();
       await writeSeed(
         new DiskFiles(directory),
-        { replica, cluster, configuration, round, revisions },
+        { replica, cluster, configuration, round, revisions, omittedKeys },
         state.applier,
         (bytes) => progress.show(undefined, `${directory} ${bytesText(bytes)}`),
       );
@@ -100,8 +106,9 @@ export const RESTORE: Command = {
       host: member.addresses.host,
       peerPort: member.addresses.peerPort,
     }));
+    const dropped = omissions?.dropped.length ? omissions.fields : {};
     output.rows(
-      rows.map((row) => ({ ...row, cluster, revision: revisions.next, time })),
+      rows.map((row) => ({ ...row, cluster, revision: revisions.next, time, ...dropped })),
       [
         { field: 'directory' },
         { field: 'replica' },
@@ -113,6 +120,7 @@ export const RESTORE: Command = {
       `Cluster ${cluster}: ${keys} keys at slot ${state.applier.applied} (revision ${revision}), from ${origin}.\n` +
         `Its revisions continue at ${revisions.next}, so that no revision known to clients is reused.`,
     );
+    for (const paragraph of omissions?.report ?? []) output.note(paragraph);
     return EXIT.ok;
   },
 };
@@ -122,25 +130,28 @@ type Reader = () => Promise<{
   readonly state: ReplicaState;
   readonly origin: string;
   readonly time?: string;
+  readonly omissions?: Omissions;
 }>;
 
 function archiveReader({ line, operands: [file], output, signal }: Invocation, progress: Progress): Reader {
   if (file !== undefined) throw new InvalidInput('FILE', file, 'must not be given with --from');
   const [destination, target] = [destinationOf(line, 'from', signal), targetOf(line)];
+  const rules = skipRulesOf(line);
   return async () => {
-    const { state, cluster, time, backup } = await stateAt(
+    const { state, cluster, time, backup, omissions } = await stateAt(
       destination,
       target,
       (message) => output.warn(message),
       (text) => progress.show(undefined, text),
+      rules,
     );
-    return { state, time, origin: `cluster ${cluster} as it was at ${time} (backup ${backup})` };
+    return { state, time, omissions, origin: `cluster ${cluster} as it was at ${time} (backup ${backup})` };
   };
 }
 
 function fileReader({ line, operands: [file] }: Invocation, progress: Progress): Reader {
   if (file === undefined) throw new CommandFailure(EXIT.usage, 'FILE must be given, or an archive by --from');
-  for (const { name } of [...TARGET_OPTIONS, ...S3_OPTIONS]) {
+  for (const { name } of [...TARGET_OPTIONS, ...SKIP_OPTIONS, ...S3_OPTIONS]) {
     if (line.has(name))
       throw new InvalidInput(`--${name}`, line.text(name), 'needs an archive, given by --from');
   }

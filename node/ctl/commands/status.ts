@@ -1,5 +1,6 @@
 /** `paxosctl status`: the state of every member, reachable or not. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { haltAdvice } from '../../src/admin-api/halt.ts';
 import type { Command, Invocation } from '../command.ts';
 import { EXIT, type ExitCode } from '../exit-code.ts';
 import { CommandFailure } from '../failure.ts';
@@ -36,7 +37,7 @@ export const STATUS: Command = {
   summary: 'Show the role, progress and readiness of every replica',
   notes:
     'Starts at --endpoints and finds the other members from there. Exits with 1 if there is no leader.\n' +
-    'ROLE: "learner" has no vote. "deposed" has not noticed yet that another replica leads. "lost" means that a replica with another disk answers at this address.\n' +
+    'ROLE: "learner" has no vote. "deposed" has not noticed yet that another replica leads. "lost" means that a replica with another disk answers at this address. "halted" cannot apply an entry of the log.\n' +
     'LAG: slots behind the leader. VERSION: the feature level that the cluster has agreed on.',
   options: [{ name: 'watch', help: 'refresh every second until Ctrl-C' }],
   async run(invocation: Invocation): Promise<ExitCode> {
@@ -62,6 +63,9 @@ async function showOnce({ connections, output, signal }: Invocation, before: str
   if (before !== '' && !output.json) output.streams.out(before);
   output.rows(rowsOf(found), COLUMNS);
   output.note(votersText(found));
+  const progress = found.reached.map(({ status }) => ({ ...status, name: status.id }));
+  const advice = haltAdvice(progress, found.unreached.length);
+  if (advice !== undefined) output.note(advice);
   if (found.leader !== undefined) return EXIT.ok;
   output.note('No reachable replica leads.');
   return EXIT.no;
@@ -70,9 +74,10 @@ async function showOnce({ connections, output, signal }: Invocation, before: str
 function votersText({ members, reached }: Survey): string {
   const voters = members.filter(({ voter }) => voter);
   const present = voters.filter(({ id }) => reached.some(({ status }) => status.id === id));
+  const halted = reached.filter(({ status }) => status.halt !== undefined).length;
   if (voters.length === 0) return NO_CLUSTER;
   const quorum = Math.floor(voters.length / 2) + 1;
-  return `${present.length} of ${voters.length} voters reachable (quorum: ${quorum})`;
+  return `${present.length} of ${voters.length} voters reachable (quorum: ${quorum})${halted === 0 ? '' : `, ${halted} halted`}`;
 }
 
 export function rowsOf(found: Survey): Row[] {
@@ -87,7 +92,7 @@ function reachedRow(found: Survey, { endpoint, status }: Reached): Row {
   const { id, leader, ballot, chosen, applied, revision, keys, digest, ready, release, version } = status;
   return {
     id,
-    role: roleOf(found, status.id, status.role),
+    role: status.halt === undefined ? roleOf(found, status.id, status.role) : 'halted',
     leader: leader ?? null,
     ballot,
     chosen,
@@ -104,6 +109,7 @@ function reachedRow(found: Survey, { endpoint, status }: Reached): Row {
     keys,
     digest,
     uptimeMs: Math.round(status.uptimeMs),
+    ...(status.halt === undefined ? {} : { halt: status.halt }),
   };
 }
 

@@ -63,12 +63,16 @@ export function planRecovery<Source extends Survivor>(
   return { base, certain, through, entries, holes };
 }
 
-/** What one has to know before one agrees, a paragraph each. */
+const NEW_CLUSTER =
+  'The result is a new cluster with one replica and a new id. The old replicas cannot join it: do not start them again.';
+
+/** What one has to know before one agrees, a paragraph each. `omissions` describes the commands that the recovery drops. */
 export function consequencesOf(
   plan: RecoveryPlan<Survivor>,
   survivors: readonly Survivor[],
   configuration: Configuration,
   idText: (id: ReplicaId) => string,
+  omissions: readonly string[] = [],
 ): string[] {
   const { base, certain, through, holes } = plan;
   const here = new Set(survivors.map(({ replica }) => replica));
@@ -84,7 +88,7 @@ export function consequencesOf(
       (missing.length === 0
         ? ''
         : ` Missing: ${list(missing)}. If you can still read one of their directories, name it, too.`),
-    `Certainly kept: ${slotsText(1, certain)}, which ${base.name} knows to be chosen.`,
+    `Certainly kept: ${slotsText(1, certain)}, which ${base.name} knows to be chosen${omissions.length === 0 ? '' : ', except for what is dropped below'}.`,
   ];
   for (const { name, damage, chosen, accepted } of survivors) {
     if (damage.length === 0) continue;
@@ -94,7 +98,9 @@ export function consequencesOf(
         'Keep this directory: it may contain the last copy of some data.',
     );
   }
-  if (isQuorum(configuration, sound)) {
+  const hasQuorum = isQuorum(configuration, sound);
+  if (hasQuorum && omissions.length > 0) return [...texts, ...omissions, NEW_CLUSTER];
+  if (hasQuorum) {
     texts.push(
       'These directories are a quorum: no acknowledged write is lost, and no recovery is needed. Start these replicas instead.',
     );
@@ -109,7 +115,8 @@ export function consequencesOf(
   if (holes.length > 0) texts.push(`Slots that no survivor has become no-ops: ${holes.join(', ')}.`);
   texts.push(
     `Lost: all acknowledged writes in slots after ${through}. Their number is unknown.`,
-    'The result is a new cluster with one replica and a new id. The old replicas cannot join it: do not start them again.',
+    ...omissions,
+    NEW_CLUSTER,
   );
   return texts;
 }

@@ -1,4 +1,6 @@
 /** The state that a replica would have: a snapshot, and the entries of the log behind it, applied by the code that replicas apply with. */
+import { type Halt, haltText } from '../../src/admin-api/halt.ts';
+import type { ApplyGate } from '../../src/replica/apply-failure.ts';
 import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
 import type { ActiveConfiguration } from '../../src/paxos/configuration.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
@@ -9,18 +11,41 @@ import { type RestoredSnapshot, restoreSnapshot } from '../../src/snapshot/resto
 import { toPromise } from '../../src/storage/to-promise.ts';
 import type { File, Files } from '../../src/storage/files.ts';
 import { snapshotName } from '../../src/snapshot/file-name.ts';
+import { EXIT } from '../exit-code.ts';
+import { CommandFailure } from '../failure.ts';
 import type { ReplicaDirectory } from './replica-directory.ts';
 
 /** No request of ours is in any log. */
 const NO_PROCESS = 0;
+
+/** A command of the log cannot be applied. The state that met it is half changed, and must be discarded. */
+export class ReplayFailure extends CommandFailure {
+  readonly halt: Halt;
+
+  constructor(halt: Halt, detail?: string, options?: ErrorOptions) {
+    super(
+      EXIT.refused,
+      `${haltText(halt)}${detail === undefined ? '' : `: ${detail}`}`,
+      'if a running replica has applied this slot, keep its cluster and replace the halted replicas. Otherwise add --on-failure skip to ' +
+        'drop only this command, or --on-failure stop to drop everything after it, too',
+      options,
+    );
+    this.halt = halt;
+  }
+}
+
+export interface ReplayOptions extends ApplierOptions {
+  readonly gate?: ApplyGate;
+}
 
 export class ReplicaState {
   readonly applier: Applier;
   #configurations = new ConfigurationHistory([]);
 
   /** `limits`: those of the replicas that wrote the log, which are the usual ones outside of the simulator. */
-  constructor({ sessionLimits, expireKeysMax }: ApplierOptions = {}) {
+  constructor({ sessionLimits, expireKeysMax, gate }: ReplayOptions = {}) {
     this.applier = new Applier(NO_PROCESS, () => undefined, { sessionLimits, expireKeysMax });
+    this.applier.gate = gate;
   }
 
   /** From a snapshot; throws `Corruption` unless it is whole. To be called first, if at all. */
@@ -47,8 +72,15 @@ export class ReplicaState {
     }
   }
 
+  /** Throws `ReplayFailure`. */
   apply(entry: Entry): void {
-    this.applier.apply(entry);
+    try {
+      this.applier.apply(entry);
+    } catch (cause) {
+      const { failure } = this.applier;
+      if (failure === undefined || cause instanceof ReplayFailure) throw cause;
+      throw new ReplayFailure(failure.halt, failure.details.message, { cause });
+    }
     const { slot, value } = entry;
     if (value.kind === 'configuration') this.#configurations.learn(slot, value.configuration);
   }
@@ -57,7 +89,7 @@ export class ReplicaState {
   static async of(
     directory: ReplicaDirectory,
     progress: (slot: Slot) => void,
-    limits?: ApplierOptions,
+    limits?: ReplayOptions,
   ): Promise<ReplicaState> {
     const state = new ReplicaState(limits);
     if (directory.covered > 0) await state.takeSnapshot(directory.files, snapshotName(directory.covered));

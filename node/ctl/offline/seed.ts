@@ -14,6 +14,7 @@ import { WriteAheadLog } from '../../src/storage/write-ahead-log.ts';
 import type { Recovered } from '../../src/storage/write-ahead-log.ts';
 import type { SnapshotPart } from '../../src/snapshot/snapshot-part.ts';
 import { Snapshots } from '../../src/snapshot/snapshots.ts';
+import { withoutKeys } from './clear-expired.ts';
 import { type Revisions, withRevisions } from './new-revisions.ts';
 
 /** The replica makes its next segments as long as it likes. */
@@ -27,6 +28,8 @@ export interface Seed {
   /** Its ballots begin above this round, so that they are above every ballot in the state. */
   readonly round: number;
   readonly revisions: Revisions;
+  /** Keys of the state that the new cluster does not get. */
+  readonly omittedKeys?: ReadonlySet<string> | undefined;
 }
 
 /** `files` is an empty directory. `progress` hears how many bytes of the snapshot are written. */
@@ -40,7 +43,7 @@ export async function writeSeed(
   await writeLog(files, seed, slot);
   const configurations: ActiveConfiguration[] = [{ from: slot + 1, configuration: seed.configuration }];
   const view = applier.store.openView();
-  const content = withRevisions(view, seed.revisions);
+  const content = withoutKeys(withRevisions(view, seed.revisions), seed.omittedKeys ?? new Set());
   const header: SnapshotHeader = {
     cluster: seed.cluster,
     applier: applier.state,

@@ -3,6 +3,7 @@
  * parser below. The replica may run an older or a newer release than its reader.
  */
 import { AnswerFields } from './answer-fields.ts';
+import { type Halt, parseHalt } from './halt.ts';
 
 /** A `stranger` has not joined a cluster yet. */
 export type Role = 'stranger' | 'follower' | 'candidate' | 'leader';
@@ -54,6 +55,8 @@ export interface ReplicaStatus {
   readonly quarantined?: boolean;
   /** The digest of the newest content check. Absent before the first check, and in releases before 0.3.0. */
   readonly contents?: ReplicaStatus['digest'];
+  /** Set if the replica has stopped because it cannot apply an entry. */
+  readonly halt?: Halt;
   readonly ready: boolean;
   readonly unreadyReasons: readonly string[];
   readonly uptimeMs: number;
@@ -95,6 +98,7 @@ export function parseReplicaStatus(answer: unknown): ReplicaStatus {
     ...(fields.has('quarantined') ? { quarantined: fields.boolean('quarantined') } : {}),
     digest: parseDigest(fields.object('digest')),
     ...(fields.has('contents') ? { contents: parseDigest(fields.object('contents')) } : {}),
+    ...(fields.has('halt') ? { halt: parseHalt(fields.object('halt')) } : {}),
     ready: fields.boolean('ready'),
     unreadyReasons: fields.texts('unreadyReasons'),
     uptimeMs: fields.number('uptimeMs'),

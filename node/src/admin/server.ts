@@ -20,6 +20,7 @@ import { addBackupRoute } from './backup-route.ts';
 import { refusedBrowser } from './browser-guard.ts';
 import { Console, type ConsoleParts } from './console/console.ts';
 import { addContentCheckRoutes, type ContentChecking } from './content-check-routes.ts';
+import { refuseWhileHalted } from './halt-guard.ts';
 import { type Exposition, MetricsPage } from './metrics-page.ts';
 import { type AdjustableLog, addLogLevelRoute } from './log-level-route.ts';
 import { addLogEntriesRoute } from './log-entries-route.ts';
@@ -82,6 +83,7 @@ export class AdminServer {
         );
         this.#console.add(routes);
         routes.use(guard({ secrets, server: 'admin', open: OPEN, observer }));
+        routes.use(refuseWhileHalted(options.replica));
         addRoutes(routes, options);
         addLogEntriesRoute(routes, options.log, options.console.replica);
         addUsersRoute(routes, options.console.replica, observer);

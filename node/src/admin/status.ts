@@ -22,6 +22,7 @@ export function statusRecord(status: ReplicaStatus, release: string): Record<str
     quarantined: status.quarantined === true,
     contents:
       status.contents === undefined ? null : { slot: status.contents.slot, value: status.contents.digest },
+    halt: status.halt ?? null,
     ready: status.ready,
     unreadyReasons: status.unreadyReasons,
     uptimeMs: status.uptimeMs,

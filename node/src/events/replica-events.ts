@@ -29,6 +29,7 @@ export type ClientEvent =
 /** What happens so seldom that a sentence says it all. */
 export type NoticeName =
   | 'accept-failed'
+  | 'apply-interrupted'
   | 'bootstrap-waits'
   | 'clients-closed'
   | 'closing-client'
@@ -38,6 +39,7 @@ export type NoticeName =
   | 'founds-cluster'
   | 'fresh'
   | 'frame-dropped'
+  | 'halted'
   | 'log-cut'
   | 'log-time-agrees'
   | 'log-time-ahead'
@@ -49,6 +51,7 @@ export type NoticeName =
   | 'peer-unreachable'
   | 'quarantine-ended'
   | 'quarantined'
+  | 'read-failed'
   | 'request-refused'
   | 'script-budget-too-large'
   | 'script-log'

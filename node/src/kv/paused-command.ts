@@ -12,6 +12,8 @@ const TOO_MANY_CHANGES = new ErrorReply(
 /** It sees the pages of its moment, whatever is written between its steps. */
 export class PausedRead {
   readonly cost: number;
+  /** Turns an exception in a step into the reply. Without it, the exception propagates. */
+  onError: ((error: unknown) => Reply) | undefined;
   readonly #steps: Steps;
   readonly #history: PageHistory;
   readonly #moment: number;
@@ -25,9 +27,18 @@ export class PausedRead {
 
   next(): IteratorResult<ReplyPart | undefined, Reply> {
     if (!this.#history.isOpen(this.#moment)) return { done: true, value: TOO_MANY_CHANGES };
-    const result = this.#history.at(this.#moment, () => this.#steps.next());
+    const result = this.#history.at(this.#moment, () => this.#step());
     if (result.done === true) this.close();
     return result;
+  }
+
+  #step(): IteratorResult<ReplyPart | undefined, Reply> {
+    try {
+      return this.#steps.next();
+    } catch (error) {
+      if (this.onError === undefined) throw error;
+      return { done: true, value: this.onError(error) };
+    }
   }
 
   /** For a caller that can't take steps. */

@@ -15,6 +15,7 @@ export const LINE_LEVELS = {
   retired: 'error',
 
   'accept-failed': 'warn',
+  'apply-interrupted': 'warn',
   'bootstrap-waits': 'warn',
   'clients-closed': 'info',
   'closing-client': 'info',
@@ -24,6 +25,7 @@ export const LINE_LEVELS = {
   'founds-cluster': 'info',
   fresh: 'info',
   'frame-dropped': 'warn',
+  halted: 'error',
   'log-cut': 'warn',
   'log-time-agrees': 'info',
   'log-time-ahead': 'warn',
@@ -35,6 +37,7 @@ export const LINE_LEVELS = {
   'peer-unreachable': 'warn',
   'quarantine-ended': 'info',
   quarantined: 'warn',
+  'read-failed': 'error',
   'request-refused': 'info',
   'script-budget-too-large': 'warn',
   'script-log': 'info',

@@ -22,6 +22,11 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
     (status) => Number(own(status)?.voter === true),
   ],
   ['paxoskv_is_ready', '1 when /readyz answers 200', (status) => Number(status.ready)],
+  [
+    'paxoskv_halted_slot',
+    'The slot that this replica cannot apply, if it has halted; otherwise 0',
+    (status) => status.halt?.slot ?? 0,
+  ],
   ['paxoskv_ballot_round', 'Round of the ballot that this replica follows', (status) => status.ballot.round],
   [
     'paxoskv_promised_ballot_round',

@@ -10,6 +10,7 @@
  * ones either has been applied, all before it too, or never will be (invariant BatchesInOrder).
  */
 import assert from 'node:assert/strict';
+import { EXPIRY_POSITION } from '../admin-api/halt.ts';
 import { batchChecksum, BatchReader } from '../codec/command-batch.ts';
 import type { ApplierState } from '../snapshot/format/header.ts';
 import { commandByCode } from '../kv/commands.ts';
@@ -21,6 +22,8 @@ import { Store } from '../kv/store.ts';
 import { SINCE } from '../paxos/cluster-version.ts';
 import { BALLOT_NONE, type Ballot, compareBallots, type Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
+import { type ApplyFailure, applyFailure, type ApplyGate, type ApplyStep } from './apply-failure.ts';
+import { type ReadFailed, ReadGuard } from './read-guard.ts';
 import { EXPIRE_KEYS_MAX, EXPIRE_KEYS_MAX_BEFORE, UNPAUSED_WORK_MAX } from './limits.ts';
 import type { Pending } from './pending-writes.ts';
 import { Failure } from './replica-api.ts';
@@ -46,9 +49,13 @@ export interface ApplierOptions {
   readonly expireKeysMax?: number | undefined;
   /** Drawn at random by each process: see `Store`. */
   readonly hashSeed?: number | undefined;
+  /** See `ReadGuard`. */
+  readonly readFailed?: ReadFailed | undefined;
 }
 
 export class Applier {
+  gate: ApplyGate | undefined;
+  readonly #reads: ReadGuard;
   readonly #incarnation: number;
   readonly #takePending: (firstRequest: number) => Pending | undefined;
   readonly #context: Context = { nowMs: 0, random: 0 };
@@ -68,12 +75,21 @@ export class Applier {
   /** The place of the pause, if it is at a request of this process. */
   #unanswered: { readonly pending: Pending; readonly index: number } | undefined;
 
+  /** The batch of the next slot, from the moment at which it changes the store. */
+  #batch: BatchReader | undefined;
+  /** See `Place`. */
+  #position = EXPIRY_POSITION;
+  /** Whether the batch holds the command at that position. */
+  #hasCommand = false;
+  #failure: ApplyFailure | undefined;
+
   /** `takePending` returns the requests of the bundle of this process that begins with that number. */
   constructor(
     incarnation: number,
     takePending: (firstRequest: number) => Pending | undefined,
-    { sessionLimits, digests, expireKeysMax, hashSeed }: ApplierOptions = {},
+    { sessionLimits, digests, expireKeysMax, hashSeed, readFailed }: ApplierOptions = {},
   ) {
+    this.#reads = new ReadGuard(readFailed);
     this.#store = new Store(sessionLimits, hashSeed);
     this.#incarnation = incarnation;
     this.#takePending = takePending;
@@ -92,7 +108,12 @@ export class Applier {
 
   /** True while the store holds a part of the slot behind `applied`: no snapshot may be taken of it. */
   get isWithinSlot(): boolean {
-    return this.#applying !== undefined;
+    return this.#applying !== undefined || this.#failure !== undefined;
+  }
+
+  /** Set when applying has thrown. The store then holds part of a command, and must never be used again. */
+  get failure(): ApplyFailure | undefined {
+    return this.#failure;
   }
 
   /** The newest slot that has asked for a content check; 0 if there was none. */
@@ -128,7 +149,7 @@ export class Applier {
   takeOver(state: ApplierState, store: Store): void {
     assert(state.applied > this.#applied, 'ApplyInOrder: a snapshot is taken over only to go forward');
     this.giveUpReplies();
-    this.#applying = undefined;
+    this.#applying = this.#batch = undefined;
     const previous = this.#store;
     this.#store = store;
     this.#applied = state.applied;
@@ -143,7 +164,7 @@ export class Applier {
 
   /** The digest of what is applied, as this replica reports it. */
   get digest(): string {
-    const digest = this.isWithinSlot ? this.#store.digestBeforeBatch : this.#store.digest;
+    const digest = this.#batch === undefined ? this.#store.digest : this.#store.digestBeforeBatch;
     return this.#digests?.told(digest) ?? digest;
   }
 
@@ -165,6 +186,26 @@ export class Applier {
    */
   applyStep(entry: Entry, isTurnOver?: () => boolean): AppliedBatch | undefined {
     assert(entry.slot === this.#applied + 1, 'ApplyInOrder: slots are applied one after the other');
+    assert(this.#failure === undefined, 'HaltIsFinal: nothing is applied after an exception');
+    try {
+      return this.#continueWith(entry, isTurnOver);
+    } catch (error) {
+      this.#applied = entry.slot - 1;
+      this.#failure = applyFailure(this.#stepIn(entry.slot), error);
+      throw error;
+    }
+  }
+
+  #stepIn(slot: Slot): ApplyStep {
+    const batch = this.#hasCommand ? this.#batch : undefined;
+    return { slot, position: this.#position, command: batch && { code: batch.code, args: batch.args } };
+  }
+
+  #admits(slot: Slot): boolean {
+    return this.gate === undefined || this.gate.admits(this.#stepIn(slot), this.#store);
+  }
+
+  #continueWith(entry: Entry, isTurnOver: (() => boolean) | undefined): AppliedBatch | undefined {
     this.#applied = entry.slot;
     this.#pauseAtWork = this.#store.work + UNPAUSED_WORK_MAX;
     this.#isTurnOver = isTurnOver;
@@ -178,11 +219,15 @@ export class Applier {
       this.#applied -= 1;
       return undefined;
     }
+    this.#batch = undefined;
     if (this.#digests !== undefined) this.#store.noteDigest(entry.slot, this.#digests);
+    if (this.gate?.finished(entry.slot) === false) this.gate = undefined;
     return applied;
   }
 
   *#applyBatch(slot: Slot, bytes: Uint8Array): Generator<undefined, AppliedBatch> {
+    this.#position = 1;
+    this.#hasCommand = false;
     const batch = new BatchReader(bytes);
     const { tag, number } = batch.header;
     const order = compareBallots(tag, this.#epoch);
@@ -191,8 +236,11 @@ export class Applier {
     this.#stampMs = Math.max(this.#stampMs, batch.header.stampMs);
     this.#store.mixBatch(slot, batchChecksum(bytes));
     this.#store.timeMs = this.#stampMs;
-    if (batch.header.expire) yield* this.#expire();
+    this.#batch = batch;
+    this.#position = EXPIRY_POSITION;
+    if (batch.header.expire && this.#admits(slot)) yield* this.#expire();
     this.#store.effects.release();
+    this.#position = 1;
     let commands = 0;
     while (batch.nextBundle()) commands += yield* this.#applyBundle(slot, batch);
     // Only now: writes that are submitted to a leadership before `opened` is told would be submitted again.
@@ -220,21 +268,34 @@ export class Applier {
     const context = this.#context;
     context.nowMs = this.#stampMs;
     let index = 0;
-    while (this.#nextCommand(batch)) {
-      if (this.#store.work > this.#pauseAtWork || this.#isTurnOver?.() === true)
-        yield* this.#pause(pending, index);
-      if (batch.code === INTERNAL.check) this.#checkSlot = slot;
-      // A read in the log keeps its place behind the writes of its connection. Only the replica that was asked
-      // executes it.
-      if (pending !== undefined || commandByCode(batch.code)?.access !== 'read') {
-        context.random = chance(slot, index);
-        let reply = this.#store.begin(batch.code, batch.args, context);
-        if (reply instanceof PausedWrite) reply = yield* this.#complete(reply, pending, index);
-        if (reply instanceof PausedRead) pending?.settleInSteps(index, reply);
-        else pending?.settle(index, reply);
-        this.#store.effects.release();
+    let answered = 0;
+    try {
+      while (this.#nextCommand(batch)) {
+        this.#hasCommand = true;
+        if (this.#store.work > this.#pauseAtWork || this.#isTurnOver?.() === true)
+          yield* this.#pause(pending, index);
+        if (batch.code === INTERNAL.check) this.#checkSlot = slot;
+        // A read in the log keeps its place behind the writes of its connection. Only the replica that was asked
+        // executes it.
+        const isRead = commandByCode(batch.code)?.access === 'read';
+        if (isRead ? pending !== undefined : this.#admits(slot)) {
+          context.random = chance(slot, index);
+          let reply = isRead
+            ? this.#reads.begin(this.#store, batch.code, batch.args, context)
+            : this.#store.begin(batch.code, batch.args, context);
+          if (reply instanceof PausedWrite) reply = yield* this.#complete(reply, pending, index);
+          answered = index + 1;
+          if (reply instanceof PausedRead) pending?.settleInSteps(index, reply);
+          else pending?.settle(index, reply);
+          this.#store.effects.release();
+        }
+        this.#hasCommand = false;
+        this.#position += 1;
+        index += 1;
       }
-      index += 1;
+    } catch (error) {
+      this.#unanswered = pending === undefined ? undefined : { pending, index: answered };
+      throw error;
     }
     return index;
   }

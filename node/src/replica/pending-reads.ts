@@ -14,6 +14,7 @@ import {
   READ_WORK_MAX,
   REST_TURNS,
 } from './limits.ts';
+import { ReadGuard } from './read-guard.ts';
 import { Failure, handOver, type Outcome, type ReplySink } from './replica-api.ts';
 import { PausedRead } from '../kv/paused-command.ts';
 
@@ -56,8 +57,10 @@ export class PendingReads {
   #nextId: number;
   #count = 0;
   #bytes = 0;
+  readonly #guard: ReadGuard;
 
-  constructor(firstId: number) {
+  constructor(firstId: number, guard = new ReadGuard()) {
+    this.#guard = guard;
     this.#nextId = firstId;
   }
 
@@ -155,7 +158,7 @@ export class PendingReads {
       this.#long.push(read);
       return;
     }
-    const reply = store.beginRead(read.code, read.args, context);
+    const reply = this.#guard.begin(store, read.code, read.args, context);
     this.#settle(read, reply instanceof PausedRead ? handOver(reply, read.sink, read.token) : reply);
   }
 
@@ -167,7 +170,7 @@ export class PendingReads {
     }
     this.#restTurns = REST_TURNS;
     const read = this.#long[0] as Read;
-    this.#walk ??= store.walk(read.code, read.args);
+    this.#walk ??= this.#guard.walk(store, read.code, read.args);
     const reply = this.#walk.step();
     if (reply === undefined) return;
     this.#walk = undefined;

@@ -3,6 +3,7 @@
  * Nothing here is asynchronous in the language's sense: an answer is a call, in the turn in which
  * it is known, so that a server can gather a connection's answers into one write.
  */
+import type { Halt } from '../admin-api/halt.ts';
 import type { ReadonlyDefinitions } from '../kv/definitions.ts';
 import type { ChannelMessage } from '../kv/effects.ts';
 import type { Reply } from '../kv/reply.ts';
@@ -155,6 +156,8 @@ export interface ReplicaStatus {
   readonly quarantined?: boolean;
   /** The content digest of the newest content check; undefined before the first. */
   readonly contents?: { readonly slot: Slot; readonly digest: string } | undefined;
+  /** Set if the replica has stopped because it cannot apply an entry. */
+  readonly halt?: Halt | undefined;
   readonly ready: boolean;
   /** Why it is not ready, one sentence each; empty when it is. */
   readonly unreadyReasons: readonly string[];

@@ -8,6 +8,8 @@ import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { Snapshots } from '../snapshot/snapshots.ts';
 import type { Applier } from './applier.ts';
 import type { LargeScripts } from './large-scripts.ts';
+import type { ApplyFailure } from './apply-failure.ts';
+import type { ReadFailed } from './read-guard.ts';
 import type { ProposalOptions } from './proposer.ts';
 import type { CopiedDirectory } from './quarantine-monitor.ts';
 import type { PendingWrites } from './pending-writes.ts';
@@ -28,6 +30,10 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly replayedBytes: number;
   /** The disk has failed: the process has to end. */
   readonly fatal: (error: Error) => void;
+  /** Applying has thrown, and the replica is closed. Without this callback the exception propagates, as the simulator needs. */
+  readonly halted?: (failure: ApplyFailure) => void;
+  /** See `ReadGuard`. */
+  readonly readFailed?: ReadFailed | undefined;
   readonly applier: Applier;
   readonly largeScripts: LargeScripts;
   readonly pendingWrites: PendingWrites;

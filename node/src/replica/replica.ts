@@ -10,6 +10,7 @@
  *                                                   └──► log ──► messages after the sync ──► links, inbox
  */
 import assert from 'node:assert/strict';
+import { haltText } from '../admin-api/halt.ts';
 import { decodeMessage, type PeerMessage } from '../codec/message.ts';
 import type { SnapshotHeader } from '../snapshot/format/header.ts';
 import { isSnapshotMessage } from '../codec/snapshot-message.ts';
@@ -48,6 +49,7 @@ import { Outbox, withoutSuperseded } from './outbox.ts';
 import { Proposer } from './proposer.ts';
 import { PendingReads } from './pending-reads.ts';
 import { QuarantineMonitor } from './quarantine-monitor.ts';
+import { ReadGuard } from './read-guard.ts';
 import { Readiness } from './readiness.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 import type { PendingWrites } from './pending-writes.ts';
@@ -128,7 +130,8 @@ export class Replica implements ReplicaApi {
     this.#quarantine = new QuarantineMonitor(this.#core, this, { ...options, step: this.#step });
     const identity = new ClusterIdentity(options.log, options.cluster);
     this.peerRegistry = new PeerRegistry(this.#core, identity, options);
-    this.#pendingReads = new PendingReads(Math.floor(options.random() * 2 ** 46));
+    const readGuard = new ReadGuard(options.readFailed);
+    this.#pendingReads = new PendingReads(Math.floor(options.random() * 2 ** 46), readGuard);
     this.#outbox = new Outbox(options.links, options.observe);
     this.snapshots = new SnapshotKeeper({
       ...options,
@@ -180,6 +183,7 @@ export class Replica implements ReplicaApi {
     this.#waitingReads = new WaitingReads(
       () => this.#applier.store,
       () => options.clock.nowMs(),
+      readGuard,
     );
     this.#startedAtMs = options.clock.nowMs();
     this.#appliedAtStart = options.applier.applied;
@@ -224,6 +228,7 @@ export class Replica implements ReplicaApi {
   }
 
   frame(peer: ReplicaId, bytes: Uint8Array): void {
+    if (this.#applier.failure !== undefined) return;
     const { observe } = this.#options;
     try {
       const message = decodeMessage(bytes);
@@ -384,6 +389,8 @@ export class Replica implements ReplicaApi {
   }
 
   get #refusalReason(): string {
+    const { failure } = this.#applier;
+    if (failure !== undefined) return `this replica has halted: ${haltText(failure.halt)}`;
     return this.#exit?.reason ?? SHUTTING_DOWN;
   }
 
@@ -463,7 +470,8 @@ export class Replica implements ReplicaApi {
     this.#isDue = false;
     if (this.#applier.applied < this.#core.chosen) this.#startNextRound();
     // A tick leaves applying to the turn that is queued: once for each pass of the event loop.
-    if (this.#turnPending || this.#applying.run()) this.#wake();
+    if (this.#turnPending || this.#apply()) this.#wake();
+    if (this.#applier.failure !== undefined) return;
     this.#reviewWaitingClients();
     this.#logTime.noteApplied();
     this.peerRegistry.review();
@@ -487,6 +495,20 @@ export class Replica implements ReplicaApi {
     this.snapshots.endTurn(this.#options.clock.nowMs());
     if (this.#relieved.length > 0 && this.#pendingWrites.isRelieved && this.#pendingReads.isRelieved) {
       for (const wake of this.#relieved.splice(0)) wake();
+    }
+  }
+
+  /** True when more is left for another turn. An exception halts the replica: it no longer votes, serves or takes snapshots. */
+  #apply(): boolean {
+    try {
+      return this.#applying.run();
+    } catch (error) {
+      const { failure } = this.#applier;
+      const { halted } = this.#options;
+      if (failure === undefined || failure.isRead || halted === undefined) throw error;
+      this.close();
+      halted(failure);
+      return false;
     }
   }
 

@@ -7,6 +7,7 @@ import type { Paxos } from '../paxos/paxos.ts';
 import type { Applier } from './applier.ts';
 import { Failure, handOver, type Outcome, type ReplySink, type Staleness } from './replica-api.ts';
 import type { Clock } from './clock.ts';
+import { type ReadFailed, ReadGuard } from './read-guard.ts';
 import type { Readiness } from './readiness.ts';
 import type { TimeKeeper } from './time-keeper.ts';
 import { PausedRead } from '../kv/paused-command.ts';
@@ -20,6 +21,7 @@ export interface StaleReadsOptions {
   readonly clock: Clock;
   readonly random: () => number;
   readonly time: Pick<TimeKeeper, 'nowMs'>;
+  readonly readFailed?: ReadFailed | undefined;
 }
 
 export class StaleReads {
@@ -28,6 +30,7 @@ export class StaleReads {
   readonly #readiness: Readiness;
   readonly #time: StaleReadsOptions['time'];
   readonly #clock: Clock;
+  readonly #guard: ReadGuard;
   readonly #random: () => number;
   /** When the leader last said how far the cluster is. */
   #heardAtMs: number;
@@ -40,8 +43,9 @@ export class StaleReads {
     core: Core,
     applier: Applier,
     readiness: Readiness,
-    { clock, random, time }: StaleReadsOptions,
+    { clock, random, time, readFailed }: StaleReadsOptions,
   ) {
+    this.#guard = new ReadGuard(readFailed);
     this.#core = core;
     this.#applier = applier;
     this.#readiness = readiness;
@@ -78,11 +82,12 @@ export class StaleReads {
 
   read(code: number, args: readonly string[], sink?: ReplySink, token = 0): Outcome {
     if (this.#core.role === 'unjoined') return new Failure('notDone', 'this replica belongs to no cluster');
+    if (this.#applier.failure !== undefined) return new Failure('notDone', 'this replica has halted');
     if (!this.#readiness.wasCaughtUp) {
       return new Failure('notDone', 'this replica has not caught up with a leader since it started');
     }
     const { store } = this.#applier;
-    const reply = store.beginRead(code, args, { nowMs: this.#time.nowMs, random: this.#random() });
+    const reply = this.#guard.begin(store, code, args, { nowMs: this.#time.nowMs, random: this.#random() });
     return reply instanceof PausedRead ? handOver(reply, sink, token) : reply;
   }
 }

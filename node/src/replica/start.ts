@@ -16,6 +16,7 @@ import type { WalOptions, Recovered } from '../storage/write-ahead-log.ts';
 import { snapshotName } from '../snapshot/file-name.ts';
 import { Snapshots } from '../snapshot/snapshots.ts';
 import { Applier } from './applier.ts';
+import type { ApplyFailure, ApplyGate } from './apply-failure.ts';
 import { LargeScripts } from './large-scripts.ts';
 import { REPLAY_BYTES } from './limits.ts';
 import { Replica } from './replica.ts';
@@ -52,12 +53,16 @@ export type StartOptions = Omit<
   readonly expireKeysMax?: number;
   /** See `ApplierOptions`. */
   readonly hashSeed?: number;
+  /** Gets the last slot that the log holds, and returns the gate for applying it. */
+  readonly makeGate?: (through: Slot) => ApplyGate;
 };
 
 export interface Started {
   readonly replica: Replica;
   readonly log: WriteAheadLog;
   readonly recovered: Recovered;
+  /** The replay has failed. The replica is closed, and only reports its status. */
+  readonly failure: ApplyFailure | undefined;
 }
 
 export function startReplica(options: StartOptions, done: Done<Started>): void {
@@ -78,8 +83,10 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
         applier.store.scriptHost = largeScripts;
         const configurations = new ConfigurationHistory(active);
         const replay = new Replay(log, applier, configurations);
+        applier.gate = options.makeGate?.(recovered.entries.at(-1)?.slot ?? recovered.chosen);
         replay.run(recovered, (replayError) => {
-          if (replayError !== undefined) return fail(done, replayError);
+          if (applier.failure !== undefined && options.halted === undefined) throw replayError;
+          if (replayError !== undefined && applier.failure === undefined) return fail(done, replayError);
           countStart(log, recovered, configurations.version, (identity) => {
             const parts = {
               log,
@@ -110,7 +117,9 @@ function begin(
   const { applier, log } = parts;
   const { replica: self, cluster, start, promised } = recovered;
   const chosen = applier.applied;
-  const entries = recovered.entries.filter((entry) => entry.slot > chosen);
+  const { failure } = applier;
+  // A halted replica never votes, so its core needs no entries.
+  const entries = failure === undefined ? recovered.entries.filter((entry) => entry.slot > chosen) : [];
   const replica = new Replica({
     ...options,
     ...parts,
@@ -125,7 +134,8 @@ function begin(
   // record of its own.
   const stands = replica.core.promised;
   if (compareBallots(stands, promised) > 0) log.append({ kind: 'promise', ballot: stands });
-  return { replica, log, recovered };
+  if (failure !== undefined) replica.close();
+  return { replica, log, recovered, failure };
 }
 
 /**
@@ -200,7 +210,11 @@ class Replay {
     this.#log.read(this.#applier.applied + 1, slot, REPLAY_BYTES, (error, entries) => {
       if (error !== undefined) return done(error);
       for (const entry of entries) {
-        this.#applier.apply(entry);
+        try {
+          this.#applier.apply(entry);
+        } catch (applyError) {
+          return done(applyError as Error);
+        }
         this.bytes += entry.record?.length ?? 0;
         const { value } = entry;
         if (value.kind === 'configuration') this.#configurations.learn(entry.slot, value.configuration);

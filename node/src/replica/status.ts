@@ -19,7 +19,7 @@ export interface StatusSources {
 export function statusOf(sources: StatusSources): ReplicaStatus {
   const { core, applier } = sources;
   const { store } = applier;
-  return {
+  const status: ReplicaStatus = {
     id: sources.self,
     cluster: sources.cluster,
     version: core.configurations.latest?.version,
@@ -49,6 +49,10 @@ export function statusOf(sources: StatusSources): ReplicaStatus {
     unreadyReasons: sources.unreadyReasons,
     uptimeMs: sources.uptimeMs,
   };
+  const halt = applier.failure?.halt;
+  if (halt === undefined) return status;
+  // The core has stopped in whatever role it had, but a halted replica neither leads nor follows a leader.
+  return { ...status, halt, role: 'follower', leader: undefined, changeUnderWay: undefined };
 }
 
 function members(sources: StatusSources): PeerStatus[] {

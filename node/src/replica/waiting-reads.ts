@@ -8,6 +8,7 @@ import { WRONG_TYPE } from '../kv/error-replies.ts';
 import { NULL_ARRAY } from '../kv/reply.ts';
 import type { Store } from '../kv/store.ts';
 import { WAITING_READS_PER_TURN } from './limits.ts';
+import { ReadGuard } from './read-guard.ts';
 import { Failure, type Outcome, type ReplySink } from './replica-api.ts';
 
 interface WaitingRead {
@@ -22,13 +23,15 @@ interface WaitingRead {
 export class WaitingReads {
   readonly #store: () => Store;
   readonly #nowMs: () => number;
+  readonly #guard: ReadGuard;
   readonly #reads = new Set<WaitingRead>();
   readonly #byKey = new Map<string, Set<WaitingRead>>();
   /** Those that have to look again. */
   readonly #changed = new Set<WaitingRead>();
   #firstDeadlineMs = Number.POSITIVE_INFINITY;
 
-  constructor(store: () => Store, nowMs: () => number) {
+  constructor(store: () => Store, nowMs: () => number, guard = new ReadGuard()) {
+    this.#guard = guard;
     this.#store = store;
     this.#nowMs = nowMs;
     this.attach();
@@ -65,7 +68,7 @@ export class WaitingReads {
       if (left === 0) return true;
       left -= 1;
       this.#changed.delete(read);
-      const reply = this.#store().execute(read.code, read.args, context);
+      const reply = this.#guard.execute(this.#store(), read.code, read.args, context);
       // A key of another type may become a stream again.
       if (reply !== NULL_ARRAY && reply !== WRONG_TYPE) this.#answer(read, reply);
     }

@@ -2,6 +2,7 @@
  * The observed state as plain values: objects of the API server, and the status that each replica has just reported.
  * A replica without a report did not answer the operator. It may still serve clients.
  */
+import type { Halt } from '../../../node/src/admin-api/halt.ts';
 import type { ArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
 import type { UserStatus } from '../resource/status/users.ts';
 import type { Condition as ResourceCondition, ConditionType } from '../resource/status/conditions.ts';
@@ -127,6 +128,9 @@ export interface ReplicaReport {
   /** The previous members are still needed. Only leaders report this, and older releases do not. */
   readonly changeUnderWay: boolean | undefined;
   readonly chosen: number;
+  readonly applied?: number;
+  /** Set if the replica has stopped because it cannot apply an entry of the log. */
+  readonly halt?: Halt;
   readonly ready: boolean;
   readonly unreadyReasons: readonly string[];
   readonly version: string;

@@ -1,4 +1,5 @@
 /** The state of a cluster for people: what is wrong and what to do about it, the worst first. */
+import { haltAdvice, haltText } from '../../admin-api/halt.ts';
 import type { ClusterView, ReplicaView } from './cluster-view.ts';
 import { count, type Finding, type Level, namesOf, type Rule } from './finding.ts';
 import {
@@ -26,6 +27,7 @@ const LAG_SLOTS_ALARMING = 1_000;
 const RULES: readonly Rule[] = [
   notOfACluster,
   disagreement,
+  haltedReplicas,
   lostQuorum,
   noLeader,
   blockedWrites,
@@ -116,6 +118,19 @@ function differingSlot(one: ReplicaView, other: ReplicaView): number | undefined
       return own.slot;
   }
   return undefined;
+}
+
+function haltedReplicas({ replicas }: ClusterView): Finding[] {
+  const answering = replicas.flatMap(({ name, status }) =>
+    status === undefined ? [] : [{ ...status, name }],
+  );
+  const first = answering.find(({ halt }) => halt !== undefined);
+  const advice = haltAdvice(answering, replicas.length - answering.length);
+  if (first?.halt === undefined || advice === undefined) return [];
+  const sentence = `${first.name} has halted: ${haltText(first.halt)}.`;
+  return [
+    { code: 'halted', level: 'critical', sentence, advice, document: 'runbooks/PaxosKVReplicaHalted.md' },
+  ];
 }
 
 function diskFull({ leader }: ClusterView): Finding[] {

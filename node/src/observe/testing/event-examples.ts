@@ -6,6 +6,8 @@ import type { NoticeName } from '../../events/replica-events.ts';
 export const PEER = 0x3f9a00c1d2e4;
 /** Those that speak of a slot. */
 const SLOT_NOTICES: ReadonlySet<NoticeName> = new Set([
+  'apply-interrupted',
+  'halted',
   'log-unreadable',
   'snapshot-dropped',
   'snapshot-given-up',

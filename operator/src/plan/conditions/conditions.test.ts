@@ -24,6 +24,11 @@ const conditionOf = (observed: Observed, type: ConditionType): Condition | undef
   decide(observed).status.conditions.find((each) => each.type === type);
 const [zero, one, two] = [memberExample(0), memberExample(1), memberExample(2)];
 const waiting = (waitingReason: string) => ({ ready: false, running: false, waitingReason });
+const halted = {
+  ready: false,
+  applied: 6,
+  halt: { slot: 7, position: 2, command: 'EVAL', error: 'TypeError' },
+};
 const pausedSpec = { replicas: 3, paused: true, rolls: true };
 const silent = answering(healthy(), { 0: undefined, 1: undefined, 2: undefined });
 const conflict = answering(healthy(3, { status: NO_STATUS }), { 2: { cluster: OTHER_CLUSTER } });
@@ -70,6 +75,20 @@ const cases: [string, Observed, ConditionType, string, RegExp?][] = [
     'True VoterMissing',
   ],
   ['a pod runs an unjoined replica', answering(healthy(), { 2: UNJOINED }), 'Degraded', 'True VoterMissing'],
+  [
+    'one replica has halted',
+    answering(healthy(), { 0: { applied: 9 }, 2: halted }),
+    'Degraded',
+    'True ReplicaHalted',
+    /^demo-2 halted: applying slot 7, command 2 \(EVAL\) fails with TypeError\. demo-0 has applied that slot.*replace/,
+  ],
+  [
+    'all replicas have halted',
+    answering(healthy(), { 0: halted, 1: halted, 2: halted }),
+    'Degraded',
+    'True ReplicaHalted',
+    /No reachable replica has applied that slot.*paxosctl recover/,
+  ],
   ['a quorum is lost', { ...silent, pods: [] }, 'Degraded', 'True QuorumLost'],
   ['the cluster is not bootstrapped', notBootstrapped(), 'Degraded', 'Unknown NotFounded'],
   [

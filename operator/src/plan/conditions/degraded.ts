@@ -1,7 +1,8 @@
+import { haltAdvice } from '../../../../node/src/admin-api/halt.ts';
 import type { Condition } from '../decision.ts';
-import type { ObservedPod } from '../observed.ts';
+import type { Observed, ObservedPod } from '../observed.ts';
 import type { Plan, ClusterState } from '../cluster-state.ts';
-import { memberName } from '../cluster-view.ts';
+import { memberName, reportsOf } from '../cluster-view.ts';
 import { retiredClusters } from '../steps/orders.ts';
 
 /** Exit codes of a replica: see `node/src/main.ts`. */
@@ -43,6 +44,8 @@ export function degradation(
       message: `${stray[0]} belongs to another cluster, ${stray[1].cluster}`,
     };
   }
+  const halt = haltMessage(observed);
+  if (halt !== undefined) return { type, status: 'True', reason: 'ReplicaHalted', message: halt };
   if (quorum.status === 'False' && quorum.reason !== 'NotFounded') {
     return { type, status: 'True', reason: quorum.reason, message: quorum.message };
   }
@@ -78,6 +81,12 @@ export function degradation(
     reason: 'AllVotersThere',
     message: `all ${view.voters.length} voters are ready and caught up`,
   };
+}
+
+function haltMessage(observed: Observed): string | undefined {
+  const reports = reportsOf(observed, observed.status.clusterId);
+  const progress = reports.map(([name, { applied = 0, halt }]) => ({ name, applied, halt }));
+  return haltAdvice(progress, observed.pods.filter(({ name }) => !observed.reports.has(name)).length);
 }
 
 /** Why a pod does not run; undefined if it is ready or still starting. */

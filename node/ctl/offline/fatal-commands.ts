@@ -1,0 +1,78 @@
+/**
+ * A command that exhausts the heap would end paxosctl, too, and nothing can catch that. So the log is first replayed in a child process, which
+ * only reads. If the child dies, its `ApplyTrail` names the command.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { comparePlaces, type Halt, PROCESS_DIED } from '../../src/admin-api/halt.ts';
+import { readTrail, TRAIL_NAME } from '../../src/apply-trail.ts';
+import { EXIT } from '../exit-code.ts';
+import { CommandFailure, throwIfInterrupted } from '../failure.ts';
+import type { SkipRules } from './skip-rules.ts';
+
+/** An installed package has `.js` files. */
+const TRIAL_PROGRAM = path.join(import.meta.dirname, `../trial-replay${path.extname(import.meta.filename)}`);
+/** The first death narrows the search, and the second should name a command. */
+const UNEXPLAINED_DEATHS_MAX = 3;
+
+/** What the child reads from its standard input. */
+export interface Trial {
+  readonly directories: readonly string[];
+  readonly rules: SkipRules;
+  readonly trailFile: string;
+}
+
+/** The rules, with the steps that end the process. */
+export async function withFatalCommands(
+  directories: readonly string[],
+  rules: SkipRules,
+  signal: AbortSignal,
+): Promise<SkipRules> {
+  const scratch = mkdtempSync(path.join(tmpdir(), 'paxosctl-trial-'));
+  const trailFile = path.join(scratch, TRAIL_NAME);
+  const fatal: Halt[] = [];
+  try {
+    for (let unexplained = 0; unexplained < UNEXPLAINED_DEATHS_MAX; unexplained += 1) {
+      const survived = await survives({ directories, rules: { ...rules, fatal }, trailFile }, signal);
+      throwIfInterrupted(signal);
+      if (survived) return { ...rules, fatal };
+      const record = readTrail(trailFile);
+      if (record === undefined || record.deaths === 0) continue;
+      if (fatal.some((known) => comparePlaces(known, record) === 0)) continue;
+      fatal.push({
+        slot: record.slot,
+        position: record.position,
+        command: record.command,
+        error: PROCESS_DIED,
+      });
+      unexplained = -1;
+    }
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+  throw new CommandFailure(
+    EXIT.no,
+    'loading these directories ends the process, and no single command is the cause: the data probably does not fit into memory',
+    'run paxosctl on a machine with more memory, or raise --max-old-space-size in NODE_OPTIONS',
+  );
+}
+
+async function survives(trial: Trial, signal: AbortSignal): Promise<boolean> {
+  const child = spawn(process.execPath, [...process.execArgv, TRIAL_PROGRAM], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  const stop = (): void => void child.kill('SIGKILL');
+  signal.addEventListener('abort', stop);
+  // A child that dies before it has read its input is handled by its exit status.
+  child.stdin.on('error', stop).end(JSON.stringify(trial));
+  try {
+    const [code] = (await once(child, 'close')) as [number | null];
+    // After an ordinary error, the replay in this process meets the same error and reports it.
+    return code === EXIT.ok || code === EXIT.no;
+  } finally {
+    signal.removeEventListener('abort', stop);
+  }
+}

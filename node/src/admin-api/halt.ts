@@ -1,0 +1,84 @@
+/** A replica halts when it cannot apply an entry of the log. This file describes where it halted and what to do about it. */
+import type { AnswerFields } from './answer-fields.ts';
+
+/** One step of applying the log. */
+export interface Place {
+  readonly slot: number;
+  /** The commands of a slot are numbered from 1. Position 0 is the deletion of expired keys that precedes them. */
+  readonly position: number;
+}
+
+export interface Halt extends Place {
+  /** Command names only, never arguments. */
+  readonly command: string;
+  /** The class of the exception, or `ProcessDied`. The message is only in the replica's log. */
+  readonly error: string;
+}
+
+export const EXPIRY_POSITION = 0;
+/** The error of a step that ends the process without an exception, for example by exhausting the heap. */
+export const PROCESS_DIED = 'ProcessDied';
+
+const RUNBOOK = 'See the runbook PaxosKVReplicaHalted';
+
+/** @throws {MalformedAnswer} */
+export function parseHalt(fields: AnswerFields): Halt {
+  return {
+    slot: fields.number('slot'),
+    position: fields.number('position'),
+    command: fields.text('command'),
+    error: fields.text('error'),
+  };
+}
+
+/** Negative if `left` comes first in the log. */
+export function comparePlaces(left: Place, right: Place): number {
+  return left.slot - right.slot || left.position - right.position;
+}
+
+/** For example `slot 517, command 3 (EXEC(SET, INCR))`. */
+export function stepText({ slot, position, command }: Omit<Halt, 'error'>): string {
+  return position === EXPIRY_POSITION
+    ? `slot ${slot} (${command})`
+    : `slot ${slot}, command ${position} (${command})`;
+}
+
+export function outcomeText(error: string): string {
+  return error === PROCESS_DIED ? 'ends the process' : `fails with ${error}`;
+}
+
+export function haltText(halt: Halt): string {
+  return `applying ${stepText(halt)} ${outcomeText(halt.error)}`;
+}
+
+/** What `haltAdvice` needs to know about a replica. */
+export interface Progress {
+  readonly name: string;
+  readonly applied: number;
+  readonly halt?: Halt | undefined;
+}
+
+/** The remedy for the replicas of one cluster, or undefined if none has halted. `silent` counts members that did not answer. */
+export function haltAdvice(replicas: readonly Progress[], silent: number): string | undefined {
+  const halted = replicas.flatMap(({ name, halt }) => (halt === undefined ? [] : [{ name, halt }]));
+  const furthest = halted.toSorted((left, right) => comparePlaces(right.halt, left.halt))[0];
+  if (furthest === undefined) return undefined;
+  const { halt } = furthest;
+  const names = halted.filter((each) => comparePlaces(each.halt, halt) === 0).map(({ name }) => name);
+  const finding = `${names.join(', ')} halted: ${haltText(halt)}.`;
+  const all = halted.map(({ name }) => name).join(', ');
+  const ahead = replicas.find(({ applied }) => applied >= halt.slot);
+  if (ahead !== undefined) {
+    const running = replicas.length - halted.length + silent;
+    const remedy =
+      running > halted.length
+        ? `Restart ${all}; replace a replica that halts again. Do not run paxosctl recover`
+        : `Restart ${all}. If too few replicas run for a quorum after that, restore a backup of ${ahead.name} as a new cluster, which loses nothing that it has applied`;
+    return `${finding} ${ahead.name} has applied that slot. ${remedy}. ${RUNBOOK}.`;
+  }
+  const first =
+    silent > 0
+      ? 'First start the members that do not answer: if one of them applies the slot, replace the halted replicas. Otherwise'
+      : 'If a restart does not help,';
+  return `${finding} No reachable replica has applied that slot. ${first} stop all replicas and run paxosctl recover --dir DIR --on-failure skip. ${RUNBOOK}.`;
+}
