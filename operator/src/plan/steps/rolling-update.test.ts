@@ -39,6 +39,14 @@ suite('roll()', () => {
     assert.equal(isBroken(pod, healthy(), viewExample(healthy())), false);
   });
 
+  test('restarts an outdated pod whose replica has halted, without waiting for a leader', () => {
+    const halt = { slot: 7, position: 1, command: 'SET', error: 'TypeError' };
+    const halted = { role: 'follower', leader: undefined, ready: false, halt } as const;
+    const down = answering(healthy(), { 0: halted, 1: halted, 2: halted });
+    assert.deepEqual(deleted(down), []);
+    assert.deepEqual(deleted(withPods(down, { 1: OLD })), ['demo-1']);
+  });
+
   test('evicts only voters that serve, and deletes other pods', () => {
     const outdated = withPods(healthy(), { 2: OLD });
     assert.deepEqual(evicts(outdated), [true]);
