@@ -361,11 +361,15 @@ export class Store {
     const work = this.#work;
     this.#work = 0;
     this.#isInScript = true;
-    const result = this.#transaction === undefined ? this.#withJournal(script, isUndefined) : script();
-    this.#isInScript = false;
-    this.#work += work;
-    if (result === undefined && this.#transaction !== undefined) this.#transaction.hasFailedScript = true;
-    return result;
+    try {
+      if (this.#transaction === undefined) return this.#withJournal(script, isUndefined);
+      const result = script();
+      if (result === undefined) this.#transaction.hasFailedScript = true;
+      return result;
+    } finally {
+      this.#isInScript = false;
+      this.#work += work;
+    }
   }
 
   #withJournal<Result>(part: () => Result, mustUndo: (result: Result) => boolean): Result {
@@ -379,9 +383,14 @@ export class Store {
     const journal = new UndoJournal(records, revision, this.#listener);
     this.#journal = this.#pages.journal = journal;
     this.#changes = journal.changes;
-    const result = part();
-    this.#changes = this.#listener;
-    this.#journal = this.#pages.journal = undefined;
+    let result: Result;
+    try {
+      result = part();
+    } finally {
+      // A replica continues after an exception in a read-only script.
+      this.#changes = this.#listener;
+      this.#journal = this.#pages.journal = undefined;
+    }
     if (mustUndo(result)) {
       journal.undo();
       this.effects.dropFrom(effects);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Sequence } from '../kv/collections/sequence.ts';
 import { commandByName } from '../kv/commands.ts';
+import { SCRIPT_SUBCOMMANDS } from '../kv/commands/scripts.ts';
 import { PausedRead } from '../kv/paused-command.ts';
 import { ErrorReply } from '../kv/reply.ts';
 import { Store } from '../kv/store.ts';
@@ -42,4 +43,16 @@ test('without a reporter the exception propagates', (t) => {
   const store = new Store();
   t.mock.method(store, 'stringOf', bug);
   assert.throws(() => new ReadGuard().begin(store, codeOf('GET'), ['key'], CONTEXT), TypeError);
+});
+
+test('an exception in a read-only script becomes its reply, and later scripts run', (t) => {
+  const store = new Store();
+  const sha = store.execute(SCRIPT_SUBCOMMANDS.load.code, ['LOAD', "return redis.call('GET', 'a')"], CONTEXT);
+  const guard = new ReadGuard(() => {});
+  const read = () => guard.execute(store, codeOf('EVALSHA_RO'), [sha as string, '0'], CONTEXT);
+  t.mock.method(store, 'stringOf', bug);
+  assert.ok(read() instanceof ErrorReply);
+  t.mock.restoreAll();
+  store.execute(codeOf('EVAL'), ["redis.call('SET', 'a', 'written')", '0'], CONTEXT);
+  assert.equal(read(), 'written');
 });

@@ -1,10 +1,9 @@
 /** An exception in a read fails only that read: it has changed nothing, so the replica goes on. */
 import { commandLabel } from '../kv/command-label.ts';
-import { type Context, runsScript, type Walk } from '../kv/command.ts';
+import type { Context, Walk } from '../kv/command.ts';
 import { PausedRead } from '../kv/paused-command.ts';
 import { ErrorReply, type Reply } from '../kv/reply.ts';
 import type { Store } from '../kv/store.ts';
-import { wrappedCommands } from '../kv/wrapped-commands.ts';
 import { type ErrorDetails, errorDetails } from './apply-failure.ts';
 
 export type ReadFailed = (command: string, details: ErrorDetails) => void;
@@ -55,12 +54,6 @@ export class ReadGuard {
   #fail(code: number, args: readonly string[], error: unknown): Reply {
     if (this.#report === undefined) throw error;
     this.#report(commandLabel(code, args), errorDetails(error, args));
-    // An interrupted script leaves the interpreter and the undo journal in use. A restart repairs that, since reads are not replayed.
-    if (containsScript(code, args)) throw error;
     return INTERNAL_ERROR;
   }
-}
-
-function containsScript(code: number, args: readonly string[]): boolean {
-  return runsScript(code) || wrappedCommands(code, args).some((each) => containsScript(each.code, each.args));
 }
