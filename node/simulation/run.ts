@@ -262,6 +262,8 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
   const { last } = cluster.chosen;
   const { dataQuotaBytes } = cluster.options;
   const smallest = Math.min(...cluster.members.map((machine) => machine.affordableScriptBytes));
+  // A member that still runs an earlier release does not say what it can afford.
+  const allStateBudget = cluster.members.every((machine) => machine.supports >= SINCE.scriptMemory);
   for (const { place, replica } of cluster.members) {
     if (replica === undefined) return `Liveness: replica ${place} does not run after the faults have ended`;
     const { applied, ready, unreadyReasons, data, scriptMemory } = replica.status();
@@ -272,7 +274,8 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
     if (isAgreeable && data.quotaBytes !== dataQuotaBytes) {
       return `Liveness: replica ${place} does not know the quota of ${dataQuotaBytes} bytes`;
     }
-    if (replica.core.configurations.version >= SINCE.scriptMemory && scriptMemory.budgetBytes !== smallest) {
+    const hasBudget = allStateBudget && replica.core.configurations.version >= SINCE.scriptMemory;
+    if (hasBudget && scriptMemory.budgetBytes !== smallest) {
       return `ScriptsFitEveryMember: replica ${place} allows scripts ${scriptMemory.budgetBytes} bytes, and the smallest member can afford ${smallest}`;
     }
   }
