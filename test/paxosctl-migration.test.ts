@@ -8,9 +8,10 @@ import path from 'node:path';
 import { pipeline } from 'node:stream';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { ClientEndpoint } from '../node/ctl/client-endpoint.ts';
 import { CONNECTION_OPTIONS, Connections } from '../node/ctl/connections.ts';
-import { Interrupted } from '../node/ctl/failure.ts';
-import { Copy } from '../node/ctl/migration/copy.ts';
+import { type CommandFailure, Interrupted } from '../node/ctl/failure.ts';
+import { type Checkpoint, Copy } from '../node/ctl/migration/copy.ts';
 import { RedisSession } from '../node/ctl/redis-session.ts';
 import { RetryingClient } from '../node/ctl/retrying-client.ts';
 import { CommandLine } from '../node/src/command-line.ts';
@@ -223,6 +224,14 @@ test(
   },
 );
 
+function checkpointAt(offset: number): Checkpoint {
+  return {
+    position: { replicationId: 'id', offset },
+    translator: { selected: 0, held: { keys: false, fields: false } },
+    database: 0,
+  };
+}
+
 type Story = (t: TestContext, cluster: RealCluster, ours: RespConnection) => Promise<void>;
 
 const STORIES: Readonly<Record<string, Story>> = {
@@ -336,6 +345,36 @@ const STORIES: Readonly<Record<string, Story>> = {
       ],
       [20_000, 110_000, '2'],
     );
+  },
+
+  async 'a copy goes on when the reply to a large transaction is lost, and was too long to be kept'(
+    t,
+    cluster,
+    ours,
+  ) {
+    class LosingFirstReplies extends RetryingClient {
+      override async repeat<Result>(
+        attempt: (place: ClientEndpoint) => Promise<Result | CommandFailure>,
+      ): Promise<Result> {
+        await super.repeat(attempt);
+        return await super.repeat(attempt);
+      }
+    }
+    const endpoints = `--endpoints=127.0.0.1:${cluster.address(0).adminPort}`;
+    const connections = new Connections(new CommandLine(CONNECTION_OPTIONS, [endpoints]), {});
+    const session = new RedisSession(connections, new LosingFirstReplies(connections, t.signal));
+    const copy = new Copy(session, connections.timeoutMs, { splitsUnits: false, warn: assert.fail });
+    t.after(() => copy.close());
+    const longReply = [
+      ['SETRANGE', 'text', '100000', 'x'],
+      ['GET', 'text'],
+    ];
+    await copy.begin();
+    await copy.add([...longReply, ['INCR', 'count']], checkpointAt(1));
+    await copy.flush();
+    assert.deepEqual([copy.stored, await call(ours, 'GET', 'count')], [checkpointAt(1), '1']);
+    await copy.add([...longReply, ['INCR', 'text']], checkpointAt(2));
+    await assert.rejects(copy.flush(), /REPLYNOTKEPT/);
   },
 
   async 'FAILOVER promotes a real replica and never paxosctl, and the copy continues'(t, cluster, ours) {
