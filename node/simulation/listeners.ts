@@ -3,6 +3,7 @@
  * log, and caches keys. What the subscriptions have heard is compared at the end; caches are compared with their replica all the time.
  */
 import type { ChannelMessage } from '../src/kv/effects.ts';
+import { commandByName } from '../src/kv/commands.ts';
 import { INTERNAL } from '../src/kv/internal-codes.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
 import type { Subscriber } from '../src/pubsub/subscriptions.ts';
@@ -46,13 +47,23 @@ class Listener implements Subscriber {
     const present = this.replica.readStale(INTERNAL.get, [key]);
     if (present instanceof Failure) return;
     const cached = this.#cache.get(key);
-    // A key is absent from its deadline on, and invalidated when it is deleted.
-    const hasEnded = present === null && Array.isArray(cached) && cached[4] !== 0;
+    // A key is absent from its deadline on, as is a hash from that of its last field. Both are invalidated when they are deleted.
+    const hasEnded =
+      present === null &&
+      Array.isArray(cached) &&
+      (cached[4] !== 0 || (cached[5] === 'hash' && this.#holdsExpiredKey()));
     if (cached !== undefined && !hasEnded && JSON.stringify(cached) !== JSON.stringify(present)) {
       throw new Violation(`CacheIsTold: ${key} has changed without an invalidation`);
     }
     this.#cache.set(key, present);
     this.replica.broker.tracking.remember(this, key);
+  }
+
+  /** `DBSIZE` counts an expired key until it is deleted, and `KEYS` does not list it. */
+  #holdsExpiredKey(): boolean {
+    const read = (name: string, ...args: string[]): Outcome =>
+      this.replica.readStale(commandByName(name)?.code ?? 0, args);
+    return (read('DBSIZE') as number) > (read('KEYS', '*') as string[]).length;
   }
 
   receive({ payload }: ChannelMessage): void {
