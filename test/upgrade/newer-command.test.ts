@@ -4,9 +4,11 @@ import { test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
+import { paxosctlAt } from '../testing/paxosctl.ts';
 import type { RealCluster } from '../testing/real-cluster.ts';
 import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
+import { execute } from '../testing/keys-of-all-types.ts';
 import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
 
 type Words = readonly string[];
@@ -175,5 +177,27 @@ test(
       await mixed.restart(oldFollower, REPLICA_PROGRAM);
       await cluster.assertSameState();
     });
+  },
+);
+
+test(
+  '0.2.0 exits with 6 on a log of version 4 in which no client used a new command',
+  { skip: sourcesMissing(release) },
+  async (t) => {
+    const older = programsOf(t, release).replica;
+    const mixed = await MixedCluster.start(t, 1, older);
+    const { cluster } = mixed;
+    await mixed.restart(0, REPLICA_PROGRAM);
+    await mixed.agreesOn(VERSION);
+    await execute(cluster, ['SET a 1', 'EVAL return(1) 0']);
+    // Adds a content check to what the leader logs by itself.
+    await paxosctlAt(cluster, [0], ['verify']);
+    await mixed.stop(0);
+    mixed.launch(0, older);
+    assert.equal(await cluster.ended(0), 'exit code 6');
+    assert.match(cluster.story(), /the cluster uses version 4, but this program supports versions up to 3/);
+    mixed.launch(0, REPLICA_PROGRAM);
+    await cluster.ready(0);
+    assert.deepEqual(await execute(cluster, ['GET a']), ['1']);
   },
 );

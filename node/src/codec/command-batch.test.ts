@@ -11,11 +11,14 @@ interface Command {
   readonly args: readonly string[];
 }
 
+/** `kv.nop` has no arguments of its own. */
+const NOP = 205;
+
 const latin1 = fc.uint8Array({ maxLength: 12 }).map((bytes) => Buffer.from(bytes).toString('latin1'));
 const someCommand: fc.Arbitrary<Command> = record({
   code: fc.integer({ min: 1, max: 255 }),
   args: fc.array(latin1, { maxLength: 4 }),
-});
+}).map(({ code, args }) => ({ code, args: code === NOP ? [] : args }));
 const someBundles = fc.array(
   record({ process: uint48, first: uint48, commands: fc.array(someCommand, { maxLength: 5 }) }),
   { maxLength: 4 },
@@ -69,6 +72,23 @@ test('a batch comes back as it was made, bundle by bundle and command by command
       });
     }),
   );
+});
+
+test('a bookkeeping command is written as kv.nop with arguments, and is read back as itself', () => {
+  const commands = [
+    { code: 221, args: ['x'] },
+    { code: NOP, args: [] },
+  ];
+  const bundle = sealed(1, 1, commands);
+  assert.equal(
+    Buffer.from(bundle).toString('hex', 20),
+    ['cd', '02000000', '03000000', '323231', '01000000', '78', 'cd', '00000000'].join(''),
+  );
+  const header = { tag: { round: 1, replica: 1 }, stampMs: 0, number: 1, expire: false };
+  assert.deepEqual(readAll(encodeBatch(header, [bundle]).bytes), {
+    header,
+    bundles: [{ process: 1, first: 1, requests: 2, commands }],
+  });
 });
 
 test('bundles can be skipped without reading their commands', () => {

@@ -5,6 +5,7 @@
  *     bundle   length of the commands 4 · process 6 · first request 6 · requests 4 · commands
  *     command  code 1 · arguments 4 · arguments, each length 4 · bytes
  *              a code above 255 is written as 0 · code 2
+ *              a code from 221 to 255 is written as `kv.nop`, with the code in decimal before its arguments
  *
  * *Number* is 1 for the first batch of a leadership, 2 for the next. *Expire* 1 first deletes keys whose
  * deadline the stamp has reached.
@@ -39,6 +40,13 @@ const KEPT_BYTES_MAX = 4 * 1024 * 1024;
 const LONG_CODE = 0;
 const LONG_CODE_BYTES = 3;
 const ONE_BYTE_CODES = 256;
+/**
+ * These codes are for commands that replicas log by themselves and that change no keys. Releases before 0.3.0 replay their
+ * log before they compare versions, and crash on an unknown code. They skip a `kv.nop` with arguments, and so get far
+ * enough to report that they are too old.
+ */
+const FIRST_BOOKKEEPING_CODE = 221;
+const NOP_CODE = 205;
 /** A longer argument is hardly a key. */
 const LIKELY_KEY_BYTES_MAX = 128;
 /** The records of so many commands fit into the processor's first cache. */
@@ -72,6 +80,8 @@ export class BundleWriter {
   }
 
   add(code: number, args: readonly string[]): void {
+    if (code >= FIRST_BOOKKEEPING_CODE && code < ONE_BYTE_CODES)
+      return this.add(NOP_CODE, [String(code), ...args]);
     const codeBytes = code < ONE_BYTE_CODES ? 1 : LONG_CODE_BYTES;
     let needed = codeBytes + 4;
     for (const arg of args) needed += 4 + arg.length;
@@ -243,6 +253,7 @@ export class BatchReader {
       } else args.push(source.latin1Slice(start, start + length));
       this.#offset = start + length;
     }
+    if (this.code === NOP_CODE && args.length > 0) this.code = Number(args.shift());
     this.args = args;
     return true;
   }
