@@ -1,10 +1,15 @@
 /** The memory budget of scripts on real replicas with the heaps of small pods. */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
-import { readdirSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import { test } from 'node:test';
+import { freePortBase } from '../node/local/free-ports.ts';
 import { snapshotSlot } from '../node/src/snapshot/file-name.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
+import { RealOperator } from './testing/operator.ts';
+import { addressesFor, paxosctl, paxosctlAt, succeeded } from './testing/paxosctl.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { RespConnection } from './testing/resp-connection.ts';
 
@@ -134,4 +139,30 @@ test('the budget follows the smallest member', async (t) => {
     await cluster.assertSameState();
     assert.doesNotMatch(cluster.lines(small).slice(seen).join('\n'), /a script in slot/);
   });
+});
+
+test('a small replica can join a large one, and can start from its backup', async (t) => {
+  const environment = { NODE_OPTIONS: heapOfPod(1024) };
+  const cluster = await RealCluster.startUnjoined(t, 2, { environment });
+  const operator = new RealOperator(cluster);
+  await operator.found(0);
+  assert.match(await ask(cluster, 0, 'EVAL', ENDLESS_TABLES, '0'), overBudget(256));
+  const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-restored-'));
+  t.after(() => rmSync(directory, { recursive: true, force: true }));
+  const backup = path.join(directory, 'backup');
+  succeeded(await paxosctlAt(cluster, [0], ['backup', backup]));
+
+  await cluster.kill(1);
+  environment.NODE_OPTIONS = heapOfPod(256);
+  cluster.restart(1);
+  await operator.add(1);
+  await budgetBecomes(cluster, 32);
+  await cluster.assertSameState();
+  assert.doesNotMatch(cluster.lines(1).join('\n'), /a script in slot/);
+
+  const portBase = await freePortBase(1);
+  const target = path.join(directory, 'replica-0');
+  succeeded(await paxosctl(['restore', backup, '--dir', target, ...addressesFor(portBase, 1)]));
+  const restored = await RealCluster.start(t, 1, { directory, portBase, environment });
+  assert.match(await ask(restored, 0, 'EVAL', ENDLESS_TABLES, '0'), overBudget(32));
 });

@@ -36,7 +36,7 @@ import type { ApplyFailure } from './replica/apply-failure.ts';
 import { TICK_MS } from './replica/limits.ts';
 import type { ReplicaApi } from './replica/replica-api.ts';
 import type { Replica } from './replica/replica.ts';
-import { affordableScriptBytes } from './replica/script-budget.ts';
+import { affordableScriptBytes, usableMemoryBytes } from './replica/script-budget.ts';
 import { type Started, startReplica } from './replica/start.ts';
 import { BackgroundThrottle } from './background-throttle.ts';
 import { ClientMemory } from './resp/client-memory.ts';
@@ -44,6 +44,7 @@ import { CLIENTS_MAX } from './resp/limits.ts';
 import { Diagnostics } from './resp/diagnostics/diagnostics.ts';
 import { RespServer } from './resp/server.ts';
 import { PAXOSKV_VERSION } from './resp/release.ts';
+import { ScriptGarbage } from './script-garbage.ts';
 import { Shutdown } from './shutdown.ts';
 import { DIRECTORY_MODE, DiskFiles } from './storage/disk-files.ts';
 import { copyingFileSystem, copyingText } from './storage/file-system.ts';
@@ -71,6 +72,8 @@ const EXIT_RETIRED = { removed: 4, forgot: 5, superseded: 5, outdated: 6 } as co
 // V8 counts new buffers as growth of its heap, which is small here, and would collect all of it for each few megabytes of log. This is the
 // growth between two collections that it allows a busy heap by itself.
 setFlagsFromString('--heap-growing-percent=300');
+// V8's own cache would keep the code of scripts that our bounded cache has dropped.
+setFlagsFromString('--no-compilation-cache');
 
 const options = optionsOrExit(() => parseOptions(process.argv.slice(2), process));
 const logger = processLogger(options.log);
@@ -117,7 +120,8 @@ let stopServing: (() => void) | undefined;
 let trail: ApplyTrail | undefined;
 /** Undefined: tracing is off, and its packages are not loaded. */
 const tracing = options.traces === undefined ? undefined : await traces(options.traces);
-const scriptMemory = affordableScriptBytes({ heapBytes: heapLimitBytes(), memoryBytes: memoryLimitBytes() });
+const memoryBytes = usableMemoryBytes({ heapBytes: heapLimitBytes(), memoryBytes: memoryLimitBytes() });
+const scriptMemory = affordableScriptBytes(memoryBytes);
 const incarnation = randomInt(1, 2 ** 48 - 1);
 
 // Opened after the observer, which gets a message when a file changes, and before all other parts, since an invalid file is an invalid option.
@@ -290,6 +294,7 @@ function start(): void {
       verifyIntervalMs: options.verifyIntervalMs,
       dataQuotaBytes: options.dataQuotaBytes,
       affordableScriptBytes: scriptMemory,
+      onScriptGarbage: new ScriptGarbage(memoryBytes, scriptMemory).note,
       makeLinks: ({ replica: self }) => {
         links = makeLinks(self);
         return links;

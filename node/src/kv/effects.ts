@@ -25,6 +25,7 @@ export interface ExecutedCommand {
   readonly kind: 'command';
   readonly command: Command;
   readonly args: readonly string[];
+  /** Null for a read. */
   readonly reply: Reply;
 }
 
@@ -50,7 +51,10 @@ export class Effects {
   }
 
   add(effect: Effect): void {
-    if (this.listener !== undefined) this.#gathered.push(effect);
+    if (this.listener === undefined) return;
+    // Notifications need only the replies of writes. Those of a script's reads may point into large values.
+    const isRead = effect.kind === 'command' && effect.command.access === 'read';
+    this.#gathered.push(isRead ? { ...effect, reply: null } : effect);
   }
 
   /** A keyspace notification that does not follow from the command alone. */

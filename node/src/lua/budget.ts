@@ -65,6 +65,10 @@ function checkFootprint(): void {
   onGrowth?.(footprint.bytes);
 }
 
+export function footprintBytes(): number {
+  return footprint.bytes;
+}
+
 export function resetFootprint(bytesMax: number, listener?: FootprintListener): void {
   footprint.bytes = 0;
   footprint.bytesMax = bytesMax;

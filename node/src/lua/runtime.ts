@@ -81,6 +81,8 @@ function withResults(list: LuaValue[], results: Results): LuaValue[] {
     return list;
   }
   spendList(results.length);
+  // Unlike `push`, this reserves no spare places, which a table `{...}` would keep.
+  if (list.length === 0) return (results as LuaValue[]).slice();
   for (const value of results as LuaValue[]) list.push(value);
   return list;
 }

@@ -21,8 +21,17 @@ const SNAPSHOT_DATA_BYTES_MAX = 256 * MIB;
 
 type Snapshots = Pick<SnapshotKeeper, 'request'>;
 
+export interface LargeScriptsOptions {
+  /** The largest memory budget of scripts that this process can afford: see `script-budget.ts`. */
+  readonly affordableScriptBytes: number;
+  /** See `ScriptHost.onGarbage`. */
+  readonly onScriptGarbage?: (bytes: number) => void;
+  readonly observe: Observer;
+}
+
 export class LargeScripts implements ScriptHost {
   readonly affordableBytes: number;
+  readonly onGarbage: ScriptHost['onGarbage'];
   readonly #applier: Pick<Applier, 'applied' | 'store'>;
   readonly #observe: Observer;
   /** For each footprint in MiB, the last slot in which a script reached it. */
@@ -35,10 +44,11 @@ export class LargeScripts implements ScriptHost {
   #snapshot: 'idle' | 'requested' | 'failed' = 'idle';
 
   /** To be created before the log is replayed. */
-  constructor(applier: Pick<Applier, 'applied' | 'store'>, affordableBytes: number, observe: Observer) {
-    this.affordableBytes = affordableBytes;
+  constructor(applier: Pick<Applier, 'applied' | 'store'>, options: LargeScriptsOptions) {
+    this.affordableBytes = options.affordableScriptBytes;
+    this.onGarbage = options.onScriptGarbage;
     this.#applier = applier;
-    this.#observe = observe;
+    this.#observe = options.observe;
     this.#unseenThrough = applier.applied;
   }
 

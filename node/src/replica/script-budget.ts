@@ -25,9 +25,13 @@ const HEAP_SHARE = 3 / 4;
 /** The scripts of common libraries need this much to be compiled. */
 const AFFORDABLE_BYTES_MIN = 16 * MIB;
 
-/** The largest budget for a process with these limits, in whole MiB. */
-export function affordableScriptBytes(limits: { heapBytes: number; memoryBytes: number }): number {
-  const memoryBytes = Math.min(limits.memoryBytes, limits.heapBytes / HEAP_SHARE);
+/** The memory that a process should plan with: a heap limit that is set lower than the image sets it stands for a smaller machine. */
+export function usableMemoryBytes(limits: { heapBytes: number; memoryBytes: number }): number {
+  return Math.min(limits.memoryBytes, limits.heapBytes / HEAP_SHARE);
+}
+
+/** The largest budget for a process with so much memory, in whole MiB. */
+export function affordableScriptBytes(memoryBytes: number): number {
   const bytes = Math.round((memoryBytes - BASE_BYTES) / SHARES / MIB) * MIB;
   return Math.min(Math.max(bytes, AFFORDABLE_BYTES_MIN), SCRIPT_BUDGET_BYTES_MAX);
 }

@@ -17,7 +17,7 @@ import { snapshotName } from '../snapshot/file-name.ts';
 import { Snapshots } from '../snapshot/snapshots.ts';
 import { Applier } from './applier.ts';
 import type { ApplyFailure, ApplyGate } from './apply-failure.ts';
-import { LargeScripts } from './large-scripts.ts';
+import { LargeScripts, type LargeScriptsOptions } from './large-scripts.ts';
 import { REPLAY_BYTES } from './limits.ts';
 import { Replica } from './replica.ts';
 import type { ReplicaOptions } from './replica-options.ts';
@@ -40,8 +40,8 @@ export type StartOptions = Omit<
   | 'links'
 > & {
   readonly files: Files;
-  /** The largest memory budget of scripts that this process can afford: see `script-budget.ts`. */
-  readonly affordableScriptBytes: number;
+  readonly affordableScriptBytes: LargeScriptsOptions['affordableScriptBytes'];
+  readonly onScriptGarbage?: NonNullable<LargeScriptsOptions['onScriptGarbage']>;
   readonly logOptions: Omit<WalOptions, 'coveredThrough'>;
   /** Hears of the digest at each slot. */
   readonly digests?: DigestHistory;
@@ -79,7 +79,7 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
         // Before the replay, so that watches also get the changes that the log has kept, and continue after a
         // restart.
         options.storeListener?.attach(applier.store);
-        const largeScripts = new LargeScripts(applier, options.affordableScriptBytes, options.observe);
+        const largeScripts = new LargeScripts(applier, options);
         applier.store.scriptHost = largeScripts;
         const configurations = new ConfigurationHistory(active);
         const replay = new Replay(log, applier, configurations);

@@ -54,6 +54,7 @@ export class CompiledChunks {
       if ((compilingBytes += bytes) > bytesMax) throw new TooComplex(bytesMax);
       if (!store.isReading) store.scriptHost.onFootprint?.(compilingBytes);
     });
+    store.scriptHost.onGarbage?.(compilingBytes);
     const compiled = { chunk, compilingBytes };
     this.#byText.set(text, compiled);
     this.#bytes += keptBytes(text, compiled);

@@ -18,6 +18,8 @@ export interface ScriptHost {
   readonly affordableBytes: number;
   /** Hears how much memory a script of the log is taking. */
   readonly onFootprint?: FootprintListener;
+  /** A script has ended or has been compiled, and no longer needs this much memory. */
+  readonly onGarbage?: ((bytes: number) => void) | undefined;
 }
 
 export const LARGE_HOST: ScriptHost = { affordableBytes: SCRIPT_BUDGET_BYTES_MAX };

@@ -1,6 +1,6 @@
 /** Runs Lua against the store within a budget. An error of Lua keeps the writes before it, as in Redis; a limit of ours rolls them back. */
 import assert from 'node:assert/strict';
-import { budget, BudgetExceeded, limits } from '../../lua/budget.ts';
+import { budget, BudgetExceeded, footprintBytes, limits } from '../../lua/budget.ts';
 import { LuaError } from '../../lua/call-stack.ts';
 import { numberText } from '../../lua/numbers.ts';
 import { runLua } from '../../lua/run.ts';
@@ -105,6 +105,7 @@ export function withinBudget<Result extends Reply | object>(
   };
   let exceeded: BudgetExceeded | LimitReached | undefined;
   let stepsLeft = 0;
+  let usedBytes = 0;
   running = client;
   const outcome = store.attempt(() => {
     try {
@@ -113,6 +114,7 @@ export function withinBudget<Result extends Reply | object>(
           return body();
         } finally {
           stepsLeft = Math.max(0, budget.steps);
+          usedBytes = footprintBytes();
         }
       });
     } catch (error) {
@@ -122,6 +124,7 @@ export function withinBudget<Result extends Reply | object>(
     }
   });
   running = undefined;
+  store.scriptHost.onGarbage?.(usedBytes);
   store.spend(Math.max(0, steps - stepsLeft - client.storeSteps) / STEPS_PER_WORK);
   if (exceeded === undefined) return outcome as Result;
   if (exceeded instanceof LimitReached) return rolledBack(exceeded.reply);

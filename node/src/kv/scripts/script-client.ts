@@ -10,9 +10,9 @@ import { STRING_TOO_LONG } from '../error-replies.ts';
 import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from '../limits.ts';
 import { ErrorReply, limitError, type Reply } from '../reply.ts';
 import type { Store } from '../store.ts';
+import { commandOverheadBytes } from './command-overhead.ts';
 import { CONNECTION_COMMANDS, connectionReply, NO_CODE, NOT_ALLOWED } from './connection-commands.ts';
 import type { ScriptProtocol } from './conversions.ts';
-import { writeOverheadBytes } from './write-overhead.ts';
 import { STEPS_PER_WORK } from './limits.ts';
 
 const NO_ARGUMENTS = new ErrorReply('ERR Please specify at least one argument for this redis lib call');
@@ -176,7 +176,7 @@ export class ScriptClient {
     this.storeSteps += work * STEPS_PER_WORK;
     spendSteps(steps * stepFactor);
     spendBytes(Math.max(0, store.bytes - bytes) + store.undoBytes - undoBytes);
-    spendOverhead(writeOverheadBytes(command, work));
+    spendOverhead(commandOverheadBytes(command, work));
     return reply;
   }
 }

@@ -1,12 +1,14 @@
-/** The memory that a write of a script holds until the script ends, in addition to its keys and values. */
+/** The memory that a command of a script holds until the script ends, in addition to its keys and values. */
 import type { Command } from '../command.ts';
 
+/** For the note of its keys, which client-side caching needs. */
+const READ_BYTES = 96;
 /** For the entries of the undo journal, and for the changes and messages that wait for watchers and subscribers. */
 const BYTES_PER_WORK = 192;
 /** A flush creates empty indexes, and the undo journal keeps the previous ones. */
 const FLUSH_BYTES = 128 * 1024;
 
-export function writeOverheadBytes({ access, name }: Command, work: number): number {
-  if (access === 'read') return 0;
+export function commandOverheadBytes({ access, name }: Command, work: number): number {
+  if (access === 'read') return READ_BYTES;
   return Math.ceil(work * BYTES_PER_WORK) + (name === 'FLUSHALL' || name === 'FLUSHDB' ? FLUSH_BYTES : 0);
 }

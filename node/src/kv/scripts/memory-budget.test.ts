@@ -1,0 +1,194 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { footprintBytes } from '../../lua/budget.ts';
+import { FUNCTION_SUBCOMMANDS } from '../commands/functions.ts';
+import { INTERNAL } from '../internal-codes.ts';
+import { ErrorReply, OK, type Reply } from '../reply.ts';
+import { Caller } from '../testing/caller.ts';
+import { sha1 } from './compiled-chunks.ts';
+
+const MIB = 2 ** 20;
+const TAKES_40_MIB = "return #string.rep('x', 40 * 2 ^ 20)";
+/** 12,000 tokens, which take 24 MiB to compile. */
+const LONG_BODY = `local a ${'a=a '.repeat(4000)} return 1`;
+
+class BudgetCaller extends Caller {
+  agree(mebibytes: number): this {
+    assert.equal(this.store.execute(INTERNAL.scriptMemory, [String(mebibytes * MIB)], this), OK);
+    return this;
+  }
+
+  run(text: string): Reply {
+    return this.words('EVAL', text, '0');
+  }
+
+  loadLibrary(body: string): Reply {
+    return this.store.execute(
+      FUNCTION_SUBCOMMANDS.load.code,
+      ['LOAD', 'REPLACE', `#!lua name=mine\n${body}`],
+      this,
+    );
+  }
+}
+
+/** A script that allocates all of 256 MiB but `spareBytes`, partly with overhead. */
+const fills = (spareBytes: number): string =>
+  `for i = 1, 1e5 do local t = {} t[1] = 1 end
+       local count = math.floor(2 ^ 28 - collectgarbage('count') * 1024 - ${spareBytes})
+       return #string.rep('x', count)`;
+
+function assertError(reply: Reply, pattern: RegExp): void {
+  assert.ok(reply instanceof ErrorReply);
+  assert.match(reply.message, pattern);
+}
+
+describe('the memory budget of scripts', () => {
+  it('is 32 MiB until the log sets it, and undoes a script that exceeds it', () => {
+    const caller = new BudgetCaller();
+    assertError(caller.run(`redis.call('SET', 'a', 1) ${TAKES_40_MIB}`), /budget of 33554432 bytes/);
+    assert.equal(caller.call('GET a'), null);
+    assert.equal(new BudgetCaller().agree(41).run(TAKES_40_MIB), 40 * MIB);
+  });
+
+  it('is part of the digest and of snapshots, but does not count as data', () => {
+    const [one, other] = [new BudgetCaller().agree(64).store, new BudgetCaller().agree(65).store];
+    assert.notEqual(one.digest, other.digest);
+    assert.equal(one.bytes, 0);
+    const copy = one.emptyOne();
+    for (const image of one.openView().definitions) copy.definitions.restore(image);
+    assert.deepEqual([copy.scriptMemoryBytes, copy.bytes], [64 * MIB, 0]);
+  });
+
+  it('allows at its highest what version 3 allows, to the byte', () => {
+    const older = new BudgetCaller();
+    older.store.agreedVersion = 3;
+    for (const caller of [older, new BudgetCaller().agree(1024)]) {
+      // The string has a header of 32 bytes, and the result takes 24.
+      assert.equal(typeof caller.run(fills(56)), 'number');
+      assertError(caller.run(fills(55)), /budget of 268435456 bytes/);
+    }
+  });
+
+  for (const version of [3, 4]) {
+    it(`does not depend on the machine for an entry of version ${version}, but does for a read`, () => {
+      const caller = new BudgetCaller().agree(64);
+      caller.store.agreedVersion = version;
+      caller.store.scriptHost = { affordableBytes: 16 * MIB };
+      assert.equal(caller.run(TAKES_40_MIB), 40 * MIB);
+      assert.equal(caller.run(LONG_BODY), 1);
+      assertError(caller.words('EVALSHA_RO', sha1(TAKES_40_MIB), '0'), /budget of 16777216 bytes/);
+    });
+  }
+
+  it('limits compiling, whether or not this process has compiled the text before', () => {
+    const script = `${LONG_BODY} -- not yet in the cache`;
+    const library = `redis.register_function('long', function() ${LONG_BODY} end)`;
+    const caller = new BudgetCaller().agree(16);
+    const refusals = [caller.run(script), caller.loadLibrary(library)];
+    assertError(refusals[0] ?? null, /^ERR the script is too large: .* budget of 16777216 bytes/);
+    assertError(refusals[1] ?? null, /^ERR the library is too large: .* budget of 16777216 bytes/);
+    caller.agree(32);
+    assert.deepEqual(
+      [caller.loadLibrary(library), caller.call('FCALL long 0'), caller.run(script)],
+      ['mine', 1, 1],
+    );
+    caller.agree(16);
+    assert.deepEqual([caller.run(script), caller.loadLibrary(library)], refusals);
+    assertError(caller.call('FCALL long 0'), /^ERR the library is too large/);
+  });
+});
+
+describe('the memory that a script holds', () => {
+  // As in `main.ts`.
+  setFlagsFromString('--no-compilation-cache');
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void;
+  /** The code that V8 optimizes meanwhile. */
+  const NOISE_BYTES = 512 * 1024;
+
+  function heldBytes(): number {
+    // Buffers are freed one collection late.
+    for (let count = 0; count < 3; count += 1) collect();
+    const { heapUsed, arrayBuffers } = process.memoryUsage();
+    return heapUsed + arrayBuffers;
+  }
+
+  for (const [kind, count, expression, setup = ''] of [
+    ['empty tables', 20_000, '{}'],
+    ['tables that have grown', 20_000, 'f()', 'local function f() local t = {} t[1] = 1 return t end'],
+    ['tables of arguments', 20_000, 'f(1)', 'local function f(...) return {...} end'],
+    ['fields', 20_000, '{a = i + 0.5, b = 2}'],
+    [
+      'closures with upvalues',
+      20_000,
+      'f(i + 0.5)',
+      'local function f(a) return function() return a end end',
+    ],
+    [
+      'suspended coroutines',
+      5000,
+      'f()',
+      'local function f() local c = coroutine.wrap(function() coroutine.yield() end) c() return c end',
+    ],
+    ['repeated strings', 20_000, "('x'):rep(127)"],
+    [
+      'iterators with captures',
+      2000,
+      'f()',
+      "local s, p = ('x'):rep(40), ('(x)'):rep(32) local function f() local g = s:gmatch(p) g() return g end",
+    ],
+    ['decoded JSON', 5000, "cjson.decode('[[1],[2],[3],[4]]')"],
+    ['decoded MessagePack', 5000, 'cmsgpack.unpack(s)', 'local s = cmsgpack.pack({{1}, {2}, {3}})'],
+    ['error messages', 20_000, 'select(2, pcall(f))', 'local function f() return nil + 1 end'],
+    ['loaded chunks', 50, "loadstring(('a=a '):rep(500) .. 'return ' .. i)"],
+    [
+      'short fields of large hashes',
+      100,
+      "redis.call('HKEYS', 'h')",
+      "redis.call('HSET', 'h', ('f'):rep(20), ('x'):rep(1e5))",
+    ],
+    ['messages', 10_000, "redis.call('PUBLISH', 'c', 'm')"],
+    ['writes', 10_000, "redis.call('RPUSH', 'l', i)"],
+    ['flushes', 100, "redis.call('SET', 'a', 1) and redis.call('FLUSHALL')"],
+  ] as const) {
+    it(`is covered by its footprint: ${kind}`, () => {
+      const caller = new BudgetCaller().agree(1024);
+      const { store } = caller;
+      store.effects.listener = () => undefined;
+      store.effects.recordsKeys = true;
+      const [held, charged]: [number[], number[]] = [[], []];
+      store.onScriptLog = () => {
+        held.push(heldBytes());
+        charged.push(footprintBytes());
+      };
+      const loop = `for i = 1, ${count} do all[i] = ${expression} end`;
+      assert.equal(
+        caller.run(`${setup} local all = {} redis.log(2, '') ${loop} redis.log(2, '') return #all`),
+        count,
+      );
+      const [heldMore = 0, chargedMore = 0] = [held, charged].map(
+        ([before = 0, after = 0]) => after - before,
+      );
+      assert.ok(
+        heldMore <= 1.25 * chargedMore + NOISE_BYTES,
+        `${heldMore} bytes are held, and ${chargedMore} are charged`,
+      );
+    });
+  }
+
+  it('for compiled scripts stays within what the process can afford', () => {
+    const caller = new BudgetCaller().agree(32);
+    caller.store.scriptHost = { affordableBytes: 8 * MIB };
+    caller.run('return 0');
+    const before = heldBytes();
+    for (let index = 0; index < 40; index += 1) {
+      assert.equal(
+        caller.run(`local function a() return a end a${'""'.repeat(2000)} return ${index}`),
+        index,
+      );
+    }
+    assert.ok(heldBytes() - before < 8 * MIB);
+  });
+});
