@@ -19,12 +19,13 @@ COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _paxosctl; printf '%s\\n' "\${COMPREP
 
 test('bash completes commands, their second words, options and values', () => {
   assert.deepEqual(offered('st'), ['status']);
-  assert.deepEqual(offered('member', ''), ['add', 'promote', 'remove']);
+  assert.deepEqual(offered('member', ''), ['add', 'promote', 'remove', 'trust']);
   assert.deepEqual(offered('member', 'add', '--pro'), ['--promote']);
   assert.deepEqual(offered('status', '--w'), ['--watch']);
   assert.deepEqual(offered('status', '--output', 'j'), ['json']);
   assert.deepEqual(offered('completion', 'z'), ['zsh']);
-  assert.ok(offered('').length >= COMMANDS.length - 2);
+  const firstWords = COMMANDS.map(({ name }) => name.split(' ')[0]);
+  assert.deepEqual(new Set(offered('')), new Set([...firstWords, '--help']));
 });
 
 test('bash completes names of files where they belong', () => {

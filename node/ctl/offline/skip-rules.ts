@@ -7,7 +7,7 @@ export const SKIP_OPTIONS: readonly OptionSpec[] = [
   {
     name: 'on-failure',
     value: 'ACTION',
-    help: 'if a command cannot be applied: stop (drop it and all after it) or skip (drop only it)',
+    help: 'if a command fails: stop (drop it and all after it) or skip (drop only it)',
   },
   {
     name: 'skip',
