@@ -9,7 +9,7 @@ import { COUNTER_COMMANDS } from './commands/counters.ts';
 import { ELEMENT_PAGE_COMMANDS } from './commands/element-pages.ts';
 import { SUBSEQUENCE_COMMANDS } from './commands/common-subsequence.ts';
 import { DUMP_COMMANDS } from './commands/dump.ts';
-import { EXEC, STOP_ON_ERROR } from './commands/exec.ts';
+import { EXEC, ROLLBACK_ON_ERROR, STOP_ON_ERROR } from './commands/exec.ts';
 import { EXPIRY_COMMANDS } from './commands/expiry.ts';
 import { FUNCTION_SUBCOMMANDS } from './commands/functions.ts';
 import { GEO_SEARCH_COMMANDS } from './commands/geo-search.ts';
@@ -75,6 +75,7 @@ export const COMMANDS: readonly Command[] = [
   ...STREAM_COMMANDS,
   ...STREAM_GROUP_COMMANDS,
   STOP_ON_ERROR,
+  ROLLBACK_ON_ERROR,
 ];
 
 /** Two bytes could hold more. */

@@ -82,11 +82,11 @@ export const KEYS_UNSORTED_MAX = 256;
 /** Commands of a transaction, which is applied in one piece, too. Over it: `ERR`, and `EXEC` fails. */
 export const TRANSACTION_COMMANDS_MAX = COMMAND_KEYS_MAX;
 
-/**
- * The work (`Store.work`) that any transaction may do, whatever its size: about 0.3 s, which is enough for one script that uses its whole
- * budget. A transaction that needs more than it may do is rolled back.
- */
-export const TRANSACTION_WORK_MIN = 96_000;
+/** The work (`Store.work`) that any transaction may do, whatever its size: 0.1 to 0.4 s. One that needs more than it may do is rolled back. */
+export const TRANSACTION_WORK_MIN = 64_000;
+
+/** Scripts add this much, so that a transaction can go on after one that has used its whole budget. */
+export const WORK_OF_SCRIPTS = 32_000;
 
 /** Each argument adds this much, so that the limit stops costly commands long before it stops a large number of ordinary ones. */
 export const WORK_OF_ARGUMENT = 4;

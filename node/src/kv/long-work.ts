@@ -5,6 +5,7 @@
  */
 import { COST_AT_ONCE_MAX, REPLY_BYTES_MAX, STEP_COST } from './limits.ts';
 import { ErrorReply, limitError, MapReply, PairsReply, type Reply, SetReply } from './reply.ts';
+import { refuseOverBudget } from './reply-size.ts';
 import type { Store } from './store.ts';
 
 /** What an element costs: to read it in its order, to look it up by name, to add or remove it, and the same in a sorted set. A byte costs more in a name that is looked up. */
@@ -154,7 +155,8 @@ export function answerRange(
   read: ReadPart,
   elementCost: number = COST.read,
 ): Reply | LongWork {
-  if (bytes > REPLY_BYTES_MAX) return REPLY_TOO_LONG;
+  const refusal = bytes > REPLY_BYTES_MAX ? REPLY_TOO_LONG : refuseOverBudget(store, bytes);
+  if (refusal !== undefined) return refusal;
   const cost = count * elementCost + bytes * COST.byte;
   if (cost <= STEP_COST) return refuseCost(store, cost) ?? read(0, count);
   return new LongWork(cost, readInParts(count, cost, read));

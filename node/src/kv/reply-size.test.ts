@@ -45,6 +45,7 @@ test('during an upgrade MGET answers as the older release does, with one copy of
 for (const line of ['HSCAN h 0', 'XREAD STREAMS x 0', 'ZRANDMEMBER z 1 WITHSCORES', 'XINFO STREAM x']) {
   test(`a transaction counts the texts nested in the replies of ${line}`, () => {
     const client = filled();
+    client.store.agreedVersion = 3;
     const commands = Array.from({ length: 40 }, () => queued(line.split(' ')));
     const replies = client.store.execute(
       INTERNAL.exec,
@@ -53,6 +54,9 @@ for (const line of ['HSCAN h 0', 'XREAD STREAMS x 0', 'ZRANDMEMBER z 1 WITHSCORE
     ) as Reply[];
     assert.ok(!(replies[0] instanceof ErrorReply));
     assert.ok(isRefused(replies.at(-1)));
+    client.store.agreedVersion = 4;
+    const outcome = client.store.execute(INTERNAL.exec, encodeTransaction([], 0, commands), client);
+    assert.match((outcome as ErrorReply).message, /rolled back.*memory budget/);
   });
 }
 

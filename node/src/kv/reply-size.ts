@@ -15,6 +15,19 @@ export const REPLY_TOO_LARGE = limitError(
   `ERR the reply is too large: the limit is ${REPLY_BYTES_MAX} bytes, request it in parts`,
 );
 
+/** In a transaction or a script every replica builds the reply, so it must fit the memory budget of the smallest one. */
+export function refuseOverBudget(store: Store, replyBytes: number): ErrorReply | undefined {
+  if (replyBytes <= UNCHECKED_REPLY_BYTES_MAX || !store.rollsBackAtLimit) return undefined;
+  const budgetBytes = store.scriptMemoryBytes;
+  if (store.transactionBytes + replyBytes <= budgetBytes) return undefined;
+  return limitError(
+    `ERR the reply is too large for the memory budget of ${budgetBytes} bytes, request it in parts`,
+  );
+}
+
+/** Small against any budget, and spares most commands the lookup. */
+const UNCHECKED_REPLY_BYTES_MAX = 1024 * 1024;
+
 /** The most that RESP adds to a popped element: lengths, line ends and a score. */
 const FRAMING_BYTES = 64;
 
@@ -49,10 +62,11 @@ export function readTexts<Item, Text extends string | null>(
   for (const item of items) {
     const text = read(item);
     bytes += text?.length ?? 0;
-    if (bytes > bytesMax) {
+    const refusal = bytes > bytesMax ? REPLY_TOO_LARGE : refuseOverBudget(store, bytes);
+    if (refusal !== undefined) {
       // A transaction or a script can't tell from the error how much was copied.
       store.spend(bytes / COPIED_BYTES);
-      return REPLY_TOO_LARGE;
+      return refusal;
     }
     texts.push(text);
   }

@@ -104,7 +104,7 @@ export class Store {
   #changes: ChangeSink | undefined;
   #journal: UndoJournal | undefined;
   /** Set during `transact`. */
-  #transaction: { readonly mayGrow: boolean; hasFailedScript: boolean } | undefined;
+  #transaction: { readonly mayGrow: boolean; hasFailedScript: boolean; bytes: number } | undefined;
   #isInScript = false;
   /** That of the outermost command: a read is executed by one replica alone. */
   #access: Command['access'] = 'read';
@@ -325,7 +325,7 @@ export class Store {
    * the disk are checked now: a transaction that may grow the data at its start may do so until its end.
    */
   transact(commands: () => Reply[] | ErrorReply): Reply[] | ErrorReply {
-    const transaction = { mayGrow: this.growthRefusal === undefined, hasFailedScript: false };
+    const transaction = { mayGrow: this.growthRefusal === undefined, hasFailedScript: false, bytes: 0 };
     this.#transaction = transaction;
     this.definitions.beginTransaction();
     const result = this.#withJournal(commands, isFailure);
@@ -341,6 +341,15 @@ export class Store {
 
   get isInTransaction(): boolean {
     return this.#transaction !== undefined;
+  }
+
+  /** How much of the memory budget the earlier commands of the present transaction hold. */
+  get transactionBytes(): number {
+    return this.#transaction?.bytes ?? 0;
+  }
+
+  holdInTransaction(bytes: number): void {
+    if (this.#transaction !== undefined) this.#transaction.bytes = bytes;
   }
 
   /** Whether a `limitError` undoes what the present command has changed so far. */

@@ -6,6 +6,7 @@ import {
   TRANSACTION_WORK_MAX,
   TRANSACTION_WORK_MIN,
   WORK_OF_ARGUMENT,
+  WORK_OF_SCRIPTS,
 } from './limits.ts';
 import { ErrorReply } from './reply.ts';
 import { SCRIPT_STEPS_MAX, STEPS_PER_WORK, TRANSACTION_SCRIPTS_BYTES_MAX } from './scripts/limits.ts';
@@ -53,11 +54,14 @@ export function transactionWorkMax(
   argumentCount: number,
 ): number {
   const version = store.agreedVersion;
-  if (version >= SINCE.wholeUnits)
-    return Math.min(TRANSACTION_WORK_MAX, TRANSACTION_WORK_MIN + WORK_OF_ARGUMENT * argumentCount);
+  const hasScripts = commands.some(({ code }) => runsScript(code));
+  if (version >= SINCE.wholeUnits) {
+    const work = TRANSACTION_WORK_MIN + (hasScripts ? WORK_OF_SCRIPTS : 0) + WORK_OF_ARGUMENT * argumentCount;
+    return Math.min(TRANSACTION_WORK_MAX, work);
+  }
   if (version < SINCE.boundedCommands) return Number.POSITIVE_INFINITY;
   if (version < SINCE.moreKeys) return OLDER_TRANSACTION_WORK_MAX;
-  const ofScripts = commands.some(({ code }) => runsScript(code)) ? SCRIPT_STEPS_MAX / STEPS_PER_WORK : 0;
+  const ofScripts = hasScripts ? SCRIPT_STEPS_MAX / STEPS_PER_WORK : 0;
   return OLDER_TRANSACTION_WORK_MAX + ofScripts + OLDER_WORK_OF_KEY * keysOf(store, commands);
 }
 

@@ -139,6 +139,34 @@ test('a script that fails after a limit of our Lua is rolled back, however the e
   assert.equal(caller.words('EVAL', `${deep} pcall(deep, 15000) return redis.call('INCR', 'a')`, '0'), 1);
 });
 
+test('the commands and scripts of a transaction share one memory budget', () => {
+  const caller = new Caller();
+  send(caller, { code: INTERNAL.scriptMemory, args: [String(32 * MIB)] });
+  caller.words('SET', 'k', 'x'.repeat(7 * MIB));
+  const read = ['MGET', 'k', 'k', 'k'];
+  const script = ['EVAL', "return #string.rep('x', 12 * 2 ^ 20)", '0'];
+  for (const second of [read, script]) {
+    assert.ok(Array.isArray(send(caller, transaction([second]))));
+    assert.match(
+      messageOf(send(caller, transaction([read, second]))),
+      /rolled back.*budget of 33554432 bytes/,
+    );
+  }
+});
+
+test('after PXKV.ROLLBACKONERROR any error rolls back the transaction', () => {
+  const caller = new Caller();
+  const fails = ['LPOP', 'n'];
+  const commands = [['INCR', 'n'], fails, ['PXKV.ROLLBACKONERROR'], ['INCR', 'n']];
+  assert.match(
+    messageOf(send(caller, transaction([...commands, fails]))),
+    /rolled back.*command 5 failed: WRONGTYPE/,
+  );
+  assert.equal(caller.call('GET n'), null);
+  assert.equal((send(caller, transaction(commands)) as Reply[]).at(-1), 2);
+  assert.equal(messageOf(caller.call('PXKV.ROLLBACKONERROR')), 'ERR PXKV.ROLLBACKONERROR without MULTI');
+});
+
 test('an XCLAIM that cannot claim all its entries rolls back its transaction', () => {
   const caller = new Caller();
   const ids = repeated(3_000, (index) => `1-${index + 1}`);
@@ -175,7 +203,7 @@ test('a transaction that needs too much work, or too much memory, changes nothin
   assert.match(messageOf(send(caller, transaction(copies))), /changed nothing.*work limit after \d+ of 1000/);
   send(caller, { code: INTERNAL.scriptMemory, args: [String(64 * MIB)] });
   const reads = [['SET', 'a', '1'], ...repeated(150, () => ['GET', 'long'])];
-  assert.match(messageOf(send(caller, transaction(reads))), /changed nothing.*its replies and the values/);
+  assert.match(messageOf(send(caller, transaction(reads))), /changed nothing.*memory budget/);
   const distinct = repeated(150, (index) => ['COPY', 'long', `copy${index}`]);
   assert.match(messageOf(send(caller, transaction(distinct))), /changed nothing.*exceeded/);
   assert.deepEqual(caller.call('KEYS *'), ['long']);

@@ -13,6 +13,7 @@ function request(line: string): string {
 test('a key over the limit can be deleted but not created, wherever it stands, also in a script', async (t) => {
   const client = await RawClient.open((await runServer(t, new StoreReplica())).port);
   for (const way of ['', 'EVAL return(redis.pcall(unpack(ARGV))) 0 ']) {
+    const ending = way === '' ? '' : '. The script was rolled back and has changed nothing.';
     for (const line of [
       'SET LONG 1',
       'INCR LONG',
@@ -24,7 +25,7 @@ test('a key over the limit can be deleted but not created, wherever it stands, a
       'GEORADIUS a 0 0 1 m STORE LONG',
       'GEOSEARCHSTORE LONG a FROMLONLAT 0 0 BYRADIUS 1 m',
     ]) {
-      await client.ask(request(way + line), `-${KEY_TOO_LONG.message}\r\n`);
+      await client.ask(request(way + line), `-${KEY_TOO_LONG.message}${ending}\r\n`);
     }
     for (const line of ['DEL LONG', 'EXPIRE LONG 1', 'COPY LONG a'])
       await client.ask(request(way + line), ':0\r\n');

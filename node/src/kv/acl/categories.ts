@@ -96,7 +96,7 @@ const COMMANDS_OF: Readonly<Record<string, string>> = {
   'write string fast': 'append decr decrby delifeq getdel getex getset incr incrby incrbyfloat setnx',
   'fast transaction': 'discard multi unwatch watch',
   transaction: 'exec pxkv.session|help',
-  'write fast transaction': 'pxkv.stoponerror',
+  'write fast transaction': 'pxkv.rollbackonerror pxkv.stoponerror',
   'write transaction': 'pxkv.once pxkv.session|end pxkv.session|open',
 };
 

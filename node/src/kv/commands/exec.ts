@@ -6,7 +6,7 @@ import { INTERNAL } from '../internal-codes.ts';
 import { COPIED_BYTES, COST_AT_ONCE_MAX } from '../limits.ts';
 import { COST_OF_WORK } from '../long-work.ts';
 import { decodeTransaction, type QueuedCommand, type Transaction } from '../multi-exec.ts';
-import { ErrorReply, isLimitError, limitError, OK, type Reply } from '../reply.ts';
+import { ErrorReply, isLimitError, OK, type Reply } from '../reply.ts';
 import { textBytes } from '../reply-size.ts';
 import type { Store } from '../store.ts';
 import { refuseTransaction, transactionWorkMax } from '../transaction-bounds.ts';
@@ -14,17 +14,15 @@ import { refuseTransaction, transactionWorkMax } from '../transaction-bounds.ts'
 // Whether it grows depends on what is in it: see `growsData`.
 export const EXEC: Command = command(INTERNAL.exec, 'kv.exec', -3, 'write', '', execute);
 
-/** It has a meaning only inside a transaction. */
-export const STOP_ON_ERROR: Command = command(
-  485,
-  'PXKV.STOPONERROR',
-  1,
-  'write noscript fast',
-  '',
-  () => WITHOUT_MULTI,
-);
+/** After it, the first error skips the rest of the transaction. */
+export const STOP_ON_ERROR: Command = transactionMode(485, 'PXKV.STOPONERROR');
+/** After it, the first error rolls back the whole transaction. */
+export const ROLLBACK_ON_ERROR: Command = transactionMode(487, 'PXKV.ROLLBACKONERROR');
 
-const WITHOUT_MULTI = new ErrorReply('ERR PXKV.STOPONERROR without MULTI');
+function transactionMode(code: number, name: string): Command {
+  return command(code, name, 1, 'write noscript fast', '', () => new ErrorReply(`ERR ${name} without MULTI`));
+}
+
 const STOPPED = new ErrorReply(
   'ERR an earlier command of the transaction failed: this command was not executed',
 );
@@ -36,7 +34,7 @@ export const TRANSACTION_TOO_LONG = new ErrorReply(
 
 /**
  * Returns the replies in order, or nil if a watched key has changed. The error of one command does not affect the others, except after
- * `STOP_ON_ERROR`. A single error means that nothing has changed.
+ * `STOP_ON_ERROR` or `ROLLBACK_ON_ERROR`. A single error means that nothing has changed.
  */
 function execute(store: Store, args: readonly string[], context: Context): Reply {
   const transaction = decodeTransaction(args);
@@ -68,27 +66,34 @@ function executeWhole(
   context: Context,
 ): Reply[] | ErrorReply {
   const replies: Reply[] = [];
-  const memoryBytesMax = store.scriptMemoryBytes;
   const bytesBefore = store.bytesWithCopies;
   let repliesBytes = 0;
-  let stopsOnError = false;
+  let mode: number | undefined;
   for (const { code, args } of commands) {
-    if (stopsOnError && replies.at(-1) instanceof ErrorReply) replies.push(STOPPED);
+    if (mode === STOP_ON_ERROR.code && replies.at(-1) instanceof ErrorReply) replies.push(STOPPED);
     else if (code === INTERNAL.exec) replies.push(NESTED);
-    else if (code === STOP_ON_ERROR.code) {
-      stopsOnError = true;
+    else if (code === STOP_ON_ERROR.code || code === ROLLBACK_ON_ERROR.code) {
+      mode = code;
       replies.push(OK);
     } else {
       if (store.workCounted > workMax)
         return tooLarge(`it exceeded the work limit after ${replies.length} of ${commands.length} commands`);
-      if (repliesBytes + Math.max(0, store.bytesWithCopies - bytesBefore) > memoryBytesMax)
+      store.holdInTransaction(repliesBytes + Math.max(0, store.bytesWithCopies - bytesBefore));
+      if (store.transactionBytes > store.scriptMemoryBytes) {
         return tooLarge(
-          `its replies and the values that it wrote exceeded the memory budget of ${memoryBytesMax} bytes`,
+          `its replies and the values that it wrote exceeded the memory budget of ${store.scriptMemoryBytes} bytes`,
         );
+      }
       // One long command may use all the work that is left.
       const costMax = Math.max(COST_AT_ONCE_MAX, (workMax - store.workCounted) * COST_OF_WORK);
       const reply = store.executeWithin(code, args, context, Math.floor(costMax));
-      if (isLimitError(reply)) return isForWantOfRoom(reply) ? reply : commandOverLimit(reply);
+      if (isLimitError(reply)) {
+        return isForWantOfRoom(reply)
+          ? reply
+          : rolledBack(`one of its commands exceeded a limit: ${reply.limitText}`);
+      }
+      if (mode === ROLLBACK_ON_ERROR.code && reply instanceof ErrorReply)
+        return rolledBack(`its command ${replies.length + 1} failed: ${reply.message}`);
       // The texts are held until the whole reply has been sent, and are read for the digest.
       const bytes = textBytes(reply);
       repliesBytes += bytes;
@@ -100,15 +105,11 @@ function executeWhole(
 }
 
 function tooLarge(reason: string): ErrorReply {
-  return limitError(
-    `ERR the transaction was rolled back and has changed nothing, because ${reason}; split it into smaller transactions`,
-  );
+  return rolledBack(`${reason}; split it into smaller transactions`);
 }
 
-function commandOverLimit({ limitText }: ErrorReply): ErrorReply {
-  return limitError(
-    `ERR the transaction was rolled back and has changed nothing, because one of its commands exceeded a limit: ${limitText}`,
-  );
+function rolledBack(reason: string): ErrorReply {
+  return new ErrorReply(`ERR the transaction was rolled back and has changed nothing, because ${reason}`);
 }
 
 /** The rules of versions 1 to 3, kept for their logs and for upgrades: a limit fails single commands, and the others take effect. */

@@ -15,6 +15,7 @@ import { REPLY_BYTES_MAX, STREAM_ENTRIES_READ_MAX } from '../limits.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import { ErrorReply, KeyedReply, limitError, NULL_ARRAY } from '../reply.ts';
 import type { Reply } from '../reply.ts';
+import { refuseOverBudget } from '../reply-size.ts';
 import type { Store } from '../store.ts';
 import type { WatchPlan } from '../command.ts';
 import { NOT_AN_ID } from './stream-trim.ts';
@@ -145,6 +146,8 @@ export function read(store: Store, args: readonly string[]): Reply {
     if (left < 0) throw TOO_MANY_ENTRIES;
     bytes += stream.bytesBetween(position, position + length);
     if (bytes > REPLY_BYTES_MAX) throw TOO_MANY_BYTES;
+    const refusal = refuseOverBudget(store, bytes);
+    if (refusal !== undefined) return refusal;
     found.push({ key, stream, position, length });
   }
   if (found.length === 0) return NULL_ARRAY;

@@ -1,6 +1,6 @@
 /** Runs Lua against the store within a budget. An error of Lua keeps the writes before it, as in Redis; a limit of ours rolls them back. */
 import assert from 'node:assert/strict';
-import { budget, BudgetExceeded, footprintBytes, limits } from '../../lua/budget.ts';
+import { budget, BudgetExceeded, footprintBytes, limits, spendOverhead } from '../../lua/budget.ts';
 import { LuaError } from '../../lua/call-stack.ts';
 import { numberText } from '../../lua/numbers.ts';
 import { runLua } from '../../lua/run.ts';
@@ -111,6 +111,7 @@ export function withinBudget<Result extends Reply | object>(
     try {
       return runLua(settings, () => {
         try {
+          spendOverhead(store.transactionBytes);
           return body();
         } finally {
           stepsLeft = Math.max(0, budget.steps);

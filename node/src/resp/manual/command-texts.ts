@@ -272,6 +272,7 @@ DISCARD -- Drop the queue and the watches
 WATCH key ... -- Let EXEC fail if a key changes
 UNWATCH -- Drop the watches
 PXKV.STOPONERROR -- Skip the rest of a transaction after its next error -- Not in Redis
+PXKV.ROLLBACKONERROR -- Roll back a transaction at its next error -- Not in Redis
 PXKV.SESSION -- Manage sessions for PXKV.ONCE -- Not in Redis
 PXKV.SESSION|OPEN -- Return the id of a new session
 PXKV.SESSION|END session -- End a session
