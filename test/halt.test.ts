@@ -154,6 +154,13 @@ test('no replica can apply a transaction: they halt, and one directory founds a 
     assert.deepEqual(await ask(made.cluster, 0, 'SET new 1', KEYS), ['1', '1', null, null, '1', '1']);
   });
 
+  await t.test('with all directories, too, no acknowledged write is lost', async (inner) => {
+    const others = cluster.indexes.filter((index) => index !== leader);
+    const more = others.flatMap((index) => ['--dir', cluster.directoryOf(index)]);
+    const made = await recover(inner, directory, id, ...more, '--on-failure', 'skip');
+    assert.deepEqual(await ask(made.cluster, 0, KEYS), ['1', '1', null, null, '1', '1']);
+  });
+
   await t.test('--on-failure stop keeps what precedes the transaction', async (inner) => {
     const made = await recover(inner, directory, id, '--on-failure', 'stop', '--output', 'json');
     const { dropped, droppedLater } = jsonOf(made.said) as Record<string, unknown>;

@@ -44,7 +44,7 @@ export const RECOVER: Command = {
   summary: 'Create a new cluster after the loss of a quorum, or when all replicas halt',
   notes:
     'Can lose acknowledged writes: if a quorum can still start, start it instead. Stop all replicas, and name ALL directories that can be read: each may hold writes that the others lack. Does not change them. Without --force, only reports what it would keep and what may be lost.\n' +
-    'If no replica can apply an entry of the log, one directory is enough: choose --on-failure. A transaction or script is dropped as a whole. If any replica has applied the entry, replace the halted replicas instead.',
+    'If no replica can apply an entry of the log, choose --on-failure. Name all directories here too, or at least the one that paxosctl status names: a replica that halted earlier lacks later writes. A transaction or script is dropped as a whole. If any replica has applied the entry, replace the halted replicas instead.',
   options: [
     {
       name: 'dir',

@@ -55,19 +55,27 @@ export function haltText(halt: Halt): string {
 export interface Progress {
   readonly name: string;
   readonly applied: number;
+  /** Decides between replicas that halted at the same place. */
+  readonly chosen?: number | undefined;
   readonly halt?: Halt | undefined;
 }
 
 /** The remedy for the replicas of one cluster, or undefined if none has halted. `silent` counts members that did not answer. */
 export function haltAdvice(replicas: readonly Progress[], silent: number): string | undefined {
-  const halted = replicas.flatMap(({ name, halt }) => (halt === undefined ? [] : [{ name, halt }]));
-  const furthest = halted.toSorted((left, right) => comparePlaces(right.halt, left.halt))[0];
+  const halted = replicas.flatMap(({ name, halt, chosen = 0 }) =>
+    halt === undefined ? [] : [{ name, halt, chosen }],
+  );
+  const furthest = halted.toSorted(
+    (left, right) => comparePlaces(right.halt, left.halt) || right.chosen - left.chosen,
+  )[0];
   if (furthest === undefined) return undefined;
   const { halt } = furthest;
   const names = halted.filter((each) => comparePlaces(each.halt, halt) === 0).map(({ name }) => name);
   const finding = `${names.join(', ')} halted: ${haltText(halt)}.`;
   const all = halted.map(({ name }) => name).join(', ');
-  const ahead = replicas.find(({ applied }) => applied >= halt.slot);
+  const ahead = replicas
+    .toSorted((left, right) => right.applied - left.applied)
+    .find(({ applied }) => applied >= halt.slot);
   if (ahead !== undefined) {
     const running = replicas.length - halted.length + silent;
     const remedy =
@@ -80,5 +88,9 @@ export function haltAdvice(replicas: readonly Progress[], silent: number): strin
     silent > 0
       ? 'First start the members that do not answer: if one of them applies the slot, replace the halted replicas. Otherwise'
       : 'If a restart does not help,';
-  return `${finding} No reachable replica has applied that slot. ${first} stop all replicas and run paxosctl recover --dir DIR --on-failure skip. ${RUNBOOK}.`;
+  return (
+    `${finding} No reachable replica has applied that slot. ${first} stop all replicas and run paxosctl recover --on-failure skip ` +
+    `with a --dir for each replica. If you pass only one directory, it must be that of ${furthest.name}, ` +
+    `which got furthest${silent > 0 ? ' of those that answer' : ''}: another one may lack acknowledged writes. ${RUNBOOK}.`
+  );
 }
