@@ -8,6 +8,7 @@ import { SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
 import { type LoadedSnapshot, TrialLoad } from '../../src/snapshot/trial-load.ts';
 import { EXIT } from '../exit-code.ts';
 import { CommandFailure, refused } from '../failure.ts';
+import { isOutvoted } from './backup-choice.ts';
 import { timeText } from './catalog.ts';
 import type { ClusterArchive, Warn } from './cluster-archive.ts';
 import { backupName } from './format.ts';
@@ -131,7 +132,7 @@ async function load(
 
 /**
  * Compares the backup with the data of the replicas at its slot, and resolves with the number of those that agree. It fails if more of
- * them disagree. After a tie the backup is kept, because nobody can tell which side is right.
+ * them agree on one other digest. After a tie the backup is kept, because nobody can tell which side is right.
  */
 async function confirm(
   { source, replicas, warn }: BackupOrder,
@@ -147,7 +148,8 @@ async function confirm(
     .map(({ endpoint }) => endpoint);
   const difference = `backup ${name} from ${source.endpoint} differs from the data of ${differing.join(', ')} at slot ${slot}`;
   const advice = 'run paxosctl verify to find the damaged replica';
-  if (differing.length > agreeing) throw refused(difference, advice);
+  const votes = answers.flatMap(({ digest }) => digest ?? []);
+  if (isOutvoted(sent.contentDigest, votes)) throw refused(difference, advice);
   if (differing.length > 0) warn(`${difference}; ${advice}`);
   else if (agreeing === 0) {
     warn(
