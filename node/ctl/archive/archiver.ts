@@ -7,6 +7,7 @@ import type { Connections } from '../connections.ts';
 import { EXIT } from '../exit-code.ts';
 import { CommandFailure, isExpected } from '../failure.ts';
 import { bytesText } from '../output.ts';
+import { BackupSources } from './backup-choice.ts';
 import { type Catalog, type LogSpan, openGap, type Retention, timeText, windowsOf } from './catalog.ts';
 import { ClusterArchive, clustersAt } from './cluster-archive.ts';
 import type { Destination } from './destination.ts';
@@ -49,6 +50,7 @@ export class Archiver {
   readonly #options: ArchiverOptions;
   readonly #errors: Record<ArchiveTask, string | null> = { backup: null, log: null, retention: null };
   readonly #requests = new Set<string>();
+  readonly #sources = new BackupSources();
   #follower: LogFollower | undefined;
   /** The archive whose log has been continued, so that it is known to have the cluster's history. */
   #continued: ClusterArchive | undefined;
@@ -222,9 +224,7 @@ export class Archiver {
     const beganMs = Date.now();
     const replicas = await findReplicas(connect(), archive.cluster, stop);
     if (replicas[0].cluster !== archive.cluster) return;
-    // After a failure, the next replica.
-    const turn = this.#errors.backup === null ? 0 : this.totals.failures.backup;
-    const source = replicas[turn % replicas.length] as ReplicaReader;
+    const source = this.#sources.next(replicas);
     try {
       const backup = await takeBackup({
         source,
@@ -246,6 +246,7 @@ export class Archiver {
         { name, keys, bytes, contentDigest, confirmedBy },
       );
       this.#backupBeganMs = beganMs;
+      this.#sources.succeeded();
       this.#succeeded('backup');
     } finally {
       this.#running = null;
