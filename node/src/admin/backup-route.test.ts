@@ -1,10 +1,48 @@
+import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
+import type { Halt } from '../admin-api/halt.ts';
 import { HttpListener } from '../http/listener.ts';
 import { application } from '../http/routes.ts';
+import { Failure } from '../replica/replica-api.ts';
 import { eventually } from '../testing/eventually.ts';
 import { addBackupRoute } from './backup-route.ts';
+
+function serve(t: TestContext, addRoutes: Parameters<typeof application>[0]): Promise<number> {
+  const listener = new HttpListener(application(addRoutes), {
+    secure: undefined,
+    server: 'admin',
+    observer: undefined,
+  });
+  t.after(() => new Promise<void>((resolve) => listener.close(resolve)));
+  return new Promise<number>((resolve) => {
+    listener.listen('127.0.0.1', 0, (_error, bound) => resolve(bound));
+  });
+}
+
+test('a backup that waits while the replica halts gets status 503', async (t) => {
+  let halt: Halt | undefined;
+  const port = await serve(t, (routes) =>
+    addBackupRoute(
+      routes,
+      { status: () => ({ halt }) },
+      { mustWait: true, openBackup: () => assert.fail('the store holds part of a command') },
+      {
+        request: (begun) => {
+          begun(new Failure('unknown', 'the check was abandoned'));
+          halt = { slot: 4, position: 1, command: 'SET', error: 'TypeError' };
+        },
+      },
+    ),
+  );
+  const response = await fetch(`http://127.0.0.1:${port}/v1/backup`, {
+    headers: { 'PaxosKV-Content-Check': 'true' },
+    signal: AbortSignal.timeout(30_000),
+  });
+  assert.equal(response.status, 503);
+  assert.match(await response.text(), /halted because applying slot 4, command 1/);
+});
 
 test('a client that takes a backup too slowly is cut, and the backup is closed', async (t) => {
   let closed = 0;
@@ -19,16 +57,15 @@ test('a client that takes a backup too slowly is cut, and the backup is closed',
       closed += 1;
     },
   };
-  const listener = new HttpListener(
-    application((routes) =>
-      addBackupRoute(routes, { openBackup: () => endless }, { request: (begun) => begun(5) }, 200),
+  const port = await serve(t, (routes) =>
+    addBackupRoute(
+      routes,
+      { status: () => ({ halt: undefined }) },
+      { openBackup: () => endless },
+      { request: (begun) => begun(5) },
+      200,
     ),
-    { secure: undefined, server: 'admin', observer: undefined },
   );
-  t.after(() => new Promise<void>((resolve) => listener.close(resolve)));
-  const port = await new Promise<number>((resolve) => {
-    listener.listen('127.0.0.1', 0, (_error, bound) => resolve(bound));
-  });
   const slow = connect(port, '127.0.0.1');
   await once(slow, 'connect');
   slow.on('error', () => undefined).write('GET /v1/backup HTTP/1.1\r\nHost: a\r\n\r\n');

@@ -11,6 +11,7 @@ import { onlyMethods } from '../http/routes.ts';
 import { Failure } from '../replica/replica-api.ts';
 import type { BackupSource, OpenBackup } from '../snapshot/backup.ts';
 import type { ContentChecking } from './content-check-routes.ts';
+import { type Halting, refuseIfHalted } from './halt-guard.ts';
 
 /** Each backup keeps copies of changed data, so only one runs at a time. */
 const BACKUPS_MAX = 1;
@@ -21,13 +22,15 @@ const WINDOW_MS = 30_000;
 /** `windowMs` is the tests' to choose. */
 export function addBackupRoute(
   routes: Express,
+  replica: Halting,
   source: BackupSource,
   checks: Pick<ContentChecking, 'request'>,
   windowMs: number = WINDOW_MS,
 ): void {
   let underWay = 0;
   const begin = (response: Response, isChecked: boolean): void => {
-    if (response.closed) return;
+    // The replica may have halted while this request waited, and then it never finishes its slot.
+    if (response.closed || refuseIfHalted(replica, response)) return;
     if (source.mustWait === true) {
       setImmediate(begin, response, false);
       return;

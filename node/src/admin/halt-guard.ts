@@ -1,5 +1,5 @@
 /** The store of a halted replica holds part of a command. Only routes that do not use it stay open. */
-import type { RequestHandler } from 'express';
+import type { RequestHandler, Response } from 'express';
 import { haltText } from '../admin-api/halt.ts';
 import { sendProblem } from '../http/problem.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
@@ -15,15 +15,25 @@ const OPEN_WHILE_HALTED = new Set([
   '/v1/log-level',
 ]);
 
-export function refuseWhileHalted(replica: Pick<ReplicaApi, 'status'>): RequestHandler {
+export interface Halting {
+  status(): Pick<ReturnType<ReplicaApi['status']>, 'halt'>;
+}
+
+export function refuseWhileHalted(replica: Halting): RequestHandler {
   return (request, response, next) => {
-    const halt = OPEN_WHILE_HALTED.has(request.path) ? undefined : replica.status().halt;
-    if (halt === undefined) return next();
-    sendProblem(response, {
-      status: 503,
-      name: 'halted',
-      title: 'Replica halted',
-      detail: `this replica has halted because ${haltText(halt)}: ask another replica, and see paxosctl status`,
-    });
+    if (OPEN_WHILE_HALTED.has(request.path) || !refuseIfHalted(replica, response)) next();
   };
+}
+
+/** Answers with status 503 and returns true if the replica has halted. */
+export function refuseIfHalted(replica: Halting, response: Response): boolean {
+  const { halt } = replica.status();
+  if (halt === undefined) return false;
+  sendProblem(response, {
+    status: 503,
+    name: 'halted',
+    title: 'Replica halted',
+    detail: `this replica has halted because ${haltText(halt)}: ask another replica, and see paxosctl status`,
+  });
+  return true;
 }

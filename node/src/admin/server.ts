@@ -152,7 +152,7 @@ function addRoutes(
     .all(onlyReads);
   addLogRoute(routes, log, replica);
   addLogLevelRoute(routes, logger, observer);
-  addBackupRoute(routes, backups, contentChecks);
+  addBackupRoute(routes, replica, backups, contentChecks);
   addContentCheckRoutes(routes, contentChecks);
   addSnapshotRoute(routes, takeSnapshot);
   const page = new MetricsPage(metrics);
