@@ -264,7 +264,7 @@ test('expiry fails: the new cluster does not inherit the expired key', async (t)
   assert.equal(await ask(made.cluster, 0, 'GET lasting'), '1');
 });
 
-test('commands exhaust the heap: the replica finds the first, and recover skips them all', async (t) => {
+test('commands exhaust the heap: the replica finds the first, and recover drops only those that are named', async (t) => {
   const cluster = await RealCluster.start(t, 1, { environment });
   const id = await clusterId(cluster);
   await ask(cluster, 0, 'SET old 1');
@@ -282,10 +282,32 @@ test('commands exhaust the heap: the replica finds the first, and recover skips 
   assert.ok(cluster.lines(0).some((line) => line.includes(`previous process ended while applying ${step}`)));
   await stop(cluster, 0);
 
-  const said = await paxosctl(['recover', '--dir', cluster.directoryOf(0)], { environment });
-  assert.ok(said.error.includes(`${step} ends the process`), said.error);
-  assert.doesNotMatch(said.error, STACK_TRACE);
-  const made = await recover(t, cluster.directoryOf(0), id, '--on-failure', 'skip');
-  assert.equal(made.said.out.match(/which ends the process/g)?.length, 2);
-  assert.deepEqual(await ask(made.cluster, 0, 'MGET old before bug:heap after'), ['1', '1', null, '1']);
+  const directory = cluster.directoryOf(0);
+  /** Returns the place that recover blames. */
+  const refusal = async (...options: readonly string[]): Promise<string> => {
+    const said = await paxosctl(['recover', '--dir', directory, ...options], { environment });
+    assert.equal(said.code, 4);
+    assert.doesNotMatch(said.error, STACK_TRACE);
+    assert.doesNotMatch(said.out + said.error, /Dropped|--on-failure/);
+    const [, place] = /ends the process.*more memory.*--skip (\d+:\d+)/s.exec(said.error) ?? [];
+    return place ?? assert.fail(said.error);
+  };
+  const first = await refusal();
+  assert.equal(first, `${halt.slot}:${halt.position}`);
+  const second = await refusal('--on-failure', 'skip', '--skip', first);
+  const KEYS = 'MGET old before bug:heap after';
+  const made = await recover(t, directory, id, '--skip', first, '--skip', second);
+  assert.deepEqual(await ask(made.cluster, 0, KEYS), ['1', '1', null, '1']);
+  const stopped = await recover(t, directory, id, '--stop-at', first);
+  assert.deepEqual(await ask(stopped.cluster, 0, KEYS), ['1', '1', null, null]);
+});
+
+test('--on-failure does not drop a write for which no memory could be allocated', async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  await ask(cluster, 0, 'SET bug:allocate 1');
+  await stop(cluster, 0);
+  const options = ['--dir', cluster.directoryOf(0), '--on-failure', 'skip'];
+  const said = await paxosctl(['recover', ...options], { environment });
+  assert.equal(said.code, 4);
+  assert.match(said.error, /\(SET\) fails with RangeError.*more memory.*--skip \d+:\d+/s);
 });

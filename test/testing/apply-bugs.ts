@@ -31,6 +31,7 @@ if (only === undefined || process.argv.some((argument) => argument.endsWith(`/${
     if (key.startsWith('bug:throw'))
       throw new TypeError(`injected bug near ${type === 'string' ? value : type}`);
     if (key.startsWith('bug:heap')) exhaustHeap();
+    if (key.startsWith('bug:allocate')) throw new RangeError('Array buffer allocation failed');
   });
   after(Records.prototype, 'remove', (_id: number, key: string) => {
     if (key.startsWith('bug:expiry')) throw new RangeError('injected bug');

@@ -16,7 +16,7 @@ import { EXIT, type ExitCode } from '../exit-code.ts';
 import { CommandFailure, refused } from '../failure.ts';
 import { localAddress, parseMemberAddress } from '../member-address.ts';
 import { makeDirectory, requireEmptyDirectory } from '../offline/empty-directory.ts';
-import { withFatalCommands } from '../offline/fatal-commands.ts';
+import { requireSurvivableReplay } from '../offline/fatal-commands.ts';
 import { type Omissions, replayAround } from '../offline/omissions.ts';
 import { requireDirectory } from '../offline/read-only-files.ts';
 import { consequencesOf, highestRound, planRecovery, type RecoveryPlan } from '../offline/recovery-plan.ts';
@@ -87,7 +87,8 @@ export const RECOVER: Command = {
     const locks = names.map(lockOrRefuse);
     const progress = new Progress(output.streams, 'recover');
     try {
-      const found = await examine(names, progress, await withFatalCommands(names, rules, signal));
+      await requireSurvivableReplay(names, rules, signal);
+      const found = await examine(names, progress, rules);
       progress.end();
       if (into === undefined || force !== found.cluster)
         return tellOnly(found, { names, into, force, output, rules });

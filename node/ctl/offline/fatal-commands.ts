@@ -7,10 +7,11 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { comparePlaces, type Halt, PROCESS_DIED } from '../../src/admin-api/halt.ts';
+import { PROCESS_DIED } from '../../src/admin-api/halt.ts';
 import { readTrail, TRAIL_NAME } from '../../src/apply-trail.ts';
 import { EXIT } from '../exit-code.ts';
 import { CommandFailure, throwIfInterrupted } from '../failure.ts';
+import { memoryFailure, MORE_MEMORY } from './memory-failure.ts';
 import type { SkipRules } from './skip-rules.ts';
 
 /** An installed package has `.js` files. */
@@ -25,30 +26,21 @@ export interface Trial {
   readonly trailFile: string;
 }
 
-/** The rules, with the steps that end the process. */
-export async function withFatalCommands(
+/** Throws `CommandFailure` if a replay with these rules would end the process. */
+export async function requireSurvivableReplay(
   directories: readonly string[],
   rules: SkipRules,
   signal: AbortSignal,
-): Promise<SkipRules> {
+): Promise<void> {
   const scratch = mkdtempSync(path.join(tmpdir(), 'paxosctl-trial-'));
   const trailFile = path.join(scratch, TRAIL_NAME);
-  const fatal: Halt[] = [];
   try {
     for (let unexplained = 0; unexplained < UNEXPLAINED_DEATHS_MAX; unexplained += 1) {
-      const survived = await survives({ directories, rules: { ...rules, fatal }, trailFile }, signal);
+      const survived = await survives({ directories, rules, trailFile }, signal);
       throwIfInterrupted(signal);
-      if (survived) return { ...rules, fatal };
+      if (survived) return;
       const record = readTrail(trailFile);
-      if (record === undefined || record.deaths === 0) continue;
-      if (fatal.some((known) => comparePlaces(known, record) === 0)) continue;
-      fatal.push({
-        slot: record.slot,
-        position: record.position,
-        command: record.command,
-        error: PROCESS_DIED,
-      });
-      unexplained = -1;
+      if (record !== undefined && record.deaths > 0) throw memoryFailure({ ...record, error: PROCESS_DIED });
     }
   } finally {
     rmSync(scratch, { recursive: true, force: true });
@@ -56,7 +48,7 @@ export async function withFatalCommands(
   throw new CommandFailure(
     EXIT.no,
     'loading these directories ends the process, and no single command is the cause: the data probably does not fit into memory',
-    'run paxosctl on a machine with more memory, or raise --max-old-space-size in NODE_OPTIONS',
+    MORE_MEMORY,
   );
 }
 

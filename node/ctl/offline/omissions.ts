@@ -17,15 +17,16 @@ import { type ApplyGate, type ApplyStep, stepLabel } from '../../src/replica/app
 import { EXIT } from '../exit-code.ts';
 import { CommandFailure } from '../failure.ts';
 import { clearExpired, type ClearedKeys } from './clear-expired.ts';
+import { isAllocationFailure, memoryFailure } from './memory-failure.ts';
 import { ReplayFailure, type ReplicaState } from './replica-state.ts';
-import type { SkipRules } from './skip-rules.ts';
+import type { Skip, SkipRules } from './skip-rules.ts';
 
 /** The text lists so many; the JSON output has all. */
 const LISTED_MAX = 50;
 
 export interface Dropped extends Place {
   readonly command: string;
-  /** Null if `--skip` named it. */
+  /** Null if `--skip` or `--stop-at` named it. */
   readonly error: string | null;
 }
 
@@ -35,12 +36,14 @@ export async function replayAround<Result>(
   replay: (omissions: Omissions) => Promise<Result>,
   beginPass?: () => ApplyGate,
 ): Promise<Result> {
-  const failures = new Map(rules.fatal.map((halt) => [keyOf(halt), halt]));
+  const failures = new Map<string, Halt>();
   for (;;) {
     try {
       return await replay(new Omissions(rules, failures, beginPass?.()));
     } catch (error) {
-      if (!(error instanceof ReplayFailure) || rules.onFailure === undefined) throw error;
+      if (!(error instanceof ReplayFailure)) throw error;
+      if (isAllocationFailure(error.cause)) throw memoryFailure(error.halt);
+      if (rules.onFailure === undefined) throw error;
       if (failures.has(keyOf(error.halt))) {
         const hint = 'restore a backup, or an archive with a --time before this entry';
         throw new CommandFailure(EXIT.no, `${error.message}, even when the command is skipped`, hint);
@@ -84,12 +87,12 @@ export class Omissions implements ApplyGate {
     const isNamed = this.#rules.skips.some((skip) => names(skip, step));
     const failure = this.#failures.size === 0 ? undefined : this.#failures.get(keyOf(step));
     if (!isNamed && failure === undefined) return this.#next?.admits(step, store) ?? true;
-    if (!isNamed && failure !== undefined && this.#rules.onFailure === undefined)
-      throw new ReplayFailure(failure);
     this.dropped.push({ slot, position, command: stepLabel(step), error: failure?.error ?? null });
     this.intactRevision = Math.min(this.intactRevision, store.revision);
     this.#isExpirySuspended ||= isExpiry;
-    this.hasStopped = !isNamed && this.#rules.onFailure === 'stop';
+    this.hasStopped = isNamed
+      ? this.#rules.skips.some((skip) => skip.option === 'stop-at' && names(skip, step))
+      : this.#rules.onFailure === 'stop';
     return false;
   }
 
@@ -98,7 +101,7 @@ export class Omissions implements ApplyGate {
     return true;
   }
 
-  /** Call this after the last entry. Throws `InvalidInput` if `--skip` named a command that the replay did not meet. */
+  /** Call this after the last entry. Throws `InvalidInput` if an option named a command that the replay did not meet. */
   conclude({ applier }: ReplicaState): void {
     const end = this.hasStopped ? this.dropped.at(-1) : undefined;
     for (const skip of this.#rules.skips) {
@@ -106,7 +109,7 @@ export class Omissions implements ApplyGate {
       if (isAfterEnd || this.dropped.some((each) => names(skip, each))) continue;
       const text = skip.position === undefined ? `${skip.slot}` : keyOf({ position: 0, ...skip });
       throw new InvalidInput(
-        '--skip',
+        `--${skip.option}`,
         text,
         'must name a write in the log that follows the snapshot or backup',
       );
@@ -156,11 +159,11 @@ export class Omissions implements ApplyGate {
 
 function droppedText({ error, ...step }: Dropped): string {
   return error === null
-    ? `Dropped: ${stepText(step)}, as --skip asked.`
+    ? `Dropped: ${stepText(step)}, as requested.`
     : `Dropped: ${stepText(step)}, which ${outcomeText(error)}.`;
 }
 
-function names(skip: SkipRules['skips'][number], { slot, position }: Place): boolean {
+function names(skip: Skip, { slot, position }: Place): boolean {
   return (
     skip.slot === slot &&
     (skip.position === undefined ? position !== EXPIRY_POSITION : skip.position === position)

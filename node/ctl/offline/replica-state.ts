@@ -22,10 +22,10 @@ const NO_PROCESS = 0;
 export class ReplayFailure extends CommandFailure {
   readonly halt: Halt;
 
-  constructor(halt: Halt, detail?: string, options?: ErrorOptions) {
+  constructor(halt: Halt, detail: string, options: ErrorOptions) {
     super(
       EXIT.refused,
-      `${haltText(halt)}${detail === undefined ? '' : `: ${detail}`}`,
+      `${haltText(halt)}: ${detail}`,
       'if a running replica has applied this slot, keep its cluster and replace the halted replicas. Otherwise add --on-failure skip to ' +
         'drop only this command, or --on-failure stop to drop everything after it, too',
       options,
@@ -78,7 +78,7 @@ export class ReplicaState {
       this.applier.apply(entry);
     } catch (cause) {
       const { failure } = this.applier;
-      if (failure === undefined || cause instanceof ReplayFailure) throw cause;
+      if (failure === undefined) throw cause;
       throw new ReplayFailure(failure.halt, failure.details.message, { cause });
     }
     const { slot, value } = entry;

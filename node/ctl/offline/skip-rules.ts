@@ -1,5 +1,4 @@
 /** What an offline replay does about commands that cannot be applied, and the options that say so. */
-import type { Halt } from '../../src/admin-api/halt.ts';
 import type { CommandLine, OptionSpec } from '../../src/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
 
@@ -15,37 +14,54 @@ export const SKIP_OPTIONS: readonly OptionSpec[] = [
     help: 'drop command N of this slot, or all of its commands, without trying; repeatable',
     repeatable: true,
   },
+  {
+    name: 'stop-at',
+    value: 'SLOT[:N]',
+    help: 'drop this command or slot and everything after it, without trying',
+  },
 ];
 
-export interface SkipRules {
-  /** Undefined: a failure ends the replay with an error. */
-  readonly onFailure?: 'stop' | 'skip' | undefined;
-  /** Without a position: all commands of the slot. */
-  readonly skips: readonly { readonly slot: number; readonly position?: number }[];
-  /** Steps that are known to end the process, and must not be tried. */
-  readonly fatal: readonly Halt[];
+export interface Skip {
+  /** The option that named it. `stop-at` also drops everything after it. */
+  readonly option: 'skip' | 'stop-at';
+  readonly slot: number;
+  /** Undefined: all commands of the slot. */
+  readonly position?: number;
 }
 
-export const NO_SKIPS: SkipRules = { skips: [], fatal: [] };
+export interface SkipRules {
+  /** What an exception leads to. Undefined: it ends the replay with an error. */
+  readonly onFailure?: 'stop' | 'skip' | undefined;
+  readonly skips: readonly Skip[];
+}
+
+export const NO_SKIPS: SkipRules = { skips: [] };
 
 /** Throws `InvalidInput`. */
 export function skipRulesOf(line: CommandLine): SkipRules {
   const onFailure = line.text('on-failure');
   if (onFailure !== undefined && onFailure !== 'stop' && onFailure !== 'skip')
     throw new InvalidInput('--on-failure', onFailure, 'must be stop or skip');
-  const skips = line.texts('skip').map((text) => {
-    const [, slot, position] = /^([1-9]\d{0,14})(?::(\d{1,9}))?$/.exec(text) ?? [];
-    if (slot === undefined)
-      throw new InvalidInput('--skip', text, 'must be a slot, or a slot and a command number such as 517:3');
-    return { slot: Number(slot), ...(position === undefined ? {} : { position: Number(position) }) };
-  });
-  return { onFailure, skips, fatal: [] };
+  const skips = line.texts('skip').map((text) => parseSkip('skip', text));
+  const stopAt = line.text('stop-at');
+  return { onFailure, skips: stopAt === undefined ? skips : [...skips, parseSkip('stop-at', stopAt)] };
+}
+
+function parseSkip(option: Skip['option'], text: string): Skip {
+  const [, slot, position] = /^([1-9]\d{0,14})(?::(\d{1,9}))?$/.exec(text) ?? [];
+  if (slot === undefined)
+    throw new InvalidInput(
+      `--${option}`,
+      text,
+      'must be a slot, or a slot and a command number such as 517:3',
+    );
+  return { option, slot: Number(slot), ...(position === undefined ? {} : { position: Number(position) }) };
 }
 
 /** The options that give these rules, each with a leading space. */
 export function skipOptionsText({ onFailure, skips }: SkipRules): string {
   const places = skips.map(
-    ({ slot, position }) => ` --skip ${slot}${position === undefined ? '' : `:${position}`}`,
+    ({ option, slot, position }) => ` --${option} ${slot}${position === undefined ? '' : `:${position}`}`,
   );
   return (onFailure === undefined ? '' : ` --on-failure ${onFailure}`) + places.join('');
 }

@@ -21,3 +21,8 @@ test('without a quorum, the backup comes from the replica that has applied the m
   ];
   assert.match(haltAdvice([...halted, ...running], 0) ?? '', /restore a backup of ahead /);
 });
+
+test('if the process died, more memory comes before a recovery', () => {
+  assert.match(haltAdvice([haltedAt('a', 5, 5, 'ProcessDied')], 0) ?? '', /memory.*paxosctl recover/);
+  assert.doesNotMatch(haltAdvice([haltedAt('a', 5)], 0) ?? '', /memory/);
+});

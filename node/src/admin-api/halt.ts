@@ -84,12 +84,16 @@ export function haltAdvice(replicas: readonly Progress[], silent: number): strin
         : `Restart ${all}. If too few replicas run for a quorum after that, restore a backup of ${ahead.name} as a new cluster, which loses nothing that it has applied`;
     return `${finding} ${ahead.name} has applied that slot. ${remedy}. ${RUNBOOK}.`;
   }
+  const memory =
+    halt.error === PROCESS_DIED
+      ? ' The data may not fit into memory: give the replicas more before anything else.'
+      : '';
   const first =
     silent > 0
       ? 'First start the members that do not answer: if one of them applies the slot, replace the halted replicas. Otherwise'
       : 'If a restart does not help,';
   return (
-    `${finding} No reachable replica has applied that slot. ${first} stop all replicas and run paxosctl recover --on-failure skip ` +
+    `${finding} No reachable replica has applied that slot.${memory} ${first} stop all replicas and run paxosctl recover --on-failure skip ` +
     `with a --dir for each replica. If you pass only one directory, it must be that of ${furthest.name}, ` +
     `which got furthest${silent > 0 ? ' of those that answer' : ''}: another one may lack acknowledged writes. ${RUNBOOK}.`
   );

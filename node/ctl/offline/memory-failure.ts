@@ -1,0 +1,24 @@
+/**
+ * When the data does not fit into memory, an ordinary write is the one that fails, and it may have been acknowledged. So `--on-failure` never
+ * drops a command for lack of memory: the operator has to name it.
+ */
+import { type Halt, haltText } from '../../src/admin-api/halt.ts';
+import { EXIT } from '../exit-code.ts';
+import { CommandFailure } from '../failure.ts';
+
+export const MORE_MEMORY =
+  'run paxosctl on a machine with more memory, or raise --max-old-space-size in NODE_OPTIONS';
+
+export function isAllocationFailure(error: unknown): boolean {
+  return error instanceof RangeError && /allocation failed|failed to allocate/i.test(error.message);
+}
+
+export function memoryFailure(halt: Halt): CommandFailure {
+  const place = `${halt.slot}:${halt.position}`;
+  return new CommandFailure(
+    EXIT.refused,
+    `${haltText(halt)}, probably for lack of memory. The command may be an ordinary write that was acknowledged`,
+    `first ${MORE_MEMORY}. Only if the same command fails with much more memory, add --skip ${place} to drop it, ` +
+      `or --stop-at ${place} to drop everything after it, too`,
+  );
+}
