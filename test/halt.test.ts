@@ -285,7 +285,10 @@ test('commands exhaust the heap: the replica finds the first, and recover drops 
   const directory = cluster.directoryOf(0);
   /** Returns the place that recover blames. */
   const refusal = async (...options: readonly string[]): Promise<string> => {
-    const said = await paxosctl(['recover', '--dir', directory, ...options], { environment });
+    // The pods of the operator have no temporary directory.
+    const said = await paxosctl(['recover', '--dir', directory, ...options], {
+      environment: { ...environment, TMPDIR: path.join(cluster.directory, 'absent') },
+    });
     assert.equal(said.code, 4);
     assert.doesNotMatch(said.error, STACK_TRACE);
     assert.doesNotMatch(said.out + said.error, /Dropped|--on-failure/);

@@ -33,23 +33,25 @@ class ProcessDied extends Error {
   override readonly name = PROCESS_DIED;
 }
 
-export class ApplyTrail implements ApplyGate {
+/** Keeps the newest record beyond the death of the process. */
+export interface TrailStorage {
   /** What the previous process left. */
   readonly previous: TrailRecord | undefined;
-  readonly #file: string;
-  readonly #unwritable: (error: Error) => void;
-  #descriptor: number | undefined;
-  #isBroken = false;
+  write(record: TrailRecord): void;
+  remove(): void;
+}
+
+export class ApplyTrail implements ApplyGate {
+  readonly previous: TrailRecord | undefined;
+  readonly #storage: TrailStorage;
   #through: Slot = 0;
   #steps = 0;
   #exactSteps = 0;
   #isExact = false;
 
-  /** `unwritable` is called once if the file cannot be written; applying goes on without it. */
-  constructor(file: string, unwritable: (error: Error) => void) {
-    this.#file = file;
-    this.#unwritable = unwritable;
-    this.previous = readTrail(file);
+  constructor(storage: TrailStorage) {
+    this.#storage = storage;
+    this.previous = storage.previous;
   }
 
   /** Starts a pass over the log that ends with the slot `through`. */
@@ -91,15 +93,37 @@ export class ApplyTrail implements ApplyGate {
 
   /** The process has survived, so there is nothing to search for. */
   remove(): void {
-    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
-    this.#descriptor = undefined;
     this.#isExact = false;
-    this.#attempt(() => rmSync(this.#file, { force: true }));
+    this.#storage.remove();
   }
 
   #write({ slot, position }: Place, label: string, deaths: number): void {
     this.#isExact = deaths > 0;
-    const record: TrailRecord = { slot, position, command: label.slice(0, LABEL_LENGTH_MAX), deaths };
+    this.#storage.write({ slot, position, command: label.slice(0, LABEL_LENGTH_MAX), deaths });
+  }
+}
+
+export class TrailFile implements TrailStorage {
+  readonly previous: TrailRecord | undefined;
+  readonly #file: string;
+  readonly #unwritable: (error: Error) => void;
+  #descriptor: number | undefined;
+  #isBroken = false;
+
+  /** `unwritable` is called once if the file cannot be written; applying goes on without it. */
+  constructor(file: string, unwritable: (error: Error) => void) {
+    this.#file = file;
+    this.#unwritable = unwritable;
+    this.previous = readTrail(file);
+  }
+
+  remove(): void {
+    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
+    this.#descriptor = undefined;
+    this.#attempt(() => rmSync(this.#file, { force: true }));
+  }
+
+  write(record: TrailRecord): void {
     this.#attempt(() => {
       this.#descriptor ??= openSync(this.#file, constants.O_WRONLY | constants.O_CREAT, FILE_MODE);
       writeSync(this.#descriptor, `${JSON.stringify(record).padEnd(RECORD_BYTES - 1)}\n`, 0);
@@ -118,7 +142,7 @@ export class ApplyTrail implements ApplyGate {
 }
 
 /** Undefined if there is no record. The file is never synced, so it may hold anything after a power failure. */
-export function readTrail(file: string): TrailRecord | undefined {
+function readTrail(file: string): TrailRecord | undefined {
   let record: Partial<TrailRecord> | null;
   try {
     record = JSON.parse(readFileSync(file, 'utf8')) as Partial<TrailRecord> | null;

@@ -6,7 +6,7 @@ import { setFlagsFromString } from 'node:v8';
 import { openCredentials } from './credentials.ts';
 import { RecentEvents } from './admin/console/recent-events.ts';
 import { AdminServer } from './admin/server.ts';
-import { ApplyTrail, TRAIL_NAME } from './apply-trail.ts';
+import { ApplyTrail, TRAIL_NAME, TrailFile } from './apply-trail.ts';
 import { Bootstrap } from './bootstrap.ts';
 import { optionsOrExit } from './command-line.ts';
 import { CopyCheck } from './copy-check.ts';
@@ -228,9 +228,10 @@ function reportNoDescriptor({ message }: Error): void {
 
 /** Call this only while the directory is locked. */
 function openTrail(): ApplyTrail {
-  const opened = new ApplyTrail(path.join(options.directory, TRAIL_NAME), ({ message }) =>
+  const file = new TrailFile(path.join(options.directory, TRAIL_NAME), ({ message }) =>
     notice('apply-interrupted', `the progress of the replay cannot be recorded: ${message}`),
   );
+  const opened = new ApplyTrail(file);
   if (opened.previous !== undefined) observe(interruptedEvent(opened.previous));
   trail = opened;
   process.on('exit', () => trail?.remove());

@@ -1,14 +1,15 @@
 /**
  * A command that exhausts the heap would end paxosctl, too, and nothing can catch that. So the log is first replayed in a child process, which
- * only reads. If the child dies, its `ApplyTrail` names the command.
+ * only reads. If the child dies, its `ApplyTrail` names the command. The trail goes through a pipe, because there may be no
+ * writable directory.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 import { PROCESS_DIED } from '../../src/admin-api/halt.ts';
-import { readTrail, TRAIL_NAME } from '../../src/apply-trail.ts';
+import type { TrailRecord } from '../../src/apply-trail.ts';
 import { EXIT } from '../exit-code.ts';
 import { CommandFailure, throwIfInterrupted } from '../failure.ts';
 import { memoryFailure, MORE_MEMORY } from './memory-failure.ts';
@@ -23,8 +24,12 @@ const UNEXPLAINED_DEATHS_MAX = 3;
 export interface Trial {
   readonly directories: readonly string[];
   readonly rules: SkipRules;
-  readonly trailFile: string;
+  /** The last record of the previous trial. */
+  readonly previous: TrailRecord | undefined;
 }
+
+/** The child writes each record of its trail to this file descriptor, as one line of JSON. */
+export const TRAIL_DESCRIPTOR = 3;
 
 /** Throws `CommandFailure` if a replay with these rules would end the process. */
 export async function requireSurvivableReplay(
@@ -32,18 +37,13 @@ export async function requireSurvivableReplay(
   rules: SkipRules,
   signal: AbortSignal,
 ): Promise<void> {
-  const scratch = mkdtempSync(path.join(tmpdir(), 'paxosctl-trial-'));
-  const trailFile = path.join(scratch, TRAIL_NAME);
-  try {
-    for (let unexplained = 0; unexplained < UNEXPLAINED_DEATHS_MAX; unexplained += 1) {
-      const survived = await survives({ directories, rules, trailFile }, signal);
-      throwIfInterrupted(signal);
-      if (survived) return;
-      const record = readTrail(trailFile);
-      if (record !== undefined && record.deaths > 0) throw memoryFailure({ ...record, error: PROCESS_DIED });
-    }
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
+  let previous: TrailRecord | undefined;
+  for (let deaths = 0; deaths < UNEXPLAINED_DEATHS_MAX; deaths += 1) {
+    const { survived, record } = await runTrial({ directories, rules, previous }, signal);
+    throwIfInterrupted(signal);
+    if (survived) return;
+    if (record !== undefined && record.deaths > 0) throw memoryFailure({ ...record, error: PROCESS_DIED });
+    previous = record;
   }
   throw new CommandFailure(
     EXIT.no,
@@ -52,18 +52,25 @@ export async function requireSurvivableReplay(
   );
 }
 
-async function survives(trial: Trial, signal: AbortSignal): Promise<boolean> {
+async function runTrial(
+  trial: Trial,
+  signal: AbortSignal,
+): Promise<{ survived: boolean; record: TrailRecord | undefined }> {
   const child = spawn(process.execPath, [...process.execArgv, TRIAL_PROGRAM], {
-    stdio: ['pipe', 'ignore', 'ignore'],
+    stdio: ['pipe', 'ignore', 'ignore', 'pipe'],
+  });
+  let record = trial.previous;
+  createInterface(child.stdio[TRAIL_DESCRIPTOR] as Readable).on('line', (line) => {
+    record = JSON.parse(line) as TrailRecord;
   });
   const stop = (): void => void child.kill('SIGKILL');
   signal.addEventListener('abort', stop);
   // A child that dies before it has read its input is handled by its exit status.
-  child.stdin.on('error', stop).end(JSON.stringify(trial));
+  child.stdin?.on('error', stop).end(JSON.stringify(trial));
   try {
     const [code] = (await once(child, 'close')) as [number | null];
     // After an ordinary error, the replay in this process meets the same error and reports it.
-    return code === EXIT.ok || code === EXIT.no;
+    return { survived: code === EXIT.ok || code === EXIT.no, record };
   } finally {
     signal.removeEventListener('abort', stop);
   }
