@@ -75,6 +75,34 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
     assert.deepEqual(await call(ours, 'KEYS', '*'), ['long']);
   });
 
+  await t.test(
+    'a command over a limit fails like any other: the batch is completed, and the exit code is 1',
+    async () => {
+      const first = await run(['import'], 'SETRANGE h 9000000 x\nSET b 1\n');
+      assert.equal(first.code, 1);
+      assert.match(first.error, /line 1 failed: ERR string exceeds.*1 commands executed, up to line 2/);
+      const mixed = await run(['import'], 'LPUSH b x\nSET c 1\nSETRANGE h 9000000 x\nSET d 1\n');
+      assert.equal(mixed.code, 1);
+      assert.match(
+        mixed.error,
+        /line 1 failed: WRONGTYPE.*so did lines 3 .*2 commands executed, up to line 4/,
+      );
+      assert.deepEqual(await call(ours, 'MGET', 'h', 'b', 'c', 'd'), [null, '1', '1', '1']);
+    },
+  );
+
+  await t.test(
+    'a MULTI is rolled back for a limit but not for WRONGTYPE, and the exit code is 1',
+    async () => {
+      const multi = 'MULTI\nSET a 1\nSETRANGE h 9000000 x\nEXEC\n';
+      assert.equal((await run(['import'], multi)).code, 1);
+      const { code, error } = await run(['import'], `MULTI\nSET b 1\nLPUSH b x\nSET c 1\nEXEC\n${multi}`);
+      assert.equal(code, 1);
+      assert.match(error, /line 3 failed: WRONGTYPE.*then the transaction in lines 7 to 8 was refused/);
+      assert.deepEqual(await call(ours, 'MGET', 'a', 'b', 'c'), [null, '1', '1']);
+    },
+  );
+
   await t.test('a transaction that is too large changes nothing, unless it may be split', async () => {
     const lines = `SET before 1\nMULTI\n${'INCR count\n'.repeat(33_000)}EXEC\nSET after 1\n`;
     const { code, error } = await run(['import'], lines);

@@ -106,9 +106,20 @@ export async function executeAll(session: RedisSession, commands: readonly Redis
   const replies: Reply[][] = [];
   // A unit of one command is never split, so there is nothing to warn of.
   await executeBatch(session, batch, { splitsUnits: false, warn: () => undefined }, async (part) => {
-    replies.push(await part.execute());
+    replies.push(await repliesTo(part));
   });
   return replies.flat(1);
+}
+
+/** Executes a part without a frame. If it is a single command that exceeds a limit, that error is its reply, like any other error. */
+export async function repliesTo(part: Part): Promise<Reply[]> {
+  try {
+    return await part.execute();
+  } catch (error) {
+    if (error instanceof TransactionAborted && part.end - part.start === 1)
+      return [new ErrorReply(error.reason)];
+    throw error;
+  }
 }
 
 function withoutReply(words: RedisCommand): RedisCommand {

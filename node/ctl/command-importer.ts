@@ -1,6 +1,6 @@
 /** Executes the commands of a file, each exactly once. */
 import { ErrorReply } from '../src/kv/reply.ts';
-import { executeBatch, type Part, type SplitPolicy, UnitRefused } from './batch-execution.ts';
+import { executeBatch, type Part, repliesTo, type SplitPolicy, UnitRefused } from './batch-execution.ts';
 import { CommandBatch } from './command-batch.ts';
 import type { FileCommand } from './command-file.ts';
 import type { Invocation } from './command.ts';
@@ -9,6 +9,11 @@ import { CommandFailure, throwIfInterrupted } from './failure.ts';
 import { Progress } from './progress.ts';
 import { RedisSession } from './redis-session.ts';
 import { RetryingClient } from './retrying-client.ts';
+
+interface FailedLine {
+  readonly line: number;
+  readonly message: string;
+}
 
 /** Prints the result. Throws `CommandFailure` that says how far it came. */
 export async function importCommands(
@@ -22,29 +27,32 @@ export async function importCommands(
   let lines: number[] = [];
   let executed = 0;
   let lastLine = 0;
+  const failures: FailedLine[] = [];
   const apply = async (part: Part): Promise<void> => {
     const own = lines.slice(part.start, part.end);
-    const replies = await part.execute().catch((error: unknown) => {
+    const replies = await repliesTo(part).catch((error: unknown) => {
       if (!(error instanceof CommandFailure) || error.exitCode === EXIT.refused) throw error;
       throw new CommandFailure(
         error.exitCode,
         `${error.message}; lines ${own[0]} to ${own.at(-1)} may have been executed`,
       );
     });
-    const errors = replies.filter((reply) => reply instanceof ErrorReply);
-    executed += replies.length - errors.length;
-    lastLine = own.at(-1) ?? lastLine;
-    if (errors[0] !== undefined) {
-      const [first, ...others] = own.filter((_, index) => replies[index] instanceof ErrorReply);
-      const also = others.length === 0 ? '' : `; so did lines ${others.join(', ')}`;
-      throw new CommandFailure(EXIT.no, `line ${first} failed: ${errors[0].message}${also}`);
+    for (const [index, line] of own.entries()) {
+      const reply = replies[index];
+      if (reply instanceof ErrorReply) failures.push({ line, message: reply.message });
+      else executed += 1;
+      lastLine = line;
     }
   };
   const flush = async (): Promise<void> => {
     throwIfInterrupted(signal);
+    // The whole batch is executed even if a line fails, and even if it takes several transactions.
     await executeBatch(session, batch, policy, apply).catch((error: unknown) => {
-      throw error instanceof UnitRefused ? refusedLines(lines, error) : error;
+      const cause = error instanceof UnitRefused ? refusedTransaction(lines, error) : error;
+      if (failures.length === 0 || !(cause instanceof CommandFailure)) throw cause;
+      throw new CommandFailure(cause.exitCode, `${describe(failures)}; then ${cause.message}`, cause.hint);
     });
+    if (failures.length > 0) throw new CommandFailure(EXIT.no, describe(failures));
     batch = new CommandBatch();
     lines = [];
     progress.show(undefined, `${executed} commands`);
@@ -72,13 +80,17 @@ export async function importCommands(
   output.result({ commands: executed }, `${executed} commands executed`);
 }
 
-function refusedLines(
+function describe([first, ...others]: readonly FailedLine[]): string {
+  const also = others.length === 0 ? '' : `; so did lines ${others.map(({ line }) => line).join(', ')}`;
+  return `line ${first?.line} failed: ${first?.message}${also}`;
+}
+
+function refusedTransaction(
   lines: readonly number[],
   { unit: { start, end }, message }: UnitRefused,
 ): CommandFailure {
-  if (end - start === 1) return new CommandFailure(EXIT.refused, `line ${lines[start]} failed: ${message}`);
   return new CommandFailure(
-    EXIT.refused,
+    EXIT.no,
     `the transaction in lines ${lines[start]} to ${lines[end - 1]} was refused, and none of it was executed: ${message}`,
     'divide the transaction, or pass --split-transactions to execute it in several parts',
   );
