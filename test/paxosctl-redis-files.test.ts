@@ -103,6 +103,24 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
     },
   );
 
+  await t.test(
+    'warnings name their lines once, from a file and from a pipe, and their number is bounded',
+    async () => {
+      const lines = 'RPUSH l a #my comment\n'.repeat(25);
+      const file = path.join(directory, 'comments');
+      writeFileSync(file, lines);
+      for (const { error } of [
+        succeeded(await run(['import', file])),
+        succeeded(await run(['import'], lines)),
+      ]) {
+        assert.match(error, /^warning: line 1: "#my" /);
+        assert.equal(error.match(/^warning: line \d+:/gm)?.length, 20);
+        assert.match(error, /only the first 20 of 25 warnings/);
+      }
+      assert.equal(await call(ours, 'LLEN', 'l'), 150);
+    },
+  );
+
   await t.test('a transaction that is too large changes nothing, unless it may be split', async () => {
     const lines = `SET before 1\nMULTI\n${'INCR count\n'.repeat(33_000)}EXEC\nSET after 1\n`;
     const { code, error } = await run(['import'], lines);

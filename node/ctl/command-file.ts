@@ -11,6 +11,7 @@ import { EXIT } from './exit-code.ts';
 import { CommandFailure } from './failure.ts';
 import { quoted } from './json-bytes.ts';
 import { badLine } from './line-fields.ts';
+import type { WarnOfLine } from './line-warnings.ts';
 import type { RedisCommand } from './redis-connection.ts';
 import { readCommand } from './resp-input.ts';
 import { typingMistake } from './typing-mistakes.ts';
@@ -33,9 +34,12 @@ const ALLOWED: ReadonlySet<string> = new Set([
 ]);
 
 /** Single commands, and those between `MULTI` and `EXEC` together. Throws `CommandFailure` at the first invalid one. */
-export async function* fileTransactions(chunks: AsyncIterable<Buffer>): AsyncGenerator<FileCommand[]> {
+export async function* fileTransactions(
+  chunks: AsyncIterable<Buffer>,
+  warn: WarnOfLine,
+): AsyncGenerator<FileCommand[]> {
   let open: { readonly line: number; readonly commands: FileCommand[] } | undefined;
-  for await (const command of fileCommands(chunks)) {
+  for await (const command of fileCommands(chunks, warn)) {
     const {
       line,
       words: [name],
@@ -53,7 +57,7 @@ export async function* fileTransactions(chunks: AsyncIterable<Buffer>): AsyncGen
   if (open !== undefined) throw badLine(open.line, 'MULTI has no EXEC');
 }
 
-async function* fileCommands(chunks: AsyncIterable<Buffer>): AsyncGenerator<FileCommand> {
+async function* fileCommands(chunks: AsyncIterable<Buffer>, warn: WarnOfLine): AsyncGenerator<FileCommand> {
   const input = new ByteInput(withFinalNewline(chunks));
   let nextLine = 1;
   input.onParsed = (buffer, start, end) => {
@@ -63,7 +67,9 @@ async function* fileCommands(chunks: AsyncIterable<Buffer>): AsyncGenerator<File
     const line = nextLine;
     try {
       const words =
-        first === '*' ? await readCommand(input) : typedWords(await input.read((cursor) => cursor.line()));
+        first === '*'
+          ? await readCommand(input)
+          : typedWords(await input.read((cursor) => cursor.line()), (message) => warn(line, message));
       if (words.length === 0) continue;
       check(words);
       yield { line, words };
@@ -78,7 +84,7 @@ async function* withFinalNewline(chunks: AsyncIterable<Buffer>): AsyncGenerator<
   yield Buffer.from('\n');
 }
 
-function typedWords(line: string): string[] {
+function typedWords(line: string, warn: (message: string) => void): string[] {
   if (/\r[^\r]/.test(line)) throw invalid('it has a CR within it: end lines with LF or CRLF');
   if (/^[ \t]*#/.test(line)) return [];
   if (!isUtf8(Buffer.from(line, 'latin1')))
@@ -87,9 +93,10 @@ function typedWords(line: string): string[] {
     throw invalid(`it is the manifest of an append-only directory: ${COPY_APPEND_ONLY}`);
   // First, because an apostrophe in a comment or between curly quotes looks like an open quote.
   const mistake = typingMistake(line);
-  if (mistake !== undefined) throw invalid(mistake);
+  if (mistake?.isRefused === true) throw invalid(mistake.message);
   const words = splitInlineCommand(line);
   if (words === undefined) throw invalid('a quote is not closed, or no blank follows it');
+  if (mistake !== undefined) warn(mistake.message);
   return words.map((word, index) => (index === 0 ? word.toUpperCase() : word));
 }
 

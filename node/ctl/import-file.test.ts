@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { openImportFile } from './import-file.ts';
+import type { WarnOfLine } from './line-warnings.ts';
 
 /** In pieces of that many bytes, as a file or a pipe gives them. */
 async function* pieces(bytes: Buffer, length: number): AsyncGenerator<Buffer> {
@@ -8,9 +9,13 @@ async function* pieces(bytes: Buffer, length: number): AsyncGenerator<Buffer> {
   for (let start = 0; start < bytes.length; start += length) yield bytes.subarray(start, start + length);
 }
 
-async function read(content: string | Buffer, length = 7): Promise<string[]> {
+async function read(
+  content: string | Buffer,
+  length = 7,
+  warn: WarnOfLine = () => undefined,
+): Promise<string[]> {
   const found: string[] = [];
-  const file = await openImportFile(pieces(Buffer.from(content as string), length));
+  const file = await openImportFile(pieces(Buffer.from(content as string), length), warn);
   if (file.format === 'commands') {
     for await (const commands of file.items)
       found.push(commands.map(({ line, words }) => `${line} ${words.join('|')}`).join(', '));
@@ -20,6 +25,12 @@ async function read(content: string | Buffer, length = 7): Promise<string[]> {
     found.push(`${line} ${key}=${typeof value === 'string' ? value : value.type}`);
   }
   return found;
+}
+
+async function warningsOf(content: string): Promise<string> {
+  const warnings: string[] = [];
+  await read(content, 7, (line, message) => warnings.push(`${line} ${message}`));
+  return warnings.join('\n');
 }
 
 test('import reads lines as editors save them: byte order mark, CRLF, empty lines, no final newline', async () => {
@@ -88,6 +99,34 @@ test('curly quotes and number signs are data where they cannot be syntax', async
     (await read(lines.join('\n'))).map((text) => Buffer.from(text, 'latin1').toString()),
     [`1 RPUSH|a|" “b” # c|' # d|it’s`, '2 SADD|tags|#red|#|http://host|#', '3 SORT|a|GET|#|STORE|b'],
   );
+});
+
+test('a word that may begin a comment is data, with a warning if the command could end before it', async () => {
+  assert.deepEqual(await read('RPUSH l a b #my comment'), ['1 RPUSH|l|a|b|#my|comment']);
+  assert.match(
+    await warningsOf('SET a 1\nRPUSH l a b #my comment'),
+    /^2 "#my" .*as data.*write "#my" with the quotes/,
+  );
+  for (const line of [
+    'HSET h f v #note here',
+    'SADD s a #',
+    'SADD s a //note',
+    'SADD s #red #green #blue',
+    'ZADD z NX 1 a #note',
+    'XADD s MAXLEN 5 * f v #a note',
+  ])
+    assert.match(await warningsOf(line), /^1 .*imported as data.*$/, line);
+  for (const line of [
+    'SET color #red',
+    'SET #key 1',
+    'HSET h size 1 color #red',
+    'MSET a 1 b #2',
+    'ZADD z NX 1 a 2 #b',
+    'XADD s MAXLEN ~ 5 * #f v color #red',
+    'RPUSH l a "#my" comment',
+    'RPUSH l a http://host/#top',
+  ])
+    assert.equal(await warningsOf(line), '', line);
 });
 
 test('a command that can not be executed is refused by line and reason', async () => {

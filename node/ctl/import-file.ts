@@ -7,6 +7,7 @@ import { CommandFailure } from './failure.ts';
 import { type ImportedKey, importedKeys } from './import-lines.ts';
 import type { ImportedData } from './key-importer.ts';
 import { badLine } from './line-fields.ts';
+import type { WarnOfLine } from './line-warnings.ts';
 import { RDB_HEADER, RdbReader } from './rdb/rdb-reader.ts';
 
 export type ImportFile =
@@ -17,7 +18,11 @@ const START_BYTES = 16;
 const BYTE_ORDER_MARK = '\xef\xbb\xbf';
 
 /** `database` is for RDB files. Throws `CommandFailure`. */
-export async function openImportFile(chunks: AsyncIterable<Buffer>, database?: number): Promise<ImportFile> {
+export async function openImportFile(
+  chunks: AsyncIterable<Buffer>,
+  warn: WarnOfLine,
+  database?: number,
+): Promise<ImportFile> {
   const input = new ByteInput(chunks);
   if ((await input.peek(3)) === BYTE_ORDER_MARK) await input.read((cursor) => cursor.skip(3));
   let start = await input.peek(START_BYTES);
@@ -48,7 +53,7 @@ export async function openImportFile(chunks: AsyncIterable<Buffer>, database?: n
       'the object spans several lines, but each must be on one line: jq -c . FILE | paxosctl import',
     );
   if (/^\s*(?:\{|$)/.test(start)) return { format: 'json', items: importedKeys(input.rest()), libraries: [] };
-  return { format: 'commands', items: fileTransactions(input.rest()) };
+  return { format: 'commands', items: fileTransactions(input.rest(), warn) };
 }
 
 async function* wholeFile(

@@ -9,6 +9,7 @@ import { EXIT, type ExitCode } from '../exit-code.ts';
 import { CommandFailure, Interrupted, throwIfInterrupted } from '../failure.ts';
 import { openImportFile } from '../import-file.ts';
 import { importKeys } from '../key-importer.ts';
+import { LineWarnings } from '../line-warnings.ts';
 import { Copy } from '../migration/copy.ts';
 import { Follower } from '../migration/follower.ts';
 import { Reporter } from '../migration/reporter.ts';
@@ -102,15 +103,17 @@ function usage(message: string): CommandFailure {
 
 async function importFile(file: string, replaces: boolean, invocation: Invocation): Promise<void> {
   const database = chosenDatabase(invocation.line);
-  if (isRegularFile(file)) {
-    const { items } = await openImportFile(createReadStream(file), database);
+  const warnings = new LineWarnings((message) => invocation.output.warn(message));
+  const isReadTwice = isRegularFile(file);
+  if (isReadTwice) {
+    const { items } = await openImportFile(createReadStream(file), warnings.add, database);
     for await (const _ of items) throwIfInterrupted(invocation.signal);
   }
   const chunks = file === STANDARD ? process.stdin : createReadStream(file);
   // A terminal or a pipe may stay silent.
   invocation.signal.addEventListener('abort', () => chunks.destroy(new Interrupted()));
   try {
-    const content = await openImportFile(chunks, database);
+    const content = await openImportFile(chunks, isReadTwice ? () => undefined : warnings.add, database);
     if (database !== undefined && content.format !== 'rdb')
       throw usage('--database needs an RDB file or --from');
     const warning = appendOnlyWarning(file);
@@ -120,6 +123,7 @@ async function importFile(file: string, replaces: boolean, invocation: Invocatio
     else throw usage('--existing skip needs JSON lines or an RDB file: commands are executed as they are');
   } finally {
     chunks.destroy();
+    warnings.end();
   }
 }
 
