@@ -55,7 +55,6 @@ test('what can not be read is refused by line and reason', async () => {
     ['{"key":"a","value":"?","valueEncoding":"base64"}', /must be base64/],
     ['{"key":"a","value":"","expiresAtMs":"soon"}', /"expiresAtMs" must be milliseconds since 1970/],
     ['{"key":"a","value":"","expiresAtMs":1900000000}', /not seconds and not a TTL: it is 1900000000/],
-    ['{"key":"a","value":"","expiresAtMs":60000}', /not seconds and not a TTL/],
     [
       '{"key":"a","type":"hash","elements":[{"field":"f","value":"","expiresAtMs":1900000000.5}]}',
       /"elements\[0\].expiresAtMs" .*not seconds/,
@@ -127,6 +126,29 @@ test('a word that may begin a comment is data, with a warning if the command cou
     'RPUSH l a http://host/#top',
   ])
     assert.equal(await warningsOf(line), '', line);
+});
+
+test('a lone number sign is data where the command needs another argument', async () => {
+  for (const line of [
+    'SET sep # EX 100',
+    'HSET cfg comment # url //',
+    'HSET cfg a 1 comment # b 2',
+    'MSET a 1 b // c 2',
+    'ZADD z 1 a 2 # 3 c',
+    'XADD s * a 1 b # c 2',
+  ]) {
+    assert.deepEqual(await read(line), [`1 ${line.replaceAll(' ', '|')}`]);
+    assert.match(await warningsOf(line), /^1 .*imported as data.*$/, line);
+  }
+  await assert.rejects(read('HSET cfg comment # # the mark'), /would be stored as data/);
+});
+
+test('a small expiresAtMs means that the key has expired, with a warning that it may be a TTL', async () => {
+  assert.match(
+    await warningsOf('{"key":"a","value":"","expiresAtMs":1000}'),
+    /^1 "expiresAtMs" is 1000, .*skipped as expired.*TTL/,
+  );
+  assert.equal(await warningsOf('{"key":"a","value":"","expiresAtMs":1}'), '');
 });
 
 test('a command that can not be executed is refused by line and reason', async () => {

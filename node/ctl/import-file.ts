@@ -52,7 +52,8 @@ export async function openImportFile(
       1,
       'the object spans several lines, but each must be on one line: jq -c . FILE | paxosctl import',
     );
-  if (/^\s*(?:\{|$)/.test(start)) return { format: 'json', items: importedKeys(input.rest()), libraries: [] };
+  if (/^\s*(?:\{|$)/.test(start))
+    return { format: 'json', items: importedKeys(input.rest(), warn), libraries: [] };
   return { format: 'commands', items: fileTransactions(input.rest(), warn) };
 }
 

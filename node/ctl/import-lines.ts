@@ -3,6 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { type CollectionPart, parseCollection } from './collection-line.ts';
 import { quoted } from './json-bytes.ts';
 import { badLine, LineFields } from './line-fields.ts';
+import type { WarnOfLine } from './line-warnings.ts';
 
 export interface ImportedKey {
   /** Absent if it comes from a Redis. */
@@ -26,14 +27,17 @@ export function originOf({ line, key }: Pick<ImportedKey, 'line' | 'key'>): stri
 }
 
 /** Throws `CommandFailure` at the first invalid line. */
-export async function* importedKeys(chunks: AsyncIterable<Buffer>): AsyncGenerator<ImportedKey> {
+export async function* importedKeys(
+  chunks: AsyncIterable<Buffer>,
+  warn: WarnOfLine,
+): AsyncGenerator<ImportedKey> {
   let line = 0;
   /** Type and key of the collection that the next line must continue. */
   let open: string | undefined;
   for await (const bytes of linesOf(chunks)) {
     line += 1;
     if (bytes.every((byte) => BLANKS.includes(byte))) continue;
-    const imported = parseLine(line, bytes);
+    const imported = parseLine(line, bytes, warn);
     const part = typeof imported.value === 'string' ? undefined : imported.value;
     const name = `${part?.type} ${imported.key}`;
     if (open !== undefined && open !== name)
@@ -65,7 +69,7 @@ async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   if (bytes > 0) yield Buffer.concat(begun);
 }
 
-function parseLine(line: number, bytes: Buffer): ImportedKey {
+function parseLine(line: number, bytes: Buffer, warn: WarnOfLine): ImportedKey {
   if (!isUtf8(bytes)) throw badLine(line, 'it is not valid UTF-8');
   let record: unknown;
   try {
@@ -73,11 +77,11 @@ function parseLine(line: number, bytes: Buffer): ImportedKey {
   } catch (error) {
     throw badLine(line, `it must be JSON such as {"key":"a","value":"b"}: ${(error as Error).message}`);
   }
-  return parseRecord(line, record);
+  return parseRecord(line, record, warn);
 }
 
-export function parseRecord(line: number, record: unknown): ImportedKey {
-  return LineFields.read(line, record, (fields) => {
+export function parseRecord(line: number, record: unknown, warn: WarnOfLine = () => undefined): ImportedKey {
+  return LineFields.read(line, record, warn, (fields) => {
     // It may come from a listing, and is ignored.
     fields.get('revision');
     const key = fields.bytes('key');

@@ -1,9 +1,11 @@
 /** A JSON object in a line of `paxosctl import`. Errors name the line and the field. */
 import { EXIT } from './exit-code.ts';
 import { CommandFailure } from './failure.ts';
+import type { WarnOfLine } from './line-warnings.ts';
 
-/** March 1973. A smaller expiry time is a time in seconds or a TTL, and the key would be dropped as expired. */
-const DEADLINE_MS_MIN = 1e11;
+/** The years 2001 to 5138 in seconds. Read as milliseconds, such an expiry time would drop the key as expired. */
+const SECONDS_MIN = 1e9;
+const SECONDS_MAX = 1e11;
 /** An expiry time that scripts write for a key that is meant to be expired. */
 const LONG_AGO_MS = 1;
 
@@ -17,8 +19,10 @@ export class LineFields {
   /** Such as `elements[2].`. */
   readonly #path: string;
   readonly #unread: Set<string>;
+  readonly #warn: WarnOfLine;
 
-  private constructor(line: number, fields: object, path: string) {
+  private constructor(line: number, fields: object, path: string, warn: WarnOfLine) {
+    this.#warn = warn;
     this.line = line;
     this.#fields = fields as Readonly<Record<string, unknown>>;
     this.#path = path;
@@ -29,6 +33,7 @@ export class LineFields {
   static read<Result>(
     line: number,
     value: unknown,
+    warn: WarnOfLine,
     parse: (fields: LineFields) => Result,
     name = '',
   ): Result {
@@ -38,7 +43,7 @@ export class LineFields {
         name === '' ? 'it must be an object such as {"key":"a","value":"b"}' : `"${name}" must be an object`,
       );
     }
-    const fields = new LineFields(line, value, name === '' ? '' : `${name}.`);
+    const fields = new LineFields(line, value, name === '' ? '' : `${name}.`, warn);
     const result = parse(fields);
     const [unknown] = fields.#unread;
     if (unknown !== undefined)
@@ -72,20 +77,25 @@ export class LineFields {
     if (value === undefined) return undefined;
     if (typeof value !== 'number' || value < 1 || value > 2 ** 63)
       throw this.bad('expiresAtMs', 'must be milliseconds since 1970');
-    if (value < DEADLINE_MS_MIN && value !== LONG_AGO_MS)
+    if (value >= SECONDS_MIN && value < SECONDS_MAX)
       throw this.bad('expiresAtMs', 'must be milliseconds since 1970, not seconds and not a TTL');
+    if (value < SECONDS_MIN && value !== LONG_AGO_MS)
+      this.#warn(
+        this.line,
+        `"${this.#path}expiresAtMs" is ${value}, a time in January 1970, so the value is skipped as expired; if that is a TTL, add the current time in milliseconds`,
+      );
     return Math.round(value);
   }
 
   object<Result>(name: string, parse: (fields: LineFields) => Result): Result {
-    return LineFields.read(this.line, this.get(name), parse, this.#path + name);
+    return LineFields.read(this.line, this.get(name), this.#warn, parse, this.#path + name);
   }
 
   list<Result>(name: string, parse: (fields: LineFields) => Result): Result[] {
     const list = this.get(name);
     if (!Array.isArray(list)) throw this.bad(name, 'must be a list');
     return list.map((item, index) =>
-      LineFields.read(this.line, item, parse, `${this.#path}${name}[${index}]`),
+      LineFields.read(this.line, item, this.#warn, parse, `${this.#path}${name}[${index}]`),
     );
   }
 

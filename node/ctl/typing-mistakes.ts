@@ -42,11 +42,11 @@ export function typingMistake(line: string): TypingMistake | undefined {
     const isSortPattern = /^SORT(?:_RO)?$/i.test(words[0] ?? '') && words[index - 1]?.toUpperCase() === 'GET';
     if (!COMMENT_START.test(word) || isSortPattern) continue;
     const looksLikeComment = COMMENT_MARK.test(word) && index < words.length - 1;
-    if (looksLikeComment)
+    if (looksLikeComment && canEndAfter(index))
       return refusal(
         `${shown()} and the words after it would be stored as data: put a comment on a line of its own that begins with #, or put quotes around ${word} if it is a value`,
       );
-    if (canEndAfter(index))
+    if (looksLikeComment || canEndAfter(index))
       warning ??= {
         message: `${shown()} and any words after it are imported as data: put a comment on a line of its own that begins with #, or write ${shown()} with the quotes if it is a value`,
         isRefused: false,
