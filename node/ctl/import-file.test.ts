@@ -151,6 +151,20 @@ test('a small expiresAtMs means that the key has expired, with a warning that it
   assert.equal(await warningsOf('{"key":"a","value":"","expiresAtMs":1}'), '');
 });
 
+test('an expiresAtMs in the far future is imported, with a warning that it may be in microseconds', async () => {
+  assert.match(
+    await warningsOf('{"key":"a","value":"","expiresAtMs":1798264012701000}'),
+    /^1 "expiresAtMs" is 1798264012701000, .*microseconds/,
+  );
+  assert.match(
+    await warningsOf(
+      '{"key":"a","type":"hash","elements":[{"field":"f","value":"","expiresAtMs":1798264012701000}]}',
+    ),
+    /^1 "elements\[0\].expiresAtMs" .*microseconds/,
+  );
+  assert.equal(await warningsOf('{"key":"a","value":"","expiresAtMs":1798264012701}'), '');
+});
+
 test('a command that can not be executed is refused by line and reason', async () => {
   const cases: [string | Buffer, RegExp][] = [
     ['SET a 1\nSTE b 2', /line 2 .*begins with "STE"/],

@@ -6,6 +6,8 @@ import type { WarnOfLine } from './line-warnings.ts';
 /** The years 2001 to 5138 in seconds. Read as milliseconds, such an expiry time would drop the key as expired. */
 const SECONDS_MIN = 1e9;
 const SECONDS_MAX = 1e11;
+/** The year 5138. Such an expiry time is valid, but today's time in microseconds is more likely. */
+const FAR_FUTURE_MS = 1e14;
 /** An expiry time that scripts write for a key that is meant to be expired. */
 const LONG_AGO_MS = 1;
 
@@ -83,6 +85,11 @@ export class LineFields {
       this.#warn(
         this.line,
         `"${this.#path}expiresAtMs" is ${value}, a time in January 1970, so the value is skipped as expired; if that is a TTL, add the current time in milliseconds`,
+      );
+    if (value >= FAR_FUTURE_MS)
+      this.#warn(
+        this.line,
+        `"${this.#path}expiresAtMs" is ${value}, a time after the year 5000; if that is in microseconds or nanoseconds, convert it to milliseconds`,
       );
     return Math.round(value);
   }
