@@ -374,7 +374,8 @@ const STORIES: Readonly<Record<string, Story>> = {
     await copy.flush();
     assert.deepEqual([copy.stored, await call(ours, 'GET', 'count')], [checkpointAt(1), '1']);
     await copy.add([...longReply, ['INCR', 'text']], checkpointAt(2));
-    await assert.rejects(copy.flush(), /REPLYNOTKEPT/);
+    await assert.rejects(copy.flush(), /INCR "text" can't be copied/);
+    assert.deepEqual(await copy.read(), checkpointAt(1));
   },
 
   async 'FAILOVER promotes a real replica and never paxosctl, and the copy continues'(t, cluster, ours) {
@@ -515,29 +516,40 @@ const STORIES: Readonly<Record<string, Story>> = {
     assert.match((await migration.begin('--database', '2', '--switch').ended).error, /SETRANGE "huge"/);
   },
 
-  async 'the transaction in which a write fails leaves no position to continue from'(t, cluster, ours) {
+  async 'a transaction in which a write fails is rolled back, and the copy can continue before it'(
+    t,
+    cluster,
+    ours,
+  ) {
     const migration = await Migration.start(t, cluster);
     const following = await migration.follow();
     await ours.ask('SET', 'list', 'in the way');
     await migration.redis.pipeline([
+      ['INCR', 'earlier'],
       ['MULTI'],
-      ['SET', 'before', '1'],
+      ['INCR', 'first'],
       ['RPUSH', 'list', 'a'],
-      ['SET', 'behind', '1'],
+      ['INCR', 'last'],
       ['EXEC'],
+      ['INCR', 'later'],
     ]);
-    assert.match((await following.ended).error, /RPUSH "list" can't be copied: WRONGTYPE/);
-    assert.deepEqual(await call(ours, 'HKEYS', 'paxosctl-import:state'), ['session']);
-    const again = await migration.begin('--switch').ended;
-    assert.match(again.error, /incomplete copy/);
-    // paxosctl might have died before a later transaction.
-    const listing = await fetch(`http://127.0.0.1:${cluster.address(0).httpPort}/v1/kv`);
-    const { items } = (await listing.json()) as { items: { key: string; revision: number }[] };
-    assert.deepEqual(
-      items.map(({ key }) => key),
-      ['before', 'list', 'paxosctl-import:state'],
-    );
-    assert.equal(items[2]?.revision, items[0]?.revision);
+    const stopsBeforeIt = async ({ ended }: Following): Promise<void> => {
+      const { code, error } = await ended;
+      assert.equal(code, 1);
+      assert.match(error, /RPUSH "list" can't be copied: WRONGTYPE.*\n.*stopped before/);
+      assert.deepEqual(await call(ours, 'MGET', 'earlier', 'first', 'last', 'later'), [
+        '1',
+        null,
+        null,
+        null,
+      ]);
+    };
+    await stopsBeforeIt(following);
+    // Only the size of a transaction is a reason to split it.
+    await stopsBeforeIt(migration.begin('--switch', '--split-transactions'));
+    await ours.ask('DEL', 'list');
+    succeeded(await migration.begin('--switch').ended);
+    await assertSameContents(ours, migration.redis);
   },
 
   async 'a cluster that is emptied during a copy stays empty, and a value over the limit is named'(

@@ -1,5 +1,5 @@
 /** Executes a batch in order and exactly once. If it exceeds a limit of the cluster, it is divided between its units. */
-import { STOP_ON_ERROR, TRANSACTION_TOO_LONG } from '../src/kv/commands/exec.ts';
+import { ROLLBACK_ON_ERROR, STOP_ON_ERROR, TRANSACTION_TOO_LONG } from '../src/kv/commands/exec.ts';
 import { ErrorReply, type Reply } from '../src/kv/reply.ts';
 import { CommandBatch } from './command-batch.ts';
 import { EXIT } from './exit-code.ts';
@@ -11,6 +11,9 @@ import { type RedisSession, TransactionAborted } from './redis-session.ts';
 const RETURNS_VALUES = /^(?:[LRS]POP|LMOVE|RPOPLPUSH|ZPOPM(?:IN|AX)|GET(?:SET|DEL|EX))$/;
 const WITHOUT_REPLY =
   "local reply = redis.pcall(unpack(ARGV)) if type(reply) == 'table' and reply.err then return reply end";
+
+/** How `EXEC` reports an error after `PXKV.ROLLBACKONERROR`. It counts commands from 1. */
+const ROLLED_BACK = /^EXECABORT .*?, because its command (\d+) failed: (.*)$/s;
 
 const CUT_BY_CLUSTER =
   'a transaction was applied in several parts, because the cluster stopped it at its work limit; from cluster version 4 on, transactions are applied whole';
@@ -28,7 +31,7 @@ export interface Range {
   readonly end: number;
 }
 
-/** Commands that surround those of a part in its transaction, which then stops at its first error. */
+/** Commands that surround those of a part in its transaction. An error then rolls it back or, before cluster version 4, skips the rest of it. */
 export interface Frame {
   readonly opening: readonly RedisCommand[];
   readonly closing: readonly RedisCommand[];
@@ -51,6 +54,33 @@ export class UnitRefused extends CommandFailure {
   }
 }
 
+/** A command failed in a transaction with a frame, and the cluster rolled the transaction back. */
+export class RolledBack extends CommandFailure {
+  readonly command: RedisCommand;
+  /** The position of the command in its transaction. */
+  readonly index: number;
+
+  constructor(command: RedisCommand, index: number, reason: string) {
+    super(EXIT.refused, reason);
+    this.command = command;
+    this.index = index;
+  }
+}
+
+/** A command of the batch failed and was rolled back. All units before its own were applied. */
+export class UnitFailed extends CommandFailure {
+  /** The position of the command in the batch. */
+  readonly index: number;
+  /** The commands of the batch before this position were applied. It lies within the unit only if that was split. */
+  readonly applied: number;
+
+  constructor(index: number, applied: number, reason: string) {
+    super(EXIT.refused, reason);
+    this.index = index;
+    this.applied = applied;
+  }
+}
+
 /** Calls `apply` for the whole batch, and again for smaller parts of it if the cluster aborts the transaction. Throws `CommandFailure`. */
 export async function executeBatch(
   session: RedisSession,
@@ -68,7 +98,18 @@ export async function executeBatch(
         if (index > start && index < end && !batch.boundaries.has(index)) policy.warn(CUT_BY_CLUSTER);
       };
       const run = (commands: readonly RedisCommand[]): Promise<Reply[]> =>
-        executeTransaction(session, frame, [...frame.opening, ...commands, ...frame.closing], onCut);
+        executeTransaction(session, frame, [...frame.opening, ...commands, ...frame.closing], onCut).catch(
+          (error: unknown) => {
+            if (!(error instanceof RolledBack)) throw error;
+            const index = start + error.index - frame.opening.length;
+            if (index < start || index >= end) throw error;
+            throw new UnitFailed(
+              index,
+              inner.findLast((boundary) => boundary <= index) ?? start,
+              error.message,
+            );
+          },
+        );
       try {
         return await run(own.map(withoutReply));
       } catch (error) {
@@ -82,6 +123,8 @@ export async function executeBatch(
     try {
       await apply({ start, end, execute });
     } catch (error) {
+      // The units before the one that failed were rolled back with it.
+      if (error instanceof UnitFailed && error.applied > start) await attempt({ start, end: error.applied });
       if (!(error instanceof TransactionAborted)) throw error;
       let cuts = inner.slice(inner.length >> 1).slice(0, 1);
       if (cuts.length === 0) {
@@ -136,14 +179,16 @@ async function executeTransaction(
   commands: readonly RedisCommand[],
   onCut?: (executed: number) => void,
 ): Promise<Reply[]> {
-  const prefix = frame === NO_FRAME ? [] : [[STOP_ON_ERROR.name]];
+  const prefix =
+    frame === NO_FRAME ? [] : [[((await session.canRollBack()) ? ROLLBACK_ON_ERROR : STOP_ON_ERROR).name]];
   const replies: Reply[] = [];
   while (replies.length < commands.length) {
     if (replies.length > 0) onCut?.(replies.length);
     const answered = await session
       .transaction([...prefix, ...commands.slice(replies.length)])
       .catch((error: unknown) => {
-        if (replies.length === 0 || !(error instanceof CommandFailure)) throw error;
+        if (!(error instanceof CommandFailure)) throw error;
+        if (replies.length === 0) throw asRollback(error, commands, prefix.length) ?? error;
         // The caller must not take this for a transaction that changed nothing.
         throw new CommandFailure(EXIT.unknown, `${error.message}; the transaction was applied in part`);
       });
@@ -153,6 +198,17 @@ async function executeTransaction(
     }
   }
   return replies;
+}
+
+function asRollback(
+  error: CommandFailure,
+  commands: readonly RedisCommand[],
+  prefixLength: number,
+): RolledBack | undefined {
+  const match = error instanceof TransactionAborted ? ROLLED_BACK.exec(error.reason) : null;
+  if (match === null) return undefined;
+  const index = Number(match[1]) - 1 - prefixLength;
+  return new RolledBack(commands[index] as RedisCommand, index, match[2] as string);
 }
 
 /** A command may cost more outside of a transaction than within one. Its frame takes a transaction before it and another after it. */

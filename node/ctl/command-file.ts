@@ -1,6 +1,6 @@
 /** Parses a file of Redis commands: in Redis's protocol, or one on each line as `redis-cli` takes them. */
 import { isUtf8 } from 'node:buffer';
-import { STOP_ON_ERROR } from '../src/kv/commands/exec.ts';
+import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from '../src/kv/commands/exec.ts';
 import { splitInlineCommand } from '../src/kv/inline-command.ts';
 import { STRING_BYTES_MAX } from '../src/kv/limits.ts';
 import { commandEntry } from '../src/resp/command-table.ts';
@@ -106,7 +106,8 @@ function check([name = '', ...args]: RedisCommand): void {
     throw invalid(
       `it must be a Redis command that PaxosKV has, or the file must be JSON lines: it begins with ${quoted(name)}`,
     );
-  if (entry.data === STOP_ON_ERROR || (entry.data === undefined && !ALLOWED.has(name)))
+  const isMode = entry.data === STOP_ON_ERROR || entry.data === ROLLBACK_ON_ERROR;
+  if (isMode || (entry.data === undefined && !ALLOWED.has(name)))
     throw invalid(`${name} is not a command about data`);
   if (!fitsArity(entry.arity, args.length)) throw invalid(`${name} does not take ${args.length} arguments`);
   if (name === 'SELECT' && args[0] !== '0') throw invalid('PaxosKV has only database 0');

@@ -182,6 +182,7 @@ test('a command that can not be executed is refused by line and reason', async (
     ['SADD a b // members', /"\/\/" and the words after it/],
     ['file appendonly.aof.1.base.rdb seq 1 type b\n', /manifest of an append-only directory/],
     ['SELECT 2', /only database 0/],
+    ['PXKV.ROLLBACKONERROR', /not a command about data/],
     ['SUBSCRIBE a', /not a command about data/],
     ['SET a 1\nMULTI\nSET b 1', /line 2 .*MULTI has no EXEC/],
     ['EXEC', /EXEC has no MULTI/],

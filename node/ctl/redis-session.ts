@@ -1,5 +1,7 @@
 /** Executes transactions exactly once, at any replica that answers. */
+import { ROLLBACK_ON_ERROR } from '../src/kv/commands/exec.ts';
 import { ErrorReply, type Reply } from '../src/kv/reply.ts';
+import { OLDER_RELEASE } from '../src/paxos/cluster-version.ts';
 import { REQUEST_BYTES_MAX } from '../src/resp/limits.ts';
 import type { ClientEndpoint } from './client-endpoint.ts';
 import type { Connections } from './connections.ts';
@@ -35,6 +37,7 @@ export class RedisSession {
   #current: { readonly place: ClientEndpoint; readonly connection: RedisConnection } | undefined;
   #id: string | undefined;
   #sequence = 0;
+  #canRollBack = false;
 
   constructor(connections: Connections, client: RetryingClient) {
     this.#connections = connections;
@@ -50,6 +53,23 @@ export class RedisSession {
   /** For a command that may be executed twice. Throws `CommandFailure` when its reply is an error. */
   async repeatable(command: RedisCommand): Promise<Reply> {
     return await this.#ask([command]);
+  }
+
+  /**
+   * Whether the cluster accepts `PXKV.ROLLBACKONERROR`. It is asked until it does, since its version may rise but never falls. The question has a
+   * transaction of its own: a refusal of a real one would not prove that an earlier attempt, at another replica, was refused too.
+   */
+  async canRollBack(): Promise<boolean> {
+    this.#canRollBack ||= await this.#client.repeat<boolean>(async (place) => {
+      const { connection, address } = await this.#connectTo(place);
+      const replies = await connection.send([['MULTI'], [ROLLBACK_ON_ERROR.name], ['EXEC']]);
+      if (replies === undefined) return new CommandFailure(EXIT.unreachable, `${address} does not answer`);
+      const message = replies.find((reply) => reply instanceof ErrorReply)?.message;
+      if (message === undefined) return true;
+      if (!TRANSIENT.test(message) || message.includes(OLDER_RELEASE)) return false;
+      return new CommandFailure(EXIT.unknown, `${address} answered: ${message}`);
+    });
+    return this.#canRollBack;
   }
 
   /** The reply of each command, errors included. One call at a time. Throws `CommandFailure` when the transaction is refused. */

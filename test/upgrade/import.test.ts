@@ -1,10 +1,11 @@
 /** Today's `paxosctl import` with a replica of release 0.2.0, which cuts a transaction at its work limit instead of rolling it back. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { REDIS, startRedis } from '../../node/src/resp/testing/redis-server.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
+import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { call, connectTo } from '../testing/redis-contents.ts';
 import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
@@ -12,6 +13,24 @@ import { MixedCluster, programsOf } from './testing/mixed-cluster.ts';
 const release = releaseNamed('0.2.0');
 const COSTLY = Array.from({ length: 120 }, () => ['COPY long twin REPLACE', 'INCR copies']).flat();
 const CUT = /warning: a transaction was applied in several parts/;
+
+async function failsInPart(t: TestContext, { cluster }: MixedCluster): Promise<void> {
+  const target = await connectTo(t, cluster.address(0).redisPort);
+  await target.ask('FLUSHALL');
+  const port = await startRedis(t, '--repl-diskless-sync-delay', '0');
+  const redis = await connectTo(t, port);
+  const following = paxosctlAt(cluster, [0], ['import', '--from', `redis://127.0.0.1:${port}`], {
+    onStart: (child) => t.after(() => void child.kill()),
+  });
+  const hasCheckpoint = async (): Promise<boolean> =>
+    (await call(target, 'HEXISTS', 'paxosctl-import:state', 'checkpoint')) === 1;
+  await eventually('the snapshot is copied', hasCheckpoint);
+  await target.ask('SET', 'list', 'in the way');
+  await redis.pipeline([['MULTI'], ['INCR', 'first'], ['RPUSH', 'list', 'a'], ['INCR', 'last'], ['EXEC']]);
+  assert.match((await following).error, /RPUSH "list" can't be copied: WRONGTYPE/);
+  assert.deepEqual(await call(target, 'MGET', 'first', 'last'), ['1', null]);
+  assert.equal(await hasCheckpoint(), false);
+}
 
 test('import completes what release 0.2.0 cuts off', { skip: sourcesMissing(release) }, async (t) => {
   const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica);
@@ -45,4 +64,22 @@ test('import completes what release 0.2.0 cuts off', { skip: sourcesMissing(rele
     assert.match((await following).error, CUT);
     assert.equal(await call(ours, 'GET', 'copies'), '120');
   });
+
+  await t.test(
+    'a write that fails cannot be rolled back, and leaves no position',
+    { skip: !existsSync(REDIS) },
+    (context) => failsInPart(context, mixed),
+  );
 });
+
+test(
+  'import follows a Redis through an upgraded leader while the cluster is at version 3',
+  { skip: sourcesMissing(release) || !existsSync(REDIS) },
+  async (t) => {
+    const mixed = await MixedCluster.start(t, 2, programsOf(t, release).replica);
+    await mixed.agreesOn(release.version);
+    await mixed.restart(0, REPLICA_PROGRAM);
+    await mixed.makeLeader(0);
+    await failsInPart(t, mixed);
+  },
+);

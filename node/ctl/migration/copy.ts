@@ -4,7 +4,14 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ErrorReply, type Reply } from '../../src/kv/reply.ts';
-import { executeBatch, type Part, type SplitPolicy, UnitRefused } from '../batch-execution.ts';
+import {
+  executeBatch,
+  type Part,
+  RolledBack,
+  type SplitPolicy,
+  UnitFailed,
+  UnitRefused,
+} from '../batch-execution.ts';
 import { CommandBatch } from '../command-batch.ts';
 import { EXIT } from '../exit-code.ts';
 import { CommandFailure, refused } from '../failure.ts';
@@ -25,6 +32,7 @@ if session ~= ARGV[1] then return {err = session and '${TAKEN_OVER}' or '${DELET
 const REPLACE_SESSION = `local state = redis.call('HMGET', KEYS[1], 'session', 'checkpoint')
 if state[2] then redis.call('HSET', KEYS[1], 'session', ARGV[1]) end
 return state`;
+const STOPPED_BEFORE = `the copy has stopped before that write and its transaction. If the cause is in the cluster, remove it and run the command again; or keep the copy as it is with paxosctl import --keep; or, ${START_OVER}`;
 /** Between two looks for a checkpoint. */
 const POLL_MS = 10;
 
@@ -153,6 +161,12 @@ export class Copy {
         this.#writePart(part, batch.commands.slice(part.start, part.end), checkpoints.get(part.end)),
       );
     } catch (error) {
+      if (error instanceof RolledBack) throw failureOf(error.command, error.message);
+      if (error instanceof UnitFailed) {
+        const failure = unfollowable(batch.commands[error.index] as RedisCommand, error.message);
+        const hasCheckpoint = this.stored !== undefined && batch.boundaries.has(error.applied);
+        throw hasCheckpoint ? new CommandFailure(failure.exitCode, failure.message, STOPPED_BEFORE) : failure;
+      }
       if (error instanceof UnitRefused) {
         const { start, end } = error.unit;
         // A single command was tried after the checkpoint had been deleted. It changed nothing, so the checkpoint still holds.
@@ -179,7 +193,7 @@ export class Copy {
     const id = await this.#session.id();
     const opening = [
       ['EVAL', REQUIRE_SESSION, '1', STATE_KEY, id],
-      // It stays away if a write fails, even if we die before we learn of that.
+      // If a write fails and is not rolled back, it stays away, even if we die before we learn of that.
       ['HDEL', STATE_KEY, 'checkpoint'],
     ];
     // The session is set again because the source's FLUSHALL deletes it.
@@ -198,16 +212,20 @@ export class Copy {
       this.stored = reached ?? this.stored;
       return;
     }
-    const { message } = replies[failed] as ErrorReply;
-    if (message === TAKEN_OVER) throw new CommandFailure(EXIT.no, 'another paxosctl has taken over the copy');
-    if (message === DELETED)
-      throw new CommandFailure(
-        EXIT.no,
-        `a client of the cluster has deleted ${STATE_KEY}, and maybe other keys`,
-        START_OVER,
-      );
-    throw unfollowable([...opening, ...writes, ...closing][failed] as RedisCommand, message);
+    const command = [...opening, ...writes, ...closing][failed] as RedisCommand;
+    throw failureOf(command, (replies[failed] as ErrorReply).message);
   }
+}
+
+function failureOf(command: RedisCommand, message: string): CommandFailure {
+  if (message === TAKEN_OVER) return new CommandFailure(EXIT.no, 'another paxosctl has taken over the copy');
+  if (message === DELETED)
+    return new CommandFailure(
+      EXIT.no,
+      `a client of the cluster has deleted ${STATE_KEY}, and maybe other keys`,
+      START_OVER,
+    );
+  return unfollowable(command, message);
 }
 
 function refusedWrites(writes: readonly RedisCommand[], reason: string): CommandFailure {
