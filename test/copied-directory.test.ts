@@ -124,6 +124,34 @@ test('the only voter starts from a copy', async (t) => {
   assert.equal(await answer(cluster, A, 'GET', 'key'), '$4\r\nkept\r\n');
 });
 
+test('a copy from the time as the only voter rejoins the cluster that has grown since', async (t) => {
+  const cluster = await RealCluster.startUnjoined(t, 3);
+  for (const index of cluster.indexes) await idOf(cluster, index);
+  succeeded(await paxosctlAt(cluster, [A], ['bootstrap']));
+  await cluster.ready(A);
+  await cluster.kill(A);
+  const restore = copyOf(t, cluster, A);
+  cluster.restart(A);
+  await cluster.ready(A);
+  for (const index of [B, C]) {
+    const { host, peerPort, adminPort, redisPort } = cluster.address(index);
+    const address = `${host}:${peerPort},admin=${adminPort},redis=${redisPort}`;
+    succeeded(
+      await paxosctlAt(cluster, [A], ['member', 'add', await idOf(cluster, index), address, '--promote']),
+    );
+  }
+  await answer(cluster, A, 'SET', 'key', 'acknowledged');
+  await cluster.kill(A, B, C);
+
+  restore();
+  for (const index of [B, C]) cluster.restart(index);
+  for (const index of [B, C]) await idOf(cluster, index);
+  cluster.restart(A);
+  await untilTrusted(cluster, A);
+  for (const index of cluster.indexes)
+    assert.equal(await answer(cluster, index, 'GET', 'key'), '$12\r\nacknowledged\r\n');
+});
+
 const EARLIER = releaseNamed('0.2.0');
 
 test(

@@ -120,8 +120,17 @@ export class Campaign {
   readonly #acceptor: Acceptor;
   readonly #catchUp: CatchUp;
   readonly #timing: Timing;
+  readonly #witnesses: () => Iterable<ReplicaId>;
 
-  constructor(self: ReplicaId, acceptor: Acceptor, catchUp: CatchUp, timing: Timing) {
+  /** `witnesses` returns the peers that an election with all voters must include, although they are not known as voters. */
+  constructor(
+    self: ReplicaId,
+    acceptor: Acceptor,
+    catchUp: CatchUp,
+    timing: Timing,
+    witnesses: () => Iterable<ReplicaId>,
+  ) {
+    this.#witnesses = witnesses;
     this.#self = self;
     this.#acceptor = acceptor;
     this.#catchUp = catchUp;
@@ -199,6 +208,7 @@ export class Campaign {
   }
 
   #others(configurations: ConfigurationHistory): ReplicaId[] {
-    return configurations.otherVotersFrom(this.#acceptor.chosen + 1, this.#self);
+    const voters = configurations.otherVotersFrom(this.#acceptor.chosen + 1, this.#self);
+    return [...new Set([...voters, ...this.#witnesses()])];
   }
 }

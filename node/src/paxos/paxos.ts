@@ -64,7 +64,9 @@ export class Paxos {
     this.#election = new ElectionTimer(options.timing, options.random);
     this.#acceptor = new Acceptor(restored, options.windowBytes);
     this.#catchUp = new CatchUp(options.timing);
-    this.#campaign = new Campaign(options.self, this.#acceptor, this.#catchUp, options.timing);
+    this.#campaign = new Campaign(options.self, this.#acceptor, this.#catchUp, options.timing, () =>
+      this.#quarantine?.isSoleVoter === true ? this.#linked : [],
+    );
     this.#roundSeen = this.#acceptor.promised.round;
     if (options.isCopy === true)
       this.#quarantine = new Quarantine(options.self, this.#acceptor, options.timing);
@@ -234,7 +236,7 @@ export class Paxos {
     if (this.#leaderStickiness.boundUntilMs > this.#nowMs)
       return this.#election.hasten(this.#leaderStickiness.boundUntilMs);
     this.#delayElection();
-    if (!this.#mayVote) return;
+    if (this.#quarantine?.mayCampaign(this.#nowMs) === false) return;
     if (this.#acceptor.configurations.isVoterFrom(this.#acceptor.chosen + 1, this.#self)) this.#preVote(out);
   }
 
@@ -372,6 +374,8 @@ export class Paxos {
   }
 
   #leadIfPromised(preparing: Preparing, out: StepBuilder): void {
+    // A copy has learned of voters that it has not heard from, so it may have used this ballot before.
+    if (!this.#mayVote) return this.#follow(undefined, out);
     const recovered = this.#campaign.outcome(preparing, this.#nowMs, out);
     if (recovered === undefined) return;
     const leader = new Leader(this.#options, preparing.ballot, recovered, this.#acceptor, this.#nowMs);

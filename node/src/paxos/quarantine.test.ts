@@ -87,11 +87,29 @@ test('a copy becomes the leader only with the promises of all voters', () => {
   assert.notEqual(replica.core.quarantine, undefined, 'it does not hold what it has found yet');
 });
 
-test('a copy that is the only voter elects itself', () => {
+test('a copy that is the only voter elects itself after it has waited for peers', () => {
   const replica = copy([B]);
+  replica.tick(3_900);
+  replica.persist();
+  assert.equal(replica.core.role, 'follower');
   replica.tick(700);
   replica.persist();
   assert.equal(replica.core.role, 'leader');
+});
+
+test('a copy that is the only voter leads only if no connected peer knows more', () => {
+  for (const [chosen, role, sent] of [
+    [1, 'leader', false],
+    [9, 'candidate', true],
+  ] as const) {
+    const replica = copy([B]);
+    replica.linkUp(C);
+    replica.tick(3_900);
+    const ballot = prepare(replica, [C]);
+    assert.equal(replica.core.role, 'candidate');
+    const step = replica.hear(C, { kind: 'promise', ballot, chosen, part: 0, parts: 1, entries: [] });
+    assert.deepEqual([replica.core.role, kindsTo(C, step).includes('fetch')], [role, sent]);
+  }
 });
 
 test('the quarantine ends with all reports and a new slot, or by force, but not within a lease of the start', () => {

@@ -8,6 +8,8 @@
  * - Forgotten entries: the replica promises only to a candidate that waits for the promises of all voters. This
  *   ends when it has applied a slot that was proposed after its start, and so holds everything that it may
  *   have accepted before.
+ * - Forgotten voters: a replica that is the only voter in its copy knows nobody to ask. It waits for peers to
+ *   connect, and then needs their promises, which tell it what it has missed.
  * - Forgotten leases: the quarantine lasts at least as long as a lease.
  *
  * The replica uses only messages that earlier releases understand.
@@ -17,6 +19,9 @@ import { BALLOT_NONE, type ReplicaId, sameBallot } from './ballot.ts';
 import type { Prepare } from './message.ts';
 import type { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';
+
+/** How long a sole voter waits for peers. A running peer dials at least every two seconds. */
+const PEER_WAIT_MS = 4_000;
 
 export interface QuarantineStatus {
   /** The voters that have not reported their promised ballots yet. */
@@ -37,7 +42,7 @@ export class Quarantine {
   readonly #heard = new Set<ReplicaId>();
   #needsNewSlot = true;
   #isForced = false;
-  #leasesEndMs: number | undefined;
+  #startedMs: number | undefined;
   #askedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(self: ReplicaId, acceptor: Acceptor, timing: Timing) {
@@ -53,6 +58,17 @@ export class Quarantine {
   /** True when the promised ballot is at least as high as any that the directory has forgotten. */
   get knowsPromises(): boolean {
     return this.#acceptor.configurations.known && this.#unheard.length === 0;
+  }
+
+  /** True if the directory names no other voter. The cluster may have grown since the copy was made. */
+  get isSoleVoter(): boolean {
+    const { configurations, chosen } = this.#acceptor;
+    return configurations.otherVotersFrom(chosen + 1, this.#self).length === 0;
+  }
+
+  mayCampaign(nowMs: number): boolean {
+    if (!this.knowsPromises) return false;
+    return !this.isSoleVoter || nowMs - (this.#startedMs ?? nowMs) >= PEER_WAIT_MS;
   }
 
   awaits(peer: ReplicaId): boolean {
@@ -75,13 +91,13 @@ export class Quarantine {
 
   /** Returns true when the quarantine is over. */
   onTick(nowMs: number, out: StepBuilder): boolean {
-    this.#leasesEndMs ??= nowMs + this.#timing.leaseMs;
+    this.#startedMs ??= nowMs;
     if (nowMs - this.#askedAtMs >= this.#timing.heartbeatMs) {
       this.#askedAtMs = nowMs;
       // No replica grants this pre-vote, but each answers with its promised ballot.
       for (const id of this.#unheard) out.send(id, { kind: 'preVote', ballot: BALLOT_NONE });
     }
-    if (nowMs < this.#leasesEndMs) return false;
+    if (nowMs < this.#startedMs + this.#timing.leaseMs) return false;
     return this.#isForced || (this.knowsPromises && !this.#needsNewSlot);
   }
 
