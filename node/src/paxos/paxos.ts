@@ -294,6 +294,10 @@ export class Paxos {
     return this.#quarantine?.knowsPromises ?? true;
   }
 
+  get #mayAnswerLeader(): boolean {
+    return this.#quarantine?.mayAnswerLeader ?? true;
+  }
+
   /** A quarantined replica may have promised that ballot, too, so it promises it again. */
   #notePromiseOf(peer: ReplicaId, promised: Ballot, out: StepBuilder): void {
     if (this.#quarantine?.awaits(peer) !== true) return;
@@ -399,7 +403,8 @@ export class Paxos {
 
   #onAccept(from: ReplicaId, message: Accept, out: StepBuilder): void {
     if (!this.#hear(from, message.ballot, out)) return;
-    if (!this.#mayVote) return this.#learnWithoutVoting(from, message, out);
+    this.#quarantine?.noteLeader(message.ballot, message.chosen);
+    if (!this.#mayAnswerLeader) return this.#learnWithoutVoting(from, message, out);
     let gap = false;
     for (const entry of message.entries) {
       if (this.#acceptor.accept(entry, out) === 'gap') gap = true;
@@ -414,7 +419,8 @@ export class Paxos {
 
   #onHeartbeat(from: ReplicaId, message: Heartbeat, out: StepBuilder): void {
     if (!this.#hear(from, message.ballot, out)) return;
-    if (!this.#mayVote) return this.#learnWithoutVoting(from, message, out);
+    this.#quarantine?.noteLeader(message.ballot, message.chosen);
+    if (!this.#mayAnswerLeader) return this.#learnWithoutVoting(from, message, out);
     this.#learnFromLeader(from, message, out);
     const reply = {
       kind: 'heartbeatReply',
@@ -499,7 +505,7 @@ export class Paxos {
       return;
     }
     // The leader counts the ballot as this replica's answer to a heartbeat.
-    const namesBallot = this.configurations.version >= SINCE.ballotsInReads && this.#mayVote;
+    const namesBallot = this.configurations.version >= SINCE.ballotsInReads && this.#mayAnswerLeader;
     const promised = namesBallot ? this.promised : BALLOT_NONE;
     this.#remoteReads.ask(id, this.leader, promised, this.#nowMs, out);
   }

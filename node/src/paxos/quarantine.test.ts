@@ -45,6 +45,28 @@ test('a copy answers no leader until every voter has reported its promise', () =
   assert.deepEqual(ofKind(replica.read(2).messages, 'readIndexRequest')[0]?.message.promised, FIRST);
 });
 
+test('a copy answers no leader until it has caught up and heard from the voters that were added', () => {
+  const added = 99;
+  const replica = copy();
+  for (const voter of [A, C]) report(replica, voter);
+  const answers = (chosen: number): unknown[] => {
+    const entries = [{ slot: chosen + 1, ballot: FIRST, value: commands('x') }];
+    const accept: Message = { kind: 'accept', ballot: FIRST, from: chosen + 1, chosen, entries };
+    return [
+      kindsTo(A, replica.hear(A, heartbeat(1, A, chosen, chosen + 1))).includes('heartbeatReply'),
+      kindsTo(A, replica.hear(A, accept)).includes('accepted'),
+      ofKind(replica.read(chosen).messages, 'readIndexRequest')[0]?.message.promised,
+    ];
+  };
+  assert.deepEqual(answers(2), [false, false, BALLOT_NONE]);
+  const grown = { ...configuration([A, B, C, added]), version: 3 };
+  const value = { kind: 'configuration', configuration: grown } as const;
+  replica.hear(A, { kind: 'chosen', entries: [{ slot: 2, ballot: FIRST, value }] });
+  assert.deepEqual(answers(3), [false, false, BALLOT_NONE]);
+  report(replica, added);
+  assert.deepEqual(answers(4), [true, true, FIRST], 'although the leader has moved on');
+});
+
 test('a copy that does not vote fetches what is chosen', () => {
   assert.deepEqual(kindsTo(A, copy().hear(A, heartbeat(1, A, 5, 2))), ['fetch']);
 });

@@ -8,14 +8,15 @@
  * - Forgotten entries: the replica promises only to a candidate that waits for the promises of all voters. This
  *   ends when it has applied a slot that was proposed after its start, and so holds everything that it may
  *   have accepted before.
- * - Forgotten voters: a replica that is the only voter in its copy knows nobody to ask. It waits for peers to
- *   connect, and then needs their promises, which tell it what it has missed.
+ * - Forgotten voters: the replica answers a leader only when it has caught up with it, and so knows whose
+ *   reports it needs. If it is the only voter in its copy, it waits for peers to connect before it
+ *   campaigns, and then needs their promises, which tell it what it has missed.
  * - Forgotten leases: the quarantine lasts at least as long as a lease.
  *
  * The replica uses only messages that earlier releases understand.
  */
 import type { Acceptor } from './acceptor.ts';
-import { BALLOT_NONE, type ReplicaId, sameBallot } from './ballot.ts';
+import { type Ballot, BALLOT_NONE, type ReplicaId, sameBallot, type Slot } from './ballot.ts';
 import type { Prepare } from './message.ts';
 import type { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';
@@ -42,6 +43,8 @@ export class Quarantine {
   readonly #heard = new Set<ReplicaId>();
   #needsNewSlot = true;
   #isForced = false;
+  /** The first chosen mark that the present leader has reported. Later marks could stay ahead for ever under load. */
+  #leader: { readonly ballot: Ballot; readonly chosen: Slot } | undefined;
   #startedMs: number | undefined;
   #askedAtMs = Number.NEGATIVE_INFINITY;
 
@@ -64,6 +67,23 @@ export class Quarantine {
   get isSoleVoter(): boolean {
     const { configurations, chosen } = this.#acceptor;
     return configurations.otherVotersFrom(chosen + 1, this.#self).length === 0;
+  }
+
+  /** True when the replica knows the voters that the leader knows, and has heard from all of them. */
+  get mayAnswerLeader(): boolean {
+    const { promised, chosen } = this.#acceptor;
+    const leader = this.#leader;
+    return (
+      leader !== undefined &&
+      sameBallot(leader.ballot, promised) &&
+      chosen >= leader.chosen &&
+      this.knowsPromises
+    );
+  }
+
+  noteLeader(ballot: Ballot, chosen: Slot): void {
+    if (this.#leader === undefined || !sameBallot(this.#leader.ballot, ballot))
+      this.#leader = { ballot, chosen };
   }
 
   mayCampaign(nowMs: number): boolean {
