@@ -70,9 +70,7 @@ export const PREPARE: Command = {
     const address = required('address');
     parseMemberAddress('--address', placeOf(address, pod));
     // Before `takeNext`: the directory that it moves into place is not a copy.
-    const claim = readOrders(file).volumeClaims?.[pod];
-    const claimNote = claim === undefined ? undefined : checkVolumeClaim(directory, claim);
-    if (claimNote !== undefined) output.note(claimNote);
+    await checkVolumeClaim({ directory, file, pod, note: (text) => output.note(text), signal });
     takeNext(directory);
     for (;;) {
       const orders = readOrders(file);

@@ -11,7 +11,7 @@ export interface Orders {
   readonly retiredClusters: readonly string[];
   readonly recovery: RecoveryOrder | undefined;
   /** The UID of each pod's volume claim, by the name of the pod. Operators before 0.3.0 do not write it. */
-  readonly volumeClaims?: Readonly<Record<string, string>>;
+  readonly volumeClaims?: Readonly<Record<string, string>> | undefined;
 }
 
 export interface RecoveryOrder {
@@ -77,12 +77,9 @@ export function readOrders(file: string): Orders {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new InvalidInput('--orders', file, `must hold JSON (${reason})`, { cause });
   }
-  const {
-    removedReplicas,
-    retiredClusters,
-    recovery,
-    volumeClaims = {},
-  } = (value ?? {}) as Readonly<Record<string, unknown>>;
+  const { removedReplicas, retiredClusters, recovery, volumeClaims } = (value ?? {}) as Readonly<
+    Record<string, unknown>
+  >;
   if (!areTexts(removedReplicas) || !areTexts(retiredClusters) || !isRecoveryOrNone(recovery)) {
     throw new InvalidInput(
       '--orders',
@@ -90,7 +87,7 @@ export function readOrders(file: string): Orders {
       'must hold removedReplicas, retiredClusters and perhaps recovery',
     );
   }
-  if (!isTextsByName(volumeClaims)) {
+  if (volumeClaims !== undefined && !isTextsByName(volumeClaims)) {
     throw new InvalidInput('--orders', file, 'must hold volumeClaims as an object of pod names and UIDs');
   }
   return { removedReplicas, retiredClusters, recovery: recovery ?? undefined, volumeClaims };

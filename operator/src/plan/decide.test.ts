@@ -69,6 +69,13 @@ suite('decide()', () => {
       assert.deepEqual(decide({ ...observed, volumes, spec, orders }).orders.volumeClaims, expected);
   });
 
+  test('withdraws the UID of a volume claim that is being deleted', () => {
+    const observed = healthy();
+    const volumes = observed.volumes.map((volume) => ({ ...volume, deleting: volume.ordinal > 0 }));
+    const { volumeClaims = {} } = decide({ ...observed, volumes }).orders;
+    assert.deepEqual(Object.keys(volumeClaims), [`${observed.name}-0`]);
+  });
+
   test('keeps the startup orders of a paused cluster', () => {
     const removed = answering(healthy(), { 0: { removed: ['a'.repeat(12)] } });
     const { volumeClaims: _, ...kept } = decide({ ...removed, spec: pausedSpec, orders }).orders;

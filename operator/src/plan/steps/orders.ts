@@ -35,9 +35,11 @@ export function ordersOf(observed: Observed, view: ClusterView | undefined): Ord
   };
 }
 
-/** See `Orders.volumeClaims`. */
+/** See `Orders.volumeClaims`. A claim that is being deleted is left out, so that the pod of its successor does not see its UID. */
 export function volumeClaims({ name, volumes }: Observed): Record<string, string> {
-  const sorted = volumes.toSorted((left, right) => left.ordinal - right.ordinal);
+  const sorted = volumes
+    .filter(({ deleting }) => !deleting)
+    .toSorted((left, right) => left.ordinal - right.ordinal);
   return Object.fromEntries(sorted.map(({ ordinal, uid }) => [`${name}-${ordinal}`, uid]));
 }
 
