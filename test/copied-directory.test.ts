@@ -1,5 +1,6 @@
 /** Replicas that start from copies of their data directories, as real processes. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -150,6 +151,20 @@ test('a copy from the time as the only voter rejoins the cluster that has grown 
   await untilTrusted(cluster, A);
   for (const index of cluster.indexes)
     assert.equal(await answer(cluster, index, 'GET', 'key'), '$12\r\nacknowledged\r\n');
+});
+
+test('a copy of a running replica is recognized when it is written over the directory after a shutdown', async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  const [directory, copy] = [cluster.directoryOf(A), temporaryDirectory(t, 'copy')];
+  await eventually('the stamp is written', () => existsSync(path.join(directory, 'stamp')));
+  cluster.signal(A, 'SIGSTOP');
+  cpSync(directory, copy, { recursive: true });
+  cluster.signal(A, 'SIGCONT');
+  cluster.signal(A, 'SIGTERM');
+  await eventually('the replica has exited', () => !cluster.isRunning(A));
+  execFileSync('cp', ['-a', `${copy}/.`, directory]);
+  cluster.restart(A);
+  await eventually('the copy is recognized', () => /is a copy \(the file stamp/.test(cluster.story()));
 });
 
 const EARLIER = releaseNamed('0.2.0');

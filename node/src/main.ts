@@ -419,7 +419,9 @@ function run(started: Started, copyCheck: CopyCheck): void {
     closeServers: (done) => closeAll(clientServers.splice(0), done),
     stop,
     closeRest: (done) => {
-      const rest = [adminServer, ...peerLinks.splice(0), tracing].filter((part) => part !== undefined);
+      const rest = [adminServer, ...peerLinks.splice(0), tracing, copyCheck].filter(
+        (part) => part !== undefined,
+      );
       closeAll(rest, () => started.log.close(done));
     },
     notice: (text) => notice('shutting-down', text),

@@ -13,7 +13,7 @@ import {
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { eventually } from '../testing/eventually.ts';
-import { copyEvidence, markAsCopy, markAsOriginal } from './directory-mark.ts';
+import { copyEvidence, markAsCopy, markAsOriginal, renewStamp } from './directory-mark.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
 
 const LOG = 'log-000000000001';
@@ -25,6 +25,12 @@ function directories(t: TestContext): [original: string, other: string] {
   mkdirSync(original);
   writeFileSync(join(original, LOG), '');
   return [original, join(parent, 'other')];
+}
+
+/** The clock of a file system advances in steps of some milliseconds. */
+async function clockAdvanced(): Promise<void> {
+  const sinceMs = Date.now();
+  await eventually('the clock has advanced', () => Date.now() > sinceMs + 20);
 }
 
 const isCopy = (directory: string): boolean => copyEvidence(directory, true) !== undefined;
@@ -54,14 +60,41 @@ test('a copy is recognized until it is marked as the original', (t) => {
 
 test('a copy from before the last start is recognized when it is written over the original', async (t) => {
   const [original, copy] = directories(t);
+  await clockAdvanced();
   markAsOriginal(original);
   cpSync(original, copy, { recursive: true });
-  // The clock of a file system advances in steps of some milliseconds.
-  const copiedMs = Date.now();
-  await eventually('the clock has advanced', () => Date.now() > copiedMs + 20);
+  await clockAdvanced();
   markAsOriginal(original);
   execFileSync('cp', ['-a', `${copy}/.`, original]);
   assert.equal(isCopy(original), true);
+});
+
+test('a copy from before the last renewal is recognized when it is written over the original', async (t) => {
+  const [original, copy] = directories(t);
+  markAsOriginal(original);
+  await renewStamp(original);
+  cpSync(original, copy, { recursive: true });
+  await renewStamp(original);
+  assert.equal(isCopy(original), false);
+  execFileSync('cp', ['-a', `${copy}/.`, original]);
+  assert.equal(isCopy(original), true);
+  markAsOriginal(original);
+  assert.equal(isCopy(original), false);
+});
+
+test('an interrupted renewal does not make a directory a copy', async (t) => {
+  const [directory] = directories(t);
+  markAsOriginal(directory);
+  for (const [name, content] of [
+    ['stamp.unfinished', ''],
+    ['stamp.unfinished', 'mark-1-1'],
+    ['stamp', ''],
+  ] as const) {
+    writeFileSync(join(directory, name), content);
+    assert.equal(isCopy(directory), false);
+    await renewStamp(directory);
+    assert.equal(isCopy(directory), false);
+  }
 });
 
 test('a reused inode number is told by the birth time, and an unknown birth time proves nothing', (t) => {

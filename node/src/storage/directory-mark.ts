@@ -2,8 +2,23 @@
  * Tells a copy of a data directory from the original. At each start, a replica creates an empty file whose name
  * contains that file's own inode number and birth time. A copy has the name, but is another file. The marks
  * hold no data, so they need no free blocks and cannot be torn. Earlier releases ignore them.
+ *
+ * A copy that is written over the original keeps the original's files, and so its mark. To recognize that, a
+ * running replica keeps replacing a second file, the stamp, which contains its own inode number and birth time.
+ * Its name is fixed, because a slow copy would miss a file whose name changes.
  */
-import { closeSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import {
+  closeSync,
+  fsyncSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  type BigIntStats,
+} from 'node:fs';
+import { open, rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { segmentNumber } from './segment.ts';
 
@@ -11,6 +26,7 @@ import { segmentNumber } from './segment.ts';
 export const COPIED_NAME = 'copied';
 const MARK_NAME = /^mark-(\d+)-(\d+)$/;
 const UNFINISHED_NAME = 'mark.unfinished';
+const STAMP_NAME = 'stamp';
 
 interface FileIdentity {
   readonly inode: bigint;
@@ -28,7 +44,8 @@ export function copyEvidence(directory: string, checksMarks: boolean): string | 
   if (names.includes(COPIED_NAME)) return `it contains the file "${COPIED_NAME}"`;
   if (!checksMarks) return undefined;
   for (const name of names) {
-    const [, inode, birthNs] = MARK_NAME.exec(name) ?? [];
+    const recorded = name === STAMP_NAME ? readFileSync(join(directory, name), 'latin1') : name;
+    const [, inode, birthNs] = MARK_NAME.exec(recorded) ?? [];
     if (inode === undefined || birthNs === undefined) continue;
     const found = identityOf(join(directory, name));
     if (differs(BigInt(inode), found.inode)) return `the file ${name} has another inode number`;
@@ -51,20 +68,33 @@ export function markAsOriginal(directory: string): void {
   const unfinished = join(directory, UNFINISHED_NAME);
   rmSync(unfinished, { force: true });
   createEmpty(unfinished);
-  const { inode, birthNs } = identityOf(unfinished);
-  let name = `mark-${inode}-${birthNs}`;
+  const name = markOf(statSync(unfinished, { bigint: true }), statSync(directory, { bigint: true }));
   renameSync(unfinished, join(directory, name));
-  // Without birth times, Node.js may report the time of the last change instead, which a rename sets.
-  if (identityOf(join(directory, name)).birthNs !== birthNs) {
-    const withBirth = name;
-    name = `mark-${inode}-0`;
-    renameSync(join(directory, withBirth), join(directory, name));
-  }
+  rmSync(join(directory, STAMP_NAME), { force: true });
   syncDirectory(directory);
   for (const old of readdirSync(directory)) {
     if (old !== name && (old === COPIED_NAME || MARK_NAME.test(old))) rmSync(join(directory, old));
   }
   syncDirectory(directory);
+}
+
+/** Replaces the stamp. The old one and the new one are both valid, so a crash at any point does no harm. */
+export async function renewStamp(directory: string): Promise<void> {
+  const unfinished = join(directory, `${STAMP_NAME}.unfinished`);
+  const file = await open(unfinished, 'w', 0o600);
+  try {
+    await file.writeFile(markOf(await file.stat({ bigint: true }), await stat(directory, { bigint: true })));
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+  await rename(unfinished, join(directory, STAMP_NAME));
+}
+
+/** Without birth times, Node.js may report the time of the last change instead. The directory, which has just changed, shows that. */
+function markOf(file: BigIntStats, directory: BigIntStats): string {
+  const hasBirthTime = directory.birthtimeNs !== directory.ctimeNs && file.birthtimeNs > 0n;
+  return `mark-${BigInt.asUintN(64, file.ino)}-${hasBirthTime ? file.birthtimeNs : 0n}`;
 }
 
 /** A value that the file system does not report proves nothing. */
