@@ -153,9 +153,10 @@ export function checkBundle(
   for (let command = 0; command < count; command += 1) {
     const codeBytes = codeBytesAt(bundle, offset);
     if (offset + codeBytes + 4 > bundle.length) throw new Corruption('a bundle ends within a command');
-    const code = codeAt(bundle, offset);
     let args = readUint32(bundle, offset + codeBytes);
-    const own = weigh(code, args);
+    const isBookkeeping = codeAt(bundle, offset) === NOP_CODE && args > 0;
+    const code = isBookkeeping ? numberAt(bundle, offset + codeBytes + 4) : codeAt(bundle, offset);
+    const own = weigh(code, args - Number(isBookkeeping));
     if (own === undefined) throw new Corruption(`a bundle holds the unknown command ${code}`);
     weight += own;
     for (offset += codeBytes + 4; args > 0; args -= 1) {
@@ -165,6 +166,13 @@ export function checkBundle(
   }
   if (offset !== bundle.length) throw new Corruption('a bundle is not as long as its commands');
   return weight;
+}
+
+/** The argument that begins at `offset`, read as a decimal code; NaN if it is none. */
+function numberAt(bundle: Uint8Array, offset: number): number {
+  const length = offset + 4 > bundle.length ? 0 : readUint32(bundle, offset);
+  if (length !== String(FIRST_BOOKKEEPING_CODE).length) return Number.NaN;
+  return Number(String.fromCharCode(...bundle.subarray(offset + 4, offset + 4 + length)));
 }
 
 export function encodeBatch(header: BatchHeader, bundles: readonly Uint8Array[]): CommandsValue {
