@@ -96,9 +96,11 @@ test('the budget follows the smallest member', async (t) => {
   const other = (small + 1) % 3;
 
   await t.test('a member that comes back smaller skips the large scripts that it has missed', async () => {
+    // It warns about the budget that it starts with, so the budget must be on its disk as chosen.
+    succeeded(await paxosctlAt(cluster, [small], ['snapshot']));
     await cluster.kill(small);
-    assert.equal(await ask(cluster, other, 'EVAL', MANY_TABLES, '0'), ':480000\r\n');
-    assert.match(await ask(cluster, other, 'EVAL', ENDLESS_TABLES, '0'), overBudget(256));
+    // Too quick to cause an election, so the leader still has it in memory for the absent member.
+    assert.equal(await ask(cluster, other, 'EVAL', "return #string.rep('x', 5e7)", '0'), ':50000000\r\n');
     await startAs(small, 256);
     await budgetBecomes(cluster, 32);
     assert.match(await ask(cluster, other, 'EVAL', MANY_TABLES, '0'), overBudget(32));

@@ -194,9 +194,9 @@ export class Paxos {
     return out;
   }
 
-  /** Everything up to `slot` is applied: the window may forget it. */
-  applied(slot: Slot): void {
-    this.#acceptor.window.trim(slot, this.leadership?.streamedThrough ?? slot);
+  /** Everything up to `slot` is applied: the window may forget it. Members that lack slots up to `withheldThrough` have to fetch them. */
+  applied(slot: Slot, withheldThrough: Slot = 0): void {
+    this.#acceptor.window.trim(slot, Math.max(withheldThrough, this.leadership?.streamedThrough ?? slot));
   }
 
   #passTime(nowMs: number, out: StepBuilder): void {

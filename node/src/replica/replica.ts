@@ -211,6 +211,8 @@ export class Replica implements ReplicaApi {
 
   linkUp(peer: ReplicaId): void {
     this.#connected.add(peer);
+    // A leader would stream from memory the scripts that the peer must skip: see `#serveCatchUp`.
+    this.#core.applied(this.#applier.applied, this.#lastSlotTooLargeFor(peer));
     this.#messages.linkUp(peer);
     this.#receive({ kind: 'linkUp', peer });
     this.#wake();
@@ -270,10 +272,14 @@ export class Replica implements ReplicaApi {
     }
   }
 
+  #lastSlotTooLargeFor(peer: ReplicaId): Slot {
+    return this.#options.largeScripts.lastSlotOver(this.scriptBudget.affordableBy(peer));
+  }
+
   /** A peer skips scripts that are too large for it by a snapshot. It repeats its request while that is being taken. */
   #serveCatchUp(peer: ReplicaId, from: Slot): void {
     const { largeScripts } = this.#options;
-    const tooLarge = largeScripts.lastSlotOver(this.scriptBudget.affordableBy(peer));
+    const tooLarge = this.#lastSlotTooLargeFor(peer);
     if (
       from <= tooLarge &&
       (this.snapshots.offer(peer, tooLarge) || largeScripts.prepareSnapshot(this.snapshots))
