@@ -264,6 +264,8 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
   const smallest = Math.min(...cluster.members.map((machine) => machine.affordableScriptBytes));
   // A member that still runs an earlier release does not say what it can afford.
   const allStateBudget = cluster.members.every((machine) => machine.supports >= SINCE.scriptMemory);
+  // The budget does not rise while a member is absent, because that member may be small.
+  const hasLostMember = cluster.members.length < (cluster.chosen.configurations.newest?.members.length ?? 0);
   for (const { place, replica } of cluster.members) {
     if (replica === undefined) return `Liveness: replica ${place} does not run after the faults have ended`;
     const { applied, ready, unreadyReasons, data, scriptMemory } = replica.status();
@@ -275,8 +277,9 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
       return `Liveness: replica ${place} does not know the quota of ${dataQuotaBytes} bytes`;
     }
     const hasBudget = allStateBudget && replica.core.configurations.version >= SINCE.scriptMemory;
-    if (hasBudget && scriptMemory.budgetBytes !== smallest) {
-      return `ScriptsFitEveryMember: replica ${place} allows scripts ${scriptMemory.budgetBytes} bytes, and the smallest member can afford ${smallest}`;
+    const { budgetBytes } = scriptMemory;
+    if (hasBudget && (hasLostMember ? budgetBytes > smallest : budgetBytes !== smallest)) {
+      return `ScriptsFitEveryMember: replica ${place} allows scripts ${budgetBytes} bytes, and the smallest member can afford ${smallest}`;
     }
   }
   const [lingering] = cluster.lingering;
