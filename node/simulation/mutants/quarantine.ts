@@ -24,8 +24,8 @@ export const QUARANTINE_MUTANTS: readonly Mutant[] = [
     // This and the following ones need an election within a fraction of a second after the start of a copy.
     name: 'copy promises to any candidate',
     file: PAXOS,
-    replace: '!(this.#mayVote && isUnanimous(message))',
-    by: '!this.#mayVote',
+    replace: 'this.#quarantine !== undefined && !isUnanimous(message)',
+    by: 'false',
     why: 'a quorum elects a leader that does not hear of a chosen value',
     seenBy: { file: TESTS, name: 'a copy promises only to a candidate that waits for all voters' },
   },

@@ -14,7 +14,13 @@ import { Leader, type LeaderOptions, ownVote } from './leader.ts';
 import { LeaderStickiness } from './leader-stickiness.ts';
 import type { Accept, Event, Heartbeat, Message, Prepare, Step } from './message.ts';
 import { SINCE } from './cluster-version.ts';
-import { isUnanimous, Quarantine, type QuarantineStatus } from './quarantine.ts';
+import {
+  isQuarantineProbe,
+  isUnanimous,
+  Quarantine,
+  QUARANTINE_PROBE,
+  type QuarantineStatus,
+} from './quarantine.ts';
 import { ReadIndex } from './read-index.ts';
 import { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';
@@ -48,6 +54,9 @@ export class Paxos {
   readonly #remoteReads = new ReadIndex();
   readonly #leaderStickiness: LeaderStickiness;
   #role: Role = { kind: 'following', leader: undefined };
+  /** An election in which a quarantined peer did not promise. If it fails, the next attempt waits for all voters. */
+  #blockedAttempt: Preparing | undefined;
+  #unanimousAttempt: PreVoting | undefined;
   #quarantine: Quarantine | undefined;
   #nowMs = 0;
   #clockMs = 0;
@@ -243,6 +252,7 @@ export class Paxos {
   #onMessage(from: ReplicaId, message: Message, out: StepBuilder): void {
     switch (message.kind) {
       case 'preVote':
+        if (this.#role.kind === 'preparing' && isQuarantineProbe(message)) this.#blockedAttempt = this.#role;
         return this.#onPreVote(from, message.ballot, out);
       case 'preVoteReply':
         this.#roundSeen = Math.max(this.#roundSeen, message.promised.round);
@@ -311,8 +321,10 @@ export class Paxos {
   }
 
   #preVote(out: StepBuilder): void {
+    const wasBlocked = this.#role === this.#blockedAttempt;
     this.#follow(undefined, out);
     const preVoting = this.#campaign.preVote(this.#nextBallot(), out);
+    this.#unanimousAttempt = wasBlocked ? preVoting : undefined;
     this.#role = preVoting;
     this.#prepareIfGranted(preVoting, out);
   }
@@ -333,7 +345,7 @@ export class Paxos {
   }
 
   #prepareIfGranted(preVoting: PreVoting, out: StepBuilder): void {
-    const needsAll = this.#quarantine !== undefined;
+    const needsAll = this.#quarantine !== undefined || preVoting === this.#unanimousAttempt;
     if (!this.#campaign.isGranted(preVoting, needsAll)) return;
     const ballot = preVoting.ballot;
     if (compareBallots(ballot, this.#acceptor.promised) <= 0) return this.#follow(undefined, out);
@@ -365,7 +377,9 @@ export class Paxos {
   #onPrepare(from: ReplicaId, message: Prepare, out: StepBuilder): void {
     if (!this.#acceptor.mayPromiseTo(from)) return;
     this.#roundSeen = Math.max(this.#roundSeen, message.ballot.round);
-    if (this.#quarantine !== undefined && !(this.#mayVote && isUnanimous(message))) return;
+    if (!this.#mayVote) return;
+    // This replica may be unable to campaign itself, as when its promotion is not in force yet.
+    if (this.#quarantine !== undefined && !isUnanimous(message)) return out.send(from, QUARANTINE_PROBE);
     const order = compareBallots(message.ballot, this.#acceptor.promised);
     if (order < 0) return this.#refuse(from, message.ballot, out);
     if (order > 0) {

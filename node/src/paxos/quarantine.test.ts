@@ -90,9 +90,21 @@ test('a copy promises only to a candidate that waits for all voters', () => {
   report(replica, C);
   assert.deepEqual(kindsTo(C, replica.hear(C, prepareOf(ballot, ballot))), [], 'A has not reported yet');
   report(replica, A);
-  assert.deepEqual(kindsTo(C, replica.hear(C, prepareOf(ballot))), []);
-  assert.deepEqual(kindsTo(C, replica.hear(C, prepareOf(ballot, FIRST))), [], 'nor in a transfer');
+  assert.deepEqual(kindsTo(C, replica.hear(C, prepareOf(ballot))), ['preVote']);
+  assert.deepEqual(kindsTo(C, replica.hear(C, prepareOf(ballot, FIRST))), ['preVote'], 'nor in a transfer');
   assert.deepEqual(kindsTo(C, replica.hear(C, prepareOf(ballot, ballot))), ['promise']);
+});
+
+test('a candidate that a copy has not answered waits for all voters in its next attempt, and only in that one', () => {
+  const candidate = new CoreUnderTest(B, restored({}), () => 0);
+  const promiseOfC = (ballot: Ballot): void =>
+    void candidate.hear(C, { kind: 'promise', ballot, chosen: 1, part: 0, parts: 1, entries: [] });
+  prepare(candidate, [A]);
+  candidate.hear(A, { kind: 'preVote', ballot: BALLOT_NONE });
+  promiseOfC(prepare(candidate, [A, C]));
+  assert.equal(candidate.core.role, 'candidate');
+  promiseOfC(prepare(candidate, [C]));
+  assert.equal(candidate.core.role, 'leader');
 });
 
 test('a copy becomes the leader only with the promises of all voters', () => {

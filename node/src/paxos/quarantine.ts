@@ -36,6 +36,13 @@ export function isUnanimous({ ballot, handedOver }: Pick<Prepare, 'ballot' | 'ha
   return sameBallot(ballot, handedOver);
 }
 
+/** No replica grants this pre-vote, but each answers with its promised ballot. A candidate learns from it that a peer is quarantined. */
+export const QUARANTINE_PROBE = { kind: 'preVote', ballot: BALLOT_NONE } as const;
+
+export function isQuarantineProbe({ ballot }: { readonly ballot: Ballot }): boolean {
+  return sameBallot(ballot, BALLOT_NONE);
+}
+
 export class Quarantine {
   readonly #self: ReplicaId;
   readonly #acceptor: Acceptor;
@@ -114,8 +121,7 @@ export class Quarantine {
     this.#startedMs ??= nowMs;
     if (nowMs - this.#askedAtMs >= this.#timing.heartbeatMs) {
       this.#askedAtMs = nowMs;
-      // No replica grants this pre-vote, but each answers with its promised ballot.
-      for (const id of this.#unheard) out.send(id, { kind: 'preVote', ballot: BALLOT_NONE });
+      for (const id of this.#unheard) out.send(id, QUARANTINE_PROBE);
     }
     if (nowMs < this.#startedMs + this.#timing.leaseMs) return false;
     return this.#isForced || (this.knowsPromises && !this.#needsNewSlot);

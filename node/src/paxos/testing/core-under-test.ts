@@ -120,7 +120,7 @@ export function ofKind<Kind extends Message['kind']>(
 
 /** Lets the replica preVote, be granted by `voters`, and write its own promise; the ballot it prepares in. */
 export function prepare(replica: CoreUnderTest, voters: readonly ReplicaId[]): Ballot {
-  for (let passedMs = 0; replica.core.role !== 'candidate' && passedMs < 2_000; passedMs += TICK_STEP_MS) {
+  for (let passedMs = 0; passedMs < 2_000; passedMs += TICK_STEP_MS) {
     const preVote = ofKind(replica.tick(TICK_STEP_MS).messages, 'preVote')[0]?.message;
     if (preVote === undefined) continue;
     const { promised } = replica.core;
