@@ -6,7 +6,7 @@ import type { WarnOfLine } from './line-warnings.ts';
 /** The years 2001 to 5138 in seconds. Read as milliseconds, such an expiry time would drop the key as expired. */
 const SECONDS_MIN = 1e9;
 const SECONDS_MAX = 1e11;
-/** The year 5138. Such an expiry time is valid, but today's time in microseconds is more likely. */
+/** The year 5138. Such an expiry time is valid, but the current time in microseconds is more likely. */
 const FAR_FUTURE_MS = 1e14;
 /** An expiry time that scripts write for a key that is meant to be expired. */
 const LONG_AGO_MS = 1;

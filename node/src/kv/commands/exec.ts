@@ -66,6 +66,7 @@ function executeWhole(
   context: Context,
 ): Reply[] | ErrorReply {
   const replies: Reply[] = [];
+  const budgetBytes = store.scriptMemoryBytes;
   const bytesBefore = store.bytesWithCopies;
   let repliesBytes = 0;
   let mode: number | undefined;
@@ -79,9 +80,9 @@ function executeWhole(
       if (store.workCounted > workMax)
         return tooLarge(`it exceeded the work limit after ${replies.length} of ${commands.length} commands`);
       store.holdInTransaction(repliesBytes + Math.max(0, store.bytesWithCopies - bytesBefore));
-      if (store.transactionBytes > store.scriptMemoryBytes) {
+      if (store.transactionBytes > budgetBytes) {
         return tooLarge(
-          `its replies and the values that it wrote exceeded the memory budget of ${store.scriptMemoryBytes} bytes`,
+          `its replies and the values that it wrote exceeded the memory budget of ${budgetBytes} bytes`,
         );
       }
       // One long command may use all the work that is left.

@@ -1,7 +1,6 @@
 /** What a connection is to a client, this is to one run of a script: it checks the script's commands, and has the store execute them. */
 import { spendBytes, spendOverhead, spendSteps, spendString } from '../../lua/budget.ts';
 import type { LuaValue } from '../../lua/values.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
 import { refuseLongKey } from '../command-keys.ts';
 import { arityIsRight, type Command, type Context } from '../command.ts';
 import { nextRandom } from '../commands/random-choice.ts';
@@ -94,7 +93,7 @@ export class ScriptClient {
     spendSteps(ERROR_STEPS);
     // As in Redis, a script may handle a lack of room, which it meets only before its first write.
     if (reply === this.#growthRefusal) this.refusedGrowth = reply;
-    else if (reply.isLimit && this.store.agreedVersion >= SINCE.wholeUnits) throw new LimitReached(reply);
+    else if (reply.isLimit && this.store.rollsBackAtLimit) throw new LimitReached(reply);
     return reply;
   }
 
