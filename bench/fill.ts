@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { encodeCommands, type RedisCommand } from '../node/ctl/redis-connection.ts';
+import { encodeCommands, type RedisCommand } from '../node/ctl/redis/redis-connection.ts';
 import { VALUE_BYTES } from './load.ts';
 
 /** Commands sent before their answers are awaited: few enough for any server's limits. */

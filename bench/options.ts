@@ -1,7 +1,7 @@
 /** The options of `npm run bench`. */
-import { ANSWER_SPECS, CommandLine, type OptionSpec } from '../node/src/command-line.ts';
+import { ANSWER_SPECS, CommandLine, type OptionSpec } from '../node/src/cli/command-line.ts';
 import { InvalidInput } from '../node/src/errors.ts';
-import { type Environment, refuseOptionsOfNpm } from '../node/src/npm-options.ts';
+import { type Environment, refuseOptionsOfNpm } from '../node/src/cli/npm-options.ts';
 import { KEYS, type Load, LOAD_GROUPS, QUICK_LOADS } from './load.ts';
 import { type Outage, OUTAGES } from './outage.ts';
 

@@ -8,7 +8,7 @@ import { test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { Cluster, Redis } from 'ioredis';
 import { describeCluster } from '../node/local/messages.ts';
-import type { CredentialFiles } from '../node/src/credential-options.ts';
+import type { CredentialFiles } from '../node/src/process/options/credential-options.ts';
 import { Authority, withoutOpenssl } from '../node/src/tls/testing/certificates.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { RealCluster } from './testing/real-cluster.ts';

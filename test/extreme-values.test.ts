@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
-import { commandByName } from '../node/src/kv/commands.ts';
+import { commandByName } from '../node/src/kv/execution/registry.ts';
 import { Caller } from '../node/src/kv/testing/caller.ts';
 import { StoreReplica } from '../node/src/replica/testing/store-replica.ts';
 import { denseCounter } from '../node/src/resp/testing/hostile-requests.ts';

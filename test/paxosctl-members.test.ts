@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
-import { NO_CREDENTIALS } from '../node/src/credential-options.ts';
+import { NO_CREDENTIALS } from '../node/src/process/options/credential-options.ts';
 import { SECRET, secretsOf } from '../node/src/auth/testing/secret-files.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { UnjoinedReplica } from './testing/unjoined-replica.ts';

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { PAXOSKV_VERSION } from '../node/src/resp/release.ts';
+import { PAXOSKV_VERSION } from '../node/src/release.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { jsonOf, paxosctl, paxosctlAt, statusOnceLed, succeeded, succeeds } from './testing/paxosctl.ts';
 import { RealCluster } from './testing/real-cluster.ts';

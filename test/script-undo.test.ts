@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { queued, wordsArbitrary } from '../node/src/kv/commands.arbitrary.ts';
-import { commandByName } from '../node/src/kv/commands.ts';
-import { INTERNAL } from '../node/src/kv/internal-codes.ts';
-import { encodeTransaction } from '../node/src/kv/multi-exec.ts';
-import { ErrorReply, type Reply } from '../node/src/kv/reply.ts';
+import { queued, wordsArbitrary } from '../node/src/kv/testing/commands.arbitrary.ts';
+import { commandByName } from '../node/src/kv/execution/registry.ts';
+import { INTERNAL } from '../node/src/kv/wrappers/internal-codes.ts';
+import { encodeTransaction } from '../node/src/kv/wrappers/multi-exec.ts';
+import { ErrorReply, type Reply } from '../node/src/redis/reply.ts';
 import { Caller } from '../node/src/kv/testing/caller.ts';
 import { restored, snapshotOf } from '../node/src/snapshot/format/testing/store-snapshots.ts';
 import { FAMILIES } from './testing/families/all-families.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { StoreReplica } from '../node/src/replica/testing/store-replica.ts';
-import { INTERNAL } from '../node/src/kv/internal-codes.ts';
+import { INTERNAL } from '../node/src/kv/wrappers/internal-codes.ts';
 import { ExportedTraces } from '../node/src/trace/exported-traces.ts';
 import { openTracing } from '../node/src/trace/open-tracing.ts';
 import type { RequestTrace } from '../node/src/trace/traced-replica.ts';

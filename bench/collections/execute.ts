@@ -1,6 +1,6 @@
 /** Commands for a store without a replica around it. */
-import type { Context } from '../../node/src/kv/command.ts';
-import { commandByName } from '../../node/src/kv/commands.ts';
+import type { Context } from '../../node/src/kv/declaration/command.ts';
+import { commandByName } from '../../node/src/kv/execution/registry.ts';
 
 export const CONTEXT: Context = { nowMs: 1_800_000_000_000, random: 0.5 };
 

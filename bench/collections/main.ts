@@ -1,6 +1,11 @@
 /** `npm run bench:collections`: pauses, memory and speed of collections. */
-import { ANSWER_SPECS, CommandLine, type OptionSpec, optionsOrExit } from '../../node/src/command-line.ts';
-import { refuseOptionsOfNpm } from '../../node/src/npm-options.ts';
+import {
+  ANSWER_SPECS,
+  CommandLine,
+  type OptionSpec,
+  optionsOrExit,
+} from '../../node/src/cli/command-line.ts';
+import { refuseOptionsOfNpm } from '../../node/src/cli/npm-options.ts';
 import { measureHashMemory } from './hash-memory.ts';
 import { LIVES, measurePauses } from './pauses.ts';
 import { measureReplicaPauses } from './replica-pauses.ts';

@@ -1,11 +1,11 @@
 /** The life of one large collection of each type, in the steps that a replica takes, and the longest of them. */
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { PausedRead, PausedWrite } from '../../node/src/kv/paused-command.ts';
-import { ErrorReply } from '../../node/src/kv/reply.ts';
+import { PausedRead, PausedWrite } from '../../node/src/kv/execution/paused-command.ts';
+import { ErrorReply } from '../../node/src/redis/reply.ts';
 import { Store } from '../../node/src/kv/store.ts';
 import { UNSENT_BYTES_MAX } from '../../node/src/resp/limits.ts';
-import { LongReply } from '../../node/src/resp/long-reply.ts';
+import { LongReply } from '../../node/src/resp/wire/long-reply.ts';
 import { SnapshotWriter } from '../../node/src/snapshot/format/snapshot.ts';
 import { SNAPSHOT_PIECE_BYTES } from '../../node/src/snapshot/limits.ts';
 import { SnapshotRestore } from '../../node/src/snapshot/restore.ts';

@@ -4,7 +4,7 @@ import { freePortBase } from '../../node/local/free-ports.ts';
 import { describeEvent } from '../../node/local/messages.ts';
 import type { ReplicaProcessEvent } from '../../node/local/replica-process.ts';
 import { REPLICA_PROGRAM, Supervisor, type SupervisorOptions } from '../../node/local/supervisor.ts';
-import { NO_CREDENTIALS } from '../../node/src/credential-options.ts';
+import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { fill } from '../fill.ts';
 import { untilWritten } from '../outage.ts';
 import { until } from '../processes.ts';

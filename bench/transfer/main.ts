@@ -9,9 +9,14 @@ import { allReady, clusterStatus, leaderOf } from '../../node/local/cluster-watc
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { describeEvent } from '../../node/local/messages.ts';
 import { REPLICA_PROGRAM, Supervisor } from '../../node/local/supervisor.ts';
-import { NO_CREDENTIALS } from '../../node/src/credential-options.ts';
-import { ANSWER_SPECS, CommandLine, type OptionSpec, optionsOrExit } from '../../node/src/command-line.ts';
-import { refuseOptionsOfNpm } from '../../node/src/npm-options.ts';
+import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
+import {
+  ANSWER_SPECS,
+  CommandLine,
+  type OptionSpec,
+  optionsOrExit,
+} from '../../node/src/cli/command-line.ts';
+import { refuseOptionsOfNpm } from '../../node/src/cli/npm-options.ts';
 import { until } from '../processes.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { Writer } from './writer.ts';

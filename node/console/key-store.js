@@ -3,7 +3,7 @@ import { problemText } from './live.js';
 import { authorization } from './session.js';
 
 /** @import {KeyTerms} from '../src/admin/console/key-access.ts' */
-/** @import {CollectionPage} from '../src/http/collection-page.ts' */
+/** @import {CollectionPage} from '../src/http/keys/collection-page.ts' */
 /** @typedef {{key: string, revision: number, type?: CollectionPage['type']}} ListedKey */
 /** @typedef {{keys: ListedKey[], next: string | undefined, revision: number}} KeyPage */
 /** @typedef {{bytes: Uint8Array<ArrayBuffer>, isCut: boolean, revision: string, expiresAtMs: number | undefined}} Value */

@@ -1,12 +1,12 @@
 /** The program `paxosctl`. */
-import { refuseOptionsOfNpm } from '../src/npm-options.ts';
-import { parseArguments } from './arguments.ts';
-import { COMMANDS } from './command-list.ts';
-import { COMMON_OPTIONS } from './common-options.ts';
-import { Connections } from './connections.ts';
-import { EXIT, type ExitCode } from './exit-code.ts';
-import { Output } from './output.ts';
-import { PROCESS_STREAMS, reportFailure } from './process-output.ts';
+import { refuseOptionsOfNpm } from '../src/cli/npm-options.ts';
+import { parseArguments } from './cli/arguments.ts';
+import { COMMANDS } from './cli/command-list.ts';
+import { COMMON_OPTIONS } from './cli/common-options.ts';
+import { Connections } from './client/connections.ts';
+import { EXIT, type ExitCode } from './cli/exit-code.ts';
+import { Output } from './cli/output.ts';
+import { PROCESS_STREAMS, reportFailure } from './cli/process-output.ts';
 
 const interrupted = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => interrupted.abort());

@@ -1,8 +1,8 @@
 /** A client of the admin ports of a cluster on this machine. */
 import { type IncomingMessage, request as requestPlainly } from 'node:http';
 import { request as requestSecurely } from 'node:https';
-import { openCredentials } from '../src/credentials.ts';
-import { type CredentialFiles, NO_CREDENTIALS } from '../src/credential-options.ts';
+import { openCredentials } from '../src/process/options/credentials.ts';
+import { type CredentialFiles, NO_CREDENTIALS } from '../src/process/options/credential-options.ts';
 import type { SecretFile } from '../src/auth/secret-file.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
 import type { Tls } from '../src/tls/tls.ts';

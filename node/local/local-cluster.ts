@@ -1,5 +1,5 @@
 /** `npm start`: starts the replicas, prints what happens to them, kills some on request, and stops all of them. */
-import type { CredentialFiles } from '../src/credential-options.ts';
+import type { CredentialFiles } from '../src/process/options/credential-options.ts';
 import { AdminClient } from './admin-client.ts';
 import { allReady, type ClusterStatus, leaderOf, watchCluster } from './cluster-watch.ts';
 import { describeCluster, describeEvent } from './messages.ts';

@@ -1,5 +1,5 @@
 /** `npm start`: a cluster of replicas on this machine, one process each, until Ctrl-C. */
-import { optionsOrExit } from '../src/command-line.ts';
+import { optionsOrExit } from '../src/cli/command-line.ts';
 import { InvalidInput } from '../src/errors.ts';
 import { requireFreePorts } from './free-ports.ts';
 import { parseLocalOptions } from './options.ts';

@@ -1,5 +1,5 @@
 /** What `npm start` prints. */
-import type { CredentialFiles } from '../src/credential-options.ts';
+import type { CredentialFiles } from '../src/process/options/credential-options.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
 import type { ReplicaProcessEvent } from './replica-process.ts';
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
-import { credentialArguments } from '../src/credential-options.ts';
+import { credentialArguments } from '../src/process/options/credential-options.ts';
 import { InvalidInput } from '../src/errors.ts';
 import { addressesOf, parseLocalOptions } from './options.ts';
 

@@ -1,9 +1,13 @@
 /** The options of `npm start`, and where each replica of a local cluster listens. */
 import { readdirSync } from 'node:fs';
-import { CREDENTIAL_SPECS, type CredentialFiles, parseCredentialFiles } from '../src/credential-options.ts';
-import { ANSWER_SPECS, CommandLine, type OptionSpec, parseInteger } from '../src/command-line.ts';
+import {
+  CREDENTIAL_SPECS,
+  type CredentialFiles,
+  parseCredentialFiles,
+} from '../src/process/options/credential-options.ts';
+import { ANSWER_SPECS, CommandLine, type OptionSpec, parseInteger } from '../src/cli/command-line.ts';
 import { InvalidInput } from '../src/errors.ts';
-import { type Environment, refuseOptionsOfNpm } from '../src/npm-options.ts';
+import { type Environment, refuseOptionsOfNpm } from '../src/cli/npm-options.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
 
 export interface LocalOptions {

@@ -1,7 +1,7 @@
 /** Starts and stops the replicas of a cluster on this machine, one process each. */
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
-import { credentialArguments, type CredentialFiles } from '../src/credential-options.ts';
+import { credentialArguments, type CredentialFiles } from '../src/process/options/credential-options.ts';
 import { InvalidInput } from '../src/errors.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
 import { DIRECTORY_MODE } from '../src/storage/disk-files.ts';

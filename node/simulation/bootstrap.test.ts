@@ -1,12 +1,12 @@
 /** Replicas with lists of peers on virtual time: whatever the lists look like, no replica is taken into two clusters. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bootstrap } from '../src/bootstrap.ts';
+import { Bootstrap } from '../src/process/bootstrap/bootstrap.ts';
 import type { Hello } from '../src/link/hello.ts';
 import { BALLOT_NONE, type ReplicaId } from '../src/paxos/ballot.ts';
 import type { Addresses, Configuration } from '../src/paxos/configuration.ts';
 import { VERSION } from '../src/paxos/cluster-version.ts';
-import type { PeerAddress } from '../src/peer-address.ts';
+import type { PeerAddress } from '../src/net/peer-address.ts';
 import { Random } from './random.ts';
 import { Time } from './time.ts';
 

@@ -1,5 +1,5 @@
 /** What a cluster of a run is like: limits far smaller than real ones, so that a run of seconds comes to all of them. */
-import { SESSION_BYTES, SESSION_LIMITS, type SessionLimits } from '../src/kv/session-limits.ts';
+import { SESSION_BYTES, SESSION_LIMITS, type SessionLimits } from '../src/kv/state/session-limits.ts';
 import { type Timing, TIMING } from '../src/paxos/timing.ts';
 import { VERSION, VERSION_OLDEST } from '../src/paxos/cluster-version.ts';
 import type { SnapshotSizes } from '../src/snapshot/keeper.ts';

@@ -4,7 +4,7 @@ import { Corruption } from '../src/errors.ts';
 import type { Observer } from '../src/events/replica-events.ts';
 import type { ReplicaId, Slot } from '../src/paxos/ballot.ts';
 import type { Member } from '../src/paxos/configuration.ts';
-import type { CopiedDirectory } from '../src/replica/quarantine-monitor.ts';
+import type { CopiedDirectory } from '../src/replica/members/quarantine-monitor.ts';
 import { contentDigestOf } from '../src/snapshot/format/content-digest.ts';
 import type { SnapshotSizes } from '../src/snapshot/keeper.ts';
 import { VERSION, SINCE, VERSION_OLDEST } from '../src/paxos/cluster-version.ts';

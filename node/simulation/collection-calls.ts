@@ -1,6 +1,6 @@
 /** What clients ask of the types in `naive-collections.ts`, `naive-hashes.ts` and `naive-bits.ts`. */
-import { commandByName } from '../src/kv/commands.ts';
-import type { QueuedCommand } from '../src/kv/multi-exec.ts';
+import { commandByName } from '../src/kv/execution/registry.ts';
+import type { QueuedCommand } from '../src/kv/wrappers/multi-exec.ts';
 import { PLACES } from './naive-collections.ts';
 import type { Random } from './random.ts';
 

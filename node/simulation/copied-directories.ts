@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { type Ballot, ballotText, compareBallots, type ReplicaId, type Slot } from '../src/paxos/ballot.ts';
 import type { Configuration } from '../src/paxos/configuration.ts';
-import type { CopiedDirectory } from '../src/replica/quarantine-monitor.ts';
+import type { CopiedDirectory } from '../src/replica/members/quarantine-monitor.ts';
 import { Failure, type ReplySink } from '../src/replica/replica-api.ts';
 import type { ChosenLog } from './agreement-checker.ts';
 import { votersOf } from './configurations.ts';

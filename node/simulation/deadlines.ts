@@ -2,7 +2,7 @@
  * At the end of a run: without further writes every key and field with a deadline expires, whatever happened to the
  * clocks.
  */
-import { commandByName } from '../src/kv/commands.ts';
+import { commandByName } from '../src/kv/execution/registry.ts';
 import type { Outcome } from '../src/replica/replica-api.ts';
 import { FIELDS } from './collection-calls.ts';
 import type { Machine } from './machine.ts';

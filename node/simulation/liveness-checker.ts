@@ -1,6 +1,6 @@
 /** The last word on liveness: once everything has recovered, a write through each replica is answered. */
-import { commandByName } from '../src/kv/commands.ts';
-import { OK } from '../src/kv/reply.ts';
+import { commandByName } from '../src/kv/execution/registry.ts';
+import { OK } from '../src/redis/reply.ts';
 import { Failure, type Outcome, type ReplySink } from '../src/replica/replica-api.ts';
 import type { History, Operation } from './history.ts';
 import type { Machine } from './machine.ts';

@@ -1,7 +1,7 @@
 /** `npm run simulate`: many seeds on all processors, or one with its trace. The last line of a failure is the seed. */
 import { availableParallelism } from 'node:os';
-import { ANSWER_SPECS, CommandLine, type OptionSpec, optionsOrExit } from '../src/command-line.ts';
-import { refuseOptionsOfNpm } from '../src/npm-options.ts';
+import { ANSWER_SPECS, CommandLine, type OptionSpec, optionsOrExit } from '../src/cli/command-line.ts';
+import { refuseOptionsOfNpm } from '../src/cli/npm-options.ts';
 import { runSeed, type RunResult } from './run.ts';
 import { runSeeds, type SeedRange } from './seed-pool.ts';
 import { Totals } from './totals.ts';

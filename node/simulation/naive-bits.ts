@@ -1,6 +1,6 @@
 /** Bitmaps, bitfields and HyperLogLogs of the naive store. All are strings, which watchers get byte for byte. */
-import { observe, REGISTER_BITS } from '../src/kv/hyperloglog-hash.ts';
-import { ErrorReply, type Reply } from '../src/kv/reply.ts';
+import { observe, REGISTER_BITS } from '../src/kv/commands/hyperloglog/murmur-hash.ts';
+import { ErrorReply, type Reply } from '../src/redis/reply.ts';
 
 export const BIT_COMMANDS: ReadonlyMap<number, string> = new Map([
   [18, 'SETBIT'],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { knownCommand } from '../src/kv/commands.ts';
+import { knownCommand } from '../src/kv/execution/registry.ts';
 import { Store } from '../src/kv/store.ts';
 import { drawCollectionRead, drawCollectionWrite } from './collection-calls.ts';
 import { BIT_COMMANDS } from './naive-bits.ts';

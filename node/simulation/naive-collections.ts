@@ -1,6 +1,6 @@
 /** Sets, sorted sets, geo indexes and streams of the naive store, for the commands that the workload sends. */
 import assert from 'node:assert/strict';
-import type { Reply } from '../src/kv/reply.ts';
+import type { Reply } from '../src/redis/reply.ts';
 
 /** A member with its score, which is 0 in a set; or the id of an entry with the value of its only field. */
 type Element = readonly [name: string, value: string];

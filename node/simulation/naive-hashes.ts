@@ -1,5 +1,5 @@
 /** Small hashes of the naive store, with deadlines of fields. */
-import type { Reply } from '../src/kv/reply.ts';
+import type { Reply } from '../src/redis/reply.ts';
 
 interface Field {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** The one script of the simulator's load, and what it must do, written down a second time without Lua. */
 import { hash } from 'node:crypto';
-import { ErrorReply, OK, type Reply } from '../src/kv/reply.ts';
+import { ErrorReply, OK, type Reply } from '../src/redis/reply.ts';
 
 /** Its second argument says how it ends, after its writes. */
 export const SCRIPT = `local count = redis.call('INCRBY', 'n' .. KEYS[1], 1)

@@ -3,8 +3,8 @@
  * least recently named session first, searched from end to end.
  */
 import { isForWantOfRoom } from '../src/kv/error-replies.ts';
-import { ErrorReply, type Reply, Status } from '../src/kv/reply.ts';
-import type { SessionLimits } from '../src/kv/session-limits.ts';
+import { ErrorReply, type Reply, Status } from '../src/redis/reply.ts';
+import type { SessionLimits } from '../src/kv/state/session-limits.ts';
 
 interface Session {
   readonly id: string;

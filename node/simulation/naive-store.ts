@@ -8,8 +8,8 @@
  */
 import assert from 'node:assert/strict';
 import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../src/kv/error-replies.ts';
-import { ErrorReply, OK, type Reply } from '../src/kv/reply.ts';
-import { SESSION_LIMITS, type SessionLimits } from '../src/kv/session-limits.ts';
+import { ErrorReply, OK, type Reply } from '../src/redis/reply.ts';
+import { SESSION_LIMITS, type SessionLimits } from '../src/kv/state/session-limits.ts';
 import { VERSION } from '../src/paxos/cluster-version.ts';
 import { BIT_COMMANDS, executeOnBits } from './naive-bits.ts';
 import { executeOnHash, HASH_COMMANDS, hashBytes, type NaiveHash, withoutExpired } from './naive-hashes.ts';

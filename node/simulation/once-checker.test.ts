@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { INTERNAL } from '../src/kv/internal-codes.ts';
-import { commandByName } from '../src/kv/commands.ts';
-import { encodeOnce } from '../src/kv/session-command.ts';
-import { ErrorReply, type Reply } from '../src/kv/reply.ts';
-import { SESSION_BYTES } from '../src/kv/session-limits.ts';
+import { INTERNAL } from '../src/kv/wrappers/internal-codes.ts';
+import { commandByName } from '../src/kv/execution/registry.ts';
+import { encodeOnce } from '../src/kv/wrappers/session-command.ts';
+import { ErrorReply, type Reply } from '../src/redis/reply.ts';
+import { SESSION_BYTES } from '../src/kv/state/session-limits.ts';
 import { Store } from '../src/kv/store.ts';
 import type { Outcome } from '../src/replica/replica-api.ts';
 import { History } from './history.ts';

@@ -2,7 +2,7 @@
  * Exactly once, from what clients saw alone: of all answers to one request of a session at most one says that it was
  * done just then, and all of them give the same reply.
  */
-import { INTERNAL } from '../src/kv/internal-codes.ts';
+import { INTERNAL } from '../src/kv/wrappers/internal-codes.ts';
 import { Violation } from './violation.ts';
 import type { History } from './history.ts';
 

@@ -4,9 +4,9 @@
  * linearizable, nothing acknowledged is lost, and nothing is executed twice.
  */
 import { BatchReader } from '../src/codec/command-batch.ts';
-import { INTERNAL } from '../src/kv/internal-codes.ts';
-import type { SessionLimits } from '../src/kv/session-limits.ts';
-import { isAgreedOn } from '../src/kv/version-needed.ts';
+import { INTERNAL } from '../src/kv/wrappers/internal-codes.ts';
+import type { SessionLimits } from '../src/kv/state/session-limits.ts';
+import { isAgreedOn } from '../src/kv/execution/version-needed.ts';
 import { BALLOT_NONE, compareBallots, type Slot } from '../src/paxos/ballot.ts';
 import { SINCE, VERSION } from '../src/paxos/cluster-version.ts';
 import { Failure } from '../src/replica/replica-api.ts';

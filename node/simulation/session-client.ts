@@ -2,10 +2,10 @@
  * What one client does in its session: it numbers its requests, and sends one whose answer it has not got once more,
  * until it has. Now and then it also does what a client should not.
  */
-import { INTERNAL } from '../src/kv/internal-codes.ts';
-import { encodeOnce } from '../src/kv/session-command.ts';
+import { INTERNAL } from '../src/kv/wrappers/internal-codes.ts';
+import { encodeOnce } from '../src/kv/wrappers/session-command.ts';
 import { isForWantOfRoom } from '../src/kv/error-replies.ts';
-import { ErrorReply, OK } from '../src/kv/reply.ts';
+import { ErrorReply, OK } from '../src/redis/reply.ts';
 import { Failure, type Outcome } from '../src/replica/replica-api.ts';
 import type { Random } from './random.ts';
 

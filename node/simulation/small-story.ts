@@ -1,6 +1,6 @@
 /** Three replicas of the present version on a calm network, for tests that tell a story of their own. */
 import assert from 'node:assert/strict';
-import { commandByName } from '../src/kv/commands.ts';
+import { commandByName } from '../src/kv/execution/registry.ts';
 import type { Outcome } from '../src/replica/replica-api.ts';
 import { WALL_EPOCH_MS } from './clock.ts';
 import { Cluster } from './cluster.ts';

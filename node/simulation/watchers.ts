@@ -3,7 +3,7 @@
  * and when its replica dies or it has had enough, resumes at another one behind what it has heard. What it heard is written
  * down, as one story for as long as nothing may be missing from it.
  */
-import { INTERNAL } from '../src/kv/internal-codes.ts';
+import { INTERNAL } from '../src/kv/wrappers/internal-codes.ts';
 import type { Slot } from '../src/paxos/ballot.ts';
 import { Failure, type Outcome, type ReplySink } from '../src/replica/replica-api.ts';
 import type { ChangeEvent } from '../src/watch/change-event.ts';

@@ -1,7 +1,7 @@
 /** WholeOrNothing: from version 4 on, no limit of ours fails one command of a transaction whose other commands take effect. */
-import { INTERNAL } from '../src/kv/internal-codes.ts';
-import { ErrorReply } from '../src/kv/reply.ts';
-import { commandOfOnce } from '../src/kv/session-command.ts';
+import { INTERNAL } from '../src/kv/wrappers/internal-codes.ts';
+import { ErrorReply } from '../src/redis/reply.ts';
+import { commandOfOnce } from '../src/kv/wrappers/session-command.ts';
 import type { Operation } from './history.ts';
 import { Violation } from './violation.ts';
 

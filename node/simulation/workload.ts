@@ -2,12 +2,12 @@
  * Clients of a run: each speaks to one replica at a time, as over a connection, waits for its answers
  * (some pipeline), and goes to another replica when its own is gone.
  */
-import { SCRIPT_SUBCOMMANDS } from '../src/kv/commands/scripts.ts';
-import { isAgreedOn, versionNeeded } from '../src/kv/version-needed.ts';
-import { INTERNAL } from '../src/kv/internal-codes.ts';
-import { commandByName } from '../src/kv/commands.ts';
-import { ErrorReply } from '../src/kv/reply.ts';
-import { encodeTransaction } from '../src/kv/multi-exec.ts';
+import { SCRIPT_SUBCOMMANDS } from '../src/kv/commands/scripting/scripts.ts';
+import { isAgreedOn, versionNeeded } from '../src/kv/execution/version-needed.ts';
+import { INTERNAL } from '../src/kv/wrappers/internal-codes.ts';
+import { commandByName } from '../src/kv/execution/registry.ts';
+import { ErrorReply } from '../src/redis/reply.ts';
+import { encodeTransaction } from '../src/kv/wrappers/multi-exec.ts';
 import { Failure, type Outcome, type ReplySink } from '../src/replica/replica-api.ts';
 import type { History, Operation } from './history.ts';
 import { CHANNEL } from './listeners.ts';

@@ -1,11 +1,16 @@
 /** From an argument list to a command, or to a text of help. As with kubectl, options may stand anywhere before `--`. */
-import { EXIT } from '../../node/ctl/exit-code.ts';
-import { CommandFailure } from '../../node/ctl/failure.ts';
-import { wrapped } from '../../node/ctl/wrapped.ts';
-import { ANSWER_SPECS, CommandLine, describeOptions, type OptionSpec } from '../../node/src/command-line.ts';
+import { EXIT } from '../../node/ctl/cli/exit-code.ts';
+import { CommandFailure } from '../../node/ctl/cli/failure.ts';
+import { wrapped } from '../../node/ctl/cli/wrapped.ts';
+import {
+  ANSWER_SPECS,
+  CommandLine,
+  describeOptions,
+  type OptionSpec,
+} from '../../node/src/cli/command-line.ts';
 import { InvalidInput } from '../../node/src/errors.ts';
 import { suggestion } from '../../node/src/logging/suggestion.ts';
-import { PAXOSKV_VERSION } from '../../node/src/resp/release.ts';
+import { PAXOSKV_VERSION } from '../../node/src/release.ts';
 import { clusterName } from './cluster.ts';
 import type { Command, Invocation } from './command.ts';
 import { BACKUP } from './commands/backup.ts';

@@ -1,7 +1,7 @@
 /** What a command of the plugin is: help and parsing are made from this description. */
-import type { ExitCode } from '../../node/ctl/exit-code.ts';
-import type { Output } from '../../node/ctl/output.ts';
-import type { CommandLine, OptionSpec } from '../../node/src/command-line.ts';
+import type { ExitCode } from '../../node/ctl/cli/exit-code.ts';
+import type { Output } from '../../node/ctl/cli/output.ts';
+import type { CommandLine, OptionSpec } from '../../node/src/cli/command-line.ts';
 import type { Kubectl } from './kubectl.ts';
 
 export interface Command {

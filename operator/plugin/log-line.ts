@@ -1,5 +1,5 @@
 /** A line that a container has written, with the time at which its node received it. */
-import { jsonObject } from '../../node/ctl/problem.ts';
+import { jsonObject } from '../../node/ctl/client/problem.ts';
 import { REPLICA_CONTAINER } from './pods.ts';
 
 export interface LogLine {

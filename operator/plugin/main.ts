@@ -1,8 +1,8 @@
 /** The program `kubectl paxoskv`. */
 import { constants } from 'node:os';
-import { EXIT } from '../../node/ctl/exit-code.ts';
-import { Output } from '../../node/ctl/output.ts';
-import { PROCESS_STREAMS, reportFailure } from '../../node/ctl/process-output.ts';
+import { EXIT } from '../../node/ctl/cli/exit-code.ts';
+import { Output } from '../../node/ctl/cli/output.ts';
+import { PROCESS_STREAMS, reportFailure } from '../../node/ctl/cli/process-output.ts';
 import { parseArguments, PROGRAM } from './arguments.ts';
 import { Kubectl } from './kubectl.ts';
 

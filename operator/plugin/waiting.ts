@@ -1,8 +1,8 @@
 /** Waits for the operator, and shows what it does meanwhile. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { EXIT } from '../../node/ctl/exit-code.ts';
-import { CommandFailure } from '../../node/ctl/failure.ts';
-import type { OptionSpec } from '../../node/src/command-line.ts';
+import { EXIT } from '../../node/ctl/cli/exit-code.ts';
+import { CommandFailure } from '../../node/ctl/cli/failure.ts';
+import type { OptionSpec } from '../../node/src/cli/command-line.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import type { ConditionType } from '../src/resource/status/conditions.ts';
 import { conditionOf, holds, isObserved, readCluster } from './cluster.ts';

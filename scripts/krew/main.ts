@@ -4,7 +4,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ANSWER_SPECS, CommandLine, type OptionSpec, optionsOrExit } from '../../node/src/command-line.ts';
+import {
+  ANSWER_SPECS,
+  CommandLine,
+  type OptionSpec,
+  optionsOrExit,
+} from '../../node/src/cli/command-line.ts';
 import { InvalidInput } from '../../node/src/errors.ts';
 import { type Archive, manifestOf, writeArchive } from './plugin-archive.ts';
 

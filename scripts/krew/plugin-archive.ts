@@ -5,7 +5,7 @@ import { chmodSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { dump } from 'js-yaml';
-import { PAXOSKV_VERSION } from '../../node/src/resp/release.ts';
+import { PAXOSKV_VERSION } from '../../node/src/release.ts';
 
 const ROOT = path.join(import.meta.dirname, '../..');
 const LAUNCHER = 'operator/plugin/kubectl-paxoskv';

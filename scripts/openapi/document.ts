@@ -1,8 +1,8 @@
 /** The source of `docs/openapi.yaml`. The routes say which query parameters they take, and their limits; this file says what they mean. */
-import { GET_PARAMETERS, PUT_PARAMETERS } from '../../node/src/http/kv-routes.ts';
-import { LISTING_PARAMETERS, PAGE_KEYS_MAX } from '../../node/src/http/listing.ts';
-import { WATCH_PARAMETERS, WATCH_PATH } from '../../node/src/http/watch-route.ts';
-import { PAXOSKV_VERSION } from '../../node/src/resp/release.ts';
+import { GET_PARAMETERS, PUT_PARAMETERS } from '../../node/src/http/keys/kv-routes.ts';
+import { LISTING_PARAMETERS, PAGE_KEYS_MAX } from '../../node/src/http/keys/listing.ts';
+import { WATCH_PARAMETERS, WATCH_PATH } from '../../node/src/http/watch/watch-route.ts';
+import { PAXOSKV_VERSION } from '../../node/src/release.ts';
 import { BOOLEAN, DEADLINE, INTEGER, named, object, type Schema, SCHEMAS, TEXT, TTL } from './schemas.ts';
 
 type Content = Readonly<Record<string, { readonly schema: Schema }>>;

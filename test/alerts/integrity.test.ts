@@ -2,7 +2,7 @@
 import { copyFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { Authority, LOCAL_NAMES, withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';
-import { NO_CREDENTIALS } from '../../node/src/credential-options.ts';
+import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import { prometheusMissing } from './testing/real-prometheus.ts';
 import { consoleTells } from '../testing/console-tells.ts';
 import { setFaults } from '../testing/machine-faults.ts';

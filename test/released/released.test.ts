@@ -12,7 +12,7 @@ import { ReadOnlyFiles } from '../../node/ctl/offline/read-only-files.ts';
 import { ReplicaDirectory } from '../../node/ctl/offline/replica-directory.ts';
 import { ReplicaState } from '../../node/ctl/offline/replica-state.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
-import { commandByCode } from '../../node/src/kv/commands.ts';
+import { commandByCode } from '../../node/src/kv/execution/registry.ts';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { execute } from '../testing/keys-of-all-types.ts';

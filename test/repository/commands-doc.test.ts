@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { COMMAND_TABLE } from '../../node/src/resp/command-table.ts';
+import { COMMAND_TABLE } from '../../node/src/resp/dispatch/command-table.ts';
 import type { CommandGroup } from '../../node/src/resp/manual/command-texts.ts';
 import { manualOf, type ManualPage } from '../../node/src/resp/manual/manual.ts';
 

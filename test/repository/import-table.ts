@@ -11,15 +11,29 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // The pure parts: values in, values out.
   'node/src/paxos': [],
   'node/src/lua': [],
-  'node/src/kv': ['node/src/lua/', 'node/src/paxos/cluster-version.ts', 'node:crypto', 'node:zlib'],
-  'node/src/codec': ['type node/src/kv/effects.ts', 'node/src/paxos/', 'node/src/errors.ts', 'node:zlib'],
+  // What Redis defines, and both servers and clients need: replies, numbers, patterns.
+  'node/src/redis': [],
+  'node/src/kv': [
+    'node/src/lua/',
+    'node/src/redis/',
+    'node/src/paxos/cluster-version.ts',
+    'node:crypto',
+    'node:zlib',
+  ],
+  'node/src/codec': [
+    'type node/src/kv/keyspace/effects.ts',
+    'node/src/paxos/',
+    'node/src/errors.ts',
+    'node:zlib',
+  ],
   'node/src/snapshot/format': [
     'type node/src/paxos/',
     'type node/src/kv/',
+    'type node/src/redis/',
     'node/src/kv/collections/',
-    'node/src/kv/definitions.ts',
-    'node/src/kv/key-record.ts',
-    'node/src/kv/value-type.ts',
+    'node/src/kv/state/definitions.ts',
+    'node/src/kv/heap/key-record.ts',
+    'node/src/kv/heap/value-type.ts',
     'node/src/codec/',
     'node/src/errors.ts',
     'node:crypto',
@@ -29,13 +43,19 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // Who may speak, and over which channel.
   'node/src/auth': [
     'node/src/kv/',
+    'node/src/redis/',
     'node/src/replica/replica-api.ts',
     'node/src/errors.ts',
-    'node/src/file-reloader.ts',
-    'node/src/small-files.ts',
+    'node/src/config-files/file-reloader.ts',
+    'node/src/config-files/small-files.ts',
     'node:',
   ],
-  'node/src/tls': ['node/src/errors.ts', 'node/src/file-reloader.ts', 'node/src/small-files.ts', 'node:'],
+  'node/src/tls': [
+    'node/src/errors.ts',
+    'node/src/config-files/file-reloader.ts',
+    'node/src/config-files/small-files.ts',
+    'node:',
+  ],
 
   // The world below: files and links.
   'node/src/storage': ['node/src/paxos/', 'node/src/codec/', 'node/src/errors.ts', 'node:'],
@@ -47,8 +67,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/events/',
     'type node/src/auth/',
     'type node/src/tls/',
-    'node/src/direct-writer.ts',
-    'node/src/shared-read-buffer.ts',
+    'node/src/net/',
     'ws',
     'node:',
   ],
@@ -59,6 +78,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/paxos/cluster-version.ts',
     'type node/src/paxos/',
     'type node/src/kv/',
+    'type node/src/redis/',
     'node/src/kv/collections/collection-value.ts',
     'node/src/kv/store.ts',
     'node/src/codec/snapshot-message.ts',
@@ -81,7 +101,12 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/events': ['type node/src/paxos/'],
 
   // Messages between clients, keyspace notifications and invalidations.
-  'node/src/pubsub': ['node/src/kv/', 'node/src/paxos/ballot.ts', 'node/src/codec/pubsub-message.ts'],
+  'node/src/pubsub': [
+    'node/src/kv/',
+    'node/src/redis/',
+    'node/src/paxos/ballot.ts',
+    'node/src/codec/pubsub-message.ts',
+  ],
 
   // The driver: the only loop.
   'node/src/replica': [
@@ -90,6 +115,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/pubsub/',
     'node/src/paxos/',
     'node/src/kv/',
+    'node/src/redis/',
     'node/src/codec/',
     'node/src/storage/write-ahead-log.ts',
     'node/src/storage/failures.ts',
@@ -101,12 +127,13 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
 
   // Who is told what changes, by whatever server.
-  'node/src/watch': ['type node/src/kv/', 'node/src/kv/value-type.ts'],
+  'node/src/watch': ['type node/src/kv/', 'type node/src/redis/', 'node/src/kv/heap/value-type.ts'],
 
   // What requests do on their way, for a collector of traces.
   'node/src/trace': [
     'node/src/replica/replica-api.ts',
     'node/src/kv/',
+    'node/src/redis/',
     'type node/src/paxos/',
     'node/src/paxos/ballot.ts',
     'node:fs',
@@ -122,11 +149,11 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/pubsub/',
     'type node/src/codec/pubsub-message.ts',
     'node/src/paxos/cluster-version.ts',
-    'node/src/connection-places.ts',
-    'node/src/direct-writer.ts',
-    'node/src/shared-read-buffer.ts',
+    'node/src/net/',
+    'node/src/release.ts',
     'node/src/replica/replica-api.ts',
     'node/src/kv/',
+    'node/src/redis/',
     'type node/src/paxos/',
     'node/src/paxos/ballot.ts',
     'node/src/errors.ts',
@@ -136,10 +163,11 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/http': [
-    'node/src/resp/release.ts',
-    'node/src/connection-places.ts',
+    'node/src/release.ts',
+    'node/src/net/connection-limits.ts',
     'node/src/replica/replica-api.ts',
     'node/src/kv/',
+    'node/src/redis/',
     'node/src/watch/',
     'type node/src/paxos/',
     'node/src/paxos/ballot.ts',
@@ -153,11 +181,12 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/src/admin': [
     'node/src/admin-api/',
-    'node/src/connection-places.ts',
+    'node/src/net/connection-limits.ts',
     'node/src/replica/replica-api.ts',
     'type node/src/replica/admin-api.ts',
-    'type node/src/replica/content-checks.ts',
+    'type node/src/replica/apply/content-checks.ts',
     'node/src/kv/',
+    'node/src/redis/',
     'type node/src/paxos/',
     'node/src/paxos/ballot.ts',
     'node/src/errors.ts',
@@ -166,7 +195,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/logging/',
     'node/src/codec/value-checksum.ts',
     'node/src/codec/wal-record.ts',
-    'node/src/reachable-host.ts',
+    'node/src/net/reachable-host.ts',
     'type node/src/snapshot/backup.ts',
     // The admin port speaks HTTP, too.
     'node/src/http/',
@@ -179,8 +208,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/pubsub/',
     'type node/src/events/',
     'node/src/logging/',
-    'node/src/kv/digest.ts',
-    'node/src/kv/digest-history.ts',
+    'node/src/kv/state/digest.ts',
+    'node/src/kv/state/digest-history.ts',
     'type node/src/replica/replica-api.ts',
     'type node/src/watch/',
     'type node/src/paxos/',
@@ -189,7 +218,13 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
 
-  // The composition root, its options and its errors.
+  // Sockets, configuration files and command lines, for any program.
+  'node/src/net': ['node/src/errors.ts', 'node:'],
+  'node/src/config-files': ['node/src/errors.ts', 'node:'],
+  'node/src/cli': ['node/src/errors.ts', 'node/src/release.ts', 'node/src/logging/suggestion.ts', 'node:'],
+
+  // The composition root: the options, the start and the shutdown of a replica's process.
+  'node/src/process': ['node/src/', 'node:'],
   'node/src': ['node/src/', 'node:'],
 
   // The operator. What is asked for, and the objects that it takes: values in, values out.
@@ -236,7 +271,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/client': [],
   // Stand-ins that the operator's tests run against.
   'operator/testing': ['operator/src/', 'node:'],
-  bench: ['node/src/', 'node/local/', 'node/ctl/redis-connection.ts', 'node:'],
+  bench: ['node/src/', 'node/local/', 'node/ctl/redis/redis-connection.ts', 'node:'],
   // What Grafana shows: a description, made into JSON by `scripts`.
   'monitoring/dashboards': ['@grafana/grafana-foundation-sdk/'],
   // What Prometheus is to watch for: a description, made into rules by `scripts`.
@@ -271,6 +306,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 /** Files of a folder that must hold no I/O, no timers, no clock, no chance, no `async`. */
 export const PURE_FOLDERS: readonly string[] = [
   'node/src/paxos',
+  'node/src/redis',
   'node/src/kv',
   'node/src/lua',
   'node/src/codec',

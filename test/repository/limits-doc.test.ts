@@ -3,18 +3,22 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { BODIES_BYTES_MAX, BODY_BYTES_MAX } from '../../node/src/http/body.ts';
+import { BODIES_BYTES_MAX, BODY_BYTES_MAX } from '../../node/src/http/transport/body.ts';
 import { CALLS_WAITING_BYTES_MAX, CALLS_WAITING_MAX } from '../../node/src/http/request-queue.ts';
-import { KEY_BYTES_MAX } from '../../node/src/http/key.ts';
-import { CONNECTIONS_MAX, HEADER_BYTES_MAX, REQUEST_TIMEOUT_MS } from '../../node/src/http/listener.ts';
-import { PAGE_KEYS_MAX } from '../../node/src/http/listing.ts';
-import { UNANSWERED_MAX, WAITING_MAX } from '../../node/src/http/request-scheduler.ts';
-import { UNREAD_BYTES_MAX, UNREAD_MS_MAX } from '../../node/src/http/response-memory.ts';
+import { KEY_BYTES_MAX } from '../../node/src/http/keys/key.ts';
+import {
+  CONNECTIONS_MAX,
+  HEADER_BYTES_MAX,
+  REQUEST_TIMEOUT_MS,
+} from '../../node/src/http/transport/listener.ts';
+import { PAGE_KEYS_MAX } from '../../node/src/http/keys/listing.ts';
+import { UNANSWERED_MAX, WAITING_MAX } from '../../node/src/http/transport/request-scheduler.ts';
+import { UNREAD_BYTES_MAX, UNREAD_MS_MAX } from '../../node/src/http/transport/response-memory.ts';
 import * as data from '../../node/src/kv/limits.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../node/src/pubsub/limits.ts';
 import * as replica from '../../node/src/replica/limits.ts';
 import * as redis from '../../node/src/resp/limits.ts';
-import { IN_FLIGHT_MS_MAX } from '../../node/src/shutdown.ts';
+import { IN_FLIGHT_MS_MAX } from '../../node/src/process/shutdown.ts';
 
 const root = path.join(import.meta.dirname, '../..');
 

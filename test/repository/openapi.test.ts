@@ -5,7 +5,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { dump } from 'js-yaml';
 import { runHttpServer } from '../../node/src/http/testing/running-server.ts';
-import { commandByName } from '../../node/src/kv/commands.ts';
+import { commandByName } from '../../node/src/kv/execution/registry.ts';
 import { shippedSources } from '../../scripts/dist.ts';
 import { DOCUMENT, PATHS } from '../../scripts/openapi/document.ts';
 import { named, type Schema, SCHEMAS } from '../../scripts/openapi/schemas.ts';

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { descriptionOf, nameAndOperands } from '../../node/ctl/arguments.ts';
-import { COMMANDS } from '../../node/ctl/command-list.ts';
-import { COMMON_OPTIONS } from '../../node/ctl/common-options.ts';
-import { EXIT } from '../../node/ctl/exit-code.ts';
-import { describeOptions } from '../../node/src/command-line.ts';
+import { descriptionOf, nameAndOperands } from '../../node/ctl/cli/arguments.ts';
+import { COMMANDS } from '../../node/ctl/cli/command-list.ts';
+import { COMMON_OPTIONS } from '../../node/ctl/cli/common-options.ts';
+import { EXIT } from '../../node/ctl/cli/exit-code.ts';
+import { describeOptions } from '../../node/src/cli/command-line.ts';
 
 const PAGE = path.join(import.meta.dirname, '../../docs/paxosctl.md');
 const MARK = '<!-- generated: RECORD=1 npm test -- paxosctl-reference -->\n';

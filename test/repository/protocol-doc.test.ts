@@ -16,9 +16,9 @@ import {
 import { CHUNK_BODY_BYTES_MAX, CHUNK_FIELDS_BYTES } from '../../node/src/snapshot/format/chunk.ts';
 import { SNAPSHOT_VERSION } from '../../node/src/snapshot/format/header.ts';
 import { SnapshotWriter } from '../../node/src/snapshot/format/snapshot.ts';
-import { commandByCode, commandByName } from '../../node/src/kv/commands.ts';
-import { INTERNAL } from '../../node/src/kv/internal-codes.ts';
-import { encodeOnce } from '../../node/src/kv/session-command.ts';
+import { commandByCode, commandByName } from '../../node/src/kv/execution/registry.ts';
+import { INTERNAL } from '../../node/src/kv/wrappers/internal-codes.ts';
+import { encodeOnce } from '../../node/src/kv/wrappers/session-command.ts';
 import { Store } from '../../node/src/kv/store.ts';
 import { PENDING_CONNECTIONS_MAX } from '../../node/src/link/peer-server.ts';
 import { QUEUE_BYTES_MAX } from '../../node/src/link/connection.ts';

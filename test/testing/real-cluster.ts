@@ -14,7 +14,7 @@ import { freePortBase } from '../../node/local/free-ports.ts';
 import type { ReplicaProcessEvent } from '../../node/local/replica-process.ts';
 import { REPLICA_PROGRAM, Supervisor } from '../../node/local/supervisor.ts';
 import { compareBallotTexts, type ReplicaStatus } from '../../node/src/admin-api/replica-status.ts';
-import { type CredentialFiles, NO_CREDENTIALS } from '../../node/src/credential-options.ts';
+import { type CredentialFiles, NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 

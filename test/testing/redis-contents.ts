@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import * as fc from 'fast-check';
-import { commandByName } from '../../node/src/kv/commands.ts';
+import { commandByName } from '../../node/src/kv/execution/registry.ts';
 import { FAMILIES } from './families/all-families.ts';
 import { keyArbitrary, one, type Words, words } from './families/family.ts';
 import { type ReplyValue, RespConnection, valueOf } from './resp-connection.ts';

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import * as fc from 'fast-check';
-import { COMMANDS } from '../../node/src/kv/commands.ts';
+import { COMMANDS } from '../../node/src/kv/execution/registry.ts';
 import { SCRIPTS } from '../lua/scripts.arbitrary.ts';
 import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
 import {

@@ -1,5 +1,5 @@
 /** Decides which replica sends a backup, and whether the backup is kept. */
-import type { Endpoint } from '../endpoint.ts';
+import type { Endpoint } from '../client/endpoint.ts';
 
 /** Takes turns among the replicas while backups fail, however the order of the replicas changes. */
 export class BackupSources {

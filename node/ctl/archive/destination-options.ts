@@ -2,9 +2,9 @@
 import { setMaxListeners } from 'node:events';
 import { statSync } from 'node:fs';
 import { isIP } from 'node:net';
-import type { CommandLine, OptionSpec } from '../../src/command-line.ts';
+import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
-import { type FileName, readTls } from '../access-files.ts';
+import { type FileName, readTls } from '../client/access-files.ts';
 import type { Destination } from './destination.ts';
 import { DirectoryDestination } from './directory-destination.ts';
 import { Bucket, type BucketAddress } from './s3/bucket.ts';

@@ -6,8 +6,8 @@ import { bodyLength, decodeRecord, isIntact, recordBytes } from '../../src/codec
 import { Corruption } from '../../src/errors.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
-import { refused } from '../failure.ts';
-import { jsonObject } from '../problem.ts';
+import { refused } from '../cli/failure.ts';
+import { jsonObject } from '../client/problem.ts';
 import { type LogSpan, timeText } from './catalog.ts';
 
 const FORMAT = 1;

@@ -2,13 +2,13 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
-import { survey } from '../cluster-status.ts';
-import type { Connections } from '../connections.ts';
-import { type ContentAnswer, contentDigestAt } from '../content-check.ts';
-import type { Endpoint } from '../endpoint.ts';
-import { type CommandFailure, refused } from '../failure.ts';
-import { failureOf, problemOf } from '../problem.ts';
-import { bodyOf } from '../response-body.ts';
+import { survey } from '../cluster/cluster-status.ts';
+import type { Connections } from '../client/connections.ts';
+import { type ContentAnswer, contentDigestAt } from '../cluster/content-check.ts';
+import type { Endpoint } from '../client/endpoint.ts';
+import { type CommandFailure, refused } from '../cli/failure.ts';
+import { failureOf, problemOf } from '../client/problem.ts';
+import { bodyOf } from '../client/response-body.ts';
 import type { LogPosition } from './catalog.ts';
 import { decodeEntries } from './format.ts';
 

@@ -1,5 +1,5 @@
 /** Which moment of an archive is to be restored, and the options that say so. */
-import type { CommandLine, OptionSpec } from '../../src/command-line.ts';
+import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
 
 export const TARGET_OPTIONS: readonly OptionSpec[] = [

@@ -1,13 +1,13 @@
 /** Starts and stops the archiver and its server. */
 import { once } from 'node:events';
 import { SecretFile } from '../../src/auth/secret-file.ts';
-import type { CommandLine } from '../../src/command-line.ts';
+import type { CommandLine } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
 import type { Logger } from '../../src/logging/logger.ts';
 import { loggingOptions } from '../../src/logging/logging-options.ts';
 import { processLogger } from '../../src/logging/process-logger.ts';
-import type { Invocation } from '../command.ts';
-import { Connections } from '../connections.ts';
+import type { Invocation } from '../cli/command.ts';
+import { Connections } from '../client/connections.ts';
 import { Archiver } from './archiver.ts';
 import { destinationOf } from './destination-options.ts';
 import { parseSchedule } from './schedule.ts';

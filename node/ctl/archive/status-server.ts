@@ -4,12 +4,12 @@ import { createServer, type Server } from 'node:http';
 import { refusedBrowser } from '../../src/admin/browser-guard.ts';
 import type { SecretFile } from '../../src/auth/secret-file.ts';
 import { InvalidInput } from '../../src/errors.ts';
-import { guard } from '../../src/http/authorization.ts';
-import { refuseWhere } from '../../src/http/cross-origin.ts';
-import { busy, sendProblem } from '../../src/http/problem.ts';
-import { parseQuery, splitTarget } from '../../src/http/query.ts';
-import { sendJson } from '../../src/http/responses.ts';
-import { application, onlyMethods } from '../../src/http/routes.ts';
+import { guard } from '../../src/http/transport/authorization.ts';
+import { refuseWhere } from '../../src/http/transport/cross-origin.ts';
+import { busy, sendProblem } from '../../src/http/transport/problem.ts';
+import { parseQuery, splitTarget } from '../../src/http/transport/query.ts';
+import { sendJson } from '../../src/http/transport/responses.ts';
+import { application, onlyMethods } from '../../src/http/transport/routes.ts';
 import type { Archiver } from './archiver.ts';
 import { metricsOf } from './metrics.ts';
 

@@ -3,15 +3,15 @@ import type { IncomingMessage } from 'node:http';
 import { type SnapshotSummary, SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
 import { Corruption, NewerData } from '../../src/errors.ts';
 import { ReplicaReader } from '../archive/replica-reader.ts';
-import type { Command, Invocation } from '../command.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { CommandFailure, refused, throwIfInterrupted } from '../failure.ts';
-import { openTarget, requireTarget, type Target, tellBeside } from '../new-file.ts';
-import { bytesText } from '../output.ts';
-import { failureOf, problemOf } from '../problem.ts';
-import { Progress } from '../progress.ts';
-import { bodyOf } from '../response-body.ts';
-import { type Reached, survey } from '../cluster-status.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { CommandFailure, refused, throwIfInterrupted } from '../cli/failure.ts';
+import { openTarget, requireTarget, type Target, tellBeside } from '../cli/new-file.ts';
+import { bytesText } from '../cli/output.ts';
+import { failureOf, problemOf } from '../client/problem.ts';
+import { Progress } from '../cli/progress.ts';
+import { bodyOf } from '../client/response-body.ts';
+import { type Reached, survey } from '../cluster/cluster-status.ts';
 
 /** A replica sends without pauses. One that is silent for so many times `--timeout` is gone. */
 const SILENT_TIMEOUTS = 6;

@@ -1,13 +1,13 @@
 /** `paxosctl bootstrap`: creates a cluster from unjoined replicas. */
 import { randomBytes } from 'node:crypto';
 import { InvalidInput } from '../../src/errors.ts';
-import { askFollowing } from '../admin-call.ts';
-import type { Command, Invocation } from '../command.ts';
-import type { Endpoint } from '../endpoint.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { refused } from '../failure.ts';
-import { parseMemberAddress } from '../member-address.ts';
-import { statusOf } from '../cluster-status.ts';
+import { askFollowing } from '../client/admin-call.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import type { Endpoint } from '../client/endpoint.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { refused } from '../cli/failure.ts';
+import { parseMemberAddress } from '../cluster/member-address.ts';
+import { statusOf } from '../cluster/cluster-status.ts';
 import { changeTimeoutMs, parseId } from './member.ts';
 
 const CLUSTER_ID_BYTES = 16;

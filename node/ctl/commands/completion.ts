@@ -1,9 +1,9 @@
 /** `paxosctl completion`: prints the completion script of a shell. */
 import { InvalidInput } from '../../src/errors.ts';
-import type { Command, Invocation } from '../command.ts';
-import { COMMON_OPTIONS } from '../common-options.ts';
-import { completionScript, SHELLS } from '../completion-script.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { COMMON_OPTIONS } from '../cli/common-options.ts';
+import { completionScript, SHELLS } from '../cli/completion-script.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
 
 export const COMPLETION: Command = {
   name: 'completion',

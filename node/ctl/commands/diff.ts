@@ -1,19 +1,19 @@
 /** `paxosctl diff`: compares the logs of replicas slot by slot. A chosen slot must have the same value everywhere. */
-import type { Command, Invocation } from '../command.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { CommandFailure } from '../failure.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
 import { ReadOnlyFiles, requireDirectory } from '../offline/read-only-files.ts';
 import { ReplicaDirectory } from '../offline/replica-directory.ts';
-import type { Row } from '../output.ts';
-import { Progress } from '../progress.ts';
+import type { Row } from '../cli/output.ts';
+import { Progress } from '../cli/progress.ts';
 import {
   directorySource,
   runningSource,
   SlotCursor,
   type SlotSource,
   type SlotValue,
-} from '../slot-source.ts';
-import { survey } from '../cluster-status.ts';
+} from '../cluster/slot-source.ts';
+import { survey } from '../cluster/cluster-status.ts';
 
 const SLOT_MAX = 2 ** 48 - 1;
 

@@ -1,13 +1,13 @@
 /** `paxosctl get` of a key that holds a collection: one element per line. */
-import type { CollectionPage } from '../../src/http/collection-page.ts';
-import { bytesInJson } from '../../src/http/bytes-in-json.ts';
-import { CollectionReader } from '../collection-reader.ts';
-import type { Invocation } from '../command.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { CommandFailure } from '../failure.ts';
-import { printable } from '../json-bytes.ts';
-import type { Row } from '../output.ts';
-import { RetryingClient } from '../retrying-client.ts';
+import type { CollectionPage } from '../../src/http/keys/collection-page.ts';
+import { bytesInJson } from '../../src/http/keys/bytes-in-json.ts';
+import { CollectionReader } from '../keys/collection-reader.ts';
+import type { Invocation } from '../cli/command.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
+import { printable } from '../keys/json-bytes.ts';
+import type { Row } from '../cli/output.ts';
+import { RetryingClient } from '../client/retrying-client.ts';
 
 const COLUMNS: Readonly<Record<CollectionPage['type'], (element: Row) => string[]>> = {
   list: (element) => [printable(element, 'value')],

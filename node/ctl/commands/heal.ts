@@ -1,14 +1,14 @@
 /** `paxosctl heal`: replaces members that have lost their disk, where no operator does it. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { haltAdvice } from '../../src/admin-api/halt.ts';
-import { askFollowing } from '../admin-call.ts';
-import { survey } from '../cluster-status.ts';
-import type { Command, Invocation } from '../command.ts';
-import { endpointOf, isSameEndpoint } from '../endpoint.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { CommandFailure } from '../failure.ts';
-import { healingStep, type Seat } from '../healing-step.ts';
-import { addition, promotion, removal } from '../member-requests.ts';
+import { askFollowing } from '../client/admin-call.ts';
+import { survey } from '../cluster/cluster-status.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { endpointOf, isSameEndpoint } from '../client/endpoint.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
+import { healingStep, type Seat } from '../cluster/healing-step.ts';
+import { addition, promotion, removal } from '../cluster/member-requests.ts';
 import { changeTimeoutMs } from './member.ts';
 
 /** Between two looks at the cluster. */

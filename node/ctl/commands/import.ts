@@ -1,15 +1,15 @@
 /** `paxosctl import`: sets the keys of a file, or copies a running Redis. */
 import { createReadStream, statSync } from 'node:fs';
 import { InvalidInput } from '../../src/errors.ts';
-import { appendOnlyWarning } from '../append-only-files.ts';
-import type { SplitPolicy } from '../batch-execution.ts';
-import { importCommands } from '../command-importer.ts';
-import type { Command, Invocation } from '../command.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { CommandFailure, Interrupted, throwIfInterrupted } from '../failure.ts';
-import { openImportFile } from '../import-file.ts';
-import { importKeys } from '../key-importer.ts';
-import { LineWarnings } from '../line-warnings.ts';
+import { appendOnlyWarning } from '../import/append-only-files.ts';
+import type { SplitPolicy } from '../redis/batch-execution.ts';
+import { importCommands } from '../import/command-importer.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { CommandFailure, Interrupted, throwIfInterrupted } from '../cli/failure.ts';
+import { openImportFile } from '../import/import-file.ts';
+import { importKeys } from '../import/key-importer.ts';
+import { LineWarnings } from '../import/line-warnings.ts';
 import { Copy } from '../migration/copy.ts';
 import { Follower } from '../migration/follower.ts';
 import { Reporter } from '../migration/reporter.ts';
@@ -21,9 +21,9 @@ import {
   SOURCE_OPTIONS,
   SourceConnection,
 } from '../migration/source.ts';
-import { STANDARD } from '../new-file.ts';
-import { RedisSession } from '../redis-session.ts';
-import { RetryingClient } from '../retrying-client.ts';
+import { STANDARD } from '../cli/new-file.ts';
+import { RedisSession } from '../redis/redis-session.ts';
+import { RetryingClient } from '../client/retrying-client.ts';
 
 export const IMPORT: Command = {
   name: 'import',

@@ -1,16 +1,16 @@
 /** `paxosctl get`, `put` and `del`. */
 import { readFileSync } from 'node:fs';
-import type { CommandLine, OptionSpec } from '../../src/command-line.ts';
+import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
-import { parseTtl } from '../../src/http/query.ts';
-import { askClientEndpoint } from '../client-endpoint.ts';
-import type { Command, Invocation } from '../command.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
+import { parseTtl } from '../../src/http/transport/query.ts';
+import { askClientEndpoint } from '../client/client-endpoint.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
 import { deletePrefix } from './del-prefix.ts';
 import { printCollection } from './get-collection.ts';
-import { bytesFields } from '../json-bytes.ts';
-import { BASE64, keyAddress, keyOf } from '../key-argument.ts';
-import { failureOf, problemOf } from '../problem.ts';
+import { bytesFields } from '../keys/json-bytes.ts';
+import { BASE64, keyAddress, keyOf } from '../keys/key-argument.ts';
+import { failureOf, problemOf } from '../client/problem.ts';
 
 const IF_REVISION: OptionSpec = {
   name: 'if-revision',

@@ -1,10 +1,10 @@
 /** `paxosctl list`: lists keys, page by page. */
-import { percentEncode } from '../../src/http/percent-encoding.ts';
-import type { Command } from '../command.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { printable } from '../json-bytes.ts';
-import { BASE64, keyOf } from '../key-argument.ts';
-import { RetryingClient } from '../retrying-client.ts';
+import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
+import type { Command } from '../cli/command.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { printable } from '../keys/json-bytes.ts';
+import { BASE64, keyOf } from '../keys/key-argument.ts';
+import { RetryingClient } from '../client/retrying-client.ts';
 
 const LIMIT_MAX = 10 ** 15 - 1;
 

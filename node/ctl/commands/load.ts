@@ -5,12 +5,12 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { InvalidInput } from '../../src/errors.ts';
-import { clientEndpoints } from '../client-endpoint.ts';
-import type { Command, Invocation } from '../command.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { Latencies } from '../latencies.ts';
-import { type LoadClient, loadClient, type LoadOutcome } from '../load-client.ts';
-import { Progress } from '../progress.ts';
+import { clientEndpoints } from '../client/client-endpoint.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { Latencies } from '../load/latencies.ts';
+import { type LoadClient, loadClient, type LoadOutcome } from '../load/load-client.ts';
+import { Progress } from '../cli/progress.ts';
 
 /** After a refusal, which comes at once without a leader. */
 const REFUSED_PAUSE_MS = 50;

@@ -1,12 +1,12 @@
 /** `paxosctl log-level`: shows and changes the log level of replicas. */
 import { InvalidInput } from '../../src/errors.ts';
 import { isLevel, LEVELS } from '../../src/logging/level.ts';
-import type { Command, Invocation } from '../command.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { CommandFailure, refused } from '../failure.ts';
-import type { Row } from '../output.ts';
-import { failureOf, jsonObject, problemOf } from '../problem.ts';
-import { survey } from '../cluster-status.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { CommandFailure, refused } from '../cli/failure.ts';
+import type { Row } from '../cli/output.ts';
+import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
+import { survey } from '../cluster/cluster-status.ts';
 
 export const LOG_LEVEL: Command = {
   name: 'log-level',

@@ -2,19 +2,19 @@
 import type { LogRecord } from '../../src/codec/wal-record.ts';
 import { valueSummary } from '../../src/codec/value-checksum.ts';
 import { InvalidInput } from '../../src/errors.ts';
-import { parseInteger } from '../../src/command-line.ts';
+import { parseInteger } from '../../src/cli/command-line.ts';
 import { ballotText, replicaText } from '../../src/paxos/ballot.ts';
 import { recordText } from '../../src/storage/log-printer.ts';
-import { requireKnownVersion } from '../../src/stored-version.ts';
-import type { Command, Invocation } from '../command.ts';
-import { endpointOf } from '../endpoint.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { CommandFailure, refused } from '../failure.ts';
+import { requireKnownVersion } from '../../src/process/stored-version.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { endpointOf } from '../client/endpoint.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { CommandFailure, refused } from '../cli/failure.ts';
 import { readRecords } from '../offline/log-records.ts';
 import { requireDirectory } from '../offline/read-only-files.ts';
-import type { Row } from '../output.ts';
-import { failureOf, jsonObject, problemOf } from '../problem.ts';
-import { type Reached, survey } from '../cluster-status.ts';
+import type { Row } from '../cli/output.ts';
+import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
+import { type Reached, survey } from '../cluster/cluster-status.ts';
 
 const KINDS = [
   'header',

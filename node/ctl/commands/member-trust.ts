@@ -1,9 +1,9 @@
 /** `paxosctl member trust`: ends the quarantine of a replica that started from a copy of its directory. */
-import { askFollowing } from '../admin-call.ts';
-import { survey } from '../cluster-status.ts';
-import type { Command, Invocation } from '../command.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { refused } from '../failure.ts';
+import { askFollowing } from '../client/admin-call.ts';
+import { survey } from '../cluster/cluster-status.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { refused } from '../cli/failure.ts';
 import { changeTimeoutMs, parseId, report } from './member.ts';
 
 export const MEMBER_TRUST: Command = {

@@ -1,18 +1,18 @@
 /** `paxosctl member add`, `promote`, `remove` and `paxosctl transfer`. */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { OptionSpec } from '../../src/command-line.ts';
+import type { OptionSpec } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
-import { type Done, askLeader } from '../admin-call.ts';
-import type { Command, Invocation, OperandSpec } from '../command.ts';
-import { endpointOf } from '../endpoint.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { CommandFailure, refused, unreachable } from '../failure.ts';
-import { ADDRESS_HELP, parseMemberAddress } from '../member-address.ts';
-import { addition, promotion, removal } from '../member-requests.ts';
-import { jsonObject } from '../problem.ts';
-import { Progress } from '../progress.ts';
-import { survey } from '../cluster-status.ts';
+import { type Done, askLeader } from '../client/admin-call.ts';
+import type { Command, Invocation, OperandSpec } from '../cli/command.ts';
+import { endpointOf } from '../client/endpoint.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { CommandFailure, refused, unreachable } from '../cli/failure.ts';
+import { ADDRESS_HELP, parseMemberAddress } from '../cluster/member-address.ts';
+import { addition, promotion, removal } from '../cluster/member-requests.ts';
+import { jsonObject } from '../client/problem.ts';
+import { Progress } from '../cli/progress.ts';
+import { survey } from '../cluster/cluster-status.ts';
 
 /** A change is answered when it is active, which takes as long as an election in the worst case. */
 const CHANGE_TIMEOUT_MS_MIN = 15_000;

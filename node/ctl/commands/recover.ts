@@ -8,13 +8,13 @@ import path from 'node:path';
 import { InvalidInput } from '../../src/errors.ts';
 import { type ReplicaId, replicaText } from '../../src/paxos/ballot.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
-import type { ApplyGate } from '../../src/replica/apply-failure.ts';
+import type { ApplyGate } from '../../src/replica/apply/apply-failure.ts';
 import { DiskFiles } from '../../src/storage/disk-files.ts';
 import { DirectoryNotLocked, type DirectoryLock, lockForReading } from '../../src/storage/lock.ts';
-import type { Command, Invocation } from '../command.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { CommandFailure, refused } from '../failure.ts';
-import { localAddress, parseMemberAddress } from '../member-address.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { CommandFailure, refused } from '../cli/failure.ts';
+import { localAddress, parseMemberAddress } from '../cluster/member-address.ts';
 import { makeDirectory, requireEmptyDirectory } from '../offline/empty-directory.ts';
 import { requireSurvivableReplay } from '../offline/fatal-commands.ts';
 import { type Omissions, replayAround } from '../offline/omissions.ts';
@@ -32,8 +32,8 @@ import {
   type SkipRules,
   skipRulesOf,
 } from '../offline/skip-rules.ts';
-import { bytesText } from '../output.ts';
-import { Progress } from '../progress.ts';
+import { bytesText } from '../cli/output.ts';
+import { Progress } from '../cli/progress.ts';
 import { bootstrapConfiguration, newReplicaId } from './restore.ts';
 
 const CLUSTER_ID_BYTES = 16;

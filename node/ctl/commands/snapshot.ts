@@ -1,10 +1,10 @@
 /** `paxosctl snapshot`: takes snapshots now, so that the log before them can be deleted. */
-import type { Command, Invocation } from '../command.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { CommandFailure, refused } from '../failure.ts';
-import type { Row } from '../output.ts';
-import { failureOf, jsonObject, problemOf } from '../problem.ts';
-import { survey } from '../cluster-status.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { CommandFailure, refused } from '../cli/failure.ts';
+import type { Row } from '../cli/output.ts';
+import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
+import { survey } from '../cluster/cluster-status.ts';
 
 /** A gigabyte takes seconds, and much longer on a busy machine. */
 const SNAPSHOT_TIMEOUT_MS = 600_000;

@@ -1,11 +1,11 @@
 /** `paxosctl status`: the state of every member, reachable or not. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { haltAdvice } from '../../src/admin-api/halt.ts';
-import type { Command, Invocation } from '../command.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { CommandFailure } from '../failure.ts';
-import type { Column, Row } from '../output.ts';
-import { type Reached, type Survey, survey, type Unreached } from '../cluster-status.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
+import type { Column, Row } from '../cli/output.ts';
+import { type Reached, type Survey, survey, type Unreached } from '../cluster/cluster-status.ts';
 
 const WATCH_INTERVAL_MS = 1_000;
 /** Moves to the top left corner and clears everything below. */

@@ -1,17 +1,17 @@
 /** `paxosctl watch`: prints changes as they happen. After a lost connection, it continues at another replica without a gap. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { InvalidInput } from '../../src/errors.ts';
-import { percentEncode } from '../../src/http/percent-encoding.ts';
-import { type ClientEndpoint, clientEndpoints } from '../client-endpoint.ts';
-import type { Command, Invocation } from '../command.ts';
-import type { Endpoint } from '../endpoint.ts';
-import { eventsOf } from '../event-stream.ts';
-import { EXIT, type ExitCode } from '../exit-code.ts';
-import { CommandFailure } from '../failure.ts';
-import { bytesIn } from '../json-bytes.ts';
-import { BASE64, keyOf } from '../key-argument.ts';
-import { failureOf, jsonObject, problemOf } from '../problem.ts';
-import { bodyOf } from '../response-body.ts';
+import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
+import { type ClientEndpoint, clientEndpoints } from '../client/client-endpoint.ts';
+import type { Command, Invocation } from '../cli/command.ts';
+import type { Endpoint } from '../client/endpoint.ts';
+import { eventsOf } from '../client/event-stream.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
+import { bytesIn } from '../keys/json-bytes.ts';
+import { BASE64, keyOf } from '../keys/key-argument.ts';
+import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
+import { bodyOf } from '../client/response-body.ts';
 
 /** Between two attempts to resume. */
 const RESUME_MS = 500;

@@ -3,7 +3,7 @@
  * continue exactly there.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { ErrorReply, type Reply } from '../../src/kv/reply.ts';
+import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 import {
   executeBatch,
   type Part,
@@ -11,13 +11,13 @@ import {
   type SplitPolicy,
   UnitFailed,
   UnitRefused,
-} from '../batch-execution.ts';
-import { CommandBatch } from '../command-batch.ts';
-import { EXIT } from '../exit-code.ts';
-import { CommandFailure, refused } from '../failure.ts';
-import { quoted } from '../json-bytes.ts';
-import type { RedisCommand } from '../redis-connection.ts';
-import type { RedisSession } from '../redis-session.ts';
+} from '../redis/batch-execution.ts';
+import { CommandBatch } from '../redis/command-batch.ts';
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure, refused } from '../cli/failure.ts';
+import { quoted } from '../keys/json-bytes.ts';
+import type { RedisCommand } from '../redis/redis-connection.ts';
+import type { RedisSession } from '../redis/redis-session.ts';
 import { releaseDeadlines } from './held-deadlines.ts';
 import type { Position } from './replication-link.ts';
 import { START_OVER, type TranslatorState, unfollowable } from './translator.ts';

@@ -1,12 +1,12 @@
 /** Copies a running Redis as its replica, and follows its writes until Ctrl-C or the switch. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { ErrorReply } from '../../src/kv/reply.ts';
-import { EXIT } from '../exit-code.ts';
-import { CommandFailure, Interrupted, refused } from '../failure.ts';
-import { KeyCommands, loadCommand } from '../key-commands.ts';
-import { bytesText } from '../output.ts';
+import { ErrorReply } from '../../src/redis/reply.ts';
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure, Interrupted, refused } from '../cli/failure.ts';
+import { KeyCommands, loadCommand } from '../import/key-commands.ts';
+import { bytesText } from '../cli/output.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
-import type { RedisCommand } from '../redis-connection.ts';
+import type { RedisCommand } from '../redis/redis-connection.ts';
 import type { Checkpoint, Copy } from './copy.ts';
 import { ReplicationLink, SILENCE_MS_MAX } from './replication-link.ts';
 import type { Reporter } from './reporter.ts';

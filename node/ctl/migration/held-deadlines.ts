@@ -2,9 +2,9 @@
  * While a Redis is followed, only that Redis may expire keys: a write that extends a key's life can reach us after its old deadline. So deadlines
  * are stored centuries late, and set back at the switch. See docs/decisions/0045.
  */
-import type { Reply } from '../../src/kv/reply.ts';
-import { CommandFailure, throwIfInterrupted } from '../failure.ts';
-import type { RedisSession } from '../redis-session.ts';
+import type { Reply } from '../../src/redis/reply.ts';
+import { CommandFailure, throwIfInterrupted } from '../cli/failure.ts';
+import type { RedisSession } from '../redis/redis-session.ts';
 
 /** Deadlines before the year 2527 are stored as the years 3084 to 3642, which fields can have, too. */
 const SPAN_MS = 2 ** 44;

@@ -1,11 +1,11 @@
 /** Our end of Redis's replication protocol: a snapshot, then every write, counted in bytes. */
-import { ErrorReply } from '../../src/kv/reply.ts';
-import { refused } from '../failure.ts';
-import type { ImportedKey } from '../import-lines.ts';
+import { ErrorReply } from '../../src/redis/reply.ts';
+import { refused } from '../cli/failure.ts';
+import type { ImportedKey } from '../import/import-lines.ts';
 import { damaged } from '../rdb/encodings.ts';
 import type { RdbReader } from '../rdb/rdb-reader.ts';
-import type { RedisCommand } from '../redis-connection.ts';
-import { readCommand } from '../resp-input.ts';
+import type { RedisCommand } from '../redis/redis-connection.ts';
+import { readCommand } from '../redis/resp-input.ts';
 import type { SourceConnection } from './source.ts';
 
 /** Redis's `repl-timeout`. It sends a PING every ten seconds. */

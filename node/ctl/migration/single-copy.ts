@@ -1,7 +1,7 @@
 /** Reads the keys of a running Redis once: from a snapshot, or one by one if it accepts no replica. */
-import { ErrorReply } from '../../src/kv/reply.ts';
-import type { ImportedKey } from '../import-lines.ts';
-import type { ImportedData } from '../key-importer.ts';
+import { ErrorReply } from '../../src/redis/reply.ts';
+import type { ImportedKey } from '../import/import-lines.ts';
+import type { ImportedData } from '../import/key-importer.ts';
 import { librariesIn, RdbReader } from '../rdb/rdb-reader.ts';
 import { payloadParts } from '../rdb/values.ts';
 import { ReplicationLink } from './replication-link.ts';

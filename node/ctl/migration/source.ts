@@ -1,15 +1,15 @@
 /** The Redis that is copied: its address, and connections to it. No message shows its password. */
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectSecurely, type SecureContextOptions } from 'node:tls';
-import { type CommandLine, type OptionSpec, parseInteger } from '../../src/command-line.ts';
+import { type CommandLine, type OptionSpec, parseInteger } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
-import { ErrorReply } from '../../src/kv/reply.ts';
-import { type FileName, readSecret, readTls } from '../access-files.ts';
-import { ByteInput } from '../byte-input.ts';
-import { EXIT } from '../exit-code.ts';
-import { CommandFailure, refused, throwIfInterrupted } from '../failure.ts';
-import { encodeCommands, type RedisCommand } from '../redis-connection.ts';
-import { readReply, type TextReply } from '../resp-input.ts';
+import { ErrorReply } from '../../src/redis/reply.ts';
+import { type FileName, readSecret, readTls } from '../client/access-files.ts';
+import { ByteInput } from '../redis/byte-input.ts';
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure, refused, throwIfInterrupted } from '../cli/failure.ts';
+import { encodeCommands, type RedisCommand } from '../redis/redis-connection.ts';
+import { readReply, type TextReply } from '../redis/resp-input.ts';
 
 export const SOURCE_OPTIONS: readonly OptionSpec[] = [
   { name: 'from-password-file', value: 'FILE', help: 'password of that Redis' },

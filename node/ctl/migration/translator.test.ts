@@ -1,11 +1,11 @@
 /** Writes that Redis 7.0, which the other tests follow, never sends. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commandByName } from '../../src/kv/commands.ts';
-import { ErrorReply, type Reply } from '../../src/kv/reply.ts';
+import { commandByName } from '../../src/kv/execution/registry.ts';
+import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 import { Store } from '../../src/kv/store.ts';
-import { refused } from '../failure.ts';
-import type { RedisCommand } from '../redis-connection.ts';
+import { refused } from '../cli/failure.ts';
+import type { RedisCommand } from '../redis/redis-connection.ts';
 import { releaseDeadlines } from './held-deadlines.ts';
 import { Translator } from './translator.ts';
 

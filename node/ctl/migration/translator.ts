@@ -2,16 +2,16 @@
  * Turns what a Redis sends to its replicas into commands for PaxosKV: of one database, with held deadlines, and without the syntax of later releases.
  * Redis sends only writes that had an effect, so their conditions held and can be dropped.
  */
-import { commandByName } from '../../src/kv/commands.ts';
-import { DEADLINE_KINDS } from '../../src/kv/commands/deadline.ts';
-import { digitsOf } from '../collection-line.ts';
-import { EXIT } from '../exit-code.ts';
-import { CommandFailure } from '../failure.ts';
-import { quoted } from '../json-bytes.ts';
-import { KeyCommands, loadCommand } from '../key-commands.ts';
+import { commandByName } from '../../src/kv/execution/registry.ts';
+import { DEADLINE_KINDS } from '../../src/kv/commands/support/deadline.ts';
+import { digitsOf } from '../import/collection-line.ts';
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
+import { quoted } from '../keys/json-bytes.ts';
+import { KeyCommands, loadCommand } from '../import/key-commands.ts';
 import { isCopied, librariesIn } from '../rdb/rdb-reader.ts';
 import { payloadParts } from '../rdb/values.ts';
-import type { RedisCommand } from '../redis-connection.ts';
+import type { RedisCommand } from '../redis/redis-connection.ts';
 import { type Held, heldDeadlineMs } from './held-deadlines.ts';
 
 /** A paxosctl that fails may not know that another one has completed the switch. */

@@ -3,10 +3,10 @@
  * its snapshot, which runs none of the code that deletes them and loses nothing that a client could read.
  */
 import { openHash } from '../../src/kv/collections/hash.ts';
-import { hashDeadlines } from '../../src/kv/collections/hash-deadlines.ts';
-import { isPast } from '../../src/kv/key-record.ts';
+import { hashDeadlines } from '../../src/kv/collections/named/hash-deadlines.ts';
+import { isPast } from '../../src/kv/heap/key-record.ts';
 import type { Store } from '../../src/kv/store.ts';
-import type { ViewContent } from '../../src/kv/store-view.ts';
+import type { ViewContent } from '../../src/kv/keyspace/store-view.ts';
 
 export interface ClearedKeys {
   readonly omitted: ReadonlySet<string>;

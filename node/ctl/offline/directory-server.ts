@@ -8,9 +8,9 @@ import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import https from 'node:https';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import type { Connections } from '../connections.ts';
-import type { Endpoint } from '../endpoint.ts';
-import { unreachable } from '../failure.ts';
+import type { Connections } from '../client/connections.ts';
+import type { Endpoint } from '../client/endpoint.ts';
+import { unreachable } from '../cli/failure.ts';
 
 const PATH = '/v1/directory';
 /** Of a log and its snapshots: no path leads out of the directory. */

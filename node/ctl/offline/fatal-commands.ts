@@ -9,14 +9,14 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { PROCESS_DIED } from '../../src/admin-api/halt.ts';
-import type { TrailRecord } from '../../src/apply-trail.ts';
-import { EXIT } from '../exit-code.ts';
-import { CommandFailure, throwIfInterrupted } from '../failure.ts';
+import type { TrailRecord } from '../../src/process/apply-trail.ts';
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure, throwIfInterrupted } from '../cli/failure.ts';
 import { memoryFailure, MORE_MEMORY } from './memory-failure.ts';
 import type { SkipRules } from './skip-rules.ts';
 
 /** An installed package has `.js` files. */
-const TRIAL_PROGRAM = path.join(import.meta.dirname, `../trial-replay${path.extname(import.meta.filename)}`);
+const TRIAL_PROGRAM = path.join(import.meta.dirname, `trial-replay${path.extname(import.meta.filename)}`);
 /** The first death narrows the search, and the second should name a command. */
 const UNEXPLAINED_DEATHS_MAX = 3;
 

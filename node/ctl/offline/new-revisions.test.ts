@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { INTERNAL } from '../../src/kv/internal-codes.ts';
+import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { Store } from '../../src/kv/store.ts';
 import { revisionBehind, withRevisions } from './new-revisions.ts';
 

@@ -7,8 +7,8 @@
  *     1 … certain │ guessed … lost │       gap       │ revision: nothing below is told to watches │ new changes …
  */
 import { InvalidInput } from '../../src/errors.ts';
-import type { RecordImage } from '../../src/kv/key-record.ts';
-import type { ViewContent } from '../../src/kv/store-view.ts';
+import type { RecordImage } from '../../src/kv/heap/key-record.ts';
+import type { ViewContent } from '../../src/kv/keyspace/store-view.ts';
 
 /** What counts if a clock is wrong: more changes than a cluster makes in half a day of nothing else. */
 const GAP_MIN = 1_000_000_000;

@@ -13,9 +13,9 @@ import {
 import { InvalidInput } from '../../src/errors.ts';
 import type { Store } from '../../src/kv/store.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
-import { type ApplyGate, type ApplyStep, stepLabel } from '../../src/replica/apply-failure.ts';
-import { EXIT } from '../exit-code.ts';
-import { CommandFailure } from '../failure.ts';
+import { type ApplyGate, type ApplyStep, stepLabel } from '../../src/replica/apply/apply-failure.ts';
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
 import { clearExpired, type ClearedKeys } from './clear-expired.ts';
 import { isAllocationFailure, memoryFailure } from './memory-failure.ts';
 import { ReplayFailure, type ReplicaState } from './replica-state.ts';

@@ -1,18 +1,18 @@
 /** The state that a replica would have: a snapshot, and the entries of the log behind it, applied by the code that replicas apply with. */
 import { type Halt, haltText } from '../../src/admin-api/halt.ts';
-import type { ApplyGate } from '../../src/replica/apply-failure.ts';
+import type { ApplyGate } from '../../src/replica/apply/apply-failure.ts';
 import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
 import type { ActiveConfiguration } from '../../src/paxos/configuration.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import { ConfigurationHistory } from '../../src/paxos/configuration-history.ts';
-import { Applier, type ApplierOptions } from '../../src/replica/applier.ts';
+import { Applier, type ApplierOptions } from '../../src/replica/apply/applier.ts';
 import { type RestoredSnapshot, restoreSnapshot } from '../../src/snapshot/restore.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
 import type { File, Files } from '../../src/storage/files.ts';
 import { snapshotName } from '../../src/snapshot/file-name.ts';
-import { EXIT } from '../exit-code.ts';
-import { CommandFailure } from '../failure.ts';
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
 import type { ReplicaDirectory } from './replica-directory.ts';
 
 /** No request of ours is in any log. */

@@ -7,7 +7,7 @@ import { type SnapshotHeader } from '../../src/snapshot/format/header.ts';
 import { SnapshotWriter } from '../../src/snapshot/format/snapshot.ts';
 import type { ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Configuration, ActiveConfiguration } from '../../src/paxos/configuration.ts';
-import type { Applier } from '../../src/replica/applier.ts';
+import type { Applier } from '../../src/replica/apply/applier.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
 import type { Files } from '../../src/storage/files.ts';
 import { WriteAheadLog } from '../../src/storage/write-ahead-log.ts';

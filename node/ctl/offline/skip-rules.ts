@@ -1,5 +1,5 @@
 /** What an offline replay does about commands that cannot be applied, and the options that say so. */
-import type { CommandLine, OptionSpec } from '../../src/command-line.ts';
+import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
 
 export const SKIP_OPTIONS: readonly OptionSpec[] = [

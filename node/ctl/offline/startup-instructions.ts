@@ -3,7 +3,7 @@
  * replicas and clusters by their ids, which never come back: it may be read at any time, by any pod, and again.
  */
 import { InvalidInput } from '../../src/errors.ts';
-import { readTextFile } from '../../src/small-files.ts';
+import { readTextFile } from '../../src/config-files/small-files.ts';
 import type { DirectoryNames } from './directory-owner.ts';
 
 export interface Orders {

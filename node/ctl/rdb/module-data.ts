@@ -1,5 +1,5 @@
 /** What modules of Redis add to RDB data. It describes its own layout, so it can be skipped without the module. */
-import type { ByteInput, Cursor } from '../byte-input.ts';
+import type { ByteInput, Cursor } from '../redis/byte-input.ts';
 import { readBytes, readLength, readUnsigned } from './encodings.ts';
 
 /** Since Redis 8.6, this opcode may precede the type of a value, in a file and in a payload of `DUMP`. */

@@ -1,8 +1,8 @@
 /** Reads Redis's snapshot format, from a file or from a replication link, key by key. */
-import { type ByteInput, Cursor } from '../byte-input.ts';
-import { EXIT } from '../exit-code.ts';
-import { CommandFailure } from '../failure.ts';
-import type { ImportedKey } from '../import-lines.ts';
+import { type ByteInput, Cursor } from '../redis/byte-input.ts';
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
+import type { ImportedKey } from '../import/import-lines.ts';
 import { Checksum } from './checksum.ts';
 import { damaged, readLength, readString, readTimeMs } from './encodings.ts';
 import { KEY_METADATA, skipKeyMetadata, skipModuleData } from './module-data.ts';

@@ -1,7 +1,7 @@
 /** A stream in the RDB format, as the commands that build it. */
-import { idText, type StreamId } from '../../src/kv/collections/stream-id.ts';
-import type { ByteInput, Cursor } from '../byte-input.ts';
-import { claimStep, EMPTY_STREAM, type Step } from '../collection-line.ts';
+import { idText, type StreamId } from '../../src/kv/collections/stream/stream-id.ts';
+import type { ByteInput, Cursor } from '../redis/byte-input.ts';
+import { claimStep, EMPTY_STREAM, type Step } from '../import/collection-line.ts';
 import { damaged, listpackItems, readBytes, readLength, readString, readUnsigned } from './encodings.ts';
 
 /** The layout that added each part. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CommandFailure } from '../failure.ts';
-import { KeyCommands } from '../key-commands.ts';
+import { CommandFailure } from '../cli/failure.ts';
+import { KeyCommands } from '../import/key-commands.ts';
 import { payloadParts } from './values.ts';
 
 const DATED = 'HSET k a 1; HPEXPIREAT k 4000000000000 FIELDS 1 a';

@@ -1,12 +1,12 @@
 /** A value in the RDB format, in any encoding of Redis up to 8.8 and Valkey up to 9.1, as the parts that `import` sets. */
 import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from '../../src/kv/limits.ts';
-import { doubleText } from '../../src/kv/double.ts';
-import type { CollectionType } from '../../src/kv/value-type.ts';
-import { ByteInput, type Cursor } from '../byte-input.ts';
-import { fieldSteps, type Step } from '../collection-line.ts';
-import { EXIT } from '../exit-code.ts';
-import { CommandFailure } from '../failure.ts';
-import { type ImportedKey, originOf } from '../import-lines.ts';
+import { doubleText } from '../../src/redis/double.ts';
+import type { CollectionType } from '../../src/kv/heap/value-type.ts';
+import { ByteInput, type Cursor } from '../redis/byte-input.ts';
+import { fieldSteps, type Step } from '../import/collection-line.ts';
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
+import { type ImportedKey, originOf } from '../import/import-lines.ts';
 import {
   intsetItems,
   listpackItems,

@@ -6,8 +6,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import path from 'node:path';
-import { optionsOrExit } from '../../src/command-line.ts';
-import { parseOptions } from '../../src/options.ts';
+import { optionsOrExit } from '../../src/cli/command-line.ts';
+import { parseOptions } from '../../src/process/options/options.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
 
 const options = optionsOrExit(() => parseOptions(process.argv.slice(2), process));

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
-import { NO_CREDENTIALS } from '../../src/credential-options.ts';
+import { NO_CREDENTIALS } from '../../src/process/options/credential-options.ts';
 import { freePortBase } from '../free-ports.ts';
 import type { LocalOptions } from '../options.ts';
 

@@ -1,13 +1,13 @@
 /** Mutants of the driver, the state machine and identity: exactly once, in order, the same everywhere. */
 import type { Mutant } from './mutant.ts';
 
-const APPLIER = 'src/replica/applier.ts';
-const DEPARTURE = 'src/replica/drain.ts';
-const INTAKE = 'src/replica/forwarded-writes.ts';
-const PROPOSER = 'src/replica/proposer.ts';
-const READ_QUEUE = 'src/replica/pending-reads.ts';
+const APPLIER = 'src/replica/apply/applier.ts';
+const DEPARTURE = 'src/replica/health/drain.ts';
+const INTAKE = 'src/replica/writes/forwarded-writes.ts';
+const PROPOSER = 'src/replica/writes/proposer.ts';
+const READ_QUEUE = 'src/replica/reads/pending-reads.ts';
 const REPLICA = 'src/replica/replica.ts';
-const REQUESTS = 'src/replica/pending-writes.ts';
+const REQUESTS = 'src/replica/writes/pending-writes.ts';
 
 export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
@@ -26,7 +26,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     by: 'if (order < 0) return NOTHING;',
     why: 'requests of one connection overtake each other, and what was lost is submitted behind them',
     seenBy: {
-      file: 'src/replica/applier.test.ts',
+      file: 'src/replica/apply/applier.test.ts',
       name: 'a batch after a lost one is void, and so is a leadership without its first batch (BatchesInOrder)',
     },
   },
@@ -53,7 +53,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     by: '',
     why: 'a bundle that was sent to an earlier leader is executed beside its second submission',
     seenBy: {
-      file: 'src/replica/forwarded-writes.test.ts',
+      file: 'src/replica/writes/forwarded-writes.test.ts',
       name: 'what was sent to another leadership is not taken, and what waited for an earlier one is gone',
     },
   },
@@ -86,7 +86,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     by: '',
     why: 'a leader that stops leaves the cluster without one for a while',
     seenBy: {
-      file: 'src/replica/drain.test.ts',
+      file: 'src/replica/health/drain.test.ts',
       name: 'a leader waits until another one is known to lead',
     },
   },
@@ -120,7 +120,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'expiry held up by clocks that are set back',
-    file: 'src/replica/time-keeper.ts',
+    file: 'src/replica/time/time-keeper.ts',
     replace: 'return Math.max(this.#applier.stampMs, Math.floor(this.#time.at(nowMs)));',
     by: 'return Math.max(this.#applier.stampMs, this.#clocksMs(leadership, nowMs));',
     why: 'when all clocks are set back, keys live on until the clocks have made up for it',
@@ -141,7 +141,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'transaction goes on after a limit',
-    file: 'src/kv/commands/exec.ts',
+    file: 'src/kv/commands/internal/exec.ts',
     replace: 'if (store.agreedVersion < SINCE.wholeUnits) return executeUntilLimit',
     by: 'if (store.agreedVersion > 0) return executeUntilLimit',
     why: 'the commands before and after the one that reached a limit take effect without it',
@@ -155,28 +155,28 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'budget of scripts follows the leader alone',
-    file: 'src/replica/script-budget.ts',
+    file: 'src/replica/writes/script-budget.ts',
     replace: 'this.#affordable.get(id) ?? current',
     by: 'this.#affordable.get(self) ?? current',
     why: 'a script that fits the leader exhausts the memory of a smaller member',
   },
   {
     name: 'quota never agreed on',
-    file: 'src/replica/space-limit-proposer.ts',
+    file: 'src/replica/writes/space-limit-proposer.ts',
     replace: 'isDue(applied: Slot, present: GrowthBounds, diskFull: boolean): boolean {',
     by: 'isDue(applied: Slot, present: GrowthBounds, diskFull: boolean): boolean {\n    return false;',
     why: 'without an agreed quota replicas refuse different writes, or none',
   },
   {
     name: 'WATCH not compared at apply',
-    file: 'src/kv/commands/exec.ts',
+    file: 'src/kv/commands/internal/exec.ts',
     replace: 'if (!watchesHold(store, transaction)) return null;',
     by: '',
     why: 'a transaction overwrites what was changed since it was watched',
   },
   {
     name: 'deletion since WATCH not seen',
-    file: 'src/kv/commands/exec.ts',
+    file: 'src/kv/commands/internal/exec.ts',
     replace: 'if (record === undefined && store.mayHaveBeenThereSince(key, storeRevision)) return false;',
     by: '',
     why: 'a key that was made and deleted since it was watched as absent has changed',
@@ -205,12 +205,12 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     // No run looks at what is refused while disks are full, and all of them end with room.
     name: 'leader looks at its own disk only',
-    file: 'src/replica/disk-monitor.ts',
+    file: 'src/replica/health/disk-monitor.ts',
     replace: 'return !configurations.isQuorumFrom(chosen + 1, new Set(roomy.map(({ id }) => id)));',
     by: 'return roomy.length < 0;',
     why: 'writes use up the last segments of the others, and no delete can be chosen any more',
     seenBy: {
-      file: 'src/replica/disk-monitor.test.ts',
+      file: 'src/replica/health/disk-monitor.test.ts',
       name: 'growth waits when those that have space are no quorum, for as long as they say so',
     },
   },

@@ -2,9 +2,9 @@
  * `npm run mutants`: applies each known-bad change to a copy of the sources and runs seeds until a checker
  * or an assertion sees it. A mutant that survives means that the simulator is blind to a kind of bug.
  */
-import { ANSWER_SPECS, CommandLine, type OptionSpec, optionsOrExit } from '../../src/command-line.ts';
+import { ANSWER_SPECS, CommandLine, type OptionSpec, optionsOrExit } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
-import { refuseOptionsOfNpm } from '../../src/npm-options.ts';
+import { refuseOptionsOfNpm } from '../../src/cli/npm-options.ts';
 import { runSeeds } from '../seed-pool.ts';
 import { Checkout } from './checkout.ts';
 import type { Mutant } from './mutant.ts';

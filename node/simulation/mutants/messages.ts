@@ -32,7 +32,7 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'message sent again to the next leader',
-    file: 'src/replica/pending-messages.ts',
+    file: 'src/replica/pubsub/pending-messages.ts',
     replace: 'else this.#endBatch(0);',
     by: 'else this.#underWay = undefined;',
     why: 'some subscribers have it from the first leader',
@@ -45,7 +45,7 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     why: 'no invalidation comes for the slots that the snapshot skips',
     // A replica that needs a snapshot has mostly emptied the caches already, for being behind.
     seenBy: {
-      file: 'src/resp/pushes.test.ts',
+      file: 'src/resp/client/pushes.test.ts',
       name: 'a snapshot of a peer empties caches and disconnects subscribers',
     },
   },

@@ -1,8 +1,8 @@
 /** Mutants of sessions: done once, answered alike, and evicted by every replica at the same moment. */
 import type { Mutant } from './mutant.ts';
 
-const COMMANDS = 'src/kv/commands/sessions.ts';
-const SESSIONS = 'src/kv/sessions.ts';
+const COMMANDS = 'src/kv/commands/internal/sessions.ts';
+const SESSIONS = 'src/kv/state/sessions.ts';
 
 export const SESSION_MUTANTS: readonly Mutant[] = [
   {

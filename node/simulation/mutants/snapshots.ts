@@ -99,7 +99,7 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'snapshot without the number of the last batch',
-    file: 'src/replica/applier.ts',
+    file: 'src/replica/apply/applier.ts',
     replace: 'this.#batchNumber = state.batchNumber;',
     by: '',
     why: 'the next batch of the leadership seems to have lost its predecessor, and is void here alone',

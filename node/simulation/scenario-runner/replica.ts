@@ -7,7 +7,7 @@ import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Envelope, Event, LogWrite, ReadReady } from '../../src/paxos/message.ts';
 import { Paxos } from '../../src/paxos/paxos.ts';
 import { TIMING } from '../../src/paxos/timing.ts';
-import { withoutSuperseded } from '../../src/replica/outbox.ts';
+import { withoutSuperseded } from '../../src/replica/peers/outbox.ts';
 import { ScenarioDisk } from './disk.ts';
 import { ballotName, envelopeLines, writeName, nameOf, valueName } from './transcript.ts';
 

@@ -3,7 +3,7 @@ import type { Ballot, ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { Value } from '../../src/paxos/entry.ts';
 import type { Envelope, LogWrite } from '../../src/paxos/message.ts';
-import { messageText } from '../../src/replica/message-text.ts';
+import { messageText } from '../../src/replica/peers/message-text.ts';
 
 /** Replicas are called A, B, C… by their ids 1, 2, 3… */
 export function nameOf(id: ReplicaId): string {

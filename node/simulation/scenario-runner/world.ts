@@ -7,7 +7,7 @@ import type { ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { Value } from '../../src/paxos/entry.ts';
 import type { Envelope, Event, Message } from '../../src/paxos/message.ts';
-import { messageText } from '../../src/replica/message-text.ts';
+import { messageText } from '../../src/replica/peers/message-text.ts';
 import { ScenarioReplica } from './replica.ts';
 import { nameOf } from './transcript.ts';
 

@@ -6,8 +6,8 @@
  * the data of all replicas. The response has the same header if that was possible.
  */
 import type { Express, Response } from 'express';
-import { busy, sendProblem } from '../http/problem.ts';
-import { onlyMethods } from '../http/routes.ts';
+import { busy, sendProblem } from '../http/transport/problem.ts';
+import { onlyMethods } from '../http/transport/routes.ts';
 import { Failure } from '../replica/replica-api.ts';
 import type { BackupSource, OpenBackup } from '../snapshot/backup.ts';
 import type { ContentChecking } from './content-check-routes.ts';

@@ -5,8 +5,8 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
-import { foreignPage } from '../http/cross-origin.ts';
-import type { Problem } from '../http/problem.ts';
+import { foreignPage } from '../http/transport/cross-origin.ts';
+import type { Problem } from '../http/transport/problem.ts';
 
 export interface BrowserRequest {
   readonly method: string;

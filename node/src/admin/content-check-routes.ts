@@ -1,9 +1,9 @@
 /** `POST /v1/content-checks` starts a content check on all replicas. `GET` lists the checks of this replica. */
 import type { Express } from 'express';
-import { failed, sendProblem } from '../http/problem.ts';
-import { sendJson } from '../http/responses.ts';
-import { onlyMethods } from '../http/routes.ts';
-import type { ContentChecks } from '../replica/content-checks.ts';
+import { failed, sendProblem } from '../http/transport/problem.ts';
+import { sendJson } from '../http/transport/responses.ts';
+import { onlyMethods } from '../http/transport/routes.ts';
+import type { ContentChecks } from '../replica/apply/content-checks.ts';
 import { Failure } from '../replica/replica-api.ts';
 
 export type ContentChecking = Pick<ContentChecks, 'request' | 'status'>;

@@ -7,10 +7,10 @@
 import type { Express, Response } from 'express';
 import { catchUp } from '../auth/replica-as-user.ts';
 import { entryRecord } from '../codec/wal-record.ts';
-import { integerParameter, parseQuery, splitTarget } from '../http/query.ts';
-import { onlyMethods } from '../http/routes.ts';
-import type { Command } from '../kv/command.ts';
-import { commandByName } from '../kv/commands.ts';
+import { integerParameter, parseQuery, splitTarget } from '../http/transport/query.ts';
+import { onlyMethods } from '../http/transport/routes.ts';
+import type { Command } from '../kv/declaration/command.ts';
+import { commandByName } from '../kv/execution/registry.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import { Failure, type ReplicaApi } from '../replica/replica-api.ts';
 import { type ReadableLog, readEntries, SLOT_MAX } from './log-route.ts';

@@ -1,10 +1,10 @@
 /** `GET` and `PUT /v1/log-level`: how much this replica writes to its log, until it ends. */
 import type { Express, Response } from 'express';
 import { InvalidInput } from '../errors.ts';
-import { sendJson } from '../http/responses.ts';
-import { BodyReader } from '../http/body.ts';
-import { invalidInput, sendProblem } from '../http/problem.ts';
-import { onlyMethods } from '../http/routes.ts';
+import { sendJson } from '../http/transport/responses.ts';
+import { BodyReader } from '../http/transport/body.ts';
+import { invalidInput, sendProblem } from '../http/transport/problem.ts';
+import { onlyMethods } from '../http/transport/routes.ts';
 import type { Level } from '../logging/level.ts';
 import type { Observer } from '../events/replica-events.ts';
 import { parseLogLevel } from './request-body.ts';

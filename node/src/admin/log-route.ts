@@ -4,10 +4,10 @@
  */
 import type { Express, Response } from 'express';
 import { valueSummary } from '../codec/value-checksum.ts';
-import { sendJson } from '../http/responses.ts';
-import { sendProblem } from '../http/problem.ts';
-import { integerParameter, parseQuery, splitTarget } from '../http/query.ts';
-import { onlyMethods } from '../http/routes.ts';
+import { sendJson } from '../http/transport/responses.ts';
+import { sendProblem } from '../http/transport/problem.ts';
+import { integerParameter, parseQuery, splitTarget } from '../http/transport/query.ts';
+import { onlyMethods } from '../http/transport/routes.ts';
 import { ballotText, type Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';

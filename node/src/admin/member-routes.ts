@@ -1,9 +1,9 @@
 /** Members, leadership transfer and bootstrap, for operators. Only the leader changes members: others say who leads. */
 import type { Express, NextFunction, Request, Response } from 'express';
-import { sendJson } from '../http/responses.ts';
-import { BodyReader } from '../http/body.ts';
-import { invalidInput, type Problem, sendProblem } from '../http/problem.ts';
-import { onlyMethods } from '../http/routes.ts';
+import { sendJson } from '../http/transport/responses.ts';
+import { BodyReader } from '../http/transport/body.ts';
+import { invalidInput, type Problem, sendProblem } from '../http/transport/problem.ts';
+import { onlyMethods } from '../http/transport/routes.ts';
 import { InvalidInput } from '../errors.ts';
 import type { Observer } from '../events/replica-events.ts';
 import { replicaText } from '../paxos/ballot.ts';

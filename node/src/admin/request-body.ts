@@ -4,7 +4,7 @@ import { DEFAULT_USER, USERS_MAX } from '../kv/acl/users.ts';
 import { isLevel, type Level, LEVELS } from '../logging/level.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Addresses, Member } from '../paxos/configuration.ts';
-import { requireReachable } from '../reachable-host.ts';
+import { requireReachable } from '../net/reachable-host.ts';
 import type { BootstrapRequest } from '../replica/admin-api.ts';
 
 const ADDRESS_FIELDS = ['host', 'peerPort', 'redisPort', 'clusterPort', 'httpPort', 'adminPort'] as const;

@@ -11,7 +11,7 @@ import { WatchHub } from '../watch/watch-hub.ts';
 import { WATCH_LIMITS } from '../watch/limits.ts';
 import { consoleParts } from './testing/console-parts.ts';
 import { QuietLog } from './testing/quiet-log.ts';
-import { Digest } from '../kv/digest.ts';
+import { Digest } from '../kv/state/digest.ts';
 import type { ReadableLog } from './log-route.ts';
 import type { Exposition } from './metrics-page.ts';
 import { AdminServer, type AdminServerOptions } from './server.ts';

@@ -1,15 +1,15 @@
 /** The admin port: for the kubelet, Prometheus, the operator and `paxosctl`; not for clients. */
 import type { Express, Response } from 'express';
 import type { SecretFile } from '../auth/secret-file.ts';
-import type { ConnectionPlaces } from '../connection-places.ts';
-import { sendJson } from '../http/responses.ts';
-import { guard } from '../http/authorization.ts';
-import { refuseWhere } from '../http/cross-origin.ts';
-import { HttpListener, type Listened } from '../http/listener.ts';
-import { sendProblem } from '../http/problem.ts';
-import { parseQuery, splitTarget } from '../http/query.ts';
-import { application, onlyMethods } from '../http/routes.ts';
-import type { DigestHistory } from '../kv/digest-history.ts';
+import type { ConnectionPlaces } from '../net/connection-limits.ts';
+import { sendJson } from '../http/transport/responses.ts';
+import { guard } from '../http/transport/authorization.ts';
+import { refuseWhere } from '../http/transport/cross-origin.ts';
+import { HttpListener, type Listened } from '../http/transport/listener.ts';
+import { sendProblem } from '../http/transport/problem.ts';
+import { parseQuery, splitTarget } from '../http/transport/query.ts';
+import { application, onlyMethods } from '../http/transport/routes.ts';
+import type { DigestHistory } from '../kv/state/digest-history.ts';
 import type { Observer } from '../events/replica-events.ts';
 import { replicaText } from '../paxos/ballot.ts';
 import type { BackupSource } from '../snapshot/backup.ts';

@@ -1,8 +1,8 @@
 /** `POST /v1/snapshot`: takes a snapshot now, so that the log can go that it stands for. */
 import type { Express } from 'express';
-import { sendJson } from '../http/responses.ts';
-import { busy, sendProblem } from '../http/problem.ts';
-import { onlyMethods } from '../http/routes.ts';
+import { sendJson } from '../http/transport/responses.ts';
+import { busy, sendProblem } from '../http/transport/problem.ts';
+import { onlyMethods } from '../http/transport/routes.ts';
 import type { Slot } from '../paxos/ballot.ts';
 
 export type SnapshotTaking = (done: (error: Error | undefined, slot: Slot) => void) => void;

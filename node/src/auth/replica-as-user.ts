@@ -7,11 +7,11 @@ import { encodeAsUser } from '../kv/acl/as-user-command.ts';
 import { requestsIn } from '../kv/acl/logged-requests.ts';
 import { withoutDenials } from '../kv/acl/script-permissions.ts';
 import { type Login, usersOf } from '../kv/acl/users.ts';
-import { runsScript } from '../kv/command.ts';
-import { knownCommand } from '../kv/commands.ts';
-import { INTERNAL } from '../kv/internal-codes.ts';
-import type { QueuedCommand } from '../kv/multi-exec.ts';
-import type { PausedRead } from '../kv/paused-command.ts';
+import { runsScript } from '../kv/declaration/command.ts';
+import { knownCommand } from '../kv/execution/registry.ts';
+import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
+import type { QueuedCommand } from '../kv/wrappers/multi-exec.ts';
+import type { PausedRead } from '../kv/execution/paused-command.ts';
 import { Failure, type Outcome, type ReplicaApi, type ReplySink } from '../replica/replica-api.ts';
 
 export type RequestTarget = Pick<ReplicaApi, 'read' | 'write' | 'readStale'>;

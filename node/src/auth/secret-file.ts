@@ -3,8 +3,8 @@
  * one, so that no client is locked out.
  */
 import { InvalidInput } from '../errors.ts';
-import { FileReloader, type Report } from '../file-reloader.ts';
-import { readSmallFile } from '../small-files.ts';
+import { FileReloader, type Report } from '../config-files/file-reloader.ts';
+import { readSmallFile } from '../config-files/small-files.ts';
 import { matchingSecret, Secret } from './secret.ts';
 import { givenSecret, secretLines, type SecretLine } from './secret-lines.ts';
 

@@ -74,7 +74,7 @@ export interface Full {
   readonly kind: 'full';
 }
 
-/** The leader reports the time of the log: see `replica/time-keeper.ts`. */
+/** The leader reports the time of the log: see `replica/time/time-keeper.ts`. */
 export interface LogTimeMessage {
   readonly kind: 'logTime';
   readonly timeMs: number;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { hashedRule } from '../auth/passwords.ts';
-import { INTERNAL } from '../kv/internal-codes.ts';
+import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
 import { runHttpServer } from './testing/running-server.ts';
 
 const ANN = { Authorization: `Basic ${btoa('ann:open:sesame')}` };

@@ -5,10 +5,10 @@ import type { NextFunction, Request, Response } from 'express';
 import { authenticate, type ClientLogin } from '../auth/passwords.ts';
 import { catchUp } from '../auth/replica-as-user.ts';
 import { DEFAULT_USER, usersOf } from '../kv/acl/users.ts';
-import { ErrorReply } from '../kv/reply.ts';
+import { ErrorReply } from '../redis/reply.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
-import { bearerOf, type GuardOptions, refuseUnauthorized } from './authorization.ts';
-import { failed, type Problem, refused, sendProblem } from './problem.ts';
+import { bearerOf, type GuardOptions, refuseUnauthorized } from './transport/authorization.ts';
+import { failed, type Problem, refused, sendProblem } from './transport/problem.ts';
 
 const BASIC = /^basic +([a-z0-9+/]+=*)$/i;
 

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { ReplicaAsUser } from '../auth/replica-as-user.ts';
 import type { Login } from '../kv/acl/users.ts';
-import { commandByCode } from '../kv/commands.ts';
-import { ErrorReply } from '../kv/reply.ts';
+import { commandByCode } from '../kv/execution/registry.ts';
+import { ErrorReply } from '../redis/reply.ts';
 import type { Observer } from '../events/replica-events.ts';
 import {
   Failure,

@@ -1,27 +1,27 @@
 /** The HTTP server for clients: keys as resources, listings, and the routes that GoPaxos had. */
 import type { Request } from 'express';
 import type { SecretFile } from '../auth/secret-file.ts';
-import type { ConnectionPlaces } from '../connection-places.ts';
+import type { ConnectionPlaces } from '../net/connection-limits.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
 import type { Tls } from '../tls/tls.ts';
 import { clientGuard, refuseRestricted } from './client-guard.ts';
-import { BodyReader } from './body.ts';
+import { BodyReader } from './transport/body.ts';
 import { RequestQueue } from './request-queue.ts';
-import { addGoPaxosRoutes, GOPAXOS_ROUTES_CHANGING } from './gopaxos-routes.ts';
-import { foreignPage, refuseWhere } from './cross-origin.ts';
-import { keyMissing } from './key.ts';
-import { KvRoutes } from './kv-routes.ts';
-import { HttpListener, type Listened } from './listener.ts';
-import { addLogRoutes, type LogPrinter } from './log-routes.ts';
-import type { Problem } from './problem.ts';
+import { addGoPaxosRoutes, GOPAXOS_ROUTES_CHANGING } from './compat/gopaxos-routes.ts';
+import { foreignPage, refuseWhere } from './transport/cross-origin.ts';
+import { keyMissing } from './keys/key.ts';
+import { KvRoutes } from './keys/kv-routes.ts';
+import { HttpListener, type Listened } from './transport/listener.ts';
+import { addLogRoutes, type LogPrinter } from './compat/log-routes.ts';
+import type { Problem } from './transport/problem.ts';
 import { TraceContexts, TracedBodyReader } from './trace-context.ts';
-import { application } from './routes.ts';
-import { WATCH_PATH, WatchRoute } from './watch-route.ts';
-import { addSessionRoutes } from './session-routes.ts';
+import { application } from './transport/routes.ts';
+import { WATCH_PATH, WatchRoute } from './watch/watch-route.ts';
+import { addSessionRoutes } from './keys/session-routes.ts';
 import { addStatusRoute } from './status-route.ts';
-import { addTxnRoute } from './txn-route.ts';
+import { addTxnRoute } from './keys/txn-route.ts';
 
 export interface HttpApiServerOptions {
   readonly replica: ReplicaApi;

@@ -2,9 +2,9 @@
 import type { Express } from 'express';
 import { replicaText } from '../paxos/ballot.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
-import { PAXOSKV_VERSION } from '../resp/release.ts';
-import { sendJson } from './responses.ts';
-import { onlyMethods } from './routes.ts';
+import { PAXOSKV_VERSION } from '../release.ts';
+import { sendJson } from './transport/responses.ts';
+import { onlyMethods } from './transport/routes.ts';
 
 export function addStatusRoute(routes: Express, replica: ReplicaApi): void {
   routes

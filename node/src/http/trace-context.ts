@@ -5,7 +5,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { NextFunction, Request, Response } from 'express';
 import type { Observer } from '../events/replica-events.ts';
-import { BodyReader, type BodyRead } from './body.ts';
+import { BodyReader, type BodyRead } from './transport/body.ts';
 import type { RequestQueue, RequestOrigin } from './request-queue.ts';
 
 export class TraceContexts {

@@ -1,13 +1,13 @@
 /** Clients send a request again by themselves when no answer came: what the second attempt hears must not deny the first. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { queued } from './commands.arbitrary.ts';
-import { INTERNAL } from './internal-codes.ts';
+import { queued } from './testing/commands.arbitrary.ts';
+import { INTERNAL } from './wrappers/internal-codes.ts';
 import { isForWantOfRoom } from './error-replies.ts';
-import { ErrorReply, OK } from './reply.ts';
-import type { Reply } from './reply.ts';
+import { ErrorReply, OK } from '../redis/reply.ts';
+import type { Reply } from '../redis/reply.ts';
 import { Store } from './store.ts';
-import { encodeTxn } from './conditional-txn.ts';
+import { encodeTxn } from './wrappers/conditional-txn.ts';
 
 const CONTEXT = { nowMs: 1_000, random: 0.5 };
 

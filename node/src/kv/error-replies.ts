@@ -1,6 +1,6 @@
 /** Errors that several commands give, in Redis 7.0's words. */
 import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from './limits.ts';
-import { ErrorReply, limitError } from './reply.ts';
+import { ErrorReply, limitError } from '../redis/reply.ts';
 
 export const SYNTAX_ERROR = new ErrorReply('ERR syntax error');
 export const NOT_AN_INTEGER = new ErrorReply('ERR value is not an integer or out of range');

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { START_MS, logArbitrary, queued } from './commands.arbitrary.ts';
-import type { LogStep } from './commands.arbitrary.ts';
-import { commandByCode } from './commands.ts';
-import { INTERNAL } from './internal-codes.ts';
-import type { RecordImage } from './key-record.ts';
+import { START_MS, logArbitrary, queued } from './testing/commands.arbitrary.ts';
+import type { LogStep } from './testing/commands.arbitrary.ts';
+import { commandByCode } from './execution/registry.ts';
+import { INTERNAL } from './wrappers/internal-codes.ts';
+import type { RecordImage } from './heap/key-record.ts';
 import { NaiveStore } from './testing/naive-store.ts';
-import { OK } from './reply.ts';
-import type { Reply } from './reply.ts';
+import { OK } from '../redis/reply.ts';
+import type { Reply } from '../redis/reply.ts';
 import { Store } from './store.ts';
-import { decodeTransaction, encodeTransaction } from './multi-exec.ts';
+import { decodeTransaction, encodeTransaction } from './wrappers/multi-exec.ts';
 
 const CONTEXT = { nowMs: START_MS, random: 0.5 };
 

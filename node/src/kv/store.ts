@@ -15,26 +15,26 @@ import assert from 'node:assert/strict';
 import { decodeAsUser } from './acl/as-user-command.ts';
 import { refuseLogged } from './acl/logged-requests.ts';
 import { usersOf } from './acl/users.ts';
-import type { ChangeListener, ChangeSink } from './change-listener.ts';
-import { keysNamed, refuseArguments, runsScript } from './command.ts';
-import type { Command, Context, Walk } from './command.ts';
+import type { ChangeListener, ChangeSink } from './keyspace/change-listener.ts';
+import { keysNamed, refuseArguments, runsScript } from './declaration/command.ts';
+import type { Command, Context, Walk } from './declaration/command.ts';
 import { elementMemory, elementPlaces, placesValue } from './collections/collection-value.ts';
 import { openHash } from './collections/hash.ts';
-import { hashDeadlines, VALUE_HEAD_BYTES, type HashDeadlines } from './collections/hash-deadlines.ts';
-import { Pages } from './collections/pages.ts';
-import { Sequence, type SequenceRoot } from './collections/sequence.ts';
-import { commandByName, growsData, knownCommand } from './commands.ts';
-import { Definitions } from './definitions.ts';
-import { DeletionHistory } from './deletion-history.ts';
-import { Digest } from './digest.ts';
-import type { DigestHistory } from './digest-history.ts';
-import { Effects } from './effects.ts';
-import { NO_BOUNDS } from './space-limits.ts';
-import type { GrowthBounds } from './space-limits.ts';
-import { INTERNAL } from './internal-codes.ts';
-import { keyHash } from './key-hash.ts';
-import { isPast } from './key-record.ts';
-import type { KeyRecord, LocatedRecord, RecordImage } from './key-record.ts';
+import { hashDeadlines, VALUE_HEAD_BYTES, type HashDeadlines } from './collections/named/hash-deadlines.ts';
+import { Pages } from './collections/pages/pages.ts';
+import { Sequence, type SequenceRoot } from './collections/pages/sequence.ts';
+import { commandByName, growsData, knownCommand } from './execution/registry.ts';
+import { Definitions } from './state/definitions.ts';
+import { DeletionHistory } from './keyspace/deletion-history.ts';
+import { Digest } from './state/digest.ts';
+import type { DigestHistory } from './state/digest-history.ts';
+import { Effects } from './keyspace/effects.ts';
+import { NO_BOUNDS } from './state/space-limits.ts';
+import type { GrowthBounds } from './state/space-limits.ts';
+import { INTERNAL } from './wrappers/internal-codes.ts';
+import { keyHash } from './heap/key-hash.ts';
+import { isPast } from './heap/key-record.ts';
+import type { KeyRecord, LocatedRecord, RecordImage } from './heap/key-record.ts';
 import {
   COPIED_BYTES,
   COST_AT_ONCE_MAX,
@@ -46,22 +46,22 @@ import {
   VIEWS_OPEN_MAX,
   WRITE_COST_MAX,
 } from './limits.ts';
-import { LongWork, refuseCost, runAtOnce } from './long-work.ts';
-import { MemoryReturn } from './memory-return.ts';
-import { PausedRead, PausedWrite } from './paused-command.ts';
-import { Records } from './records.ts';
-import { REFUSED_TYPE, RefusedCommand } from './refused-command.ts';
+import { LongWork, refuseCost, runAtOnce } from './execution/long-work.ts';
+import { MemoryReturn } from './heap/memory-return.ts';
+import { PausedRead, PausedWrite } from './execution/paused-command.ts';
+import { Records } from './heap/records.ts';
+import { REFUSED_TYPE, RefusedCommand } from './execution/refused-command.ts';
 import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from './error-replies.ts';
-import { ErrorReply, type Reply } from './reply.ts';
+import { ErrorReply, type Reply } from '../redis/reply.ts';
 import { agreedScriptMemory, LARGE_HOST, type ScriptHost } from './scripts/memory-budget.ts';
-import { SESSION_LIMITS, type SessionLimits } from './session-limits.ts';
-import { Sessions } from './sessions.ts';
-import { StoreView } from './store-view.ts';
-import type { StoreHeader } from './store-view.ts';
+import { SESSION_LIMITS, type SessionLimits } from './state/session-limits.ts';
+import { Sessions } from './state/sessions.ts';
+import { StoreView } from './keyspace/store-view.ts';
+import type { StoreHeader } from './keyspace/store-view.ts';
 import { SINCE, VERSION } from '../paxos/cluster-version.ts';
-import { type RecordChange, UndoJournal } from './undo-journal.ts';
-import type { ValueType } from './value-type.ts';
-import { type WaitImage, type WaitPlan, Waits } from './waits.ts';
+import { type RecordChange, UndoJournal } from './keyspace/undo-journal.ts';
+import type { ValueType } from './heap/value-type.ts';
+import { type WaitImage, type WaitPlan, Waits } from './state/waits.ts';
 
 /** To delete a field of a large hash with its deadline takes as long as to delete so many keys. */
 const KEYS_PER_FIELD = 3;

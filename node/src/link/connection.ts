@@ -11,7 +11,7 @@ import type { Secret } from '../auth/secret.ts';
 import { bytesOf } from '../codec/bytes.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { NodeError } from '../errors.ts';
-import { readIntoSlabs } from '../shared-read-buffer.ts';
+import { readIntoSlabs } from '../net/shared-read-buffer.ts';
 import { FrameSender } from './frame-sender.ts';
 import { parseFirstFrame } from './hello.ts';
 import type { Purpose, Refusal } from './hello.ts';

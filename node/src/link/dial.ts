@@ -13,7 +13,7 @@ import { encodeHello, mismatchOf } from './hello.ts';
 import type { Hello } from './hello.ts';
 import { channelOf, encodeProofs, secretsProven } from './secret-challenge.ts';
 import type { Transcript } from './secret-challenge.ts';
-import { resolveHost } from './resolve-host.ts';
+import { resolveHost } from '../net/resolve-host.ts';
 import { PEER_PATH, WEB_SOCKET_OPTIONS, discard, zeroMask } from './web-socket-options.ts';
 
 export interface DialTarget {

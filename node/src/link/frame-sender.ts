@@ -5,7 +5,7 @@
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import { bytesOf } from '../codec/bytes.ts';
-import { DirectWriter } from '../direct-writer.ts';
+import { DirectWriter } from '../net/direct-writer.ts';
 
 /** RFC 6455, section 5.2. */
 const FINAL_BINARY = 0x82;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Registry } from 'prom-client';
-import { Digest } from '../kv/digest.ts';
+import { Digest } from '../kv/state/digest.ts';
 import { DigestCheckpoints } from './digest-checkpoints.ts';
 
 /** As many slots as are applied, with the same commands everywhere. */

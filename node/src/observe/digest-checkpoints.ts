@@ -6,8 +6,8 @@
  * The newest content check is one more checkpoint, with `interval="contents"`, so the same alert rule compares it.
  */
 import { Gauge, type Registry } from 'prom-client';
-import { Digest } from '../kv/digest.ts';
-import { DigestHistory } from '../kv/digest-history.ts';
+import { Digest } from '../kv/state/digest.ts';
+import { DigestHistory } from '../kv/state/digest-history.ts';
 
 /** Slots, powers of two. With scrapes each 30 s they serve up to about 1, 70 and 4,400 slots a second: more than a cluster chooses. */
 export const CHECKPOINT_INTERVALS: readonly number[] = [64, 4_096, 262_144];

@@ -1,8 +1,8 @@
 /** What a replica tells its clients unasked: messages, keyspace notifications and invalidations. All Redis ports share it. */
 import { SUBSCRIPTION_KINDS, type SubscriptionKind } from '../codec/pubsub-message.ts';
-import type { ChannelMessage, Effect } from '../kv/effects.ts';
-import { eventClassesOf } from '../kv/event-classes.ts';
-import { settingOf } from '../kv/settings.ts';
+import type { ChannelMessage, Effect } from '../kv/keyspace/effects.ts';
+import { eventClassesOf } from '../kv/keyspace/event-classes.ts';
+import { settingOf } from '../kv/state/settings.ts';
 import type { Store } from '../kv/store.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { messagesOf } from './keyspace-events.ts';

@@ -2,9 +2,9 @@
  * Keyspace notifications, by Redis's names. They follow from a command and the keys that it has changed, so commands need not know of them: by
  * default the event has the command's name, and the class of the key's type. The tables here have the exceptions.
  */
-import type { ChannelMessage, Effect, ExecutedCommand, KeyChange } from '../kv/effects.ts';
-import { ErrorReply } from '../kv/reply.ts';
-import type { ValueType } from '../kv/value-type.ts';
+import type { ChannelMessage, Effect, ExecutedCommand, KeyChange } from '../kv/keyspace/effects.ts';
+import { ErrorReply } from '../redis/reply.ts';
+import type { ValueType } from '../kv/heap/value-type.ts';
 
 type KeyEvent = readonly [name: string, key: string];
 

@@ -1,7 +1,7 @@
 /** Who has subscribed to what: the clients of this replica, and how many clients of each peer. */
 import type { SubscriptionKind } from '../codec/pubsub-message.ts';
-import type { ChannelMessage } from '../kv/effects.ts';
-import { Glob } from '../kv/glob.ts';
+import type { ChannelMessage } from '../kv/keyspace/effects.ts';
+import { Glob } from '../redis/glob.ts';
 import { MATCH_STEPS_MAX } from '../kv/limits.ts';
 
 /** Called in the middle of the replica's work: it must not call the replica. */

@@ -2,7 +2,7 @@
  * Which client of this replica may have which key in its cache. A key enters in the same call that answers its read, and leaves with an
  * invalidation: when it changes, when the table is full, or when this replica can't tell any more whether it has changed.
  */
-import type { Effect } from '../kv/effects.ts';
+import type { Effect } from '../kv/keyspace/effects.ts';
 import { CUT_OFF_MS, ENTRY_BYTES, TRACKED_BYTES_MAX } from './limits.ts';
 
 export interface Cache {

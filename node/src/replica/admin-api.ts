@@ -1,7 +1,7 @@
 /** What a replica offers to operators, through its admin port. Each answer comes by a callback. */
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Addresses, Member } from '../paxos/configuration.ts';
-import type { RefusalCode } from './membership.ts';
+import type { RefusalCode } from './members/membership.ts';
 
 export interface AdminDone {
   readonly kind: 'done';

@@ -4,14 +4,14 @@
  * it is known, so that a server can gather a connection's answers into one write.
  */
 import type { Halt } from '../admin-api/halt.ts';
-import type { ReadonlyDefinitions } from '../kv/definitions.ts';
-import type { ChannelMessage } from '../kv/effects.ts';
-import type { Reply } from '../kv/reply.ts';
+import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
+import type { ChannelMessage } from '../kv/keyspace/effects.ts';
+import type { Reply } from '../redis/reply.ts';
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { Broker } from '../pubsub/broker.ts';
-import type { PausedRead } from '../kv/paused-command.ts';
-import type { Handovers } from './handovers.ts';
+import type { PausedRead } from '../kv/execution/paused-command.ts';
+import type { Handovers } from './blocking/handovers.ts';
 
 /**
  * `notDone`: this request is certainly not executed, and never will be. `unknown`: it may have been executed,
@@ -62,7 +62,7 @@ export function waitingSinceMs(sink: ReplySink, token: number, nowMs: number): n
 /** The replica, as a server sees it. Arguments are latin1 strings without the command's name. */
 export interface ReplicaApi {
   /**
-   * Puts a command (by its code in `kv/commands.ts`) into the log, here or by way of the leader,
+   * Puts a command (by its code in `kv/execution/registry.ts`) into the log, here or by way of the leader,
    * and answers when it is applied here. A read-only command is allowed: it then keeps its place
    * behind the writes before it. Outcomes of one sink come in the order of its calls, unless they fail.
    */

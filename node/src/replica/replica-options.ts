@@ -1,18 +1,18 @@
 /** What a replica is made of: its parts, already built, and the seams to the world. */
-import type { StoreListener } from '../kv/change-listener.ts';
+import type { StoreListener } from '../kv/keyspace/change-listener.ts';
 import type { Links } from '../link/links.ts';
 import type { Restored } from '../paxos/acceptor.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { Timing } from '../paxos/timing.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { Snapshots } from '../snapshot/snapshots.ts';
-import type { Applier } from './applier.ts';
-import type { LargeScripts } from './large-scripts.ts';
-import type { ApplyFailure } from './apply-failure.ts';
-import type { ReadFailed } from './read-guard.ts';
-import type { ProposalOptions } from './proposer.ts';
-import type { CopiedDirectory } from './quarantine-monitor.ts';
-import type { PendingWrites } from './pending-writes.ts';
+import type { Applier } from './apply/applier.ts';
+import type { LargeScripts } from './writes/large-scripts.ts';
+import type { ApplyFailure } from './apply/apply-failure.ts';
+import type { ReadFailed } from './reads/read-guard.ts';
+import type { ProposalOptions } from './writes/proposer.ts';
+import type { CopiedDirectory } from './members/quarantine-monitor.ts';
+import type { PendingWrites } from './writes/pending-writes.ts';
 import type { SnapshotSizes } from '../snapshot/keeper.ts';
 
 export interface ReplicaOptions extends ProposalOptions {

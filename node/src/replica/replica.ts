@@ -16,25 +16,25 @@ import type { SnapshotHeader } from '../snapshot/format/header.ts';
 import { isSnapshotMessage } from '../codec/snapshot-message.ts';
 import { isPubSubMessage } from '../codec/pubsub-message.ts';
 import { Corruption, NewerData } from '../errors.ts';
-import type { ReadonlyDefinitions } from '../kv/definitions.ts';
-import type { ChannelMessage } from '../kv/effects.ts';
+import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
+import type { ChannelMessage } from '../kv/keyspace/effects.ts';
 import type { Store } from '../kv/store.ts';
-import { commandByCode } from '../kv/commands.ts';
+import { commandByCode } from '../kv/execution/registry.ts';
 import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../paxos/ballot.ts';
 import type { Configuration } from '../paxos/configuration.ts';
 import type { Envelope, Event, Step } from '../paxos/message.ts';
 import { Paxos } from '../paxos/paxos.ts';
 import type { Broker } from '../pubsub/broker.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
-import { ClusterAdmin } from './cluster-admin.ts';
-import type { Applier } from './applier.ts';
-import { ApplyLoop } from './apply-loop.ts';
-import { CatchUpServer } from './catch-up-server.ts';
-import { ContentChecks } from './content-checks.ts';
-import { Drain, SHUTTING_DOWN } from './drain.ts';
+import { ClusterAdmin } from './members/cluster-admin.ts';
+import type { Applier } from './apply/applier.ts';
+import { ApplyLoop } from './apply/apply-loop.ts';
+import { CatchUpServer } from './peers/catch-up-server.ts';
+import { ContentChecks } from './apply/content-checks.ts';
+import { Drain, SHUTTING_DOWN } from './health/drain.ts';
 import type { Outcome, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from './replica-api.ts';
 import { Failure, waitingSinceMs } from './replica-api.ts';
-import { ClusterIdentity, PeerRegistry, type PermanentExit } from './peer-registry.ts';
+import { ClusterIdentity, PeerRegistry, type PermanentExit } from './peers/peer-registry.ts';
 import {
   LEADERLESS_GRACE_MS,
   LONG_READ_MS_MAX,
@@ -42,29 +42,29 @@ import {
   READ_WORK_MAX,
   WRITE_DEADLINE_MS,
 } from './limits.ts';
-import { growthRefusal } from './space-limit-proposer.ts';
-import { MessageRelay } from './message-relay.ts';
-import { messageText } from './message-text.ts';
-import { Outbox, withoutSuperseded } from './outbox.ts';
-import { Proposer } from './proposer.ts';
-import { PendingReads } from './pending-reads.ts';
-import { QuarantineMonitor } from './quarantine-monitor.ts';
-import { ReadGuard } from './read-guard.ts';
-import { Readiness } from './readiness.ts';
+import { growthRefusal } from './writes/space-limit-proposer.ts';
+import { MessageRelay } from './pubsub/message-relay.ts';
+import { messageText } from './peers/message-text.ts';
+import { Outbox, withoutSuperseded } from './peers/outbox.ts';
+import { Proposer } from './writes/proposer.ts';
+import { PendingReads } from './reads/pending-reads.ts';
+import { QuarantineMonitor } from './members/quarantine-monitor.ts';
+import { ReadGuard } from './reads/read-guard.ts';
+import { Readiness } from './health/readiness.ts';
 import type { ReplicaOptions } from './replica-options.ts';
-import type { PendingWrites } from './pending-writes.ts';
+import type { PendingWrites } from './writes/pending-writes.ts';
 import { Backups } from '../snapshot/backup.ts';
 import { SNAPSHOT_SIZES, SnapshotKeeper } from '../snapshot/keeper.ts';
-import { DelayedAccepts } from './delayed-accepts.ts';
-import { DiskMonitor } from './disk-monitor.ts';
-import { ScriptBudget } from './script-budget.ts';
-import { StaleReads } from './stale-reads.ts';
-import { statusOf } from './status.ts';
-import { TimeKeeper } from './time-keeper.ts';
-import { WaitingClients } from './waiting-clients.ts';
-import { WaitingReads } from './waiting-reads.ts';
-import { ClusterVersionUpgrade } from './cluster-version-upgrade.ts';
-import { VersionGate } from './version-gate.ts';
+import { DelayedAccepts } from './apply/delayed-accepts.ts';
+import { DiskMonitor } from './health/disk-monitor.ts';
+import { ScriptBudget } from './writes/script-budget.ts';
+import { StaleReads } from './reads/stale-reads.ts';
+import { statusOf } from './health/status.ts';
+import { TimeKeeper } from './time/time-keeper.ts';
+import { WaitingClients } from './blocking/waiting-clients.ts';
+import { WaitingReads } from './blocking/waiting-reads.ts';
+import { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts';
+import { VersionGate } from './writes/version-gate.ts';
 
 export class Replica implements ReplicaApi {
   readonly #options: ReplicaOptions;

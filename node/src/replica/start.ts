@@ -3,8 +3,8 @@
  * known to be chosen, and only then starts the core.
  */
 import { Corruption } from '../errors.ts';
-import type { DigestHistory } from '../kv/digest-history.ts';
-import type { SessionLimits } from '../kv/session-limits.ts';
+import type { DigestHistory } from '../kv/state/digest-history.ts';
+import type { SessionLimits } from '../kv/state/session-limits.ts';
 import { compareBallots, type Slot } from '../paxos/ballot.ts';
 import type { ActiveConfiguration } from '../paxos/configuration.ts';
 import { provenChosen } from '../paxos/acceptor.ts';
@@ -15,13 +15,13 @@ import { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { WalOptions, Recovered } from '../storage/write-ahead-log.ts';
 import { snapshotName } from '../snapshot/file-name.ts';
 import { Snapshots } from '../snapshot/snapshots.ts';
-import { Applier } from './applier.ts';
-import type { ApplyFailure, ApplyGate } from './apply-failure.ts';
-import { LargeScripts, type LargeScriptsOptions } from './large-scripts.ts';
+import { Applier } from './apply/applier.ts';
+import type { ApplyFailure, ApplyGate } from './apply/apply-failure.ts';
+import { LargeScripts, type LargeScriptsOptions } from './writes/large-scripts.ts';
 import { REPLAY_BYTES } from './limits.ts';
 import { Replica } from './replica.ts';
 import type { ReplicaOptions } from './replica-options.ts';
-import { PendingWrites } from './pending-writes.ts';
+import { PendingWrites } from './writes/pending-writes.ts';
 import { restoreSnapshot } from '../snapshot/restore.ts';
 
 export type StartOptions = Omit<

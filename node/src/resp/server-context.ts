@@ -2,11 +2,11 @@
 import type { SecretFile } from '../auth/secret-file.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
-import type { ClientHandle } from './client.ts';
-import type { ClientMemory } from './client-memory.ts';
+import type { ClientHandle } from './client/client.ts';
+import type { ClientMemory } from './connection/client-memory.ts';
 import type { Diagnostics } from './diagnostics/diagnostics.ts';
 import type { Topology } from './topology.ts';
-import type { UnauthenticatedClients } from './unauthenticated-clients.ts';
+import type { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
 
 /** `plain` serves every command; `cluster` redirects commands with keys to the leader, as Redis Cluster does. */
 export type Mode = 'plain' | 'cluster';

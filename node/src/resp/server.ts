@@ -5,18 +5,18 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import { createServer as createSecureServer } from 'node:tls';
 import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
-import { ConnectionPlaces } from '../connection-places.ts';
+import { ConnectionPlaces } from '../net/connection-limits.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { Tls } from '../tls/tls.ts';
-import { Client } from './client.ts';
-import { ClientMemory } from './client-memory.ts';
-import { Connection } from './connection.ts';
+import { Client } from './client/client.ts';
+import { ClientMemory } from './connection/client-memory.ts';
+import { Connection } from './connection/connection.ts';
 import { Diagnostics } from './diagnostics/diagnostics.ts';
 import { CLIENTS_MAX, CLOSE_TIMEOUT_MS, LINGER_MS, SENDING_MS_MAX } from './limits.ts';
 import type { Mode, ServerContext, Statistics } from './server-context.ts';
 import { type LoadBalancer, Topology } from './topology.ts';
-import { UnauthenticatedClients } from './unauthenticated-clients.ts';
+import { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
 
 /** Redis's default of `tcp-keepalive`: finds connections whose client has vanished. */
 const KEEP_ALIVE_DELAY_MS = 300_000;

@@ -5,8 +5,8 @@
 import { replicaText } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaApi, ReplicaStatus } from '../replica/replica-api.ts';
-import { ErrorReply } from '../kv/reply.ts';
-import { keySlot } from './key-slot.ts';
+import { ErrorReply } from '../redis/reply.ts';
+import { keySlot } from '../redis/key-slot.ts';
 import { STATUS_AGE_MS_MAX } from './limits.ts';
 
 const NODE_ID_DIGITS = 40;

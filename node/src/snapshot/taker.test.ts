@@ -1,7 +1,7 @@
 /** When snapshots are taken: three replicas that apply the same log. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { queued } from '../kv/commands.arbitrary.ts';
+import { queued } from '../kv/testing/commands.arbitrary.ts';
 import { Store } from '../kv/store.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { Paxos } from '../paxos/paxos.ts';
@@ -10,8 +10,8 @@ import { TIMING } from '../paxos/timing.ts';
 import { toPromise } from '../storage/to-promise.ts';
 import { MemoryFiles } from '../storage/memory-files.ts';
 import { Snapshots } from './snapshots.ts';
-import { Applier } from '../replica/applier.ts';
-import { Outbox } from '../replica/outbox.ts';
+import { Applier } from '../replica/apply/applier.ts';
+import { Outbox } from '../replica/peers/outbox.ts';
 import { SnapshotTaker } from './taker.ts';
 
 const MEMBERS: readonly ReplicaId[] = [1, 2, 3];

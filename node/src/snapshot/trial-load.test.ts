@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Corruption } from '../errors.ts';
-import { commandByName } from '../kv/commands.ts';
-import { INTERNAL } from '../kv/internal-codes.ts';
+import { commandByName } from '../kv/execution/registry.ts';
+import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
 import { Store } from '../kv/store.ts';
-import type { ViewContent } from '../kv/store-view.ts';
+import type { ViewContent } from '../kv/keyspace/store-view.ts';
 import { Caller } from '../kv/testing/caller.ts';
-import { ErrorReply } from '../kv/reply.ts';
+import { ErrorReply } from '../redis/reply.ts';
 import { contentDigestOf } from './format/content-digest.ts';
 import { SnapshotWriter } from './format/snapshot.ts';
 import { restored, snapshotOf } from './format/testing/store-snapshots.ts';

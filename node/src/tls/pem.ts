@@ -4,7 +4,7 @@
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { InvalidInput } from '../errors.ts';
-import { BYTE_ORDER_MARK, LINE_END, refuseUtf16 } from '../small-files.ts';
+import { BYTE_ORDER_MARK, LINE_END, refuseUtf16 } from '../config-files/small-files.ts';
 
 /** A file as it was named, and what it holds. */
 export interface NamedBytes {

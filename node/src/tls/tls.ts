@@ -9,7 +9,7 @@
  */
 import type { ConnectionOptions, SecureContextOptions, Server, TlsOptions } from 'node:tls';
 import { isIP } from 'node:net';
-import { FileReloader, type Report } from '../file-reloader.ts';
+import { FileReloader, type Report } from '../config-files/file-reloader.ts';
 import { guardPort } from './guarded-port.ts';
 import { readTlsFiles, TLS_VERSION_MIN, type TlsFileNames, type TlsMaterial } from './tls-files.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { StoreReplica } from '../replica/testing/store-replica.ts';
-import { commandByCode } from '../kv/commands.ts';
-import { INTERNAL } from '../kv/internal-codes.ts';
+import { commandByCode } from '../kv/execution/registry.ts';
+import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
 import { Failure, type Outcome, type ReplicaStatus, type ReplySink } from '../replica/replica-api.ts';
 import { type RequestTrace, Tracing } from './traced-replica.ts';
 

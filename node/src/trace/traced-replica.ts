@@ -4,10 +4,10 @@
  * got how far. So the driver knows nothing of traces, and requests that are not sampled cost one draw.
  */
 import { decodeAsUser } from '../kv/acl/as-user-command.ts';
-import { INTERNAL } from '../kv/internal-codes.ts';
-import { commandByCode } from '../kv/commands.ts';
-import type { ReadonlyDefinitions } from '../kv/definitions.ts';
-import { ErrorReply } from '../kv/reply.ts';
+import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
+import { commandByCode } from '../kv/execution/registry.ts';
+import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
+import { ErrorReply } from '../redis/reply.ts';
 import type { Paxos } from '../paxos/paxos.ts';
 import {
   Failure,
@@ -18,7 +18,7 @@ import {
   type Staleness,
 } from '../replica/replica-api.ts';
 import { SlotTimes } from './slot-times.ts';
-import type { PausedRead } from '../kv/paused-command.ts';
+import type { PausedRead } from '../kv/execution/paused-command.ts';
 
 /** How far a replica's core is. */
 type Progress = Pick<Paxos, 'window' | 'durableThrough' | 'chosen'>;

@@ -1,6 +1,6 @@
 /** One change of one key, as the history keeps it. It is shared by all who get it, and does not change once the hub has made it. */
 
-import type { ValueType } from '../kv/value-type.ts';
+import type { ValueType } from '../kv/heap/value-type.ts';
 
 /** `clear`: every key was deleted at once. It has no key, and concerns every watch. */
 export type ChangeKind = 'put' | 'delete' | 'expire' | 'clear';

@@ -9,7 +9,7 @@
  * transaction go together.
  */
 import assert from 'node:assert/strict';
-import type { ValueType } from '../kv/value-type.ts';
+import type { ValueType } from '../kv/heap/value-type.ts';
 import type { ChangeEvent, ChangeKind } from './change-event.ts';
 import { EVENT_BYTES, HistoryChunk } from './history-chunk.ts';
 

@@ -2,7 +2,7 @@
  * Consecutive events of the history, in memory outside of the JavaScript heap that is used again and again. As strings they would all live
  * for seconds and then die, so the garbage collector would copy each of them twice, and keep several times their size.
  */
-import { VALUE_TYPES, type ValueType } from '../kv/value-type.ts';
+import { VALUE_TYPES, type ValueType } from '../kv/heap/value-type.ts';
 import { ChangeEvent, type ChangeKind } from './change-event.ts';
 
 const KINDS: readonly ChangeKind[] = ['put', 'delete', 'expire', 'clear'];

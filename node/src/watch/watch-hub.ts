@@ -9,8 +9,8 @@
  * out, or the watch ends and says so. Atomic: all that one revision did comes in one piece. Resumable: from any revision that
  * the history still has, here or at another replica. Bookmarkable: `sentThrough` says up to which revision all has been handed over.
  */
-import type { ChangeListener, StoreListener } from '../kv/change-listener.ts';
-import type { ValueType } from '../kv/value-type.ts';
+import type { ChangeListener, StoreListener } from '../kv/keyspace/change-listener.ts';
+import type { ValueType } from '../kv/heap/value-type.ts';
 import type { Store } from '../kv/store.ts';
 import { ChangeEvent, type ChangeKind } from './change-event.ts';
 import { compacted, closing, slow, tooMany } from './end-reasons.ts';

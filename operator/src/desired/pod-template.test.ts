@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { CONNECTION_VARIABLES } from '../../../node/ctl/connections.ts';
-import { type Options, parseOptions } from '../../../node/src/options.ts';
+import { CONNECTION_VARIABLES } from '../../../node/ctl/client/connections.ts';
+import { type Options, parseOptions } from '../../../node/src/process/options/options.ts';
 import { podTemplate } from './pod-template.ts';
 import { FULL_SPEC, inputExample } from './testing/input-example.ts';
 

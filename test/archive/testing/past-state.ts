@@ -3,8 +3,8 @@ import { destinationOf, S3_OPTIONS } from '../../../node/ctl/archive/destination
 import type { Destination } from '../../../node/ctl/archive/destination.ts';
 import { stateAt } from '../../../node/ctl/archive/point-in-time.ts';
 import type { RestoreTarget } from '../../../node/ctl/archive/restore-target.ts';
-import { CommandLine } from '../../../node/src/command-line.ts';
-import { commandByName } from '../../../node/src/kv/commands.ts';
+import { CommandLine } from '../../../node/src/cli/command-line.ts';
+import { commandByName } from '../../../node/src/kv/execution/registry.ts';
 
 export function destinationAt(
   url: string,

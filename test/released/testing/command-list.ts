@@ -1,6 +1,7 @@
 /** The commands that a release can apply, by their codes in the log. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { modulePath } from '../../testing/module-path.ts';
 
 /** By code: the name, and `read` or `write`. */
 export type CommandList = Readonly<Record<string, string>>;
@@ -10,7 +11,8 @@ const CODES_END = 2 ** 16;
 
 /** Asks the sources below `root`. */
 export async function commandListOf(root: string): Promise<CommandList> {
-  const { commandByCode } = (await import(path.join(root, 'node/src/kv/commands.ts'))) as {
+  const registry = modulePath(root, 'node/src/kv/execution/registry.ts', 'node/src/kv/commands.ts');
+  const { commandByCode } = (await import(registry)) as {
     commandByCode: (code: number) => { readonly name: string; readonly access: string } | undefined;
   };
   const list: Record<string, string> = {};

@@ -1,6 +1,6 @@
 /** All that a replica has to say of the data that it holds, by the API that every release has. */
 import { createHash } from 'node:crypto';
-import type { ValueType } from '../../../node/src/kv/value-type.ts';
+import type { ValueType } from '../../../node/src/kv/heap/value-type.ts';
 import type { RealCluster, Status } from '../../testing/real-cluster.ts';
 import { type RawReply, RespConnection } from '../../testing/resp-connection.ts';
 import { LAST_SEQUENCE } from './stored-data.ts';

@@ -5,6 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { modulePath } from '../../testing/module-path.ts';
 import { load } from 'js-yaml';
 
 export type Names = Readonly<Record<string, readonly string[]>>;
@@ -33,7 +34,8 @@ interface Rules {
 
 /** By program: its commands, each as words. */
 function programsOf(root: string): Record<string, string[][]> {
-  const list = `const { COMMANDS } = await import('./node/ctl/command-list.ts');
+  const commandList = modulePath(root, 'node/ctl/cli/command-list.ts', 'node/ctl/command-list.ts');
+  const list = `const { COMMANDS } = await import(${JSON.stringify(commandList)});
     console.log(JSON.stringify(COMMANDS.map(({ name }) => name.split(' '))))`;
   const printed = execFileSync(process.execPath, ['--input-type=module', '--eval', list], {
     cwd: root,

@@ -4,19 +4,23 @@ import path from 'node:path';
 import type * as Batches from '../../../node/src/codec/command-batch.ts';
 import type { Configuration } from '../../../node/src/paxos/configuration.ts';
 import type { Entry } from '../../../node/src/paxos/entry.ts';
-import type * as Appliers from '../../../node/src/replica/applier.ts';
-import type { Pending } from '../../../node/src/replica/pending-writes.ts';
+import type * as Appliers from '../../../node/src/replica/apply/applier.ts';
+import type { Pending } from '../../../node/src/replica/writes/pending-writes.ts';
 import type * as Snapshots from '../../../node/src/snapshot/format/snapshot.ts';
+import { modulePath } from '../../testing/module-path.ts';
 import { codeOf, isRead, multi, type Words } from './log-commands.ts';
 
 /** The modules of one release. What is used of them here has kept its types. */
 export type Sources = typeof Batches & typeof Appliers & typeof Snapshots;
 
 export async function loadSources(root: string): Promise<Sources> {
-  const files = ['codec/command-batch.ts', 'replica/applier.ts', 'snapshot/format/snapshot.ts'];
-  const modules = await Promise.all(
-    files.map(async (file) => (await import(path.join(root, 'node/src', file))) as object),
-  );
+  const sources = path.join(root, 'node/src');
+  const files = [
+    modulePath(sources, 'codec/command-batch.ts'),
+    modulePath(sources, 'replica/apply/applier.ts', 'replica/applier.ts'),
+    modulePath(sources, 'snapshot/format/snapshot.ts'),
+  ];
+  const modules = await Promise.all(files.map(async (file) => (await import(file)) as object));
   return Object.assign({}, ...modules) as Sources;
 }
 

@@ -1,7 +1,7 @@
 /** Signed requests to one bucket. */
 import { hash } from 'node:crypto';
 import aws4 from 'aws4';
-import type { Answer } from '../../connections.ts';
+import type { Answer } from '../../client/connections.ts';
 import type { CredentialSource } from './credentials.ts';
 import type { Transport } from './transport.ts';
 

@@ -3,10 +3,10 @@ import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http'
 import https from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
-import type { Answer } from '../../connections.ts';
-import { EXIT } from '../../exit-code.ts';
-import { CommandFailure, unreachable } from '../../failure.ts';
-import { bodyOf } from '../../response-body.ts';
+import type { Answer } from '../../client/connections.ts';
+import { EXIT } from '../../cli/exit-code.ts';
+import { CommandFailure, unreachable } from '../../cli/failure.ts';
+import { bodyOf } from '../../client/response-body.ts';
 import { textOf } from './xml.ts';
 
 /** Together well below the 30 s for which a replica waits for the reader of a backup. */

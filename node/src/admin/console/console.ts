@@ -8,9 +8,9 @@
  *     /console/keys/…    like /v1/kv of the HTTP port
  */
 import express, { type Express, type Request, type Response } from 'express';
-import { sendJson } from '../../http/responses.ts';
-import { guard } from '../../http/authorization.ts';
-import { onlyMethods } from '../../http/routes.ts';
+import { sendJson } from '../../http/transport/responses.ts';
+import { guard } from '../../http/transport/authorization.ts';
+import { onlyMethods } from '../../http/transport/routes.ts';
 import type { LatencyCounts } from '../../observe/histogram.ts';
 import type { Tls } from '../../tls/tls.ts';
 import type { RecentEvents } from './recent-events.ts';

@@ -5,10 +5,10 @@
 import type { NextFunction, Request, Response } from 'express';
 import type { SecretFile } from '../../auth/secret-file.ts';
 import { clientGuard } from '../../http/client-guard.ts';
-import { BodyReader } from '../../http/body.ts';
+import { BodyReader } from '../../http/transport/body.ts';
 import { RequestQueue } from '../../http/request-queue.ts';
-import { KvRoutes } from '../../http/kv-routes.ts';
-import { methodNotAllowed, sendProblem } from '../../http/problem.ts';
+import { KvRoutes } from '../../http/keys/kv-routes.ts';
+import { methodNotAllowed, sendProblem } from '../../http/transport/problem.ts';
 import { ANONYMOUS, usersOf } from '../../kv/acl/users.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';

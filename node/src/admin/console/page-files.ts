@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Request, Response } from 'express';
-import { notFound, sendProblem } from '../../http/problem.ts';
+import { notFound, sendProblem } from '../../http/transport/problem.ts';
 
 const FOLDER = path.join(import.meta.dirname, '../../../console');
 const FIRST = 'page.html';

@@ -5,8 +5,8 @@
 import type { Request, Response } from 'express';
 import type { MemberStatus } from '../../admin-api/replica-status.ts';
 import type { SecretFile } from '../../auth/secret-file.ts';
-import { secretOf } from '../../http/authorization.ts';
-import { sendProblem } from '../../http/problem.ts';
+import { secretOf } from '../../http/transport/authorization.ts';
+import { sendProblem } from '../../http/transport/problem.ts';
 import { type Asked, memberStatuses, newestMembers, viewOf } from './cluster-view.ts';
 import { type FeedMessage, feedMessageOf } from './feed-message.ts';
 import type { KeyTerms } from './key-access.ts';

@@ -1,7 +1,7 @@
 /** An admin port under test. Requests that change members throw. */
 import type { TestContext } from 'node:test';
 import { listening } from '../../http/testing/running-server.ts';
-import { DigestHistory } from '../../kv/digest-history.ts';
+import { DigestHistory } from '../../kv/state/digest-history.ts';
 import type { ReplicaAdmin } from '../../replica/admin-api.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 import { AdminServer, type AdminServerOptions } from '../server.ts';

@@ -4,8 +4,8 @@ import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 import { WatchHub } from '../../watch/watch-hub.ts';
 import { WATCH_LIMITS, type WatchLimits } from '../../watch/limits.ts';
-import type { Listened } from '../listener.ts';
-import type { LogPrinter } from '../log-routes.ts';
+import type { Listened } from '../transport/listener.ts';
+import type { LogPrinter } from '../compat/log-routes.ts';
 import { HttpApiServer, type HttpApiServerOptions } from '../server.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 

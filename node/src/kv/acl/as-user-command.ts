@@ -3,7 +3,7 @@
  *
  *     user, proof, code, then the command's own arguments
  */
-import type { QueuedCommand } from '../multi-exec.ts';
+import type { QueuedCommand } from '../wrappers/multi-exec.ts';
 import type { Login } from './users.ts';
 
 export function encodeAsUser({ user, proof }: Login, code: number, args: readonly string[]): string[] {

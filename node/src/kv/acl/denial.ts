@@ -1,6 +1,6 @@
 /** Why a user may not do something, in the words of Redis 7.2. */
 import { quotable } from '../error-replies.ts';
-import { ErrorReply } from '../reply.ts';
+import { ErrorReply } from '../../redis/reply.ts';
 
 export interface Denial {
   /** `option`: SORT would read keys that it does not name. `auth`: the password is wrong, or no longer valid. */

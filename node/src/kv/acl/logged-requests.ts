@@ -1,10 +1,10 @@
 /** What a command of the log asks for, in the terms of ACL rules. */
-import type { Command } from '../command.ts';
-import { decodeTxn } from '../conditional-txn.ts';
-import { INTERNAL } from '../internal-codes.ts';
-import type { QueuedCommand } from '../multi-exec.ts';
-import { ErrorReply } from '../reply.ts';
-import { wrappedCommands } from '../wrapped-commands.ts';
+import type { Command } from '../declaration/command.ts';
+import { decodeTxn } from '../wrappers/conditional-txn.ts';
+import { INTERNAL } from '../wrappers/internal-codes.ts';
+import type { QueuedCommand } from '../wrappers/multi-exec.ts';
+import { ErrorReply } from '../../redis/reply.ts';
+import { wrappedCommands } from '../wrappers/wrapped-commands.ts';
 import { decodeAsUser } from './as-user-command.ts';
 import { hasSubcommands } from './categories.ts';
 import { denialError } from './denial.ts';

@@ -1,6 +1,6 @@
 /** The language of `ACL SETUSER`: rules make the record of a user, and a record reads as rules again. Passwords arrive here as hashes. */
 import { quotable } from '../error-replies.ts';
-import { ErrorReply, limitError } from '../reply.ts';
+import { ErrorReply, limitError } from '../../redis/reply.ts';
 import { CATEGORIES, hasSubcommands, isCommandName } from './categories.ts';
 
 /** Each rule is compared with all that the user has: this bounds one change to milliseconds. */

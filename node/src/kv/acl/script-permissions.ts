@@ -1,7 +1,7 @@
 /** Checks the calls of a user's scripts. What it denies travels with the reply to the replica that was asked, for its `ACL LOG`. */
 import { spendSteps } from '../../lua/budget.ts';
-import type { Command, Permissions } from '../command.ts';
-import { ErrorReply, type Reply, Status } from '../reply.ts';
+import type { Command, Permissions } from '../declaration/command.ts';
+import { ErrorReply, type Reply, Status } from '../../redis/reply.ts';
 import type { Store } from '../store.ts';
 import { type Denial, denialText } from './denial.ts';
 import { type Login, usersOf } from './users.ts';

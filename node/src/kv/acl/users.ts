@@ -1,5 +1,5 @@
 /** The users of a cluster at one moment of its log. */
-import type { ReadonlyDefinitions } from '../definitions.ts';
+import type { ReadonlyDefinitions } from '../state/definitions.ts';
 import { type Denial, NOT_AUTHENTICATED } from './denial.ts';
 import { newUser, type UserRecord, withRules } from './rules.ts';
 import { type RankedDenial, type Request, Selector } from './selector.ts';

@@ -1,11 +1,11 @@
 /** The record of a collection while a command works with it: how every type finds its elements, and saves them. */
-import type { KeyRecord } from '../key-record.ts';
-import { RecordHeap } from '../record-heap.ts';
+import type { KeyRecord } from '../heap/key-record.ts';
+import { RecordHeap } from '../heap/record-heap.ts';
 import type { Store } from '../store.ts';
-import type { ValueType } from '../value-type.ts';
+import type { ValueType } from '../heap/value-type.ts';
 import { elementMemory, type ElementPlaces, elementPlaces } from './collection-value.ts';
-import { Pages } from './pages.ts';
-import { Sequence, type SequenceRoot } from './sequence.ts';
+import { Pages } from './pages/pages.ts';
+import { Sequence, type SequenceRoot } from './pages/sequence.ts';
 
 /**
  * `present`: what the key has. `new`: an empty collection that takes the place of whatever the key has when it is saved. `temporary`: an empty

@@ -7,8 +7,8 @@
  *
  * Pages mean nothing outside of this process: a snapshot has zeros there, and the elements in a section of their own.
  */
-import type { ValueType } from '../value-type.ts';
-import type { SequenceRoot } from './sequence.ts';
+import type { ValueType } from '../heap/value-type.ts';
+import type { SequenceRoot } from './pages/sequence.ts';
 
 const PACKED = '\0';
 const SEQUENCES = '\u0001';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { VERSION } from '../../paxos/cluster-version.ts';
-import { commandByName } from '../commands.ts';
+import { commandByName } from '../execution/registry.ts';
 import { Store } from '../store.ts';
 
 setFlagsFromString('--expose-gc');

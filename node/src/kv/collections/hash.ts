@@ -1,7 +1,7 @@
 /** What makes a hash large, as in Redis: its default settings `hash-max-listpack-entries` and `hash-max-listpack-value`. */
 import type { Store } from '../store.ts';
-import type { ElementRules } from './element-rules.ts';
-import { NamedElements } from './named-elements.ts';
+import type { ElementRules } from './named/element-rules.ts';
+import { NamedElements } from './named/named-elements.ts';
 
 const HASH_RULES: ElementRules = {
   type: 'hash',

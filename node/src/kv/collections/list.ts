@@ -6,13 +6,13 @@
  *     list.insert(list.length, 'last');
  *     list.save();
  */
-import { parseInteger } from '../integer.ts';
+import { parseInteger } from '../../redis/integer.ts';
 import type { Store } from '../store.ts';
 import { CollectionRecord, type Opening } from './collection-record.ts';
 import { packedElements, packedValue, placesValue } from './collection-value.ts';
-import { lengthBytes } from './entry-text.ts';
-import { PackedEntries } from './packed-entries.ts';
-import type { Sequence } from './sequence.ts';
+import { lengthBytes } from './pages/entry-text.ts';
+import { PackedEntries } from './pages/packed-entries.ts';
+import type { Sequence } from './pages/sequence.ts';
 
 /** A list whose packed elements take more is large. Each change writes a packed list anew: so much in less than a microsecond. */
 const PACKED_BYTES_MAX = 1024;

@@ -1,8 +1,8 @@
 /** What makes a set large, as in Redis: its default settings `set-max-listpack-entries`, `set-max-listpack-value` and `set-max-intset-entries`. */
 import type { Store } from '../store.ts';
 import type { Opening } from './collection-record.ts';
-import type { ElementRules } from './element-rules.ts';
-import { NamedElements } from './named-elements.ts';
+import type { ElementRules } from './named/element-rules.ts';
+import { NamedElements } from './named/named-elements.ts';
 
 const SET_RULES: ElementRules = {
   type: 'set',

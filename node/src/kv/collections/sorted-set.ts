@@ -2,13 +2,13 @@
  * A sorted set while a command works with it, whichever form it has. A small one is packed into the value of its record, a large one goes into two
  * sequences, and stays there.
  */
-import { inBatches, type Steps } from '../long-work.ts';
+import { inBatches, type Steps } from '../execution/long-work.ts';
 import type { Store } from '../store.ts';
 import { CollectionRecord, type Opening } from './collection-record.ts';
 import { packedElements, packedValue, placesValue } from './collection-value.ts';
-import { FewMembers } from './few-members.ts';
-import { isScanCursor } from './named-entries.ts';
-import { changeCost, ManyMembers, type ScoredMember } from './sorted-members.ts';
+import { FewMembers } from './sorted/few-members.ts';
+import { isScanCursor } from './named/named-entries.ts';
+import { changeCost, ManyMembers, type ScoredMember } from './sorted/sorted-members.ts';
 
 /** A set with more members, or a longer one, is large, as in Redis with its settings `zset-max-listpack-entries` and `zset-max-listpack-value`. */
 const PACKED_MAX = 128;

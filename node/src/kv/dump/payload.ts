@@ -5,9 +5,9 @@
  */
 import { crc32 } from 'node:zlib';
 import { integerText } from '../collections/collection-value.ts';
-import { endIn, EntryReader } from '../collections/entry-text.ts';
-import { RefusedCommand } from '../refused-command.ts';
-import { ErrorReply } from '../reply.ts';
+import { endIn, EntryReader } from '../collections/pages/entry-text.ts';
+import { RefusedCommand } from '../execution/refused-command.ts';
+import { ErrorReply } from '../../redis/reply.ts';
 
 const HEAD = 'PXKV\u0001';
 /** A CRC-32. */

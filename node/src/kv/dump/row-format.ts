@@ -2,7 +2,7 @@
  * A value as rows of texts, numbers being decimal. Rows say what the value holds and nothing of how it is stored, and it is built from them as
  * commands would build it: so no payload can make a value that commands could not.
  */
-import { type Integer, parseInteger } from '../integer.ts';
+import { type Integer, parseInteger } from '../../redis/integer.ts';
 import type { Store } from '../store.ts';
 
 export type Row = readonly string[];

@@ -7,11 +7,11 @@
  *     c · name · seen at · active at                   of the group before it
  *     p · id · delivered at · deliveries               of the consumer before it
  */
-import { withLength } from '../collections/entry-text.ts';
-import type { StreamGroup } from '../collections/stream-group.ts';
-import { FIRST_ID, idText, parseId, type StreamId } from '../collections/stream-id.ts';
-import { Stream } from '../collections/stream.ts';
-import { type Integer, parseInteger } from '../integer.ts';
+import { withLength } from '../collections/pages/entry-text.ts';
+import type { StreamGroup } from '../collections/stream/stream-group.ts';
+import { FIRST_ID, idText, parseId, type StreamId } from '../collections/stream/stream-id.ts';
+import { Stream } from '../collections/stream/stream.ts';
+import { type Integer, parseInteger } from '../../redis/integer.ts';
 import { isCount, type Row, type RowFormat } from './row-format.ts';
 
 export const STREAM_ROWS: RowFormat = {

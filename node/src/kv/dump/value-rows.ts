@@ -6,14 +6,14 @@
  *     zset         member · score
  *     hash         field · value · deadline in milliseconds, if it has one
  */
-import { FIELD_DEADLINE_MS_MAX } from '../collections/hash-deadlines.ts';
+import { FIELD_DEADLINE_MS_MAX } from '../collections/named/hash-deadlines.ts';
 import { newHash, openHash } from '../collections/hash.ts';
 import { ListElements } from '../collections/list.ts';
 import { openSet } from '../collections/set.ts';
 import { SortedSet } from '../collections/sorted-set.ts';
-import { doubleText, parseDouble } from '../double.ts';
-import { isPast } from '../key-record.ts';
-import type { ValueType } from '../value-type.ts';
+import { doubleText, parseDouble } from '../../redis/double.ts';
+import { isPast } from '../heap/key-record.ts';
+import type { ValueType } from '../heap/value-type.ts';
 import { isCount, type Row, type RowFormat } from './row-format.ts';
 import { STREAM_ROWS } from './stream-rows.ts';
 

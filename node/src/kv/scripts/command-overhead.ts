@@ -1,5 +1,5 @@
 /** The memory that a command of a script holds until the script ends, in addition to its keys and values. */
-import type { Command } from '../command.ts';
+import type { Command } from '../declaration/command.ts';
 
 /** For the note of its keys, which client-side caching needs. */
 const READ_BYTES = 96;

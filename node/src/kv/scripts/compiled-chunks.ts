@@ -1,7 +1,7 @@
 /** Scripts and libraries that this process has compiled. No part of the state: neither a reply nor a budget depends on what is here. */
 import { hash } from 'node:crypto';
 import { type Chunk, compile } from '../../lua/compiler.ts';
-import { type ErrorReply, limitError } from '../reply.ts';
+import { type ErrorReply, limitError } from '../../redis/reply.ts';
 import type { Store } from '../store.ts';
 import { COMPILED_BYTES, SCRIPT_BYTES_MAX } from './limits.ts';
 import { footprintBytesMax } from './memory-budget.ts';

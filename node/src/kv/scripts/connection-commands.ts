@@ -3,10 +3,10 @@
  * same on all of them.
  */
 import { SINCE } from '../../paxos/cluster-version.ts';
-import { command, type Command, wrongArity } from '../command.ts';
+import { command, type Command, wrongArity } from '../declaration/command.ts';
 import { NOT_AN_INTEGER } from '../error-replies.ts';
-import { parseInteger } from '../integer.ts';
-import { ErrorReply, OK, type Reply, Status } from '../reply.ts';
+import { parseInteger } from '../../redis/integer.ts';
+import { ErrorReply, OK, type Reply, Status } from '../../redis/reply.ts';
 
 /** The Redis whose scripting this is. Scripts can read it, so it may change only with the agreed version. */
 export const SCRIPTING_VERSION = { text: '7.2.0', number: 0x07_02_00 } as const;

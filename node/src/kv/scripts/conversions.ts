@@ -1,7 +1,7 @@
 /** Replies as values of Lua and back, by the rules of Redis. Both ways spend of the script's budget. */
 import { spendBytes, spendOverhead, spendSteps, spendString } from '../../lua/budget.ts';
 import { ELEMENT_BYTES, LuaTable, type LuaValue } from '../../lua/values.ts';
-import { coordinateText, doubleText } from '../double.ts';
+import { coordinateText, doubleText } from '../../redis/double.ts';
 import {
   Double,
   ErrorReply,
@@ -13,7 +13,7 @@ import {
   Resp3Scalar,
   SetReply,
   Status,
-} from '../reply.ts';
+} from '../../redis/reply.ts';
 import { RESULT_DEPTH_MAX } from './limits.ts';
 
 /** What the script has chosen with `redis.setresp`, whatever its client speaks. */

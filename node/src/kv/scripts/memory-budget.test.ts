@@ -3,9 +3,9 @@ import { describe, it } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { footprintBytes } from '../../lua/budget.ts';
-import { FUNCTION_SUBCOMMANDS } from '../commands/functions.ts';
-import { INTERNAL } from '../internal-codes.ts';
-import { ErrorReply, OK, type Reply } from '../reply.ts';
+import { FUNCTION_SUBCOMMANDS } from '../commands/scripting/functions.ts';
+import { INTERNAL } from '../wrappers/internal-codes.ts';
+import { ErrorReply, OK, type Reply } from '../../redis/reply.ts';
 import { Caller } from '../testing/caller.ts';
 import { sha1 } from './compiled-chunks.ts';
 

@@ -1,11 +1,11 @@
 /**
- * The memory budget of scripts. The leader proposes what the smallest member can afford (`replica/script-budget.ts`). The budget is
+ * The memory budget of scripts. The leader proposes what the smallest member can afford (`replica/writes/script-budget.ts`). The budget is
  * stored as a setting, so it is part of the digest, of snapshots and of backups.
  */
 import { type FootprintListener, UNLIMITED } from '../../lua/budget.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
-import { LIMIT_PREFIX } from '../definitions.ts';
-import { OK, type Reply } from '../reply.ts';
+import { LIMIT_PREFIX } from '../state/definitions.ts';
+import { OK, type Reply } from '../../redis/reply.ts';
 import type { Store } from '../store.ts';
 import { SCRIPT_BUDGET_BYTES_DEFAULT, SCRIPT_BUDGET_BYTES_MAX, SCRIPT_MEMORY_BYTES_MAX } from './limits.ts';
 

@@ -3,7 +3,7 @@ import { spendOverhead, spendSteps } from '../../lua/budget.ts';
 import { LuaError } from '../../lua/call-stack.ts';
 import { toNumber, toText } from '../../lua/numbers.ts';
 import { type LuaValue, NO_RESULTS, type Results } from '../../lua/values.ts';
-import { ErrorReply } from '../reply.ts';
+import { ErrorReply } from '../../redis/reply.ts';
 import { sha1 } from './compiled-chunks.ts';
 import { SCRIPTING_VERSION } from './connection-commands.ts';
 import { luaOfReply, tagged } from './conversions.ts';

@@ -1,13 +1,13 @@
 /** What a connection is to a client, this is to one run of a script: it checks the script's commands, and has the store execute them. */
 import { spendBytes, spendOverhead, spendSteps, spendString } from '../../lua/budget.ts';
 import type { LuaValue } from '../../lua/values.ts';
-import { refuseLongKey } from '../command-keys.ts';
-import { arityIsRight, type Command, type Context } from '../command.ts';
-import { nextRandom } from '../commands/random-choice.ts';
-import { doubleText } from '../double.ts';
+import { refuseLongKey } from '../declaration/command-keys.ts';
+import { arityIsRight, type Command, type Context } from '../declaration/command.ts';
+import { nextRandom } from '../commands/support/random-choice.ts';
+import { doubleText } from '../../redis/double.ts';
 import { STRING_TOO_LONG } from '../error-replies.ts';
 import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from '../limits.ts';
-import { ErrorReply, limitError, type Reply } from '../reply.ts';
+import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
 import type { Store } from '../store.ts';
 import { commandOverheadBytes } from './command-overhead.ts';
 import { CONNECTION_COMMANDS, connectionReply, NO_CODE, NOT_ALLOWED } from './connection-commands.ts';

@@ -1,7 +1,7 @@
 /** The first line of a script, `#!lua flags=no-writes`, or of a library, `#!lua name=mine`. */
 import { quotable } from '../error-replies.ts';
-import { splitInlineCommand } from '../inline-command.ts';
-import { ErrorReply } from '../reply.ts';
+import { splitInlineCommand } from '../../redis/inline-command.ts';
+import { ErrorReply } from '../../redis/reply.ts';
 
 /** In the order of `FUNCTION LIST`. The last three concern Redis's replicas and hash slots, and have no effect. */
 export const SCRIPT_FLAGS = [

@@ -1,6 +1,6 @@
 /** Calls commands on a store of its own, as the log would. */
-import { commandByName } from '../commands.ts';
-import type { Reply } from '../reply.ts';
+import { commandByName } from '../execution/registry.ts';
+import type { Reply } from '../../redis/reply.ts';
 import { Store } from '../store.ts';
 
 export class Caller {

@@ -2,12 +2,12 @@
  * The dumb oracle of the store's property tests: a plain map, searched from end to end for everything, with the
  * rules written down a second time and as simply as they can be.
  */
-import { commandByCode } from '../commands.ts';
-import type { LogStep } from '../commands.arbitrary.ts';
-import { INTERNAL } from '../internal-codes.ts';
-import { ErrorReply, OK } from '../reply.ts';
-import type { Reply } from '../reply.ts';
-import { decodeTransaction } from '../multi-exec.ts';
+import { commandByCode } from '../execution/registry.ts';
+import type { LogStep } from './commands.arbitrary.ts';
+import { INTERNAL } from '../wrappers/internal-codes.ts';
+import { ErrorReply, OK } from '../../redis/reply.ts';
+import type { Reply } from '../../redis/reply.ts';
+import { decodeTransaction } from '../wrappers/multi-exec.ts';
 
 interface NaiveRecord {
   key: string;

@@ -1,10 +1,10 @@
 /** A replica as the servers see it, with a real store and no cluster: it executes commands at once, in order. */
-import type { ChannelMessage } from '../../kv/effects.ts';
+import type { ChannelMessage } from '../../kv/keyspace/effects.ts';
 import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
 import { Broker } from '../../pubsub/broker.ts';
 import type { Outcome, PeerStatus, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from '../replica-api.ts';
-import { Handovers } from '../handovers.ts';
+import { Handovers } from '../blocking/handovers.ts';
 
 export const SELF = 0x3f9a00c1d2e4;
 export const OTHER = 0x0000000000aa;

@@ -1,5 +1,5 @@
 /** What this replica has refused for want of a password or a permission, as `ACL LOG` shows it. */
-import { Double, MapReply } from '../../kv/reply.ts';
+import { Double, MapReply } from '../../redis/reply.ts';
 
 /** As in Redis: an event counts to an equal one among the newest entries, within a minute. */
 const GROUPED_ENTRIES = 10;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 import { eventually } from '../../testing/eventually.ts';
-import { Client } from '../client.ts';
+import { Client } from '../client/client.ts';
 import { RawClient, request } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { SlowLog } from './slow-log.ts';

@@ -1,10 +1,10 @@
 /** What a replica notes about the commands of its Redis clients, on all ports: for INFO, SLOWLOG, LATENCY and MONITOR. */
 import type { ReplicaEvent } from '../../events/replica-events.ts';
-import { ErrorReply } from '../../kv/reply.ts';
-import { settingOf } from '../../kv/settings.ts';
+import { ErrorReply } from '../../redis/reply.ts';
+import { settingOf } from '../../kv/state/settings.ts';
 import { Failure, type ReplicaApi } from '../../replica/replica-api.ts';
-import type { ClientReply } from '../client-reply.ts';
-import type { Client } from '../client.ts';
+import type { ClientReply } from '../wire/client-reply.ts';
+import type { Client } from '../client/client.ts';
 import { type Call, shownWords } from './call.ts';
 import { CommandStatistics } from './command-statistics.ts';
 import { DenialLog } from './denial-log.ts';

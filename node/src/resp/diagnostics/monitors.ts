@@ -1,7 +1,7 @@
 /** The clients that have sent MONITOR, and the lines that they get. */
 import { categoriesOf } from '../../kv/acl/categories.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
-import type { Client, ClientHandle } from '../client.ts';
+import type { Client, ClientHandle } from '../client/client.ts';
 import { type Call, shownWords } from './call.ts';
 
 /** Of a longer request only the beginning is shown: to escape megabytes would hold up all clients. */

@@ -1,6 +1,6 @@
 /** The last commands that took long, for SLOWLOG. */
-import type { Reply } from '../../kv/reply.ts';
-import type { Client } from '../client.ts';
+import type { Reply } from '../../redis/reply.ts';
+import type { Client } from '../client/client.ts';
 
 /** As in Redis. */
 const WORDS_MAX = 32;

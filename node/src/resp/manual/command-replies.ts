@@ -1,7 +1,7 @@
 /** A page of the manual in the shapes of `COMMAND INFO` and `COMMAND DOCS`. */
 import { categoriesOf } from '../../kv/acl/categories.ts';
-import { type KeyPlace, type KeySpec, keySpecsOf } from '../../kv/key-specs.ts';
-import { mapOf, MapReply, type Reply, SetReply, Status } from '../../kv/reply.ts';
+import { type KeyPlace, type KeySpec, keySpecsOf } from '../../kv/declaration/key-specs.ts';
+import { mapOf, MapReply, type Reply, SetReply, Status } from '../../redis/reply.ts';
 import type { ManualPage } from './manual.ts';
 import { type Argument, parseSyntax } from './syntax.ts';
 

@@ -1,5 +1,5 @@
 /** Joins the command table with its texts. */
-import type { CommandEntry } from '../command-entry.ts';
+import type { CommandEntry } from '../dispatch/command-entry.ts';
 import { COMMAND_TEXTS, type CommandGroup } from './command-texts.ts';
 import { parseSyntax } from './syntax.ts';
 

@@ -1,8 +1,8 @@
 /** A replica that answers when the test tells it to, in any order. */
-import type { ChannelMessage } from '../../kv/effects.ts';
+import type { ChannelMessage } from '../../kv/keyspace/effects.ts';
 import type { Outcome, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from '../../replica/replica-api.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
-import { Handovers } from '../../replica/handovers.ts';
+import { Handovers } from '../../replica/blocking/handovers.ts';
 
 const DEADLINE_MS = 10_000;
 

@@ -4,16 +4,21 @@
  *     key length 3 · type 1 · value length 4 · create revision 6 · modify revision 6 · version 6 · create sequence 6 ·
  *     deadline ms 8, all bits of the double, 0 for none · key · value
  *
- * The types are those of `kv/value-type.ts`, a string is 0. The value of a large collection only says how many elements follow in the section
+ * The types are those of `kv/heap/value-type.ts`, a string is 0. The value of a large collection only says how many elements follow in the section
  * behind (`elements-section.ts`).
  */
 import { elementPlaces, withoutPages } from '../../kv/collections/collection-value.ts';
 import { Corruption } from '../../errors.ts';
-import { type LocatedRecord, type RecordHead, type RecordImage, withValue } from '../../kv/key-record.ts';
-import { VALUE_TYPES } from '../../kv/value-type.ts';
-import type { SequenceRoot } from '../../kv/collections/sequence.ts';
+import {
+  type LocatedRecord,
+  type RecordHead,
+  type RecordImage,
+  withValue,
+} from '../../kv/heap/key-record.ts';
+import { VALUE_TYPES } from '../../kv/heap/value-type.ts';
+import type { SequenceRoot } from '../../kv/collections/pages/sequence.ts';
 import type { Store } from '../../kv/store.ts';
-import type { ViewContent } from '../../kv/store-view.ts';
+import type { ViewContent } from '../../kv/keyspace/store-view.ts';
 import { readUint32, readUint48, writeUint32, writeUint48 } from '../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { Corruption } from '../../errors.ts';
 import { Store } from '../../kv/store.ts';
-import type { SessionImage } from '../../kv/sessions.ts';
+import type { SessionImage } from '../../kv/state/sessions.ts';
 import { CHUNK_HEADER_BYTES, ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';
 import { readSessions, SessionsWriter } from './sessions-section.ts';

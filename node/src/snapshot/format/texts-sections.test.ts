@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { DEFINITION_KINDS } from '../../kv/definitions.ts';
+import { DEFINITION_KINDS } from '../../kv/state/definitions.ts';
 import { Store } from '../../kv/store.ts';
 import { CHUNK_HEADER_BYTES, ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';

@@ -5,9 +5,9 @@
  *     length 4 · texts of `WaitImage` or `DefinitionImage`, each with its length in front
  */
 import { Corruption, NewerData } from '../../errors.ts';
-import { textsIn, withLength } from '../../kv/collections/entry-text.ts';
+import { textsIn, withLength } from '../../kv/collections/pages/entry-text.ts';
 import type { Store } from '../../kv/store.ts';
-import { DEFINITION_KINDS } from '../../kv/definitions.ts';
+import { DEFINITION_KINDS } from '../../kv/state/definitions.ts';
 import { readUint32, writeUint32 } from '../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';

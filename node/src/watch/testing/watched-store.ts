@@ -1,8 +1,8 @@
 /** A store with a hub that hears of its changes, and turns that run when the test says so. */
-import { INTERNAL } from '../../kv/internal-codes.ts';
-import { commandByName } from '../../kv/commands.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { commandByName } from '../../kv/execution/registry.ts';
 import { Store } from '../../kv/store.ts';
-import { encodeTransaction } from '../../kv/multi-exec.ts';
+import { encodeTransaction } from '../../kv/wrappers/multi-exec.ts';
 import { WatchHub } from '../watch-hub.ts';
 import { WATCH_LIMITS, type WatchLimits } from '../limits.ts';
 import type { Subscriber } from '../subscriber.ts';

@@ -1,0 +1,55 @@
+/** All commands of paxosctl, in the order of the help. */
+import type { Command } from './command.ts';
+import { ARCHIVE, ARCHIVE_LIST } from '../commands/archive.ts';
+import { BACKUP } from '../commands/backup.ts';
+import { BOOTSTRAP } from '../commands/bootstrap.ts';
+import { COMPLETION } from '../commands/completion.ts';
+import { EXPORT } from '../commands/export.ts';
+import { HEAL } from '../commands/heal.ts';
+import { IMPORT } from '../commands/import.ts';
+import { DEL, GET, PUT } from '../commands/keys.ts';
+import { DIFF } from '../commands/diff.ts';
+import { LIST } from '../commands/list.ts';
+import { LOAD } from '../commands/load.ts';
+import { LOG } from '../commands/log.ts';
+import { LOG_LEVEL } from '../commands/log-level.ts';
+import { MEMBER_ADD, MEMBER_PROMOTE, MEMBER_REMOVE, TRANSFER } from '../commands/member.ts';
+import { MEMBER_TRUST } from '../commands/member-trust.ts';
+import { PREPARE } from '../commands/prepare.ts';
+import { RECOVER } from '../commands/recover.ts';
+import { RESTORE } from '../commands/restore.ts';
+import { SNAPSHOT } from '../commands/snapshot.ts';
+import { STATUS } from '../commands/status.ts';
+import { VERIFY } from '../commands/verify.ts';
+import { WATCH } from '../commands/watch.ts';
+
+export const COMMANDS: readonly Command[] = [
+  STATUS,
+  GET,
+  PUT,
+  DEL,
+  LIST,
+  EXPORT,
+  IMPORT,
+  WATCH,
+  LOAD,
+  MEMBER_ADD,
+  MEMBER_PROMOTE,
+  MEMBER_REMOVE,
+  MEMBER_TRUST,
+  HEAL,
+  TRANSFER,
+  BOOTSTRAP,
+  LOG_LEVEL,
+  SNAPSHOT,
+  BACKUP,
+  ARCHIVE,
+  ARCHIVE_LIST,
+  RESTORE,
+  RECOVER,
+  PREPARE,
+  VERIFY,
+  DIFF,
+  LOG,
+  COMPLETION,
+];

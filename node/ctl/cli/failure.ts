@@ -1,0 +1,52 @@
+/** The failure of a command: a message, a hint and the exit code. */
+import { NodeError } from '../../src/errors.ts';
+import { EXIT, type ExitCode } from './exit-code.ts';
+
+export class CommandFailure extends NodeError {
+  readonly code = 'COMMAND_FAILURE';
+  readonly exitCode: ExitCode;
+  /** What to do next, in the imperative. */
+  readonly hint: string | undefined;
+  /** The name of the replica's problem. */
+  readonly problem: string | undefined;
+
+  constructor(
+    exitCode: ExitCode,
+    message: string,
+    hint?: string,
+    options?: ErrorOptions & { readonly problem?: string },
+  ) {
+    super(message, options);
+    this.exitCode = exitCode;
+    this.hint = hint;
+    this.problem = options?.problem;
+  }
+}
+
+/** Caused by input, a disk, a network or an interruption, not by a bug. */
+export function isExpected(error: unknown): error is Error {
+  return (
+    error instanceof NodeError ||
+    (error instanceof Error && ('syscall' in error || error.name === 'AbortError'))
+  );
+}
+
+/** An endpoint did not answer, or not in time. */
+export function unreachable(endpoint: string, reason: string, hint: string): CommandFailure {
+  return new CommandFailure(EXIT.unreachable, `${endpoint} does not answer: ${reason}`, hint);
+}
+
+/** Nothing was changed. */
+export function refused(message: string, hint?: string): CommandFailure {
+  return new CommandFailure(EXIT.refused, message, hint);
+}
+
+export class Interrupted extends CommandFailure {
+  constructor() {
+    super(EXIT.unknown, 'interrupted', 'run it again');
+  }
+}
+
+export function throwIfInterrupted(signal: AbortSignal): void {
+  if (signal.aborted) throw new Interrupted();
+}

@@ -1,0 +1,47 @@
+/** Standard output and standard error of `paxosctl` and `kubectl paxoskv`. */
+import { InvalidInput, NewerData } from '../../src/errors.ts';
+import { EXIT, type ExitCode } from './exit-code.ts';
+import { CommandFailure, isExpected, refused } from './failure.ts';
+import type { Streams } from './output.ts';
+
+/** In a URL that stands in the wrong place among the arguments, and is quoted as JSON. */
+const REDIS_LOGIN = /((?:redis|valkey)s?:\/\/)(?:[^"\\]|\\.)*@/;
+
+export const PROCESS_STREAMS: Streams = {
+  out: (text) => void process.stdout.write(text),
+  error: (text) => void process.stderr.write(text),
+  outIsTerminal: process.stdout.isTTY,
+  errorIsTerminal: process.stderr.isTTY,
+};
+
+// The reader of the output has ended, as in `paxosctl log | head`.
+process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+  if (error.code !== 'EPIPE') throw error;
+  process.exit(EXIT.ok);
+});
+
+/** Throws what is a bug. */
+export function reportFailure(program: string, error: unknown, json: boolean): ExitCode {
+  if (!isExpected(error)) throw error;
+  if (error instanceof NewerData) {
+    const message = `${error.finding}. The data is not damaged, but a newer release wrote it`;
+    return reportFailure(
+      program,
+      refused(message, `use the ${program} of that release or of a later one`),
+      json,
+    );
+  }
+  const exitCode =
+    error instanceof CommandFailure ? error.exitCode : error instanceof InvalidInput ? EXIT.usage : EXIT.no;
+  const hint =
+    error instanceof CommandFailure
+      ? error.hint
+      : error instanceof InvalidInput
+        ? `${program} COMMAND --help`
+        : undefined;
+  const message = error instanceof InvalidInput ? error.message.replace(REDIS_LOGIN, '$1…@') : error.message;
+  if (json)
+    PROCESS_STREAMS.error(`${JSON.stringify({ error: { message, hint: hint ?? null, exitCode } })}\n`);
+  else PROCESS_STREAMS.error(`${program}: ${message}\n${hint === undefined ? '' : `  try: ${hint}\n`}`);
+  return exitCode;
+}

@@ -1,0 +1,73 @@
+/** Endpoints of replicas, from users and from the addresses of members. */
+import { isIPv6 } from 'node:net';
+import { parseInteger } from '../../src/cli/command-line.ts';
+import { InvalidInput } from '../../src/errors.ts';
+import type { Addresses } from '../../src/paxos/configuration.ts';
+
+/** The origin of a URL: `http://127.0.0.1:9379`. */
+export type Endpoint = string;
+
+/** The maximum of a configuration. */
+const ENDPOINTS_MAX = 64;
+
+/** The default admin port. */
+const ADMIN_PORT = 9_379;
+
+/**
+ * A list separated by commas or spaces, such as `http://127.0.0.1:9379,10.0.0.2`. The default port is that of admin ports, not 80 or 443: the
+ * secret must not go to another program. Throws `InvalidInput`.
+ */
+export function parseEndpoints(field: string, list: string, scheme: 'http' | 'https' = 'http'): Endpoint[] {
+  const texts = list.trim().split(/\s*,\s*|\s+/);
+  if (texts.length > ENDPOINTS_MAX) {
+    throw new InvalidInput(field, list.slice(0, 100), `must name at most ${ENDPOINTS_MAX} endpoints`);
+  }
+  return [...new Set(texts.map((text) => parseEndpoint(field, text, scheme)))];
+}
+
+function parseEndpoint(field: string, text: string, schemeAssumed: string): Endpoint {
+  const refuse = (reason: string): never => {
+    throw new InvalidInput(
+      field,
+      text.replace(/\/\/.*@/, '//…@'),
+      `must name endpoints such as http://127.0.0.1:${ADMIN_PORT}${reason}`,
+    );
+  };
+  const [, scheme = schemeAssumed, authority = '', rest = ''] =
+    /^(?:([^:/?#]+):\/\/)?([^/?#]*)(.*)$/s.exec(text) ?? [];
+  if (!/^https?$/i.test(scheme)) refuse(', with http:// or https://');
+  if (authority.includes('@')) refuse(', without a user: pass secrets as files');
+  if (!/^\/*$/.test(rest)) refuse(', without a path');
+  const { host, port = String(ADMIN_PORT) } = placeOf(authority, refuse);
+  const url = URL.parse(`${scheme}://${host}`);
+  if (url === null || url.hostname === '') return refuse('');
+  return `${url.protocol}//${url.hostname}:${parseInteger(`${field} (port of ${host})`, port, 1, 65_535)}`;
+}
+
+/** `host` as in a URL. */
+function placeOf(
+  authority: string,
+  refuse: (reason: string) => never,
+): { readonly host: string; readonly port?: string | undefined } {
+  const [, host = '', port] = /^(\[[^\]]*\]|[^:]*)(?::(.*))?$/s.exec(authority) ?? [];
+  if (!isIPv6(authority)) return host === '' ? refuse('') : { host, port };
+  // The last part may be meant as a port.
+  const colon = authority.lastIndexOf(':');
+  const shorter = authority.slice(0, colon);
+  if (isIPv6(shorter)) refuse(`: is it [${authority}] or [${shorter}]:${authority.slice(colon + 1)}?`);
+  return { host: `[${authority}]` };
+}
+
+/** The endpoint of a member, with the scheme of `like`. */
+export function endpointOf(like: Endpoint, { host }: Pick<Addresses, 'host'>, port: number): Endpoint {
+  const scheme = like.slice(0, like.indexOf(':'));
+  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+}
+
+export function isSameEndpoint(left: Endpoint, right: Endpoint): boolean {
+  return withoutAlias(left) === withoutAlias(right);
+}
+
+function withoutAlias(endpoint: Endpoint): string {
+  return endpoint.replace('//localhost:', '//127.0.0.1:');
+}

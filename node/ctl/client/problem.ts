@@ -1,0 +1,81 @@
+/** Turns the problem that a replica answers into the failure of a command, with its exit code and a hint. */
+import { parseProblem, type Problem } from '../../src/admin-api/problem.ts';
+import type { Endpoint } from './endpoint.ts';
+import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
+
+export function problemOf(status: number, body: Buffer): Problem {
+  return parseProblem(status, jsonObject(body));
+}
+
+export function failureOf(endpoint: Endpoint, { status, name, detail, members }: Problem): CommandFailure {
+  const [exitCode, hint] = exitCodeAndHint(status, members['outcome']);
+  return new CommandFailure(exitCode, `${endpoint} refused: ${detail}`, HINTS.get(name) ?? hint, {
+    problem: name,
+  });
+}
+
+/** By the name of the problem. */
+const HINTS: ReadonlyMap<string, string> = new Map([
+  ['not-caught-up', 'wait until paxosctl status shows a LAG of 0, then repeat the command'],
+  ['change-under-way', 'wait a second and repeat the command'],
+  ['transfer-under-way', 'wait a second and repeat the command'],
+  [
+    'quorum-at-risk',
+    'first restart the missing voters, which paxosctl status shows, or add and promote another replica',
+  ],
+  [
+    'removed-before',
+    'stop that replica, empty its data directory and restart it: it gets a new id, which you can add',
+  ],
+  ['unknown-id', 'paxosctl status shows the ids of the members'],
+  ['compacted', 'read the keys again, then watch from their revision + 1'],
+]);
+
+function exitCodeAndHint(status: number, outcome: unknown): [ExitCode, string | undefined] {
+  if (outcome === 'unknown' || status === 504) {
+    return [
+      EXIT.unknown,
+      'check the present state before you repeat the command: it may have been done, or may still be',
+    ];
+  }
+  switch (status) {
+    case 401:
+      return [
+        EXIT.refused,
+        'pass the secret by --cluster-secret-file (admin port) or --password-file (keys)',
+      ];
+    case 404:
+      return [EXIT.refused, undefined];
+    case 412:
+    case 409:
+      return [EXIT.refused, undefined];
+    case 421:
+      return [EXIT.refused, 'send it to the leader, which paxosctl status shows'];
+    case 500:
+    case 502:
+      // The request may have reached the replica.
+      return [EXIT.unknown, undefined];
+    case 501:
+      return [EXIT.refused, 'use a paxosctl of the same release as the replica'];
+    case 503:
+      return [
+        EXIT.refused,
+        'repeat the command in a second; paxosctl status shows whether there is a leader',
+      ];
+    default:
+      return [EXIT.refused, undefined];
+  }
+}
+
+/** Undefined when the bytes are no JSON object. */
+export function jsonObject(body: Buffer): Record<string, unknown> | undefined {
+  let value: unknown;
+  try {
+    value = JSON.parse(body.toString('utf8'));
+  } catch {
+    // A proxy's page, or the port of another program: the caller says what it expected.
+    return undefined;
+  }
+  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined;
+}

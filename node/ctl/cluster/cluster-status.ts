@@ -1,0 +1,179 @@
+/** Collects the status of a whole cluster: from the endpoints that were given, and from all members that those name. */
+import { MalformedAnswer } from '../../src/admin-api/answer-fields.ts';
+import {
+  compareBallotTexts,
+  type MemberStatus,
+  parseReplicaStatus,
+  type ReplicaStatus,
+} from '../../src/admin-api/replica-status.ts';
+import type { Connections } from '../client/connections.ts';
+import { type Endpoint, endpointOf, isSameEndpoint } from '../client/endpoint.ts';
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
+import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
+
+export interface Reached {
+  readonly endpoint: Endpoint;
+  readonly status: ReplicaStatus;
+}
+
+export interface Unreached {
+  readonly endpoint: Endpoint;
+  /** Undefined for a given endpoint that belongs to no member. */
+  readonly member: MemberStatus | undefined;
+  readonly failure: CommandFailure;
+  /** Another replica answers at its address: the disk with this member's id is lost. */
+  readonly isLost: boolean;
+}
+
+export interface Survey {
+  readonly reached: readonly Reached[];
+  /** By endpoint: a replica may have several. */
+  readonly answers: ReadonlyMap<Endpoint, ReplicaStatus>;
+  readonly unreached: readonly Unreached[];
+  /** The leader in the highest ballot: a deposed leader may not know yet that it is deposed. */
+  readonly leader: Reached | undefined;
+  /** According to the replica with the highest chosen slot. */
+  readonly members: readonly MemberStatus[];
+}
+
+/** Throws `CommandFailure` when no replica answers. */
+export async function survey(connections: Connections, signal?: AbortSignal): Promise<Survey> {
+  const reached = new Map<string, Reached>();
+  const failures = new Map<Endpoint, CommandFailure>();
+  const answers = new Map<Endpoint, ReplicaStatus>();
+  const asked: Endpoint[] = [];
+  let next: readonly Endpoint[] = connections.endpoints;
+  while (next.length > 0) {
+    asked.push(...next);
+    await Promise.all(
+      next.map(async (endpoint) => {
+        try {
+          const status = await statusOf(connections, endpoint, signal);
+          answers.set(endpoint, status);
+          if (!reached.has(status.id)) reached.set(status.id, { endpoint, status });
+        } catch (error) {
+          if (!(error instanceof CommandFailure)) throw error;
+          failures.set(endpoint, error);
+        }
+      }),
+    );
+    next = unaskedMembers([...reached.values()], asked);
+  }
+  if (reached.size === 0) throw noReplicaAnswers(failures);
+  return put([...reached.values()], answers, failures);
+}
+
+/** Throws `CommandFailure` when the replica does not answer with a status. */
+export async function statusOf(
+  connections: Connections,
+  endpoint: Endpoint,
+  signal?: AbortSignal,
+): Promise<ReplicaStatus> {
+  const answer = await connections.ask('admin', endpoint, {
+    path: '/v1/status',
+    ...(signal === undefined ? {} : { signal }),
+  });
+  // The other ports have no such route.
+  if ([400, 404, 426].includes(answer.status)) throw noAdminPort(endpoint, `status ${answer.status}`);
+  if (answer.status !== 200) throw failureOf(endpoint, problemOf(answer.status, answer.body));
+  try {
+    return parseReplicaStatus(jsonObject(answer.body));
+  } catch (error) {
+    if (!(error instanceof MalformedAnswer)) throw error;
+    throw noAdminPort(endpoint, `an invalid status (${error.message})`);
+  }
+}
+
+function noAdminPort(endpoint: Endpoint, answer: string): CommandFailure {
+  return new CommandFailure(
+    EXIT.unreachable,
+    `${endpoint} is not an admin port of PaxosKV: it answers /v1/status with ${answer}`,
+    'name admin ports with --endpoints, 9379 and up by default',
+  );
+}
+
+function unaskedMembers(reached: readonly Reached[], asked: readonly Endpoint[]): Endpoint[] {
+  const known = new Set(reached.map(({ status }) => status.id));
+  const endpoints: Endpoint[] = [];
+  for (const { endpoint, status } of reached) {
+    for (const { id, addresses } of status.members) {
+      if (known.has(id)) continue;
+      const candidate = endpointOf(endpoint, addresses, addresses.adminPort);
+      if (![...asked, ...endpoints].some((other) => isSameEndpoint(other, candidate)))
+        endpoints.push(candidate);
+    }
+  }
+  return endpoints;
+}
+
+function put(
+  reached: readonly Reached[],
+  answers: ReadonlyMap<Endpoint, ReplicaStatus>,
+  failures: ReadonlyMap<Endpoint, CommandFailure>,
+): Survey {
+  const newest = reached.reduce((best, each) => (each.status.chosen > best.status.chosen ? each : best));
+  const { members } = newest.status;
+  const unreached = [...failures].map(([endpoint, failure]) => ({
+    endpoint,
+    failure,
+    isLost: false,
+    member: members.find(({ addresses }) =>
+      isSameEndpoint(endpointOf(endpoint, addresses, addresses.adminPort), endpoint),
+    ),
+  }));
+  const leaders = reached
+    .filter(({ status }) => status.role === 'leader')
+    .toSorted((a, b) => compareBallotTexts(b.status.ballot, a.status.ballot));
+  return {
+    reached,
+    answers,
+    // An endpoint that fails may be another name of a member that answered.
+    unreached: [
+      ...unreached.filter(
+        ({ member }) => member === undefined || !reached.some(({ status }) => status.id === member.id),
+      ),
+      ...lostMembers(newest, reached, answers),
+    ],
+    leader: leaders[0],
+    members,
+  };
+}
+
+/** Members at whose address another replica answers. */
+function lostMembers(
+  { endpoint: like, status: { members } }: Reached,
+  reached: readonly Reached[],
+  answers: ReadonlyMap<Endpoint, ReplicaStatus>,
+): Unreached[] {
+  const lost: Unreached[] = [];
+  for (const member of members) {
+    if (reached.some(({ status }) => status.id === member.id)) continue;
+    const endpoint = endpointOf(like, member.addresses, member.addresses.adminPort);
+    const answer = [...answers].find(([each]) => isSameEndpoint(each, endpoint))?.[1];
+    if (answer === undefined) continue;
+    const { host, peerPort } = member.addresses;
+    const failure = new CommandFailure(
+      EXIT.unreachable,
+      `its disk is lost: another replica, ${answer.id}, answers at its address. To replace it: paxosctl member add ${answer.id} ` +
+        `${host}:${peerPort}; when that has caught up, paxosctl member remove ${member.id} and paxosctl member promote ${answer.id}`,
+    );
+    lost.push({ endpoint, member, failure, isLost: true });
+  }
+  return lost;
+}
+
+function noReplicaAnswers(failures: ReadonlyMap<Endpoint, CommandFailure>): CommandFailure {
+  const all = [...failures.values()];
+  const [first] = all;
+  if (all.length === 1 && first !== undefined) return first;
+  const lines = all.map((failure) => failure.message);
+  // A refusal says more than a replica that does not answer.
+  const telling = all.find((failure) => failure.exitCode !== EXIT.unreachable) ?? first;
+  return new CommandFailure(
+    telling?.exitCode ?? EXIT.unreachable,
+    `no replica answers with its status:\n  ${lines.join('\n  ')}`,
+    telling?.hint,
+    telling?.problem === undefined ? {} : { problem: telling.problem },
+  );
+}

@@ -1,0 +1,67 @@
+/** What `paxosctl heal` does next. It follows from the cluster's status alone, so healing can be interrupted, and can run in several places. */
+import { haltText } from '../../src/admin-api/halt.ts';
+import type { MemberAddresses, MemberStatus, ReplicaStatus } from '../../src/admin-api/replica-status.ts';
+
+export type HealingStep =
+  | { readonly kind: 'add'; readonly id: string; readonly addresses: MemberAddresses }
+  | { readonly kind: 'remove' | 'promote'; readonly id: string }
+  | { readonly kind: 'wait'; readonly reason: string }
+  | { readonly kind: 'none' };
+
+/** A member as the leader sees it. */
+export interface Seat extends Pick<MemberStatus, 'id' | 'voter' | 'connected' | 'addresses'> {
+  /** The replica that answers at the member's address. */
+  readonly occupant: Pick<ReplicaStatus, 'id' | 'cluster' | 'ready' | 'halt'> | undefined;
+  /** The occupant is one of the replicas in `--endpoints`. */
+  readonly isNamed: boolean;
+}
+
+export function healingStep(seats: readonly Seat[]): HealingStep {
+  const steps = seats.map((seat) => stepFor(seat, seats));
+  // A lost voter leaves before the new one votes: with both, all others would have to answer.
+  for (const kind of ['add', 'remove', 'promote', 'wait']) {
+    const step = steps.find((each) => each.kind === kind);
+    if (step !== undefined) return step;
+  }
+  return { kind: 'none' };
+}
+
+function stepFor(
+  { id, voter, connected, addresses, occupant, isNamed }: Seat,
+  seats: readonly Seat[],
+): HealingStep {
+  const wait = (reason: string): HealingStep => ({
+    kind: 'wait',
+    reason: `member ${id} at ${addresses.host}:${addresses.peerPort} ${reason}`,
+  });
+  const rivals = seats.filter(
+    (seat) =>
+      seat.id !== id &&
+      seat.addresses.host === addresses.host &&
+      seat.addresses.peerPort === addresses.peerPort,
+  );
+  if (occupant === undefined)
+    return wait('does not answer: start it, with an empty directory if its disk is lost');
+  if (occupant.id === id) {
+    if (occupant.halt !== undefined)
+      return wait(
+        `has halted, because ${haltText(occupant.halt)}: restart it, with an empty directory if it halts again`,
+      );
+    if (!connected) return wait('answers, but has no link to the leader: check its peer port and its log');
+    if (voter || !isNamed) return { kind: 'none' };
+    return rivals.length === 0 ? { kind: 'promote', id } : wait('is catching up');
+  }
+  if (connected) return wait(`still has a link to the leader, although replica ${occupant.id} answers there`);
+  if (!isNamed) return wait('has lost its disk, but is not in --endpoints');
+  const successor = rivals.find((seat) => seat.id === occupant.id);
+  if (successor !== undefined)
+    return successor.connected && occupant.ready
+      ? { kind: 'remove', id }
+      : wait(`stays until ${occupant.id} has caught up`);
+  if (occupant.cluster !== undefined)
+    return wait(`is not replaced by replica ${occupant.id}, which is not empty`);
+  // A stale name can lead from a stopped member to the empty replica of another.
+  if (seats.some((seat) => seat.id !== id && !rivals.includes(seat) && seat.occupant?.id === occupant.id))
+    return wait(`is not replaced by replica ${occupant.id}, which also answers at another member's address`);
+  return { kind: 'add', id: occupant.id, addresses };
+}

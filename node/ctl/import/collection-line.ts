@@ -1,0 +1,136 @@
+/** Turns a line with elements of a collection into the Redis commands that add them. */
+import { parseId } from '../../src/kv/collections/stream/stream-id.ts';
+import type { CollectionType } from '../../src/kv/heap/value-type.ts';
+import type { LineFields } from './line-fields.ts';
+
+/** A command without its key, which stands between the name and the arguments. */
+export type Step = readonly [name: string, ...args: string[]];
+
+export interface CollectionPart {
+  readonly type: CollectionType;
+  /** The next line continues it. */
+  readonly more: boolean;
+  /** Those that create the consumer groups of a stream, by name. Several lines may name the same group. */
+  readonly groups: ReadonlyMap<string, Step>;
+  readonly steps: readonly Step[];
+  /** They restore the counters of a stream and its groups, and must follow all entries. */
+  readonly lastSteps: readonly Step[];
+}
+
+/** They take any number of elements. */
+export const VARIADIC: ReadonlySet<string> = new Set(['RPUSH', 'SADD', 'ZADD', 'HSET']);
+
+export const EMPTY_STREAM: Step = ['XADD', 'MAXLEN', '0', '0-1', '', ''];
+
+/** Puts the steps of the parts of one collection in order. */
+export class CollectionSteps {
+  readonly #groups = new Set<string>();
+  #isEmpty = true;
+
+  *of({ type, more, groups, steps, lastSteps }: CollectionPart): Generator<Step> {
+    this.#isEmpty &&= steps.length === 0;
+    for (const [name, step] of groups) {
+      if (!this.#groups.has(name)) yield step;
+      this.#groups.add(name);
+    }
+    yield* steps;
+    if (more) return;
+    if (type === 'stream' && this.#isEmpty) yield EMPTY_STREAM;
+    yield* lastSteps;
+  }
+}
+
+const STEPS: Readonly<Record<CollectionType, (element: LineFields) => Step[]>> = {
+  list: (element) => [['RPUSH', element.bytes('value')]],
+  set: (element) => [['SADD', element.bytes('member')]],
+  zset(element) {
+    const score = element.get('score');
+    if (typeof score !== 'number' && score !== 'inf' && score !== '-inf')
+      throw element.bad('score', 'must be a number, "inf" or "-inf"');
+    return [['ZADD', String(score), element.bytes('member')]];
+  },
+  hash: (element) => fieldSteps(element.bytes('field'), element.bytes('value'), element.deadline() ?? 0),
+  stream(entry) {
+    const id = idIn(entry, 'id');
+    const pairs = entry.list('fields', (pair) => [pair.bytes('field'), pair.bytes('value')]);
+    if (pairs.length === 0) throw entry.bad('fields', 'must not be empty');
+    const claims = entry.has('pending') ? entry.list('pending', (pending) => claimOf(pending, id)) : [];
+    return [['XADD', id, ...pairs.flat()], ...claims];
+  },
+};
+
+/** Throws `CommandFailure`. */
+export function parseCollection(fields: LineFields): CollectionPart {
+  const type = Object.keys(STEPS).find((name) => name === fields.get('type')) as CollectionType | undefined;
+  if (type === undefined) throw fields.bad('type', `must be one of ${Object.keys(STEPS).join(', ')}`);
+  const more = fields.get('more') ?? false;
+  if (typeof more !== 'boolean') throw fields.bad('more', 'must be true or false');
+  const state =
+    type === 'stream' && fields.has('stream')
+      ? fields.object('stream', parseStream)
+      : { groups: new Map<string, Step>(), lastSteps: [] };
+  return { type, more, steps: fields.list('elements', STEPS[type]).flat(), ...state };
+}
+
+/** JSON rounds the highest integers of 64 bits up to 2^63. */
+export function digitsOf(integer: number): string {
+  return String(integer < 2 ** 63 ? BigInt(integer) : 2n ** 63n - 1n);
+}
+
+function parseStream(stream: LineFields): Pick<CollectionPart, 'groups' | 'lastSteps'> {
+  const history = [
+    'ENTRIESADDED',
+    countIn(stream, 'entriesAdded'),
+    'MAXDELETEDID',
+    idIn(stream, 'maxDeletedId'),
+  ];
+  const groups = stream.has('groups') ? stream.list('groups', groupOf) : [];
+  return {
+    groups: new Map(groups.map((args) => [args[0], ['XGROUP CREATE', ...args, 'MKSTREAM']])),
+    // Once more, since Redis 8 lets no group have read more entries than the stream has had.
+    lastSteps: [
+      ['XSETID', idIn(stream, 'lastId'), ...history],
+      ...groups.map((args): Step => ['XGROUP SETID', ...args]),
+    ],
+  };
+}
+
+function groupOf(group: LineFields): [name: string, ...position: string[]] {
+  const read = group.has('entriesRead') ? ['ENTRIESREAD', countIn(group, 'entriesRead')] : [];
+  return [group.bytes('name'), idIn(group, 'lastId'), ...read];
+}
+
+function claimOf(pending: LineFields, id: string): Step {
+  return claimStep(id, {
+    group: pending.bytes('group'),
+    consumer: pending.bytes('consumer'),
+    deliveredAtMs: countIn(pending, 'deliveredAtMs'),
+    deliveries: countIn(pending, 'deliveries'),
+  });
+}
+
+export function claimStep(
+  id: string,
+  pending: Readonly<Record<'group' | 'consumer' | 'deliveredAtMs' | 'deliveries', string>>,
+): Step {
+  const delivery = ['TIME', pending.deliveredAtMs, 'RETRYCOUNT', pending.deliveries];
+  return ['XCLAIM', pending.group, pending.consumer, '0', id, ...delivery, 'FORCE', 'JUSTID'];
+}
+
+/** A deadline below 1 is none. */
+export function fieldSteps(field: string, value: string, deadlineMs: number): Step[] {
+  const set: Step = ['HSET', field, value];
+  return deadlineMs >= 1 ? [set, ['HPEXPIREAT', digitsOf(deadlineMs), 'FIELDS', '1', field]] : [set];
+}
+
+function idIn(fields: LineFields, name: string): string {
+  const id = fields.get(name);
+  if (typeof id === 'string' && parseId(id) !== undefined) return id;
+  throw fields.bad(name, 'must be an id such as "1700000000000-0"');
+}
+
+function countIn(fields: LineFields, name: string): string {
+  const count = fields.get(name);
+  if (typeof count === 'number' && Number.isInteger(count) && count >= 0) return digitsOf(count);
+  throw fields.bad(name, 'must be a whole number from 0 on');
+}

@@ -1,0 +1,120 @@
+/** Parses a file of Redis commands: in Redis's protocol, or one on each line as `redis-cli` takes them. */
+import { isUtf8 } from 'node:buffer';
+import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from '../../src/kv/commands/internal/exec.ts';
+import { splitInlineCommand } from '../../src/redis/inline-command.ts';
+import { STRING_BYTES_MAX } from '../../src/kv/limits.ts';
+import { commandEntry } from '../../src/resp/dispatch/command-table.ts';
+import { fitsArity } from '../../src/resp/commands/connection-command.ts';
+import { COPY_APPEND_ONLY, MANIFEST_START } from './append-only-files.ts';
+import { ByteInput } from '../redis/byte-input.ts';
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
+import { quoted } from '../keys/json-bytes.ts';
+import { badLine } from './line-fields.ts';
+import type { WarnOfLine } from './line-warnings.ts';
+import type { RedisCommand } from '../redis/redis-connection.ts';
+import { readCommand } from '../redis/resp-input.ts';
+import { typingMistake } from './typing-mistakes.ts';
+
+export interface FileCommand {
+  readonly line: number;
+  readonly words: RedisCommand;
+}
+
+/** Besides the commands about keys. */
+const ALLOWED: ReadonlySet<string> = new Set([
+  'MULTI',
+  'EXEC',
+  'DISCARD',
+  'SELECT',
+  'FUNCTION',
+  'SCRIPT',
+  'PING',
+  'ECHO',
+]);
+
+/** Single commands, and those between `MULTI` and `EXEC` together. Throws `CommandFailure` at the first invalid one. */
+export async function* fileTransactions(
+  chunks: AsyncIterable<Buffer>,
+  warn: WarnOfLine,
+): AsyncGenerator<FileCommand[]> {
+  let open: { readonly line: number; readonly commands: FileCommand[] } | undefined;
+  for await (const command of fileCommands(chunks, warn)) {
+    const {
+      line,
+      words: [name],
+    } = command;
+    if (name === 'MULTI') {
+      if (open !== undefined) throw badLine(line, `the MULTI of line ${open.line} is still open`);
+      open = { line, commands: [] };
+    } else if (name === 'EXEC' || name === 'DISCARD') {
+      if (open === undefined) throw badLine(line, `${name} has no MULTI`);
+      if (name === 'EXEC') yield open.commands;
+      open = undefined;
+    } else if (open === undefined) yield [command];
+    else open.commands.push(command);
+  }
+  if (open !== undefined) throw badLine(open.line, 'MULTI has no EXEC');
+}
+
+async function* fileCommands(chunks: AsyncIterable<Buffer>, warn: WarnOfLine): AsyncGenerator<FileCommand> {
+  const input = new ByteInput(withFinalNewline(chunks));
+  let nextLine = 1;
+  input.onParsed = (buffer, start, end) => {
+    for (let at = start; at < end; at += 1) if (buffer[at] === 10) nextLine += 1;
+  };
+  for (let first = await input.peek(1); first !== ''; first = await input.peek(1)) {
+    const line = nextLine;
+    try {
+      const words =
+        first === '*'
+          ? await readCommand(input)
+          : typedWords(await input.read((cursor) => cursor.line()), (message) => warn(line, message));
+      if (words.length === 0) continue;
+      check(words);
+      yield { line, words };
+    } catch (error) {
+      throw error instanceof CommandFailure ? badLine(line, error.message) : error;
+    }
+  }
+}
+
+async function* withFinalNewline(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  yield* chunks;
+  yield Buffer.from('\n');
+}
+
+function typedWords(line: string, warn: (message: string) => void): string[] {
+  if (/\r[^\r]/.test(line)) throw invalid('it has a CR within it: end lines with LF or CRLF');
+  if (/^[ \t]*#/.test(line)) return [];
+  if (!isUtf8(Buffer.from(line, 'latin1')))
+    throw invalid(String.raw`it is not valid UTF-8: save it as UTF-8, and write other bytes as "\xHH"`);
+  if (MANIFEST_START.test(line))
+    throw invalid(`it is the manifest of an append-only directory: ${COPY_APPEND_ONLY}`);
+  // First, because an apostrophe in a comment or between curly quotes looks like an open quote.
+  const mistake = typingMistake(line);
+  if (mistake?.isRefused === true) throw invalid(mistake.message);
+  const words = splitInlineCommand(line);
+  if (words === undefined) throw invalid('a quote is not closed, or no blank follows it');
+  if (mistake !== undefined) warn(mistake.message);
+  return words.map((word, index) => (index === 0 ? word.toUpperCase() : word));
+}
+
+function check([name = '', ...args]: RedisCommand): void {
+  const entry = commandEntry(name);
+  if (entry === undefined)
+    throw invalid(
+      `it must be a Redis command that PaxosKV has, or the file must be JSON lines: it begins with ${quoted(name)}`,
+    );
+  const isMode = entry.data === STOP_ON_ERROR || entry.data === ROLLBACK_ON_ERROR;
+  if (isMode || (entry.data === undefined && !ALLOWED.has(name)))
+    throw invalid(`${name} is not a command about data`);
+  if (!fitsArity(entry.arity, args.length)) throw invalid(`${name} does not take ${args.length} arguments`);
+  if (name === 'SELECT' && args[0] !== '0') throw invalid('PaxosKV has only database 0');
+  if (args.some((arg) => arg.length > STRING_BYTES_MAX))
+    throw invalid(`an argument is longer than ${STRING_BYTES_MAX} bytes`);
+}
+
+function invalid(reason: string): CommandFailure {
+  return new CommandFailure(EXIT.no, reason);
+}

@@ -1,0 +1,103 @@
+/** Executes the commands of a file, each exactly once. */
+import { ErrorReply } from '../../src/redis/reply.ts';
+import {
+  executeBatch,
+  type Part,
+  repliesTo,
+  type SplitPolicy,
+  UnitRefused,
+} from '../redis/batch-execution.ts';
+import { CommandBatch } from '../redis/command-batch.ts';
+import type { FileCommand } from './command-file.ts';
+import type { Invocation } from '../cli/command.ts';
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure, throwIfInterrupted } from '../cli/failure.ts';
+import { Progress } from '../cli/progress.ts';
+import { RedisSession } from '../redis/redis-session.ts';
+import { RetryingClient } from '../client/retrying-client.ts';
+
+interface FailedLine {
+  readonly line: number;
+  readonly message: string;
+}
+
+/** Prints the result. Throws `CommandFailure` that says how far it came. */
+export async function importCommands(
+  transactions: AsyncIterable<readonly FileCommand[]>,
+  policy: SplitPolicy,
+  { connections, signal, output }: Invocation,
+): Promise<void> {
+  const session = new RedisSession(connections, new RetryingClient(connections, signal));
+  const progress = new Progress(output.streams, 'import');
+  let batch = new CommandBatch();
+  let lines: number[] = [];
+  let executed = 0;
+  let lastLine = 0;
+  const failures: FailedLine[] = [];
+  const apply = async (part: Part): Promise<void> => {
+    const own = lines.slice(part.start, part.end);
+    const replies = await repliesTo(part).catch((error: unknown) => {
+      if (!(error instanceof CommandFailure) || error.exitCode === EXIT.refused) throw error;
+      throw new CommandFailure(
+        error.exitCode,
+        `${error.message}; lines ${own[0]} to ${own.at(-1)} may have been executed`,
+      );
+    });
+    for (const [index, line] of own.entries()) {
+      const reply = replies[index];
+      if (reply instanceof ErrorReply) failures.push({ line, message: reply.message });
+      else executed += 1;
+      lastLine = line;
+    }
+  };
+  const flush = async (): Promise<void> => {
+    throwIfInterrupted(signal);
+    // The whole batch is executed even if a line fails, and even if it takes several transactions.
+    await executeBatch(session, batch, policy, apply).catch((error: unknown) => {
+      const cause = error instanceof UnitRefused ? refusedTransaction(lines, error) : error;
+      if (failures.length === 0 || !(cause instanceof CommandFailure)) throw cause;
+      throw new CommandFailure(cause.exitCode, `${describe(failures)}; then ${cause.message}`, cause.hint);
+    });
+    if (failures.length > 0) throw new CommandFailure(EXIT.no, describe(failures));
+    batch = new CommandBatch();
+    lines = [];
+    progress.show(undefined, `${executed} commands`);
+  };
+  try {
+    for await (const commands of transactions) {
+      const unit = commands.map(({ words }) => words);
+      if (!batch.hasRoomFor(unit)) await flush();
+      batch.add(unit);
+      for (const { line } of commands) lines.push(line);
+    }
+    await flush();
+  } catch (error) {
+    if (!(error instanceof CommandFailure) || lastLine === 0) throw error;
+    const exitCode = error.exitCode === EXIT.refused ? EXIT.no : error.exitCode;
+    throw new CommandFailure(
+      exitCode,
+      `${error.message} (so far: ${executed} commands executed, up to line ${lastLine})`,
+      error.hint,
+    );
+  } finally {
+    progress.end();
+    await session.close([]);
+  }
+  output.result({ commands: executed }, `${executed} commands executed`);
+}
+
+function describe([first, ...others]: readonly FailedLine[]): string {
+  const also = others.length === 0 ? '' : `; so did lines ${others.map(({ line }) => line).join(', ')}`;
+  return `line ${first?.line} failed: ${first?.message}${also}`;
+}
+
+function refusedTransaction(
+  lines: readonly number[],
+  { unit: { start, end }, message }: UnitRefused,
+): CommandFailure {
+  return new CommandFailure(
+    EXIT.no,
+    `the transaction in lines ${lines[start]} to ${lines[end - 1]} was refused, and none of it was executed: ${message}`,
+    'divide the transaction, or pass --split-transactions to execute it in several parts',
+  );
+}

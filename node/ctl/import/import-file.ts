@@ -1,0 +1,74 @@
+/** Tells by its first bytes what the input of `paxosctl import` is. */
+import { BASE_FILE_WARNING } from './append-only-files.ts';
+import { ByteInput } from '../redis/byte-input.ts';
+import { type FileCommand, fileTransactions } from './command-file.ts';
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
+import { type ImportedKey, importedKeys } from './import-lines.ts';
+import type { ImportedData } from './key-importer.ts';
+import { badLine } from './line-fields.ts';
+import type { WarnOfLine } from './line-warnings.ts';
+import { RDB_HEADER, RdbReader } from '../rdb/rdb-reader.ts';
+
+export type ImportFile =
+  | { readonly format: 'commands'; readonly items: AsyncIterable<readonly FileCommand[]> }
+  | ImportedData;
+
+const START_BYTES = 16;
+const BYTE_ORDER_MARK = '\xef\xbb\xbf';
+
+/** `database` is for RDB files. Throws `CommandFailure`. */
+export async function openImportFile(
+  chunks: AsyncIterable<Buffer>,
+  warn: WarnOfLine,
+  database?: number,
+): Promise<ImportFile> {
+  const input = new ByteInput(chunks);
+  if ((await input.peek(3)) === BYTE_ORDER_MARK) await input.read((cursor) => cursor.skip(3));
+  let start = await input.peek(START_BYTES);
+  for (let bytes = START_BYTES; start.length === bytes && start.trim() === ''; bytes *= 2)
+    start = await input.peek(2 * bytes);
+  if (start.startsWith('\x1f\x8b'))
+    throw badLine(1, 'it is compressed by gzip: gzip -dc FILE | paxosctl import');
+  if (/^(?:\xff\xfe|\xfe\xff)/.test(start) || start.slice(0, 2).includes('\0'))
+    throw badLine(1, 'it is UTF-16: save it as UTF-8');
+  if (RDB_HEADER.test(start)) {
+    const reader = new RdbReader(input, database);
+    const warnings: string[] = [];
+    return {
+      format: 'rdb',
+      items: wholeFile(reader, input, warnings),
+      libraries: reader.libraries,
+      warnings,
+    };
+  }
+  if (/^\s*\[/.test(start))
+    throw badLine(
+      1,
+      "the file is a JSON array, but it must have one object on each line: jq -c '.[]' FILE | paxosctl import",
+    );
+  if (/^\s*\{[ \t]*\r?\n/.test(start))
+    throw badLine(
+      1,
+      'the object spans several lines, but each must be on one line: jq -c . FILE | paxosctl import',
+    );
+  if (/^\s*(?:\{|$)/.test(start))
+    return { format: 'json', items: importedKeys(input.rest(), warn), libraries: [] };
+  return { format: 'commands', items: fileTransactions(input.rest(), warn) };
+}
+
+async function* wholeFile(
+  reader: RdbReader,
+  input: ByteInput,
+  warnings: string[],
+): AsyncGenerator<ImportedKey> {
+  yield* reader.keys();
+  if (reader.properties.get('aof-base') === '1') warnings.push(BASE_FILE_WARNING);
+  // `redis-cli --rdb -` leaves the mark that ends a transfer.
+  if (/^(?:[0-9a-f]{40})?$/.test(await input.peek(41))) return;
+  throw new CommandFailure(
+    EXIT.no,
+    'more data follows the RDB data, as in an append-only file',
+    'start a Redis on this file, and copy it with --from',
+  );
+}

@@ -1,0 +1,91 @@
+/** Parses the JSON lines of `paxosctl import`. Errors name the line and the reason. */
+import { isUtf8 } from 'node:buffer';
+import { type CollectionPart, parseCollection } from './collection-line.ts';
+import { quoted } from '../keys/json-bytes.ts';
+import { badLine, LineFields } from './line-fields.ts';
+import type { WarnOfLine } from './line-warnings.ts';
+
+export interface ImportedKey {
+  /** Absent if it comes from a Redis. */
+  readonly line?: number;
+  /** As bytes, one per character. */
+  readonly key: string;
+  /** The bytes of a string, or elements. */
+  readonly value: string | CollectionPart;
+  readonly expiresAtMs: number | undefined;
+}
+
+/** A page that ends with the longest element, and its key, with every byte escaped as `\u00XX`. */
+const LINE_BYTES_MAX = 6 * 18 * 1024 * 1024;
+
+const NEWLINE = 10;
+const BLANKS = Buffer.from(' \t\r');
+
+/** For messages. */
+export function originOf({ line, key }: Pick<ImportedKey, 'line' | 'key'>): string {
+  return line === undefined ? `key ${quoted(key)}` : `line ${line}`;
+}
+
+/** Throws `CommandFailure` at the first invalid line. */
+export async function* importedKeys(
+  chunks: AsyncIterable<Buffer>,
+  warn: WarnOfLine,
+): AsyncGenerator<ImportedKey> {
+  let line = 0;
+  /** Type and key of the collection that the next line must continue. */
+  let open: string | undefined;
+  for await (const bytes of linesOf(chunks)) {
+    line += 1;
+    if (bytes.every((byte) => BLANKS.includes(byte))) continue;
+    const imported = parseLine(line, bytes, warn);
+    const part = typeof imported.value === 'string' ? undefined : imported.value;
+    const name = `${part?.type} ${imported.key}`;
+    if (open !== undefined && open !== name)
+      throw badLine(line, 'it must have the key and type of the line before, which has "more"');
+    open = part?.more === true ? name : undefined;
+    yield imported;
+  }
+  if (open !== undefined) throw badLine(line, 'it has "more", but no line follows: the export is incomplete');
+}
+
+/** Without their ends; the last may have none. */
+async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let begun: Buffer[] = [];
+  let bytes = 0;
+  let line = 1;
+  for await (const chunk of chunks) {
+    let start = 0;
+    for (let end = chunk.indexOf(NEWLINE); end >= 0; end = chunk.indexOf(NEWLINE, start)) {
+      yield Buffer.concat([...begun, chunk.subarray(start, end)]);
+      begun = [];
+      bytes = 0;
+      line += 1;
+      start = end + 1;
+    }
+    begun.push(chunk.subarray(start));
+    bytes += chunk.length - start;
+    if (bytes > LINE_BYTES_MAX) throw badLine(line, `it is longer than ${LINE_BYTES_MAX} bytes`);
+  }
+  if (bytes > 0) yield Buffer.concat(begun);
+}
+
+function parseLine(line: number, bytes: Buffer, warn: WarnOfLine): ImportedKey {
+  if (!isUtf8(bytes)) throw badLine(line, 'it is not valid UTF-8');
+  let record: unknown;
+  try {
+    record = JSON.parse(bytes.toString('utf8'));
+  } catch (error) {
+    throw badLine(line, `it must be JSON such as {"key":"a","value":"b"}: ${(error as Error).message}`);
+  }
+  return parseRecord(line, record, warn);
+}
+
+export function parseRecord(line: number, record: unknown, warn: WarnOfLine = () => undefined): ImportedKey {
+  return LineFields.read(line, record, warn, (fields) => {
+    // It may come from a listing, and is ignored.
+    fields.get('revision');
+    const key = fields.bytes('key');
+    const value = fields.has('type') ? parseCollection(fields) : fields.bytes('value');
+    return { line, key, value, expiresAtMs: fields.deadline() };
+  });
+}

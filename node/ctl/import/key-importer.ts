@@ -1,0 +1,219 @@
+/** Sets the keys of a file or of a Redis, each as a whole, beside those that the cluster has. */
+import { ErrorReply } from '../../src/redis/reply.ts';
+import { executeAll } from '../redis/batch-execution.ts';
+import { checkReply, CollectionImporter, type ImportCounts } from './collection-importer.ts';
+import { CommandBatch } from '../redis/command-batch.ts';
+import type { Invocation } from '../cli/command.ts';
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure, throwIfInterrupted } from '../cli/failure.ts';
+import type { ImportedKey } from './import-lines.ts';
+import { keyAddress } from '../keys/key-argument.ts';
+import { quoted } from '../keys/json-bytes.ts';
+import { loadCommand, setCommand } from './key-commands.ts';
+import { RedisSession } from '../redis/redis-session.ts';
+import { RetryingClient } from '../client/retrying-client.ts';
+import { failureOf, problemOf } from '../client/problem.ts';
+import { Progress } from '../cli/progress.ts';
+
+/** Concurrent requests, which share disk writes. */
+const REQUESTS_MAX = 32;
+/** Of the values in concurrent requests: two of the longest. */
+const REQUESTS_BYTES_MAX = 16 * 1024 * 1024;
+
+export interface ImportedData {
+  readonly format: 'json' | 'rdb';
+  readonly items: AsyncIterable<ImportedKey>;
+  /** The code of function libraries; complete once the items are read. */
+  readonly libraries: readonly string[];
+  /** Reading the items may add more. */
+  readonly warnings?: readonly string[];
+}
+
+/** Sets strings over HTTP, so that they need no Redis port. */
+class JsonImporter {
+  readonly #counts: ImportCounts;
+  readonly #server: RetryingClient;
+  readonly #collections: CollectionImporter;
+  readonly #replaces: boolean;
+  /** By key, so that the last of two lines with the same key wins. */
+  readonly #requests = new Map<string, Promise<void>>();
+  #bytes = 0;
+  #failure: unknown;
+
+  constructor(server: RetryingClient, session: RedisSession, replaces: boolean, counts: ImportCounts) {
+    this.#server = server;
+    this.#collections = new CollectionImporter(session, replaces, counts);
+    this.#counts = counts;
+    this.#replaces = replaces;
+  }
+
+  /** Resolves when there is room for more; rejects with the first failure. */
+  async add(imported: ImportedKey): Promise<void> {
+    const { key, value } = imported;
+    if (this.#collections.holds(key)) await this.#collections.flush();
+    if (typeof value !== 'string') {
+      await this.#requests.get(key);
+      this.#throwFailure();
+      await this.#collections.add(imported, value);
+      return;
+    }
+    while (
+      this.#requests.has(key) ||
+      this.#requests.size >= REQUESTS_MAX ||
+      (this.#requests.size > 0 && this.#bytes + value.length > REQUESTS_BYTES_MAX)
+    ) {
+      await Promise.race(this.#requests.values());
+    }
+    this.#throwFailure();
+    this.#bytes += value.length;
+    this.#requests.set(key, this.#carryOut(imported, value));
+  }
+
+  async finish(): Promise<void> {
+    await Promise.all(this.#requests.values());
+    this.#throwFailure();
+    await this.#collections.flush();
+  }
+
+  /** Waits for open requests, so that they are counted. */
+  async close(): Promise<void> {
+    await Promise.all(this.#requests.values());
+    await this.#collections.close();
+  }
+
+  #throwFailure(): void {
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  async #carryOut(imported: ImportedKey, value: string): Promise<void> {
+    try {
+      await this.#put(imported, value);
+    } catch (error) {
+      this.#failure ??= error;
+    }
+    this.#requests.delete(imported.key);
+    this.#bytes -= value.length;
+  }
+
+  async #put({ line, key, expiresAtMs }: ImportedKey, value: string): Promise<void> {
+    if (hasPassed(expiresAtMs)) {
+      this.#counts.expired += 1;
+      return;
+    }
+    const { status, endpoint, body } = await this.#server.ask({
+      method: 'PUT',
+      path: keyAddress(key, expiresAtMs === undefined ? undefined : `expiresAtMs=${expiresAtMs}`),
+      headers: this.#replaces ? {} : { 'If-None-Match': '*' },
+      body: Buffer.from(value, 'latin1'),
+    });
+    if (status === 201) this.#counts.created += 1;
+    else if (status === 204) this.#counts.replaced += 1;
+    else if (status === 412 && !this.#replaces) this.#counts.skipped += 1;
+    else {
+      const { exitCode, message, hint } = failureOf(endpoint, problemOf(status, body));
+      throw new CommandFailure(exitCode, `line ${line} can't be imported: ${message}`, hint);
+    }
+  }
+}
+
+/** Sets strings in transactions, which is many times faster. A Redis has each key once, so their order does not matter. */
+class RdbImporter {
+  readonly #session: RedisSession;
+  readonly #collections: CollectionImporter;
+  readonly #replaces: boolean;
+  readonly #counts: ImportCounts;
+  #batch = new CommandBatch();
+  #strings: ImportedKey[] = [];
+
+  constructor(session: RedisSession, replaces: boolean, counts: ImportCounts) {
+    this.#session = session;
+    this.#collections = new CollectionImporter(session, replaces, counts);
+    this.#replaces = replaces;
+    this.#counts = counts;
+  }
+
+  async add(imported: ImportedKey): Promise<void> {
+    const { key, value, expiresAtMs } = imported;
+    // `SCAN` may return a key twice.
+    if (this.#collections.holds(key)) await this.#collections.flush();
+    if (typeof value !== 'string') await this.#collections.add(imported, value);
+    else if (hasPassed(expiresAtMs)) this.#counts.expired += 1;
+    else {
+      const command = [...setCommand(key, value, expiresAtMs), ...(this.#replaces ? [] : ['NX'])];
+      if (!this.#batch.hasRoomFor([command])) await this.finish();
+      this.#batch.add([command]);
+      this.#strings.push(imported);
+    }
+  }
+
+  async finish(): Promise<void> {
+    await this.#collections.flush();
+    const strings = this.#strings;
+    if (strings.length === 0) return;
+    const count = ['EXISTS', ...strings.map(({ key }) => key)];
+    const [existing, ...replies] = await executeAll(this.#session, [count, ...this.#batch.commands]);
+    for (const [index, imported] of strings.entries()) checkReply(imported, replies[index]);
+    this.#counts.created += strings.length - (existing as number);
+    this.#counts[this.#replaces ? 'replaced' : 'skipped'] += existing as number;
+    this.#batch = new CommandBatch();
+    this.#strings = [];
+  }
+
+  async close(): Promise<void> {
+    await this.#collections.close();
+  }
+}
+
+/** Prints the result. Throws `CommandFailure` that says how far it came. */
+export async function importKeys(
+  { format, items, libraries, warnings = [] }: ImportedData,
+  replaces: boolean,
+  { connections, signal, output }: Invocation,
+): Promise<void> {
+  const counts: ImportCounts = { created: 0, replaced: 0, skipped: 0, expired: 0 };
+  const server = new RetryingClient(connections, signal);
+  const session = new RedisSession(connections, server);
+  const importer =
+    format === 'json'
+      ? new JsonImporter(server, session, replaces, counts)
+      : new RdbImporter(session, replaces, counts);
+  const progress = new Progress(output.streams, 'import');
+  const summary = (): string =>
+    `${counts.created} keys created, ${counts.replaced} replaced, ${counts.skipped} skipped, ${counts.expired} expired`;
+  for (const warning of warnings) output.note(warning);
+  const shownWarnings = warnings.length;
+  try {
+    for await (const imported of items) {
+      throwIfInterrupted(signal);
+      await importer.add(imported);
+      progress.show(undefined, summary());
+    }
+    await importer.finish();
+    for (const library of libraries) await loadLibrary(session, library, replaces);
+    await importer.close();
+  } catch (error) {
+    await importer.close();
+    if (!(error instanceof CommandFailure)) throw error;
+    throw new CommandFailure(
+      error.exitCode,
+      `${error.message} (so far: ${summary()})`,
+      error.hint ?? 'repeat the command',
+    );
+  } finally {
+    progress.end();
+  }
+  for (const warning of warnings.slice(shownWarnings)) output.warn(warning);
+  output.result({ ...counts, ...(warnings.length > 0 ? { warnings } : {}) }, summary());
+}
+
+async function loadLibrary(session: RedisSession, library: string, replaces: boolean): Promise<void> {
+  const [reply] = await session.transaction([
+    replaces ? loadCommand(library) : ['FUNCTION', 'LOAD', library],
+  ]);
+  if (!(reply instanceof ErrorReply) || /^ERR Library .* already exists/.test(reply.message)) return;
+  throw new CommandFailure(EXIT.no, `the library ${quoted(library)} can't be imported: ${reply.message}`);
+}
+
+function hasPassed(deadlineMs: number | undefined): boolean {
+  return deadlineMs !== undefined && deadlineMs <= Date.now();
+}

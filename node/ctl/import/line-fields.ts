@@ -1,0 +1,113 @@
+/** A JSON object in a line of `paxosctl import`. Errors name the line and the field. */
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
+import type { WarnOfLine } from './line-warnings.ts';
+
+/** The years 2001 to 5138 in seconds. Read as milliseconds, such an expiry time would drop the key as expired. */
+const SECONDS_MIN = 1e9;
+const SECONDS_MAX = 1e11;
+/** The year 5138. Such an expiry time is valid, but the current time in microseconds is more likely. */
+const FAR_FUTURE_MS = 1e14;
+/** An expiry time that scripts write for a key that is meant to be expired. */
+const LONG_AGO_MS = 1;
+
+export function badLine(line: number, reason: string): CommandFailure {
+  return new CommandFailure(EXIT.no, `line ${line} can't be imported: ${reason}`);
+}
+
+export class LineFields {
+  readonly line: number;
+  readonly #fields: Readonly<Record<string, unknown>>;
+  /** Such as `elements[2].`. */
+  readonly #path: string;
+  readonly #unread: Set<string>;
+  readonly #warn: WarnOfLine;
+
+  private constructor(line: number, fields: object, path: string, warn: WarnOfLine) {
+    this.#warn = warn;
+    this.line = line;
+    this.#fields = fields as Readonly<Record<string, unknown>>;
+    this.#path = path;
+    this.#unread = new Set(Object.keys(fields).filter((name) => this.#fields[name] !== undefined));
+  }
+
+  /** A field that `parse` does not read is refused: a mistyped one must not pass for absent. */
+  static read<Result>(
+    line: number,
+    value: unknown,
+    warn: WarnOfLine,
+    parse: (fields: LineFields) => Result,
+    name = '',
+  ): Result {
+    if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+      throw badLine(
+        line,
+        name === '' ? 'it must be an object such as {"key":"a","value":"b"}' : `"${name}" must be an object`,
+      );
+    }
+    const fields = new LineFields(line, value, name === '' ? '' : `${name}.`, warn);
+    const result = parse(fields);
+    const [unknown] = fields.#unread;
+    if (unknown !== undefined)
+      throw badLine(line, `it has an unknown field, ${JSON.stringify(fields.#path + unknown)}`);
+    return result;
+  }
+
+  get(name: string): unknown {
+    this.#unread.delete(name);
+    return this.#fields[name];
+  }
+
+  has(name: string): boolean {
+    return this.get(name) !== undefined;
+  }
+
+  /** One byte per character. */
+  bytes(name: string): string {
+    const text = this.get(name);
+    const encoding = this.get(`${name}Encoding`);
+    if (typeof text !== 'string') throw this.bad(name, 'must be a string');
+    if (encoding === undefined) return Buffer.from(text, 'utf8').latin1Slice();
+    const bytes = Buffer.from(text, 'base64');
+    if (encoding === 'base64' && bytes.toString('base64') === text) return bytes.latin1Slice();
+    throw this.bad(name, `must be base64, padded with =, and "${name}Encoding" must be "base64" or absent`);
+  }
+
+  /** `expiresAtMs`, if it is there. */
+  deadline(): number | undefined {
+    const value = this.get('expiresAtMs');
+    if (value === undefined) return undefined;
+    if (typeof value !== 'number' || value < 1 || value > 2 ** 63)
+      throw this.bad('expiresAtMs', 'must be milliseconds since 1970');
+    if (value >= SECONDS_MIN && value < SECONDS_MAX)
+      throw this.bad('expiresAtMs', 'must be milliseconds since 1970, not seconds and not a TTL');
+    if (value < SECONDS_MIN && value !== LONG_AGO_MS)
+      this.#warn(
+        this.line,
+        `"${this.#path}expiresAtMs" is ${value}, a time in January 1970, so the value is skipped as expired; if that is a TTL, add the current time in milliseconds`,
+      );
+    if (value >= FAR_FUTURE_MS)
+      this.#warn(
+        this.line,
+        `"${this.#path}expiresAtMs" is ${value}, a time after the year 5000; if that is in microseconds or nanoseconds, convert it to milliseconds`,
+      );
+    return Math.round(value);
+  }
+
+  object<Result>(name: string, parse: (fields: LineFields) => Result): Result {
+    return LineFields.read(this.line, this.get(name), this.#warn, parse, this.#path + name);
+  }
+
+  list<Result>(name: string, parse: (fields: LineFields) => Result): Result[] {
+    const list = this.get(name);
+    if (!Array.isArray(list)) throw this.bad(name, 'must be a list');
+    return list.map((item, index) =>
+      LineFields.read(this.line, item, this.#warn, parse, `${this.#path}${name}[${index}]`),
+    );
+  }
+
+  bad(name: string, rule: string): CommandFailure {
+    const value = this.has(name) ? JSON.stringify(this.get(name)).slice(0, 100) : 'absent';
+    return badLine(this.line, `"${this.#path}${name}" ${rule}: it is ${value}`);
+  }
+}

@@ -1,0 +1,111 @@
+/** Clients that send one request after the other, for `paxosctl load`: over RESP or over HTTP. */
+import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
+import { ErrorReply } from '../../src/redis/reply.ts';
+import type { ClientEndpoint } from '../client/client-endpoint.ts';
+import type { Connections } from '../client/connections.ts';
+import { CommandFailure } from '../cli/failure.ts';
+import { RedisConnection } from '../redis/redis-connection.ts';
+
+/**
+ * What became of a request. `notDone`: surely not carried out. `unknown`: it may have been. `value` is what a read found.
+ */
+export type LoadOutcome =
+  | { readonly kind: 'ok'; readonly value: string | undefined }
+  | { readonly kind: 'notDone' | 'unknown'; readonly reason: string };
+
+export interface LoadClient {
+  get(key: string): Promise<LoadOutcome>;
+  set(key: string, value: string): Promise<LoadOutcome>;
+  del(key: string): Promise<LoadOutcome>;
+  close(): void;
+}
+
+/** Keys and values are ASCII. */
+export function loadClient(
+  protocol: 'resp' | 'http',
+  connections: Connections,
+  place: ClientEndpoint,
+): LoadClient {
+  return protocol === 'resp' ? new RespClient(connections, place) : new HttpClient(connections, place);
+}
+
+class HttpClient implements LoadClient {
+  readonly #connections: Connections;
+  readonly #place: ClientEndpoint;
+
+  constructor(connections: Connections, place: ClientEndpoint) {
+    this.#connections = connections;
+    this.#place = place;
+  }
+
+  get(key: string): Promise<LoadOutcome> {
+    return this.#ask('GET', key, undefined);
+  }
+
+  set(key: string, value: string): Promise<LoadOutcome> {
+    return this.#ask('PUT', key, value);
+  }
+
+  del(key: string): Promise<LoadOutcome> {
+    return this.#ask('DELETE', key, undefined);
+  }
+
+  close(): void {
+    // Its connections are shared with all others, and end with them.
+  }
+
+  async #ask(method: string, key: string, body: string | undefined): Promise<LoadOutcome> {
+    try {
+      const answer = await this.#connections.ask('client', this.#place.http, {
+        method,
+        path: `/v1/kv/${percentEncode(key)}`,
+        ...(body === undefined ? {} : { body }),
+      });
+      if (answer.status === 200) return { kind: 'ok', value: answer.body.latin1Slice() };
+      if (answer.status < 300 || answer.status === 404) return { kind: 'ok', value: undefined };
+      return { kind: answer.status === 504 ? 'unknown' : 'notDone', reason: `status ${answer.status}` };
+    } catch (error) {
+      if (!(error instanceof CommandFailure)) throw error;
+      const isRefused = error.message.includes('ECONNREFUSED');
+      return {
+        kind: isRefused ? 'notDone' : 'unknown',
+        reason: isRefused ? 'no connection' : 'connection lost',
+      };
+    }
+  }
+}
+
+class RespClient implements LoadClient {
+  readonly #connection: RedisConnection;
+
+  constructor(connections: Connections, place: ClientEndpoint) {
+    this.#connection = new RedisConnection(connections, place);
+  }
+
+  get(key: string): Promise<LoadOutcome> {
+    return this.#ask('GET', key);
+  }
+
+  set(key: string, value: string): Promise<LoadOutcome> {
+    return this.#ask('SET', key, value);
+  }
+
+  del(key: string): Promise<LoadOutcome> {
+    return this.#ask('DEL', key);
+  }
+
+  close(): void {
+    this.#connection.close();
+  }
+
+  async #ask(...words: readonly string[]): Promise<LoadOutcome> {
+    const failure = await this.#connection.open();
+    if (failure !== undefined) return { kind: 'notDone', reason: failure };
+    const [reply] = (await this.#connection.send([words])) ?? [];
+    if (reply === undefined) return { kind: 'unknown', reason: 'connection lost' };
+    if (!(reply instanceof ErrorReply))
+      return { kind: 'ok', value: typeof reply === 'string' ? reply : undefined };
+    const [word = ''] = reply.message.split(' ');
+    return { kind: word === 'UNKNOWNOUTCOME' ? 'unknown' : 'notDone', reason: word };
+  }
+}

@@ -1,0 +1,150 @@
+/** Parses a file or a socket piece by piece, with parsers that are written as if all bytes were there. */
+import { EXIT } from '../cli/exit-code.ts';
+import { CommandFailure } from '../cli/failure.ts';
+
+/** Redis's limit for a line of its protocol is 64 KiB; a typed value may be our longest, with each byte as `\xHH`. */
+const LINE_BYTES_MAX = 33 * 1024 * 1024;
+/** Items that `groups` parses at a time. */
+const GROUP_ITEMS_MAX = 500;
+
+export class EndOfInput extends CommandFailure {
+  constructor() {
+    super(EXIT.no, 'the input is cut off or damaged');
+  }
+}
+
+/** Thrown at the end of each chunk, so it is made only once. */
+const END = new EndOfInput();
+
+/** Its methods throw `EndOfInput`. */
+export class Cursor {
+  readonly buffer: Buffer;
+  at = 0;
+  /** How long the buffer had to be for the read that failed. */
+  wanted = 0;
+
+  constructor(buffer: Buffer) {
+    this.buffer = buffer;
+  }
+
+  /** Returns where the skipped bytes begin. */
+  skip(count: number): number {
+    const start = this.at;
+    this.wanted = start + count;
+    if (this.wanted > this.buffer.length) throw END;
+    this.at = this.wanted;
+    return start;
+  }
+
+  byte(): number {
+    return this.buffer[this.skip(1)] as number;
+  }
+
+  bytes(count: number): Buffer {
+    return this.buffer.subarray(this.skip(count), this.at);
+  }
+
+  /** One character per byte. */
+  text(count: number): string {
+    return this.buffer.toString('latin1', this.skip(count), this.at);
+  }
+
+  /** Signed and little-endian, as decimal digits. */
+  integer(bytes: number): string {
+    const start = this.skip(bytes);
+    return String(bytes === 8 ? this.buffer.readBigInt64LE(start) : this.buffer.readIntLE(start, bytes));
+  }
+
+  /** Without its LF or CRLF. */
+  line(): string {
+    const end = this.buffer.indexOf(10, this.at);
+    const length = (end < 0 ? this.buffer.length : end) - this.at;
+    if (length > LINE_BYTES_MAX)
+      throw new CommandFailure(EXIT.no, `a line is longer than ${LINE_BYTES_MAX} bytes`);
+    const line = this.text(length + 1);
+    return line.slice(0, line.endsWith('\r\n') ? -2 : -1);
+  }
+}
+
+export class ByteInput {
+  /** Bytes that were parsed. */
+  offset = 0;
+  /** Gets each of them once. */
+  onParsed: ((buffer: Buffer, start: number, end: number) => void) | undefined;
+  readonly #chunks: AsyncIterator<Buffer> | Iterator<Buffer>;
+  #cursor = new Cursor(Buffer.alloc(0));
+
+  constructor(chunks: AsyncIterable<Buffer> | readonly Buffer[]) {
+    this.#chunks = Symbol.asyncIterator in chunks ? chunks[Symbol.asyncIterator]() : chunks.values();
+  }
+
+  get bufferedBytes(): number {
+    return this.#cursor.buffer.length - this.#cursor.at;
+  }
+
+  /** `parse` begins again when bytes were missing, so it must have no effects. Throws `EndOfInput`. */
+  async read<Result>(parse: (cursor: Cursor) => Result): Promise<Result> {
+    const results: Result[] = [];
+    while (!this.#attempt(parse, results)) {
+      if (!(await this.#fill(this.#cursor.wanted - this.#cursor.at))) throw END;
+    }
+    return results[0] as Result;
+  }
+
+  /** Reads `count` items, in groups of those that have arrived. */
+  async *groups<Item>(count: number, parse: (cursor: Cursor) => Item): AsyncGenerator<Item[]> {
+    for (let left = count; left > 0;) {
+      const items = [await this.read(parse)];
+      while (items.length < Math.min(left, GROUP_ITEMS_MAX) && this.#attempt(parse, items));
+      left -= items.length;
+      yield items;
+    }
+  }
+
+  async list<Item>(count: number, parse: (cursor: Cursor) => Item): Promise<Item[]> {
+    const items: Item[] = [];
+    while (items.length < count) if (!this.#attempt(parse, items)) items.push(await this.read(parse));
+    return items;
+  }
+
+  /** The next bytes, which stay unread; fewer at the end of the input. */
+  async peek(count: number): Promise<string> {
+    if (this.bufferedBytes < count) await this.#fill(count);
+    const { buffer, at } = this.#cursor;
+    return buffer.toString('latin1', at, at + count);
+  }
+
+  /** All that is unread, for another parser. */
+  async *rest(): AsyncGenerator<Buffer> {
+    while ((await this.peek(1)) !== '') yield this.#cursor.bytes(this.bufferedBytes);
+  }
+
+  #attempt<Item>(parse: (cursor: Cursor) => Item, items: Item[]): boolean {
+    const cursor = this.#cursor;
+    const start = cursor.at;
+    try {
+      items.push(parse(cursor));
+    } catch (error) {
+      // Otherwise a value within the input ends too early, and more input would not help.
+      if (error !== END || cursor.wanted <= cursor.buffer.length) throw error;
+      cursor.at = start;
+      return false;
+    }
+    this.offset += cursor.at - start;
+    this.onParsed?.(cursor.buffer, start, cursor.at);
+    return true;
+  }
+
+  async #fill(wantedBytes: number): Promise<boolean> {
+    const chunks = [this.#cursor.buffer.subarray(this.#cursor.at)];
+    let bytes = this.bufferedBytes;
+    while (bytes < wantedBytes) {
+      const next = await this.#chunks.next();
+      if (next.done === true) break;
+      chunks.push(next.value);
+      bytes += next.value.length;
+    }
+    this.#cursor = new Cursor(Buffer.concat(chunks));
+    return bytes >= wantedBytes;
+  }
+}

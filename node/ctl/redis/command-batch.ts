@@ -1,0 +1,40 @@
+/**
+ * Collects commands for one transaction. A batch consists of units that must be applied whole: single commands, or the commands of a transaction
+ * or script of the source.
+ */
+import { bytesOf } from '../import/key-commands.ts';
+import type { RedisCommand } from './redis-connection.ts';
+
+/** Of one transaction: it holds up other clients for some milliseconds, and a session can keep its reply. */
+const COMMANDS_MAX = 1_000;
+const WORDS_MAX = 8_000;
+const BYTES_MAX = 1024 * 1024;
+
+export class CommandBatch {
+  /** With names in upper case. */
+  readonly commands: RedisCommand[] = [];
+  /** The indexes of `commands` at which one unit ends and the next begins, in ascending order. */
+  readonly boundaries = new Set<number>([0]);
+  #words = 0;
+  #bytes = 0;
+
+  /** An empty batch has room for anything. */
+  hasRoomFor(unit: readonly RedisCommand[]): boolean {
+    if (this.commands.length === 0) return true;
+    let [words, bytes] = [this.#words, this.#bytes];
+    for (const command of unit) {
+      words += command.length;
+      bytes += bytesOf(command);
+    }
+    return this.commands.length + unit.length <= COMMANDS_MAX && words <= WORDS_MAX && bytes <= BYTES_MAX;
+  }
+
+  add(unit: readonly RedisCommand[]): void {
+    for (const command of unit) {
+      this.commands.push(command);
+      this.#words += command.length;
+      this.#bytes += bytesOf(command);
+    }
+    this.boundaries.add(this.commands.length);
+  }
+}

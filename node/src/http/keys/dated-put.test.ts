@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type RunningHttpServer, runHttpServer } from '../testing/running-server.ts';
+
+/** Of twenty years, and as `EXPIRE key 9223372036854775` leaves it: more than a `ttl` may say. */
+const DEADLINES = [Date.now() + 20 * 365 * 24 * 3600 * 1000, 2 ** 63];
+
+async function put(
+  server: RunningHttpServer,
+  query: string,
+  headers: Record<string, string> = {},
+): Promise<Response> {
+  return await fetch(server.url(`/v1/kv/k?${query}`), { method: 'PUT', body: 'x', headers });
+}
+
+async function itemsOf(server: RunningHttpServer): Promise<unknown> {
+  const response = await fetch(server.url('/v1/kv?values=true&deadlines=true'));
+  return ((await response.json()) as { items: unknown }).items;
+}
+
+test('PUT gives a key the deadline that a listing tells, however far ahead, and keeps its conditions', async (t) => {
+  const server = await runHttpServer(t);
+  for (const [index, expiresAtMs] of DEADLINES.entries()) {
+    const response = await put(server, `expiresAtMs=${expiresAtMs}`);
+    assert.equal(response.status, index === 0 ? 201 : 204);
+    const revision = Number(response.headers.get('paxoskv-revision'));
+    assert.deepEqual(await itemsOf(server), [{ key: 'k', revision, value: 'x', expiresAtMs }]);
+  }
+  const [soon] = DEADLINES;
+  const refused = await put(server, `expiresAtMs=${soon}`, { 'If-None-Match': '*' });
+  assert.equal(refused.status, 412);
+  const { currentRevision } = (await refused.json()) as { currentRevision: number };
+  assert.equal((await put(server, `expiresAtMs=${soon}`, { 'If-Match': '"999"' })).status, 412);
+  const changed = await put(server, `expiresAtMs=${soon}`, { 'If-Match': `"${currentRevision}"` });
+  assert.equal(changed.status, 204);
+  // One that has passed leaves no key behind.
+  assert.equal((await put(server, 'expiresAtMs=1')).status, 204);
+  assert.deepEqual(await itemsOf(server), []);
+});
+
+test('a put of a transaction takes the same deadline, and has one result', async (t) => {
+  const server = await runHttpServer(t);
+  const [expiresAtMs] = DEADLINES;
+  const success = [{ put: { key: 'a', value: '1', expiresAtMs } }, { get: { key: 'a' } }];
+  const response = await fetch(server.url('/v1/txn'), { method: 'POST', body: JSON.stringify({ success }) });
+  const { results, revision } = (await response.json()) as Record<string, unknown>;
+  assert.deepEqual(results, [
+    { put: { key: 'a', revision, created: true } },
+    { get: { key: 'a', revision, value: '1', expiresAtMs } },
+  ]);
+});
+
+test('what is no deadline is refused by name and rule', async (t) => {
+  const server = await runHttpServer(t);
+  for (const query of [
+    'expiresAtMs=',
+    'expiresAtMs=0',
+    'expiresAtMs=1.5',
+    'expiresAtMs=9999999999999999999',
+    'expiresAtMs=5&ttl=5',
+  ]) {
+    const response = await put(server, query);
+    assert.equal(response.status, 400, query);
+    assert.match(await response.text(), /expiresAtMs must (?:be milliseconds since 1970|not come with ttl)/);
+  }
+  for (const fields of [{ expiresAtMs: '5' }, { expiresAtMs: null }, { expiresAtMs: 5, ttl: '5s' }]) {
+    const success = [{ put: { key: 'a', value: '1', ...fields } }];
+    const response = await fetch(server.url('/v1/txn'), {
+      method: 'POST',
+      body: JSON.stringify({ success }),
+    });
+    assert.equal(response.status, 400);
+    assert.match(await response.text(), /success\[0\]\.put\.expiresAtMs must/);
+  }
+});

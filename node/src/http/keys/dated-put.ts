@@ -1,0 +1,63 @@
+/**
+ * A put with an absolute deadline. `kv.put` knows lifetimes alone, and must mean the same at all replicas, also at those of the last release: so a
+ * command of Redis gives the key its deadline, behind the put and at the same moment.
+ */
+import assert from 'node:assert/strict';
+import { InvalidInput } from '../../errors.ts';
+import { commandByName } from '../../kv/execution/registry.ts';
+import type { Condition } from '../../kv/wrappers/condition.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import type { Reply } from '../../redis/reply.ts';
+import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
+import { encodeTxn } from '../../kv/wrappers/conditional-txn.ts';
+
+/** As Redis clients may set it. As a number it is exact to about a second there, and a JSON number has no other digits. */
+const DEADLINE_MAX = 2 ** 63;
+
+const PEXPIREAT = commandByName('PEXPIREAT');
+assert(PEXPIREAT !== undefined, 'a key can be given a deadline');
+const { code: EXPIRE } = PEXPIREAT;
+
+/** Whether it belongs to the put before it, and has no result of its own. */
+export function isDeadline({ code }: QueuedCommand): boolean {
+  return code === EXPIRE;
+}
+
+export function putUntil(key: string, value: string, expiresAtMs: number): QueuedCommand[] {
+  const deadline = expiresAtMs < DEADLINE_MAX ? BigInt(expiresAtMs) : 2n ** 63n - 1n;
+  return [
+    { code: INTERNAL.put, args: [key, value, '', '', ''] },
+    { code: EXPIRE, args: [key, String(deadline)] },
+  ];
+}
+
+/** The same under a condition, as the arguments of `kv.txn`. */
+export function conditionalPutUntil(put: readonly QueuedCommand[], condition: Condition): string[] {
+  const key = put[0]?.args[0] as string;
+  return encodeTxn({
+    comparisons: [{ key, condition }],
+    success: put,
+    failure: [{ code: INTERNAL.watch, args: [key] }],
+  });
+}
+
+/** What `kv.put` would have answered. */
+export function replyOfPutUntil(reply: Reply): Reply {
+  const [succeeded, [first]] = reply as readonly [number, readonly [readonly number[]]];
+  return succeeded === 1 ? first : [0, first[1] as number, 0];
+}
+
+/** Throws `InvalidInput`. */
+export function checkDeadline(name: string, value: unknown): number {
+  if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= DEADLINE_MAX)
+    return value;
+  throw new InvalidInput(name, value, 'must be milliseconds since 1970, a whole number from 1 to 2^63');
+}
+
+/** The parameter `expiresAtMs`. */
+export function deadlineParameter(values: ReadonlyMap<string, string>): number | undefined {
+  const text = values.get('expiresAtMs');
+  if (text === undefined) return undefined;
+  if (values.has('ttl')) throw new InvalidInput('expiresAtMs', text, 'must not come with ttl');
+  return checkDeadline('expiresAtMs', /^\d{1,19}$/.test(text) ? Number(text) : text);
+}

@@ -1,0 +1,65 @@
+/** Who may ask: `Authorization: Bearer <secret>` (RFC 6750), with one of the secrets of a file. */
+import type { IncomingMessage } from 'node:http';
+import type { NextFunction, Request, Response } from 'express';
+import type { Secret } from '../../auth/secret.ts';
+import type { SecretFile } from '../../auth/secret-file.ts';
+import type { Observer } from '../../events/replica-events.ts';
+import { sendProblem } from './problem.ts';
+
+const BEARER = /^bearer +(.+)$/i;
+
+export function bearerOf(request: IncomingMessage): string | undefined {
+  return BEARER.exec(request.headers.authorization ?? '')?.[1];
+}
+
+/** Whether a request has one of these secrets; undefined: none is required. */
+function isAuthorized(request: IncomingMessage, secrets: SecretFile | undefined): boolean {
+  return secrets === undefined || secretOf(request, secrets) !== undefined;
+}
+
+/** The one of these secrets that a request brings; it is in force as long as it is among `secrets.current`. */
+export function secretOf(request: IncomingMessage, secrets: SecretFile | undefined): Secret | undefined {
+  const given = bearerOf(request);
+  return given === undefined ? undefined : secrets?.match(given);
+}
+
+export interface GuardOptions {
+  /** Undefined: everybody may ask everything. */
+  readonly secrets: SecretFile | undefined;
+  readonly server: 'http' | 'admin';
+  /** What anybody may ask: targets as they stand in the request line. */
+  readonly open: ReadonlySet<string>;
+  readonly observer: Observer | undefined;
+}
+
+/** What a request passes first: who may not ask gets 401, whatever the address. */
+export function guard({ secrets, server, open, observer }: GuardOptions) {
+  return (request: Request, response: Response, next: NextFunction): void => {
+    if (open.has(request.originalUrl) || isAuthorized(request, secrets)) next();
+    else refuseUnauthorized(request, response, { server, observer });
+  };
+}
+
+export function refuseUnauthorized(
+  request: Request,
+  response: Response,
+  { server, observer }: Pick<GuardOptions, 'server' | 'observer'>,
+): void {
+  observer?.({
+    kind: 'refusedAccess',
+    door: server,
+    from: request.socket.remoteAddress ?? 'an unknown address',
+  });
+  // Its content is read and dropped, so that the client gets to see the answer.
+  request.resume();
+  const tried = request.headers.authorization !== undefined;
+  sendProblem(response, {
+    status: 401,
+    name: 'unauthorized',
+    title: 'Unauthorized',
+    detail: tried
+      ? 'the Authorization header must be "Bearer SECRET" with a valid secret'
+      : 'this request needs the header "Authorization: Bearer SECRET" with a valid secret',
+    headers: { 'WWW-Authenticate': `Bearer realm="paxoskv"${tried ? ', error="invalid_token"' : ''}` },
+  });
+}

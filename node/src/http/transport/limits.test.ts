@@ -1,0 +1,143 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { test } from 'node:test';
+import { ConnectionPlaces } from '../../net/connection-limits.ts';
+import { BODY_BYTES_MAX } from './body.ts';
+import { KEY_BYTES_MAX } from '../keys/key.ts';
+import { httpServerFor, listening, runHttpServer } from '../testing/running-server.ts';
+import { StoreReplica } from '../../replica/testing/store-replica.ts';
+import { UNREAD_BYTES_MAX } from './response-memory.ts';
+
+/** Sends raw bytes and collects what comes back until the server closes. */
+async function exchange(port: number, request: string): Promise<string> {
+  const socket = connect(port, '127.0.0.1');
+  const chunks: Buffer[] = [];
+  socket.on('data', (chunk: Buffer) => chunks.push(chunk));
+  socket.end(request, 'latin1');
+  await once(socket, 'close');
+  return Buffer.concat(chunks).toString('latin1');
+}
+
+test('a value of 8 MiB is stored, one byte more is refused with 413', async (t) => {
+  const { url, replica } = await runHttpServer(t);
+  const value = Buffer.alloc(BODY_BYTES_MAX + 1, 'v');
+  const stored = await fetch(url('/v1/kv/k'), { method: 'PUT', body: value.subarray(1) });
+  assert.equal(stored.status, 201);
+  assert.equal((await (await fetch(url('/v1/kv/k'))).arrayBuffer()).byteLength, BODY_BYTES_MAX);
+  const refused = await fetch(url('/v1/kv/k'), { method: 'PUT', body: value });
+  assert.equal(refused.status, 413);
+  assert.equal(((await refused.json()) as { bytesMax: number }).bytesMax, BODY_BYTES_MAX);
+  assert.equal(replica.writes, 1);
+});
+
+test('content of unannounced length is bounded too', async (t) => {
+  const { url, replica } = await runHttpServer(t);
+  let left = BODY_BYTES_MAX / 65_536 + 1;
+  const body = new ReadableStream<Uint8Array>({
+    pull(controller) {
+      if (left === 0) controller.close();
+      else controller.enqueue(new Uint8Array(65_536));
+      left -= 1;
+    },
+  });
+  const refused = await fetch(url('/v1/kv/k'), { method: 'PUT', body, duplex: 'half' });
+  assert.equal(refused.status, 413);
+  assert.equal(replica.writes, 0);
+});
+
+test('a key of 64 KiB is accepted even when every byte is escaped, one byte more gets 414', async (t) => {
+  const { url } = await runHttpServer(t);
+  const longest = '%6B'.repeat(KEY_BYTES_MAX);
+  assert.equal((await fetch(url(`/v1/kv/${longest}`), { method: 'PUT', body: 'x' })).status, 201);
+  const longer = await fetch(url(`/v1/kv/${longest}k`), { method: 'PUT', body: 'x' });
+  assert.equal(longer.status, 414);
+  assert.match(await longer.text(), /must be at most 65536 bytes: it is 65537/);
+});
+
+test('oversized headers get 431, and what is not HTTP gets 400, both as problems', async (t) => {
+  const { port } = await runHttpServer(t);
+  const huge = await exchange(
+    port,
+    `GET /v1/kv/k HTTP/1.1\r\nHost: x\r\nX-A: ${'a'.repeat(300_000)}\r\n\r\n`,
+  );
+  assert.match(huge, /^HTTP\/1\.1 431 /);
+  assert.match(huge, /application\/problem\+json/);
+  assert.match(await exchange(port, 'not http at all\r\n\r\n'), /^HTTP\/1\.1 400 /);
+});
+
+test('bad percent-encoding in a key gets 400 and names the rule', async (t) => {
+  const { port } = await runHttpServer(t);
+  for (const key of ['%', '%4', '%zz', 'a%4g']) {
+    const answer = await exchange(port, `GET /v1/kv/${key} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n`);
+    assert.match(answer, /^HTTP\/1\.1 400 /);
+    assert.match(answer, /two hexadecimal digits after each %/);
+  }
+});
+
+test('an address with scheme and host means the same as the path alone', async (t) => {
+  const { port } = await runHttpServer(t);
+  const answer = await exchange(
+    port,
+    'GET http://elsewhere/v1/kv HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n',
+  );
+  assert.match(answer, /^HTTP\/1\.1 200 /);
+});
+
+test('a client that goes away in the middle of its content changes nothing', async (t) => {
+  const { port, url, replica } = await runHttpServer(t);
+  const socket = connect(port, '127.0.0.1');
+  socket.write('PUT /v1/kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\nhalf of it', () =>
+    socket.resetAndDestroy(),
+  );
+  await once(socket, 'close');
+  // Requests on another connection are answered after the server has noticed, or before: both are fine.
+  assert.equal((await fetch(url('/v1/kv/k'))).status, 404);
+  assert.equal(replica.writes, 0);
+});
+
+test("an unknown path gets 404 as a problem, without a hint at the server's software", async (t) => {
+  const { url } = await runHttpServer(t);
+  for (const path of ['/', '/v1', '/v1/kvx', '/V1/kv/k', '/v1/%zz']) {
+    const response = await fetch(url(path));
+    assert.equal(response.status, 404, path);
+    assert.equal(response.headers.get('content-type'), 'application/problem+json');
+    assert.equal(response.headers.get('x-powered-by'), null);
+    assert.equal(response.headers.get('etag'), null);
+    await response.body?.cancel();
+  }
+});
+
+test('while too many responses are unread, requests get 503, but an EventSource gets its watch', async (t) => {
+  const clients: Socket[] = [];
+  // Before the port closes, which would wait for them.
+  t.after(() => clients.forEach((socket) => socket.destroy()));
+  const { port, url } = await runHttpServer(t);
+  await fetch(url('/v1/kv/k'), { method: 'PUT', body: Buffer.alloc(BODY_BYTES_MAX, 'v') });
+  while (clients.length < UNREAD_BYTES_MAX / BODY_BYTES_MAX + 4) {
+    const socket = connect(port, '127.0.0.1');
+    socket.write('GET /v1/kv/k HTTP/1.1\r\nHost: x\r\n\r\n');
+    clients.push(socket);
+  }
+  const statusOf = async (path: string): Promise<number> => {
+    const abort = new AbortController();
+    const { status } = await fetch(url(path), {
+      headers: { Accept: 'text/event-stream' },
+      signal: abort.signal,
+    });
+    abort.abort();
+    return status;
+  };
+  const deadline = performance.now() + 20_000;
+  while ((await statusOf('/v1/kv/absent')) !== 503) assert.ok(performance.now() < deadline, 'never refused');
+  assert.equal(await statusOf('/v1/watch?key=k'), 200);
+});
+
+test('a connection over the limit gets 503; an EventSource is disconnected, after which it retries', async (t) => {
+  const replica = httpServerFor(new StoreReplica('later'), { places: new ConnectionPlaces(0) });
+  const port = await listening(replica);
+  t.after(() => new Promise<void>((resolve) => replica.close(resolve)));
+  const head = 'GET /v1/watch?key=k HTTP/1.1\r\nHost: x\r\n';
+  assert.match(await exchange(port, `${head}\r\n`), /^HTTP\/1\.1 503 [^]*reached its limit of connections/);
+  assert.equal(await exchange(port, `${head}Accept: text/event-stream\r\n\r\n`), '');
+});

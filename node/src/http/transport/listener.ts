@@ -1,0 +1,252 @@
+/**
+ * A listening HTTP server with its limits, around a function that answers requests. What never becomes a
+ * request (bad syntax, oversized headers, a client that is too slow) is answered here.
+ */
+import { createServer, type IncomingMessage, type Server, ServerResponse, STATUS_CODES } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
+import type { AddressInfo, Socket } from 'node:net';
+import { ConnectionPlaces } from '../../net/connection-limits.ts';
+import type { Observer } from '../../events/replica-events.ts';
+import type { Callers, Tls } from '../../tls/tls.ts';
+import { problemBody } from './problem.ts';
+import { splitTarget } from './query.ts';
+import { type RequestHandler, RequestScheduler } from './request-scheduler.ts';
+import { ResponseMemory } from './response-memory.ts';
+
+/** A key of 64 KiB, with each byte written as `%XX`, and 16 KiB for the rest, which is Node.js's default. */
+export const HEADER_BYTES_MAX = 3 * 64 * 1024 + 16 * 1024;
+
+/** A client that has not sent its headers by then is not going to. */
+const HEADERS_TIMEOUT_MS = 10_000;
+
+/** How often those two times are looked at: Node.js does it every 30 s, longer than the first of them. */
+const TIMEOUT_CHECK_MS = 1_000;
+
+/** 8 MiB in this time is 140 KiB/s: slower clients are cut off, so that they can't hold memory for ever. */
+export const REQUEST_TIMEOUT_MS = 60_000;
+
+/** Longer than the 60 s after which common load balancers drop an idle connection themselves. */
+const KEEP_ALIVE_TIMEOUT_MS = 65_000;
+
+/** Each costs about 20 KiB here; more than this and the replica's own work would suffer. */
+export const CONNECTIONS_MAX = 10_000;
+
+/** How long a client may take to read why it was refused, while what it still sends is dropped. */
+const REFUSED_GRACE_MS = 1_000;
+
+/** When the port closes, idle connections stay open for this time, so that requests in flight can arrive. */
+const LINGER_MS = 100;
+/** And so long if anything has come within this time: clients are about to ask again. */
+const ACTIVE_MS = 1_000;
+const FULL = 'this replica has reached its limit of connections: close some, or use another replica';
+const LINGER_STEP_MS = 20;
+
+/** How long `close` lets requests finish. */
+const CLOSE_GRACE_MS = 5_000;
+
+const SERVER_OPTIONS = {
+  maxHeaderSize: HEADER_BYTES_MAX,
+  connectionsCheckingInterval: TIMEOUT_CHECK_MS,
+  requestTimeout: REQUEST_TIMEOUT_MS,
+  keepAliveTimeout: KEEP_ALIVE_TIMEOUT_MS,
+  noDelay: true,
+};
+
+/** Over which channel requests come, and from whom. */
+export interface SecurePort {
+  readonly tls: Tls;
+  readonly callers: Callers;
+}
+
+/** The port that is listened on, or the system's error. */
+export type Listened = (error: Error | undefined, port: number) => void;
+
+export interface ListenerOptions {
+  /** Under which name `observer` hears of the connections. */
+  readonly server: 'http' | 'admin';
+  readonly observer: Observer | undefined;
+  /** Undefined: no TLS. */
+  readonly secure: SecurePort | undefined;
+  /** Where its connections take their places: a process may have fewer than this port would take. */
+  readonly places?: ConnectionPlaces | undefined;
+  /** WebSockets may begin here only; elsewhere such a request is one like any other. */
+  readonly upgradePath?: string;
+  /** Targets of requests that are answered before others. */
+  readonly first?: ReadonlySet<string>;
+  readonly headersTimeoutMs?: number;
+}
+
+export class HttpListener {
+  readonly #options: ListenerOptions;
+  readonly #server: Server;
+  /** Connections on which an answer is under way. */
+  readonly #answering = new WeakSet<Socket>();
+  readonly #refused = new WeakSet<Socket>();
+  readonly #unread: ResponseMemory;
+  #closing = false;
+  #requestAtMs = Number.NEGATIVE_INFINITY;
+  /** The port is closed, and so are idle connections. */
+  #isDeaf = false;
+
+  constructor(handle: RequestHandler, options: ListenerOptions) {
+    const { server, first = new Set(), observer } = options;
+    this.#options = options;
+    const turns = new RequestScheduler((request, response) => {
+      // What a watch may leave unread is bounded by itself, whether it is a stream or a WebSocket.
+      const isWatch = splitTarget(request.url ?? '').path === options.upgradePath;
+      if (isWatch || this.#unread.admit(response)) handle(request, response);
+    }, first);
+    this.#server = makeServer(options);
+    this.#unread = new ResponseMemory(observer);
+    this.#server.on('connection', (socket) => {
+      observer?.({ kind: 'clientOpened', door: server });
+      socket.once('close', () => observer?.({ kind: 'clientClosed', door: server }));
+    });
+    this.#server.on('request', (request, response) => {
+      request.url = originForm(request.url ?? '/');
+      this.#requestAtMs = performance.now();
+      this.#answering.add(request.socket);
+      response.once('close', () => {
+        this.#answering.delete(request.socket);
+        if (this.#isDeaf) this.#server.closeIdleConnections();
+      });
+      if (this.#closing) response.shouldKeepAlive = false;
+      turns.take(request, response);
+    });
+    this.#server.on('clientError', (error, socket) => this.#refuse(error, socket as Socket));
+    const { places = new ConnectionPlaces(), secure } = options;
+    places.guard(this.#server, {
+      callers: `${server} connections`,
+      max: CONNECTIONS_MAX,
+      refusal: secure === undefined ? refusalWhenFull : undefined,
+      refused: () => observer?.({ kind: 'clientCut', reason: 'too-many' }),
+    });
+    this.#server.on('upgrade', (request, socket, head) =>
+      answerUpgrade(handle, request, socket as Socket, head),
+    );
+  }
+
+  #refuse(error: NodeJS.ErrnoException, socket: Socket): void {
+    // What else arrives on a connection that was refused is no request either.
+    if (this.#refused.has(socket)) return;
+    this.#refused.add(socket);
+    // The client is gone, or an answer is under way that this one would break into, or no words can get through.
+    const mute = !socket.writable || /^(?:ECONNRESET|ERR_SSL_|ERR_TLS_)/.test(error.code ?? '');
+    if (mute || this.#answering.has(socket)) {
+      socket.destroy();
+      return;
+    }
+    socket.end(clientErrorAnswer(error));
+    // Closing at once, with input unread, would reset the connection before the client sees the answer.
+    const cut = setTimeout(() => socket.destroy(), REFUSED_GRACE_MS);
+    socket.once('close', () => clearTimeout(cut));
+  }
+
+  /** Listens; completes with the port (the one that the system picked when asked for 0) or the error. */
+  listen(host: string, port: number, done: Listened): void {
+    const failed = (error: Error) => done(error, 0);
+    this.#server.once('error', failed);
+    this.#server.listen(port, host, () => {
+      this.#server.off('error', failed);
+      // From now on it is single connections that can't be accepted, for want of descriptors: the others live on.
+      this.#server.on('error', (error) => {
+        const text = `can't accept a connection to the ${this.#options.server} port: ${error.message}`;
+        this.#options.observer?.({ kind: 'notice', name: 'accept-failed', text });
+      });
+      done(undefined, (this.#server.address() as AddressInfo).port);
+    });
+  }
+
+  /** Lets requests finish for a while, those that come at once too, then cuts what is left; no connection is used again. */
+  close(done: () => void): void {
+    this.#closing = true;
+    const cut = setTimeout(() => this.#server.closeAllConnections(), CLOSE_GRACE_MS);
+    this.#linger(performance.now() - this.#requestAtMs < ACTIVE_MS ? ACTIVE_MS : LINGER_MS, () => {
+      this.#isDeaf = true;
+      this.#server.close(() => {
+        clearTimeout(cut);
+        done();
+      });
+    });
+  }
+
+  /** A client whose connection closes after it has sent a request does not know the outcome. */
+  #linger(leftMs: number, then: () => void): void {
+    this.#server.getConnections((_error, count) => {
+      if (count === 0 || leftMs <= 0) return then();
+      setTimeout(() => this.#linger(leftMs - LINGER_STEP_MS, then), LINGER_STEP_MS);
+    });
+  }
+}
+
+/** Whether a request wants to become a WebSocket. */
+export function isWebSocketUpgrade(request: IncomingMessage): boolean {
+  return request.method === 'GET' && request.headers.upgrade?.toLowerCase() === 'websocket';
+}
+
+/** Such a request goes the way of all requests, so that the same rules hold for it. A response means that it was refused. */
+function answerUpgrade(handle: RequestHandler, request: IncomingMessage, socket: Socket, head: Buffer): void {
+  request.url = originForm(request.url ?? '/');
+  // The server has let go of this socket, and an error without a listener ends the process.
+  socket.on('error', () => socket.destroy());
+  if (head.length > 0) socket.unshift(head);
+  const response = new ServerResponse(request);
+  response.shouldKeepAlive = false;
+  response.assignSocket(socket);
+  response.once('finish', () => {
+    socket.end();
+    const cut = setTimeout(() => socket.destroy(), REFUSED_GRACE_MS);
+    socket.once('close', () => clearTimeout(cut));
+  });
+  handle(request, response);
+}
+
+function makeServer({ secure, upgradePath, headersTimeoutMs = HEADERS_TIMEOUT_MS }: ListenerOptions): Server {
+  const options = {
+    ...SERVER_OPTIONS,
+    headersTimeout: headersTimeoutMs,
+    shouldUpgradeCallback: (request: IncomingMessage): boolean =>
+      isWebSocketUpgrade(request) && splitTarget(originForm(request.url ?? '')).path === upgradePath,
+  };
+  if (secure === undefined) return createServer(options);
+  const { tls, callers } = secure;
+  const server = createSecureServer({ ...options, ...tls.serverOptions(callers) });
+  tls.guard(server, callers, refusal(400, 'this port speaks TLS: ask with https://'));
+  return server;
+}
+
+/** `GET http://host/path` means the same as `GET /path` (RFC 9112, section 3.2.2). */
+function originForm(target: string): string {
+  if (target.startsWith('/') || !target.includes('://')) return target;
+  const slash = target.indexOf('/', target.indexOf('://') + 3);
+  return slash < 0 ? '/' : target.slice(slash);
+}
+
+function clientErrorAnswer(error: NodeJS.ErrnoException): string {
+  const [status, detail] = CLIENT_ERRORS[error.code ?? ''] ?? [
+    400,
+    `the request is not HTTP: ${error.message}`,
+  ];
+  return refusal(status, detail);
+}
+
+/** A browser's `EventSource` does not reconnect after a 503, but does after a closed connection. */
+function refusalWhenFull(request: string): string | undefined {
+  const isEventSource = /\r\naccept: *text\/event-stream *\r\n/i.test(request);
+  return isEventSource ? undefined : refusal(503, FULL, 'not-done');
+}
+
+/** The bytes of a response to an invalid request. */
+function refusal(status: number, detail: string, name = 'bad-request'): string {
+  const title = STATUS_CODES[status] ?? '';
+  const body = problemBody({ status, name, title, detail });
+  return (
+    `HTTP/1.1 ${status} ${title}\r\nContent-Type: application/problem+json\r\n` +
+    `Content-Length: ${Buffer.byteLength(body)}\r\nConnection: close\r\n\r\n${body}`
+  );
+}
+
+const CLIENT_ERRORS: Readonly<Record<string, readonly [number, string]>> = {
+  HPE_HEADER_OVERFLOW: [431, `the request line and the headers must be at most ${HEADER_BYTES_MAX} bytes`],
+  ERR_HTTP_REQUEST_TIMEOUT: [408, 'the request took too long to arrive'],
+};

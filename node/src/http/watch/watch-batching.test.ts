@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { eventually } from '../../testing/eventually.ts';
+import { PIECES_AT_ONCE_MAX } from './watch-limits.ts';
+import { type Paced, WatchBatching } from './watch-batching.ts';
+
+class Connection implements Paced {
+  writes = 0;
+  write(): void {
+    this.writes += 1;
+  }
+}
+
+test('few connections write at once; when many have something, each writes once after a moment', async () => {
+  const pace = new WatchBatching();
+  const few = new Connection();
+  pace.take(few);
+  pace.take(few);
+  assert.equal(few.writes, 2);
+  const connections = Array.from({ length: 2 * PIECES_AT_ONCE_MAX }, () => new Connection());
+  for (const connection of connections) pace.take(connection);
+  const written = () => connections.reduce((sum, { writes }) => sum + writes, 0);
+  const atOnce = written();
+  assert.ok(atOnce <= PIECES_AT_ONCE_MAX + 1 && atOnce > 0, `${atOnce} wrote at once`);
+  for (const connection of connections.slice(atOnce)) pace.take(connection);
+  assert.equal(written(), atOnce);
+  await eventually('every connection was written to', () => written() === connections.length);
+  await eventually('a connection with news writes at once again', () => {
+    // Once few have something again, they write at once again.
+    const before = few.writes;
+    pace.take(few);
+    return few.writes === before + 1;
+  });
+});

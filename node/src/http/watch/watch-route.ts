@@ -1,0 +1,230 @@
+/**
+ * `GET /v1/watch`: one watch as a stream of server-sent events, or, asked with `Upgrade: websocket`, a WebSocket for many. What is
+ * wrong with a request is a problem like any other, as long as nothing has been sent.
+ */
+import type { Express, Request, Response } from 'express';
+import { WebSocketServer } from 'ws';
+import type { ClientLogin } from '../../auth/passwords.ts';
+import type { SecretFile } from '../../auth/secret-file.ts';
+import { InvalidInput } from '../../errors.ts';
+import { denialError, NOT_AUTHENTICATED } from '../../kv/acl/denial.ts';
+import { prefixRequests } from '../../kv/acl/logged-requests.ts';
+import { usersOf } from '../../kv/acl/users.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { ErrorReply } from '../../redis/reply.ts';
+import { Failure, type ReplicaApi } from '../../replica/replica-api.ts';
+import { neverMade } from '../../watch/end-reasons.ts';
+import type { WatchHub } from '../../watch/watch-hub.ts';
+import type { Subscriber } from '../../watch/subscriber.ts';
+import { Watch, type WatchEnd, type WatchRequest } from '../../watch/watch.ts';
+import { loginOf } from '../client-guard.ts';
+import type { RequestQueue } from '../request-queue.ts';
+import { isOfHost } from '../transport/cross-origin.ts';
+import { keyProblem } from '../keys/key.ts';
+import { isWebSocketUpgrade } from '../transport/listener.ts';
+import { failed, type Problem, refused, sendProblem } from '../transport/problem.ts';
+import { booleanParameter, integerParameter, parseQuery, splitTarget } from '../transport/query.ts';
+import { onlyMethods } from '../transport/routes.ts';
+import { WatchConnections } from './watch-connections.ts';
+import { CLIENT_MESSAGE_BYTES_MAX } from './watch-limits.ts';
+import type { WatchContext } from './watch-context.ts';
+import { WatchBatching } from './watch-batching.ts';
+import { WatchSocket } from './watch-socket.ts';
+import { type StreamRefusal, WatchStream } from './watch-stream.ts';
+import { WatchJson } from './watch-json.ts';
+
+export const WATCH_PATH = '/v1/watch';
+export const WATCH_PARAMETERS = ['key', 'prefix', 'from', 'prev'] as const;
+
+/** As many digits as a parameter has at most: far above any revision. */
+const REVISION_MAX = 10 ** 15 - 1;
+
+const NO_BYTES = Buffer.alloc(0);
+
+export class WatchRoute {
+  readonly #hub: WatchHub;
+  readonly #calls: RequestQueue;
+  readonly #replica: ReplicaApi;
+  readonly #passwords: SecretFile | undefined;
+  readonly #means: WatchContext;
+  readonly #webSockets = new WebSocketServer({
+    noServer: true,
+    // Changes are small and go out in many messages: deflate would cost more CPU than all the rest.
+    perMessageDeflate: false,
+    maxPayload: CLIENT_MESSAGE_BYTES_MAX,
+  });
+
+  /** `passwords`: the guard before this route has asked for one of them. */
+  constructor(hub: WatchHub, calls: RequestQueue, replica: ReplicaApi, passwords: SecretFile | undefined) {
+    this.#hub = hub;
+    this.#calls = calls;
+    this.#replica = replica;
+    this.#passwords = passwords;
+    // A watch lives for long: what opened it must still be good.
+    const review = (): void =>
+      this.#means.connections.revokeWhere(
+        ({ login, watches }) => this.#refusalOf(login, watches) !== undefined,
+      );
+    passwords?.onChange(review);
+    replica.definitions.onChange('user', review);
+    this.#means = {
+      hub,
+      connections: new WatchConnections(),
+      texts: new WatchJson(),
+      pace: new WatchBatching(),
+    };
+  }
+
+  add(routes: Express): void {
+    const onlyGet = onlyMethods('GET');
+    routes
+      .route(WATCH_PATH)
+      .head(onlyGet)
+      .get((request, response) => {
+        const { query } = splitTarget(request.url);
+        if (isWebSocketUpgrade(request)) this.#upgrade(query, request, response);
+        else this.#stream(query, request, response);
+      })
+      .all(onlyGet);
+  }
+
+  /** Tells every watcher that this replica goes away, and ends their connections. */
+  close(): void {
+    this.#hub.close();
+    this.#means.connections.closeAll();
+  }
+
+  #refusalOf(
+    login: ClientLogin,
+    watches: readonly Pick<Watch, 'key' | 'isPrefix'>[],
+  ): ErrorReply | undefined {
+    const isRevoked = login.secret !== undefined && this.#passwords?.current.includes(login.secret) !== true;
+    const requests = watches.flatMap(({ key, isPrefix }) =>
+      isPrefix ? prefixRequests(key) : [{ name: 'get', args: [key] }],
+    );
+    const denial = isRevoked ? NOT_AUTHENTICATED : usersOf(this.#replica).denialOf(login, requests);
+    return denial === undefined ? undefined : denialError(login.user, denial);
+  }
+
+  #stream(query: string, request: Request, response: Response): void {
+    const watchRequest = parseWatchQuery(query, request.headers['last-event-id']);
+    const problem = keyProblem(watchRequest.key);
+    if (problem !== undefined) {
+      sendProblem(response, problem);
+      return;
+    }
+    const isEventSource = wantsOnlyEvents(request.headers.accept);
+    const stream = new WatchStream(this.#means, response, loginOf(request), isEventSource);
+    this.#begin(loginOf(request), watchRequest, stream, (outcome) => {
+      if (!(outcome instanceof Watch)) {
+        const refusal = isEventSource ? refusalOf(outcome) : undefined;
+        if (refusal === undefined) sendProblem(response, problemOf(outcome));
+        else stream.refuse(refusal, watchRequest.from);
+      } else if (response.destroyed) this.#hub.cancel(outcome);
+      else stream.begin(outcome);
+    });
+  }
+
+  #upgrade(query: string, request: Request, response: Response): void {
+    parseQuery(query, []);
+    const { origin, host } = request.headers;
+    // Pages of other sites may open a WebSocket to wherever their visitor's browser reaches, unlike a request by fetch().
+    if (origin !== undefined && !isOfHost(origin, host)) {
+      const detail = `a page of ${origin} may not watch ${host ?? 'this replica'}`;
+      sendProblem(response, { status: 403, name: 'forbidden', title: 'Forbidden', detail });
+      return;
+    }
+    const { socket } = request;
+    response.detachSocket(socket);
+    this.#webSockets.handleUpgrade(request, socket, NO_BYTES, (webSocket) => {
+      // It lives for as long as the connection does, which holds it.
+      void new WatchSocket(webSocket, socket, {
+        ...this.#means,
+        login: loginOf(request),
+        begin: (watchRequest, subscriber, done) =>
+          this.#begin(loginOf(request), watchRequest, subscriber, (outcome) => {
+            if (outcome instanceof Watch || 'resumeFrom' in outcome) done(outcome);
+            else done({ code: outcome.name, detail: outcome.detail });
+          }),
+      });
+    });
+  }
+
+  /**
+   * A watch from now on begins by a linearizable read, which says what "now" is: behind every change acknowledged before the
+   * request came. A watch from a revision that this replica has applied needs nobody else. One of a later revision begins by that read,
+   * too: either this replica lags, or nobody in this cluster has ever heard of that revision.
+   */
+  #begin(
+    login: ClientLogin,
+    request: WatchRequest,
+    subscriber: Subscriber,
+    done: (outcome: Watch | WatchEnd | Problem) => void,
+  ): void {
+    const hub = this.#hub;
+    const { from } = request;
+    if (from !== undefined && from <= hub.revision + 1 && this.#refusalOf(login, [request]) === undefined) {
+      done(hub.create(request, subscriber));
+      return;
+    }
+    this.#calls.read(login, INTERNAL.watch, [''], (read) => {
+      const outcome = this.#refusalOf(login, [request]) ?? read;
+      if (outcome instanceof Failure) done(failed(outcome));
+      else if (outcome instanceof ErrorReply) done(refused(outcome));
+      // In the turn in which the read has run on this replica's store, all of which the hub has heard of.
+      else if (from !== undefined && from > hub.revision + 1) done(neverMade(from, hub.revision));
+      else done(hub.create(request, subscriber));
+    });
+  }
+}
+
+/** Throws `InvalidInput` that names the parameter. */
+function parseWatchQuery(query: string, lastEventId: string | string[] | undefined): WatchRequest {
+  const parameters = parseQuery(query, WATCH_PARAMETERS);
+  const key = parameters.get('key');
+  const prefix = parameters.get('prefix');
+  if ((key === undefined) === (prefix === undefined)) {
+    throw new InvalidInput('query', query.slice(0, 100), 'must have either key or prefix');
+  }
+  const from = parameters.has('from') ? integerParameter(parameters, 'from', 1, REVISION_MAX, 0) : undefined;
+  return {
+    key: key ?? prefix ?? '',
+    isPrefix: prefix !== undefined,
+    // A browser comes back with the address that it began with, and with this header, which is newer.
+    from: lastEventId === undefined ? from : afterLastEvent(String(lastEventId)),
+    previous: booleanParameter(parameters, 'prev'),
+    tag: 0,
+  };
+}
+
+function afterLastEvent(id: string): number {
+  if (!/^\d{1,15}$/.test(id)) {
+    throw new InvalidInput('Last-Event-ID', id, 'must be the id of an event of this stream: a revision');
+  }
+  return Number(id) + 1;
+}
+
+/**
+ * A browser's `EventSource` accepts events and nothing else. To it any status but 200 is final, so that what passes by itself, or says
+ * where to go on, must come as an event.
+ */
+function wantsOnlyEvents(accept: string | undefined): boolean {
+  return /^\s*text\/event-stream\s*(?:;[^,]*)?$/i.test(accept ?? '');
+}
+
+/** Undefined for what will be so again the next time. */
+function refusalOf(outcome: WatchEnd | Problem): StreamRefusal | undefined {
+  if ('resumeFrom' in outcome) return outcome;
+  const { name, detail, status } = outcome;
+  return status === 503 || status === 504 ? { code: name, detail } : undefined;
+}
+
+function problemOf(outcome: WatchEnd | Problem): Problem {
+  if (!('resumeFrom' in outcome)) return outcome;
+  const { code, detail, resumeFrom } = outcome;
+  if (code === 'compacted') {
+    return { status: 410, name: 'compacted', title: 'Compacted', detail, more: { code, resumeFrom } };
+  }
+  const more = { code, outcome: 'not-done' };
+  return { status: 503, name: code, title: 'Not done', detail, more, headers: { 'Retry-After': '1' } };
+}

@@ -1,0 +1,206 @@
+/**
+ * The elements of a large hash or set, in a sequence. When fields of a hash have deadlines, these are kept as a sorted set would keep scores: in two
+ * sequences more. A field that has ended stays until the log deletes it, and is not to be seen.
+ */
+import { isPast } from '../../heap/key-record.ts';
+import type { CollectionRecord } from '../collection-record.ts';
+import { placesValue } from '../collection-value.ts';
+import { deadlinesText, hashDeadlines } from './hash-deadlines.ts';
+import { isScanCursor, NamedEntries, type NamedEntry } from './named-entries.ts';
+import { ManyMembers } from '../sorted/sorted-members.ts';
+
+/** What an element takes besides its bytes: lengths, its share of the page. */
+const ELEMENT_BYTES = 8;
+
+export class LargeElements {
+  isChanged = false;
+  readonly #record: CollectionRecord;
+  readonly #atMs: number;
+  readonly #entries: NamedEntries;
+  /** What they count as in the size of the data. */
+  #entryBytes = 0;
+  /** Undefined while no element has one. */
+  #deadlines: ManyMembers | undefined;
+  #endedCount = 0;
+  /** Where they stand among the others. */
+  #endedPositions: readonly number[] | undefined;
+
+  /** Of a record without sequences there are none. What has ended at `atMs` is absent. */
+  constructor(record: CollectionRecord, atMs: number) {
+    this.#record = record;
+    this.#atMs = atMs;
+    const { value, places } = record;
+    this.#entries = new NamedEntries(record.sequence(places?.roots[0]));
+    if (value === undefined || places === undefined) return;
+    this.#entryBytes = places.bytes;
+    const deadlines = places.roots.length === 1 ? undefined : hashDeadlines('hash', value);
+    if (deadlines === undefined) return;
+    this.#entryBytes -= deadlines.bytes;
+    const [order, byName] = places.roots.slice(1);
+    this.#deadlines = new ManyMembers(record.sequence(order), record.sequence(byName), deadlines.bytes);
+    if (isPast(deadlines.firstMs, atMs)) this.#endedCount = this.#deadlines.countBelow(atMs, true);
+  }
+
+  get length(): number {
+    return this.#entries.length - this.#endedCount;
+  }
+
+  /** Of those that have ended, and are not deleted yet. */
+  get endedCount(): number {
+    return this.#endedCount;
+  }
+
+  get bytes(): number {
+    return this.#entryBytes + (this.#deadlines?.bytes ?? 0);
+  }
+
+  get value(): string {
+    const deadlines = this.#deadlines;
+    const { root } = this.#entries.sequence;
+    if (deadlines === undefined) return placesValue({ bytes: this.bytes, roots: [root] });
+    const isForAll = deadlines.length === this.#entries.length;
+    const own = deadlinesText({
+      firstMs: deadlines.at(0).score,
+      lastMs: isForAll ? deadlines.at(deadlines.length - 1).score : 0,
+      bytes: deadlines.bytes,
+    });
+    return placesValue({ bytes: this.bytes, roots: [root, ...deadlines.roots], own });
+  }
+
+  get(name: string): string | undefined {
+    return this.#hasEnded(name) ? undefined : this.#entries.get(name);
+  }
+
+  has(name: string): boolean {
+    return !this.#hasEnded(name) && this.#entries.has(name);
+  }
+
+  set(name: string, payload: string, keepsDeadline: boolean): string | undefined {
+    const deadlineMs = this.#deadlines?.scoreOf(name) ?? 0;
+    const hasEnded = isPast(deadlineMs, this.#atMs);
+    const before = this.#entries.set(name, payload);
+    if (before === undefined) this.#entryBytes += name.length + payload.length + ELEMENT_BYTES;
+    else this.#entryBytes += payload.length - before.length;
+    if (before !== payload) this.isChanged = true;
+    if (deadlineMs !== 0 && (hasEnded || !keepsDeadline)) this.setDeadline(name, 0);
+    return hasEnded ? undefined : before;
+  }
+
+  remove(name: string): string | undefined {
+    if (this.#hasEnded(name)) return undefined;
+    if (this.#deadlines !== undefined) this.setDeadline(name, 0);
+    return this.#removeEntry(name);
+  }
+
+  at(position: number): NamedEntry {
+    return this.#entries.at(this.#endedCount === 0 ? position : this.#positionWithEnded(position));
+  }
+
+  /** See `NamedElements.slice`. */
+  slice(from: number, to: number): NamedEntry[] {
+    const entries = this.#entries.slice(from, to);
+    return this.#endedCount === 0 ? entries : entries.filter(({ name }) => !this.#hasEnded(name));
+  }
+
+  all(): Iterable<NamedEntry> {
+    return this.#endedCount === 0 ? this.#entries.all() : this.#present();
+  }
+
+  /** See `NamedEntries.scan`. */
+  scan(cursor: number, count: number): { readonly cursor: number; readonly entries: readonly NamedEntry[] } {
+    if (!isScanCursor(cursor)) return { cursor: 0, entries: [] };
+    const found = this.#entries.scan(cursor, count);
+    if (this.#endedCount === 0) return found;
+    return { ...found, entries: found.entries.filter(({ name }) => !this.#hasEnded(name)) };
+  }
+
+  /** Of an element that is there. 0 for none. */
+  deadlineOf(name: string): number {
+    return this.#deadlines?.scoreOf(name) ?? 0;
+  }
+
+  /** The same; 0 takes it away. */
+  setDeadline(name: string, deadlineMs: number): void {
+    const before = this.#deadlines?.scoreOf(name);
+    if ((before ?? 0) === deadlineMs) return;
+    this.isChanged = true;
+    if (before !== undefined && isPast(before, this.#atMs)) {
+      this.#endedCount -= 1;
+      this.#endedPositions = undefined;
+    }
+    if (deadlineMs !== 0) {
+      this.#deadlines ??= new ManyMembers(this.#record.sequence(), this.#record.sequence());
+      this.#deadlines.put({ member: name, score: deadlineMs }, before);
+    } else if (before !== undefined) {
+      this.#deadlines?.remove({ member: name, score: before });
+      this.#forgetNoDeadlines();
+    }
+  }
+
+  /** Deletes elements that have ended, the earliest first; returns how many. */
+  removeEnded(countMax: number): number {
+    const deadlines = this.#deadlines;
+    const count = Math.min(this.#endedCount, countMax);
+    if (deadlines === undefined || count === 0) return 0;
+    for (const name of this.#endedNames(count)) this.#removeEntry(name);
+    deadlines.removeRange(0, count);
+    this.#endedCount -= count;
+    this.#endedPositions = undefined;
+    this.#forgetNoDeadlines();
+    return count;
+  }
+
+  /** The pages are given back later. */
+  abandon(): void {
+    this.#entries.sequence.abandon();
+    this.#deadlines?.abandon();
+  }
+
+  #removeEntry(name: string): string | undefined {
+    const before = this.#entries.remove(name);
+    if (before === undefined) return undefined;
+    this.isChanged = true;
+    this.#entryBytes -= name.length + before.length + ELEMENT_BYTES;
+    return before;
+  }
+
+  #forgetNoDeadlines(): void {
+    if (this.#deadlines?.length !== 0) return;
+    this.#deadlines.abandon();
+    this.#deadlines = undefined;
+  }
+
+  #hasEnded(name: string): boolean {
+    return this.#endedCount > 0 && isPast(this.deadlineOf(name), this.#atMs);
+  }
+
+  *#present(): Generator<NamedEntry> {
+    for (const entry of this.#entries.all()) if (!this.#hasEnded(entry.name)) yield entry;
+  }
+
+  /** The first ones. */
+  #endedNames(count: number): string[] {
+    const names: string[] = [];
+    for (const { member } of this.#deadlines?.from(0, 1) ?? []) {
+      if (names.length === count) break;
+      names.push(member);
+    }
+    return names;
+  }
+
+  /** Where an element stands among all when its position is counted without those that have ended. */
+  #positionWithEnded(position: number): number {
+    this.#endedPositions ??= this.#endedNames(this.#endedCount)
+      .map((name) => this.#entries.positionOf(name))
+      .toSorted((left, right) => left - right);
+    const ended = this.#endedPositions;
+    let low = 0;
+    let high = ended.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((ended[middle] as number) - middle <= position) low = middle + 1;
+      else high = middle;
+    }
+    return position + low;
+  }
+}

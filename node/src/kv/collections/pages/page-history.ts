@@ -1,0 +1,120 @@
+/**
+ * Pages as they were at earlier moments, for commands that work in steps. While a moment is open, a page is copied before its first change
+ * since the newest moment. That one copy serves all earlier moments that have none, so a change costs the same however many are open.
+ */
+import { KEPT_PAGE_BYTES_MAX } from '../../limits.ts';
+import type { RecordHeap } from '../../heap/record-heap.ts';
+
+interface Copy {
+  readonly page: number;
+  readonly id: number;
+  /** The newest moment when it was made. */
+  readonly moment: number;
+  /** The one that was made next, of any page. */
+  next: Copy | undefined;
+}
+
+export class PageHistory {
+  /** The moment whose pages are read; undefined for the present. */
+  #shown: number | undefined;
+  /** The moment before the write that is paused. */
+  #beforeWrite: number | undefined;
+  readonly #heap: RecordHeap;
+  /** Ascending. */
+  readonly #open: number[] = [];
+  #newest = 0;
+  /** Pages of a later revision belong to no moment. */
+  #revision = 0;
+  /** By page, the oldest first. */
+  readonly #copies = new Map<number, Copy[]>();
+  #first: Copy | undefined;
+  #last: Copy | undefined;
+  #bytes = 0;
+
+  constructor(heap: RecordHeap) {
+    this.#heap = heap;
+  }
+
+  /** Keeps what is shown now, until the returned moment is closed. */
+  open(revision: number): number {
+    if (this.#shown === undefined) this.#newest += 1;
+    this.#revision = revision;
+    this.#open.push(this.#newest);
+    return this.#newest;
+  }
+
+  close(moment: number): void {
+    if (this.isOpen(moment)) this.#open.splice(this.#open.indexOf(moment), 1);
+  }
+
+  /** Of a moment that its opener has not closed: false when it was given up, since its copies took too much memory. */
+  isOpen(moment: number): boolean {
+    return moment >= (this.#open[0] ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** Works with the pages of a moment, or with the present ones. */
+  at<Result>(moment: number | undefined, work: () => Result): Result {
+    this.#shown = moment;
+    const result = work();
+    this.#shown = this.#beforeWrite;
+    return result;
+  }
+
+  /** The pages are shown as they are now, until `showChanges`. */
+  hideChanges(revision: number): void {
+    this.#shown = this.#beforeWrite = this.open(revision);
+  }
+
+  showChanges(): void {
+    this.close(this.#beforeWrite as number);
+    this.#shown = this.#beforeWrite = undefined;
+  }
+
+  /** The record that holds a page as it is shown. */
+  idOf(page: number): number {
+    return this.#shown === undefined ? page : this.#idAt(page, this.#shown);
+  }
+
+  /** Before a page changes or goes. */
+  keep(page: number): void {
+    if (this.#open.length === 0 || this.#heap.modifyRevisionOf(page) > this.#revision) return;
+    const copies = this.#copies.get(page) ?? [];
+    if (copies.at(-1)?.moment === this.#newest) return;
+    const copy: Copy = { page, id: this.#heap.copy(page), moment: this.#newest, next: undefined };
+    copies.push(copy);
+    this.#copies.set(page, copies);
+    this.#bytes += this.#heap.valueBytesOf(page);
+    if (this.#last === undefined) this.#first = copy;
+    else this.#last.next = copy;
+    this.#last = copy;
+  }
+
+  /** Gives back copies that no open moment needs; false when there are no more of them. */
+  forgetSome(copiesMax: number): boolean {
+    const oldest = this.#open[0];
+    if (this.#bytes > KEPT_PAGE_BYTES_MAX && this.#unused === undefined && oldest !== this.#beforeWrite) {
+      this.#open.splice(0, this.#open.lastIndexOf(oldest as number) + 1);
+    }
+    for (let left = copiesMax; left > 0; left -= 1) {
+      const copy = this.#unused;
+      if (copy === undefined) return false;
+      const copies = this.#copies.get(copy.page) as Copy[];
+      copies.shift();
+      if (copies.length === 0) this.#copies.delete(copy.page);
+      this.#bytes -= this.#heap.valueBytesOf(copy.id);
+      this.#heap.remove(copy.id);
+      this.#first = copy.next;
+      if (copy === this.#last) this.#last = undefined;
+    }
+    return true;
+  }
+
+  get #unused(): Copy | undefined {
+    const copy = this.#first;
+    return copy !== undefined && !this.isOpen(copy.moment) ? copy : undefined;
+  }
+
+  #idAt(page: number, moment: number): number {
+    return this.#copies.get(page)?.find((copy) => copy.moment >= moment)?.id ?? page;
+  }
+}

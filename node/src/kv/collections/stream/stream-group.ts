@@ -1,0 +1,210 @@
+/**
+ * A consumer group of a stream while a command works with it. All groups of a stream share one set of rows. Groups and consumers have numbers,
+ * so that a pending entry takes the same room however long their names are.
+ *
+ *     key                                   value
+ *     #                                     the last number given out
+ *     G · name                              group · last delivered id 16 · entries read 8, if known
+ *     R · group · c · name                  consumer · seen at 8 · active at 8, if ever
+ *     R · group · n · consumer              name
+ *     R · group · o · consumer · id 16
+ *     R · group · p · id 16                 consumer · delivered at 8 · deliveries 8
+ *
+ * A number is written in base 36, with its length in front.
+ */
+import type { Integer } from '../../../redis/integer.ts';
+import { endIn, withLength } from '../pages/entry-text.ts';
+import type { SortedRows } from '../sorted/sorted-rows.ts';
+import { eightBytes, FIRST_ID, integerAt, type StreamId } from './stream-id.ts';
+
+const LAST_NUMBER = '#';
+const GROUPS = 'G';
+
+/** How far a group has read. */
+export interface GroupPosition {
+  readonly lastId: StreamId;
+  /** How many entries were ever added up to that id; undefined when deletions hide it. */
+  readonly entriesRead: Integer | undefined;
+}
+
+export interface Consumer {
+  readonly name: string;
+  readonly number: string;
+  /** When it last asked for entries, and when it last got any. */
+  readonly seenMs: number;
+  readonly activeMs: number | undefined;
+}
+
+/** An entry that was delivered and is not acknowledged yet. */
+export interface PendingEntry {
+  readonly id: StreamId;
+  /** The number of a consumer. */
+  readonly owner: string;
+  readonly deliveredMs: number;
+  readonly deliveries: Integer;
+}
+
+export class StreamGroup {
+  readonly name: string;
+  readonly #rows: SortedRows;
+  readonly #number: string;
+  #position: GroupPosition;
+
+  private constructor(rows: SortedRows, name: string, value: string) {
+    const idAt = endIn(value, 0);
+    const readAt = idAt + FIRST_ID.length;
+    this.name = name;
+    this.#rows = rows;
+    this.#number = value.slice(0, idAt);
+    this.#position = {
+      lastId: value.slice(idAt, readAt),
+      entriesRead: value.length > readAt ? integerAt(value, readAt) : undefined,
+    };
+  }
+
+  static count(rows: SortedRows): number {
+    return rows.count(GROUPS);
+  }
+
+  /** In the order of their names. */
+  static all(rows: SortedRows): Iterable<StreamGroup> {
+    return rows.within(GROUPS).map(({ key, value }) => new StreamGroup(rows, key, value));
+  }
+
+  static find(rows: SortedRows, name: string): StreamGroup | undefined {
+    const value = rows.get(GROUPS + name);
+    return value === undefined ? undefined : new StreamGroup(rows, name, value);
+  }
+
+  /** There is none of this name yet. */
+  static create(rows: SortedRows, name: string, position: GroupPosition): StreamGroup {
+    const group = new StreamGroup(rows, name, takeNumber(rows) + FIRST_ID);
+    group.moveTo(position);
+    return group;
+  }
+
+  /** With the last group the last row goes. */
+  destroy(): void {
+    this.#rows.delete(GROUPS + this.name);
+    this.#rows.deleteAll(StreamGroup.count(this.#rows) === 0 ? '' : this.#key(''));
+  }
+
+  get position(): GroupPosition {
+    return this.#position;
+  }
+
+  moveTo(position: GroupPosition): void {
+    this.#position = position;
+    this.#rows.set(GROUPS + this.name, this.#number + position.lastId + optionalBytes(position.entriesRead));
+  }
+
+  get consumerCount(): number {
+    return this.#rows.count(this.#key('c'));
+  }
+
+  /** In the order of their names. */
+  consumers(): Iterable<Consumer> {
+    return this.#rows.within(this.#key('c')).map(({ key, value }) => consumerOf(key, value));
+  }
+
+  consumer(name: string): Consumer | undefined {
+    const value = this.#rows.get(this.#key('c', name));
+    return value === undefined ? undefined : consumerOf(name, value);
+  }
+
+  /** There is none of this name yet. */
+  createConsumer(name: string, seenMs: number): Consumer {
+    const consumer = { name, number: takeNumber(this.#rows), seenMs, activeMs: undefined };
+    this.#rows.set(this.#key('n', consumer.number), name);
+    this.updateConsumer(consumer);
+    return consumer;
+  }
+
+  updateConsumer({ name, number, seenMs, activeMs }: Consumer): void {
+    this.#rows.set(this.#key('c', name), number + eightBytes(seenMs) + optionalBytes(activeMs));
+  }
+
+  /** Its pending entries go with it: one by one, unless they are all that the group has. */
+  deleteConsumer(consumer: Consumer): void {
+    const owned = this.#key('o', consumer.number);
+    if (this.pendingCount(consumer) === this.pendingCount()) this.#rows.deleteAll(this.#key('p'));
+    else for (const { key } of this.#rows.within(owned).toArray()) this.#rows.delete(this.#key('p', key));
+    this.#rows.deleteAll(owned);
+    this.#rows.delete(this.#key('n', consumer.number));
+    this.#rows.delete(this.#key('c', consumer.name));
+  }
+
+  ownerName({ owner }: PendingEntry): string {
+    return this.#rows.get(this.#key('n', owner)) as string;
+  }
+
+  /** Of one consumer, or of all. */
+  pendingCount(consumer?: Consumer): number {
+    return this.#rows.count(consumer === undefined ? this.#key('p') : this.#key('o', consumer.number));
+  }
+
+  pending(id: StreamId): PendingEntry | undefined {
+    const value = this.#rows.get(this.#key('p', id));
+    return value === undefined ? undefined : pendingOf(id, value);
+  }
+
+  /** Of one consumer, or of all, in the order of their ids. Nothing may change meanwhile. */
+  pendingFrom(first: StreamId, consumer?: Consumer): IteratorObject<PendingEntry, undefined> {
+    if (consumer === undefined)
+      return this.#rows.within(this.#key('p'), first).map(({ key, value }) => pendingOf(key, value));
+    const owned = this.#rows.within(this.#key('o', consumer.number), first);
+    return owned.map(({ key }) => this.pending(key) as PendingEntry);
+  }
+
+  get lastPendingId(): StreamId | undefined {
+    return this.#rows.last(this.#key('p'))?.key;
+  }
+
+  /** Takes the entry from its former owner, if it has one. */
+  setPending({ id, owner, deliveredMs, deliveries }: PendingEntry): void {
+    const before = this.#rows.set(
+      this.#key('p', id),
+      owner + eightBytes(deliveredMs) + eightBytes(deliveries),
+    );
+    if (before?.startsWith(owner) === true) return;
+    if (before !== undefined) this.#disown(pendingOf(id, before));
+    this.#rows.set(this.#key('o', owner + id), '');
+  }
+
+  /** Returns whether the entry was pending. */
+  acknowledge(id: StreamId): boolean {
+    const value = this.#rows.delete(this.#key('p', id));
+    if (value !== undefined) this.#disown(pendingOf(id, value));
+    return value !== undefined;
+  }
+
+  #disown({ owner, id }: PendingEntry): void {
+    this.#rows.delete(this.#key('o', owner + id));
+  }
+
+  #key(kind: 'c' | 'n' | 'o' | 'p' | '', rest = ''): string {
+    return `R${this.#number}${kind}${rest}`;
+  }
+}
+
+function takeNumber(rows: SortedRows): string {
+  const number = (Number.parseInt(rows.get(LAST_NUMBER) ?? '0', 36) + 1).toString(36);
+  rows.set(LAST_NUMBER, number);
+  return withLength(number);
+}
+
+function optionalBytes(integer: Integer | undefined): string {
+  return integer === undefined ? '' : eightBytes(integer);
+}
+
+function consumerOf(name: string, value: string): Consumer {
+  const at = endIn(value, 0);
+  const activeMs = value.length > at + 8 ? Number(integerAt(value, at + 8)) : undefined;
+  return { name, number: value.slice(0, at), seenMs: Number(integerAt(value, at)), activeMs };
+}
+
+function pendingOf(id: StreamId, value: string): PendingEntry {
+  const at = endIn(value, 0);
+  const deliveredMs = Number(integerAt(value, at));
+  return { id, owner: value.slice(0, at), deliveredMs, deliveries: integerAt(value, at + 8) };
+}

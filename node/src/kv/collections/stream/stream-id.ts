@@ -1,0 +1,124 @@
+/**
+ * Ids of the entries of streams: a time in milliseconds and a number within it, 64 bits each, written as `1526919030474-55`. Here an id is the 16
+ * bytes of both, the highest first: texts are in the order of their ids.
+ */
+import type { Integer } from '../../../redis/integer.ts';
+
+/** 16 bytes. */
+export type StreamId = string;
+
+/** Either integer. */
+const HALF_BYTES = 8;
+const BYTE_MAX = 0xff;
+const HALF_MAX = 2n ** 64n - 1n;
+/** So many digits are a safe integer whatever they are. */
+const DIGITS_SAFE = 15;
+/** Redis reads no longer ones. */
+const TEXT_LENGTH_MAX = 127;
+
+export const FIRST_ID: StreamId = '\0'.repeat(2 * HALF_BYTES);
+export const LAST_ID: StreamId = '\u00ff'.repeat(2 * HALF_BYTES);
+
+export interface ParsedId {
+  /** Without a number it has that of `missing`. */
+  readonly id: StreamId;
+  /** False for `1526919030474-*`: the number is still to be chosen. */
+  readonly hasNumber: boolean;
+}
+
+/** The first id of a millisecond. */
+export function firstIdOf(ms: number): StreamId {
+  return eightBytes(ms) + FIRST_ID.slice(HALF_BYTES);
+}
+
+/** Undefined for what is no id. An id may lack its number, which is then that of `missing`. */
+export function parseId(text: string, missing: StreamId = FIRST_ID): StreamId | undefined {
+  const parsed = parseIdOrTime(text, missing);
+  return parsed?.hasNumber === true ? parsed.id : undefined;
+}
+
+/** The same, where `*` may stand for the number. */
+export function parseIdOrTime(text: string, missing: StreamId = FIRST_ID): ParsedId | undefined {
+  if (text.length > TEXT_LENGTH_MAX) return undefined;
+  const dash = text.indexOf('-');
+  const ms = parseHalf(dash === -1 ? text : text.slice(0, dash));
+  if (ms === undefined) return undefined;
+  if (dash === -1) return { id: ms + missing.slice(HALF_BYTES), hasNumber: true };
+  const numberText = text.slice(dash + 1);
+  if (numberText === '*') return { id: ms + FIRST_ID.slice(HALF_BYTES), hasNumber: false };
+  const number = parseHalf(numberText);
+  return number === undefined ? undefined : { id: ms + number, hasNumber: true };
+}
+
+export function idText(id: StreamId): string {
+  return `${integerAt(id, 0)}-${integerAt(id, HALF_BYTES)}`;
+}
+
+export function isSameTime(left: StreamId, right: StreamId): boolean {
+  return left.slice(0, HALF_BYTES) === right.slice(0, HALF_BYTES);
+}
+
+/** Undefined behind the last one. */
+export function idAfter(id: StreamId): StreamId | undefined {
+  return neighbour(id, 1);
+}
+
+/** Undefined before the first one. */
+export function idBefore(id: StreamId): StreamId | undefined {
+  return neighbour(id, -1);
+}
+
+/** The last byte that can change does, and those behind it begin anew. */
+function neighbour(id: StreamId, step: 1 | -1): StreamId | undefined {
+  const full = step === 1 ? BYTE_MAX : 0;
+  let at = id.length - 1;
+  while (at >= 0 && id.charCodeAt(at) === full) at -= 1;
+  if (at < 0) return undefined;
+  const others = step === 1 ? FIRST_ID : LAST_ID;
+  return id.slice(0, at) + String.fromCharCode(id.charCodeAt(at) + step) + others.slice(at + 1);
+}
+
+function parseHalf(text: string): string | undefined {
+  if (!/^\+?\d+$/.test(text)) return undefined;
+  if (text.length <= DIGITS_SAFE) return eightBytes(Number(text));
+  const integer = BigInt(text.startsWith('+') ? text.slice(1) : text);
+  return integer > HALF_MAX ? undefined : eightBytes(integer);
+}
+
+/** An integer of 64 bits, the highest first. */
+export function eightBytes(integer: Integer): string {
+  return typeof integer === 'number'
+    ? halfOf(Math.floor(integer / 2 ** 32), integer >>> 0)
+    : halfOf(Number(integer >> 32n), Number(integer & 0xffff_ffffn));
+}
+
+function halfOf(high: number, low: number): string {
+  return String.fromCharCode(
+    high >>> 24,
+    (high >>> 16) & BYTE_MAX,
+    (high >>> 8) & BYTE_MAX,
+    high & BYTE_MAX,
+    low >>> 24,
+    (low >>> 16) & BYTE_MAX,
+    (low >>> 8) & BYTE_MAX,
+    low & BYTE_MAX,
+  );
+}
+
+/** What `eightBytes` gave, from a position in a text on. */
+export function integerAt(text: string, at: number): Integer {
+  const high = fourBytesAt(text, at);
+  const low = fourBytesAt(text, at + 4);
+  const integer = high * 2 ** 32 + low;
+  return Number.isSafeInteger(integer) ? integer : (BigInt(high) << 32n) | BigInt(low);
+}
+
+function fourBytesAt(id: StreamId, at: number): number {
+  return (
+    ((id.charCodeAt(at) << 24) |
+      (id.charCodeAt(at + 1) << 16) |
+      (id.charCodeAt(at + 2) << 8) |
+      id.charCodeAt(at + 3)) >>>
+    0
+  );
+}

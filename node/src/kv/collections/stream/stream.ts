@@ -1,0 +1,249 @@
+/**
+ * A stream while a command works with it: entries in the order of their ids, and what the stream remembers of those that are gone. So it stays
+ * when it is empty. A short one is packed into the value of its record, a long one has its entries in a sequence.
+ *
+ *     own        last id 16 · highest deleted id 16 · entries ever added 8
+ *     packed     own · entries, each with its length in front
+ *     entry      id 16 · fields and values, each with its length in front
+ *
+ * A stream with consumer groups is never packed. A second sequence holds them (`stream-group.ts`), and what it takes (8) follows `own`.
+ *
+ *     const stream = new Stream(store, key);
+ *     stream.add(id, fields);
+ *     stream.save();
+ */
+import { addIntegers, type Integer } from '../../../redis/integer.ts';
+import type { Store } from '../../store.ts';
+import { CollectionRecord, type Opening } from '../collection-record.ts';
+import { packedElements, packedValue, placesValue } from '../collection-value.ts';
+import { lengthBytes, textsIn, withLength } from '../pages/entry-text.ts';
+import type { Sequence } from '../pages/sequence.ts';
+import { SortedRows } from '../sorted/sorted-rows.ts';
+import { type GroupPosition, StreamGroup } from './stream-group.ts';
+import { eightBytes, FIRST_ID, idAfter, integerAt, type StreamId } from './stream-id.ts';
+
+/** The layout above. */
+const ID_BYTES = FIRST_ID.length;
+const DELETED_AT = ID_BYTES;
+const ADDED_AT = 2 * ID_BYTES;
+const OWN_BYTES = ADDED_AT + 8;
+
+/** Entries that are longer together go into a sequence. Each change of a packed stream writes all of it. */
+const PACKED_BYTES_MAX = 512;
+/** What an entry in a sequence takes besides its bytes and their length: its share of the page. */
+const ENTRY_BYTES = 7;
+export interface StreamEntry {
+  readonly id: StreamId;
+  /** Fields and values in turn. */
+  readonly fields: readonly string[];
+}
+
+export class Stream {
+  readonly #record: CollectionRecord;
+  /** While packed. */
+  #packed: string[] | undefined;
+  /** While in a sequence. */
+  #sequence: Sequence | undefined;
+  /** While it has groups. */
+  #groupRows: SortedRows | undefined;
+  /** Of the entries alone. */
+  #bytes: number;
+  /** That of the newest entry there ever was, unless it was set higher: the next one is above it. */
+  lastId = FIRST_ID;
+  highestDeletedId = FIRST_ID;
+  /** How many entries there ever were, or what it was set to. */
+  added: Integer = 0;
+
+  /** An absent key is an empty stream. Refuses the command if the value has another type. */
+  constructor(store: Store, key: string, opening: Opening = 'present') {
+    this.#record = new CollectionRecord(store, key, 'stream', opening);
+    const { value, places } = this.#record;
+    this.#bytes = places?.bytes ?? 0;
+    if (places !== undefined) {
+      this.#sequence = store.sequence(places.roots[0]);
+      this.#readOwn(places.own ?? '');
+      if (places.roots[1] === undefined) return;
+      const groupBytes = Number(integerAt(places.own ?? '', OWN_BYTES));
+      this.#groupRows = new SortedRows(store.sequence(places.roots[1]), groupBytes);
+      this.#bytes -= groupBytes;
+      return;
+    }
+    const packed = value === undefined ? '' : (packedElements(value) ?? '');
+    this.#packed = textsIn(packed, OWN_BYTES);
+    if (packed !== '') this.#readOwn(packed);
+  }
+
+  /** See `Effects.addStreamEvent`. */
+  notify(event: string): void {
+    this.#record.store.effects.addStreamEvent(event, this.#record.key);
+  }
+
+  get exists(): boolean {
+    return this.#record.value !== undefined;
+  }
+
+  get length(): number {
+    return this.#packed?.length ?? this.#entries.length;
+  }
+
+  /** How many entries have a lower id. */
+  countBefore(id: StreamId): number {
+    if (this.#packed === undefined) return this.#entries.find(comparison(id)).position;
+    // An entry begins with its id.
+    const position = this.#packed.findIndex((entry) => entry >= id);
+    return position === -1 ? this.#packed.length : position;
+  }
+
+  /** How many entries have this id or a lower one. */
+  countThrough(id: StreamId): number {
+    const next = idAfter(id);
+    return next === undefined ? this.length : this.countBefore(next);
+  }
+
+  has(id: StreamId): boolean {
+    return this.#packed?.some((entry) => entry.startsWith(id)) ?? this.#entries.find(comparison(id)).isFound;
+  }
+
+  entry(id: StreamId): StreamEntry | undefined {
+    return this.has(id) ? this.at(this.countBefore(id)) : undefined;
+  }
+
+  at(position: number): StreamEntry | undefined {
+    if (position < 0 || position >= this.length) return undefined;
+    return entryOf(this.#packed?.[position] ?? this.#entries.get(position));
+  }
+
+  /** The entries from a position on, or down from it. Nothing may change meanwhile. */
+  *from(position: number, direction: 1 | -1): Generator<StreamEntry> {
+    if (this.#packed === undefined)
+      for (const entry of this.#entries.from(position, direction)) yield entryOf(entry);
+    else
+      for (let at = position; at >= 0 && at < this.#packed.length; at += direction)
+        yield entryOf(this.#packed[at] as string);
+  }
+
+  /** What the entries from one position up to another take, with the lengths in front of them. */
+  bytesBetween(from: number, to: number): number {
+    if (this.#packed !== undefined)
+      return this.#packed.slice(from, to).reduce((sum, entry) => sum + entry.length, 0);
+    const { length } = this.#entries;
+    // What is smaller is measured.
+    if (to - from <= length / 2) return this.#entries.bytesBetween(from, to);
+    const others = this.#entries.bytesBetween(0, from) + this.#entries.bytesBetween(to, length);
+    return this.#bytes - length * ENTRY_BYTES - others;
+  }
+
+  /** The id is above the last one. `fields` have their lengths in front. */
+  add(id: StreamId, fields: string): void {
+    const entry = id + fields;
+    this.lastId = id;
+    this.added = addIntegers(this.added, 1) ?? this.added;
+    if (this.#packed === undefined) {
+      this.#entries.insert(this.#entries.length, entry);
+      this.#bytes += bytesOf(entry);
+      return;
+    }
+    this.#packed.push(entry);
+    const length = this.#packed.reduce((sum, each) => sum + each.length, 0);
+    if (length > PACKED_BYTES_MAX) this.#spread(this.#packed);
+  }
+
+  /** Returns whether there was such an entry. */
+  delete(id: StreamId): boolean {
+    if (!this.has(id)) return false;
+    const position = this.countBefore(id);
+    this.remove(position, position + 1);
+    if (id > this.highestDeletedId) this.highestDeletedId = id;
+    return true;
+  }
+
+  /** Removes the entries from one position up to another, which is not among them. */
+  remove(from: number, to: number): void {
+    if (this.#packed !== undefined) {
+      this.#packed.splice(from, to - from);
+      return;
+    }
+    this.#bytes -= this.bytesBetween(from, to) + (to - from) * ENTRY_BYTES;
+    this.#entries.remove(from, to);
+  }
+
+  get groupCount(): number {
+    return this.#groupRows === undefined ? 0 : StreamGroup.count(this.#groupRows);
+  }
+
+  groups(): Iterable<StreamGroup> {
+    return this.#groupRows === undefined ? [] : StreamGroup.all(this.#groupRows);
+  }
+
+  group(name: string): StreamGroup | undefined {
+    return this.#groupRows === undefined ? undefined : StreamGroup.find(this.#groupRows, name);
+  }
+
+  /** There is none of this name yet. */
+  createGroup(name: string, position: GroupPosition): StreamGroup {
+    if (this.#packed !== undefined) this.#spread(this.#packed);
+    this.#groupRows ??= new SortedRows(this.#record.sequence());
+    return StreamGroup.create(this.#groupRows, name, position);
+  }
+
+  /** Ends the work: writes everything. */
+  save(): void {
+    if (this.#groupRows?.sequence.length === 0) {
+      this.#groupRows.sequence.abandon();
+      this.#groupRows = undefined;
+    }
+    if (this.length === 0 && this.#packed === undefined && this.#groupRows === undefined) {
+      this.#entries.abandon();
+      this.#packed = [];
+    }
+    const bytes = this.#bytes + (this.#groupRows?.bytes ?? 0);
+    this.#record.save(this.#value(bytes));
+  }
+
+  #value(bytes: number): string {
+    const own = this.lastId + this.highestDeletedId + eightBytes(this.added);
+    if (this.#packed !== undefined) return packedValue(own + this.#packed.map(withLength).join(''));
+    const { root } = this.#entries;
+    const rows = this.#groupRows;
+    if (rows === undefined) return placesValue({ bytes, roots: [root], own });
+    return placesValue({ bytes, roots: [root, rows.sequence.root], own: own + eightBytes(rows.bytes) });
+  }
+
+  get #entries(): Sequence {
+    return this.#sequence as Sequence;
+  }
+
+  #spread(entries: readonly string[]): void {
+    this.#packed = undefined;
+    this.#sequence = this.#record.sequence();
+    for (const entry of entries) {
+      this.#sequence.insert(this.#sequence.length, entry);
+      this.#bytes += bytesOf(entry);
+    }
+  }
+
+  #readOwn(own: string): void {
+    this.lastId = own.slice(0, DELETED_AT);
+    this.highestDeletedId = own.slice(DELETED_AT, ADDED_AT);
+    this.added = integerAt(own, ADDED_AT);
+  }
+}
+
+/** What an entry in a sequence counts as. */
+function bytesOf({ length }: string): number {
+  return lengthBytes(length) + length + ENTRY_BYTES;
+}
+
+function entryOf(text: string): StreamEntry {
+  return { id: text.slice(0, ID_BYTES), fields: textsIn(text, ID_BYTES) };
+}
+
+function comparison(id: StreamId): (bytes: Buffer, start: number) => number {
+  return (bytes, start) => {
+    for (let index = 0; index < ID_BYTES; index += 1) {
+      const order = (bytes[start + index] as number) - id.charCodeAt(index);
+      if (order !== 0) return order;
+    }
+    return 0;
+  };
+}

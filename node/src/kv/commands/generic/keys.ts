@@ -1,0 +1,179 @@
+/** Keys as such: whether they are there, their names, removing them. */
+import { command } from '../../declaration/command.ts';
+import type { Command, Context } from '../../declaration/command.ts';
+import { parseInteger } from '../../../redis/integer.ts';
+import { KEYS_UNSORTED_MAX, STEP_COST } from '../../limits.ts';
+import { NOT_AN_INTEGER, NO_SUCH_KEY, SYNTAX_ERROR } from '../../error-replies.ts';
+import { ErrorReply, OK, Status } from '../../../redis/reply.ts';
+import type { Reply } from '../../../redis/reply.ts';
+import type { Store } from '../../store.ts';
+import { SINCE } from '../../../paxos/cluster-version.ts';
+import { type ElementPlaces, elementPlaces, placesValue } from '../../collections/collection-value.ts';
+import type { SequenceRoot } from '../../collections/pages/sequence.ts';
+import type { KeyRecord } from '../../heap/key-record.ts';
+import { COST, LongWork, type Steps } from '../../execution/long-work.ts';
+import { nextRandom } from '../support/random-choice.ts';
+
+export const KEY_COMMANDS: readonly Command[] = [
+  command(30, 'DEL', -2, 'write', '1 -1 1', remove),
+  command(31, 'UNLINK', -2, 'write fast', '1 -1 1', remove),
+  command(32, 'EXISTS', -2, 'readonly fast', '1 -1 1', countPresent),
+  command(33, 'TYPE', 2, 'readonly fast', '1 1 1', type),
+  command(34, 'RENAME', 3, 'write', '1 2 1', rename),
+  command(35, 'RENAMENX', 3, 'write fast', '1 2 1', renameIfAbsent),
+  command(36, 'COPY', -3, 'write denyoom', '1 2 1', copy),
+  command(37, 'TOUCH', -2, 'readonly fast', '1 -1 1', countPresent),
+  command(38, 'RANDOMKEY', 1, 'readonly', '', randomKey),
+  command(41, 'DBSIZE', 1, 'readonly fast', '', (store) => store.size),
+  command(42, 'FLUSHALL', -1, 'write', '', flush),
+  command(43, 'FLUSHDB', -1, 'write', '', flush),
+  command(45, 'TIME', 1, 'loading stale fast', '', time),
+  command(
+    482,
+    'MOVE',
+    3,
+    'write fast',
+    '1 1 1',
+    (_store, args) => refuseDatabase(args[1] as string) ?? SAME_KEY,
+  ),
+  command(484, 'SWAPDB', 3, 'write fast', '', swapDatabases),
+];
+
+/** Positions that `RANDOMKEY` looks at, each far from those before it, until it finds a key that has not ended. */
+const RANDOM_KEY_ATTEMPTS = 100;
+
+const TYPE_NONE = new Status('none');
+const NO_SUCH_DATABASE = new ErrorReply('ERR DB index is out of range');
+const DATABASE_NOT_AN_INT = new ErrorReply(
+  'ERR value is out of range, value must between -2147483648 and 2147483647',
+);
+const SAME_KEY = new ErrorReply('ERR source and destination objects are the same');
+
+function remove(store: Store, args: readonly string[]): Reply {
+  let count = 0;
+  const isSorted = args.length > KEYS_UNSORTED_MAX && store.agreedVersion >= SINCE.sortedKeys;
+  for (const key of isSorted ? args.toSorted() : args) {
+    const record = store.find(key);
+    if (record === undefined) continue;
+    store.remove(record);
+    count += 1;
+  }
+  return count;
+}
+
+/** A key that is named twice counts twice, as in Redis. */
+function countPresent(store: Store, args: readonly string[]): Reply {
+  store.spend(args.length / 4);
+  let count = 0;
+  for (const key of args) if (store.find(key) !== undefined) count += 1;
+  return count;
+}
+
+function type(store: Store, args: readonly string[]): Reply {
+  const record = store.find(args[0] as string);
+  return record === undefined ? TYPE_NONE : new Status(record.type);
+}
+
+function rename(store: Store, args: readonly string[]): Reply {
+  const [source, target] = args as [string, string];
+  const record = store.find(source);
+  if (record === undefined) return NO_SUCH_KEY;
+  if (source === target) return OK;
+  store.rename(record, target);
+  return OK;
+}
+
+function renameIfAbsent(store: Store, args: readonly string[]): Reply {
+  const [source, target] = args as [string, string];
+  if (store.find(source) === undefined) return NO_SUCH_KEY;
+  if (store.find(target) !== undefined) return 0;
+  rename(store, args);
+  return 1;
+}
+
+function copy(store: Store, args: readonly string[]): Reply | LongWork {
+  const [source, target] = args as [string, string];
+  let replace = false;
+  for (let index = 2; index < args.length; index += 1) {
+    const word = (args[index] as string).toUpperCase();
+    if (word === 'REPLACE') {
+      replace = true;
+    } else if (word === 'DB' && index + 1 < args.length) {
+      index += 1;
+      const refusal = refuseDatabase(args[index] as string);
+      if (refusal !== undefined) return refusal;
+    } else {
+      return SYNTAX_ERROR;
+    }
+  }
+  if (source === target) return SAME_KEY;
+  const record = store.find(source);
+  if (record === undefined) return 0;
+  if (!replace && store.find(target) !== undefined) return 0;
+  const places = record.type === 'string' ? undefined : elementPlaces(record.value);
+  if (places !== undefined)
+    return new LongWork(places.bytes * COST.byte, copyPages(store, record, places, target));
+  store.copy(record, target);
+  return 1;
+}
+
+function* copyPages(store: Store, record: KeyRecord, places: ElementPlaces, target: string): Steps {
+  const roots: SequenceRoot[] = [];
+  for (const root of places.roots) {
+    const copying = store.sequence(root).copy();
+    let copied = copying.next();
+    for (let cost = 0; copied.done !== true; copied = copying.next()) {
+      cost += COST.change + copied.value * COST.byte;
+      if (cost < STEP_COST) continue;
+      cost = 0;
+      yield;
+    }
+    roots.push(copied.value);
+  }
+  store.replaceCollection(target, record.type, placesValue({ ...places, roots }), record.expiresAtMs);
+  return 1;
+}
+
+function swapDatabases(_store: Store, args: readonly string[]): Reply {
+  const [first, second] = args.map(refuseDatabase);
+  if (first !== undefined && first !== NO_SUCH_DATABASE) return new ErrorReply('ERR invalid first DB index');
+  if (second !== undefined && second !== NO_SUCH_DATABASE)
+    return new ErrorReply('ERR invalid second DB index');
+  return first ?? second ?? OK;
+}
+
+/** There is one database, number 0. */
+function refuseDatabase(text: string): ErrorReply | undefined {
+  const database = parseInteger(text);
+  if (database === undefined) return NOT_AN_INTEGER;
+  if (database < -(2 ** 31) || database > 2 ** 31 - 1) return DATABASE_NOT_AN_INT;
+  return database === 0 ? undefined : NO_SUCH_DATABASE;
+}
+
+function randomKey(store: Store, _args: readonly string[], context: Context): Reply {
+  let { random } = context;
+  for (let attempt = 0; attempt < RANDOM_KEY_ATTEMPTS; attempt += 1) {
+    const record = store.createdAt(Math.floor(random * store.size));
+    if (record === undefined) return null;
+    if (!store.hasEnded(record)) return record.key;
+    random = nextRandom(random);
+  }
+  // Nearly all have ended together, and are deleted within a second or so.
+  for (const record of store.from('')) {
+    store.spend(1 / 16);
+    if (!store.hasEnded(record)) return record.key;
+  }
+  return null;
+}
+
+function flush(store: Store, args: readonly string[]): Reply {
+  const mode = args[0]?.toUpperCase();
+  if (args.length > 1 || (mode !== undefined && mode !== 'ASYNC' && mode !== 'SYNC')) return SYNTAX_ERROR;
+  store.clear();
+  return OK;
+}
+
+/** Seconds, and the microseconds beside them. */
+function time(_store: Store, _args: readonly string[], context: Context): Reply {
+  return [String(Math.floor(context.nowMs / 1000)), String((context.nowMs % 1000) * 1000)];
+}

@@ -1,0 +1,80 @@
+/** `OBJECT`: how Redis stores a value. PaxosKV stores all values alike, and answers what Redis would. */
+import { command, wrongArity } from '../../declaration/command.ts';
+import type { Command } from '../../declaration/command.ts';
+import { openHash } from '../../collections/hash.ts';
+import { openSet } from '../../collections/set.ts';
+import { listEncoding, ListElements } from '../../collections/list.ts';
+import { SortedSet } from '../../collections/sorted-set.ts';
+import { parseInteger } from '../../../redis/integer.ts';
+import { quotable } from '../../error-replies.ts';
+import { ErrorReply, Status } from '../../../redis/reply.ts';
+import type { KeyRecord } from '../../heap/key-record.ts';
+import type { Reply } from '../../../redis/reply.ts';
+import type { Store } from '../../store.ts';
+
+export const OBJECT_COMMANDS: readonly Command[] = [command(44, 'OBJECT', -2, 'readonly', '2 2 1', object)];
+
+/** The longest string that Redis allocates together with its object. */
+const EMBEDDED_BYTES_MAX = 44;
+
+const NO_FREQUENCY = new ErrorReply(
+  'ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when ' +
+    'switching between policies at runtime LRU and LFU data will take some time to adjust.',
+);
+
+const HELP = [
+  'OBJECT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
+  'ENCODING <key>',
+  '    Return the kind of internal representation used in order to store the value',
+  '    associated with a <key>.',
+  'FREQ <key>',
+  '    Return the access frequency index of the <key>. The returned integer is',
+  '    proportional to the logarithm of the recent access frequency of the key.',
+  'IDLETIME <key>',
+  '    Return the idle time of the <key>, that is the approximated number of',
+  '    seconds elapsed since the last access to the key.',
+  'REFCOUNT <key>',
+  '    Return the number of references of the value associated with the specified',
+  '    <key>.',
+  'HELP',
+  '    Prints this help.',
+].map((line) => new Status(line));
+
+function object(store: Store, args: readonly string[]): Reply {
+  const subcommand = (args[0] as string).toLowerCase();
+  switch (subcommand) {
+    case 'help':
+      return args.length === 1 ? HELP : wrongArity('object|help');
+    case 'encoding':
+      return aboutValue(store, args, subcommand, (record) => encodingOf(store, record));
+    case 'refcount':
+      return aboutValue(store, args, subcommand, () => 1);
+    case 'idletime':
+      return aboutValue(store, args, subcommand, () => 0);
+    case 'freq':
+      return aboutValue(store, args, subcommand, () => NO_FREQUENCY);
+    default:
+      return new ErrorReply(`ERR unknown subcommand '${quotable(args[0] as string)}'. Try OBJECT HELP.`);
+  }
+}
+
+function aboutValue(
+  store: Store,
+  args: readonly string[],
+  subcommand: string,
+  tell: (record: KeyRecord) => Reply,
+): Reply {
+  if (args.length !== 2) return wrongArity(`object|${subcommand}`);
+  const record = store.find(args[1] as string);
+  return record === undefined ? null : tell(record);
+}
+
+function encodingOf(store: Store, record: KeyRecord): Reply {
+  if (record.type === 'list') return listEncoding(new ListElements(store, record.key));
+  if (record.type === 'zset') return new SortedSet(store, record.key).isPacked ? 'listpack' : 'skiplist';
+  if (record.type === 'hash') return openHash(store, record.key).encoding;
+  if (record.type === 'set') return openSet(store, record.key).encoding;
+  const { value } = record;
+  if (parseInteger(value) !== undefined) return 'int';
+  return value.length <= EMBEDDED_BYTES_MAX ? 'embstr' : 'raw';
+}

@@ -1,0 +1,149 @@
+/** Counts of different elements: `PFADD`, `PFCOUNT`, `PFMERGE`, and what Redis has to test them. */
+import { SINCE } from '../../../paxos/cluster-version.ts';
+import { command } from '../../declaration/command.ts';
+import type { Command } from '../../declaration/command.ts';
+import { quotable } from '../../error-replies.ts';
+import { countOf, HyperLogLog, isHyperLogLog, REGISTERS, type Run } from './registers.ts';
+import { clampedInteger, type Integer } from '../../../redis/integer.ts';
+import { MERGED_COUNTERS_MAX } from '../../limits.ts';
+import { RefusedCommand } from '../../execution/refused-command.ts';
+import { ErrorReply, limitError, OK, Status } from '../../../redis/reply.ts';
+import type { Reply } from '../../../redis/reply.ts';
+import type { Store } from '../../store.ts';
+
+export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
+  command(437, 'PFADD', -2, 'write denyoom fast', '1 1 1', add),
+  command(438, 'PFCOUNT', -2, 'readonly', '1 -1 1', count),
+  command(439, 'PFMERGE', -2, 'write denyoom', '1 -1 1', merge),
+  command(440, 'PFDEBUG', 3, 'write denyoom admin', '2 2 1', debug),
+  command(441, 'PFSELFTEST', 1, 'admin', '', testItself),
+];
+
+const NOT_A_HYPERLOGLOG = new RefusedCommand(
+  new ErrorReply('WRONGTYPE Key is not a valid HyperLogLog string value.'),
+);
+const TOO_MANY = limitError(`ERR too many keys: at most ${MERGED_COUNTERS_MAX} are merged at a time`);
+const NO_KEY = new ErrorReply('ERR The specified key does not exist');
+const NOT_SPARSE = new ErrorReply('ERR HLL encoding is not sparse');
+
+/** To read all registers: some tens of microseconds. */
+const WORK_OF_REGISTERS = 20;
+
+/** Undefined when the key is absent. */
+function open(store: Store, key: string): HyperLogLog | undefined {
+  const value = store.valueOf(key);
+  if (value === null) return undefined;
+  if (!isHyperLogLog(value)) throw NOT_A_HYPERLOGLOG;
+  return new HyperLogLog(value);
+}
+
+/** The deadline of the key stays. */
+function save(store: Store, key: string, { value }: HyperLogLog): void {
+  const present = store.find(key);
+  if (present === undefined) store.put(key, value, 0);
+  else store.setValue(present, value);
+}
+
+function add(store: Store, args: readonly string[]): Reply {
+  const key = args[0] as string;
+  const present = open(store, key);
+  const counter = present ?? new HyperLogLog();
+  store.spend(args.length / 4);
+  let isChanged = present === undefined;
+  if (isChanged) counter.noteChange();
+  for (let index = 1; index < args.length; index += 1) {
+    if (counter.add(args[index] as string)) isChanged = true;
+  }
+  if (isChanged) save(store, key, counter);
+  return isChanged ? 1 : 0;
+}
+
+/** A read changes nothing, so the count is not noted in the value, as Redis does. */
+function count(store: Store, args: readonly string[]): Reply {
+  if (args.length > MERGED_COUNTERS_MAX) return TOO_MANY;
+  store.spend(args.length * WORK_OF_REGISTERS);
+  const estimate = estimateOf(store, args);
+  // Registers that were overwritten can give any estimate, up to infinity.
+  return store.agreedVersion >= SINCE.clampedIntegers ? clampedInteger(estimate) : estimate;
+}
+
+function estimateOf(store: Store, keys: readonly string[]): Integer {
+  if (keys.length === 1) return open(store, keys[0] as string)?.count() ?? 0;
+  const registers = new Uint8Array(REGISTERS);
+  for (const key of keys) open(store, key)?.mergeInto(registers);
+  return countOf(registers);
+}
+
+function merge(store: Store, args: readonly string[]): Reply {
+  if (args.length > MERGED_COUNTERS_MAX) return TOO_MANY;
+  store.spend((args.length + 1) * WORK_OF_REGISTERS);
+  const registers = new Uint8Array(REGISTERS);
+  const counters = args.map((key) => open(store, key));
+  for (const counter of counters) counter?.mergeInto(registers);
+  const target = counters[0] ?? new HyperLogLog();
+  if (counters.some((counter) => counter?.isSparse === false)) target.makeDense();
+  for (const [register, value] of registers.entries())
+    if (value > 0) target.raise({ register, count: value });
+  target.noteChange();
+  save(store, args[0] as string, target);
+  return OK;
+}
+
+function debug(store: Store, args: readonly string[]): Reply {
+  const [subcommand, key] = args as [string, string];
+  const counter = open(store, key);
+  if (counter === undefined) return NO_KEY;
+  const { isSparse } = counter;
+  switch (subcommand.toLowerCase()) {
+    case 'getreg': {
+      const registers = new Uint8Array(REGISTERS);
+      counter.mergeInto(registers);
+      store.spend(WORK_OF_REGISTERS);
+      makeDense(store, key, counter);
+      return [...registers];
+    }
+    case 'decode':
+      return isSparse ? counter.runs().map(runText).join(' ') : NOT_SPARSE;
+    case 'encoding':
+      return new Status(isSparse ? 'sparse' : 'dense');
+    case 'todense':
+      makeDense(store, key, counter);
+      return isSparse ? 1 : 0;
+    default:
+      return new ErrorReply(`ERR Unknown PFDEBUG subcommand '${quotable(subcommand)}'`);
+  }
+}
+
+function makeDense(store: Store, key: string, counter: HyperLogLog): void {
+  if (!counter.isSparse) return;
+  counter.makeDense();
+  save(store, key, counter);
+}
+
+function runText({ length, value, isLong }: Run): string {
+  return value > 0 ? `v:${value},${length}` : `${isLong ? 'Z' : 'z'}:${length}`;
+}
+
+/** Redis adds ten million elements, which takes seconds. These take a few milliseconds. */
+const TESTED_ELEMENTS = 1_000;
+const TESTED_WORK = 500;
+/** Six times the standard error. */
+const ERROR_MAX = 6 * (1.04 / Math.sqrt(REGISTERS));
+
+function testItself(store: Store): Reply {
+  store.spend(TESTED_WORK);
+  const sparse = new HyperLogLog();
+  const dense = new HyperLogLog();
+  dense.makeDense();
+  for (const counter of [sparse, dense]) counter.noteChange();
+  for (let added = 1; added <= TESTED_ELEMENTS; added += 1) {
+    for (const counter of [sparse, dense]) counter.add(`element ${added}`);
+    if (!/^10*$/.test(String(added))) continue;
+    const counted = Number(dense.count());
+    if (counted !== sparse.count()) return new ErrorReply('ERR TESTFAILED dense/sparse disagree');
+    const error = Math.abs(counted - added);
+    if (error > Math.ceil(ERROR_MAX * added))
+      return new ErrorReply(`ERR TESTFAILED Too big error. card:${added} abserr:${error}`);
+  }
+  return OK;
+}

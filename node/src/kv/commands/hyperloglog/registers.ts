@@ -1,0 +1,317 @@
+/**
+ * A HyperLogLog counts different elements, within about a percent, in 12 KiB: 16,384 registers of 6 bits. It lies in a string, byte for byte
+ * as in Redis, so that values can be copied from one to the other:
+ *
+ *     value     HYLL 4 · encoding 1 · 0 3 · the last count, whose highest bit is set when it is out of date 8 · registers
+ *     dense     6 bits for each register, from the lowest bit of a byte on
+ *     sparse    00nnnnnn: n + 1 registers are 0 · 01nnnnnn nnnnnnnn: the same for longer runs · 1vvvvvnn: n + 1 registers are v + 1
+ */
+import { ErrorReply } from '../../../redis/reply.ts';
+import { RefusedCommand } from '../../execution/refused-command.ts';
+import { type Observation, observe, REGISTER_BITS } from './murmur-hash.ts';
+
+export const REGISTERS = 2 ** REGISTER_BITS;
+/** The header. */
+const HEADER_BYTES = 16;
+const ENCODING = 4;
+const COUNT = 8;
+/** With the highest bit of the count. */
+const OUT_OF_DATE = 15;
+const DENSE = 0;
+const SPARSE = 1;
+const DENSE_BYTES = HEADER_BYTES + (REGISTERS * 6) / 8;
+/** A sparse value that would be longer becomes dense: Redis's default. */
+export const SPARSE_BYTES_MAX = 3000;
+/** What an insertion adds to a sparse value at most. */
+const GROWTH_BYTES_MAX = 3;
+
+/** What the bits of a sparse run can say: the highest value, and lengths. */
+const VALUE_MAX = 32;
+const VALUE_RUN_MAX = 4;
+const SHORT_RUN_MAX = 64;
+/** Redis looks at so many runs for two that can be joined. */
+const JOINED_RUNS = 5;
+
+/** All registers are 0, and so is the count. */
+const EMPTY = `HYLL\u0001${'\0'.repeat(11)}\u007f\u00ff`;
+const CORRUPTED = new RefusedCommand(new ErrorReply('INVALIDOBJ Corrupted HLL object detected'));
+
+/** Registers with the same value, one behind the other. */
+export interface Run {
+  readonly first: number;
+  readonly length: number;
+  readonly value: number;
+  /** Written in two bytes. */
+  readonly isLong: boolean;
+}
+
+/** Counts of register values. */
+type Histogram = Float64Array;
+const HISTOGRAM_LENGTH = 64;
+/** The most that a hash can say. */
+const COUNT_MAX = 64 - REGISTER_BITS + 1;
+const HALF_BY_LOG_2 = 0.5 / Math.LN2;
+
+export function isHyperLogLog(value: string): boolean {
+  if (value.length < HEADER_BYTES || !value.startsWith('HYLL')) return false;
+  const encoding = value.charCodeAt(ENCODING);
+  return encoding === SPARSE || (encoding === DENSE && value.length === DENSE_BYTES);
+}
+
+/** A copy of a value to work with. A corrupted one ends the command with Redis's error, so the store must not have changed yet. */
+export class HyperLogLog {
+  #bytes: Buffer;
+  #length: number;
+  /** A sparse run and its first register: the search for one behind it can begin there. */
+  #knownAt = HEADER_BYTES;
+  #knownFirst = 0;
+
+  /** Wants a value for which `isHyperLogLog` holds. */
+  constructor(value = EMPTY) {
+    this.#bytes = Buffer.allocUnsafe(Math.max(value.length, SPARSE_BYTES_MAX) + GROWTH_BYTES_MAX);
+    this.#length = this.#bytes.latin1Write(value);
+  }
+
+  get isSparse(): boolean {
+    return this.#bytes[ENCODING] === SPARSE;
+  }
+
+  get value(): string {
+    return this.#bytes.latin1Slice(0, this.#length);
+  }
+
+  /** Returns whether anything has changed. */
+  add(element: string): boolean {
+    return this.raise(observe(element));
+  }
+
+  /** A register keeps the highest count that it has seen. */
+  raise(observation: Observation): boolean {
+    const isChanged = this.isSparse ? this.#raiseSparse(observation) : this.#raiseDense(observation);
+    if (isChanged) this.noteChange();
+    return isChanged;
+  }
+
+  /** The last count is out of date. */
+  noteChange(): void {
+    this.#bytes[OUT_OF_DATE] = this.#byte(OUT_OF_DATE) | 0x80;
+  }
+
+  makeDense(): void {
+    if (!this.isSparse) return;
+    const registers = new Uint8Array(REGISTERS);
+    this.mergeInto(registers);
+    const dense = Buffer.alloc(DENSE_BYTES + 1);
+    this.#bytes.copy(dense, 0, 0, HEADER_BYTES);
+    dense[ENCODING] = DENSE;
+    this.#bytes = dense;
+    this.#length = DENSE_BYTES;
+    for (let register = 0; register < REGISTERS; register += 1) {
+      const count = registers[register] as number;
+      if (count > 0) this.#raiseDense({ register, count });
+    }
+  }
+
+  /** Raises each register to what it is here. */
+  mergeInto(registers: Uint8Array): void {
+    if (this.isSparse) {
+      for (const { first, length, value } of this.runs()) {
+        for (let register = first; register < first + length; register += 1)
+          if (value > (registers[register] as number)) registers[register] = value;
+      }
+      return;
+    }
+    const own = this.#denseRegisters();
+    for (let register = 0; register < REGISTERS; register += 1) {
+      const value = own[register] as number;
+      if (value > (registers[register] as number)) registers[register] = value;
+    }
+  }
+
+  /** Of a sparse value; together they are all registers. */
+  runs(): Run[] {
+    const runs: Run[] = [];
+    let first = 0;
+    for (let at = HEADER_BYTES; at < this.#length; at += this.#runBytes(at)) {
+      const length = this.#runLength(at);
+      runs.push({ first, length, value: this.#runValue(at), isLong: this.#runBytes(at) === 2 });
+      first += length;
+    }
+    if (first !== REGISTERS) throw CORRUPTED;
+    return runs;
+  }
+
+  /** About how many different elements were added. */
+  count(): number | bigint {
+    if ((this.#byte(OUT_OF_DATE) & 0x80) === 0) {
+      const count = this.#bytes.readBigUInt64LE(COUNT);
+      return count <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(count) : count;
+    }
+    if (!this.isSparse) return countOf(this.#denseRegisters());
+    const histogram: Histogram = new Float64Array(HISTOGRAM_LENGTH);
+    for (const { length, value } of this.runs()) histogram[value] = (histogram[value] as number) + length;
+    return estimate(histogram);
+  }
+
+  /** Three bytes hold four registers. */
+  #denseRegisters(): Uint8Array {
+    const registers = new Uint8Array(REGISTERS);
+    const bytes = this.#bytes;
+    for (let register = 0, at = HEADER_BYTES; register < REGISTERS; register += 4, at += 3) {
+      const bits =
+        (bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16);
+      registers[register] = bits & 63;
+      registers[register + 1] = (bits >>> 6) & 63;
+      registers[register + 2] = (bits >>> 12) & 63;
+      registers[register + 3] = bits >>> 18;
+    }
+    return registers;
+  }
+
+  #raiseDense({ register, count }: Observation): boolean {
+    const before = this.#denseAt(register);
+    if (before >= count) return false;
+    const at = HEADER_BYTES + ((register * 6) >>> 3);
+    const shifted = (before ^ count) << ((register * 6) & 7);
+    this.#bytes[at] = this.#byte(at) ^ (shifted & 0xff);
+    this.#bytes[at + 1] = this.#byte(at + 1) ^ (shifted >>> 8);
+    return true;
+  }
+
+  #denseAt(register: number): number {
+    const at = HEADER_BYTES + ((register * 6) >>> 3);
+    return ((this.#byte(at) | (this.#byte(at + 1) << 8)) >>> ((register * 6) & 7)) & 63;
+  }
+
+  /** Divides the run that holds the register, and then joins equal neighbours, as Redis does it: the bytes are the same. */
+  #raiseSparse(observation: Observation): boolean {
+    const { register, count } = observation;
+    const bytes = this.#bytes;
+    const end = this.#length;
+    const isBehind = register >= this.#knownFirst + this.#runLength(this.#knownAt);
+    let at = isBehind ? this.#knownAt : HEADER_BYTES;
+    let first = isBehind ? this.#knownFirst : 0;
+    let before = at;
+    let firstBefore = first;
+    let length = 0;
+    for (; at < end; first += length) {
+      const byte = bytes[at] as number;
+      length = byte >= 0x80 ? (byte & 3) + 1 : byte < 0x40 ? byte + 1 : this.#runLength(at);
+      if (register < first + length) break;
+      before = at;
+      firstBefore = first;
+      at += byte >>> 6 === 1 ? 2 : 1;
+    }
+    if (at >= end) throw CORRUPTED;
+    this.#knownAt = before;
+    this.#knownFirst = firstBefore;
+    const value = this.#runValue(at);
+    if (value >= count) return false;
+    const last = first + length - 1;
+    const runs =
+      count > VALUE_MAX
+        ? undefined
+        : [...runOf(value, register - first), ...runOf(count, 1), ...runOf(value, last - register)];
+    if (runs === undefined || !this.#replaceRun(at, runs)) {
+      this.makeDense();
+      return this.#raiseDense(observation);
+    }
+    this.#joinRuns(before);
+    return true;
+  }
+
+  /** False when the value would be too long. */
+  #replaceRun(at: number, runs: readonly number[]): boolean {
+    const end = at + this.#runBytes(at);
+    const length = this.#length + runs.length - (end - at);
+    if (length > this.#length && length > SPARSE_BYTES_MAX) return false;
+    if (length !== this.#length) this.#bytes.copyWithin(at + runs.length, end, this.#length);
+    this.#bytes.set(runs, at);
+    this.#length = length;
+    return true;
+  }
+
+  #joinRuns(from: number): void {
+    let at = from;
+    for (let left = JOINED_RUNS; left > 0 && at < this.#length; left -= 1) {
+      const value = this.#runValue(at);
+      const length = this.#runLength(at) + (at + 1 < this.#length ? this.#runLength(at + 1) : VALUE_RUN_MAX);
+      if (value > 0 && length <= VALUE_RUN_MAX && this.#runValue(at + 1) === value) {
+        this.#bytes.copyWithin(at, at + 1, this.#length);
+        this.#length -= 1;
+        this.#bytes.set(runOf(value, length), at);
+      } else at += this.#runBytes(at);
+    }
+  }
+
+  #runBytes(at: number): number {
+    return this.#byte(at) >>> 6 === 1 ? 2 : 1;
+  }
+
+  #runLength(at: number): number {
+    const byte = this.#byte(at);
+    if (byte >= 0x80) return (byte & 3) + 1;
+    return byte < 0x40
+      ? byte + 1
+      : (((byte & 0x3f) << 8) | (at + 1 < this.#length ? this.#byte(at + 1) : 0)) + 1;
+  }
+
+  #runValue(at: number): number {
+    const byte = this.#byte(at);
+    return byte >= 0x80 ? ((byte >>> 2) & 0x1f) + 1 : 0;
+  }
+
+  #byte(at: number): number {
+    return this.#bytes[at] as number;
+  }
+}
+
+/** About how many different elements have led to these registers. */
+export function countOf(registers: Uint8Array): number {
+  const histogram: Histogram = new Float64Array(HISTOGRAM_LENGTH);
+  for (const value of registers) histogram[value] = (histogram[value] as number) + 1;
+  return estimate(histogram);
+}
+
+/** The bytes of a run in a sparse value; none for an empty one. */
+function runOf(value: number, length: number): number[] {
+  if (length === 0) return [];
+  if (value > 0) return [0x80 | ((value - 1) << 2) | (length - 1)];
+  return length <= SHORT_RUN_MAX ? [length - 1] : [0x40 | ((length - 1) >>> 8), (length - 1) & 0xff];
+}
+
+/** Otmar Ertl, New cardinality estimation algorithms for HyperLogLog sketches, arXiv:1702.01284. Redis takes the same. */
+function estimate(histogram: Histogram): number {
+  let sum = REGISTERS * tau((REGISTERS - (histogram[COUNT_MAX] as number)) / REGISTERS);
+  for (let value = COUNT_MAX - 1; value >= 1; value -= 1) sum = (sum + (histogram[value] as number)) * 0.5;
+  sum += REGISTERS * sigma((histogram[0] as number) / REGISTERS);
+  return Math.round((HALF_BY_LOG_2 * REGISTERS * REGISTERS) / sum);
+}
+
+function sigma(share: number): number {
+  if (share === 1) return Number.POSITIVE_INFINITY;
+  let power = share;
+  let factor = 1;
+  let sum = share;
+  for (let before = Number.NaN; before !== sum;) {
+    power *= power;
+    before = sum;
+    sum += power * factor;
+    factor += factor;
+  }
+  return sum;
+}
+
+function tau(share: number): number {
+  if (share === 0 || share === 1) return 0;
+  let root = share;
+  let factor = 1;
+  let sum = 1 - share;
+  for (let before = Number.NaN; before !== sum;) {
+    root = Math.sqrt(root);
+    before = sum;
+    factor *= 0.5;
+    sum -= (1 - root) ** 2 * factor;
+  }
+  return sum / 3;
+}

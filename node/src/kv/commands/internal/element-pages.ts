@@ -1,0 +1,170 @@
+/** `kv.elements`: a page of a collection of any type, with the revision at which it was read. */
+import { openHash } from '../../collections/hash.ts';
+import { ListElements } from '../../collections/list.ts';
+import type { NamedElements } from '../../collections/named/named-elements.ts';
+import { openSet } from '../../collections/set.ts';
+import { SortedSet } from '../../collections/sorted-set.ts';
+import { FIRST_ID, idText, parseId } from '../../collections/stream/stream-id.ts';
+import { Stream } from '../../collections/stream/stream.ts';
+import { type Command, command } from '../../declaration/command.ts';
+import { doubleText } from '../../../redis/double.ts';
+import { type Integer, integerOf } from '../../../redis/integer.ts';
+import { INTERNAL } from '../../wrappers/internal-codes.ts';
+import { COPIED_BYTES } from '../../limits.ts';
+import { RefusedCommand } from '../../execution/refused-command.ts';
+import { ErrorReply } from '../../../redis/reply.ts';
+import type { Store } from '../../store.ts';
+import type { ValueType } from '../../heap/value-type.ts';
+
+export const ELEMENT_PAGE_COMMANDS: readonly Command[] = [
+  command(INTERNAL.elements, 'kv.elements', 4, 'readonly', '1 1 1', readPage),
+];
+
+/** A page ends when its elements pass this: it becomes JSON in one turn of the event loop. */
+const PAGE_BYTES_MAX = 1024 * 1024;
+/** Twice the longest element. Only the names of groups and consumers can take more. */
+const REFUSED_BYTES = 32 * PAGE_BYTES_MAX;
+/** Each entry on a page is looked up in each consumer group: some 20 ms. */
+const GROUP_LOOKUPS_MAX = 10_000;
+
+const TOO_LARGE = new RefusedCommand(
+  new ErrorReply(
+    `REPLYTOOLARGE a page holds at most ${GROUP_LOOKUPS_MAX} consumer groups and ${REFUSED_BYTES} bytes: read this key with a Redis client`,
+  ),
+);
+
+/** List: value. Set: member. Sorted set: member, score. Hash: field, value, deadline or 0. Stream: id, then fields and values in turn. */
+export type ElementRow = readonly string[];
+
+/** A group is name, last delivered id, entries read or ''. A pending entry is id, group, consumer, time of delivery, deliveries. */
+export type StreamState = readonly [
+  lastId: string,
+  entriesAdded: string,
+  maxDeletedId: string,
+  groups: readonly ElementRow[],
+  pending: readonly ElementRow[],
+];
+
+/** The cursor is that of the next page, and empty on the last one. */
+type Extent = readonly [length: number, cursor: string, stream: StreamState | null];
+
+export type ElementsReply = readonly [
+  type: ValueType,
+  revision: number,
+  expiresAtMs: Integer,
+  rows: readonly ElementRow[],
+  ...Extent,
+];
+
+class Page {
+  readonly rows: ElementRow[] = [];
+  readonly limit: number;
+  bytes = 0;
+
+  constructor(limit: number) {
+    this.limit = limit;
+  }
+
+  get isFull(): boolean {
+    return this.rows.length >= this.limit || this.bytes > PAGE_BYTES_MAX;
+  }
+
+  add(row: ElementRow): void {
+    this.rows.push(this.counted(row));
+  }
+
+  counted(row: ElementRow): ElementRow {
+    for (const text of row) this.bytes += text.length + 1;
+    if (this.bytes > REFUSED_BYTES) throw TOO_LARGE;
+    return row;
+  }
+}
+
+type Fill = (page: Page, store: Store, key: string, cursor: string) => Extent;
+
+const FILL: Readonly<Record<ValueType, Fill>> = {
+  string: () => [0, '', null],
+  list(page, store, key, cursor) {
+    const list = new ListElements(store, key);
+    return fillByPosition(page, list.length, cursor, (position) => [list.get(position)]);
+  },
+  zset(page, store, key, cursor) {
+    const set = new SortedSet(store, key);
+    return fillByPosition(page, set.length, cursor, (position) => {
+      const { member, score } = set.at(position);
+      return [member, doubleText(score)];
+    });
+  },
+  set: (page, store, key, cursor) => fillByScan(page, openSet(store, key), cursor, (member) => [member]),
+  hash(page, store, key, cursor) {
+    const hash = openHash(store, key);
+    return fillByScan(page, hash, cursor, (field, value) => [field, value, String(hash.deadlineOf(field))]);
+  },
+  stream: fillByIds,
+};
+
+/** key, cursor (digits, or an id of a stream; 0 for the first page), limit → the page, nil when the key is absent. */
+function readPage(store: Store, args: readonly string[]): ElementsReply | null {
+  const [key, cursor, limit] = args as [string, string, string];
+  const record = store.find(key);
+  if (record === undefined) return null;
+  const page = new Page(Number(limit));
+  const extent = FILL[record.type](page, store, key, cursor);
+  store.spend(page.rows.length + page.bytes / COPIED_BYTES);
+  return [record.type, record.modifyRevision, integerOf(record.expiresAtMs), page.rows, ...extent];
+}
+
+function fillByPosition(
+  page: Page,
+  length: number,
+  cursor: string,
+  rowAt: (position: number) => ElementRow,
+): Extent {
+  let position = Number.parseInt(cursor, 10);
+  for (; position < length && !page.isFull; position += 1) page.add(rowAt(position));
+  return [length, position < length ? String(position) : '', null];
+}
+
+function fillByScan(
+  page: Page,
+  elements: NamedElements,
+  cursor: string,
+  rowOf: (name: string, payload: string) => ElementRow,
+): Extent {
+  let next = Number.parseInt(cursor, 10);
+  // One at a time, since each may have megabytes. Steps are counted, since expired fields fill no page.
+  for (let steps = 0; steps < page.limit && !page.isFull; steps += 1) {
+    const found = elements.scan(next, 1);
+    for (const { name, payload } of found.entries) page.add(rowOf(name, payload));
+    next = found.cursor;
+    if (next === 0) break;
+  }
+  return [elements.length, next === 0 ? '' : String(next), null];
+}
+
+function fillByIds(page: Page, store: Store, key: string, cursor: string): Extent {
+  const stream = new Stream(store, key);
+  if (stream.groupCount > GROUP_LOOKUPS_MAX) throw TOO_LARGE;
+  const groups = [...stream.groups()];
+  const pending: ElementRow[] = [];
+  let next = '';
+  for (const { id, fields } of stream.from(stream.countBefore(parseId(cursor) ?? FIRST_ID), 1)) {
+    if (page.isFull || page.rows.length * groups.length >= GROUP_LOOKUPS_MAX) {
+      next = idText(id);
+      break;
+    }
+    page.add([idText(id), ...fields]);
+    for (const group of groups) {
+      const entry = group.pending(id);
+      if (entry === undefined) continue;
+      const delivery = [String(entry.deliveredMs), String(entry.deliveries)];
+      pending.push(page.counted([idText(id), group.name, group.ownerName(entry), ...delivery]));
+    }
+  }
+  store.spend(page.rows.length * groups.length);
+  const positions = groups.map(({ name, position }) =>
+    page.counted([name, idText(position.lastId), String(position.entriesRead ?? '')]),
+  );
+  const { length, lastId, added, highestDeletedId } = stream;
+  return [length, next, [idText(lastId), String(added), idText(highestDeletedId), positions, pending]];
+}

@@ -1,0 +1,151 @@
+/** `kv.exec`, which is a whole `MULTI` … `EXEC` as one command of the log. */
+import { SINCE } from '../../../paxos/cluster-version.ts';
+import { command, type Command, type Context } from '../../declaration/command.ts';
+import { isForWantOfRoom } from '../../error-replies.ts';
+import { INTERNAL } from '../../wrappers/internal-codes.ts';
+import { COPIED_BYTES, COST_AT_ONCE_MAX } from '../../limits.ts';
+import { COST_OF_WORK } from '../../execution/long-work.ts';
+import { decodeTransaction, type QueuedCommand, type Transaction } from '../../wrappers/multi-exec.ts';
+import { ErrorReply, isLimitError, OK, type Reply } from '../../../redis/reply.ts';
+import { textBytes } from '../../execution/reply-size.ts';
+import type { Store } from '../../store.ts';
+import { refuseTransaction, transactionWorkMax } from '../../wrappers/transaction-bounds.ts';
+
+// Whether it grows depends on what is in it: see `growsData`.
+export const EXEC: Command = command(INTERNAL.exec, 'kv.exec', -3, 'write', '', execute);
+
+/** After it, the first error skips the rest of the transaction. */
+export const STOP_ON_ERROR: Command = transactionMode(485, 'PXKV.STOPONERROR');
+/** After it, the first error rolls back the whole transaction. */
+export const ROLLBACK_ON_ERROR: Command = transactionMode(487, 'PXKV.ROLLBACKONERROR');
+
+function transactionMode(code: number, name: string): Command {
+  return command(code, name, 1, 'write noscript fast', '', () => new ErrorReply(`ERR ${name} without MULTI`));
+}
+
+const STOPPED = new ErrorReply(
+  'ERR an earlier command of the transaction failed: this command was not executed',
+);
+const NESTED = new ErrorReply('ERR a transaction holds no transaction');
+/** Below version 4, the reply to each command after the work limit was reached. */
+export const TRANSACTION_TOO_LONG = new ErrorReply(
+  'ERR the transaction takes too long: this command was not executed',
+);
+
+/**
+ * Returns the replies in order, or nil if a watched key has changed. The error of one command does not affect the others, except after
+ * `STOP_ON_ERROR` or `ROLLBACK_ON_ERROR`. A single error means that nothing has changed.
+ */
+function execute(store: Store, args: readonly string[], context: Context): Reply {
+  const transaction = decodeTransaction(args);
+  const { watches, commands } = transaction;
+  const isBounded = store.agreedVersion >= SINCE.boundedCommands;
+  const refusal = isBounded ? refuseTransaction(store, watches.length, commands) : undefined;
+  if (refusal !== undefined) return refusal;
+  if (!watchesHold(store, transaction)) return null;
+  const workMax = transactionWorkMax(store, commands, args.length);
+  store.countWork();
+  if (store.agreedVersion < SINCE.wholeUnits) return executeUntilLimit(store, commands, workMax, context);
+  return store.transact(() => executeWhole(store, commands, workMax, context));
+}
+
+function watchesHold(store: Store, { watches, storeRevision }: Transaction): boolean {
+  for (const { key, revision } of watches) {
+    const record = store.find(key);
+    if ((record?.modifyRevision ?? 0) !== revision) return false;
+    if (record === undefined && store.mayHaveBeenThereSince(key, storeRevision)) return false;
+  }
+  return true;
+}
+
+/** Returns an error as soon as any limit is reached, and leaves the rollback to the caller. */
+function executeWhole(
+  store: Store,
+  commands: readonly QueuedCommand[],
+  workMax: number,
+  context: Context,
+): Reply[] | ErrorReply {
+  const replies: Reply[] = [];
+  const budgetBytes = store.scriptMemoryBytes;
+  const bytesBefore = store.bytesWithCopies;
+  let repliesBytes = 0;
+  let mode: number | undefined;
+  for (const { code, args } of commands) {
+    if (mode === STOP_ON_ERROR.code && replies.at(-1) instanceof ErrorReply) replies.push(STOPPED);
+    else if (code === INTERNAL.exec) replies.push(NESTED);
+    else if (code === STOP_ON_ERROR.code || code === ROLLBACK_ON_ERROR.code) {
+      mode = code;
+      replies.push(OK);
+    } else {
+      if (store.workCounted > workMax)
+        return tooLarge(`it exceeded the work limit after ${replies.length} of ${commands.length} commands`);
+      store.holdInTransaction(repliesBytes + Math.max(0, store.bytesWithCopies - bytesBefore));
+      if (store.transactionBytes > budgetBytes) {
+        return tooLarge(
+          `its replies and the values that it wrote exceeded the memory budget of ${budgetBytes} bytes`,
+        );
+      }
+      // One long command may use all the work that is left.
+      const costMax = Math.max(COST_AT_ONCE_MAX, (workMax - store.workCounted) * COST_OF_WORK);
+      const reply = store.executeWithin(code, args, context, Math.floor(costMax));
+      if (isLimitError(reply)) {
+        return isForWantOfRoom(reply)
+          ? reply
+          : rolledBack(`one of its commands exceeded a limit: ${reply.limitText}`);
+      }
+      if (mode === ROLLBACK_ON_ERROR.code && reply instanceof ErrorReply)
+        return rolledBack(`its command ${replies.length + 1} failed: ${reply.message}`);
+      // The texts are held until the whole reply has been sent, and are read for the digest.
+      const bytes = textBytes(reply);
+      repliesBytes += bytes;
+      store.spend(bytes / COPIED_BYTES);
+      replies.push(reply);
+    }
+  }
+  return replies;
+}
+
+function tooLarge(reason: string): ErrorReply {
+  return rolledBack(`${reason}; split it into smaller transactions`);
+}
+
+function rolledBack(reason: string): ErrorReply {
+  return new ErrorReply(`ERR the transaction was rolled back and has changed nothing, because ${reason}`);
+}
+
+/** The rules of versions 1 to 3, kept for their logs and for upgrades: a limit fails single commands, and the others take effect. */
+function executeUntilLimit(
+  store: Store,
+  commands: readonly QueuedCommand[],
+  workMax: number,
+  context: Context,
+): Reply[] {
+  const replies: Reply[] = [];
+  const isBounded = store.agreedVersion >= SINCE.boundedCommands;
+  const bytesOf = store.agreedVersion < SINCE.boundedReplies ? outerTextBytes : textBytes;
+  let stopsOnError = false;
+  for (const { code, args } of commands) {
+    if (stopsOnError && replies.at(-1) instanceof ErrorReply) replies.push(STOPPED);
+    else if (code === INTERNAL.exec) replies.push(NESTED);
+    else if (store.workCounted > workMax) replies.push(TRANSACTION_TOO_LONG);
+    else if (code === STOP_ON_ERROR.code) {
+      stopsOnError = true;
+      replies.push(OK);
+    } else {
+      const refused = isBounded ? store.refuseGrowth(code, args) : undefined;
+      const reply = refused ?? store.executeWithin(code, args, context);
+      store.spend(bytesOf(reply) / COPIED_BYTES);
+      replies.push(reply);
+    }
+  }
+  return replies;
+}
+
+/** Versions 1 and 2 do not count the texts of nested replies. */
+function outerTextBytes(reply: Reply): number {
+  if (typeof reply === 'string') return reply.length;
+  if (!Array.isArray(reply)) return 0;
+  let length = 0;
+  for (const element of reply as readonly Reply[]) if (typeof element === 'string') length += element.length;
+  return length;
+}

@@ -1,0 +1,134 @@
+/** Commands of our own servers: reading and writing with revisions for HTTP. */
+import { command } from '../../declaration/command.ts';
+import type { Command, Context } from '../../declaration/command.ts';
+import { conditionHolds } from '../../wrappers/condition.ts';
+import { decodeGrowth } from '../../state/space-limits.ts';
+import { integerOf, parseInteger } from '../../../redis/integer.ts';
+import { INTERNAL } from '../../wrappers/internal-codes.ts';
+import { LIST_BYTES_MAX, LIST_KEYS_MAX, STRING_BYTES_MAX } from '../../limits.ts';
+import { STRING_TOO_LONG, SYNTAX_ERROR } from '../../error-replies.ts';
+import { ErrorReply, OK } from '../../../redis/reply.ts';
+import type { Reply } from '../../../redis/reply.ts';
+import { setScriptMemory } from '../../scripts/memory-budget.ts';
+import type { Store } from '../../store.ts';
+import { DEADLINE_KINDS, positiveDeadlineMs } from '../support/deadline.ts';
+import { SINCE, VERSION_OLDEST } from '../../../paxos/cluster-version.ts';
+
+export const INTERNAL_COMMANDS: readonly Command[] = [
+  {
+    ...command(INTERNAL.put, 'kv.put', 6, 'write denyoom', '1 1 1', put),
+    versionOfArguments: ([, , condition]) => versionOfCondition(condition),
+  },
+  {
+    ...command(INTERNAL.delete, 'kv.delete', 4, 'write', '1 1 1', remove),
+    versionOfArguments: ([, condition]) => versionOfCondition(condition),
+  },
+  command(INTERNAL.get, 'kv.get', 2, 'readonly', '1 1 1', get),
+  command(INTERNAL.list, 'kv.list', 5, 'readonly', '', list),
+  command(INTERNAL.nop, 'kv.nop', 1, 'write', '', () => 0),
+  command(INTERNAL.check, 'kv.check', 1, 'write', '', () => OK),
+  command(INTERNAL.watch, 'kv.watch', -2, 'readonly', '1 -1 1', watch),
+  command(INTERNAL.growth, 'kv.growth', 3, 'write', '', setGrowth),
+  command(INTERNAL.scriptMemory, 'kv.scriptmemory', 2, 'write', '', setScriptMemory),
+];
+
+const LIST_LIMIT = new ErrorReply(`ERR limit must be an integer from 1 to ${LIST_KEYS_MAX}`);
+
+function versionOfCondition(kind: string | undefined): number {
+  return kind === 'tags' ? SINCE.tagConditions : VERSION_OLDEST;
+}
+
+/**
+ * key, value, condition, expected revision, lifetime in ms ('' for no deadline) → [done, revision, created]. Done is 1 or 0;
+ * the revision is the key's last change, this one if done, 0 if it is absent.
+ */
+function put(store: Store, args: readonly string[], context: Context): Reply {
+  const [key, value, condition, expected, lifetime] = args as [string, string, string, string, string];
+  if (value.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
+  let deadline = 0;
+  if (lifetime !== '') {
+    const parsed = positiveDeadlineMs(lifetime, DEADLINE_KINDS.PX, context.nowMs, 'kv.put');
+    if (parsed instanceof ErrorReply) return parsed;
+    deadline = parsed;
+  }
+  const present = store.find(key);
+  const held = conditionHolds(present, condition, expected);
+  if (held === undefined) return SYNTAX_ERROR;
+  if (!held) return [0, present?.modifyRevision ?? 0, 0];
+  const created = present === undefined ? 1 : 0;
+  store.put(key, value, deadline);
+  return [1, store.revision, created];
+}
+
+/**
+ * key, condition, expected revision → [done, revision, deleted]. Deleting an absent key without a condition is done, and
+ * changes nothing. The revision is that of the deletion, or the key's last change if it was not done, 0 if it is absent.
+ */
+function remove(store: Store, args: readonly string[]): Reply {
+  const [key, condition, expected] = args as [string, string, string];
+  const present = store.find(key);
+  const held = conditionHolds(present, condition, expected);
+  if (held === undefined) return SYNTAX_ERROR;
+  if (!held) return [0, present?.modifyRevision ?? 0, 0];
+  if (present === undefined) return [1, 0, 0];
+  store.remove(present);
+  return [1, store.revision, 1];
+}
+
+/**
+ * key → [value, creation revision, modification revision, version, deadline in ms or 0], nil when absent. The value of a collection is nil, and its
+ * type stands sixth.
+ */
+function get(store: Store, args: readonly string[]): Reply {
+  const record = store.find(args[0] as string);
+  if (record === undefined) return null;
+  const { type, createRevision, modifyRevision, version, expiresAtMs } = record;
+  const about = [createRevision, modifyRevision, version, integerOf(expiresAtMs)];
+  return type === 'string' ? [record.value, ...about] : [null, ...about, type];
+}
+
+/**
+ * prefix, key to start after ('' for the beginning), limit, 'keys', 'values' or 'records' → [entries, store's revision, more].
+ * An entry is [key, value or nil, revision], and of a record its deadline in ms or 0. The value of a collection is nil, and its type stands fifth, behind
+ * a deadline. More is 1 when keys are left: the next page starts after the last key.
+ */
+function list(store: Store, args: readonly string[]): Reply {
+  const [prefix, after, limitText, content] = args as [string, string, string, string];
+  const limit = parseInteger(limitText);
+  if (limit === undefined || limit < 1 || limit > LIST_KEYS_MAX) return LIST_LIMIT;
+  if (content !== 'keys' && content !== 'values' && content !== 'records') return SYNTAX_ERROR;
+  const entries: Reply[] = [];
+  let bytes = 0;
+  let counted = 0;
+  for (const record of store.from(after > prefix ? after : prefix)) {
+    const { key } = record;
+    if (key === after && after !== '') continue;
+    if (!key.startsWith(prefix)) break;
+    if (store.hasEnded(record)) {
+      store.spend(1 / 16);
+      continue;
+    }
+    if (counted >= limit || bytes > LIST_BYTES_MAX) return [entries, store.revision, 1];
+    const isString = record.type === 'string';
+    const value = content === 'keys' || !isString ? null : record.value;
+    const entry: Reply[] = [key, value, record.modifyRevision];
+    if (content === 'records' || !isString) entry.push(integerOf(record.expiresAtMs));
+    if (!isString) entry.push(record.type);
+    entries.push(entry);
+    bytes += key.length + (value?.length ?? 0);
+    // The empty key comes on top of the limit: a page that ended with it could not say where to go on.
+    if (key !== '') counted += 1;
+  }
+  return [entries, store.revision, 0];
+}
+
+/** keys → [store's revision, revision of each key's last change or 0]: what `EXEC` will compare with. */
+function watch(store: Store, args: readonly string[]): Reply {
+  return [store.revision, ...args.map((key) => store.find(key)?.modifyRevision ?? 0)];
+}
+
+/** quota in bytes (0: none), '1' when the leader's disk is full → nothing. */
+function setGrowth(store: Store, args: readonly string[]): Reply {
+  store.setGrowth(decodeGrowth(args));
+  return OK;
+}

@@ -1,0 +1,65 @@
+/** The commands that change users. Servers have put hashes in the place of passwords. */
+import { isCommandName } from '../../acl/categories.ts';
+import { type IsKnown, newUser, SPACE_OR_NULL, type UserRecord, withRules } from '../../acl/rules.ts';
+import { DEFAULT_USER, USERS_MAX, usersOf } from '../../acl/users.ts';
+import { command } from '../../declaration/command.ts';
+import type { Command } from '../../declaration/command.ts';
+import { INTERNAL } from '../../wrappers/internal-codes.ts';
+import { ErrorReply, limitError, OK } from '../../../redis/reply.ts';
+import type { Reply } from '../../../redis/reply.ts';
+import type { Store } from '../../store.ts';
+
+export const USER_COMMANDS: readonly Command[] = [
+  command(INTERNAL.setUser, 'kv.acl.setuser', -3, 'write', '', setUser),
+  command(INTERNAL.deleteUsers, 'kv.acl.deluser', -3, 'write', '', deleteUsers),
+  command(INTERNAL.manageUser, 'kv.user.manage', 3, 'write', '', manageUser),
+];
+
+/** The name is in the log with each write of the user. */
+const NAME_BYTES_MAX = 256;
+/** To parse and write the record of a user costs as much as to change a key, for each so many bytes. */
+const BYTES_PER_WORK = 16;
+
+const TOO_MANY = limitError(`ERR too many users: the limit is ${USERS_MAX}`);
+
+export function refuseUserName(name: string): ErrorReply | undefined {
+  if (SPACE_OR_NULL.test(name))
+    return new ErrorReply("ERR Usernames can't contain spaces or null characters");
+  return name.length > NAME_BYTES_MAX
+    ? limitError(`ERR Usernames can't be longer than ${NAME_BYTES_MAX} bytes`)
+    : undefined;
+}
+
+/** SETUSER, name, rules → OK. */
+function setUser(store: Store, [, name = '', ...rules]: readonly string[]): Reply {
+  const isKnown: IsKnown = (ruleName) =>
+    isCommandName(ruleName) && !store.isLaterCommand(ruleName.replace(/\|.*/, '').toUpperCase());
+  const user: UserRecord | ErrorReply =
+    refuseUserName(name) ?? withRules(usersOf(store).get(name)?.record ?? newUser(), rules, isKnown);
+  return user instanceof ErrorReply ? user : keep(store, name, JSON.stringify(user));
+}
+
+/** DELUSER, names → how many there were. */
+function deleteUsers(store: Store, [, ...names]: readonly string[]): Reply {
+  if (names.includes(DEFAULT_USER)) return new ErrorReply("ERR The 'default' user cannot be removed");
+  return names.filter((name) => store.definitions.delete('user', name)).length;
+}
+
+/** name, its record as JSON or '' to delete it → OK. For the admin port, which is no user. */
+function manageUser(store: Store, [name = '', text = '']: readonly string[]): Reply {
+  if (text !== '') return keep(store, name, text);
+  store.definitions.delete('user', name);
+  return OK;
+}
+
+function keep(store: Store, name: string, text: string): Reply {
+  const { definitions } = store;
+  const all = definitions.all('user');
+  if (all.size >= USERS_MAX && !all.has(name)) return TOO_MANY;
+  // `default` is never deleted. So the store, which checks nothing without users, still refuses the writes of the last user that was.
+  if (all.size === 0)
+    definitions.set('user', DEFAULT_USER, JSON.stringify(usersOf(store).get(DEFAULT_USER)?.record));
+  store.spend(text.length / BYTES_PER_WORK);
+  definitions.set('user', name, text);
+  return OK;
+}

@@ -1,0 +1,120 @@
+/** The subcommands of `FUNCTION`. Their arguments begin with the name of the subcommand. */
+import { withLength } from '../../collections/pages/entry-text.ts';
+import { command, type Context } from '../../declaration/command.ts';
+import { checkedTexts, openPayload, sealPayload } from '../../dump/payload.ts';
+import { quotable } from '../../error-replies.ts';
+import { Glob } from '../../../redis/glob.ts';
+import { COPIED_BYTES, MATCH_STEPS, MATCH_STEPS_MAX, PATTERN_BYTES_MAX } from '../../limits.ts';
+import { ErrorReply, limitError, mapOf, OK, type Reply, SetReply, Status } from '../../../redis/reply.ts';
+import { addLibraries, allLibraries, functionCount, type Library } from '../../scripts/libraries.ts';
+import { FUNCTIONS_MAX } from '../../scripts/limits.ts';
+import type { Store } from '../../store.ts';
+import { isFlushMode } from './scripts.ts';
+
+export const FUNCTION_SUBCOMMANDS = {
+  load: command(585, 'kv.function.load', -3, 'write denyoom', '', load),
+  delete: command(586, 'kv.function.delete', 3, 'write', '', remove),
+  flush: command(587, 'kv.function.flush', -2, 'write', '', flush),
+  list: command(588, 'kv.function.list', -2, 'readonly', '', list),
+  stats: command(589, 'kv.function.stats', 2, 'readonly', '', stats),
+  dump: command(590, 'kv.function.dump', 2, 'readonly', '', dump),
+  restore: command(591, 'kv.function.restore', -3, 'write denyoom', '', restore),
+} as const;
+
+const COSTLY_PATTERN = limitError(
+  'ERR the pattern of LIBRARYNAME takes too long to match: use a simpler one',
+);
+
+function load(store: Store, args: readonly string[], context: Context): Reply {
+  const options = args.slice(1, -1);
+  const unknown = options.find((option) => option.toUpperCase() !== 'REPLACE');
+  if (unknown !== undefined) return new ErrorReply(`ERR Unknown option given: ${quotable(unknown)}`);
+  const added = addLibraries(store, context, args.slice(-1), options.length > 0 ? 'REPLACE' : 'APPEND');
+  return added instanceof ErrorReply ? added : (added[0] as Library).name;
+}
+
+function remove(store: Store, args: readonly string[]): Reply {
+  return store.definitions.delete('library', args[1] as string)
+    ? OK
+    : new ErrorReply('ERR Library not found');
+}
+
+function flush(store: Store, args: readonly string[]): Reply {
+  if (args.length > 2) return tooManyArguments(args);
+  if (!isFlushMode(args[1])) return new ErrorReply('ERR FUNCTION FLUSH only supports SYNC|ASYNC option');
+  store.definitions.clear('library');
+  return OK;
+}
+
+function list(store: Store, args: readonly string[]): Reply {
+  let withCode = false;
+  let pattern: string | undefined;
+  for (let index = 1; index < args.length; index += 1) {
+    const option = args[index] as string;
+    if (!withCode && option.toUpperCase() === 'WITHCODE') withCode = true;
+    else if (pattern === undefined && option.toUpperCase() === 'LIBRARYNAME') {
+      index += 1;
+      pattern = args[index];
+      if (pattern === undefined) return new ErrorReply('ERR library name argument was not given');
+    } else return new ErrorReply(`ERR Unknown argument ${quotable(option)}`);
+  }
+  const libraries = matching(store, pattern ?? '*');
+  return libraries instanceof ErrorReply
+    ? libraries
+    : libraries.map((library) => describe(library, withCode));
+}
+
+function matching(store: Store, pattern: string): Library[] | ErrorReply {
+  if (pattern.length > PATTERN_BYTES_MAX) return COSTLY_PATTERN;
+  const glob = new Glob(pattern.toLowerCase());
+  glob.stepsMax = MATCH_STEPS_MAX;
+  const libraries = allLibraries(store).filter(({ name }) => glob.matches(name.toLowerCase()));
+  store.spend(glob.steps / MATCH_STEPS);
+  return glob.isSpent ? COSTLY_PATTERN : libraries;
+}
+
+function describe(library: Library, withCode: boolean): Reply {
+  const functions = library.functions.map(({ name, description, flags }) =>
+    mapOf({ name, description, flags: new SetReply(flags.map((flag) => new Status(flag))) }),
+  );
+  const fields = { library_name: library.name, engine: 'LUA', functions };
+  return mapOf(withCode ? { ...fields, library_code: library.code } : fields);
+}
+
+/** No script runs while another command does. */
+function stats(store: Store): Reply {
+  const libraries = allLibraries(store);
+  const counts = mapOf({ libraries_count: libraries.length, functions_count: functionCount(libraries) });
+  return mapOf({ running_script: null, engines: mapOf({ LUA: counts }) });
+}
+
+function dump(store: Store): Reply {
+  const payload = sealPayload(
+    allLibraries(store)
+      .map(({ code }) => withLength(code))
+      .join(''),
+  );
+  store.spend(payload.length / COPIED_BYTES);
+  return payload;
+}
+
+function restore(store: Store, args: readonly string[], context: Context): Reply {
+  if (args.length > 3) return tooManyArguments(args);
+  const policy = args[2]?.toUpperCase() ?? 'APPEND';
+  if (policy !== 'APPEND' && policy !== 'REPLACE' && policy !== 'FLUSH') {
+    return new ErrorReply('ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.');
+  }
+  const content = openPayload(args[1] as string);
+  if (content === undefined) return new ErrorReply('ERR DUMP payload version or checksum are wrong');
+  const codes = [...checkedTexts(content).take(FUNCTIONS_MAX + 1)];
+  const added = addLibraries(store, context, codes, policy);
+  // Here Redis names a library without quotes.
+  if (!(added instanceof ErrorReply)) return OK;
+  return added.isLimit ? added : new ErrorReply(added.message.replace(/^(ERR Library) '(\w+)'/, '$1 $2'));
+}
+
+function tooManyArguments([subcommand]: readonly string[]): ErrorReply {
+  return new ErrorReply(
+    `ERR unknown subcommand or wrong number of arguments for '${subcommand}'. Try FUNCTION HELP.`,
+  );
+}

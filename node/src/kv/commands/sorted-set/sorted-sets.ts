@@ -1,0 +1,274 @@
+/** Sorted sets: members with scores. What adds, removes or looks up members; ranges and sets of sets are in files of their own. */
+import { command, wrongArity } from '../../declaration/command.ts';
+import type { Command, Context } from '../../declaration/command.ts';
+import { SortedSet } from '../../collections/sorted-set.ts';
+import type { ScoredMember } from '../../collections/sorted/sorted-members.ts';
+import { doubleText, parseDouble } from '../../../redis/double.ts';
+import { NOT_A_FLOAT, STRING_TOO_LONG, SYNTAX_ERROR } from '../../error-replies.ts';
+import { parseInteger } from '../../../redis/integer.ts';
+import { STRING_BYTES_MAX } from '../../limits.ts';
+import { Double, ErrorReply, NULL_ARRAY, PairsReply } from '../../../redis/reply.ts';
+import type { Reply } from '../../../redis/reply.ts';
+import { poppedBytesMax } from '../../execution/reply-size.ts';
+import type { Store } from '../../store.ts';
+import { answerChoice, parseChoice } from '../support/random-choice.ts';
+import { NOTHING_FOUND, parseScan, refuseCursor, refuseSteps, workOf } from '../support/scan-options.ts';
+import { changeEach, COST, type LongWork, refuseCost, REPLY_TOO_LONG } from '../../execution/long-work.ts';
+
+export const SORTED_SET_COMMANDS: readonly Command[] = [
+  command(352, 'ZADD', -4, 'write denyoom fast', '1 1 1', add),
+  command(353, 'ZINCRBY', 4, 'write denyoom fast', '1 1 1', increaseBy),
+  command(354, 'ZREM', -3, 'write fast', '1 1 1', remove),
+  command(355, 'ZCARD', 2, 'readonly fast', '1 1 1', (store, args) => openSorted(store, args).length),
+  command(356, 'ZSCORE', 3, 'readonly fast', '1 1 1', score),
+  command(357, 'ZMSCORE', -3, 'readonly fast', '1 1 1', scores),
+  command(358, 'ZRANK', -3, 'readonly fast', '1 1 1', (store, args) => rank(store, args, 'zrank')),
+  command(359, 'ZREVRANK', -3, 'readonly fast', '1 1 1', (store, args) => rank(store, args, 'zrevrank')),
+  command(360, 'ZPOPMIN', -2, 'write fast', '1 1 1', (store, args) => pop(store, args, 'MIN')),
+  command(361, 'ZPOPMAX', -2, 'write fast', '1 1 1', (store, args) => pop(store, args, 'MAX')),
+  command(362, 'ZMPOP', -4, 'write movablekeys', '', popFromFirst),
+  command(363, 'ZRANDMEMBER', -2, 'readonly', '1 1 1', choose),
+  command(364, 'ZSCAN', -3, 'readonly', '1 1 1', scan),
+];
+
+const NAN_SCORE = new ErrorReply('ERR resulting score is not a number (NaN)');
+const XX_AND_NX = new ErrorReply('ERR XX and NX options at the same time are not compatible');
+const GT_LT_AND_NX = new ErrorReply('ERR GT, LT, and/or NX options at the same time are not compatible');
+const ONE_INCREMENT = new ErrorReply('ERR INCR option supports a single increment-element pair');
+const NOT_POSITIVE = new ErrorReply('ERR value is out of range, must be positive');
+const NO_KEYS = new ErrorReply('ERR numkeys should be greater than 0');
+const COUNT_TOO_LOW = new ErrorReply('ERR count should be greater than 0');
+
+type AddOption = 'NX' | 'XX' | 'GT' | 'LT' | 'CH' | 'INCR';
+const ADD_OPTIONS: ReadonlySet<string> = new Set<AddOption>(['NX', 'XX', 'GT', 'LT', 'CH', 'INCR']);
+const NO_OPTIONS: ReadonlySet<AddOption> = new Set();
+
+function openSorted(store: Store, args: readonly string[]): SortedSet {
+  return new SortedSet(store, args[0] as string);
+}
+
+function add(store: Store, args: readonly string[]): Reply | LongWork {
+  let options = NO_OPTIONS;
+  let first = 1;
+  // Digits and signs come before all letters.
+  for (; first < args.length && (args[first] as string).charAt(0) >= 'A'; first += 1) {
+    const word = (args[first] as string).toUpperCase();
+    if (!ADD_OPTIONS.has(word)) break;
+    options = new Set(options).add(word as AddOption);
+  }
+  const words = args.length - first;
+  if (words === 0 || words % 2 !== 0) return SYNTAX_ERROR;
+  if (options.has('NX') && options.has('XX')) return XX_AND_NX;
+  const comparing = Number(options.has('GT')) + Number(options.has('LT')) + Number(options.has('NX'));
+  if (comparing > 1) return GT_LT_AND_NX;
+  if (options.has('INCR') && words > 2) return ONE_INCREMENT;
+  const entries: ScoredMember[] = [];
+  for (let index = first; index < args.length; index += 2) {
+    const value = parseDouble(args[index] as string);
+    if (value === undefined) return NOT_A_FLOAT;
+    entries.push({ score: value, member: args[index + 1] as string });
+  }
+  return options.has('INCR')
+    ? increase(store, args[0] as string, entries[0] as ScoredMember, options)
+    : addAll(store, args[0] as string, entries, options);
+}
+
+/** For what adds members in other words, such as `GEOADD`, too. */
+export function addAll(
+  store: Store,
+  key: string,
+  entries: readonly ScoredMember[],
+  options: ReadonlySet<AddOption>,
+): Reply | LongWork {
+  if (entries.some(({ member }) => member.length > STRING_BYTES_MAX)) return STRING_TOO_LONG;
+  const set = new SortedSet(store, key);
+  store.spend(entries.length);
+  return changeEach(set, entries.length, COST.sortedChange, (index) => {
+    const entry = entries[index] as ScoredMember;
+    const before = set.scoreOf(entry.member);
+    if (!isWanted(entry.score, before, options)) return false;
+    set.put(entry, before);
+    return before === undefined || (before !== entry.score && options.has('CH'));
+  });
+}
+
+function isWanted(value: number, before: number | undefined, options: ReadonlySet<AddOption>): boolean {
+  if (before === undefined) return !options.has('XX');
+  if (options.has('NX')) return false;
+  return !(options.has('GT') && value <= before) && !(options.has('LT') && value >= before);
+}
+
+function increaseBy(store: Store, args: readonly string[]): Reply {
+  const amount = parseDouble(args[1] as string);
+  if (amount === undefined) return NOT_A_FLOAT;
+  return increase(store, args[0] as string, { score: amount, member: args[2] as string }, NO_OPTIONS);
+}
+
+/** Nil when the options say that nothing is to be done. */
+function increase(
+  store: Store,
+  key: string,
+  { member, score: amount }: ScoredMember,
+  options: ReadonlySet<AddOption>,
+): Reply {
+  if (member.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
+  const set = new SortedSet(store, key);
+  const before = set.scoreOf(member);
+  if (before !== undefined && options.has('NX')) return null;
+  const sum = before === undefined ? amount : before + amount;
+  if (Number.isNaN(sum)) return NAN_SCORE;
+  if (!isWanted(sum, before, options)) return null;
+  set.put({ member, score: sum }, before);
+  set.save();
+  return new Double(sum);
+}
+
+function remove(store: Store, args: readonly string[]): Reply | LongWork {
+  const set = openSorted(store, args);
+  store.spend(args.length / 2);
+  return changeEach(set, args.length - 1, COST.sortedChange, (index) =>
+    set.remove(args[index + 1] as string),
+  );
+}
+
+function score(store: Store, args: readonly string[]): Reply {
+  return scoreReply(openSorted(store, args).scoreOf(args[1] as string));
+}
+
+function scores(store: Store, args: readonly string[]): Reply {
+  const set = openSorted(store, args);
+  store.spend(args.length / 8);
+  return args.slice(1).map((member) => scoreReply(set.scoreOf(member)));
+}
+
+function scoreReply(value: number | undefined): Reply {
+  return value === undefined ? null : new Double(value);
+}
+
+function rank(store: Store, args: readonly string[], name: 'zrank' | 'zrevrank'): Reply {
+  if (args.length > 3) return wrongArity(name);
+  const withScore = args.length === 3;
+  if (withScore && args[2]?.toUpperCase() !== 'WITHSCORE') return SYNTAX_ERROR;
+  const set = openSorted(store, args);
+  const found = set.rankOf(args[1] as string);
+  if (found === undefined) return withScore ? NULL_ARRAY : null;
+  const position = name === 'zrank' ? found.rank : set.length - 1 - found.rank;
+  return withScore ? [position, new Double(found.score)] : position;
+}
+
+export type End = 'MIN' | 'MAX';
+
+function pop(store: Store, args: readonly string[], end: End): Reply {
+  if (args.length > 2) return SYNTAX_ERROR;
+  const countText = args[1];
+  const count = countText === undefined ? 1 : parseInteger(countText);
+  if (count === undefined || count < 0) return NOT_POSITIVE;
+  const popped = take(store, openSorted(store, args), Number(count), end);
+  if (popped instanceof ErrorReply) return popped;
+  // Without a count there are no pairs in RESP3 either.
+  return countText === undefined ? popped.flat() : new PairsReply(popped);
+}
+
+/** What `ZMPOP` and `BZMPOP` take. */
+export interface MultiPop {
+  readonly keys: readonly string[];
+  readonly end: End;
+  readonly count: number;
+}
+
+/** `count key... MIN|MAX [COUNT count]`, from a place among the arguments on. */
+export function parseMultiPop(args: readonly string[], from: number): MultiPop | ErrorReply {
+  const keys = parseInteger(args[from] ?? '');
+  if (keys === undefined || keys < 1) return NO_KEYS;
+  const endAt = from + Number(keys) + 1;
+  const end = args[endAt]?.toUpperCase();
+  if (end !== 'MIN' && end !== 'MAX') return SYNTAX_ERROR;
+  let count: number | undefined;
+  for (let index = endAt + 1; index < args.length; index += 2) {
+    const text = args[index + 1];
+    if (count !== undefined || args[index]?.toUpperCase() !== 'COUNT' || text === undefined)
+      return SYNTAX_ERROR;
+    const given = parseInteger(text);
+    if (given === undefined || given < 1) return COUNT_TOO_LOW;
+    count = Number(given);
+  }
+  return { keys: args.slice(from + 1, endAt), end, count: count ?? 1 };
+}
+
+function popFromFirst(store: Store, args: readonly string[]): Reply {
+  const request = parseMultiPop(args, 0);
+  if (request instanceof ErrorReply) return request;
+  for (const key of request.keys) {
+    const set = new SortedSet(store, key);
+    if (set.length === 0) continue;
+    const popped = take(store, set, request.count, request.end);
+    return popped instanceof ErrorReply ? popped : [key, popped];
+  }
+  return NULL_ARRAY;
+}
+
+/** Removes members from one end, the outermost first, and leaves so many that are farther out. */
+export function take(
+  store: Store,
+  set: SortedSet,
+  countMax: number,
+  end: End,
+  left = 0,
+): [Reply, Reply][] | ErrorReply {
+  const count = Math.min(countMax, set.length - left);
+  const from = end === 'MIN' ? left : set.length - left - count;
+  const bytes = set.bytesBetween(from, from + count);
+  if (bytes > poppedBytesMax(count)) return REPLY_TOO_LONG;
+  const refusal = refuseCost(
+    store,
+    count * COST.read + set.removalSize(from, from + count) * COST.change + bytes * COST.byte,
+  );
+  if (refusal !== undefined) return refusal;
+  const taken = set.slice(from, from + count, end === 'MIN' ? 1 : -1).map(pairReply);
+  set.removeRange(from, from + count);
+  set.save();
+  return taken;
+}
+
+export function pairReply(entry: ScoredMember): [Reply, Reply] {
+  return [entry.member, new Double(entry.score)];
+}
+
+/** With a negative count members may come more than once. */
+function choose(store: Store, args: readonly string[], context: Context): Reply | LongWork {
+  if (args.length === 1) {
+    const set = openSorted(store, args);
+    return set.length === 0 ? null : set.at(Math.floor(context.random * set.length)).member;
+  }
+  const choice = parseChoice(args, 'WITHSCORES');
+  if (choice instanceof ErrorReply) return choice;
+  const set = openSorted(store, args);
+  return answerChoice(
+    {
+      length: set.length,
+      at: (position) => set.at(position),
+      bytesOf: ({ member }) => member.length,
+      reply: (entries) =>
+        choice.isInPairs ? new PairsReply(entries.map(pairReply)) : entries.map(({ member }) => member),
+    },
+    choice.count,
+    context.random,
+  );
+}
+
+function scan(store: Store, args: readonly string[]): Reply {
+  const refusal = refuseCursor(args[1] as string);
+  if (refusal !== undefined) return refusal;
+  const set = openSorted(store, args);
+  if (set.length === 0) return NOTHING_FOUND;
+  const options = parseScan(args, 1);
+  if (options instanceof ErrorReply) return options;
+  const { cursor, entries } = set.scan(options.cursor, options.count);
+  const found: string[] = [];
+  for (const entry of entries) {
+    if (options.glob !== undefined && !options.glob.matches(entry.member)) continue;
+    found.push(entry.member, doubleText(entry.score));
+  }
+  store.spend(entries.length / 16 + workOf(options.glob));
+  return refuseSteps(options.glob) ?? [String(cursor), found];
+}

@@ -1,0 +1,80 @@
+/** What `XINFO` tells about consumer groups. */
+import type { Stream } from '../../collections/stream/stream.ts';
+import type { Consumer, StreamGroup } from '../../collections/stream/stream-group.ts';
+import { FIRST_ID, idText } from '../../collections/stream/stream-id.ts';
+import { MapReply } from '../../../redis/reply.ts';
+import type { Reply } from '../../../redis/reply.ts';
+import type { Store } from '../../store.ts';
+import { lagOf } from './lag.ts';
+import { idleMs, ListingBudget } from './pending.ts';
+
+export function aboutGroups(store: Store, stream: Stream): Reply {
+  const budget = new ListingBudget(store);
+  return Array.from(
+    stream.groups(),
+    (group) =>
+      new MapReply([
+        ['name', budget.listed(group.name)],
+        ['consumers', group.consumerCount],
+        ['pending', group.pendingCount()],
+        ...progress(stream, group),
+      ]),
+  );
+}
+
+export function aboutConsumers(store: Store, group: StreamGroup, nowMs: number): Reply {
+  const budget = new ListingBudget(store);
+  return Array.from(
+    group.consumers(),
+    (consumer) =>
+      new MapReply([
+        ['name', budget.listed(consumer.name)],
+        ['pending', group.pendingCount(consumer)],
+        ['idle', idleMs(consumer.seenMs, nowMs)],
+        ['inactive', consumer.activeMs === undefined ? -1 : idleMs(consumer.activeMs, nowMs)],
+      ]),
+  );
+}
+
+/** With at most `count` pending entries of each group and each consumer. */
+export function groupsInFull(store: Store, stream: Stream, count: number): Reply {
+  const budget = new ListingBudget(store);
+  return Array.from(stream.groups(), (group) => {
+    const pending = Array.from(group.pendingFrom(FIRST_ID).take(count), (entry) => [
+      idText(entry.id),
+      budget.listed(group.ownerName(entry)),
+      entry.deliveredMs,
+      entry.deliveries,
+    ]);
+    return new MapReply([
+      ['name', budget.listed(group.name)],
+      ...progress(stream, group),
+      ['pel-count', group.pendingCount()],
+      ['pending', pending],
+      ['consumers', Array.from(group.consumers(), (each) => consumerInFull(group, each, count, budget))],
+    ]);
+  });
+}
+
+function consumerInFull(group: StreamGroup, consumer: Consumer, count: number, budget: ListingBudget): Reply {
+  const pending = Array.from(group.pendingFrom(FIRST_ID, consumer).take(count), (entry) => [
+    budget.listed(idText(entry.id)),
+    entry.deliveredMs,
+    entry.deliveries,
+  ]);
+  return new MapReply([
+    ['name', budget.listed(consumer.name)],
+    ['seen-time', consumer.seenMs],
+    ['active-time', consumer.activeMs ?? -1],
+    ['pel-count', group.pendingCount(consumer)],
+    ['pending', pending],
+  ]);
+}
+
+function progress(stream: Stream, { position }: StreamGroup): (readonly [string, Reply])[] {
+  return [
+    ['last-delivered-id', idText(position.lastId)],
+    ['entries-read', position.entriesRead ?? null],
+    ['lag', lagOf(stream, position) ?? null],
+  ];
+}

@@ -1,0 +1,171 @@
+/**
+ * Commands whose work grows with a collection do it in steps, between which the event loop runs. Such a command opens its collections, says what
+ * it will cost, and returns a generator. A read sees them as they were then. A write saves them in its last step, and nothing of it is seen before.
+ * In a transaction or a script all steps are done at once, under a lower limit.
+ */
+import { COST_AT_ONCE_MAX, REPLY_BYTES_MAX, STEP_COST } from '../limits.ts';
+import { ErrorReply, limitError, MapReply, PairsReply, type Reply, SetReply } from '../../redis/reply.ts';
+import { refuseOverBudget } from './reply-size.ts';
+import type { Store } from '../store.ts';
+
+/** What an element costs: to read it in its order, to look it up by name, to add or remove it, and the same in a sorted set. A byte costs more in a name that is looked up. */
+export const COST = {
+  read: 1,
+  lookup: 4,
+  change: 8,
+  sortedChange: 16,
+  byte: 1 / 256,
+  hashedByte: 1 / 64,
+} as const;
+
+/** So much counts as one unit of `Store.work`. */
+export const COST_OF_WORK = 16;
+
+export const REPLY_TOO_LONG = limitError(
+  `ERR the elements are too long for one reply, which has at most ${REPLY_BYTES_MAX} bytes: use several commands`,
+);
+
+/** Some elements of a long reply, in the form that the whole has. */
+export type ReplyPart = readonly Reply[] | SetReply | MapReply | PairsReply;
+
+/** A read that has yielded parts returns the last one, or an error in the place of all. */
+export type Steps<Result = Reply> = Generator<ReplyPart | undefined, Result, undefined>;
+
+export class LongWork {
+  /** It depends on the data alone, so all replicas refuse the same commands. */
+  readonly cost: number;
+  readonly steps: Steps;
+
+  constructor(cost: number, steps: Steps) {
+    this.cost = cost;
+    this.steps = steps;
+  }
+}
+
+/** Accounts for a cost; an error when it is too high. */
+export function refuseCost(store: Store, cost: number, costMax = COST_AT_ONCE_MAX): ErrorReply | undefined {
+  if (cost > costMax) return tooCostly(cost, costMax);
+  store.spend(cost / COST_OF_WORK);
+  return undefined;
+}
+
+export function tooCostly(cost: number, costMax: number): ErrorReply {
+  return limitError(
+    `ERR too many elements: the command costs as much as reading ${Math.ceil(cost)}, and the limit here is ${costMax}; use several commands`,
+  );
+}
+
+export function runAtOnce(steps: Pick<Steps, 'next'>): Reply {
+  const parts: ReplyPart[] = [];
+  for (;;) {
+    const { done, value } = steps.next();
+    if (done === true) {
+      return parts.length === 0 || value instanceof ErrorReply
+        ? value
+        : joined([...parts, value as ReplyPart]);
+    }
+    if (value !== undefined) parts.push(value);
+  }
+}
+
+function joined(parts: readonly ReplyPart[]): ReplyPart {
+  const [first] = parts;
+  const elements = ([] as Reply[]).concat(...parts.map(elementsOf));
+  if (first instanceof SetReply) return new SetReply(elements);
+  if (first instanceof MapReply) return new MapReply(elements as [Reply, Reply][]);
+  return first instanceof PairsReply ? new PairsReply(elements as [Reply, Reply][]) : elements;
+}
+
+/** A pair is one of them. */
+export function elementsOf(part: ReplyPart): readonly Reply[] {
+  if (part instanceof SetReply) return part.elements;
+  return part instanceof MapReply || part instanceof PairsReply ? part.entries : part;
+}
+
+/** The items of each step. */
+export function* inBatches<Item>(items: Iterable<Item>, costOf: (item: Item) => number): Generator<Item[]> {
+  let batch: Item[] = [];
+  let cost = 0;
+  for (const item of items) {
+    batch.push(item);
+    cost += costOf(item);
+    if (cost < STEP_COST) continue;
+    yield batch;
+    batch = [];
+    cost = 0;
+  }
+  if (batch.length > 0) yield batch;
+}
+
+/** A write that names its elements takes steps from this cost on, some 5 ms: a pause costs a copy of each page that it changes. */
+const NAMED_COST_MIN = 4 * STEP_COST;
+
+/**
+ * Changes a collection for each of `count` elements that a command names, and saves it. The reply is `first` plus the number of elements for which
+ * `change` is true. The size of a request bounds this work, so it is never refused.
+ */
+export function changeEach(
+  collection: { save(): void },
+  count: number,
+  elementCost: number,
+  change: (index: number) => boolean,
+  first = 0,
+): number | LongWork {
+  const cost = count * elementCost;
+  if (cost > NAMED_COST_MIN)
+    return new LongWork(
+      NAMED_COST_MIN,
+      changeInSteps(collection, count, STEP_COST / elementCost, change, first),
+    );
+  const changed = countTrue(0, count, change);
+  collection.save();
+  return first + changed;
+}
+
+function* changeInSteps(
+  collection: { save(): void },
+  count: number,
+  perStep: number,
+  change: (index: number) => boolean,
+  first: number,
+): Steps {
+  let reply = first;
+  for (let from = 0; from < count; from += perStep) {
+    reply += countTrue(from, Math.min(count, from + perStep), change);
+    yield;
+  }
+  collection.save();
+  return reply;
+}
+
+function countTrue(from: number, to: number, change: (index: number) => boolean): number {
+  let count = 0;
+  for (let index = from; index < to; index += 1) if (change(index)) count += 1;
+  return count;
+}
+
+/** Elements of a reply from one position in it up to another, which is not among them. */
+type ReadPart = (from: number, to: number) => ReplyPart;
+
+/** A reply of `count` elements that take about so many bytes. */
+export function answerRange(
+  store: Store,
+  count: number,
+  bytes: number,
+  read: ReadPart,
+  elementCost: number = COST.read,
+): Reply | LongWork {
+  const refusal = bytes > REPLY_BYTES_MAX ? REPLY_TOO_LONG : refuseOverBudget(store, bytes);
+  if (refusal !== undefined) return refusal;
+  const cost = count * elementCost + bytes * COST.byte;
+  if (cost <= STEP_COST) return refuseCost(store, cost) ?? read(0, count);
+  return new LongWork(cost, readInParts(count, cost, read));
+}
+
+/** The steps of such a reply. */
+export function* readInParts(count: number, cost: number, read: ReadPart): Steps {
+  const perStep = Math.ceil((count * STEP_COST) / Math.max(1, cost));
+  let from = 0;
+  for (; from + perStep < count; from += perStep) yield read(from, from + perStep);
+  return read(from, count);
+}

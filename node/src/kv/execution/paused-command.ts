@@ -1,0 +1,86 @@
+/** A command between two of its steps (`long-work.ts`), with the moment at which it began. */
+import type { PageHistory } from '../collections/pages/page-history.ts';
+import { COST_AT_ONCE_MAX } from '../limits.ts';
+import { type LongWork, type ReplyPart, runAtOnce, type Steps, tooCostly } from './long-work.ts';
+import { RefusedCommand } from './refused-command.ts';
+import { ErrorReply, type Reply } from '../../redis/reply.ts';
+
+const TOO_MANY_CHANGES = new ErrorReply(
+  'ERR too much data has changed during this read: try again, or read fewer elements at a time',
+);
+
+/** It sees the pages of its moment, whatever is written between its steps. */
+export class PausedRead {
+  readonly cost: number;
+  /** Turns an exception in a step into the reply. Without it, the exception propagates. */
+  onError: ((error: unknown) => Reply) | undefined;
+  readonly #steps: Steps;
+  readonly #history: PageHistory;
+  readonly #moment: number;
+
+  constructor({ cost, steps }: LongWork, history: PageHistory, revision: number) {
+    this.cost = cost;
+    this.#steps = withRefusals(steps);
+    this.#history = history;
+    this.#moment = history.open(revision);
+  }
+
+  next(): IteratorResult<ReplyPart | undefined, Reply> {
+    if (!this.#history.isOpen(this.#moment)) return { done: true, value: TOO_MANY_CHANGES };
+    const result = this.#history.at(this.#moment, () => this.#step());
+    if (result.done === true) this.close();
+    return result;
+  }
+
+  #step(): IteratorResult<ReplyPart | undefined, Reply> {
+    try {
+      return this.#steps.next();
+    } catch (error) {
+      if (this.onError === undefined) throw error;
+      return { done: true, value: this.onError(error) };
+    }
+  }
+
+  /** For a caller that can't take steps. */
+  atOnce(): Reply {
+    if (this.cost <= COST_AT_ONCE_MAX) return runAtOnce(this);
+    this.close();
+    return tooCostly(this.cost, COST_AT_ONCE_MAX);
+  }
+
+  /** Must be called where it is given up before its end. */
+  close(): void {
+    this.#history.close(this.#moment);
+  }
+}
+
+/** Until its last step reads see the pages as they were before it, and no other write may be executed. */
+export class PausedWrite {
+  readonly #steps: Steps;
+  readonly #history: PageHistory;
+  readonly #end: (reply: Reply) => Reply;
+
+  constructor({ steps }: LongWork, history: PageHistory, revision: number, end: (reply: Reply) => Reply) {
+    this.#steps = withRefusals(steps);
+    this.#history = history;
+    this.#end = end;
+    history.hideChanges(revision);
+  }
+
+  /** The reply, or undefined when there is more to do. */
+  step(): Reply | undefined {
+    const { done, value } = this.#history.at(undefined, () => this.#steps.next());
+    if (done !== true) return undefined;
+    this.#history.showChanges();
+    return this.#end(value);
+  }
+}
+
+function* withRefusals(steps: Steps): Steps {
+  try {
+    return yield* steps;
+  } catch (error) {
+    if (error instanceof RefusedCommand) return error.reply;
+    throw error;
+  }
+}

@@ -1,0 +1,74 @@
+/** Each text of a reply is a copy in the JavaScript heap, so commands count their bytes while they read. */
+import { COPIED_BYTES, CREATED_KEY_BYTES_MAX, REPLY_BYTES_MAX } from '../limits.ts';
+import {
+  type ErrorReply,
+  KeyedReply,
+  limitError,
+  MapReply,
+  PairsReply,
+  type Reply,
+  SetReply,
+} from '../../redis/reply.ts';
+import type { Store } from '../store.ts';
+
+export const REPLY_TOO_LARGE = limitError(
+  `ERR the reply is too large: the limit is ${REPLY_BYTES_MAX} bytes, request it in parts`,
+);
+
+/** In a transaction or a script every replica builds the reply, so it must fit the memory budget of the smallest one. */
+export function refuseOverBudget(store: Store, replyBytes: number): ErrorReply | undefined {
+  if (replyBytes <= UNCHECKED_REPLY_BYTES_MAX || !store.rollsBackAtLimit) return undefined;
+  const budgetBytes = store.scriptMemoryBytes;
+  if (store.transactionBytes + replyBytes <= budgetBytes) return undefined;
+  return limitError(
+    `ERR the reply is too large for the memory budget of ${budgetBytes} bytes, request it in parts`,
+  );
+}
+
+/** Small against any budget, and spares most commands the lookup. */
+const UNCHECKED_REPLY_BYTES_MAX = 1024 * 1024;
+
+/** The most that RESP adds to a popped element: lengths, line ends and a score. */
+const FRAMING_BYTES = 64;
+
+/** What the texts of so many popped elements may take, so that the reply can be sent with its framing and the key. */
+export function poppedBytesMax(count: number): number {
+  return REPLY_BYTES_MAX - CREATED_KEY_BYTES_MAX - (count + 1) * FRAMING_BYTES;
+}
+
+/** Of the bulk strings in a reply, at any depth. */
+export function textBytes(reply: Reply): number {
+  if (typeof reply === 'string') return reply.length;
+  if (typeof reply !== 'object') return 0;
+  if (Array.isArray(reply)) {
+    let bytes = 0;
+    for (const element of reply as readonly Reply[]) bytes += textBytes(element);
+    return bytes;
+  }
+  if (reply instanceof SetReply) return textBytes(reply.elements);
+  const hasEntries = reply instanceof MapReply || reply instanceof PairsReply || reply instanceof KeyedReply;
+  return hasEntries ? textBytes(reply.entries) : 0;
+}
+
+/** A text for each item, or an error as soon as they exceed one reply. */
+export function readTexts<Item, Text extends string | null>(
+  store: Store,
+  items: readonly Item[],
+  read: (item: Item) => Text,
+  bytesMax = REPLY_BYTES_MAX,
+): Text[] | ErrorReply {
+  const texts: Text[] = [];
+  let bytes = 0;
+  for (const item of items) {
+    const text = read(item);
+    bytes += text?.length ?? 0;
+    const refusal = bytes > bytesMax ? REPLY_TOO_LARGE : refuseOverBudget(store, bytes);
+    if (refusal !== undefined) {
+      // A transaction or a script can't tell from the error how much was copied.
+      store.spend(bytes / COPIED_BYTES);
+      return refusal;
+    }
+    texts.push(text);
+  }
+  return texts;
+}

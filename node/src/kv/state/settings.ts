@@ -1,0 +1,77 @@
+/** The parameters that CONFIG SET changes for the whole cluster. All replicas must accept the same names and values. */
+import assert from 'node:assert/strict';
+import { SINCE } from '../../paxos/cluster-version.ts';
+import type { ReadonlyDefinitions } from './definitions.ts';
+import { NOTIFY_SETTING, parseEventClasses } from '../keyspace/event-classes.ts';
+import { parseInteger } from '../../redis/integer.ts';
+
+export interface Setting {
+  /** The first cluster version that has the setting. Until it is agreed, a CONFIG SET that names it stays out of the log. */
+  readonly since: number;
+  readonly initial: string;
+  /** The value as CONFIG GET shows it, or the rule that it breaks. */
+  readonly parse: (text: string) => string | { readonly rule: string };
+}
+
+/** An entry of the slow log or of `ACL LOG` takes up to 5 KiB. */
+const LOG_ENTRIES_MAX = 10_000;
+
+export const SETTINGS: ReadonlyMap<string, Setting> = settingsSince(SINCE.settings, [
+  ['acllog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
+  ['latency-monitor-threshold', integer(0)],
+  [NOTIFY_SETTING, { initial: '', parse: parseEventClasses }],
+  ['slowlog-log-slower-than', integer(10_000, -1)],
+  ['slowlog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
+  ['stream-node-max-entries', integer(100)],
+  ['tracking-table-max-keys', integer(1_000_000)],
+  // These tune the insides of Redis. They are kept and shown for programs that set them, and have no effect.
+  ['busy-reply-threshold', integer(5000)],
+  ['hash-max-listpack-entries', integer(128)],
+  ['hash-max-listpack-value', integer(64)],
+  ['list-compress-depth', integer(0)],
+  ['list-max-listpack-size', integer(-2, -(2 ** 31))],
+  ['set-max-intset-entries', integer(512)],
+  ['set-max-listpack-entries', integer(128)],
+  ['set-max-listpack-value', integer(64)],
+  ['zset-max-listpack-entries', integer(128)],
+  ['zset-max-listpack-value', integer(64)],
+]);
+
+/** Names of older versions of Redis. */
+export const SETTING_ALIASES: ReadonlyMap<string, string> = new Map([
+  ['lua-time-limit', 'busy-reply-threshold'],
+  ...[...SETTINGS.keys()]
+    .filter((name) => /^(?:hash|list|zset)-max-listpack/.test(name))
+    .map((name) => [name.replace('listpack', 'ziplist'), name] as const),
+]);
+
+/** The name in `SETTINGS` for what a client has written. */
+export function settingName(given: string): string {
+  const lower = given.toLowerCase();
+  return SETTING_ALIASES.get(lower) ?? lower;
+}
+
+export function settingOf(definitions: ReadonlyDefinitions, name: string): string {
+  const setting = SETTINGS.get(name);
+  assert(setting !== undefined, 'only settings of the table are asked for');
+  return definitions.get('setting', name) ?? setting.initial;
+}
+
+type Values = Omit<Setting, 'since'>;
+
+function settingsSince(since: number, rows: readonly (readonly [string, Values])[]): Map<string, Setting> {
+  return new Map(rows.map(([name, values]) => [name, { ...values, since }]));
+}
+
+function integer(initial: number, min = 0, max = Number.MAX_SAFE_INTEGER): Values {
+  return {
+    initial: String(initial),
+    parse: (text) => {
+      const value = parseInteger(text);
+      if (value === undefined) return { rule: "argument couldn't be parsed into an integer" };
+      return value < min || value > max
+        ? { rule: `argument must be between ${min} and ${max} inclusive` }
+        : String(value);
+    },
+  };
+}

@@ -1,0 +1,72 @@
+/** What a transaction may hold, whichever server it came through: it is applied in one piece, and others wait meanwhile. */
+import { loggedKeysMax, runsScript } from '../declaration/command.ts';
+import {
+  OLDER_TRANSACTION_WORK_MAX,
+  OLDER_WORK_OF_KEY,
+  TRANSACTION_WORK_MAX,
+  TRANSACTION_WORK_MIN,
+  WORK_OF_ARGUMENT,
+  WORK_OF_SCRIPTS,
+} from '../limits.ts';
+import { ErrorReply } from '../../redis/reply.ts';
+import { SCRIPT_STEPS_MAX, STEPS_PER_WORK, TRANSACTION_SCRIPTS_BYTES_MAX } from '../scripts/limits.ts';
+import { scriptText } from '../scripts/stored-scripts.ts';
+import type { Store } from '../store.ts';
+import type { QueuedCommand } from './multi-exec.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
+
+/** Undefined unless there are more commands, or keys or scripts in them, or keys that are compared, than are allowed: nothing is done then. */
+export function refuseTransaction(
+  store: Store,
+  keysCompared: number,
+  commands: readonly QueuedCommand[],
+): ErrorReply | undefined {
+  const keysMax = loggedKeysMax(store.agreedVersion);
+  const isTooMuch = commands.length > keysMax || keysCompared > keysMax || keysOf(store, commands) > keysMax;
+  if (!isTooMuch) return refuseScripts(store, commands);
+  // Replies are a part of what replicas agree on: an older release says just this.
+  return new ErrorReply(
+    `ERR a transaction has at most ${keysMax} commands, with at most ${keysMax} keys in all`,
+  );
+}
+
+function refuseScripts(store: Store, commands: readonly QueuedCommand[]): ErrorReply | undefined {
+  const seen = new Set<string>();
+  let bytes = 0;
+  for (const { code, args } of commands) {
+    const shaOrText = args[0] ?? '';
+    if (!runsScript(code) || seen.has(shaOrText)) continue;
+    seen.add(shaOrText);
+    bytes += (scriptText(store, shaOrText.toLowerCase()) ?? shaOrText).length;
+    if (bytes > TRANSACTION_SCRIPTS_BYTES_MAX) {
+      return new ErrorReply(
+        `ERR the different scripts of a transaction have at most ${TRANSACTION_SCRIPTS_BYTES_MAX} bytes in all: nothing was done, send it in parts`,
+      );
+    }
+  }
+  return undefined;
+}
+
+/** How much work a transaction may do before its last command. `argumentCount` is that of the whole `kv.exec`. */
+export function transactionWorkMax(
+  store: Store,
+  commands: readonly QueuedCommand[],
+  argumentCount: number,
+): number {
+  const version = store.agreedVersion;
+  const hasScripts = commands.some(({ code }) => runsScript(code));
+  if (version >= SINCE.wholeUnits) {
+    const work = TRANSACTION_WORK_MIN + (hasScripts ? WORK_OF_SCRIPTS : 0) + WORK_OF_ARGUMENT * argumentCount;
+    return Math.min(TRANSACTION_WORK_MAX, work);
+  }
+  if (version < SINCE.boundedCommands) return Number.POSITIVE_INFINITY;
+  if (version < SINCE.moreKeys) return OLDER_TRANSACTION_WORK_MAX;
+  const ofScripts = hasScripts ? SCRIPT_STEPS_MAX / STEPS_PER_WORK : 0;
+  return OLDER_TRANSACTION_WORK_MAX + ofScripts + OLDER_WORK_OF_KEY * keysOf(store, commands);
+}
+
+function keysOf(store: Store, commands: readonly QueuedCommand[]): number {
+  let keys = 0;
+  for (const { code, args } of commands) keys += store.keysNamed(code, args.length);
+  return keys;
+}

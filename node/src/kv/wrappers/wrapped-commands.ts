@@ -1,0 +1,38 @@
+/** Some commands of the log wrap others. Whatever needs to look inside of them goes through this table. */
+import { decodeAsUser } from '../acl/as-user-command.ts';
+import { decodeTxn } from './conditional-txn.ts';
+import { INTERNAL } from './internal-codes.ts';
+import { decodeTransaction, type QueuedCommand } from './multi-exec.ts';
+import { commandOfOnce } from './session-command.ts';
+
+type Unwrap = (args: readonly string[]) => readonly QueuedCommand[];
+
+const WRAPPERS: ReadonlyMap<number, Unwrap> = new Map<number, Unwrap>([
+  [INTERNAL.exec, (args) => decodeTransaction(args).commands],
+  [INTERNAL.txn, bothBranches],
+  [INTERNAL.once, (args) => [commandOfOnce(args)]],
+  [INTERNAL.asUser, (args) => [decodeAsUser(args)]],
+  [INTERNAL.readAsUser, (args) => [decodeAsUser(args)]],
+  [INTERNAL.beginWait, (args) => [commandOfWait(args)]],
+]);
+
+const NONE: readonly QueuedCommand[] = [];
+
+export function isWrapper(code: number): boolean {
+  return WRAPPERS.has(code);
+}
+
+/** The commands directly inside this one, which may be wrappers themselves. Empty for an ordinary command. */
+export function wrappedCommands(code: number, args: readonly string[]): readonly QueuedCommand[] {
+  return WRAPPERS.get(code)?.(args) ?? NONE;
+}
+
+/** The arguments of `kv.wait.begin` are a process, a number and a ticket, followed by the blocking command. */
+export function commandOfWait(args: readonly string[]): QueuedCommand {
+  return { code: Number(args[3]), args: args.slice(4) };
+}
+
+function bothBranches(args: readonly string[]): readonly QueuedCommand[] {
+  const { success, failure } = decodeTxn(args);
+  return [...success, ...failure];
+}

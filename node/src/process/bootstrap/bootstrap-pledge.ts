@@ -1,0 +1,47 @@
+/**
+ * The initial members that this replica agrees to. It names only one set at a time, and keeps to it for as long as another replica may still
+ * rely on it. So no two clusters are bootstrapped with a common member.
+ */
+import type { ReplicaId } from '../../paxos/ballot.ts';
+
+/** An answer is used within this time from the beginning of its round. Longer than a handshake may take. */
+export const ROUND_MS_MAX = 2_500;
+/** How long an answer binds this replica: longer than it is used, even if clocks run at different speeds. */
+const BINDING_MS = 4_000;
+
+export class Pledge {
+  /** Sorted; empty until all of them are known. */
+  #named: readonly ReplicaId[] = [];
+  #givenAtMs = Number.NEGATIVE_INFINITY;
+
+  /** The answer to a probe. */
+  tell(nowMs: number): readonly ReplicaId[] {
+    if (this.#named.length > 0) this.#givenAtMs = nowMs;
+    return this.#named;
+  }
+
+  /** Tries to agree to the replicas that have answered at the addresses of the list. False while another answer binds this replica. */
+  settleOn(members: readonly ReplicaId[], nowMs: number): boolean {
+    if (sameMembers(members, this.#named)) return true;
+    const isFree = nowMs - this.#givenAtMs >= BINDING_MS;
+    this.#named = isFree ? members : [];
+    return isFree;
+  }
+
+  /** For a replica without a list: agrees to the members that the first probe names, for as long as it is probed for them. */
+  follow(members: readonly ReplicaId[], nowMs: number): void {
+    const isSame = sameMembers(members, this.#named);
+    if (!isSame && nowMs - this.#givenAtMs < BINDING_MS) return;
+    this.#named = members;
+    this.#givenAtMs = nowMs;
+  }
+
+  get named(): readonly ReplicaId[] {
+    return this.#named;
+  }
+}
+
+/** Both lists are sorted. */
+export function sameMembers(one: readonly ReplicaId[], other: readonly ReplicaId[]): boolean {
+  return one.length === other.length && one.every((id, index) => id === other[index]);
+}

@@ -1,0 +1,276 @@
+/**
+ * Bootstraps a cluster from `--peers`, without an operator. Each replica probes the addresses of its list until it knows the ids of all
+ * initial members, and tells them to every replica that probes it. When all of them name the same members and none belongs to a cluster,
+ * the replica with the lowest id writes the first configuration. So the order and spelling of the lists do not matter, and lists that mean
+ * different replicas bootstrap no cluster.
+ *
+ * If a cluster exists, a replica with an empty directory waits until it is added: it may be a voter that has lost its disk, and must not vote
+ * again (invariant ForgottenNeverVotes).
+ */
+import { Pledge, ROUND_MS_MAX, sameMembers } from './bootstrap-pledge.ts';
+import type { Hello, Intent } from '../../link/hello.ts';
+import { type FaultClock, LastingFaults } from '../../link/lasting-faults.ts';
+import type { Observer } from '../../events/replica-events.ts';
+import { type ReplicaId, replicaText } from '../../paxos/ballot.ts';
+import type { Addresses, Configuration, Member } from '../../paxos/configuration.ts';
+import { VERSION } from '../../paxos/cluster-version.ts';
+import { ALPHA } from '../../replica/limits.ts';
+import { type PeerAddress, peerText, samePeer } from '../../net/peer-address.ts';
+
+/** Between two rounds of probes: a twentieth of the time since the start, within these limits. */
+const PAUSE_MS_MIN = 100;
+const PAUSE_MS_MAX = 1_000;
+const PAUSE_SHARE = 20;
+
+export interface BootstrapOptions {
+  readonly self: ReplicaId;
+  readonly addresses: Addresses;
+  /** Empty: the replica waits for `paxosctl member add` or `paxosctl bootstrap`. */
+  readonly peers: readonly PeerAddress[];
+  /** False as soon as this replica belongs to a cluster. */
+  readonly isEmpty: () => boolean;
+  readonly probe: (
+    host: string,
+    port: number,
+    done: (error: Error | undefined, hello: Hello | undefined) => void,
+  ) => void;
+  readonly drawCluster: () => string;
+  readonly bootstrap: (cluster: string, configuration: Configuration) => void;
+  readonly observe: Observer;
+  readonly clock: FaultClock;
+  readonly after: (delayMs: number, run: () => void) => void;
+}
+
+/** An address to probe. */
+interface Target extends PeerAddress {
+  /** The replica that announces this address; undefined for an address of the list. */
+  readonly claimedBy: ReplicaId | undefined;
+}
+
+interface Answer {
+  readonly target: Target;
+  readonly hello: Hello | undefined;
+}
+
+export class Bootstrap {
+  readonly #options: BootstrapOptions;
+  readonly #pledge = new Pledge();
+  readonly #faults: LastingFaults;
+  readonly #startedAtMs: number;
+  /** Announced addresses that are not in the list. They are checked, too, since the members will dial them. */
+  #claimed: readonly Target[] = [];
+  #waitsFor: string | undefined;
+
+  constructor(options: BootstrapOptions) {
+    this.#options = options;
+    this.#faults = new LastingFaults(options.clock);
+    this.#startedAtMs = options.clock.nowMs();
+  }
+
+  /** For the hello of a replica without a cluster. */
+  get intent(): Intent {
+    if (!this.#options.isEmpty()) return { initialMembers: [], joins: false };
+    if (this.#joins) return { initialMembers: this.#pledge.named, joins: true };
+    return { initialMembers: this.#pledge.tell(this.#options.clock.nowMs()), joins: false };
+  }
+
+  get #joins(): boolean {
+    return this.#options.peers.length === 0;
+  }
+
+  /** Another replica has probed this one. */
+  hear({ intent }: Hello): void {
+    if (!this.#joins || intent?.joins !== false || !intent.initialMembers.includes(this.#options.self))
+      return;
+    this.#pledge.follow(intent.initialMembers, this.#options.clock.nowMs());
+  }
+
+  /** Why the cluster is not bootstrapped yet. */
+  get waitsFor(): string | undefined {
+    return this.#options.isEmpty() ? this.#waitsFor : undefined;
+  }
+
+  begin(): void {
+    const { peers, addresses, isEmpty, self } = this.#options;
+    if (!isEmpty()) return;
+    const others = peers.filter((peer) => !samePeer(peer, addresses)).length;
+    if (this.#joins) {
+      this.#notify(
+        'fresh',
+        `empty data directory; waiting to be added to a cluster: ${addCommand(self, addresses)}`,
+      );
+    } else if (others > 0) {
+      this.#notify('fresh', 'empty data directory; bootstrapping a cluster with the replicas in --peers');
+    }
+    if (peers.length > 0) this.#ask();
+  }
+
+  /** One round of probes. All replicas must agree in the same round, since a peer may change. */
+  #ask(): void {
+    const { peers, addresses, clock, isEmpty, probe } = this.#options;
+    if (!isEmpty()) return;
+    const listed = peers
+      .filter((peer) => !samePeer(peer, addresses))
+      .map((peer) => ({ ...peer, claimedBy: undefined }));
+    const targets: readonly Target[] = [...listed, ...this.#claimed];
+    const beganAtMs = clock.nowMs();
+    if (targets.length === 0) return this.#judge([], beganAtMs);
+    const answers: Answer[] = [];
+    let open = targets.length;
+    for (const [index, target] of targets.entries()) {
+      probe(target.host, target.peerPort, (error, hello) => {
+        this.#noteReached(target, error);
+        answers[index] = { target, hello };
+        open -= 1;
+        if (open === 0) this.#judge(answers, beganAtMs);
+      });
+    }
+  }
+
+  #judge(answers: readonly Answer[], beganAtMs: number): void {
+    const { clock, after, isEmpty } = this.#options;
+    if (!isEmpty()) return;
+    const asked = this.#claimed;
+    this.#claimed = claimsIn(answers, this.#options.self);
+    const isChecked = this.#claimed.every((claim) => asked.some((each) => samePeer(each, claim)));
+    const nowMs = clock.nowMs();
+    const obstacle = this.#obstacleIn(answers, nowMs);
+    this.#waitsFor = obstacle;
+    // Older answers are no longer binding.
+    if (obstacle === undefined && isChecked && nowMs - beganAtMs <= ROUND_MS_MAX)
+      return this.#bootstrap(answers);
+    const pauseMs = Math.min(Math.max((nowMs - this.#startedAtMs) / PAUSE_SHARE, PAUSE_MS_MIN), PAUSE_MS_MAX);
+    after(pauseMs, () => this.#ask());
+  }
+
+  /** Why this replica does not bootstrap the cluster now; undefined when it does. */
+  #obstacleIn(answers: readonly Answer[], nowMs: number): string | undefined {
+    const hellos = answers.map(({ hello }) => hello).filter((hello) => hello !== undefined);
+    const member = hellos.find((hello) => hello.cluster !== undefined);
+    if (member !== undefined) return this.#complain('stranger', this.#isLeftOut(member));
+    this.#faults.over('stranger', () => {});
+    const silent = answers.filter(({ hello }) => hello === undefined).map(({ target }) => peerText(target));
+    if (silent.length > 0) return `waiting for ${silent.join(', ')}, which can't be reached`;
+    const fault = this.#disagreementIn(answers, nowMs);
+    if (fault !== undefined) return this.#complain('bootstrap-waits', fault);
+    this.#faults.over('bootstrap-waits', () => {});
+    const candidates = hellos.filter(({ intent }) => intent?.joins === false);
+    const first = Math.min(this.#options.self, ...candidates.map(({ sender }) => sender));
+    return first === this.#options.self
+      ? undefined
+      : `waiting for replica ${replicaText(first)} to bootstrap the cluster`;
+  }
+
+  #disagreementIn(answers: readonly Answer[], nowMs: number): string | undefined {
+    const { self } = this.#options;
+    const members = new Set([self]);
+    for (const { target, hello } of answers) {
+      if (hello === undefined) continue;
+      if (target.claimedBy !== undefined && target.claimedBy !== hello.sender) {
+        const [claims, answering] = [replicaText(target.claimedBy), replicaText(hello.sender)];
+        return `replica ${claims} announces ${peerText(target)}, but replica ${answering} answers there: start ${claims} with a --host that all replicas can reach`;
+      }
+      if (hello.intent === undefined) {
+        return `${nameOf(hello)} runs an older release, which can't take part in bootstrapping: start it with this release`;
+      }
+      members.add(hello.sender);
+    }
+    const named = [...members].toSorted((one, other) => one - other);
+    if (!this.#pledge.settleOn(named, nowMs)) return 'the replicas at the addresses in --peers have changed';
+    for (const { hello } of answers) {
+      if (hello?.intent === undefined) continue;
+      const { initialMembers: theirs, joins } = hello.intent;
+      if (sameMembers(theirs, named)) continue;
+      if (theirs.length === 0) {
+        return joins
+          ? `waiting for ${nameOf(hello)} to agree`
+          : `waiting for ${nameOf(hello)} to reach all replicas in its --peers`;
+      }
+      const [mine, other] = [named, theirs].map((ids) => ids.map(replicaText).join(', '));
+      return `the replicas have different --peers: ${nameOf(hello)} names ${other}, this replica names ${mine}. Start all with the same --peers`;
+    }
+    return undefined;
+  }
+
+  #isLeftOut(member: Hello): string {
+    const { self, addresses } = this.#options;
+    return `empty data directory, but ${nameOf(member)} belongs to cluster ${member.cluster}; waiting to be added there: ${addCommand(self, addresses)}`;
+  }
+
+  #bootstrap(answers: readonly Answer[]): void {
+    const { self, addresses, peers, bootstrap, drawCluster } = this.#options;
+    const members = new Map<ReplicaId, Member>();
+    let version = VERSION;
+    for (const { hello } of answers) {
+      if (hello === undefined || hello.sender === self) continue;
+      // The highest version that all initial members support.
+      version = Math.min(version, hello.supports);
+      members.set(hello.sender, { id: hello.sender, voter: true, addresses: hello.addresses });
+    }
+    const place = peers.findIndex((peer) => samePeer(peer, addresses));
+    const inOrder = [...members.values()].toSpliced(Math.max(place, 0), 0, {
+      id: self,
+      voter: true,
+      addresses,
+    });
+    const cluster = drawCluster();
+    const ids = inOrder.map(({ id }) => replicaText(id)).join(', ');
+    this.#notify(
+      'founds-cluster',
+      `bootstrapping cluster ${cluster} with ${inOrder.length} ${inOrder.length === 1 ? 'member' : 'members'}: ${ids}`,
+    );
+    bootstrap(cluster, { version, alpha: ALPHA, members: inOrder, removed: [] });
+  }
+
+  #noteReached(target: Target, error: Error | undefined): void {
+    const where = peerText(target);
+    if (error === undefined) {
+      this.#faults.over(where, (seconds) =>
+        this.#notify('peer-reached', `${where} is reachable again after ${seconds} s`),
+      );
+      return;
+    }
+    this.#faults.note(where, error.message, (since) =>
+      this.#notify('peer-unreachable', `${where} is unreachable since ${since}: ${error.message}`),
+    );
+  }
+
+  /** Logs the text if the fault lasts, and returns it. */
+  #complain(name: 'stranger' | 'bootstrap-waits', text: string): string {
+    this.#faults.note(name, text, () => this.#notify(name, text));
+    return text;
+  }
+
+  #notify(
+    name: 'fresh' | 'stranger' | 'bootstrap-waits' | 'founds-cluster' | 'peer-reached' | 'peer-unreachable',
+    text: string,
+  ): void {
+    this.#options.observe({ kind: 'notice', name, text });
+  }
+}
+
+/** The announced addresses of replicas that were reached by another address. */
+function claimsIn(answers: readonly Answer[], self: ReplicaId): readonly Target[] {
+  const claims = new Map<ReplicaId, Target>();
+  for (const { hello } of answers) {
+    if (hello === undefined || hello.sender === self) continue;
+    const { sender, addresses } = hello;
+    const isListed = answers.some(
+      (each) =>
+        each.target.claimedBy === undefined &&
+        each.hello?.sender === sender &&
+        samePeer(each.target, addresses),
+    );
+    const { host, peerPort } = addresses;
+    if (!isListed) claims.set(sender, { host, peerPort, claimedBy: sender });
+  }
+  return [...claims.values()];
+}
+
+function nameOf({ sender, addresses }: Hello): string {
+  return `replica ${replicaText(sender)} at ${peerText(addresses)}`;
+}
+
+function addCommand(id: ReplicaId, { host, peerPort }: Addresses): string {
+  return `paxosctl member add ${replicaText(id)} ${peerText({ host, peerPort })} --promote`;
+}

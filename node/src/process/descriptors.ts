@@ -1,0 +1,59 @@
+/**
+ * Divides the limit of open files: the log, the peers and the admin port have their own share, so that clients which leak connections can
+ * only block other clients.
+ */
+import { InvalidInput } from '../errors.ts';
+import { PENDING_CONNECTIONS_MAX } from '../link/peer-server.ts';
+
+/** For the runtime, the log, snapshots and ports: 45 were measured, plus a third. */
+const OWN_MIN = 64;
+/** Two connections to each of sixteen members, twice, since a new connection may replace an old one. */
+const LINKS_MIN = 64;
+/** Peer connections before the handshake, and connections to the admin port, each get a sixteenth of the limit, but at least this. */
+const UNAUTHENTICATED_MIN = 32;
+const ADMIN_MIN = 32;
+const ADMIN_MAX = 1_024;
+const SHARE = 16;
+const CLIENTS_MIN = 32;
+
+/** A replica does not start with a lower limit. */
+export const DESCRIPTORS_MIN = OWN_MIN + LINKS_MIN + UNAUTHENTICATED_MIN + ADMIN_MIN + CLIENTS_MIN;
+
+export interface DescriptorShares {
+  /** Connections of the Redis, cluster and HTTP ports together. */
+  readonly clients: number;
+  /** Connections of the admin port. */
+  readonly admin: number;
+  /** Connections of the peer port without a hello. */
+  readonly unauthenticated: number;
+  /** For the log message at the start. */
+  readonly text: string;
+}
+
+/** Throws `InvalidInput` when too few are left for clients. */
+export function shareDescriptors(limit: number): DescriptorShares {
+  if (limit < DESCRIPTORS_MIN) {
+    const rule = `must be at least ${DESCRIPTORS_MIN} for the log, the other replicas, the admin port and some clients`;
+    throw new InvalidInput('the limit of open files (ulimit -n, LimitNOFILE=)', limit, rule);
+  }
+  const share = Math.floor(limit / SHARE);
+  const unauthenticated = Math.min(PENDING_CONNECTIONS_MAX, Math.max(UNAUTHENTICATED_MIN, share));
+  const admin = Math.min(ADMIN_MAX, Math.max(ADMIN_MIN, share));
+  const clients = limit - OWN_MIN - LINKS_MIN - unauthenticated - admin;
+  const text = `at most ${clients} client connections, because of the limit of ${limit} open files (ulimit -n, LimitNOFILE=)`;
+  return { clients, admin, unauthenticated, text };
+}
+
+/** The limit of open files; infinite if the system has or reports none. */
+export function descriptorsMax(): number {
+  const report = process.report as typeof process.report & { excludeNetwork: boolean };
+  report.excludeNetwork = true;
+  const { userLimits } = report.getReport() as Report;
+  const limit = userLimits?.open_files?.soft;
+  return typeof limit === 'number' ? limit : Number.POSITIVE_INFINITY;
+}
+
+/** The part of Node.js's diagnostic report that has the limit: a number, or `unlimited`. Node.js raises the soft limit at its start. */
+interface Report {
+  readonly userLimits?: { readonly open_files?: { readonly soft: number | string } };
+}

@@ -1,0 +1,25 @@
+/** The log messages about entries that cannot be applied and reads that fail. */
+import { haltText, PROCESS_DIED, stepText } from '../admin-api/halt.ts';
+import type { TrailRecord } from './apply-trail.ts';
+import type { ReplicaEvent } from '../events/replica-events.ts';
+import type { ApplyFailure, ErrorDetails } from '../replica/apply/apply-failure.ts';
+
+export function haltedEvent({ halt, details }: ApplyFailure): ReplicaEvent {
+  const stack = halt.error === PROCESS_DIED ? '' : ` Stack: ${details.frames}`;
+  const text =
+    `halted: ${haltText(halt)}: ${details.message}. This replica no longer votes or serves clients; only its admin port answers. ` +
+    'Run paxosctl status. If another replica has applied this slot, restart this one, and replace it if it halts again. ' +
+    `If no replica can apply it, run paxosctl recover --on-failure (see the runbook PaxosKVReplicaHalted).${stack}`;
+  return { kind: 'notice', name: 'halted', text, slot: halt.slot };
+}
+
+export function interruptedEvent(record: TrailRecord): ReplicaEvent {
+  const where = record.deaths > 0 ? stepText(record) : `the log at or shortly after slot ${record.slot}`;
+  const text = `the previous process ended while applying ${where}. Trying again; if one command keeps ending the process, this replica will halt before it`;
+  return { kind: 'notice', name: 'apply-interrupted', text, slot: record.slot };
+}
+
+export function readFailedEvent(command: string, { message, frames }: ErrorDetails): ReplicaEvent {
+  const text = `the read ${command} failed with an internal error: ${message}. No data was changed. Please report this bug. Stack: ${frames}`;
+  return { kind: 'notice', name: 'read-failed', text };
+}

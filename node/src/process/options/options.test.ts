@@ -1,0 +1,208 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { test } from 'node:test';
+import { InvalidInput } from '../../errors.ts';
+import { type Options, parseOptions } from './options.ts';
+
+/** No terminal, no variables. */
+const NOWHERE = { env: {}, stdout: {} };
+
+function parse(...argv: string[]): Options {
+  const options = parseOptions(argv, NOWHERE);
+  assert.ok(typeof options !== 'string');
+  return options;
+}
+
+function refuses(argv: string[], message: RegExp): void {
+  assert.throws(
+    () => parseOptions(argv, NOWHERE),
+    (error) => {
+      assert.ok(error instanceof InvalidInput);
+      assert.match(error.message, message);
+      return true;
+    },
+  );
+}
+
+const list = (text: string) => ['--dir', 'd', '--peers', text];
+
+test('parseOptions() gives a replica on its own the default ports', () => {
+  const options = parse('--dir', 'd');
+  assert.deepEqual(options, {
+    directory: 'd',
+    addresses: {
+      host: '127.0.0.1',
+      redisPort: 6379,
+      peerPort: 7379,
+      httpPort: 8379,
+      adminPort: 9379,
+      clusterPort: 5379,
+    },
+    announces: false,
+    loadBalancer: undefined,
+    listenHost: '127.0.0.1',
+    listenPorts: { redisPort: 6379, peerPort: 7379, httpPort: 8379, adminPort: 9379, clusterPort: 5379 },
+    peers: [{ host: '127.0.0.1', peerPort: 7379 }],
+    join: false,
+    drainMs: 0,
+    dataQuotaBytes: undefined,
+    lease: false,
+    checksMarks: true,
+    crashRoute: false,
+    verifyIntervalMs: 3_600_000,
+    falsifiesDigests: false,
+    consoleWrites: false,
+    log: { format: 'json', level: 'info' },
+    traces: undefined,
+    tracesNotice: undefined,
+    exitWithParent: false,
+    access: { password: undefined, clusterSecret: undefined, tls: undefined },
+  });
+  assert.ok(Object.isFrozen(options) && Object.isFrozen(options.addresses) && Object.isFrozen(options.peers));
+});
+
+test('parseOptions() listens on the announced host unless told otherwise', () => {
+  assert.equal(parse('--dir', 'd', '--host', 'db-0.db').listenHost, 'db-0.db');
+  assert.equal(parse('--dir', 'd', '--host', 'db-0.db', '--listen-host', '::').listenHost, '::');
+});
+
+test('parseOptions() announces another host and other ports, as behind NAT', () => {
+  const announced = [
+    '--announce-host=db.example.com',
+    '--announce-redis-port=16379',
+    '--announce-peer-port=17379',
+  ];
+  const { addresses, announces, listenHost, listenPorts, peers } = parse(
+    '--dir',
+    'd',
+    '--host',
+    '0.0.0.0',
+    ...announced,
+  );
+  assert.equal(announces, true);
+  assert.deepEqual([listenHost, listenPorts.redisPort, listenPorts.peerPort], ['0.0.0.0', 6379, 7379]);
+  assert.deepEqual(addresses, {
+    host: 'db.example.com',
+    redisPort: 16_379,
+    peerPort: 17_379,
+    httpPort: 8379,
+    adminPort: 9379,
+    clusterPort: 5379,
+  });
+  assert.deepEqual(peers, [{ host: 'db.example.com', peerPort: 17_379 }]);
+  refuses(
+    ['--dir', 'd', '--announce-redis-port=7379'],
+    /^--peer-port must differ from --announce-redis-port/,
+  );
+});
+
+test('parseOptions() refuses to announce an address that no other machine can connect to, and suggests another', () => {
+  const rule = 'must be a name or address that other machines can connect to';
+  for (const host of ['0.0.0.0', '::', '0']) {
+    const instead = `other replicas and clients use it; to listen on all addresses, set --listen-host ${host} and --host to the name of this machine`;
+    refuses(['--dir', 'd', '--host', host], new RegExp(`^--host ${rule} .${instead}.: it is "${host}"$`));
+  }
+  refuses(['--dir', 'd', '--announce-host=::0'], new RegExp(`^--announce-host ${rule}.*: it is "::0"$`));
+  refuses(['--dir', 'd', '--announce-peer-port=0'], /^--announce-peer-port must be a whole number from 1 /);
+  refuses(list('0.0.0.0,b'), new RegExp(`^--peers \\(host\\) ${rule}.*: it is "0.0.0.0"$`));
+});
+
+test('parseOptions() gives a replica that joins no peers, and refuses to be given some', () => {
+  const options = parse('--dir', 'd', '--join');
+  assert.equal(options.join, true);
+  assert.deepEqual(options.peers, []);
+  refuses(['--join', ...list('127.0.0.1,b')], /^--join must not be given together with --peers/);
+  refuses(
+    ['--join', '--dir', 'd', '--peers-file', 'f'],
+    /^--join must not be given together with --peers-file/,
+  );
+});
+
+test('parseOptions() reads a list of peers', () => {
+  const options = parse('--dir', 'd', '--peers', '127.0.0.1:7379, b, [::1]:7381');
+  assert.deepEqual(options.peers, [
+    { host: '127.0.0.1', peerPort: 7379 },
+    { host: 'b', peerPort: 7379 },
+    { host: '::1', peerPort: 7381 },
+  ]);
+});
+
+test('parseOptions() reads a file of hosts with comments and default ports', (t) => {
+  const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-options-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const file = path.join(directory, 'hosts');
+  writeFileSync(file, '# the cluster\na:7001\n\nb   # the second\n127.0.0.1:7005\n');
+  assert.deepEqual(parse('--dir', 'd', '--peer-port', '7005', '--peers-file', file).peers, [
+    { host: 'a', peerPort: 7001 },
+    { host: 'b', peerPort: 7005 },
+    { host: '127.0.0.1', peerPort: 7005 },
+  ]);
+  const own = parse('--dir', 'd', '--peer-port', '7005', '--peers-file', file).peers;
+  writeFileSync(file, `\uFEFF${readFileSync(file, 'utf8').replaceAll('\n', '\r\n')}`);
+  assert.deepEqual(parse('--dir', 'd', '--peer-port', '7005', '--peers-file', file).peers, own);
+  refuses(
+    ['--dir', 'd', '--peers-file', path.join(directory, 'none')],
+    /^--peers-file must be a readable file/,
+  );
+  refuses(['--dir', 'd', '--peers-file', file, '--peers', 'a'], /^--peers-file must not be given together/);
+});
+
+test('parseOptions() refuses a bad value by the name of its option, its rule and the value', () => {
+  refuses([], /^--dir must be given: it is undefined$/);
+  refuses(['--dir', 'd', '--redis-port', '0'], /^--redis-port must be a whole number .* 65535: it is "0"$/);
+  refuses(['--dir', 'd', '--admin-port', '6379'], /^--admin-port must differ from --redis-port: it is 6379$/);
+  refuses(['--dir', 'd', '--host', 'a b'], /^--host must be a host name .*: it is "a b"$/);
+  refuses(['--dir', 'd', '--listen-host', 'x'.repeat(254)], /^--listen-host must be a host name/);
+});
+
+test('parseOptions() takes a drain time from nothing to ten minutes', () => {
+  assert.equal(parse('--dir', 'd', '--drain-time', '5s').drainMs, 5_000);
+  assert.equal(parse('--dir', 'd', '--drain-time', '10m').drainMs, 600_000);
+  for (const text of ['601s', '5', '-1s']) {
+    refuses(['--dir', 'd', `--drain-time=${text}`], /^--drain-time must be a time .*, at most 10m: it is "/);
+  }
+});
+
+test('parseOptions() refuses a list of peers that cannot work', () => {
+  refuses(list('127.0.0.1,127.0.0.1:7379'), /^--peers must list each replica once: it is "127/);
+  refuses(list('Db-1,db-1.:7379'), /^--peers must list each replica once: it is "db-1\.:7379"/);
+  refuses(list('127.0.0.1,,b'), /^--peers must be a list of HOST or HOST:PORT: it is ""$/);
+  refuses(list('127.0.0.1,b:x'), /^--peers \(port of b\) must be a whole number .*: it is "x"$/);
+  refuses(
+    list(Array.from({ length: 65 }, (_, i) => `h${i}`).join(',')),
+    /^--peers must list 1 to 64 replicas/,
+  );
+});
+
+test('parseOptions() takes --verbose for the level that shows every message', () => {
+  assert.deepEqual(parse('--dir', 'd', '--verbose', '--log-format=text').log, {
+    format: 'text',
+    level: 'trace',
+  });
+  assert.equal(parse('--dir', 'd', '--log-level', 'warn').log.level, 'warn');
+  refuses(
+    ['--dir', 'd', '--verbose', '--log-level=info'],
+    /^--log-level must not be given together with --verbose/,
+  );
+  refuses(
+    ['--dir', 'd', '--log-level=loud'],
+    /^--log-level must be one of error, warn, info, debug, trace: it is "loud"$/,
+  );
+});
+
+test('parseOptions() answers --help with a text that names every option', () => {
+  const help = parseOptions(['--help'], NOWHERE);
+  assert.ok(typeof help === 'string');
+  for (const name of ['--dir DIR', '--peers LIST', '--exit-with-parent', '--cluster-port PORT']) {
+    assert.ok(help.includes(name), name);
+  }
+});
+
+test('--load-balancer takes a host that clients can reach, by default with the cluster port', () => {
+  assert.deepEqual(parse('--dir=d', '--load-balancer=kv').loadBalancer, { host: 'kv', clusterPort: 5379 });
+  assert.deepEqual(parse('--dir=d', '--load-balancer=[::1]:7').loadBalancer, { host: '::1', clusterPort: 7 });
+  for (const address of ['0.0.0.0', 'kv:0', '::1'])
+    refuses(['--dir=d', `--load-balancer=${address}`], /--load-balancer/);
+});

@@ -1,0 +1,327 @@
+/** The options of one replica, parsed and checked once. */
+import { CREDENTIAL_SPECS, type CredentialFiles, parseCredentialFiles } from './credential-options.ts';
+import { ANSWER_SPECS, CommandLine, type OptionSpec, parseInteger } from '../../cli/command-line.ts';
+import { InvalidInput } from '../../errors.ts';
+import {
+  LOG_OPTIONS,
+  type LoggingOptions,
+  loggingOptions,
+  type Surroundings,
+} from '../../logging/logging-options.ts';
+import type { Addresses } from '../../paxos/configuration.ts';
+import { type PeerAddress, peerText, samePeer } from '../../net/peer-address.ts';
+import { requireReachable } from '../../net/reachable-host.ts';
+import { LINE_END, readTextFile } from '../../config-files/small-files.ts';
+import { parseTraces, TRACES_SPECS, type TracesSettings } from './traces-options.ts';
+
+type Ports = Omit<Addresses, 'host'>;
+
+export interface Options extends TracesSettings {
+  /** For the log and the snapshots. */
+  readonly directory: string;
+  /** The addresses that clients and peers use. */
+  readonly addresses: Addresses;
+  /** An `--announce-…` option is given. */
+  readonly announces: boolean;
+  /** The one address at which Redis Cluster clients reach all replicas. */
+  readonly loadBalancer: Pick<Addresses, 'host' | 'clusterPort'> | undefined;
+  /** The address that the sockets bind to. */
+  readonly listenHost: string;
+  readonly listenPorts: Ports;
+  /** The replicas of a new cluster, with or without this one; only this one by default; empty with `join`. */
+  readonly peers: readonly PeerAddress[];
+  /** An unjoined replica waits until it is added to a cluster or told to bootstrap one. */
+  readonly join: boolean;
+  /** How long it serves clients after SIGTERM. */
+  readonly drainMs: number;
+  /** The leader answers reads by a lease. */
+  readonly lease: boolean;
+  /** Applies while this replica leads. 0: no quota; undefined: the quota stays as it is. */
+  readonly dataQuotaBytes: number | undefined;
+  /** Inode numbers and birth times are used to detect a copy of the directory. */
+  readonly checksMarks: boolean;
+  /** How often this replica starts a content check while it leads; 0: never. */
+  readonly verifyIntervalMs: number;
+  /** `GET /crash` ends the process. */
+  readonly crashRoute: boolean;
+  /** Reports wrong digests, to test alerts. */
+  readonly falsifiesDigests: boolean;
+  /** The console can change keys. */
+  readonly consoleWrites: boolean;
+  readonly log: LoggingOptions;
+  /** Exits when standard input closes, so that it does not outlive its parent process. */
+  readonly exitWithParent: boolean;
+  readonly access: CredentialFiles;
+}
+
+/** The maximum of a configuration. */
+const PEERS_MAX = 64;
+const PEERS_FILE_BYTES_MAX = 64 * 1024;
+/** More than any machine has, and still an exact integer. */
+const DATA_QUOTA_BYTES_MAX = 2 ** 50;
+/** Longer than any load balancer needs to notice. */
+const DRAIN_MS_MAX = 600_000;
+/** The maximum of DNS. */
+const HOST_CHARACTERS_MAX = 253;
+/** An IPv6 address is in brackets, to separate it from the port. */
+const HOST_AND_PORT = /^(?:\[([^\]\s]+)\]|([^:[\]\s]+))(?::(.*))?$/;
+
+const PORT_NAMES = ['redis-port', 'peer-port', 'http-port', 'admin-port', 'cluster-port'] as const;
+type PortName = (typeof PORT_NAMES)[number];
+
+const SPECS: readonly OptionSpec[] = [
+  { name: 'dir', value: 'DIR', help: 'data directory (required)' },
+  {
+    name: 'host',
+    value: 'HOST',
+    help: 'address that clients and other replicas connect to',
+    fallback: '127.0.0.1',
+  },
+  { name: 'listen-host', value: 'HOST', help: 'address to bind to (default: --host)' },
+  { name: 'redis-port', value: 'PORT', help: 'Redis clients', fallback: '6379' },
+  { name: 'peer-port', value: 'PORT', help: 'other replicas', fallback: '7379' },
+  { name: 'http-port', value: 'PORT', help: 'HTTP clients', fallback: '8379' },
+  { name: 'admin-port', value: 'PORT', help: 'status, health and metrics', fallback: '9379' },
+  { name: 'cluster-port', value: 'PORT', help: 'Redis clients in cluster mode', fallback: '5379' },
+  {
+    name: 'announce-host',
+    value: 'HOST',
+    help: 'address to announce instead of --host, behind NAT or a port map',
+  },
+  ...PORT_NAMES.map((name) => ({
+    name: `announce-${name}`,
+    value: 'PORT',
+    help: `port to announce instead of --${name}`,
+  })),
+  {
+    name: 'load-balancer',
+    value: 'ADDRESS',
+    help: 'HOST[:CLUSTERPORT] to give Redis clients instead of the addresses of all replicas',
+  },
+  {
+    name: 'peers',
+    value: 'LIST',
+    help: 'HOST[:PEERPORT],... of all replicas of a new cluster (default: only this one)',
+  },
+  {
+    name: 'peers-file',
+    value: 'FILE',
+    help: 'file with the same list, one replica per line; # starts a comment',
+  },
+  {
+    name: 'join',
+    help: 'wait until paxosctl member add or paxosctl bootstrap adds this replica',
+  },
+  {
+    name: 'data-quota',
+    value: 'SIZE',
+    help: 'limit for all keys and values, such as 512MiB; 0: none (default: unchanged)',
+  },
+  {
+    name: 'drain-time',
+    value: 'TIME',
+    help: 'how long to serve after SIGTERM while not ready, at most 10m',
+    fallback: '0s',
+  },
+  {
+    name: 'lease',
+    help: 'answer reads faster, without a quorum; can be stale if a clock is wrong by a fifth',
+  },
+  {
+    name: 'no-copy-check',
+    help: 'do not detect a copied directory; for file systems whose inode numbers change',
+  },
+  {
+    name: 'verify-interval',
+    value: 'TIME',
+    help: 'how often all replicas compute a digest of their data, for the alerts; 0s: never',
+    fallback: '60m',
+  },
+  ...CREDENTIAL_SPECS,
+  { name: 'enable-crash-route', help: 'let GET /crash end the process' },
+  {
+    name: 'debug-falsify-digests',
+    help: 'report wrong digests, to test alerts',
+  },
+  { name: 'console-writes', help: 'let the console change keys' },
+  { name: 'exit-with-parent', help: 'exit when standard input closes' },
+  ...TRACES_SPECS,
+  LOG_OPTIONS.format,
+  LOG_OPTIONS.level,
+  { name: 'verbose', help: 'same as --log-level trace: log every message' },
+  ...ANSWER_SPECS,
+];
+
+/** Throws `InvalidInput`; answers with the help text when it is asked for. */
+export function parseOptions(argv: readonly string[], surroundings: Surroundings): Options | string {
+  const line = new CommandLine(SPECS, argv);
+  const answer = line.answer('paxoskv', 'Runs one replica of PaxosKV.');
+  if (answer !== undefined) return answer;
+
+  const directory = line.text('dir');
+  if (directory === undefined) throw new InvalidInput('--dir', undefined, 'must be given');
+  const host = requireHost('--host', line.text('host'));
+  const listenPorts = parsePorts((name) => [name, line.integer(name, 1, 65_535)]);
+  const addresses = Object.freeze({ host: announcedHost(line, host), ...announcedPorts(line, listenPorts) });
+  // Before `parsePeers`, for the error when both are given.
+  const join = parseJoin(line);
+  return Object.freeze({
+    directory,
+    addresses,
+    announces: ['host', ...PORT_NAMES].some((name) => line.text(`announce-${name}`) !== undefined),
+    loadBalancer: parseLoadBalancer(line, addresses.clusterPort),
+    listenHost: requireHost('--listen-host', line.text('listen-host') ?? host),
+    listenPorts,
+    peers: parsePeers(line, addresses, listenPorts.peerPort),
+    join,
+
+    drainMs: line.durationMs('drain-time', 0, DRAIN_MS_MAX) ?? 0,
+    lease: line.has('lease'),
+    dataQuotaBytes: line.bytes('data-quota', DATA_QUOTA_BYTES_MAX),
+    checksMarks: !line.has('no-copy-check'),
+    verifyIntervalMs: line.durationMs('verify-interval', 0) ?? 0,
+    crashRoute: line.has('enable-crash-route'),
+    falsifiesDigests: line.has('debug-falsify-digests'),
+    consoleWrites: line.has('console-writes'),
+    log: parseLog(line, surroundings),
+    ...parseTraces(line, surroundings),
+    exitWithParent: line.has('exit-with-parent'),
+    access: parseCredentialFiles(line),
+  });
+}
+
+/** `of` returns a port and the option that it comes from. */
+function parsePorts(of: (name: PortName) => readonly [option: string, port: number]): Ports {
+  const seen = new Map<number, string>();
+  const port = (name: PortName): number => {
+    const [option, value] = of(name);
+    const other = seen.get(value);
+    if (other !== undefined) throw new InvalidInput(`--${option}`, value, `must differ from --${other}`);
+    seen.set(value, option);
+    return value;
+  };
+  return Object.freeze({
+    redisPort: port('redis-port'),
+    peerPort: port('peer-port'),
+    httpPort: port('http-port'),
+    adminPort: port('admin-port'),
+    clusterPort: port('cluster-port'),
+  });
+}
+
+function announcedHost(line: CommandLine, host: string): string {
+  const announced = line.text('announce-host');
+  if (announced === undefined) {
+    const instead = `other replicas and clients use it; to listen on all addresses, set --listen-host ${host} and --host to the name of this machine`;
+    return requireReachable('--host', host, instead);
+  }
+  return requireReachable(
+    '--announce-host',
+    requireHost('--announce-host', announced),
+    'the name or address of this machine',
+  );
+}
+
+function announcedPorts(line: CommandLine, ports: Ports): Ports {
+  const own: Readonly<Record<PortName, number>> = {
+    'redis-port': ports.redisPort,
+    'peer-port': ports.peerPort,
+    'http-port': ports.httpPort,
+    'admin-port': ports.adminPort,
+    'cluster-port': ports.clusterPort,
+  };
+  return parsePorts((name) => {
+    const option = `announce-${name}`;
+    return line.text(option) === undefined ? [name, own[name]] : [option, line.integer(option, 1, 65_535)];
+  });
+}
+
+function parseLoadBalancer(line: CommandLine, defaultPort: number): Options['loadBalancer'] {
+  const text = line.text('load-balancer');
+  if (text === undefined) return undefined;
+  const [, bracketed, plain, port] = HOST_AND_PORT.exec(text) ?? [];
+  const host = bracketed ?? plain;
+  if (host === undefined) throw new InvalidInput('--load-balancer', text, 'must be HOST or HOST:PORT');
+  return {
+    host: requireReachable(
+      '--load-balancer',
+      requireHost('--load-balancer', host),
+      'the one that clients connect to',
+    ),
+    clusterPort: port === undefined ? defaultPort : parseInteger('--load-balancer (port)', port, 1, 65_535),
+  };
+}
+
+function parseLog(line: CommandLine, surroundings: Surroundings): LoggingOptions {
+  const level = line.text('log-level');
+  if (line.has('verbose') && level !== undefined)
+    throw new InvalidInput('--log-level', level, 'must not be given together with --verbose');
+  const given = { format: line.text('log-format'), level: line.has('verbose') ? 'trace' : level };
+  return loggingOptions(given, surroundings, (field, value, rule) => {
+    throw new InvalidInput(field, value, rule);
+  });
+}
+
+function parseJoin(line: CommandLine): boolean {
+  if (!line.has('join')) return false;
+  for (const option of ['peers', 'peers-file']) {
+    const value = line.text(option);
+    if (value === undefined) continue;
+    throw new InvalidInput('--join', value, `must not be given together with --${option}`);
+  }
+  return true;
+}
+
+function parsePeers(line: CommandLine, own: Addresses, defaultPort: number): readonly PeerAddress[] {
+  const file = line.text('peers-file');
+  const list = line.text('peers');
+  if (file !== undefined && list !== undefined) {
+    throw new InvalidInput('--peers-file', file, 'must not be given together with --peers');
+  }
+  if (file === undefined && list === undefined) {
+    const alone = [Object.freeze({ host: own.host, peerPort: own.peerPort })];
+    return Object.freeze(line.has('join') ? [] : alone);
+  }
+  const option = file === undefined ? '--peers' : '--peers-file';
+  const texts = file === undefined ? (list ?? '').split(',') : hostLines(file);
+  const peers = texts.map((text) => parsePeer(option, text.trim(), defaultPort));
+
+  if (peers.length === 0 || peers.length > PEERS_MAX) {
+    throw new InvalidInput(option, file ?? list, `must list 1 to ${PEERS_MAX} replicas, not ${peers.length}`);
+  }
+  const twice = peers.find((peer, index) => peers.findIndex((each) => samePeer(each, peer)) !== index);
+  if (twice !== undefined) throw new InvalidInput(option, peerText(twice), 'must list each replica once');
+  return Object.freeze(peers);
+}
+
+function hostLines(file: string): string[] {
+  return readTextFile('--peers-file', file, PEERS_FILE_BYTES_MAX)
+    .split(LINE_END)
+    .map((line) => line.replace(/#.*/, '').trim())
+    .filter((line) => line !== '');
+}
+
+function parsePeer(option: string, text: string, defaultPort: number): PeerAddress {
+  const [, bracketed, plain, port] = HOST_AND_PORT.exec(text) ?? [];
+  const host = bracketed ?? plain;
+  if (host === undefined) throw new InvalidInput(option, text, 'must be a list of HOST or HOST:PORT');
+  return Object.freeze({
+    host: requireReachable(
+      `${option} (host)`,
+      requireHost(`${option} (host)`, host),
+      'the --host of that replica',
+    ),
+    peerPort: port === undefined ? defaultPort : parseInteger(`${option} (port of ${host})`, port, 1, 65_535),
+  });
+}
+
+function requireHost(option: string, host: string | undefined): string {
+  if (host === undefined || !/^[^\s,/[\]]+$/.test(host) || host.length > HOST_CHARACTERS_MAX) {
+    throw new InvalidInput(
+      option,
+      host,
+      `must be a host name or address of at most ${HOST_CHARACTERS_MAX} characters`,
+    );
+  }
+  return host;
+}

@@ -1,0 +1,331 @@
+/**
+ * Applies what is chosen to the state machine, in slot order, and answers this replica's own requests
+ * among it. What it computes depends on the log alone.
+ *
+ * Tags: each batch carries the ballot of the leader that first proposed it and its number in that
+ * leadership. A leadership opens with its batch 1; from then on a batch of a lower tag is void wherever
+ * it turns up (a value accepted by a minority can be found and chosen long after its leader is gone), and
+ * so is one of the same tag that is not the next by its number (its predecessor was lost, and replaced).
+ * So a server knows: when the first batch of a new leadership is applied, what it had sent under earlier
+ * ones either has been applied, all before it too, or never will be (invariant BatchesInOrder).
+ */
+import assert from 'node:assert/strict';
+import { EXPIRY_POSITION } from '../../admin-api/halt.ts';
+import { batchChecksum, BatchReader } from '../../codec/command-batch.ts';
+import type { ApplierState } from '../../snapshot/format/header.ts';
+import { commandByCode } from '../../kv/execution/registry.ts';
+import { type Context, likelyKeyIndex } from '../../kv/declaration/command.ts';
+import type { DigestHistory } from '../../kv/state/digest-history.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import type { SessionLimits } from '../../kv/state/session-limits.ts';
+import { Store } from '../../kv/store.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
+import { BALLOT_NONE, type Ballot, compareBallots, type Slot } from '../../paxos/ballot.ts';
+import type { Entry } from '../../paxos/entry.ts';
+import { type ApplyFailure, applyFailure, type ApplyGate, type ApplyStep } from './apply-failure.ts';
+import { type ReadFailed, ReadGuard } from '../reads/read-guard.ts';
+import { EXPIRE_KEYS_MAX, EXPIRE_KEYS_MAX_BEFORE, UNPAUSED_WORK_MAX } from '../limits.ts';
+import type { Pending } from '../writes/pending-writes.ts';
+import { Failure } from '../replica-api.ts';
+import { PausedRead, PausedWrite } from '../../kv/execution/paused-command.ts';
+import type { Reply } from '../../redis/reply.ts';
+
+export interface AppliedBatch {
+  readonly commands: number;
+  /** True when this batch opened a new leadership: see the file's comment. */
+  readonly opened: boolean;
+}
+
+const NOTHING: AppliedBatch = { commands: 0, opened: false };
+
+const GIVEN_UP = new Failure('unknown', 'this replica has stopped applying its batch');
+
+export interface ApplierOptions {
+  /** Those of every replica unless given: the simulator's are small. */
+  readonly sessionLimits?: SessionLimits | undefined;
+  /** Hears of the digest at each slot. */
+  readonly digests?: DigestHistory | undefined;
+  /** How many keys that have ended a batch deletes, on every replica: the simulator's are few, and shall be left over. */
+  readonly expireKeysMax?: number | undefined;
+  /** Drawn at random by each process: see `Store`. */
+  readonly hashSeed?: number | undefined;
+  /** See `ReadGuard`. */
+  readonly readFailed?: ReadFailed | undefined;
+}
+
+export class Applier {
+  gate: ApplyGate | undefined;
+  readonly #reads: ReadGuard;
+  readonly #incarnation: number;
+  readonly #takePending: (firstRequest: number) => Pending | undefined;
+  readonly #context: Context = { nowMs: 0, random: 0 };
+  readonly #digests: DigestHistory | undefined;
+  readonly #expireKeysMaxGiven: number | undefined;
+  #store: Store;
+  #applied: Slot = 0;
+  #epoch: Ballot = BALLOT_NONE;
+  /** The last batch applied of that leadership. */
+  #batchNumber = 0;
+  #stampMs = 0;
+  #checkSlot: Slot = 0;
+  #pauseAtWork = 0;
+  #isTurnOver: (() => boolean) | undefined;
+  /** The rest of the next slot, while it is paused. */
+  #applying: Generator<undefined, AppliedBatch> | undefined;
+  /** The place of the pause, if it is at a request of this process. */
+  #unanswered: { readonly pending: Pending; readonly index: number } | undefined;
+
+  /** The batch of the next slot, from the moment at which it changes the store. */
+  #batch: BatchReader | undefined;
+  /** See `Place`. */
+  #position = EXPIRY_POSITION;
+  /** Whether the batch holds the command at that position. */
+  #hasCommand = false;
+  #failure: ApplyFailure | undefined;
+
+  /** `takePending` returns the requests of the bundle of this process that begins with that number. */
+  constructor(
+    incarnation: number,
+    takePending: (firstRequest: number) => Pending | undefined,
+    { sessionLimits, digests, expireKeysMax, hashSeed, readFailed }: ApplierOptions = {},
+  ) {
+    this.#reads = new ReadGuard(readFailed);
+    this.#store = new Store(sessionLimits, hashSeed);
+    this.#incarnation = incarnation;
+    this.#takePending = takePending;
+    this.#digests = digests;
+    this.#expireKeysMaxGiven = expireKeysMax;
+  }
+
+  /** What the log has made so far. `takeOver` puts another one in its place: ask anew each time. */
+  get store(): Store {
+    return this.#store;
+  }
+
+  get applied(): Slot {
+    return this.#applied;
+  }
+
+  /** True while the store holds a part of the slot behind `applied`: no snapshot may be taken of it. */
+  get isWithinSlot(): boolean {
+    return this.#applying !== undefined || this.#failure !== undefined;
+  }
+
+  /** Set when applying has thrown. The store then holds part of a command, and must never be used again. */
+  get failure(): ApplyFailure | undefined {
+    return this.#failure;
+  }
+
+  /** The newest slot that has asked for a content check; 0 if there was none. */
+  get checkSlot(): Slot {
+    return this.#checkSlot;
+  }
+
+  /** The newest leadership that has opened. */
+  get epoch(): Ballot {
+    return this.#epoch;
+  }
+
+  /** The stamp of the newest batch: later ones are never lower. */
+  get stampMs(): number {
+    return this.#stampMs;
+  }
+
+  /** Of a snapshot: to be taken in the turn in which a view of the store is opened. */
+  get state(): ApplierState {
+    assert(!this.isWithinSlot, 'SameState: a snapshot holds whole slots');
+    return {
+      applied: this.#applied,
+      epoch: this.#epoch,
+      batchNumber: this.#batchNumber,
+      stampMs: this.#stampMs,
+    };
+  }
+
+  /**
+   * Continues from a snapshot, at a start or later, as if every slot up to the snapshot's had been applied.
+   * Requests of this process in those slots get no answer from here.
+   */
+  takeOver(state: ApplierState, store: Store): void {
+    assert(state.applied > this.#applied, 'ApplyInOrder: a snapshot is taken over only to go forward');
+    this.giveUpReplies();
+    this.#applying = this.#batch = undefined;
+    const previous = this.#store;
+    this.#store = store;
+    this.#applied = state.applied;
+    this.#epoch = state.epoch;
+    this.#batchNumber = state.batchNumber;
+    this.#stampMs = state.stampMs;
+    store.timeMs = state.stampMs;
+    store.onScriptLog = previous.onScriptLog;
+    store.scriptHost = previous.scriptHost;
+    store.definitions.replace(previous.definitions);
+  }
+
+  /** The digest of what is applied, as this replica reports it. */
+  get digest(): string {
+    const digest = this.#batch === undefined ? this.#store.digest : this.#store.digestBeforeBatch;
+    return this.#digests?.told(digest) ?? digest;
+  }
+
+  /** Answers the requests that wait in a paused bundle. */
+  giveUpReplies(): void {
+    this.#unanswered?.pending.settleFrom(this.#unanswered.index, GIVEN_UP);
+    this.#unanswered = undefined;
+  }
+
+  apply(entry: Entry): AppliedBatch {
+    let applied = this.applyStep(entry);
+    while (applied === undefined) applied = this.applyStep(entry);
+    return applied;
+  }
+
+  /**
+   * The same, but undefined when a long write or batch has paused: to be called with the same entry again. `isTurnOver` is asked before each
+   * command.
+   */
+  applyStep(entry: Entry, isTurnOver?: () => boolean): AppliedBatch | undefined {
+    assert(entry.slot === this.#applied + 1, 'ApplyInOrder: slots are applied one after the other');
+    assert(this.#failure === undefined, 'HaltIsFinal: nothing is applied after an exception');
+    try {
+      return this.#continueWith(entry, isTurnOver);
+    } catch (error) {
+      this.#applied = entry.slot - 1;
+      this.#failure = applyFailure(this.#stepIn(entry.slot), error);
+      throw error;
+    }
+  }
+
+  #stepIn(slot: Slot): ApplyStep {
+    const batch = this.#hasCommand ? this.#batch : undefined;
+    return { slot, position: this.#position, command: batch && { code: batch.code, args: batch.args } };
+  }
+
+  #admits(slot: Slot): boolean {
+    return this.gate === undefined || this.gate.admits(this.#stepIn(slot), this.#store);
+  }
+
+  #continueWith(entry: Entry, isTurnOver: (() => boolean) | undefined): AppliedBatch | undefined {
+    this.#applied = entry.slot;
+    this.#pauseAtWork = this.#store.work + UNPAUSED_WORK_MAX;
+    this.#isTurnOver = isTurnOver;
+    const { value } = entry;
+    if (value.kind === 'configuration') this.#store.agreedVersion = value.configuration.version;
+    const applying =
+      value.kind === 'commands' ? (this.#applying ?? this.#applyBatch(entry.slot, value.bytes)) : undefined;
+    const applied = applying === undefined ? NOTHING : applying.next().value;
+    this.#applying = applied === undefined ? applying : undefined;
+    if (applied === undefined) {
+      this.#applied -= 1;
+      return undefined;
+    }
+    this.#batch = undefined;
+    if (this.#digests !== undefined) this.#store.noteDigest(entry.slot, this.#digests);
+    if (this.gate?.finished(entry.slot) === false) this.gate = undefined;
+    return applied;
+  }
+
+  *#applyBatch(slot: Slot, bytes: Uint8Array): Generator<undefined, AppliedBatch> {
+    this.#position = 1;
+    this.#hasCommand = false;
+    const batch = new BatchReader(bytes);
+    const { tag, number } = batch.header;
+    const order = compareBallots(tag, this.#epoch);
+    if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return NOTHING;
+    this.#batchNumber = number;
+    this.#stampMs = Math.max(this.#stampMs, batch.header.stampMs);
+    this.#store.mixBatch(slot, batchChecksum(bytes));
+    this.#store.timeMs = this.#stampMs;
+    this.#batch = batch;
+    this.#position = EXPIRY_POSITION;
+    if (batch.header.expire && this.#admits(slot)) yield* this.#expire();
+    this.#store.effects.release();
+    this.#position = 1;
+    let commands = 0;
+    while (batch.nextBundle()) commands += yield* this.#applyBundle(slot, batch);
+    // Only now: writes that are submitted to a leadership before `opened` is told would be submitted again.
+    this.#epoch = tag;
+    return { commands, opened: order > 0 };
+  }
+
+  /** Keys with one deadline are ordered by comparing them: among a million, each takes ten times as long as a write. */
+  *#expire(): Generator<undefined, void> {
+    const steps = this.#store.expireInSteps(this.#stampMs, this.#expireKeysMax);
+    while (steps.next().done !== true) {
+      if (this.#isTurnOver?.() !== true) continue;
+      this.#store.effects.release();
+      yield* this.#pause(undefined, 0);
+    }
+  }
+
+  get #expireKeysMax(): number {
+    if (this.#expireKeysMaxGiven !== undefined) return this.#expireKeysMaxGiven;
+    return this.#store.agreedVersion < SINCE.absentWhenExpired ? EXPIRE_KEYS_MAX_BEFORE : EXPIRE_KEYS_MAX;
+  }
+
+  *#applyBundle(slot: Slot, batch: BatchReader): Generator<undefined, number> {
+    const pending = batch.process === this.#incarnation ? this.#takePending(batch.firstRequest) : undefined;
+    const context = this.#context;
+    context.nowMs = this.#stampMs;
+    let index = 0;
+    let answered = 0;
+    try {
+      while (this.#nextCommand(batch)) {
+        this.#hasCommand = true;
+        if (this.#store.work > this.#pauseAtWork || this.#isTurnOver?.() === true)
+          yield* this.#pause(pending, index);
+        if (batch.code === INTERNAL.check) this.#checkSlot = slot;
+        // A read in the log keeps its place behind the writes of its connection. Only the replica that was asked
+        // executes it.
+        const isRead = commandByCode(batch.code)?.access === 'read';
+        if (isRead ? pending !== undefined : this.#admits(slot)) {
+          context.random = chance(slot, index);
+          let reply = isRead
+            ? this.#reads.begin(this.#store, batch.code, batch.args, context)
+            : this.#store.begin(batch.code, batch.args, context);
+          if (reply instanceof PausedWrite) reply = yield* this.#complete(reply, pending, index);
+          answered = index + 1;
+          if (reply instanceof PausedRead) pending?.settleInSteps(index, reply);
+          else pending?.settle(index, reply);
+          this.#store.effects.release();
+        }
+        this.#hasCommand = false;
+        this.#position += 1;
+        index += 1;
+      }
+    } catch (error) {
+      this.#unanswered = pending === undefined ? undefined : { pending, index: answered };
+      throw error;
+    }
+    return index;
+  }
+
+  #nextCommand(batch: BatchReader): boolean {
+    if (this.#store.gainsByPrefetch && batch.hasUnseenKeys)
+      this.#store.prefetch(batch.likelyKeys(likelyKeyIndex));
+    return batch.nextCommand();
+  }
+
+  /** Lets the event loop run; the requests from `index` on have no reply yet. */
+  *#pause(pending: Pending | undefined, index: number): Generator<undefined, void> {
+    this.#unanswered = pending === undefined ? undefined : { pending, index };
+    yield;
+    this.#unanswered = undefined;
+    this.#store.effects.dropReads();
+  }
+
+  *#complete(write: PausedWrite, pending: Pending | undefined, index: number): Generator<undefined, Reply> {
+    let reply: Reply | undefined;
+    while (reply === undefined) {
+      yield* this.#pause(pending, index);
+      reply = write.step();
+    }
+    return reply;
+  }
+}
+
+/** A number in [0, 1) that is the same on every replica for the same place in the log. */
+function chance(slot: Slot, index: number): number {
+  const mixed = Math.imul((slot ^ Math.imul(index + 1, 0x9e3779b1)) | 0, 0x85ebca6b);
+  return ((mixed ^ (mixed >>> 15)) >>> 0) / 0x1_0000_0000;
+}

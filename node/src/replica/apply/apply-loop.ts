@@ -1,0 +1,127 @@
+/**
+ * Applies chosen entries, a limited part in each turn, so that reads and messages run in between. It pauses
+ * between two commands, and between the steps of a long write, of which reads see nothing before its end.
+ */
+import type { Observer } from '../../events/replica-events.ts';
+import { valueBytes } from '../../paxos/entry.ts';
+import type { Paxos } from '../../paxos/paxos.ts';
+import type { DeliveryQueue } from '../../pubsub/delivery-queue.ts';
+import type { Applier } from './applier.ts';
+import { ApplyShare } from './apply-share.ts';
+import {
+  APPLY_BACKLOG_BYTES_MAX,
+  APPLY_MS_MAX,
+  APPLY_WORK_MAX,
+  FETCH_BACKLOG_BYTES_MAX,
+  UNTIMED_WORK_MAX,
+} from '../limits.ts';
+import type { TraceHook } from '../writes/proposer.ts';
+import type { Proposer } from '../writes/proposer.ts';
+import type { Clock } from '../time/clock.ts';
+import type { PendingWrites } from '../writes/pending-writes.ts';
+import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
+
+export interface ApplyLoopOptions {
+  readonly applier: Applier;
+  readonly pendingWrites: PendingWrites;
+  readonly deliveries: Pick<DeliveryQueue, 'deliverDue'>;
+  /** Called at the end of a slot that asks for a content check. */
+  readonly beginCheck?: () => void;
+  readonly clock: Clock;
+  readonly observe: Observer;
+  readonly applyWorkMax?: number;
+  readonly traceHook?: TraceHook | undefined;
+}
+
+export class ApplyLoop {
+  readonly #core: Paxos;
+  readonly #proposer: Pick<Proposer, 'noteApplied'>;
+  readonly #snapshots: Pick<SnapshotKeeper, 'grown'>;
+  readonly #options: ApplyLoopOptions;
+  readonly #share = new ApplyShare();
+  /** Where the present turn ends. */
+  #endWork = 0;
+  #endMs = 0;
+  #timedAtWork = 0;
+  /** What the backlog has over its limit. */
+  #excessBytes = 0;
+
+  constructor(
+    core: Paxos,
+    proposer: Pick<Proposer, 'noteApplied'>,
+    snapshots: Pick<SnapshotKeeper, 'grown'>,
+    options: ApplyLoopOptions,
+  ) {
+    this.#core = core;
+    this.#proposer = proposer;
+    this.#snapshots = snapshots;
+    this.#options = options;
+  }
+
+  /** True while so much waits here that catch-up should fetch no more. */
+  get isBehind(): boolean {
+    const { chosen, window } = this.#core;
+    return this.#options.applier.applied < chosen && window.bytes > FETCH_BACKLOG_BYTES_MAX;
+  }
+
+  /** See `APPLY_LATE_MS`. */
+  get isLate(): boolean {
+    return this.#share.isLate(this.#options.clock.nowMs(), this.#options.applier.applied);
+  }
+
+  /** True when more is left for another turn. */
+  run(): boolean {
+    const { applier, applyWorkMax, clock, observe, traceHook } = this.#options;
+    if (traceHook !== undefined) traceHook(this.#core);
+    const { store } = applier;
+    const isMoreKept = store.forgetSome();
+    const { chosen, window } = this.#core;
+    if (applier.applied === chosen) return isMoreKept;
+    const startMs = clock.nowMs();
+    const turnMs = this.#share.beginTurn(startMs, applier.applied, chosen);
+    this.#endWork = store.work + (applyWorkMax ?? APPLY_WORK_MAX) * (turnMs / APPLY_MS_MAX);
+    this.#endMs = startMs + turnMs;
+    this.#timedAtWork = store.work;
+    this.#excessBytes = window.bytes - APPLY_BACKLOG_BYTES_MAX;
+    let commands = 0;
+    while (applier.applied < chosen && !this.#isTurnOver()) {
+      this.#options.deliveries.deliverDue();
+      const wasWithinSlot = applier.isWithinSlot;
+      commands += this.#applyNext();
+      // The end of such a slot ends the turn, too: snapshots wait for it.
+      if (wasWithinSlot || applier.isWithinSlot) break;
+    }
+    const slot = applier.applied;
+    const endMs = clock.nowMs();
+    this.#share.endTurn(endMs);
+    observe({ kind: 'applied', slot, commands, durationMs: endMs - startMs });
+    // After `observe`, because observers may look at the entries that are forgotten now.
+    this.#core.applied(slot);
+    return slot < chosen || isMoreKept;
+  }
+
+  readonly #isTurnOver = (): boolean => {
+    const { applier, clock } = this.#options;
+    const { work } = applier.store;
+    if (work - this.#timedAtWork > UNTIMED_WORK_MAX) {
+      this.#timedAtWork = work;
+      if (clock.nowMs() >= this.#endMs) this.#endWork = work;
+    }
+    return work >= this.#endWork && this.#excessBytes <= 0;
+  };
+
+  #applyNext(): number {
+    const { applier, clock, pendingWrites } = this.#options;
+    const slot = applier.applied + 1;
+    const entry = this.#core.window.get(slot);
+    if (entry === undefined) throw new Error(`ChosenIsHeld: slot ${slot} is chosen and not in the window`);
+    const batch = applier.applyStep(entry, this.#isTurnOver);
+    if (batch === undefined) return 0;
+    this.#excessBytes -= valueBytes(entry.value);
+    this.#snapshots.grown(entry.record?.length ?? 0);
+    this.#proposer.noteApplied(slot, batch, clock.nowMs());
+    if (applier.checkSlot === slot) this.#options.beginCheck?.();
+    if (batch.opened) pendingWrites.resubmit();
+    return batch.commands;
+  }
+}

@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Caller } from '../../kv/testing/caller.ts';
+import { SnapshotWriter } from '../../snapshot/format/snapshot.ts';
+import { type CheckedReplica, ContentChecks } from './content-checks.ts';
+import { Failure } from '../replica-api.ts';
+
+/** Checks of a real store. The test plays the log and the event loop. */
+function setUp(role: string, version: number, verifyIntervalMs: number) {
+  const caller = new Caller();
+  const world = { applied: 0, nowMs: 0, writes: 0, openViews: 0, steps: [] as (() => void)[] };
+  const replica: CheckedReplica = {
+    core: { role, configurations: { version } } as CheckedReplica['core'],
+    backups: {
+      openBackup: () => {
+        const view = caller.store.openView();
+        const applier = {
+          applied: world.applied,
+          epoch: { round: 1, replica: 1 },
+          batchNumber: 1,
+          stampMs: 1,
+        };
+        const cluster = 'ab'.repeat(16);
+        const writer = new SnapshotWriter({ cluster, applier, configurations: [], store: view.header }, view);
+        world.openViews += 1;
+        const close = (): void => {
+          world.openViews -= 1;
+          view.close();
+        };
+        const next = (): Uint8Array | undefined => writer.next();
+        return { slot: world.applied, stampMs: 1, cluster, keys: 0, estimatedBytes: 1, next, close };
+      },
+    },
+    write: (_code, _args, sink, token) => {
+      world.writes += 1;
+      sink.settle(token, 0);
+    },
+  };
+  const checks = new ContentChecks(replica, {
+    applier: world,
+    clock: { nowMs: () => world.nowMs, clockMs: () => 0 },
+    observe: () => undefined,
+    defer: (step) => world.steps.push(step),
+    rest: (resume) => resume(),
+    verifyIntervalMs,
+  });
+  const applyCheck = (): void => {
+    world.applied += 1;
+    checks.begin();
+  };
+  const runSteps = (): number => {
+    let count = 0;
+    for (; world.steps.length > 0; count += 1) world.steps.shift()?.();
+    return count;
+  };
+  return { caller, world, checks, applyCheck, runSteps };
+}
+
+test('a check takes many steps, and a replica that meets many checks finishes the first and the newest', () => {
+  const { caller, world, checks, applyCheck, runSteps } = setUp('follower', 4, 0);
+  for (let key = 0; key < 2_000; key += 1) caller.words('SET', `key:${key}`, 'x'.repeat(1_000));
+  for (let count = 0; count < 40; count += 1) applyCheck();
+  assert.equal(checks.latest, undefined);
+  assert.ok(runSteps() > 30);
+  const { checks: done } = checks.status();
+  assert.deepEqual(
+    done.map(({ slot }) => slot),
+    [1, 39, 40],
+  );
+  assert.equal(new Set(done.map(({ digest }) => digest)).size, 1);
+  assert.equal(world.openViews, 0);
+});
+
+test('when the store is replaced, its digests are forgotten and waiting requests fail', () => {
+  const { world, checks, applyCheck, runSteps } = setUp('follower', 4, 0);
+  applyCheck();
+  runSteps();
+  applyCheck();
+  const outcomes: unknown[] = [];
+  checks.request((outcome) => outcomes.push(outcome));
+  checks.abandon('replaced');
+  runSteps();
+  assert.deepEqual([checks.status().checks, world.openViews], [[], 0]);
+  assert.deepEqual(outcomes, [new Failure('unknown', 'replaced')]);
+});
+
+function requestTimes(role: string, version: number, intervalMs: number): number[] {
+  const { world, checks, applyCheck, runSteps } = setUp(role, version, intervalMs);
+  const times: number[] = [];
+  for (; world.nowMs <= 150_000; world.nowMs += 1_000) {
+    checks.tick();
+    if (world.writes === times.length) continue;
+    times.push(world.nowMs);
+    applyCheck();
+    runSteps();
+  }
+  return times;
+}
+
+test('only a leader on version 4 requests scheduled checks, one interval after the last check', () => {
+  assert.deepEqual(requestTimes('leader', 4, 60_000), [60_000, 120_000]);
+  assert.deepEqual(requestTimes('leader', 4, 0), []);
+  assert.deepEqual(requestTimes('leader', 3, 60_000), []);
+  assert.deepEqual(requestTimes('follower', 4, 60_000), []);
+});

@@ -1,0 +1,185 @@
+/**
+ * Content checks. The command `kv.check` names a slot: every replica that applies it opens a view of its store at the end of that slot
+ * and computes the content digest of the view in the background. Equal slots must have equal digests (invariant SameContents).
+ *
+ * The replicas do not exchange the digests. `paxosctl verify`, the archiver and the alert rules compare them.
+ */
+import type { ContentChecksStatus } from '../../admin-api/content-checks.ts';
+import type { Observer } from '../../events/replica-events.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import type { Slot } from '../../paxos/ballot.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
+import type { Paxos } from '../../paxos/paxos.ts';
+import type { BackupSource, OpenBackup } from '../../snapshot/backup.ts';
+import { ContentDigest, contentOf } from '../../snapshot/format/content-digest.ts';
+import type { Clock } from '../time/clock.ts';
+import { Failure, type ReplicaApi } from '../replica-api.ts';
+
+/** One step hashes this much, which takes one or two milliseconds. A longer value is hashed in one step. */
+const STEP_BYTES = 128 * 1024;
+/** Each open view keeps a copy of what changes. This is enough for the schedule, the archiver and `paxosctl verify` at once. */
+const OPEN_CHECKS_MAX = 3;
+/** The archiver asks for a digest only after it has written and loaded its backup. */
+const RESULTS_MAX = 256;
+/** A scheduled check that could not be written to the log is requested again after this time, or after the interval if that is shorter. */
+const RETRY_MS = 10_000;
+
+/** Gets the slot of the check at the moment at which the store holds exactly that slot. */
+export type CheckBegun = (outcome: Slot | Failure) => void;
+
+export interface CheckedReplica extends Pick<ReplicaApi, 'write'> {
+  readonly core: Pick<Paxos, 'role' | 'configurations'>;
+  readonly backups: BackupSource;
+}
+
+export interface ContentCheckOptions {
+  readonly applier: { readonly applied: Slot };
+  readonly clock: Clock;
+  readonly observe: Observer;
+  readonly defer: (run: () => void) => void;
+  readonly rest: (resume: () => void) => void;
+  /** How often this replica requests a check while it leads. 0 or undefined: never. */
+  readonly verifyIntervalMs?: number | undefined;
+}
+
+interface OpenCheck {
+  readonly snapshot: OpenBackup;
+  readonly digest: ContentDigest;
+  readonly beganAtMs: number;
+  bytes: number;
+  longestStepMs: number;
+}
+
+export interface CheckResult {
+  readonly slot: Slot;
+  readonly digest: string;
+  readonly bytes: number;
+}
+
+export class ContentChecks {
+  readonly #replica: CheckedReplica;
+  readonly #options: ContentCheckOptions;
+  /** Oldest first. Only the first one is being computed. */
+  readonly #open: OpenCheck[] = [];
+  readonly #results: CheckResult[] = [];
+  /** Requests whose command has been applied while its slot is not complete yet. */
+  readonly #waiting: CheckBegun[] = [];
+  #dueAtMs: number;
+  #isStepQueued = false;
+
+  constructor(replica: CheckedReplica, options: ContentCheckOptions) {
+    this.#replica = replica;
+    this.#options = options;
+    this.#dueAtMs = options.clock.nowMs() + this.#intervalMs;
+  }
+
+  /** The newest check that has finished, if it describes the present store. */
+  get latest(): CheckResult | undefined {
+    return this.#results.at(-1);
+  }
+
+  status(): ContentChecksStatus {
+    return {
+      applied: this.#options.applier.applied,
+      checks: [
+        ...this.#results.map((result) => ({ ...result, estimatedBytes: result.bytes })),
+        ...this.#open.map(({ snapshot: { slot, estimatedBytes }, bytes }) => ({
+          slot,
+          digest: null,
+          bytes,
+          estimatedBytes,
+        })),
+      ],
+    };
+  }
+
+  /** Asks all replicas for a check. */
+  request(begun: CheckBegun): void {
+    const settle = (_token: number, outcome: unknown): void => {
+      if (outcome instanceof Failure) begun(outcome);
+      else this.#waiting.push(begun);
+    };
+    this.#replica.write(INTERNAL.check, [], { settle }, 0);
+  }
+
+  /** Requests the scheduled check when it is due. To be called on every tick. */
+  tick(): void {
+    const { clock } = this.#options;
+    const { core } = this.#replica;
+    if (core.role !== 'leader' || this.#open.length > 0 || clock.nowMs() < this.#dueAtMs) return;
+    if (core.configurations.version < SINCE.contentChecks) return;
+    this.#dueAtMs = clock.nowMs() + Math.min(RETRY_MS, this.#intervalMs);
+    // `begin` schedules the next check. After a failure, the time above applies.
+    this.request(() => undefined);
+  }
+
+  /** A slot that holds `kv.check` has just been applied completely. */
+  begin(): void {
+    const snapshot = this.#replica.backups.openBackup();
+    if (snapshot === undefined) return this.abandon('this replica belongs to no cluster');
+    // A replica that catches up meets many checks in a row. The running one and the newest ones are worth finishing.
+    if (this.#open.length === OPEN_CHECKS_MAX) this.#open.splice(1, 1)[0]?.snapshot.close();
+    const beganAtMs = this.#options.clock.nowMs();
+    this.#open.push({ snapshot, digest: new ContentDigest(), beganAtMs, bytes: 0, longestStepMs: 0 });
+    this.#dueAtMs = beganAtMs + this.#intervalMs;
+    this.#queueStep();
+    for (const begun of this.#waiting.splice(0)) begun(snapshot.slot);
+  }
+
+  /** The store has been replaced by a snapshot, or the replica stops: the checks so far no longer describe it. */
+  abandon(reason: string): void {
+    for (const { snapshot } of this.#open.splice(0)) snapshot.close();
+    this.#results.length = 0;
+    for (const begun of this.#waiting.splice(0)) begun(new Failure('unknown', reason));
+  }
+
+  get #intervalMs(): number {
+    const { verifyIntervalMs = 0 } = this.#options;
+    return verifyIntervalMs === 0 ? Number.POSITIVE_INFINITY : verifyIntervalMs;
+  }
+
+  #queueStep(): void {
+    if (this.#isStepQueued || this.#open.length === 0) return;
+    this.#isStepQueued = true;
+    const { defer, rest } = this.#options;
+    rest(() => defer(this.#step));
+  }
+
+  readonly #step = (): void => {
+    this.#isStepQueued = false;
+    const check = this.#open[0];
+    if (check === undefined) return;
+    const { clock } = this.#options;
+    const startMs = clock.nowMs();
+    const isDone = hashSome(check);
+    check.longestStepMs = Math.max(check.longestStepMs, clock.nowMs() - startMs);
+    if (isDone) this.#finish(check);
+    this.#queueStep();
+  };
+
+  #finish(check: OpenCheck): void {
+    const { clock, observe } = this.#options;
+    const { slot, keys } = check.snapshot;
+    this.#open.shift();
+    check.snapshot.close();
+    const digest = check.digest.finish();
+    this.#results.push({ slot, digest, bytes: check.bytes });
+    if (this.#results.length > RESULTS_MAX) this.#results.shift();
+    const durationMs = Math.round(clock.nowMs() - check.beganAtMs);
+    const text =
+      `the content digest at slot ${slot} is ${digest}: ${keys} keys in ${durationMs} ms, ` +
+      `longest step ${check.longestStepMs.toFixed(1)} ms`;
+    observe({ kind: 'notice', name: 'contents-checked', text });
+  }
+}
+
+/** Returns true when the whole view has been hashed. */
+function hashSome(check: OpenCheck): boolean {
+  for (const endBytes = check.bytes + STEP_BYTES; check.bytes < endBytes;) {
+    const chunk = check.snapshot.next();
+    if (chunk === undefined) return true;
+    check.digest.add(contentOf(chunk));
+    check.bytes += chunk.length;
+  }
+  return false;
+}

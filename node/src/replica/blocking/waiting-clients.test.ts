@@ -1,0 +1,156 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { commandByName } from '../../kv/execution/registry.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { NULL_ARRAY } from '../../redis/reply.ts';
+import { Caller } from '../../kv/testing/caller.ts';
+import { OFFER_MS_MAX, WAIT_RETRY_MS } from '../limits.ts';
+import { Failure, type Outcome, type ReplySink } from '../replica-api.ts';
+import { WaitingClients } from './waiting-clients.ts';
+
+interface Written {
+  readonly code: number;
+  readonly args: readonly string[];
+  readonly sink: ReplySink;
+}
+
+/** A replica with a log that applies when the test says so. */
+class Waiting extends Caller {
+  clockMs = 0;
+  log: Written[] = [];
+  readonly answers: Outcome[] = [];
+  leave: (() => void) | undefined;
+  readonly clients = new WaitingClients({
+    self: 1,
+    incarnation: 2,
+    applier: { store: this.store },
+    write: (code, args, sink) => this.log.push({ code, args, sink }),
+  });
+
+  wait(line: string): void {
+    const [name = '', ...args] = line.split(' ');
+    const command = commandByName(name);
+    const plan = command?.waiting?.(args);
+    assert(command !== undefined && plan !== undefined);
+    const sink: ReplySink = {
+      settle: (_token, outcome) => this.answers.push(outcome),
+      beginWait: (_token, leave) => {
+        this.leave = leave;
+      },
+    };
+    this.clients.begin(command.code, args, plan, sink, 0, this.clockMs);
+  }
+
+  /** Applies what is in the log, or fails it, and goes on until it is empty. */
+  apply(): void {
+    this.clients.work(this.clockMs, true);
+    while (this.log.length > 0) {
+      const { code, args, sink } = this.log.shift() as Written;
+      sink.settle(0, this.store.execute(code, args, { nowMs: 0, random: 0 }));
+      this.clients.work(this.clockMs, true);
+    }
+  }
+}
+
+describe('the clients of a replica that wait', () => {
+  it('are answered when an element is there, or when their time is over', () => {
+    const replica = new Waiting();
+    replica.wait('BLPOP l 0');
+    replica.wait('BLPOP l 0.1');
+    replica.apply();
+    replica.call('RPUSH l 1');
+    replica.apply();
+    assert.deepEqual(replica.answers, [['l', '1']]);
+    replica.clockMs = 100;
+    replica.clients.work(replica.clockMs, true);
+    assert.deepEqual(replica.answers.at(-1), NULL_ARRAY);
+    replica.apply();
+    assert.equal(replica.store.waits.size, 0);
+  });
+
+  it('take nothing with them when they go', () => {
+    const replica = new Waiting();
+    replica.wait('BLPOP l 0');
+    replica.apply();
+    replica.call('RPUSH l 1');
+    replica.leave?.();
+    replica.apply();
+    assert.deepEqual(replica.answers, []);
+    assert.equal(replica.call('LLEN l'), 1);
+    assert.equal(replica.store.waits.size, 0);
+  });
+
+  it('are not told that their time is over while an element may be on its way', () => {
+    const replica = new Waiting();
+    replica.wait('BLPOP l 0.1');
+    replica.apply();
+    replica.call('RPUSH l 1');
+    replica.clients.work(0, true);
+    const take = replica.log.shift() as Written;
+    assert.equal(take.code, INTERNAL.takeForWait);
+    replica.clockMs = 200;
+    replica.clients.work(replica.clockMs, true);
+    assert.deepEqual(replica.answers, []);
+    replica.log.unshift(take);
+    replica.apply();
+    assert.deepEqual(replica.answers, [['l', '1']]);
+  });
+
+  it('get their element although a leader is lost, once', () => {
+    const replica = new Waiting();
+    replica.wait('BLPOP l 0');
+    replica.apply();
+    replica.call('RPUSH l 1 2');
+    replica.clients.work(0, true);
+    const take = replica.log.shift() as Written;
+    take.sink.settle(0, new Failure('unknown', 'no quorum'));
+    // It is applied all the same, later.
+    replica.clockMs = WAIT_RETRY_MS;
+    replica.clients.work(replica.clockMs, true);
+    replica.store.execute(take.code, take.args, { nowMs: 0, random: 0 });
+    replica.apply();
+    assert.deepEqual(replica.answers, [['l', '1']]);
+    assert.equal(replica.call('LLEN l'), 1);
+  });
+
+  it('keep waiting when the others took their replica for dead', () => {
+    const replica = new Waiting();
+    replica.wait('BLPOP l 0');
+    replica.apply();
+    replica.store.execute(INTERNAL.endWaitsOf, ['1-2'], { nowMs: 0, random: 0 });
+    assert.equal(replica.store.waits.size, 0);
+    replica.apply();
+    replica.call('RPUSH l 1');
+    replica.apply();
+    assert.deepEqual(replica.answers, [['l', '1']]);
+  });
+
+  it('are told at a shutdown that a request on its way to the log may be done', () => {
+    const replica = new Waiting();
+    replica.wait('BLPOP empty 0');
+    replica.apply();
+    replica.wait('BLPOP l 0');
+    replica.clients.refuseAll('shutting down');
+    assert.deepEqual(
+      replica.answers.map((answer) => (answer as Failure).kind),
+      ['notDone', 'unknown'],
+    );
+  });
+
+  it('do not wait behind those of a process that has ended', () => {
+    const replica = new Waiting();
+    const code = String(commandByName('BLPOP')?.code);
+    for (const process of ['1-1', '7-1'])
+      replica.store.execute(INTERNAL.beginWait, [process, '1', '0', code, 'l', '0'], { nowMs: 0, random: 0 });
+    replica.wait('BLPOP l 0');
+    replica.apply();
+    // That of this replica's earlier process has gone at once; the other replica is silent.
+    assert.equal(replica.store.waits.size, 2);
+    replica.call('RPUSH l 1');
+    replica.apply();
+    assert.deepEqual(replica.answers, []);
+    replica.clockMs = OFFER_MS_MAX + 1;
+    replica.apply();
+    assert.deepEqual(replica.answers, [['l', '1']]);
+  });
+});

@@ -1,0 +1,278 @@
+/**
+ * The clients of this replica that wait for an element, such as those of `BLPOP`. Who waits is a part of the state (`kv/state/waits.ts`); here is what
+ * only this process knows: whether the client is still there, and how long it will wait.
+ *
+ *     client ──► begin ──► (waits) ──► offered ──► take ──► reply
+ *                                │
+ *                                └──► gone, or its time is over: end
+ *
+ * A client whose time is over is answered at once, since nobody but this process takes an element for it. All other steps are commands of the log,
+ * sent again until they are done.
+ */
+import type { Applier } from '../apply/applier.ts';
+import { keysOfCommand } from '../../kv/declaration/command-keys.ts';
+import { knownCommand } from '../../kv/execution/registry.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { ErrorReply, NULL_ARRAY } from '../../redis/reply.ts';
+import type { Reply } from '../../redis/reply.ts';
+import type { Store } from '../../kv/store.ts';
+import { type Wait, WAITING, type WaitListener, type WaitPlan } from '../../kv/state/waits.ts';
+import { Handovers } from './handovers.ts';
+import { OFFER_MS_MAX, WAIT_RETRY_MS } from '../limits.ts';
+import { Failure, type Outcome, type ReplySink } from '../replica-api.ts';
+
+type WriteToLog = (code: number, args: readonly string[], sink: ReplySink, token: number) => void;
+
+export interface WaitingClientsOptions {
+  readonly self: number;
+  readonly incarnation: number;
+  readonly applier: Pick<Applier, 'store'>;
+  readonly write: WriteToLog;
+}
+
+interface WaitingClient {
+  readonly number: string;
+  readonly code: number;
+  readonly args: readonly string[];
+  readonly sink: ReplySink;
+  readonly token: number;
+  readonly deadlineMs: number;
+  /** Its place in the order of all who wait; 0 until the log has given it one. */
+  ticket: number;
+  /** Commands that take an element for it: how many were sent, and up to which one their outcomes are known. */
+  takesSent: number;
+  takesKnown: number;
+}
+
+interface Task {
+  readonly atMs: number;
+  readonly run: () => void;
+}
+
+export class WaitingClients implements WaitListener {
+  readonly handovers = new Handovers();
+  readonly #options: WaitingClientsOptions;
+  /** The name of this process in the state; others of the same replica begin alike. */
+  readonly #process: string;
+  readonly #clients = new Map<string, WaitingClient>();
+  /** Offers to clients of any replica, and since when they stand. */
+  readonly #offers = new Map<Wait, number>();
+  /** What the listener may not do itself, and what has to be done again. */
+  #tasks: Task[] = [];
+  readonly #endingProcesses = new Set<string>();
+  #lastNumber = 0;
+  #firstDeadlineMs = Number.POSITIVE_INFINITY;
+  #nowMs = 0;
+
+  constructor(options: WaitingClientsOptions) {
+    this.#options = options;
+    this.#process = `${options.self}-${options.incarnation}`;
+    this.attach(options.applier.store);
+  }
+
+  get count(): number {
+    return this.#clients.size;
+  }
+
+  /** The state has come from the disk or from a peer: what happened before is not known. */
+  attach(store: Store): void {
+    store.waits.listener = this;
+    this.#offers.clear();
+    for (const wait of store.waits.all()) {
+      this.began(wait);
+      if (wait.offeredAt !== undefined) this.offered(wait);
+    }
+    for (const client of this.#clients.values()) {
+      if (client.ticket === 0 || store.waits.get(this.#process, client.number) !== undefined) continue;
+      this.#answer(client, new Failure('unknown', 'this replica loaded a snapshot of a peer meanwhile'));
+    }
+  }
+
+  /** A command that may wait, as a client sends it. */
+  begin(
+    code: number,
+    args: readonly string[],
+    planned: WaitPlan | ErrorReply,
+    sink: ReplySink,
+    token: number,
+    nowMs: number,
+  ): void {
+    if (planned instanceof ErrorReply) return sink.settle(token, planned);
+    this.#lastNumber += 1;
+    const number = String(this.#lastNumber);
+    const deadlineMs = planned.timeoutMs === 0 ? Number.POSITIVE_INFINITY : nowMs + planned.timeoutMs;
+    const client = { number, code, args, sink, token, deadlineMs, ticket: 0, takesSent: 0, takesKnown: 0 };
+    this.#clients.set(number, client);
+    this.#firstDeadlineMs = Math.min(this.#firstDeadlineMs, deadlineMs);
+    this.#begin(client);
+  }
+
+  /** In each turn, behind what has been applied. It costs nothing while nothing happens. */
+  work(nowMs: number, isLeader: boolean): void {
+    this.#nowMs = nowMs;
+    if (this.#offers.size > 0) this.#reviewOffers(isLeader);
+    if (nowMs >= this.#firstDeadlineMs) this.#expire();
+    if (this.#tasks.length === 0) return;
+    const tasks = this.#tasks;
+    this.#tasks = [];
+    for (const task of tasks) {
+      if (task.atMs <= nowMs) task.run();
+      else this.#tasks.push(task);
+    }
+  }
+
+  /** Nobody waits here any more: the replica shuts down. */
+  refuseAll(reason: string): void {
+    this.handovers.endAll();
+    for (const client of this.#clients.values()) {
+      // Without a ticket its first attempt is still on its way through the log.
+      const mayBeDone = client.ticket === 0 || isTaking(client);
+      this.#answer(client, new Failure(mayBeDone ? 'unknown' : 'notDone', reason));
+      this.#end(client.number);
+    }
+  }
+
+  // --- What the state tells while commands are applied ----------------------------------------------
+
+  began(wait: Wait): void {
+    const client = this.#clientOf(wait);
+    if (client !== undefined) {
+      const isNew = client.ticket === 0;
+      client.ticket = wait.ticket;
+      if (isNew)
+        client.sink.beginWait?.(
+          client.token,
+          () => this.#leave(client),
+          () => isTaking(client),
+        );
+    } else if (wait.process === this.#process) this.#end(wait.number);
+    else if (wait.process.startsWith(`${this.#options.self}-`)) this.#endAllOf(wait.process);
+  }
+
+  offered(wait: Wait): void {
+    this.#offers.set(wait, this.#nowMs);
+    if (wait.process !== this.#process) return;
+    const client = this.#clientOf(wait);
+    if (client === undefined) return this.#end(wait.number);
+    const keys = keysOfCommand(knownCommand(client.code).name, client.args).map(({ key }) => key);
+    const end = this.handovers.begin(keys);
+    this.#later(0, () => this.#take(client, end));
+  }
+
+  ended(wait: Wait, reply: Reply | undefined): void {
+    this.#offers.delete(wait);
+    const client = this.#clientOf(wait);
+    if (client === undefined) return;
+    if (reply !== undefined) this.#answer(client, reply);
+    // The others took this process for dead: its clients go back to their places.
+    else this.#later(0, () => this.#begin(client));
+  }
+
+  // --- Commands of the log ------------------------------------------------------------------------
+
+  #begin(client: WaitingClient): void {
+    if (!this.#isHere(client)) return;
+    const { number, ticket, code, args } = client;
+    const all = [this.#process, number, String(ticket), String(code), ...args];
+    this.#write(INTERNAL.beginWait, all, (outcome) => {
+      if (outcome === WAITING) return;
+      if (!(outcome instanceof Failure)) return this.#answer(client, outcome);
+      if (ticket > 0) return this.#later(WAIT_RETRY_MS, () => this.#begin(client));
+      this.#answer(client, outcome);
+      if (outcome.kind === 'unknown') this.#end(number);
+    });
+  }
+
+  /** The reply comes by way of `ended`, however long it takes until the command is applied. */
+  #take(client: WaitingClient, endHandover?: () => void): void {
+    if (!this.#isHere(client)) return endHandover?.();
+    client.takesSent += 1;
+    const take = client.takesSent;
+    this.#write(INTERNAL.takeForWait, [this.#process, client.number], (outcome) => {
+      endHandover?.();
+      // Commands of one process are applied in their order: with this one, all before it are known.
+      const isKnown = !(outcome instanceof Failure);
+      if (isKnown || (outcome.kind === 'notDone' && client.takesKnown === take - 1)) client.takesKnown = take;
+      if (isKnown) return;
+      if (this.#nowMs < client.deadlineMs) return this.#later(WAIT_RETRY_MS, () => this.#take(client));
+      if (!isTaking(client)) return;
+      this.#answer(client, new Failure('unknown', outcome.reason));
+      this.#end(client.number);
+    });
+  }
+
+  #end(number: string): void {
+    this.#writeUntilDone(INTERNAL.endWait, [this.#process, number]);
+  }
+
+  /** The command ends all that have begun before it: one is enough at a time. */
+  #endAllOf(process: string): void {
+    if (this.#endingProcesses.has(process)) return;
+    this.#endingProcesses.add(process);
+    this.#writeUntilDone(INTERNAL.endWaitsOf, [process], () => this.#endingProcesses.delete(process));
+  }
+
+  #writeUntilDone(code: number, args: readonly string[], done?: () => void, delayMs = 0): void {
+    this.#later(delayMs, () =>
+      this.#write(code, args, (outcome) => {
+        if (outcome instanceof Failure) this.#writeUntilDone(code, args, done, WAIT_RETRY_MS);
+        else done?.();
+      }),
+    );
+  }
+
+  #write(code: number, args: readonly string[], done: (outcome: Outcome) => void): void {
+    this.#options.write(code, args, { settle: (_token, outcome) => done(outcome) }, 0);
+  }
+
+  #later(delayMs: number, run: () => void): void {
+    this.#tasks.push({ atMs: delayMs === 0 ? 0 : this.#nowMs + delayMs, run });
+  }
+
+  // --- The clients --------------------------------------------------------------------------------
+
+  #clientOf({ process, number }: Wait): WaitingClient | undefined {
+    return process === this.#process ? this.#clients.get(number) : undefined;
+  }
+
+  #isHere({ number }: WaitingClient): boolean {
+    return this.#clients.has(number);
+  }
+
+  #answer(client: WaitingClient, outcome: Outcome): void {
+    if (this.#clients.delete(client.number)) client.sink.settle(client.token, outcome);
+  }
+
+  /** The connection is closed. */
+  #leave(client: WaitingClient): void {
+    if (this.#clients.delete(client.number)) this.#end(client.number);
+  }
+
+  #expire(): void {
+    this.#firstDeadlineMs = Number.POSITIVE_INFINITY;
+    for (const client of this.#clients.values()) {
+      if (client.deadlineMs <= this.#nowMs && client.ticket > 0 && !isTaking(client)) {
+        this.#answer(client, NULL_ARRAY);
+        this.#end(client.number);
+      } else this.#firstDeadlineMs = Math.min(this.#firstDeadlineMs, client.deadlineMs);
+    }
+  }
+
+  /** A process that does not take what it is offered is dead, or nearly so: the leader lets others have it. */
+  #reviewOffers(isLeader: boolean): void {
+    const silent = new Set<string>();
+    for (const [wait, sinceMs] of this.#offers) {
+      if (wait.offeredAt === undefined) this.#offers.delete(wait);
+      else if (isLeader && this.#nowMs - sinceMs > OFFER_MS_MAX) {
+        silent.add(wait.process);
+        this.#offers.set(wait, this.#nowMs);
+      }
+    }
+    for (const process of silent) this.#endAllOf(process);
+  }
+}
+
+/** An element may be on its way to the client. */
+function isTaking({ takesSent, takesKnown }: WaitingClient): boolean {
+  return takesKnown < takesSent;
+}

@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { commandByName } from '../../kv/execution/registry.ts';
+import { KeyedReply, NULL_ARRAY } from '../../redis/reply.ts';
+import { Caller } from '../../kv/testing/caller.ts';
+import type { Outcome } from '../replica-api.ts';
+import { WaitingReads } from './waiting-reads.ts';
+
+/** A store with one client that reads it, and what the client has been answered. */
+class Reader extends Caller {
+  clockMs = 0;
+  readonly reads = new WaitingReads(
+    () => this.store,
+    () => this.clockMs,
+  );
+  outcomes: Outcome[] = [];
+  leave: (() => void) | undefined;
+
+  read(line: string): void {
+    const [name = '', ...args] = line.split(' ');
+    const code = commandByName(name)?.code as number;
+    const sink = this.reads.around(code, args, {
+      settle: (_token, outcome) => this.outcomes.push(outcome),
+      beginWait: (_token, leave) => {
+        this.leave = leave;
+      },
+    });
+    sink.settle(0, this.call(line));
+  }
+
+  /** What has been answered by the end of a turn, since the last one. */
+  answers(): Outcome[] {
+    this.reads.work({ nowMs: this.nowMs, random: 0 });
+    return this.outcomes.splice(0);
+  }
+}
+
+describe('reads that wait', () => {
+  it('are answered with what comes after their beginning', () => {
+    const client = new Reader();
+    client.call('XADD s 1-1 f old');
+    client.read('XREAD BLOCK 0 STREAMS other s $ $');
+    assert.deepEqual(client.answers(), []);
+    client.call('XADD s 1-2 f new');
+    assert.deepEqual(client.answers(), [new KeyedReply([['s', [['1-2', ['f', 'new']]]]])]);
+    client.call('XADD s 1-3 f later');
+    assert.deepEqual(client.answers(), []);
+  });
+
+  it('do not wait when there is something, or when they are not asked to', () => {
+    const client = new Reader();
+    client.read('XREAD STREAMS s 0');
+    client.call('XADD s 1-1 f v');
+    client.read('XREAD BLOCK 0 STREAMS s 0');
+    assert.deepEqual(client.answers(), [NULL_ARRAY, new KeyedReply([['s', [['1-1', ['f', 'v']]]]])]);
+    assert.equal(client.leave, undefined);
+  });
+
+  it('end in time, or with their client', () => {
+    const client = new Reader();
+    client.read('XREAD BLOCK 100 STREAMS s $');
+    client.clockMs = 99;
+    assert.deepEqual(client.answers(), []);
+    client.clockMs = 100;
+    assert.deepEqual(client.answers(), [NULL_ARRAY]);
+    client.read('XREAD BLOCK 0 STREAMS s $');
+    client.leave?.();
+    client.call('XADD s 1-1 f v');
+    assert.deepEqual(client.answers(), []);
+  });
+});

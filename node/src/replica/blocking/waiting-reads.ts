@@ -1,0 +1,118 @@
+/**
+ * Reads of this replica's clients that wait until a key changes: `XREAD` with `BLOCK`. They take nothing from each other, so the log need not know
+ * of them: each replica looks again when it has applied a change.
+ */
+import { commandByCode } from '../../kv/execution/registry.ts';
+import type { Context, WatchPlan } from '../../kv/declaration/command.ts';
+import { WRONG_TYPE } from '../../kv/error-replies.ts';
+import { NULL_ARRAY } from '../../redis/reply.ts';
+import type { Store } from '../../kv/store.ts';
+import { WAITING_READS_PER_TURN } from '../limits.ts';
+import { ReadGuard } from '../reads/read-guard.ts';
+import { Failure, type Outcome, type ReplySink } from '../replica-api.ts';
+
+interface WaitingRead {
+  readonly code: number;
+  readonly args: readonly string[];
+  readonly keys: readonly string[];
+  readonly sink: ReplySink;
+  readonly token: number;
+  readonly deadlineMs: number;
+}
+
+export class WaitingReads {
+  readonly #store: () => Store;
+  readonly #nowMs: () => number;
+  readonly #guard: ReadGuard;
+  readonly #reads = new Set<WaitingRead>();
+  readonly #byKey = new Map<string, Set<WaitingRead>>();
+  /** Those that have to look again. */
+  readonly #changed = new Set<WaitingRead>();
+  #firstDeadlineMs = Number.POSITIVE_INFINITY;
+
+  constructor(store: () => Store, nowMs: () => number, guard = new ReadGuard()) {
+    this.#guard = guard;
+    this.#store = store;
+    this.#nowMs = nowMs;
+    this.attach();
+  }
+
+  /** Another state has taken the place of the one before. */
+  attach(): void {
+    const { waits } = this.#store();
+    waits.watched = this.#byKey;
+    waits.onChange = (key) => {
+      for (const read of this.#byKey.get(key) ?? []) this.#changed.add(read);
+    };
+    for (const read of this.#reads) this.#changed.add(read);
+  }
+
+  /** Where the reply of a read goes that waits when it finds nothing; the sink itself for any other. */
+  around(code: number, args: readonly string[], sink: ReplySink): ReplySink {
+    const plan = commandByCode(code)?.watching?.(args);
+    if (plan === undefined) return sink;
+    return {
+      settle: (token, outcome) => {
+        if (outcome === NULL_ARRAY) this.#begin(code, plan, sink, token);
+        else sink.settle(token, outcome);
+      },
+      sinceMs: (token) => sink.sinceMs?.(token) ?? Number.POSITIVE_INFINITY,
+    };
+  }
+
+  /** In each turn, behind what has been applied. True when there is more to do. */
+  work(context: Context): boolean {
+    if (this.#nowMs() >= this.#firstDeadlineMs) this.#expire();
+    let left = WAITING_READS_PER_TURN;
+    for (const read of this.#changed) {
+      if (left === 0) return true;
+      left -= 1;
+      this.#changed.delete(read);
+      const reply = this.#guard.execute(this.#store(), read.code, read.args, context);
+      // A key of another type may become a stream again.
+      if (reply !== NULL_ARRAY && reply !== WRONG_TYPE) this.#answer(read, reply);
+    }
+    return false;
+  }
+
+  refuseAll(reason: string): void {
+    for (const read of this.#reads) this.#answer(read, new Failure('notDone', reason));
+  }
+
+  /** The store is still as the read has seen it. */
+  #begin(code: number, plan: WatchPlan, sink: ReplySink, token: number): void {
+    const deadlineMs = plan.timeoutMs === 0 ? Number.POSITIVE_INFINITY : this.#nowMs() + plan.timeoutMs;
+    const read = { code, args: plan.argsFrom(this.#store()), keys: plan.keys, sink, token, deadlineMs };
+    this.#reads.add(read);
+    this.#firstDeadlineMs = Math.min(this.#firstDeadlineMs, deadlineMs);
+    for (const key of plan.keys) {
+      const reads = this.#byKey.get(key) ?? new Set();
+      this.#byKey.set(key, reads.add(read));
+    }
+    sink.beginWait?.(token, () => this.#forget(read));
+  }
+
+  #answer(read: WaitingRead, outcome: Outcome): void {
+    this.#forget(read);
+    read.sink.settle(read.token, outcome);
+  }
+
+  #forget(read: WaitingRead): void {
+    this.#reads.delete(read);
+    this.#changed.delete(read);
+    for (const key of read.keys) {
+      const reads = this.#byKey.get(key);
+      reads?.delete(read);
+      if (reads?.size === 0) this.#byKey.delete(key);
+    }
+  }
+
+  #expire(): void {
+    const nowMs = this.#nowMs();
+    this.#firstDeadlineMs = Number.POSITIVE_INFINITY;
+    for (const read of this.#reads) {
+      if (read.deadlineMs <= nowMs) this.#answer(read, NULL_ARRAY);
+      else this.#firstDeadlineMs = Math.min(this.#firstDeadlineMs, read.deadlineMs);
+    }
+  }
+}

@@ -1,0 +1,47 @@
+/**
+ * Whether this replica should get clients. It depends on this replica alone: during an election all replicas
+ * stay ready, and requests wait for the new leader.
+ */
+import type { Slot } from '../../paxos/ballot.ts';
+import type { QuarantineStatus } from '../../paxos/quarantine.ts';
+import type { PeerRegistry } from '../peers/peer-registry.ts';
+import { quarantineReason } from '../members/quarantine-monitor.ts';
+import { BEHIND_MS, BEHIND_SLOTS_MAX } from '../limits.ts';
+
+export class Readiness {
+  /** True once it has caught up with a leader since the start; never set back. */
+  #wasCaughtUp = false;
+  #caughtUpAtMs = 0;
+
+  /**
+   * True when it has caught up with its leader for the first time. `lastHeard` is 0 until a leader has been
+   * heard, this replica itself included.
+   */
+  note(nowMs: number, applied: Slot, lastHeard: Slot): boolean {
+    if (lastHeard - applied <= BEHIND_SLOTS_MAX) this.#caughtUpAtMs = nowMs;
+    if (this.#wasCaughtUp || lastHeard === 0 || applied < lastHeard) return false;
+    this.#wasCaughtUp = true;
+    return true;
+  }
+
+  /** True if it has caught up with a leader since the start. */
+  get wasCaughtUp(): boolean {
+    return this.#wasCaughtUp;
+  }
+
+  reasons(
+    nowMs: number,
+    { membership, waitsFor }: Pick<PeerRegistry, 'membership' | 'waitsFor'>,
+    quarantine?: QuarantineStatus,
+  ): string[] {
+    if (membership === 'unjoined')
+      return [`it belongs to no cluster: ${waitsFor() ?? 'waiting to be added to one'}`];
+    if (membership === 'catchingUp')
+      return ['it is catching up, and has not reached its own addition to the cluster yet'];
+    const reasons: string[] = quarantine === undefined ? [] : [quarantineReason(quarantine)];
+    if (!this.#wasCaughtUp) reasons.push('it has not caught up with a leader since it started');
+    if (nowMs - this.#caughtUpAtMs > BEHIND_MS)
+      reasons.push(`it is more than ${BEHIND_SLOTS_MAX} slots behind`);
+    return reasons;
+  }
+}

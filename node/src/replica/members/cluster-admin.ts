@@ -1,0 +1,310 @@
+/**
+ * Requests of operators: changes of members, transfers of leadership, the bootstrap. Each may be repeated; what
+ * is done already is reported as done. A change of members is answered when it is complete: the new members
+ * vote, a quorum of them holds everything before the change, and the old ones are no longer needed.
+ */
+import { type ReplicaId, replicaText, type Slot } from '../../paxos/ballot.ts';
+import type { Addresses, Configuration, Member } from '../../paxos/configuration.ts';
+import type { Leader } from '../../paxos/leader.ts';
+import type { Event } from '../../paxos/message.ts';
+import type { Paxos } from '../../paxos/paxos.ts';
+import type { Timing } from '../../paxos/timing.ts';
+import { OLDER_RELEASE, SINCE, VERSION, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
+import { TRANSFER_MS_MAX } from '../../paxos/leader.ts';
+import type { AdminAnswer, AdminDone, AdminRefusal, BootstrapRequest, ReplicaAdmin } from '../admin-api.ts';
+import type { PeerRegistry } from '../peers/peer-registry.ts';
+import { ADMIN_DEADLINE_MS, ADMIN_REQUESTS_MAX, ALPHA, CAUGHT_UP_SLOTS_MAX } from '../limits.ts';
+import { type Change, decide } from './membership.ts';
+import type { Clock } from '../time/clock.ts';
+import type { ClusterVersionUpgrade } from './cluster-version-upgrade.ts';
+
+export interface ClusterAdminOptions {
+  readonly self: ReplicaId;
+  readonly addresses: Addresses;
+  readonly timing: Timing;
+  readonly clock: Clock;
+  readonly versionUpgrade: ClusterVersionUpgrade;
+  readonly step: (event: Event) => void;
+  /** Bootstraps a cluster; only while `isEmpty`. */
+  readonly bootstrap: (cluster: string, configuration: Configuration) => void;
+  readonly peerRegistry: PeerRegistry;
+  /** A turn shall come soon. */
+  readonly wake: () => void;
+}
+
+type Done = (answer: AdminAnswer) => void;
+
+/** A request that waits: `review` answers with what has come of it, or undefined while it has to wait on. */
+interface Waiting {
+  readonly untilMs: number;
+  readonly done: Done;
+  review(): AdminAnswer | undefined;
+}
+
+export class ClusterAdmin implements ReplicaAdmin {
+  readonly #options: ClusterAdminOptions;
+  readonly #core: Paxos;
+  #waiting: Waiting[] = [];
+  #closed = false;
+
+  constructor(core: Paxos, options: ClusterAdminOptions) {
+    this.#core = core;
+    this.#options = options;
+  }
+
+  addLearner(id: ReplicaId, addresses: Addresses, done: Done): void {
+    this.#change({ kind: 'addLearner', id, addresses }, done);
+  }
+
+  /** Not a request of operators: the leader has found a member at other addresses. */
+  move(id: ReplicaId, addresses: Addresses, done: Done): void {
+    this.#change({ kind: 'move', id, addresses }, done);
+  }
+
+  promote(id: ReplicaId, done: Done): void {
+    this.#change({ kind: 'promote', id }, done);
+  }
+
+  remove(id: ReplicaId, done: Done): void {
+    this.#change({ kind: 'remove', id }, done);
+  }
+
+  transfer(to: ReplicaId | undefined, done: Done): void {
+    let begun: Leader | undefined;
+    this.#wait(done, ADMIN_DEADLINE_MS, () => {
+      if (begun !== undefined) return this.#reviewTransfer(begun, to);
+      const answer = this.#beginTransfer(to);
+      if (answer !== 'begun') return answer;
+      begun = this.#core.leadership;
+      return undefined;
+    });
+  }
+
+  trust(id: ReplicaId, done: Done): void {
+    const { self, step } = this.#options;
+    const name = replicaText(id);
+    if (id !== self) {
+      return done(
+        refusal('other-replica', `this is ${replicaText(self)}: send the request to ${name} itself`),
+      );
+    }
+    if (this.#core.quarantine === undefined) return done(finished(`${name} is not quarantined`, true));
+    this.#wait(done, ADMIN_DEADLINE_MS, () => {
+      if (this.#core.quarantine === undefined) return finished(`${name} votes again`);
+      step({ kind: 'trust' });
+      return undefined;
+    });
+  }
+
+  bootstrap(request: BootstrapRequest, done: Done): void {
+    const { cluster } = request;
+    const refused = this.#bootstrapRefusal(request);
+    if (refused !== undefined) return done(refused);
+    if (this.#options.peerRegistry.isEmpty) {
+      const own: Member = { id: this.#options.self, voter: true, addresses: this.#options.addresses };
+      const others = request.members.filter((member) => member.id !== own.id);
+      const members = [own, ...others.map((member) => ({ ...member, voter: true }))];
+      // Other members may run an older release. The leader raises the version soon.
+      const version = others.length > 0 ? VERSION_OLDEST : VERSION;
+      this.#options.bootstrap(cluster, { version, alpha: ALPHA, members, removed: [] });
+      this.#wait(done, ADMIN_DEADLINE_MS, () =>
+        this.#options.peerRegistry.cluster === cluster
+          ? finished(`bootstrapped cluster ${cluster}`)
+          : undefined,
+      );
+      return;
+    }
+    this.#wait(done, ADMIN_DEADLINE_MS, () =>
+      this.#options.peerRegistry.cluster === cluster && this.#core.configurations.known
+        ? finished(`this replica already belongs to cluster ${cluster}`, true)
+        : undefined,
+    );
+  }
+
+  /** To be called in every turn: answers what can be answered. */
+  review(): void {
+    if (this.#waiting.length === 0) return;
+    const nowMs = this.#options.clock.nowMs();
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    for (const each of waiting) {
+      const late = nowMs >= each.untilMs;
+      const answer = each.review() ?? (late ? refusal('unknown-outcome', LATE) : undefined);
+      if (answer === undefined) this.#waiting.push(each);
+      else each.done(answer);
+    }
+  }
+
+  close(reason: string): void {
+    this.#closed = true;
+    for (const { done } of this.#waiting.splice(0)) done(refusal('unknown-outcome', reason));
+  }
+
+  #wait(done: Done, patienceMs: number, review: () => AdminAnswer | undefined): void {
+    if (this.#closed) return done(refusal('not-done', 'this replica is shutting down'));
+    if (this.#waiting.length >= ADMIN_REQUESTS_MAX) {
+      return done(
+        refusal(
+          'not-done',
+          `${ADMIN_REQUESTS_MAX} requests are waiting, which is the limit: try again later`,
+        ),
+      );
+    }
+    this.#waiting.push({ untilMs: this.#options.clock.nowMs() + patienceMs, done, review });
+    this.#options.wake();
+  }
+
+  // --- Members ----------------------------------------------------------------------------------
+
+  #change(change: Change, done: Done): void {
+    let leadership: Leader | undefined;
+    let settledBy: Slot = 0;
+    let text = '';
+    this.#wait(done, ADMIN_DEADLINE_MS, () => {
+      if (leadership !== undefined && this.#core.leadership !== leadership) {
+        return refusal('unknown-outcome', LOST);
+      }
+      if (settledBy > 0) return this.#core.chosen >= settledBy ? finished(text) : undefined;
+      const decided = this.#decide(change);
+      if (typeof decided !== 'object' || !('settledBy' in decided)) return decided;
+      leadership = this.#core.leadership;
+      ({ settledBy, text } = decided);
+      return undefined;
+    });
+  }
+
+  /** Proposes the change, if it is allowed; undefined when it must wait for room. */
+  #decide(change: Change): AdminAnswer | { readonly settledBy: Slot; readonly text: string } | undefined {
+    const { configurations, leadership } = this.#core;
+    if (leadership === undefined) return this.#notLeader();
+    const configuration = configurations.latest;
+    // A new leader does not know yet what its predecessor has changed.
+    if (configuration === undefined || !leadership.barrierChosen) return undefined;
+    const { changeUnderWay } = leadership;
+    const { supports } = this.#options.versionUpgrade;
+    const view = { configuration, changeUnderWay, caughtUp: this.#caughtUp(leadership), supports };
+    const decision = decide(change, view);
+    if (decision.kind === 'refuse') return refusal(decision.code, decision.reason);
+    if (decision.kind === 'already') {
+      // It may be under way still.
+      return leadership.changeUnderWay ? undefined : finished(decision.reason, true);
+    }
+    if (!leadership.mayConfigure) return undefined;
+    this.#options.step({ kind: 'configure', configuration: decision.configuration });
+    return { settledBy: leadership.settledBy, text: doneTo(change) };
+  }
+
+  /** Members that were heard lately and have everything but what is in flight. */
+  #caughtUp(leadership: Leader): ReadonlySet<ReplicaId> {
+    const caughtUp = new Set([this.#options.self]);
+    const heardMs = this.#options.clock.nowMs() - this.#options.timing.electionMaxMs;
+    for (const { id } of this.#core.configurations.latest?.members ?? []) {
+      const progress = leadership.progressOf(id);
+      if (progress === undefined || !progress.streaming || progress.heardAtMs < heardMs) continue;
+      if (leadership.last - progress.mark <= CAUGHT_UP_SLOTS_MAX) caughtUp.add(id);
+    }
+    return caughtUp;
+  }
+
+  #notLeader(): AdminRefusal {
+    const { leader, configurations } = this.#core;
+    const member = configurations.latest?.members.find(({ id }) => id === leader);
+    if (member === undefined)
+      return refusal('not-done', 'no leader is known, and the request was not executed: try again');
+    return {
+      ...refusal('not-leader', `${replicaText(member.id)} is the leader: send the request there`),
+      leader: member,
+    };
+  }
+
+  // --- The lead ---------------------------------------------------------------------------------
+
+  /** Undefined when it has to wait until this leader has chosen something. */
+  #beginTransfer(to: ReplicaId | undefined): AdminAnswer | 'begun' | undefined {
+    const { leadership, configurations, chosen } = this.#core;
+    if (leadership === undefined) return this.#notLeader();
+    if (to === this.#options.self) return finished(`${replicaText(to)} is already the leader`, true);
+    if (configurations.version < SINCE.transfers) return refusal('older-release', OLDER_RELEASE);
+    if (leadership.transferTarget !== undefined) {
+      return refusal(
+        'transfer-under-way',
+        `leadership is being transferred to ${replicaText(leadership.transferTarget)}`,
+      );
+    }
+    if (leadership.changeUnderWay) {
+      return refusal('change-under-way', 'a change of members is under way: try again when it is complete');
+    }
+    const voters = configurations.at(chosen + 1).members.filter((member) => member.voter);
+    const caughtUp = this.#caughtUp(leadership);
+    const candidates = voters
+      .map(({ id }) => id)
+      .filter((id) => id !== this.#options.self && caughtUp.has(id));
+    const markOf = (id: ReplicaId): Slot => leadership.progressOf(id)?.mark ?? 0;
+    const [mostCaughtUp] = candidates.toSorted((one, other) => markOf(other) - markOf(one));
+    const transferTarget = to ?? mostCaughtUp;
+    if (transferTarget === undefined) return refusal('not-caught-up', 'no other voter has caught up');
+    if (!voters.some(({ id }) => id === transferTarget)) {
+      return refusal('unknown-id', `${replicaText(transferTarget)} is not a voter of this cluster`);
+    }
+    if (!candidates.includes(transferTarget)) {
+      return refusal('not-caught-up', `${replicaText(transferTarget)} is not connected or has not caught up`);
+    }
+    if (!leadership.mayTransfer) return undefined;
+    this.#options.step({ kind: 'transfer', to: transferTarget });
+    return 'begun';
+  }
+
+  #reviewTransfer(begun: Leader, to: ReplicaId | undefined): AdminAnswer | undefined {
+    const { leadership, leader } = this.#core;
+    if (leadership === begun) {
+      if (begun.transferTarget !== undefined) return undefined;
+      return refusal('not-done', `the target did not become the leader within ${TRANSFER_MS_MAX} ms`);
+    }
+    if (leader === undefined) return undefined;
+    if (to !== undefined && leader !== to)
+      return refusal('not-done', `${replicaText(leader)} became the leader instead`);
+    return finished(`${replicaText(leader)} leads`);
+  }
+
+  // --- BootstrapRequest ---------------------------------------------------------------------------------
+
+  #bootstrapRefusal({ cluster, replica, members }: BootstrapRequest): AdminRefusal | undefined {
+    const { self } = this.#options;
+    if (replica !== undefined && replica !== self) {
+      return refusal('other-replica', `this is ${replicaText(self)}, not ${replicaText(replica)}`);
+    }
+    const own = this.#options.peerRegistry.cluster;
+    if (own !== undefined && own !== cluster) {
+      return refusal(
+        'other-cluster',
+        `this replica belongs to cluster ${own}, and cannot bootstrap another one`,
+      );
+    }
+    if (own === undefined && !this.#options.peerRegistry.isEmpty) {
+      return refusal('other-cluster', 'this replica is joining a cluster, and cannot bootstrap one');
+    }
+    if (members.length > 0 && !members.some(({ id }) => id === self)) {
+      return refusal('other-replica', `the members must include this replica, ${replicaText(self)}`);
+    }
+    return undefined;
+  }
+}
+
+const LATE = 'the outcome was not known in time: repeat the request, which is safe';
+const LOST =
+  'the leader changed before the outcome was known: repeat the request at the new leader, which is safe';
+
+function refusal(code: AdminRefusal['code'], reason: string): AdminRefusal {
+  return { kind: 'refused', code, reason };
+}
+
+function finished(text: string, already = false): AdminDone {
+  return { kind: 'done', already, text };
+}
+
+function doneTo({ kind, id }: Change): string {
+  const name = replicaText(id);
+  if (kind === 'remove') return `${name} is removed`;
+  if (kind === 'move') return `${name} has its new addresses`;
+  return kind === 'promote' ? `${name} is a voter` : `${name} is a learner`;
+}

@@ -1,0 +1,89 @@
+/**
+ * Drives the quarantine of a replica whose directory is a copy: see `paxos/quarantine.ts`. To get a slot that
+ * was proposed after its start, the replica sends a read of its own through the log, as a client would.
+ */
+import assert from 'node:assert/strict';
+import type { Observer } from '../../events/replica-events.ts';
+import { commandByName } from '../../kv/execution/registry.ts';
+import { replicaText } from '../../paxos/ballot.ts';
+import type { Event } from '../../paxos/message.ts';
+import type { Paxos } from '../../paxos/paxos.ts';
+import type { QuarantineStatus } from '../../paxos/quarantine.ts';
+import type { WriteAheadLog } from '../../storage/write-ahead-log.ts';
+import { Failure, type ReplicaApi, type ReplySink } from '../replica-api.ts';
+
+/** A data directory that is known or suspected to be a copy. */
+export interface CopiedDirectory {
+  /** Records that the directory is up to date, so that the next start is a normal one. */
+  trust(): void;
+  /** Lets the simulator record the read that the replica sends through the log. */
+  readonly watchProbe?: (code: number, sink: ReplySink) => ReplySink;
+}
+
+export interface QuarantineMonitorOptions {
+  readonly copied?: CopiedDirectory | undefined;
+  readonly log: Pick<WriteAheadLog, 'whenDurable'>;
+  readonly observe: Observer;
+  readonly step: (event: Event) => void;
+}
+
+export class QuarantineMonitor implements ReplySink {
+  readonly #core: Paxos;
+  readonly #replica: Pick<ReplicaApi, 'write'>;
+  readonly #options: QuarantineMonitorOptions;
+  #probe: 'due' | 'inFlight' | 'applied' = 'due';
+  /** Undefined without a quarantine, and after its end. */
+  #copied: CopiedDirectory | undefined;
+
+  constructor(core: Paxos, replica: Pick<ReplicaApi, 'write'>, options: QuarantineMonitorOptions) {
+    this.#core = core;
+    this.#replica = replica;
+    this.#options = options;
+    this.#copied = options.copied;
+  }
+
+  /** To be called before the turn of each tick. */
+  tick(): void {
+    if (this.#copied === undefined) return;
+    const { quarantine, leader } = this.#core;
+    if (quarantine === undefined) return this.#end(this.#copied);
+    if (this.#probe === 'applied') this.#options.step({ kind: 'newSlotApplied' });
+    else if (this.#probe === 'due' && leader !== undefined) this.#sendProbe();
+  }
+
+  settle(_token: number, outcome: unknown): void {
+    this.#probe = outcome instanceof Failure ? 'due' : 'applied';
+  }
+
+  #sendProbe(): void {
+    // It changes nothing, and every release knows it.
+    const code = commandByName('DBSIZE')?.code;
+    assert(code !== undefined, 'command-is-known: DBSIZE has a code');
+    this.#probe = 'inFlight';
+    this.#replica.write(code, [], this.#copied?.watchProbe?.(code, this) ?? this, 0);
+  }
+
+  #end(copied: CopiedDirectory): void {
+    const { log, observe } = this.#options;
+    this.#copied = undefined;
+    // What the replica has learned must be on disk before the next start relies on it.
+    log.whenDurable(() => {
+      copied.trust();
+      observe({
+        kind: 'notice',
+        name: 'quarantine-ended',
+        text: 'the quarantine has ended: this replica votes again',
+      });
+    });
+  }
+}
+
+/** Why a quarantined replica is not ready. */
+export function quarantineReason({ unheard, needsNewSlot }: QuarantineStatus): string {
+  const state = 'it is quarantined because its data directory is a copy';
+  if (unheard.length > 0) {
+    const voters = `${unheard.length === 1 ? 'voter' : 'voters'} ${unheard.map(replicaText).join(', ')}`;
+    return `${state}, and does not vote until it has heard from ${voters}`;
+  }
+  return needsNewSlot ? `${state}, and waits for a leader to confirm that it is up to date` : state;
+}

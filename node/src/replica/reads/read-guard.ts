@@ -1,0 +1,59 @@
+/** An exception in a read fails only that read: it has changed nothing, so the replica goes on. */
+import { commandLabel } from '../../kv/execution/command-label.ts';
+import type { Context, Walk } from '../../kv/declaration/command.ts';
+import { PausedRead } from '../../kv/execution/paused-command.ts';
+import { ErrorReply, type Reply } from '../../redis/reply.ts';
+import type { Store } from '../../kv/store.ts';
+import { type ErrorDetails, errorDetails } from '../apply/apply-failure.ts';
+
+export type ReadFailed = (command: string, details: ErrorDetails) => void;
+
+const INTERNAL_ERROR = new ErrorReply(
+  "ERR this read failed because of an internal error: nothing was changed, and the server's log has the details",
+);
+
+export class ReadGuard {
+  readonly #report: ReadFailed | undefined;
+
+  /** Without `report`, exceptions propagate, so that tests and the simulator see them. */
+  constructor(report?: ReadFailed) {
+    this.#report = report;
+  }
+
+  begin(store: Store, code: number, args: readonly string[], context: Context): Reply | PausedRead {
+    try {
+      const reply = store.beginRead(code, args, context);
+      if (reply instanceof PausedRead) reply.onError = (error) => this.#fail(code, args, error);
+      return reply;
+    } catch (error) {
+      return this.#fail(code, args, error);
+    }
+  }
+
+  execute(store: Store, code: number, args: readonly string[], context: Context): Reply {
+    const reply = this.begin(store, code, args, context);
+    return reply instanceof PausedRead ? reply.atOnce() : reply;
+  }
+
+  walk(store: Store, code: number, args: readonly string[]): Walk {
+    let walk: Walk | undefined;
+    return {
+      step: () => {
+        try {
+          walk ??= store.walk(code, args);
+          return walk.step();
+        } catch (error) {
+          walk?.close();
+          return this.#fail(code, args, error);
+        }
+      },
+      close: () => walk?.close(),
+    };
+  }
+
+  #fail(code: number, args: readonly string[], error: unknown): Reply {
+    if (this.#report === undefined) throw error;
+    this.#report(commandLabel(code, args), errorDetails(error, args));
+    return INTERNAL_ERROR;
+  }
+}

@@ -1,0 +1,97 @@
+/**
+ * Keeps scripts that ran under a large budget away from replicas that are too small for them. Lowering the budget affects only
+ * later entries, and the result of an earlier one cannot be known without running it. A snapshot lets a replica skip such an entry:
+ *
+ * - A replica takes one soon after a large script, in case it is restarted with less memory.
+ * - A peer that catches up is offered one instead of a script that it cannot afford.
+ */
+import type { Observer } from '../../events/replica-events.ts';
+import { SCRIPT_BUDGET_BYTES_DEFAULT, SCRIPT_BUDGET_BYTES_MAX } from '../../kv/scripts/limits.ts';
+import type { ScriptHost } from '../../kv/scripts/memory-budget.ts';
+import type { Slot } from '../../paxos/ballot.ts';
+import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
+import type { Applier } from '../apply/applier.ts';
+import { mebibytesText } from './script-budget.ts';
+
+const MIB = 1024 * 1024;
+/** A stream of large scripts must not keep the disk busy with snapshots. */
+const SNAPSHOT_INTERVAL_MS = 10_000;
+/** With more data, snapshots are expensive, and the replica cannot be made small anyway. */
+const SNAPSHOT_DATA_BYTES_MAX = 256 * MIB;
+
+type Snapshots = Pick<SnapshotKeeper, 'request'>;
+
+export interface LargeScriptsOptions {
+  /** The largest memory budget of scripts that this process can afford: see `script-budget.ts`. */
+  readonly affordableScriptBytes: number;
+  /** See `ScriptHost.onGarbage`. */
+  readonly onScriptGarbage?: (bytes: number) => void;
+  readonly observe: Observer;
+}
+
+export class LargeScripts implements ScriptHost {
+  readonly affordableBytes: number;
+  readonly onGarbage: ScriptHost['onGarbage'];
+  readonly #applier: Pick<Applier, 'applied' | 'store'>;
+  readonly #observe: Observer;
+  /** For each footprint in MiB, the last slot in which a script reached it. */
+  readonly #lastSlots = new Map<number, Slot>();
+  /** This process has not seen the scripts up to this slot, because it started from a snapshot. */
+  readonly #unseenThrough: Slot;
+  #warnedOf: Slot = 0;
+  #wantsSnapshot = false;
+  #nextSnapshotAtMs = Number.NEGATIVE_INFINITY;
+  #snapshot: 'idle' | 'requested' | 'failed' = 'idle';
+
+  /** To be created before the log is replayed. */
+  constructor(applier: Pick<Applier, 'applied' | 'store'>, options: LargeScriptsOptions) {
+    this.affordableBytes = options.affordableScriptBytes;
+    this.onGarbage = options.onScriptGarbage;
+    this.#applier = applier;
+    this.#observe = options.observe;
+    this.#unseenThrough = applier.applied;
+  }
+
+  readonly onFootprint = (bytes: number): void => {
+    const slot = this.#applier.applied;
+    this.#lastSlots.set(Math.ceil(bytes / MIB), slot);
+    if (bytes > SCRIPT_BUDGET_BYTES_DEFAULT) this.#wantsSnapshot = true;
+    if (bytes <= this.affordableBytes || slot === this.#warnedOf) return;
+    this.#warnedOf = slot;
+    const text =
+      `a script in slot ${slot} needs more than the ${mebibytesText(this.affordableBytes)} that this replica can afford. ` +
+      'If the replica runs out of memory now, start it once with more memory, or replace it';
+    this.#observe({ kind: 'notice', name: 'script-too-large', text, slot });
+  };
+
+  /** Takes a snapshot if a large script has run since the last one. */
+  review(nowMs: number, snapshots: Snapshots): void {
+    if (!this.#wantsSnapshot || nowMs < this.#nextSnapshotAtMs || this.#snapshot === 'requested') return;
+    this.#wantsSnapshot = false;
+    this.#nextSnapshotAtMs = nowMs + SNAPSHOT_INTERVAL_MS;
+    if (this.#applier.store.bytes <= SNAPSHOT_DATA_BYTES_MAX) this.#request(snapshots);
+  }
+
+  /** The last slot that a peer which can afford so much should not apply; 0 if there is none. */
+  lastSlotOver(affordableBytes: number | undefined): Slot {
+    if (affordableBytes === undefined || affordableBytes >= SCRIPT_BUDGET_BYTES_MAX) return 0;
+    let last = this.#unseenThrough;
+    for (const [mebibytes, slot] of this.#lastSlots) {
+      if (mebibytes * MIB > affordableBytes) last = Math.max(last, slot);
+    }
+    return last;
+  }
+
+  /** Takes a snapshot for a peer. False if the last attempt has failed: entries are better than nothing for that peer. */
+  prepareSnapshot(snapshots: Snapshots): boolean {
+    const hasFailed = this.#snapshot === 'failed';
+    if (this.#snapshot !== 'requested') this.#request(snapshots);
+    return !hasFailed;
+  }
+
+  #request(snapshots: Snapshots): void {
+    this.#snapshot = 'requested';
+    // The keeper logs a failure of the disk.
+    snapshots.request((error) => (this.#snapshot = error === undefined ? 'idle' : 'failed'));
+  }
+}

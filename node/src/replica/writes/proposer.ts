@@ -1,0 +1,262 @@
+/**
+ * Gives the writes of this replica's clients to the present leadership: it proposes them here, or forwards them
+ * to the leader. It does so only after it has applied the leadership's first batch, so that everything that was
+ * given to an earlier one is settled before (see `applier.ts`).
+ */
+import { encodeBatch } from '../../codec/command-batch.ts';
+import type { Forward } from '../../codec/message.ts';
+import type { Observer } from '../../events/replica-events.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
+import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../../paxos/ballot.ts';
+import type { Leader } from '../../paxos/leader.ts';
+import type { Event } from '../../paxos/message.ts';
+import type { Paxos } from '../../paxos/paxos.ts';
+import type { AppliedBatch, Applier } from '../apply/applier.ts';
+import { SpaceLimitProposer } from './space-limit-proposer.ts';
+import { ExpiryPace } from '../apply/expiry-pace.ts';
+import { ForwardedWrites } from './forwarded-writes.ts';
+import {
+  BATCH_BYTES_MAX,
+  BATCH_EAGER_BYTES,
+  BATCH_WORK_MAX,
+  BATCHES_IN_FLIGHT_MAX,
+  FORWARD_REPEAT_BYTES,
+  FORWARDED_BYTES_MAX,
+  FORWARD_REPEAT_MS,
+} from '../limits.ts';
+import type { Outbox } from '../peers/outbox.ts';
+import type { Clock } from '../time/clock.ts';
+import type { Pending, PendingWrites } from './pending-writes.ts';
+import type { ScriptBudget } from './script-budget.ts';
+import type { TimeKeeper } from '../time/time-keeper.ts';
+
+/**
+ * Looks at how far the core is, at least twice in every turn: after events were processed, and after proposals. Between
+ * two calls each mark may pass over many slots. The hook must be quick, and change nothing.
+ */
+export type TraceHook = (core: Pick<Paxos, 'window' | 'durableThrough' | 'chosen'>) => void;
+
+export interface ProposerOptions extends ProposalOptions {
+  readonly time: TimeKeeper;
+  readonly scriptBudget: ScriptBudget;
+}
+
+export interface ProposalOptions {
+  readonly self: ReplicaId;
+  readonly clock: Clock;
+  readonly observe: Observer;
+  /** `BATCH_EAGER_BYTES` unless given: the simulator's batches are small, and shall fill the pipeline too. */
+  readonly batchEagerBytes?: number;
+  /** See `SpaceLimitProposer`. */
+  readonly dataQuotaBytes?: number | undefined;
+  /** For traces; undefined without them. */
+  readonly traceHook?: TraceHook | undefined;
+}
+
+/** What the log can take. */
+export interface LogSpace {
+  /** There is no space for a further segment: what makes the data larger has to wait. */
+  readonly full: boolean;
+  /** Nothing more may be proposed. */
+  readonly exhausted: boolean;
+}
+
+/** What goes into one batch. */
+interface Gathered {
+  readonly bundles: readonly Uint8Array[];
+  /** See `workExpected`. */
+  readonly work: number;
+  readonly urgent: boolean;
+}
+
+export class Proposer {
+  readonly #core: Paxos;
+  readonly #applier: Applier;
+  readonly #pendingWrites: PendingWrites;
+  readonly #outbox: Outbox;
+  readonly #options: ProposerOptions;
+  readonly #forwardedWrites = new ForwardedWrites();
+  readonly #spaceLimits: SpaceLimitProposer;
+  readonly #eagerBytes: number;
+  #expiryPace = new ExpiryPace();
+  #diskFull = false;
+  /** The leadership whose first batch has been proposed here. */
+  #opened: Leader | undefined;
+  #batchNumber = 0;
+  #stampMs = 0;
+  #ownFirst = false;
+  /** When each slot in flight was proposed here. */
+  readonly #proposedAtMs = new Map<Slot, number>();
+
+  constructor(
+    core: Paxos,
+    applier: Applier,
+    pendingWrites: PendingWrites,
+    outbox: Outbox,
+    options: ProposerOptions,
+  ) {
+    this.#core = core;
+    this.#applier = applier;
+    this.#pendingWrites = pendingWrites;
+    this.#outbox = outbox;
+    this.#options = options;
+    this.#spaceLimits = new SpaceLimitProposer(options.dataQuotaBytes);
+    this.#eagerBytes = options.batchEagerBytes ?? BATCH_EAGER_BYTES;
+  }
+
+  /** A follower's server has sent a bundle. */
+  offer(forward: Forward): void {
+    this.#forwardedWrites.offer(forward);
+  }
+
+  submit(space: LogSpace, step: (event: Event) => void): void {
+    this.#diskFull = space.full;
+    const leadership = this.#core.leadership;
+    if (leadership === undefined) this.#forward();
+    else this.#propose(leadership, !space.exhausted, step);
+    this.#options.traceHook?.(this.#core);
+  }
+
+  noteApplied(slot: Slot, batch: AppliedBatch, nowMs: number): void {
+    const proposedAtMs = this.#proposedAtMs.get(slot);
+    if (proposedAtMs === undefined) return;
+    this.#proposedAtMs.delete(slot);
+    const durationMs = nowMs - proposedAtMs;
+    this.#options.observe({ kind: 'roundDone', slot, durationMs, commands: batch.commands });
+  }
+
+  /** The link to the leader is up again: what may have been lost with the old one is sent once more. */
+  resend(): void {
+    const ballot = this.#core.promised;
+    const leader = this.#core.leader;
+    const first = this.#pendingWrites.firstSubmitted(ballot);
+    if (first === undefined || leader === undefined || leader === this.#options.self) return;
+    const nowMs = this.#options.clock.nowMs();
+    for (const pending of this.#pendingWrites.submittedBundles(FORWARD_REPEAT_BYTES)) {
+      pending.sentAtMs = nowMs;
+      if (!this.#sendForward(leader, ballot, first.first, pending)) return;
+    }
+  }
+
+  #propose(leadership: Leader, mayWrite: boolean, step: (event: Event) => void): void {
+    if (this.#opened !== leadership) {
+      if (!leadership.roomToPropose) return;
+      this.#opened = leadership;
+      this.#batchNumber = 0;
+      this.#forwardedWrites.begin(leadership.ballot);
+      this.#spaceLimits.begin();
+      this.#options.scriptBudget.begin();
+      this.#expiryPace = new ExpiryPace();
+      this.#proposedAtMs.clear();
+      // The first batch of a leadership carries no commands: it opens the ballot for everybody's servers,
+      // holds reads back until it is chosen, and lets keys expire whose time came without a leader.
+      this.#proposeBatch(leadership, { bundles: [], work: 0, urgent: true }, step);
+      return;
+    }
+    if (!mayWrite || !sameBallot(this.#applier.epoch, leadership.ballot)) return;
+    while (this.#mayProposeMore(leadership)) this.#proposeBatch(leadership, this.#gather(leadership), step);
+  }
+
+  /**
+   * The bundles of the next batch: this replica's own and those of followers, in turns first, so that
+   * neither starves the other. A bundle may be larger than a batch should be, but no two such go together.
+   */
+  #gather(leadership: Leader): Gathered {
+    this.#ownFirst = !this.#ownFirst;
+    const bundles: Uint8Array[] = [];
+    let bytesLeft = BATCH_BYTES_MAX;
+    let workLeft = BATCH_WORK_MAX;
+    let urgent = false;
+    for (const own of [this.#ownFirst, !this.#ownFirst]) {
+      if (bytesLeft <= 0 || workLeft <= 0) break;
+      const taken = own
+        ? this.#pendingWrites.submit(leadership.ballot, bytesLeft, this.#options.clock.nowMs(), workLeft)
+        : this.#forwardedWrites.take(bytesLeft, workLeft);
+      // A follower's clients wait for the news that it is chosen: it does not wait for the next batch.
+      if (!own && taken.length > 0) urgent = true;
+      for (const bundle of taken) {
+        bundles.push(bundle.bytes);
+        bytesLeft -= bundle.bytes.length;
+        workLeft -= bundle.work;
+      }
+    }
+    return { bundles, work: BATCH_WORK_MAX - workLeft, urgent };
+  }
+
+  #mayProposeMore(leadership: Leader): boolean {
+    if (!leadership.roomToPropose) return false;
+    const inFlight = leadership.last - this.#core.chosen;
+    if (inFlight === 0) {
+      if (this.#forwardedWrites.bytes > 0 || this.#pendingWrites.hasUnsubmitted || this.#spaceLimitsAreDue())
+        return true;
+      if (this.#options.scriptBudget.isDue) return true;
+      // What is chosen and not applied may let the same keys expire.
+      return this.#applier.applied === this.#core.chosen && this.#expiryIsDue(leadership);
+    }
+    if (inFlight >= BATCHES_IN_FLIGHT_MAX) return false;
+    return this.#forwardedWrites.bytes + this.#pendingWrites.unsubmittedBytes >= this.#eagerBytes;
+  }
+
+  #proposeBatch(leadership: Leader, { bundles, work, urgent }: Gathered, step: (event: Event) => void): void {
+    const expire = this.#expiryIsDue(leadership) && this.#mayExpire(leadership.last + 1, work);
+    this.#stampMs = this.#stamp(leadership);
+    this.#batchNumber += 1;
+    const header = { tag: leadership.ballot, stampMs: this.#stampMs, number: this.#batchNumber, expire };
+    // Never in a leadership's first batch, which is empty: what is agreed on may not be applied here yet.
+    const sets = this.#batchNumber > 1 && this.#spaceLimitsAreDue();
+    const limits = sets ? [this.#spaceLimitsBundle(leadership)] : [];
+    const { scriptBudget } = this.#options;
+    if (this.#batchNumber > 1 && scriptBudget.isDue) limits.push(scriptBudget.bundle());
+    const value = encodeBatch(header, limits.length > 0 ? [...limits, ...bundles] : bundles);
+    this.#proposedAtMs.set(leadership.last + 1, this.#options.clock.nowMs());
+    step({ kind: 'propose', value, urgent });
+  }
+
+  #spaceLimitsAreDue(): boolean {
+    const { store, applied } = this.#applier;
+    if (this.#core.configurations.version < SINCE.spaceLimits) return false;
+    return this.#spaceLimits.isDue(applied, store.growth, this.#diskFull);
+  }
+
+  #spaceLimitsBundle(leadership: Leader): Uint8Array {
+    return this.#spaceLimits.bundle(leadership.last + 1, this.#applier.store.growth, this.#diskFull);
+  }
+
+  #stamp(leadership: Leader): number {
+    return Math.max(this.#stampMs, this.#options.time.stampMs(leadership));
+  }
+
+  #expiryIsDue(leadership: Leader): boolean {
+    const deadlineMs = this.#applier.store.earliestDeadlineMs();
+    return deadlineMs !== undefined && deadlineMs <= this.#stamp(leadership);
+  }
+
+  #mayExpire(slot: Slot, work: number): boolean {
+    const { applied, store } = this.#applier;
+    // For an older release a key is there until it is deleted.
+    if (store.agreedVersion < SINCE.absentWhenExpired) return true;
+    return this.#expiryPace.admits(slot, work, applied);
+  }
+
+  #forward(): void {
+    const leader = this.#core.leader;
+    const ballot = this.#core.promised;
+    if (leader === undefined || !sameBallot(this.#applier.epoch, ballot)) return;
+    const nowMs = this.#options.clock.nowMs();
+    const oldest = this.#pendingWrites.firstSubmitted(ballot);
+    if (oldest !== undefined && nowMs - oldest.sentAtMs >= FORWARD_REPEAT_MS) this.resend();
+    if (!this.#pendingWrites.hasUnsubmitted || this.#pendingWrites.submittedBytes > FORWARDED_BYTES_MAX)
+      return;
+    const bundles = this.#pendingWrites.submit(ballot, BATCH_BYTES_MAX, nowMs);
+    const first = this.#pendingWrites.firstSubmitted(ballot);
+    if (first === undefined) return;
+    for (const pending of bundles) {
+      // What does not get through is sent again after FORWARD_REPEAT_MS.
+      if (!this.#sendForward(leader, ballot, first.first, pending)) return;
+    }
+  }
+
+  #sendForward(leader: ReplicaId, ballot: Ballot, firstOfBallot: number, pending: Pending): boolean {
+    return this.#outbox.send(leader, { kind: 'forward', ballot, firstOfBallot, bundle: pending.bytes });
+  }
+}

@@ -1,0 +1,122 @@
+/**
+ * Chooses the memory budget of scripts. Every replica states in its hello what it can afford. The leader proposes the smallest of
+ * these figures in front of its next batch, so the scripts of that batch already run under it.
+ *
+ * A figure counts for lowering the budget even after its link has gone down. Raising it needs a link to every member, because
+ * an absent member may be small, or may have been restarted with less memory.
+ */
+import type { Observer } from '../../events/replica-events.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { SCRIPT_BUDGET_BYTES_DEFAULT, SCRIPT_BUDGET_BYTES_MAX } from '../../kv/scripts/limits.ts';
+import { loggedScriptMemory } from '../../kv/scripts/memory-budget.ts';
+import type { ReplicaId } from '../../paxos/ballot.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
+import type { Paxos } from '../../paxos/paxos.ts';
+import type { Applier } from '../apply/applier.ts';
+import { leaderBundle } from './space-limit-proposer.ts';
+
+const MIB = 1024 * 1024;
+/** Node.js, the young generation of the heap and the buffers of a replica that has little data. */
+const BASE_BYTES = 160 * MIB;
+/** A script gets a third of the rest: a long string briefly exists twice, and garbage is not collected at once. */
+const SHARES = 3;
+/** The image gives the heap this share of the memory. */
+const HEAP_SHARE = 3 / 4;
+/** The scripts of common libraries need this much to be compiled. */
+const AFFORDABLE_BYTES_MIN = 16 * MIB;
+
+/** The memory that a process should plan with: a heap limit that is set lower than the image sets it stands for a smaller machine. */
+export function usableMemoryBytes(limits: { heapBytes: number; memoryBytes: number }): number {
+  return Math.min(limits.memoryBytes, limits.heapBytes / HEAP_SHARE);
+}
+
+/** The largest budget for a process with so much memory, in whole MiB. */
+export function affordableScriptBytes(memoryBytes: number): number {
+  const bytes = Math.round((memoryBytes - BASE_BYTES) / SHARES / MIB) * MIB;
+  return Math.min(Math.max(bytes, AFFORDABLE_BYTES_MIN), SCRIPT_BUDGET_BYTES_MAX);
+}
+
+export interface ScriptBudgetOptions {
+  readonly self: ReplicaId;
+  readonly applier: Pick<Applier, 'store'>;
+  readonly connected: ReadonlySet<ReplicaId>;
+  readonly observe: Observer;
+}
+
+export class ScriptBudget {
+  readonly #core: Pick<Paxos, 'configurations'>;
+  readonly #options: ScriptBudgetOptions;
+  readonly #affordable = new Map<ReplicaId, number>();
+  /** The last budget that the current leadership has proposed. Its batches apply in order, so this one will be in force. */
+  #proposedBytes: number | undefined;
+  #reportedBytes: number | undefined;
+
+  constructor(core: Pick<Paxos, 'configurations'>, options: ScriptBudgetOptions) {
+    this.#core = core;
+    this.#options = options;
+    this.#affordable.set(options.self, options.applier.store.scriptHost.affordableBytes);
+  }
+
+  /** A peer's hello says what it can afford. The hello of release 0.2.0 does not. */
+  note(peer: ReplicaId, bytes: number | undefined): void {
+    if (bytes === undefined) this.#affordable.delete(peer);
+    else this.#affordable.set(peer, bytes);
+  }
+
+  affordableBy(peer: ReplicaId): number | undefined {
+    return this.#affordable.get(peer);
+  }
+
+  /** A new leadership begins. */
+  begin(): void {
+    this.#proposedBytes = undefined;
+  }
+
+  /** Only for a leader that has applied its first batch. */
+  get isDue(): boolean {
+    return (
+      this.#core.configurations.version >= SINCE.scriptMemory && this.#wantedBytes !== this.#currentBytes
+    );
+  }
+
+  bundle(): Uint8Array {
+    this.#proposedBytes = this.#wantedBytes;
+    return leaderBundle(INTERNAL.scriptMemory, [String(this.#proposedBytes)]);
+  }
+
+  /** Warns once for each budget that is too large for this replica. */
+  review(): void {
+    const { store } = this.#options.applier;
+    const bytes = store.scriptMemoryBytes;
+    if (bytes === this.#reportedBytes || !this.#core.configurations.known) return;
+    this.#reportedBytes = bytes;
+    const { affordableBytes } = store.scriptHost;
+    if (bytes <= affordableBytes) return;
+    const remedy =
+      store.agreedVersion < SINCE.scriptMemory
+        ? 'The budget is lowered when all members run release 0.3.0 or later. Until then, a script can exhaust the memory of this replica'
+        : 'The leader will lower the budget. To keep it, give this replica more memory';
+    const text = `scripts may use ${mebibytesText(bytes)}, but this replica can afford only ${mebibytesText(affordableBytes)}. ${remedy}`;
+    this.#options.observe({ kind: 'notice', name: 'script-budget-too-large', text });
+  }
+
+  get #currentBytes(): number | undefined {
+    return this.#proposedBytes ?? loggedScriptMemory(this.#options.applier.store);
+  }
+
+  get #wantedBytes(): number {
+    const { self, connected } = this.#options;
+    const current = this.#currentBytes;
+    let bytes = SCRIPT_BUDGET_BYTES_MAX;
+    for (const { id } of this.#core.configurations.latest?.members ?? []) {
+      const affordable = this.#affordable.get(id) ?? current ?? SCRIPT_BUDGET_BYTES_DEFAULT;
+      const isPresent = id === self || connected.has(id);
+      bytes = Math.min(bytes, affordable, isPresent ? affordable : (current ?? affordable));
+    }
+    return bytes;
+  }
+}
+
+export function mebibytesText(bytes: number): string {
+  return `${Math.ceil(bytes / MIB)} MiB`;
+}

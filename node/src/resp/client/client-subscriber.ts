@@ -1,0 +1,164 @@
+/** The subscriptions of one client, and its messages as the Redis protocol has them. */
+import type { ChannelMessage } from '../../kv/keyspace/effects.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { ErrorReply } from '../../redis/reply.ts';
+import { ENTRY_BYTES } from '../../pubsub/limits.ts';
+import type { Subscriber } from '../../pubsub/subscriptions.ts';
+import type { ReplicaApi } from '../../replica/replica-api.ts';
+import type { Protocol } from '../wire/client-reply.ts';
+import type { ClientHandle } from './client.ts';
+import type { Caller } from '../commands/connection-command.ts';
+import { encodePush } from '../wire/encoder.ts';
+import type { ChannelKind, SubscriberMode } from './push-modes.ts';
+
+/** In RESP2 invalidations look like messages of this channel. */
+const INVALIDATIONS = '__redis__:invalidate';
+/** RESP2 can't tell a reply from a message, so a subscriber may send only these. */
+const WHILE_SUBSCRIBED = /^([ps]?(un)?subscribe|ping|quit|reset)$/;
+
+/** The subscribers of a channel get a message one after the other, and share its text. */
+let lastEncoded:
+  | { message: ChannelMessage; pattern: string | undefined; protocol: Protocol; text: string }
+  | undefined;
+
+function encodeMessage(message: ChannelMessage, pattern: string | undefined, protocol: Protocol): string {
+  if (
+    lastEncoded?.message !== message ||
+    lastEncoded.pattern !== pattern ||
+    lastEncoded.protocol !== protocol
+  ) {
+    const head = pattern === undefined ? [message.isSharded ? 'smessage' : 'message'] : ['pmessage', pattern];
+    lastEncoded = {
+      message,
+      pattern,
+      protocol,
+      text: encodePush([...head, message.channel, message.payload], protocol),
+    };
+  }
+  return lastEncoded.text;
+}
+
+export function subscriberOf({ client, connection, server }: Caller): SubscriberMode {
+  return (client.subscriber ??= new ClientSubscriber(connection, server.replica));
+}
+
+/** As in Redis, a RESP2 client gets it only while it has a subscription. Null stands for every key. */
+export function pushInvalidation(target: ClientHandle, keys: readonly string[] | null): void {
+  const { protocol, subscriber } = target.client;
+  if (protocol === 3) target.push(encodePush(['invalidate', keys], protocol));
+  else if (subscriber?.isSubscribed === true)
+    target.push(encodePush(['message', INVALIDATIONS, keys], protocol));
+}
+
+class ClientSubscriber implements Subscriber, SubscriberMode {
+  /** What the subscriptions take in memory, about. */
+  bytes = 0;
+  readonly #connection: ClientHandle;
+  readonly #replica: ReplicaApi;
+  readonly #names: Readonly<Record<ChannelKind, Set<string>>> = {
+    channel: new Set(),
+    pattern: new Set(),
+    shard: new Set(),
+  };
+  #catchUp: 'none' | 'underWay' | 'done' = 'none';
+  /** The last catching up began after the requests that had arrived by then. */
+  #coveredMs = Number.NEGATIVE_INFINITY;
+
+  constructor(connection: ClientHandle, replica: ReplicaApi) {
+    this.#connection = connection;
+    this.#replica = replica;
+  }
+
+  get isSubscribed(): boolean {
+    return this.bytes > 0;
+  }
+
+  /** Whether the connection is for messages alone. */
+  get isRestricted(): boolean {
+    return this.isSubscribed && this.#connection.client.protocol === 2;
+  }
+
+  get isCatchingUp(): boolean {
+    return this.#catchUp === 'underWay';
+  }
+
+  names(kind: ChannelKind): ReadonlySet<string> {
+    return this.#names[kind];
+  }
+
+  /** As confirmations report it: shard channels count apart. */
+  count(kind: ChannelKind): number {
+    const { channel, pattern, shard } = this.#names;
+    return kind === 'shard' ? shard.size : channel.size + pattern.size;
+  }
+
+  refusalOf(command: string): ErrorReply | undefined {
+    if (!this.isRestricted || WHILE_SUBSCRIBED.test(command)) return undefined;
+    return new ErrorReply(
+      `ERR Can't execute '${command}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
+    );
+  }
+
+  /**
+   * A subscription begins behind a linearizable read: a replica that lags would deliver what was published before, which the client may have had
+   * from another one. If that read fails it begins all the same, since clients that reconnect do not repeat a refused `SUBSCRIBE`.
+   * False: ask again when `resume` has been called.
+   */
+  hasCaughtUp(arrivedMs: number, resume: () => void): boolean {
+    if (this.#catchUp === 'none' && arrivedMs > this.#coveredMs) {
+      this.#catchUp = 'underWay';
+      this.#coveredMs = arrivedMs;
+      const settle = (): void => {
+        this.#catchUp = 'done';
+        resume();
+      };
+      this.#replica.read(INTERNAL.watch, [''], { settle }, 0);
+    }
+    if (this.isCatchingUp) return false;
+    this.#catchUp = 'none';
+    return true;
+  }
+
+  add(kind: ChannelKind, name: string): void {
+    if (this.#names[kind].has(name)) return;
+    this.#names[kind].add(name);
+    this.bytes += ENTRY_BYTES + name.length;
+    this.#tellBroker('subscribe', kind, name);
+  }
+
+  remove(kind: ChannelKind, name: string): void {
+    if (!this.#names[kind].delete(name)) return;
+    this.bytes -= ENTRY_BYTES + name.length;
+    this.#tellBroker('unsubscribe', kind, name);
+  }
+
+  end(): void {
+    for (const kind of ['channel', 'pattern', 'shard'] as const) {
+      for (const name of this.#names[kind]) this.remove(kind, name);
+    }
+  }
+
+  receive(message: ChannelMessage, pattern: string | undefined): void {
+    this.#connection.push(encodeMessage(message, pattern, this.#connection.client.protocol));
+  }
+
+  invalidate(keys: readonly string[] | null): void {
+    pushInvalidation(this.#connection, keys);
+  }
+
+  /** Programs know of lost messages only by a lost connection. */
+  missedMessages(): void {
+    this.end();
+    this.#connection.cut(
+      'missed-messages',
+      'this replica was behind or cut off, and may have missed messages for it',
+    );
+  }
+
+  #tellBroker(change: 'subscribe' | 'unsubscribe', kind: ChannelKind, name: string): void {
+    const { broker } = this.#replica;
+    broker[change](kind, name, this);
+    if (kind === 'channel' && name === INVALIDATIONS)
+      broker[change]('redirect', String(this.#connection.client.id), this);
+  }
+}

@@ -1,0 +1,130 @@
+/** Client-side caching of one connection: which of its reads are tracked, and where its invalidations go. */
+import type { Command } from '../../kv/declaration/command.ts';
+import { keysOfCommand } from '../../kv/declaration/command-keys.ts';
+import { commandByName } from '../../kv/execution/registry.ts';
+import type { Effect } from '../../kv/keyspace/effects.ts';
+import { ErrorReply } from '../../redis/reply.ts';
+import type { Broker } from '../../pubsub/broker.ts';
+import type { Cache } from '../../pubsub/tracking-table.ts';
+import { Failure, type Outcome } from '../../replica/replica-api.ts';
+import { pushInvalidation } from './client-subscriber.ts';
+import type { Caller } from '../commands/connection-command.ts';
+import { encodePush } from '../wire/encoder.ts';
+import type { TrackingMode, TrackingOptions } from './push-modes.ts';
+import type { PendingReply } from '../connection/reply-queue.ts';
+
+/** Commands that run others: what these have read is tracked. */
+const RUNS_COMMANDS = /^(exec|pxkv\.once|eval|fcall)/i;
+
+export class ClientTracking implements Cache, TrackingMode {
+  options: TrackingOptions = { mode: 'default', noLoop: false, redirect: 0 };
+  /** `CLIENT CACHING` has made the next command or transaction an exception to `OPTIN` or `OPTOUT`. */
+  isException = false;
+  isRedirectBroken = false;
+  readonly #caller: Caller;
+  readonly #broker: Broker;
+  /** By token: the keys of tracked requests that the replica has not answered. */
+  readonly #reads = new Map<number, readonly string[]>();
+  #isRedirectRemote = false;
+  /** Whether the client may cache the reply to the present request; undefined before the first. */
+  #isWanted: boolean | undefined;
+  /** The open transaction has a `CLIENT` command. It runs too late to choose among the reads, so all are tracked. */
+  #isChangeQueued = false;
+
+  constructor(caller: Caller) {
+    this.#caller = caller;
+    this.#broker = caller.server.replica.broker;
+  }
+
+  get prefixes(): readonly string[] {
+    return this.#broker.tracking.prefixesOf(this);
+  }
+
+  /** `prefixes` are added to those of before. */
+  configure(options: TrackingOptions, prefixes: readonly string[]): void {
+    this.options = options;
+    this.isRedirectBroken = false;
+    this.isException = false;
+    this.#isRedirectRemote = options.redirect !== 0 && !this.#caller.server.clients.has(options.redirect);
+    this.#broker.tracking.open(this, prefixes);
+  }
+
+  end(): void {
+    this.#broker.tracking.close(this);
+    this.#caller.client.tracking = undefined;
+  }
+
+  /** For each request of the connection, in order. */
+  opened({ token, name, route }: PendingReply, args: readonly string[], isInTransaction: boolean): void {
+    this.#isWanted = this.#isChangeQueued || (this.options.mode === 'optin') === this.isException;
+    this.#isChangeQueued = isInTransaction && (this.#isChangeQueued || name === 'client');
+    if (name !== 'client' && !isInTransaction) this.isException = false;
+    if (route === 'server' || !this.#isWanted) return;
+    const command = commandByName(name.toUpperCase());
+    this.#reads.set(token, keysRead(command, args));
+  }
+
+  /** In the call in which the replica has executed the request, and after its reply is queued. */
+  answered({ token, name }: PendingReply, outcome: Outcome): void {
+    const { tracking, effects } = this.#broker;
+    if (this.options.noLoop && effects.some((effect) => 'key' in effect)) tracking.author = this;
+    // A transaction has switched tracking on, after its reads.
+    if (this.#isWanted === undefined) this.invalidate(null);
+    const keys = this.#reads.get(token);
+    if (keys === undefined) return;
+    this.#reads.delete(token);
+    this.#remember(name, keys, outcome);
+  }
+
+  /** The same for the present request, if it is a stale read. */
+  answeredAtOnce(name: string, args: readonly string[], outcome: Outcome): void {
+    if (this.#isWanted === true)
+      this.#remember(name, keysRead(commandByName(name.toUpperCase()), args), outcome);
+  }
+
+  invalidate(keys: readonly string[] | null): void {
+    const { client, connection, server } = this.#caller;
+    const { redirect } = this.options;
+    if (redirect === 0) {
+      if (client.protocol === 3) pushInvalidation(connection, keys);
+    } else if (this.#isRedirectRemote) {
+      if (this.isRedirectBroken || this.#broker.redirects.send(redirect, keys ?? [])) return;
+      // The target may still be connected to its replica, and would not know.
+      this.isRedirectBroken = true;
+      connection.cut(
+        'missed-messages',
+        `its invalidations can't reach client ${redirect} of another replica`,
+      );
+    } else {
+      const target = server.clients.get(redirect);
+      if (target !== undefined) return pushInvalidation(target, keys);
+      this.isRedirectBroken = true;
+      if (client.protocol === 3) connection.push(encodePush(['tracking-redir-broken', redirect], 3));
+    }
+  }
+
+  #remember(name: string, named: readonly string[], outcome: Outcome): void {
+    if (outcome instanceof Failure) return;
+    const { tracking, effects } = this.#broker;
+    const keys =
+      RUNS_COMMANDS.test(name) && !(outcome instanceof ErrorReply) ? keysReadWithin(effects) : named;
+    if (tracking.isCutOff && keys.length > 0) this.invalidate(keys);
+    else if (this.options.mode !== 'bcast') for (const key of keys) tracking.remember(this, key);
+  }
+}
+
+/** A script that has read any key counts as having read all that it declares, too, as in Redis. */
+function keysReadWithin(effects: readonly Effect[]): string[] {
+  const executed = effects.filter((effect) => effect.kind === 'command');
+  const read = executed.flatMap(({ command, args }) => keysRead(command, args));
+  const scripts = read.length === 0 ? [] : executed.filter(({ command }) => RUNS_COMMANDS.test(command.name));
+  return [
+    ...read,
+    ...scripts.flatMap(({ command, args }) => keysOfCommand(command.name, args).map(({ key }) => key)),
+  ];
+}
+
+function keysRead(command: Command | undefined, args: readonly string[]): string[] {
+  if (command?.access !== 'read' || RUNS_COMMANDS.test(command.name)) return [];
+  return keysOfCommand(command.name, args).map(({ key }) => key);
+}

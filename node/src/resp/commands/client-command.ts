@@ -1,0 +1,277 @@
+/** CLIENT: lists, names and closes connections, and sets their modes. */
+import { usersOf } from '../../kv/acl/users.ts';
+import { parseInteger } from '../../redis/integer.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR, quotable } from '../../kv/error-replies.ts';
+import { ErrorReply, NULL_ARRAY, OK } from '../../redis/reply.ts';
+import { type ClientReply, NO_REPLY, Verbatim } from '../wire/client-reply.ts';
+import type { Client, ClientHandle } from '../client/client.ts';
+import type { Caller } from './connection-command.ts';
+import { containerCommand } from './connection-command.ts';
+import { refuseName } from './client-name.ts';
+import { TRACKING_SUBCOMMANDS } from './tracking-subcommands.ts';
+
+export const CLIENT_COMMAND = containerCommand('CLIENT', 'noscript loading stale', [
+  {
+    name: 'ID',
+    arity: 2,
+    usage: '',
+    help: 'Return the ID of the current connection.',
+    run: ({ client }) => client.id,
+  },
+  {
+    name: 'GETNAME',
+    arity: 2,
+    usage: '',
+    help: 'Return the name of the current connection.',
+    run: ({ client }) => (client.name === '' ? null : client.name),
+  },
+  {
+    name: 'SETNAME',
+    arity: 3,
+    usage: '<name>',
+    help: 'Assign the name <name> to the current connection.',
+    run: setName,
+  },
+  {
+    name: 'SETINFO',
+    arity: 4,
+    usage: '<LIB-NAME|LIB-VER> <value>',
+    help: 'Set the name or the version of the client library.',
+    run: setInfo,
+  },
+  {
+    name: 'INFO',
+    arity: 2,
+    usage: '',
+    help: 'Return information about the current connection.',
+    run: (caller) => list(caller, ['LIST', 'ID', String(caller.client.id)]),
+  },
+  {
+    name: 'LIST',
+    arity: -2,
+    usage: '[TYPE <NORMAL|MASTER|REPLICA|PUBSUB>] [ID <id> [<id> ...]]',
+    help: 'Return information about client connections of this port.',
+    run: list,
+  },
+  {
+    name: 'KILL',
+    arity: -3,
+    usage:
+      '<ip:port> | [ID <id>] [ADDR <ip:port>] [LADDR <ip:port>] [TYPE <type>] [USER <username>] [SKIPME <YES|NO>]',
+    help: 'Close connections of this port.',
+    run: kill,
+  },
+  {
+    name: 'UNBLOCK',
+    arity: -3,
+    usage: '<id> [TIMEOUT|ERROR]',
+    help: 'End the wait of a connection of this port for an element.',
+    run: unblock,
+  },
+  {
+    name: 'REPLY',
+    arity: 3,
+    usage: '<ON|OFF|SKIP>',
+    help: 'Control the replies sent to the current connection.',
+    run: reply,
+  },
+  {
+    name: 'NO-EVICT',
+    arity: 3,
+    usage: '<ON|OFF>',
+    help: 'Accepted, without effect: a client that uses too much memory is disconnected.',
+    run: onOrOff,
+  },
+  {
+    name: 'NO-TOUCH',
+    arity: 3,
+    usage: '<ON|OFF>',
+    help: 'Accepted, without effect: keys have no access time.',
+    run: onOrOff,
+  },
+  ...TRACKING_SUBCOMMANDS,
+]);
+
+function setName({ client }: Caller, args: readonly string[]): ClientReply {
+  const name = args[1] as string;
+  const refused = refuseName('Client names', name);
+  if (refused !== undefined) return refused;
+  client.name = name;
+  return OK;
+}
+
+function setInfo({ client }: Caller, args: readonly string[]): ClientReply {
+  const [, option, value] = args as [string, string, string];
+  const attribute = option.toUpperCase();
+  if (attribute !== 'LIB-NAME' && attribute !== 'LIB-VER') {
+    return new ErrorReply(`ERR Unrecognized option '${quotable(option)}'`);
+  }
+  const refused = refuseName(attribute.toLowerCase(), value);
+  if (refused !== undefined) return refused;
+  if (attribute === 'LIB-NAME') client.libraryName = value;
+  else client.libraryVersion = value;
+  return OK;
+}
+
+function list({ server }: Caller, args: readonly string[]): ClientReply {
+  const nowMs = server.clock();
+  let handles: Iterable<ClientHandle> = server.clients.values();
+  if (args.length > 1) {
+    const filter = (args[1] as string).toUpperCase();
+    if (filter === 'TYPE' && args.length === 3) {
+      const type = (args[2] as string).toLowerCase();
+      const refusal = refuseType(type);
+      if (refusal !== undefined) return refusal;
+      handles = [...handles].filter(({ client }) => typeOf(client) === type);
+    } else if (filter === 'ID' && args.length > 2) {
+      const chosen: ClientHandle[] = [];
+      for (const text of args.slice(2)) {
+        const id = parseInteger(text);
+        if (typeof id !== 'number' || id < 1) return new ErrorReply('ERR Invalid client ID');
+        const handle = server.clients.get(id);
+        if (handle !== undefined) chosen.push(handle);
+      }
+      handles = chosen;
+    } else {
+      return SYNTAX_ERROR;
+    }
+  }
+  let text = '';
+  for (const handle of handles) text += `${clientLine(handle, nowMs)}\n`;
+  return new Verbatim(text);
+}
+
+/** One line of CLIENT LIST, with all of Redis's fields, since clients insist on them. Buffers that do not exist here have size 0. */
+export function clientLine(handle: ClientHandle, nowMs: number): string {
+  const { client } = handle;
+  const usage = handle.usage();
+  const age = Math.max(0, Math.floor((nowMs - client.connectedAtMs) / 1000));
+  const idle = Math.max(0, Math.floor((nowMs - client.lastRequestAtMs) / 1000));
+  const { transaction, subscriber, tracking } = client;
+  const [sub, psub, ssub] = (['channel', 'pattern', 'shard'] as const).map(
+    (kind) => subscriber?.names(kind).size ?? 0,
+  );
+  const flags =
+    (client.endMonitor === undefined ? '' : 'O') +
+    (typeOf(client) === 'pubsub' ? 'P' : '') +
+    (transaction.queuedCommands >= 0 ? 'x' : '') +
+    (usage.isWaiting ? 'b' : '') +
+    (tracking === undefined ? '' : 't') +
+    (tracking?.isRedirectBroken === true ? 'R' : '') +
+    (tracking?.options.mode === 'bcast' ? 'B' : '') +
+    (client.readOnly ? 'r' : '');
+  return (
+    `id=${client.id} addr=${client.remoteAddress} laddr=${client.localAddress} fd=-1 name=${client.name} ` +
+    `age=${age} idle=${idle} flags=${flags === '' ? 'N' : flags} db=0 sub=${sub} psub=${psub} ssub=${ssub} ` +
+    `multi=${transaction.queuedCommands} qbuf=${usage.request} qbuf-free=0 argv-mem=${usage.input} ` +
+    `multi-mem=${usage.transaction} rbs=0 rbp=0 obl=0 oll=${usage.replies} omem=${usage.output} ` +
+    `tot-mem=${usage.input + usage.transaction + usage.output} events=r ` +
+    `cmd=${client.lastCommand === '' ? 'NULL' : client.lastCommand} user=${client.login.user} redir=${tracking?.options.redirect ?? -1} ` +
+    `resp=${client.protocol} lib-name=${client.libraryName} lib-ver=${client.libraryVersion} watch=${transaction.watchedKeys}`
+  );
+}
+
+/** The old form names one address and replies OK; the new one takes filters and replies with the number of closed connections. */
+function kill(caller: Caller, args: readonly string[]): ClientReply {
+  if (args.length === 2) {
+    for (const handle of caller.server.clients.values()) {
+      if (handle.client.remoteAddress !== args[1]) continue;
+      killOne(caller, handle);
+      return OK;
+    }
+    return new ErrorReply('ERR No such client');
+  }
+  if (args.length % 2 === 0) return SYNTAX_ERROR;
+  const filters: ((client: Client) => boolean)[] = [];
+  let skipMe = true;
+  for (let i = 1; i < args.length; i += 2) {
+    const value = args[i + 1] as string;
+    const filter = killFilter(caller, (args[i] as string).toUpperCase(), value);
+    if (filter instanceof ErrorReply) return filter;
+    if (filter === 'skipMe') skipMe = value.toLowerCase() === 'yes';
+    else filters.push(filter);
+  }
+  const chosen = [...caller.server.clients.values()].filter(
+    ({ client }) => !(skipMe && client === caller.client) && filters.every((filter) => filter(client)),
+  );
+  for (const handle of chosen) killOne(caller, handle);
+  return chosen.length;
+}
+
+function killFilter(
+  { server }: Caller,
+  name: string,
+  value: string,
+): ((client: Client) => boolean) | 'skipMe' | ErrorReply {
+  switch (name) {
+    case 'ID': {
+      const id = parseInteger(value);
+      if (typeof id !== 'number' || id < 1) {
+        return new ErrorReply('ERR client-id should be greater than 0');
+      }
+      return (client) => client.id === id;
+    }
+    case 'ADDR':
+      return (client) => client.remoteAddress === value;
+    case 'LADDR':
+      return (client) => client.localAddress === value;
+    case 'USER':
+      return usersOf(server.replica).get(value) !== undefined
+        ? (client) => client.login.user === value
+        : new ErrorReply(`ERR No such user '${quotable(value)}'`);
+    case 'TYPE':
+      return refuseType(value) ?? ((client) => typeOf(client) === value.toLowerCase());
+    case 'SKIPME':
+      return ['yes', 'no'].includes(value.toLowerCase()) ? 'skipMe' : SYNTAX_ERROR;
+    default:
+      return SYNTAX_ERROR;
+  }
+}
+
+function refuseType(type: string): ErrorReply | undefined {
+  if (['normal', 'master', 'replica', 'slave', 'pubsub'].includes(type.toLowerCase())) return undefined;
+  return new ErrorReply(`ERR Unknown client type '${quotable(type)}'`);
+}
+
+function unblock({ server }: Caller, args: readonly string[]): ClientReply {
+  const [, text = '', how = 'TIMEOUT'] = args;
+  if (args.length > 3) return SYNTAX_ERROR;
+  if (!/^(?:timeout|error)$/i.test(how))
+    return new ErrorReply('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
+  const id = parseInteger(text);
+  if (id === undefined) return NOT_AN_INTEGER;
+  const ending =
+    how.toUpperCase() === 'ERROR'
+      ? new ErrorReply('UNBLOCKED client unblocked via CLIENT UNBLOCK')
+      : NULL_ARRAY;
+  return server.clients.get(Number(id))?.unblock(ending) === true ? 1 : 0;
+}
+
+function killOne(caller: Caller, handle: ClientHandle): void {
+  if (handle.client === caller.client) caller.endAfterReplies();
+  else handle.kill();
+}
+
+function reply({ client }: Caller, args: readonly string[]): ClientReply {
+  switch ((args[1] as string).toUpperCase()) {
+    case 'ON':
+      client.replyMode = 'on';
+      return OK;
+    case 'OFF':
+      client.replyMode = 'off';
+      return NO_REPLY;
+    case 'SKIP':
+      if (client.replyMode === 'on') client.replyMode = 'skipNext';
+      return NO_REPLY;
+    default:
+      return SYNTAX_ERROR;
+  }
+}
+
+function onOrOff(_caller: Caller, args: readonly string[]): ClientReply {
+  return ['ON', 'OFF'].includes((args[1] as string).toUpperCase()) ? OK : SYNTAX_ERROR;
+}
+
+function typeOf({ subscriber }: Client): string {
+  return subscriber?.isSubscribed === true ? 'pubsub' : 'normal';
+}

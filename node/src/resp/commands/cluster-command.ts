@@ -1,0 +1,197 @@
+/** CLUSTER and related commands: describe the cluster to clients that choose a node themselves, as Redis Cluster does. */
+import { parseInteger } from '../../redis/integer.ts';
+import { ErrorReply, MapReply, OK } from '../../redis/reply.ts';
+import type { Reply } from '../../redis/reply.ts';
+import type { PeerStatus, ReplicaStatus } from '../../replica/replica-api.ts';
+import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
+import { keySlot, SLOT_COUNT } from '../../redis/key-slot.ts';
+import { isHealthy, leaderOf, nodeId } from '../topology.ts';
+import type { Caller, ConnectionCommand, Run } from './connection-command.ts';
+import { connectionCommand, containerCommand } from './connection-command.ts';
+
+const SLOT_LAST = SLOT_COUNT - 1;
+
+/** Redis's text. With any other reply, a client would take the plain port for a node of a Redis Cluster. */
+const DISABLED = new ErrorReply('ERR This instance has cluster support disabled');
+
+/** After an error a client asks the next replica. An empty list of slots it would accept, and not ask again. */
+const NO_CLUSTER = new ErrorReply(
+  'CLUSTERDOWN this replica does not belong to a cluster yet: connect to another replica',
+);
+
+/** On the plain port, refuses the command as Redis does with `cluster_enabled` 0, after the checks of subcommand and arity. */
+function onlyOnClusterPort(command: ConnectionCommand): ConnectionCommand {
+  const run: Run = (caller, args) =>
+    caller.server.mode === 'cluster' ? command.run(caller, args) : (command.refuse(args) ?? DISABLED);
+  return { ...command, run };
+}
+
+const CLUSTER = onlyOnClusterPort(
+  containerCommand('CLUSTER', 'stale', [
+    {
+      name: 'INFO',
+      arity: 2,
+      usage: '',
+      help: 'Return information about the cluster.',
+      run: ({ server }) => clusterInfo(server.topology.announced()),
+    },
+    {
+      name: 'SLOTS',
+      arity: 2,
+      usage: '',
+      help: 'Return the one range of slots, its leader first, then the other voters.',
+      run: ({ server }) => clusterSlots(server.topology.announced()),
+    },
+    {
+      name: 'SHARDS',
+      arity: 2,
+      usage: '',
+      help: 'Return the one shard and its nodes.',
+      run: ({ server }) => clusterShards(server.topology.announced()),
+    },
+    {
+      name: 'NODES',
+      arity: 2,
+      usage: '',
+      help: 'Return the members, one line each.',
+      run: ({ server }) => clusterNodes(server.topology.announced()),
+    },
+    {
+      name: 'MYID',
+      arity: 2,
+      usage: '',
+      help: 'Return the id of this node.',
+      run: ({ server }) => nodeId(server.topology.announced().id),
+    },
+    {
+      name: 'KEYSLOT',
+      arity: 3,
+      usage: '<key>',
+      help: 'Return the hash slot of <key>.',
+      run: (_caller, args) => keySlot(args[1] as string),
+    },
+    {
+      name: 'COUNTKEYSINSLOT',
+      arity: 3,
+      usage: '<slot>',
+      help: 'Not supported: see DBSIZE.',
+      run: countKeysInSlot,
+    },
+  ]),
+);
+
+export const CLUSTER_COMMANDS: readonly ConnectionCommand[] = [
+  CLUSTER,
+  connectionCommand('READONLY', 1, 'loading stale fast', ({ client }) => {
+    client.readOnly = true;
+    return OK;
+  }),
+  connectionCommand('READWRITE', 1, 'loading stale fast', ({ client }) => {
+    client.readOnly = false;
+    return OK;
+  }),
+  // Slots never migrate, so ASKING has no effect.
+  onlyOnClusterPort(connectionCommand('ASKING', 1, 'fast', () => OK)),
+];
+
+/**
+ * The master of all slots: the leader. Without a leader, this replica, which is surely reachable: the client gets `CLUSTERDOWN` from it, and
+ * `MOVED` as soon as there is a leader. Undefined if this replica does not belong to a cluster.
+ */
+function masterOf(status: ReplicaStatus): PeerStatus | undefined {
+  return leaderOf(status) ?? status.members.find(({ id }) => id === status.id) ?? status.members[0];
+}
+
+/** The master first, then the other healthy voters. Learners are left out: they may be far behind. */
+function serving(status: ReplicaStatus, master: PeerStatus): PeerStatus[] {
+  const others = status.members.filter(
+    (member) => member.voter && member !== master && isHealthy(status, member),
+  );
+  return [master, ...others];
+}
+
+function clusterInfo(status: ReplicaStatus): Verbatim {
+  const sound = leaderOf(status) !== undefined;
+  const slots = masterOf(status) === undefined ? 0 : SLOT_COUNT;
+  const lines = [
+    `cluster_state:${sound ? 'ok' : 'fail'}`,
+    `cluster_slots_assigned:${slots}`,
+    `cluster_slots_ok:${sound ? slots : 0}`,
+    'cluster_slots_pfail:0',
+    `cluster_slots_fail:${sound ? 0 : slots}`,
+    `cluster_known_nodes:${status.members.length}`,
+    `cluster_size:${slots === 0 ? 0 : 1}`,
+    `cluster_current_epoch:${status.ballot.round}`,
+    `cluster_my_epoch:${status.ballot.round}`,
+  ];
+  return new Verbatim(`${lines.join('\r\n')}\r\n`);
+}
+
+function clusterSlots(status: ReplicaStatus): ClientReply {
+  const master = masterOf(status);
+  if (master === undefined) return NO_CLUSTER;
+  const nodes = serving(status, master).map(({ id, addresses }): Reply => [
+    addresses.host,
+    addresses.clusterPort,
+    nodeId(id),
+    [],
+  ]);
+  return [[0, SLOT_LAST, ...nodes]];
+}
+
+function clusterShards(status: ReplicaStatus): ClientReply {
+  const master = masterOf(status);
+  if (master === undefined) return NO_CLUSTER;
+  const nodes = status.members.map(
+    (member): Reply =>
+      new MapReply([
+        ['id', nodeId(member.id)],
+        ['port', member.addresses.clusterPort],
+        ['ip', member.addresses.host],
+        ['endpoint', member.addresses.host],
+        ['role', member === master ? 'master' : 'replica'],
+        ['replication-offset', status.applied],
+        ['health', health(status, member)],
+      ]),
+  );
+  return [
+    new MapReply([
+      ['slots', [0, SLOT_LAST]],
+      ['nodes', nodes],
+    ]),
+  ];
+}
+
+function health(status: ReplicaStatus, member: PeerStatus): string {
+  if (!isHealthy(status, member)) return 'fail';
+  return member.voter ? 'online' : 'loading';
+}
+
+function clusterNodes(status: ReplicaStatus): Verbatim {
+  const master = masterOf(status);
+  let text = '';
+  for (const member of status.members) {
+    const { id, addresses } = member;
+    const isMaster = member === master;
+    const flags = [
+      id === status.id ? 'myself' : '',
+      isMaster ? 'master' : 'slave',
+      isHealthy(status, member) ? '' : 'fail',
+    ];
+    const followed = isMaster || master === undefined ? '-' : nodeId(master.id);
+    const link = isHealthy(status, member) ? 'connected' : 'disconnected';
+    text +=
+      `${nodeId(id)} ${addresses.host}:${addresses.clusterPort}@${addresses.peerPort} ` +
+      `${flags.filter((flag) => flag !== '').join(',')} ${followed} 0 0 ${status.ballot.round} ${link}` +
+      `${isMaster ? ` 0-${SLOT_LAST}` : ''}\n`;
+  }
+  return new Verbatim(text);
+}
+
+function countKeysInSlot(_caller: Caller, args: readonly string[]): ClientReply {
+  const slot = parseInteger(args[1] as string);
+  if (typeof slot !== 'number' || slot < 0 || slot > SLOT_LAST) return new ErrorReply('ERR Invalid slot');
+  return new ErrorReply(
+    'ERR CLUSTER COUNTKEYSINSLOT is not supported: DBSIZE returns the number of all keys',
+  );
+}

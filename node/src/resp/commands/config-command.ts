@@ -1,0 +1,142 @@
+/**
+ * CONFIG: the settings of the cluster, which change through the log, and the other parameters that Redis clients and tools look at. To set
+ * one of these to its present value succeeds, for tools that insist on a value.
+ */
+import { CONFIGURE } from '../../kv/commands/internal/server.ts';
+import { SETTING_ALIASES, settingName, settingOf, SETTINGS } from '../../kv/state/settings.ts';
+import { isAgreedOn } from '../../kv/execution/version-needed.ts';
+import { Glob } from '../../redis/glob.ts';
+import { SPARSE_BYTES_MAX } from '../../kv/commands/hyperloglog/registers.ts';
+import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';
+import { quotable } from '../../kv/error-replies.ts';
+import { type Command, wrongArity } from '../../kv/declaration/command.ts';
+import { ErrorReply, MapReply, OK } from '../../redis/reply.ts';
+import type { ClientReply } from '../wire/client-reply.ts';
+import { BULK_BYTES_MAX, CLIENTS_BYTES_MAX } from '../limits.ts';
+import type { ServerContext } from '../server-context.ts';
+import type { Caller, ConnectionCommand } from './connection-command.ts';
+import { containerCommand } from './connection-command.ts';
+
+const CONTAINER = containerCommand('CONFIG', 'admin noscript loading stale', [
+  {
+    name: 'GET',
+    arity: -3,
+    usage: '<pattern> [<pattern> ...]',
+    help: 'Return the parameters whose names match a pattern, with their values.',
+    run: get,
+  },
+  {
+    name: 'SET',
+    arity: -4,
+    usage: '<directive> <value> [<directive> <value> ...]',
+    help: 'Change settings for the whole cluster. Other parameters accept only their present value.',
+    run: ({ server }, args) => refuseChanges(server, args) ?? OK,
+  },
+  {
+    name: 'RESETSTAT',
+    arity: 2,
+    usage: '',
+    help: 'Set the counters of INFO to zero.',
+    run: ({ server }) => {
+      server.statistics.connectionsReceived = 0;
+      server.statistics.connectionsRejected = 0;
+      server.statistics.commandsProcessed = 0;
+      server.diagnostics.resetStatistics();
+      return OK;
+    },
+  },
+  {
+    name: 'REWRITE',
+    arity: 2,
+    usage: '',
+    help: 'Accepted: settings are on disk as soon as they are set.',
+    run: () => OK,
+  },
+]);
+
+export const CONFIG_COMMAND: ConnectionCommand = { ...CONTAINER, delegate };
+
+function parameters(server: ServerContext): ReadonlyMap<string, string> {
+  return new Map([
+    ['appendfsync', 'always'],
+    ['appendonly', 'yes'],
+    ['cluster-enabled', server.mode === 'cluster' ? 'yes' : 'no'],
+    ['daemonize', 'no'],
+    ['databases', '1'],
+    ['hll-sparse-max-bytes', String(SPARSE_BYTES_MAX)],
+    ['maxclients', String(server.clientsMax)],
+    ['maxmemory', String(server.topology.status().data.quotaBytes)],
+    ['maxmemory-clients', String(CLIENTS_BYTES_MAX)],
+    ['maxmemory-policy', 'noeviction'],
+    ['port', String(server.port)],
+    ['proto-max-bulk-len', String(BULK_BYTES_MAX)],
+    // Not even the length of a password is shown.
+    ...(server.passwords === undefined ? [['requirepass', ''] as const] : []),
+    ['replicaof', ''],
+    ['save', ''],
+    ['slaveof', ''],
+    // Streams are trimmed by blocks of so many entries, whatever their bytes.
+    ['stream-node-max-bytes', '0'],
+    ['timeout', '0'],
+    ...[...SETTINGS.keys(), ...SETTING_ALIASES.keys()].map(
+      (name) => [name, settingOf(server.replica.definitions, settingName(name))] as const,
+    ),
+  ]);
+}
+
+function get({ server }: Caller, args: readonly string[]): ClientReply {
+  const globs: Glob[] = [];
+  for (const pattern of args.slice(1)) {
+    if (pattern.length > PATTERN_BYTES_MAX) {
+      return new ErrorReply(`ERR pattern is longer than ${PATTERN_BYTES_MAX} bytes`);
+    }
+    globs.push(new Glob(pattern.toLowerCase()));
+  }
+  return new MapReply([...parameters(server)].filter(([name]) => globs.some((glob) => glob.matches(name))));
+}
+
+/** A valid CONFIG SET that names a setting goes through the log. */
+function delegate({ server }: Caller, args: readonly string[]): Command | undefined {
+  if (args[0]?.toUpperCase() !== 'SET' || refuseChanges(server, args) !== undefined) return undefined;
+  const { replica } = server;
+  // In the middle of an upgrade no setting can have changed, and its initial value needs no write.
+  const mayDiffer = isAgreedOn(CONFIGURE.code, args, replica.status().version ?? 0);
+  const isNeeded = changesOf(args).some(([given, value]) => {
+    const setting = SETTINGS.get(settingName(given));
+    return setting !== undefined && (mayDiffer || value !== setting.initial);
+  });
+  return isNeeded ? CONFIGURE : undefined;
+}
+
+function changesOf(args: readonly string[]): (readonly [name: string, value: string])[] {
+  return args.flatMap((name, at) => (at % 2 === 1 ? [[name, args[at + 1] as string] as const] : []));
+}
+
+function refuseChanges(server: ServerContext, args: readonly string[]): ErrorReply | undefined {
+  if (args.length % 2 === 0) return wrongArity('config|set');
+  const present = parameters(server);
+  const seen = new Set<string>();
+  for (const [given] of changesOf(args)) {
+    const name = settingName(given);
+    if (!present.has(name)) {
+      return new ErrorReply(
+        `ERR Unknown option or number of arguments for CONFIG SET - '${quotable(given)}'`,
+      );
+    }
+    if (seen.has(name)) return failed(given, 'duplicate parameter');
+    seen.add(name);
+  }
+  for (const [given, value] of changesOf(args)) {
+    const name = settingName(given);
+    const parsed = SETTINGS.get(name)?.parse(value);
+    if (typeof parsed === 'object') return failed(given, parsed.rule);
+    if (parsed === undefined && present.get(name) !== value.toLowerCase()) {
+      return failed(given, "can't set immutable config");
+    }
+  }
+  return undefined;
+}
+
+function failed(name: string, rule: string): ErrorReply {
+  return new ErrorReply(`ERR CONFIG SET failed (possibly related to argument '${quotable(name)}') - ${rule}`);
+}

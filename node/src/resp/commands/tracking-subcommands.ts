@@ -1,0 +1,158 @@
+/** The subcommands of CLIENT for client-side caching. */
+import { NOT_AN_INTEGER, quotable, SYNTAX_ERROR } from '../../kv/error-replies.ts';
+import { parseInteger } from '../../redis/integer.ts';
+import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';
+import { ErrorReply, MapReply, OK, SetReply } from '../../redis/reply.ts';
+import { PREFIXES_MAX } from '../../pubsub/limits.ts';
+import type { ClientReply } from '../wire/client-reply.ts';
+import { ClientTracking } from '../client/client-tracking.ts';
+import type { TrackingMode, TrackingOptions } from '../client/push-modes.ts';
+import type { Caller, Subcommand } from './connection-command.ts';
+
+export const TRACKING_SUBCOMMANDS: readonly Subcommand[] = [
+  {
+    name: 'TRACKING',
+    arity: -3,
+    usage: '(ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> ...] [OPTIN] [OPTOUT] [NOLOOP]',
+    help: 'Get invalidations for the keys that this client may have cached.',
+    run: switchTracking,
+  },
+  {
+    name: 'CACHING',
+    arity: 3,
+    usage: '(YES|NO)',
+    help: 'With OPTIN or OPTOUT: track the keys of the next command, or do not.',
+    run: caching,
+  },
+  {
+    name: 'GETREDIR',
+    arity: 2,
+    usage: '',
+    help: 'Return the id of the client that gets the invalidations: 0 for this one, -1 without tracking.',
+    run: ({ client }) => client.tracking?.options.redirect ?? -1,
+  },
+  {
+    name: 'TRACKINGINFO',
+    arity: 2,
+    usage: '',
+    help: 'Return how this client is tracked.',
+    run: trackingInfo,
+  },
+];
+
+const FLAGS: ReadonlySet<string> = new Set(['bcast', 'optin', 'optout', 'noloop']);
+const SWITCH_OFF_FIRST =
+  'before disabling tracking for this client, and then re-enabling it with a different mode.';
+
+interface Request {
+  readonly flags: Set<string>;
+  readonly prefixes: string[];
+  redirect: number;
+}
+
+function switchTracking(caller: Caller, args: readonly string[]): ClientReply {
+  const { client } = caller;
+  const request = parseRequest(caller, args);
+  if (request instanceof ErrorReply) return request;
+  const state = args[1]?.toLowerCase();
+  if (state === 'off') client.tracking?.end();
+  if (state !== 'on') return state === 'off' ? OK : SYNTAX_ERROR;
+  const { flags, prefixes, redirect } = request;
+  const present = client.tracking?.prefixes ?? [];
+  const refusal = refuseMode(request, client.tracking?.options.mode) ?? refusePrefixes(prefixes, present);
+  if (refusal !== undefined) return new ErrorReply(`ERR ${refusal}`);
+  const mode = (['bcast', 'optin', 'optout'] as const).find((flag) => flags.has(flag)) ?? 'default';
+  if (mode === 'bcast' && prefixes.length === 0 && !present.includes('')) prefixes.push('');
+  client.tracking ??= new ClientTracking(caller);
+  client.tracking.configure({ mode, noLoop: flags.has('noloop'), redirect }, prefixes);
+  return OK;
+}
+
+function parseRequest({ server }: Caller, args: readonly string[]): Request | ErrorReply {
+  const request: Request = { flags: new Set(), prefixes: [], redirect: 0 };
+  for (let at = 2; at < args.length; at += 1) {
+    const option = (args[at] as string).toLowerCase();
+    if (FLAGS.has(option)) {
+      request.flags.add(option);
+      continue;
+    }
+    at += 1;
+    const value = args[at];
+    if (value === undefined || (option !== 'prefix' && option !== 'redirect')) return SYNTAX_ERROR;
+    if (option === 'prefix') {
+      request.prefixes.push(value);
+      continue;
+    }
+    if (request.redirect !== 0)
+      return new ErrorReply('ERR A client can only redirect to a single other client');
+    if (parseInteger(value) === undefined) return NOT_AN_INTEGER;
+    request.redirect = Number(value);
+    if (!server.clients.has(request.redirect) && !server.replica.broker.redirects.has(request.redirect)) {
+      return new ErrorReply('ERR The client ID you want redirect to does not exist');
+    }
+  }
+  return request;
+}
+
+function refuseMode(
+  { flags, prefixes }: Request,
+  present: TrackingOptions['mode'] | undefined,
+): string | undefined {
+  const [isBroadcast, optsIn, optsOut] = [flags.has('bcast'), flags.has('optin'), flags.has('optout')];
+  if (!isBroadcast && prefixes.length > 0) return 'PREFIX option requires BCAST mode to be enabled';
+  if (present !== undefined && (present === 'bcast') !== isBroadcast)
+    return `You can't switch BCAST mode on/off ${SWITCH_OFF_FIRST}`;
+  if (isBroadcast && (optsIn || optsOut)) return 'OPTIN and OPTOUT are not compatible with BCAST';
+  if (optsIn && optsOut) return "You can't specify both OPTIN mode and OPTOUT mode";
+  const isSwitch = (optsIn && present === 'optout') || (optsOut && present === 'optin');
+  return isSwitch ? `You can't switch OPTIN/OPTOUT mode ${SWITCH_OFF_FIRST}` : undefined;
+}
+
+function refusePrefixes(given: readonly string[], present: readonly string[]): string | undefined {
+  if (given.length + present.length > PREFIXES_MAX)
+    return `too many prefixes: the limit is ${PREFIXES_MAX} for a client`;
+  for (const [index, prefix] of given.entries()) {
+    if (prefix.length > PATTERN_BYTES_MAX) return `prefix is longer than ${PATTERN_BYTES_MAX} bytes`;
+    const overlaps = (other: string): boolean => other.startsWith(prefix) || prefix.startsWith(other);
+    const existing = present.find(overlaps);
+    const other = existing ?? given.slice(index + 1).find(overlaps);
+    if (other === undefined) continue;
+    const which = existing === undefined ? 'another provided' : 'an existing';
+    return `Prefix '${quotable(prefix)}' overlaps with ${which} prefix '${quotable(other)}'. Prefixes for a single client must not overlap.`;
+  }
+  return undefined;
+}
+
+function caching({ client: { tracking } }: Caller, args: readonly string[]): ClientReply {
+  if (tracking === undefined) {
+    return new ErrorReply(
+      'ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled',
+    );
+  }
+  const answer = args[1]?.toUpperCase();
+  if (answer !== 'YES' && answer !== 'NO') return SYNTAX_ERROR;
+  const mode = answer === 'YES' ? 'optin' : 'optout';
+  if (tracking.options.mode !== mode) {
+    return new ErrorReply(
+      `ERR CLIENT CACHING ${answer} is only valid when tracking is enabled in ${mode.toUpperCase()} mode.`,
+    );
+  }
+  tracking.isException = true;
+  return OK;
+}
+
+function trackingInfo({ client: { tracking } }: Caller): ClientReply {
+  return new MapReply([
+    ['flags', new SetReply(tracking === undefined ? ['off'] : flagsOf(tracking))],
+    ['redirect', tracking?.options.redirect ?? -1],
+    ['prefixes', tracking?.prefixes.toSorted() ?? []],
+  ]);
+}
+
+function flagsOf({ options: { mode, noLoop }, isException, isRedirectBroken }: TrackingMode): string[] {
+  const flags = mode === 'default' ? ['on'] : ['on', mode];
+  if (isException) flags.push(mode === 'optin' ? 'caching-yes' : 'caching-no');
+  if (noLoop) flags.push('noloop');
+  if (isRedirectBroken) flags.push('broken_redirect');
+  return flags;
+}

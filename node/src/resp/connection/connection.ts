@@ -1,0 +1,247 @@
+/**
+ * One client's connection: reads requests from the socket, and sends replies when they are known. A `SET` goes from top to bottom:
+ *
+ *     Connection     reads bytes; the parser makes a request of them; `Backpressure` says whether it may be taken now
+ *     Dispatcher     finds the command, opens a place in the `ReplyQueue`, and hands the command to the replica
+ *     (replica)      executes the command, and settles it with the dispatcher, which puts the reply in its place
+ *     OutputBuffer   encodes the replies that are next, and writes them to the socket, once per turn for all of them
+ */
+import type { Socket } from 'node:net';
+import type { CutReason } from '../../events/replica-events.ts';
+import type { Reply } from '../../redis/reply.ts';
+import { UNREAD_PUSHES_BYTES_MAX } from '../../pubsub/limits.ts';
+import { readWithSharedBuffer } from '../../net/shared-read-buffer.ts';
+import { Backpressure } from './backpressure.ts';
+import type { Client, ConnectionUsage, DispatcherOwner } from '../client/client.ts';
+import { Dispatcher } from '../dispatch/dispatcher.ts';
+import { endSocket, Linger } from './linger.ts';
+import { OutputBuffer } from '../wire/output-buffer.ts';
+import { RequestParser } from '../wire/parser.ts';
+import { ReplyQueue } from './reply-queue.ts';
+import type { ServerContext } from '../server-context.ts';
+
+/** So much of a client's further requests is read while it waits for an element. */
+const WAITING_INPUT_BYTES_MAX = 64 * 1024;
+
+export class Connection implements DispatcherOwner {
+  readonly client: Client;
+  readonly #socket: Socket;
+  readonly #server: ServerContext;
+  /** Calls `work()` once at the end of the turn. */
+  readonly #schedule: (connection: Connection) => void;
+  readonly #parser = new RequestParser();
+  readonly #replies = new ReplyQueue();
+  readonly #output: OutputBuffer;
+  readonly #backpressure: Backpressure;
+  readonly #dispatcher: Dispatcher;
+  readonly #linger = new Linger(() => this.work());
+  /** The parser holds a request that must wait for earlier ones. */
+  #hasWaitingRequest = false;
+  /** Requests are left that can't be taken now. The socket is not read meanwhile. */
+  #stalled = false;
+  #working = false;
+  #scheduled = false;
+  #inputEnded = false;
+  /** No request is taken any more; the socket closes when the last reply is out. */
+  #ending = false;
+  #closed = false;
+
+  constructor(
+    socket: Socket,
+    client: Client,
+    server: ServerContext,
+    schedule: (connection: Connection) => void,
+  ) {
+    this.#socket = socket;
+    this.client = client;
+    this.#server = server;
+    this.#schedule = schedule;
+    this.#output = new OutputBuffer(socket, this.#replies, server, this);
+    this.#backpressure = new Backpressure(this, server, this.#replies, this.#output);
+    this.#dispatcher = new Dispatcher(this, server, this.#parser, this.#replies, this.#backpressure);
+    readWithSharedBuffer(socket, (chunk) => this.#receive(chunk));
+    socket.on('end', () => {
+      this.#inputEnded = true;
+      this.#dispatcher.leave();
+      this.work();
+    });
+    // A client may vanish at any time. 'close' follows, and does all that is needed.
+    socket.on('error', () => undefined);
+    socket.on('close', () => {
+      this.#closed = true;
+      this.#ending = true;
+      this.#backpressure.end();
+      this.#replies.close();
+      client.endPushes();
+      this.#dispatcher.leave();
+    });
+  }
+
+  usage(): ConnectionUsage {
+    return {
+      isWaiting: this.#dispatcher.isWaiting,
+      request: this.#parser.bytes,
+      input: this.#parser.heldBytes,
+      transaction: this.#dispatcher.heldBytes,
+      output: this.#output.heldBytes,
+      replies: this.#replies.length,
+    };
+  }
+
+  unblock(reply: Reply): boolean {
+    return this.#dispatcher.unblock(reply);
+  }
+
+  kill(): void {
+    this.#ending = true;
+    this.#closed = true;
+    this.#socket.destroy();
+  }
+
+  cut(reason: CutReason, why?: string): void {
+    if (why !== undefined) {
+      const text = `closed the connection of Redis client ${this.client.remoteAddress}: ${why}`;
+      this.#server.observer?.({ kind: 'notice', name: 'closing-client', text });
+    }
+    this.#server.observer?.({ kind: 'clientCut', reason });
+    this.kill();
+  }
+
+  push(encoded: string): void {
+    if (this.#closed || this.#socket.writableEnded) return;
+    this.#replies.push(encoded);
+    if (this.#replies.pushBytes <= UNREAD_PUSHES_BYTES_MAX) return this.workLater();
+    this.cut(
+      'slow-subscriber',
+      `more than ${UNREAD_PUSHES_BYTES_MAX} bytes of messages wait for it: read them faster`,
+    );
+  }
+
+  /** See `ClientAccess.review`. */
+  reviewAccess(): boolean {
+    return !this.#closed && this.#dispatcher.access.review();
+  }
+
+  endAfterReplies(): void {
+    this.#ending = true;
+  }
+
+  /** Takes no more requests, sends the replies that are due, then closes. */
+  drain(): void {
+    this.#ending = true;
+    this.work();
+  }
+
+  /** The replica shuts down: see `Linger`. */
+  beginLinger(): void {
+    this.#linger.begin(this.#server.clock() - this.client.lastRequestAtMs);
+    this.endIfIdle();
+  }
+
+  /** To be called every `LINGER_MS` after `beginLinger`. */
+  endIfIdle(): void {
+    if (this.#linger.isOver(this.#output.isEmpty)) this.drain();
+  }
+
+  replied(): void {
+    // An EXEC may have subscribed after its client had gone.
+    if (this.#closed) this.client.endPushes();
+    // While `work` runs it sends the reply itself. Otherwise the replica is in the middle of its own work, and must not be called back.
+    if (!this.#working) this.workLater();
+  }
+
+  workLater(): void {
+    if (this.#scheduled || this.#closed) return;
+    this.#scheduled = true;
+    this.#schedule(this);
+  }
+
+  /** Takes all requests that can be taken, and sends all replies that can be sent. */
+  work(): void {
+    this.#scheduled = false;
+    if (this.#closed || this.#working) return;
+    this.#working = true;
+    do {
+      this.#takeRequests();
+      this.#sendReplies();
+    } while (this.#stalled && !this.#ending && this.#canGoOn());
+    this.#working = false;
+    this.#accountMemory();
+    if ((!this.#stalled || this.#ending) && this.#socket.isPaused()) this.#socket.resume();
+  }
+
+  #receive(chunk: Buffer): void {
+    // After QUIT or a protocol error the rest is discarded, so that the client's end can arrive.
+    if (this.#ending) return;
+    this.#dispatcher.arrivedMs = performance.now();
+    this.client.lastRequestAtMs = this.#server.clock();
+    this.#server.diagnostics.input.bytes += chunk.length;
+    this.#parser.feed(chunk);
+    this.#backpressure.received(chunk.length);
+    if (this.#stalled) {
+      // The end of a client that waits must arrive.
+      if (!this.#dispatcher.isWaiting || this.#parser.heldBytes > WAITING_INPUT_BYTES_MAX)
+        this.#socket.pause();
+      this.#accountMemory();
+    } else this.work();
+    this.#parser.release();
+  }
+
+  #takeRequests(): void {
+    this.#stalled = false;
+    this.#backpressure.beginTaking();
+    while (!this.#ending) {
+      if (!this.#mayTake()) {
+        this.#stalled = true;
+        return;
+      }
+      if (!this.#hasWaitingRequest) {
+        const parsed = this.#parser.next();
+        if (parsed === 'more') return this.#awaitInput();
+        this.#linger.received();
+        if (parsed === 'error') {
+          this.#dispatcher.refuseStream();
+          this.#ending = true;
+          return;
+        }
+        if (parsed === 'tooLarge') {
+          this.#dispatcher.refuseTooLarge();
+          continue;
+        }
+      }
+      this.#hasWaitingRequest = !this.#dispatcher.dispatch();
+      if (this.#hasWaitingRequest) {
+        this.#stalled = true;
+        return;
+      }
+    }
+  }
+
+  #mayTake(): boolean {
+    return this.#dispatcher.mayDispatch() && this.#backpressure.mayTake();
+  }
+
+  /** The parser has used up all bytes. */
+  #awaitInput(): void {
+    if (this.#inputEnded) this.#ending = true;
+    else this.#stalled = !this.#backpressure.mayArrive(this.#parser.requestBytes);
+  }
+
+  /** Whether sending replies has made room for the requests that are left. */
+  #canGoOn(): boolean {
+    return this.#mayTake() && !(this.#hasWaitingRequest && this.#dispatcher.mustWait());
+  }
+
+  #sendReplies(): void {
+    if (this.#closed || this.#linger.holdsBack()) return;
+    if (this.#output.send()) return this.workLater();
+    if (!this.#output.isEmpty) return;
+    if (this.#linger.isLast && !this.#stalled && !this.#dispatcher.isInTransaction) this.#ending = true;
+    if (this.#ending) endSocket(this.#socket, this.#parser.error !== '');
+  }
+
+  #accountMemory(): void {
+    if (this.#closed) return;
+    this.#backpressure.account(this.#parser.heldBytes + this.#dispatcher.heldBytes + this.#output.heldBytes);
+  }
+}

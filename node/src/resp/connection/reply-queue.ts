@@ -1,0 +1,299 @@
+/**
+ * The requests of one connection whose replies have not been sent. Outcomes may come in any order; replies leave in the order of the
+ * requests. A ring of reused records: it starts small, so that an idle connection is cheap.
+ */
+import assert from 'node:assert/strict';
+import { KeyedReply, MapReply, OK, PairsReply, SetReply } from '../../redis/reply.ts';
+import { NO_REPLY, Pushes, Verbatim } from '../wire/client-reply.ts';
+import type { ClientReply, Protocol } from '../wire/client-reply.ts';
+import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, REPLIES_AHEAD_BYTES_MAX } from '../limits.ts';
+import type { LongReply } from '../wire/long-reply.ts';
+
+const NO_ARGUMENTS: readonly string[] = [];
+const RING_START = 8;
+/** Pushes that follow each other are joined up to this size. */
+const PUSHES_BYTES = 64 * 1024;
+/** A longer one stays as it is: all its subscribers share the bytes. */
+const SHORT_PUSH_BYTES = 1024;
+/** Tokens stay small integers, which V8 passes without allocating. */
+const TOKEN_MASK = 0x3fff_ffff;
+
+/** Who answers a request: the server itself, or the replica by a read, a write or a message. Reads and messages may go through the log. */
+export type Route = 'server' | 'read' | 'write' | 'readInLog' | 'message' | 'messageInLog';
+
+/** Writes whose reply holds values. `SET` with `GET` is not among them: its own value is counted with the request. */
+const WRITES_WITH_VALUES: ReadonlySet<string> = new Set(
+  [
+    'exec getdel getex getset pxkv.once eval evalsha fcall sort',
+    'lpop rpop lmpop lmove rpoplpush spop zpopmin zpopmax zmpop xclaim xautoclaim',
+  ].flatMap((names) => names.split(' ')),
+);
+
+function mayBeLong(name: string, route: Route): boolean {
+  return route === 'read' || route === 'readInLog' || (route === 'write' && WRITES_WITH_VALUES.has(name));
+}
+
+/** One request and its reply. Only the queue makes and reuses these records. */
+export class PendingReply {
+  token = 0;
+  name = '';
+  /** The request as a `Call`; its arguments only until it is settled. */
+  command = '';
+  spelling = '';
+  args = NO_ARGUMENTS;
+  route: Route = 'server';
+  /** The version in force when the request came: a later HELLO must not change it. */
+  protocol: Protocol = 2;
+  /** The client has switched replies off. */
+  silent = false;
+  arrivedMs = 0;
+  /** What the request counts as: see `OUTSTANDING_ARGUMENT_BYTES`. */
+  requestBytes = 0;
+  /** The reply may hold long values. */
+  mayBeLong = false;
+  done = false;
+  value: ClientReply = NO_REPLY;
+  /** Roughly what `value` holds in memory. */
+  valueBytes = 0;
+  /** Elements of a long array that have been encoded; −1 before the first. */
+  encoded = -1;
+  /** Of a read in steps: it is sent instead of `value`. */
+  long: LongReply | undefined = undefined;
+  /** Makes the reply from the replica's outcome; only transactions and sessions need it. */
+  finish: ((outcome: ClientReply) => ClientReply) | undefined = undefined;
+}
+
+export class ReplyQueue {
+  isClosed = false;
+  #ring: PendingReply[] = Array.from({ length: RING_START }, () => new PendingReply());
+  #first = 0;
+  #length = 0;
+  #heldBytes = 0;
+  #unsettled = 0;
+  #reads = 0;
+  #writes = 0;
+  #messages = 0;
+  /** Each leaves before the reply with its token. */
+  readonly #pushes: PendingReply[] = [];
+  #pushBytes = 0;
+  /** The next push leaves behind all replies before this token. */
+  #pushToken = 0;
+  #requestBytes = 0;
+  /** Unsettled requests whose replies may be long. */
+  #long = 0;
+  /** The expected size of each of these, from the replies before them. */
+  #longBytes = REPLIES_AHEAD_BYTES_MAX / FIRST_READS_MAX;
+
+  /** Requests whose replies have not been sent. */
+  get length(): number {
+    return this.#length;
+  }
+
+  /** Requests whose replies are not known. */
+  get unsettled(): number {
+    return this.#unsettled;
+  }
+
+  /** Reads, and messages outside of the log, that the replica has not answered. */
+  get reads(): number {
+    return this.#reads;
+  }
+
+  /** Requests in the replica's log, reads among them, that it has not answered. */
+  get writes(): number {
+    return this.#writes;
+  }
+
+  /** How many of `reads` and `writes` are messages. */
+  get messages(): number {
+    return this.#messages;
+  }
+
+  /** Bytes of pushes that are not sent. */
+  get pushBytes(): number {
+    return this.#pushBytes;
+  }
+
+  /** Bytes of all requests that the replica has not answered. */
+  get requestBytes(): number {
+    return this.#requestBytes;
+  }
+
+  /** Roughly the bytes of replies that are known and not sent. */
+  get heldBytes(): number {
+    return this.#heldBytes + this.#pushBytes;
+  }
+
+  /** Roughly the bytes of replies that are not known yet. */
+  get expectedBytes(): number {
+    return this.#long * this.#longBytes;
+  }
+
+  /** Adds a request. The caller sets `silent` and `finish`, and must not keep the record after the reply was sent. */
+  open(
+    name: string,
+    route: Route,
+    protocol: Protocol,
+    arrivedMs: number,
+    requestBytes: number,
+  ): PendingReply {
+    assert(
+      this.#length < OUTSTANDING_REQUESTS_MAX,
+      'reply queue: a connection takes no request beyond its limit',
+    );
+    if (this.#length === this.#ring.length) this.#grow();
+    const token = (this.#first + this.#length) & TOKEN_MASK;
+    const reply = this.#ring[token & (this.#ring.length - 1)] as PendingReply;
+    reply.token = token;
+    reply.name = name;
+    reply.route = route;
+    reply.protocol = protocol;
+    reply.arrivedMs = arrivedMs;
+    reply.requestBytes = requestBytes;
+    reply.done = false;
+    reply.finish = undefined;
+    reply.encoded = -1;
+    this.#length += 1;
+    this.#unsettled += 1;
+    reply.mayBeLong = mayBeLong(name, route);
+    if (reply.mayBeLong) this.#long += 1;
+    if (route !== 'server') this.#count(reply, 1);
+    return reply;
+  }
+
+  /** The unsettled request with this token. */
+  at(token: number): PendingReply {
+    const reply = this.#ring[token & (this.#ring.length - 1)] as PendingReply;
+    const isOpen = reply.token === token && ((token - this.#first) & TOKEN_MASK) < this.#length;
+    assert(isOpen && !reply.done, 'reply queue: a token is settled once');
+    return reply;
+  }
+
+  /** The reply to a request is known. */
+  settle(reply: PendingReply, value: ClientReply): void {
+    reply.value = value;
+    reply.valueBytes = reply.long?.expectedBytes ?? bytesOf(value);
+    reply.done = true;
+    reply.args = NO_ARGUMENTS;
+    this.#heldBytes += reply.valueBytes;
+    this.#unsettled -= 1;
+    if (reply.route !== 'server') this.#count(reply, -1);
+    if (!reply.mayBeLong) return;
+    this.#long -= 1;
+    this.#longBytes = Math.max(reply.valueBytes, this.#longBytes / 2);
+  }
+
+  /** No later push overtakes this reply, though earlier ones may still be unknown. */
+  keepAheadOfPushes({ token }: PendingReply): void {
+    if (((token - this.#first) & TOKEN_MASK) >= this.#repliesAheadOfPushes)
+      this.#pushToken = (token + 1) & TOKEN_MASK;
+  }
+
+  /** Adds what the client gets unasked: behind the replies that could be sent now, and before those that the replica still has to give. */
+  push(encoded: string): void {
+    let ahead = this.#repliesAheadOfPushes;
+    while (ahead < this.#length && this.#ring[(this.#first + ahead) & (this.#ring.length - 1)]?.done === true)
+      ahead += 1;
+    this.#pushToken = (this.#first + ahead) & TOKEN_MASK;
+    let last = this.#pushes.at(-1);
+    if (last?.token !== this.#pushToken || last.valueBytes >= PUSHES_BYTES) {
+      last = new PendingReply();
+      last.token = this.#pushToken;
+      last.value = new Pushes();
+      this.#pushes.push(last);
+    }
+    (last.value as Pushes).encoded += encoded;
+    last.valueBytes += encoded.length;
+    this.#pushBytes += encoded.length;
+    // Joined pieces take several times their bytes until the text is flat.
+    if (last.valueBytes >= PUSHES_BYTES && encoded.length < SHORT_PUSH_BYTES)
+      (last.value as Pushes).flatten();
+  }
+
+  get #repliesAheadOfPushes(): number {
+    const ahead = (this.#pushToken - this.#first) & TOKEN_MASK;
+    return ahead > this.#length ? 0 : ahead;
+  }
+
+  get #isPushNext(): boolean {
+    return this.#pushBytes > 0 && this.#pushes[0]?.token === this.#first;
+  }
+
+  /** What is to be sent next: pushes, or the oldest request if its reply is known. */
+  ready(): PendingReply | undefined {
+    if (this.#isPushNext) return this.#pushes[0];
+    if (this.#length === 0) return undefined;
+    const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingReply;
+    // A long reply is made only now, so a connection holds one at a time.
+    return reply.done && (reply.long === undefined || reply.long.make()) ? reply : undefined;
+  }
+
+  /** Removes what `ready` has given, which has been encoded. */
+  shift(): void {
+    if (this.#isPushNext) {
+      this.#pushBytes -= (this.#pushes.shift() as PendingReply).valueBytes;
+      return;
+    }
+    const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingReply;
+    this.#heldBytes -= reply.valueBytes;
+    reply.value = NO_REPLY;
+    reply.valueBytes = 0;
+    reply.long = undefined;
+    reply.finish = undefined;
+    this.#first = (this.#first + 1) & TOKEN_MASK;
+    this.#length -= 1;
+  }
+
+  /** The reply of a read in steps is made. */
+  noteMade(reply: PendingReply): void {
+    const bytes = reply.long?.bytes ?? 0;
+    this.#heldBytes += bytes - reply.valueBytes;
+    reply.valueBytes = bytes;
+  }
+
+  /** The connection is closed: its reads in steps are given up. */
+  close(): void {
+    this.isClosed = true;
+    for (const reply of this.#ring) reply.long?.close();
+  }
+
+  #count(reply: PendingReply, change: 1 | -1): void {
+    if (reply.route === 'read') this.#reads += change;
+    else if (reply.route === 'write' || reply.route === 'readInLog') this.#writes += change;
+    else {
+      this.#messages += change;
+      if (reply.route === 'message') this.#reads += change;
+      else this.#writes += change;
+    }
+    this.#requestBytes += change * reply.requestBytes;
+  }
+
+  #grow(): void {
+    const old = this.#ring;
+    const ring = Array.from({ length: old.length * 2 }, () => new PendingReply());
+    for (const reply of old) ring[reply.token & (ring.length - 1)] = reply;
+    this.#ring = ring;
+  }
+}
+
+/** Each element of an array costs some bytes beside its own, in memory as on the wire. */
+const ELEMENT_BYTES = 16;
+/** The size of a longer array is estimated: to look at each of a million names takes 0.1 s. */
+const COUNTED_ELEMENTS_MAX = 10_000;
+
+function bytesOf(value: ClientReply): number {
+  if (typeof value === 'string') return value.length;
+  if (value === OK || typeof value === 'number') return 0;
+  if (value instanceof Verbatim) return value.text.length;
+  if (value instanceof SetReply) return bytesOf(value.elements);
+  if (value instanceof MapReply || value instanceof PairsReply || value instanceof KeyedReply)
+    return bytesOf(value.entries);
+  if (!Array.isArray(value)) return 0;
+  const elements = value as readonly ClientReply[];
+  const stride = Math.ceil(elements.length / COUNTED_ELEMENTS_MAX);
+  let bytes = 0;
+  for (let index = 0; index < elements.length; index += stride) {
+    bytes += bytesOf(elements[index] as ClientReply);
+  }
+  return bytes * stride + ELEMENT_BYTES * elements.length;
+}

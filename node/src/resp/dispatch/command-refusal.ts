@@ -1,0 +1,81 @@
+/** Why a request is refused before it is executed or queued. */
+import { keysNamed, wrongArity } from '../../kv/declaration/command.ts';
+import type { Command } from '../../kv/declaration/command.ts';
+import { refuseLongKey } from '../../kv/declaration/command-keys.ts';
+import { quotable } from '../../kv/error-replies.ts';
+import { ErrorReply } from '../../redis/reply.ts';
+import type { Observer } from '../../events/replica-events.ts';
+import type { ReplicaApi } from '../../replica/replica-api.ts';
+import type { Client } from '../client/client.ts';
+import type { CommandEntry } from './command-entry.ts';
+import { fitsArity } from '../commands/connection-command.ts';
+import { refuseKeyCount } from './key-bound.ts';
+import { MISSING_COMMANDS } from './missing-commands.ts';
+
+const NO_PASSWORD = new ErrorReply('NOAUTH Authentication required.');
+
+/** The error if the request must be refused. `args` are without the command's name. */
+export function refusalOf(
+  entry: CommandEntry,
+  args: readonly string[],
+  authenticated: boolean,
+  replica: ReplicaApi,
+): ErrorReply | undefined {
+  if (!fitsArity(entry.arity, args.length)) return wrongArity(entry.name);
+  if (!authenticated && !entry.open) return NO_PASSWORD;
+  return entry.data === undefined ? undefined : refuseData(entry.data, args, replica);
+}
+
+/** The error for a request that the parser has skipped, which the log reports too. `excess` says which limit it is over. */
+export function refusalOfTooLarge(
+  entry: CommandEntry | undefined,
+  excess: string,
+  { authenticated, remoteAddress }: Client,
+  observer: Observer | undefined,
+): ErrorReply {
+  if (!authenticated && entry?.open !== true) return NO_PASSWORD;
+  const error = new ErrorReply(
+    `ERR ${entry === undefined ? 'the request' : `'${entry.name}'`} is too large: ${excess}; this request was not executed`,
+  );
+  const text = `refused a request from ${remoteAddress}: ${error.message.slice('ERR '.length)}`;
+  observer?.({ kind: 'notice', name: 'request-refused', text });
+  return error;
+}
+
+/** The checks of a command about keys, also of one within `PXKV.ONCE`. */
+export function refuseData(
+  command: Command,
+  args: readonly string[],
+  replica: ReplicaApi,
+): ErrorReply | undefined {
+  const refusal = refuseKeyCount(
+    `'${command.name.toLowerCase()}' names`,
+    keysNamed(command, args.length),
+    replica,
+  );
+  return refusal ?? refuseLongKey(command, args);
+}
+
+/** How much of its arguments the error quotes, as in Redis. */
+const QUOTED_BYTES = 128;
+
+/** Redis 7.0's text, with the blank at its end. */
+export function unknownCommand(name: string, args: readonly string[]): ErrorReply {
+  const advice = MISSING_COMMANDS.get(name.toLowerCase());
+  if (advice !== undefined) return new ErrorReply(`ERR unknown command '${name}': ${advice}`);
+  let quoted = '';
+  for (const arg of args) {
+    if (quoted.length >= QUOTED_BYTES) break;
+    quoted += `'${arg.slice(0, QUOTED_BYTES - quoted.length)}' `;
+  }
+  return new ErrorReply(`ERR unknown command '${quotable(name)}', with args beginning with: ${quoted}`);
+}
+
+/**
+ * Whether a line belongs to an HTTP request. A web page can make a browser send one to this port, with a body that looks like commands: as
+ * in Redis, they must not be executed.
+ */
+export function isHttp(name: string): boolean {
+  const lower = name.toLowerCase();
+  return lower === 'post' || lower === 'host:';
+}

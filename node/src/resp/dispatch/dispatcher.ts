@@ -1,0 +1,445 @@
+/**
+ * Decides who answers a request: the connection itself, its transaction, or the replica. It opens a place in the reply queue for each
+ * request, and fills it when the reply is known. `command-table.ts` says which command is answered in which way.
+ */
+import type { ClientLogin } from '../../auth/passwords.ts';
+import type { Command } from '../../kv/declaration/command.ts';
+import { keysOfCommand } from '../../kv/declaration/command-keys.ts';
+import { messageOf } from '../../kv/commands/pubsub/publish.ts';
+import type { ChannelMessage } from '../../kv/keyspace/effects.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { ErrorReply, OK, Status } from '../../redis/reply.ts';
+import type { Failure, Outcome, ReplySink } from '../../replica/replica-api.ts';
+import type { Backpressure } from '../connection/backpressure.ts';
+import type { Client, ClientHandle, DispatcherOwner } from '../client/client.ts';
+import { ClientAccess } from '../client/client-access.ts';
+import { type ClientReply, Confirmations, NO_REPLY } from '../wire/client-reply.ts';
+import { subscriberOf } from '../client/client-subscriber.ts';
+import type { CommandEntry, Submit } from './command-entry.ts';
+import { isHttp, refusalOf, refusalOfTooLarge, unknownCommand } from './command-refusal.ts';
+import { commandEntry } from './command-table.ts';
+import { withHashes } from '../commands/acl-command.ts';
+import { type Caller, fullName, type Run } from '../commands/connection-command.ts';
+import type { RequestParser } from '../wire/parser.ts';
+import { mustWaitForEarlier } from './program-order.ts';
+import type { PendingReply, ReplyQueue, Route } from '../connection/reply-queue.ts';
+import { OUTSTANDING_ARGUMENT_BYTES } from '../limits.ts';
+import type { ServerContext } from '../server-context.ts';
+import { Transaction } from './transaction.ts';
+import { LongReply } from '../wire/long-reply.ts';
+import type { PausedRead } from '../../kv/execution/paused-command.ts';
+
+const SUBSCRIBES = /^[ps]?subscribe$/;
+const QUEUED = new Status('QUEUED');
+
+export class Dispatcher implements ReplySink, Caller {
+  readonly client: Client;
+  readonly server: ServerContext;
+  readonly access: ClientAccess;
+  /** When the bytes of the present request came; monotonic. */
+  arrivedMs = 0;
+  readonly #connection: DispatcherOwner;
+  /** Holds the present request. */
+  readonly #parser: RequestParser;
+  readonly #replies: ReplyQueue;
+  readonly #backpressure: Backpressure;
+  readonly #transaction: Transaction;
+  /** The connection's own commands in an EXEC run when its outcome is known: later requests must wait for them. */
+  #awaitsOutcome = false;
+  /** While the client waits for an element: see `ReplySink.beginWait`. */
+  #wait: { token: number; leave: () => void; isTaking: (() => boolean) | undefined } | undefined;
+  /** The time that a client has waited for an element makes no command slow. */
+  #waitEndedMs = 0;
+  #hasLeft = false;
+
+  constructor(
+    connection: DispatcherOwner,
+    server: ServerContext,
+    parser: RequestParser,
+    replies: ReplyQueue,
+    backpressure: Backpressure,
+  ) {
+    this.client = connection.client;
+    this.server = server;
+    this.#connection = connection;
+    this.#parser = parser;
+    this.#replies = replies;
+    this.#backpressure = backpressure;
+    this.#transaction = new Transaction(server.replica);
+    this.client.transaction = this.#transaction;
+    this.access = new ClientAccess(connection, server, parser, replies, this.#transaction);
+  }
+
+  get connection(): ClientHandle {
+    return this.#connection;
+  }
+
+  /** What the transaction and the subscriptions hold in memory. */
+  get heldBytes(): number {
+    return this.#transaction.bytes + (this.client.subscriber?.bytes ?? 0);
+  }
+
+  get isInTransaction(): boolean {
+    return this.#transaction.open;
+  }
+
+  /** Whether any request may be dispatched now. */
+  mayDispatch(): boolean {
+    if (!this.#awaitsOutcome) return !this.access.isCatchingUp;
+    this.#awaitsOutcome = this.#replies.unsettled > 0;
+    return !this.#awaitsOutcome;
+  }
+
+  /** Whether the present request still has to wait for earlier ones. */
+  mustWait(): boolean {
+    if (this.client.subscriber?.isCatchingUp === true) return true;
+    const entry = commandEntry(this.#parser.name);
+    return entry !== undefined && mustWaitForEarlier(entry, this.#replies, this.#transaction);
+  }
+
+  /** Handles the parser's request. False when the request must wait for earlier ones: dispatch it again later. */
+  dispatch(): boolean {
+    const { name, args } = this.#parser;
+    const entry = commandEntry(name);
+    if (entry === undefined) return this.#refuseUnknown(name, args);
+    const refusal =
+      refusalOf(entry, args, this.client.authenticated, this.server.replica) ??
+      this.client.subscriber?.refusalOf(entry.name);
+    if (refusal !== undefined) return this.#refuseCommand(entry, refusal);
+    if (mustWaitForEarlier(entry, this.#replies, this.#transaction)) return false;
+    if (entry.isPubSub && this.#mustCatchUp(entry)) return false;
+    this.client.lastCommand = fullName(entry, args);
+    if (this.access.needsChecks || entry.guarded) {
+      const verdict = this.access.judge(entry, args, this.arrivedMs);
+      if (verdict !== undefined) return verdict !== 'later' && this.#refuseAccess(entry, verdict);
+    }
+    this.server.statistics.commandsProcessed += 1;
+    if (this.server.mode === 'cluster') {
+      const redirection = this.#redirectionOf(entry, args);
+      if (redirection !== undefined) return this.#refuse(entry.name, redirection);
+    }
+    if (entry.submit !== undefined) return this.#submit(entry.name, entry.submit, args);
+    const { data } = entry;
+    if (entry.delegate !== undefined && this.#delegate(entry, args)) return true;
+    if (this.#transaction.open && !entry.unqueued) return this.#queue(entry, args);
+    if (entry.isPubSub && data !== undefined) this.#publish(entry.name, data, args);
+    else if (data !== undefined) this.#execute(entry.name, data, args);
+    else if (entry.run === undefined) this.#transact(entry, args);
+    else this.#run(entry.name, entry.run, args);
+    return true;
+  }
+
+  /** The parser has skipped a request that is over a limit. */
+  refuseTooLarge(): void {
+    const entry = commandEntry(this.#parser.name);
+    const error = refusalOfTooLarge(entry, this.#parser.excess, this.client, this.server.observer);
+    if (entry === undefined) this.#refuse('unknown', error);
+    else this.#refuseCommand(entry, error);
+  }
+
+  /** The parser can't make sense of the client's bytes. */
+  refuseStream(): void {
+    this.#replyUnexecuted('', new ErrorReply(`ERR Protocol error: ${this.#parser.error}`));
+  }
+
+  /** The replica has begun to wait for an element for the client. */
+  beginWait(token: number, leave: () => void, isTaking?: () => boolean): void {
+    this.#wait = { token, leave, isTaking };
+    this.server.statistics.blockedClients += 1;
+    this.server.diagnostics.monitors.showWaiting(this.client, this.#replies.at(token));
+    if (this.#hasLeft) this.leave();
+  }
+
+  /** The client has closed the connection, or its side of it: it waits no longer. */
+  leave(): void {
+    this.#hasLeft = true;
+    const leave = this.#wait?.leave;
+    if (leave === undefined) return;
+    this.#endWait();
+    leave();
+    this.#connection.kill();
+  }
+
+  /** See `ClientHandle`. */
+  unblock(reply: Outcome): boolean {
+    const wait = this.#wait;
+    if (wait === undefined || wait.isTaking?.() === true) return false;
+    wait.leave();
+    this.settle(wait.token, reply);
+    return true;
+  }
+
+  get isWaiting(): boolean {
+    return this.#wait !== undefined;
+  }
+
+  #endWait(): void {
+    if (this.#wait === undefined) return;
+    this.#wait = undefined;
+    this.#waitEndedMs = performance.now();
+    this.server.statistics.blockedClients -= 1;
+  }
+
+  /** The replica calls this with the outcome of a request. */
+  settle(token: number, outcome: Outcome): void {
+    this.#endWait();
+    const reply = this.#replies.at(token);
+    this.#backpressure.replied();
+    if (reply.route === 'read' || reply.route === 'readInLog') this.server.diagnostics.countRead(outcome);
+    this.#settleExecuted(reply, reply.finish === undefined ? outcome : reply.finish(outcome));
+    if (this.client.tracking !== undefined) {
+      this.#replies.keepAheadOfPushes(reply);
+      this.client.tracking.answered(reply, outcome);
+    }
+    this.#connection.replied();
+  }
+
+  takeSteps(token: number, read: PausedRead): true {
+    const reply = this.#replies.at(token);
+    reply.long = new LongReply(read, reply.protocol, () => {
+      this.#replies.noteMade(reply);
+      this.#connection.replied();
+    });
+    if (this.#replies.isClosed) reply.long.close();
+    return true;
+  }
+
+  sinceMs(): number {
+    return this.#backpressure.waitingSinceMs;
+  }
+
+  originMs(token: number): number {
+    return this.#replies.at(token).arrivedMs;
+  }
+
+  endAfterReplies(): void {
+    this.#connection.endAfterReplies();
+  }
+
+  reset(): void {
+    this.#transaction.reset();
+    this.client.reset();
+    this.access.logOut();
+  }
+
+  admit(login: ClientLogin): void {
+    this.access.logIn(login);
+  }
+
+  /** The replica executes a command about keys. */
+  #execute(name: string, { access, code, walk, waiting, watching }: Command, args: readonly string[]): void {
+    const { replica } = this.access;
+    // A client that waits has no further request executed, as in Redis.
+    this.#awaitsOutcome = waiting !== undefined || watching?.(args) !== undefined;
+    const asRead = access === 'read' && this.#replies.writes === 0;
+    // A long read takes many turns, and a stale one is answered at once.
+    if (asRead && this.client.readOnly && walk === undefined && !this.#awaitsOutcome) {
+      const reply = this.#open(name, 'server');
+      const outcome = replica.readStale(code, args, this, reply.token);
+      this.#settleExecuted(reply, outcome);
+      this.#replies.keepAheadOfPushes(reply);
+      this.client.tracking?.answeredAtOnce(name, args, outcome);
+      this.#backpressure.repliedLocally();
+    } else if (asRead && this.server.replica.handovers.involves(args[0] ?? '')) {
+      this.#readAfterHandover(name, code, args);
+    } else if (asRead) {
+      replica.read(code, args, this, this.#open(name, 'read').token);
+    } else {
+      const route = access === 'read' ? 'readInLog' : 'write';
+      replica.write(code, args, this, this.#open(name, route).token);
+    }
+  }
+
+  #readAfterHandover(name: string, code: number, args: readonly string[]): void {
+    const { replica } = this.access;
+    const { token } = this.#open(name, 'read');
+    this.#awaitsOutcome = true;
+    this.server.replica.handovers.after(args[0] ?? '', () => replica.read(code, args, this, token));
+  }
+
+  #publish(name: string, { code }: Command, args: readonly string[]): void {
+    const { replica } = this.server;
+    if (this.#replies.writes > 0)
+      this.access.replica.write(code, args, this, this.#openCounted(name, messageOf(code, args)));
+    else replica.publish(messageOf(code, args), this, this.#open(name, 'message').token);
+  }
+
+  /** For a message that goes through the log, which does not know the subscribers. */
+  #openCounted(name: string, message: ChannelMessage): number {
+    const reply = this.#open(name, 'messageInLog');
+    reply.finish = (outcome) =>
+      outcome === 0 ? this.server.replica.broker.subscriptions.receivers(message) : outcome;
+    return reply.token;
+  }
+
+  #mustCatchUp({ name }: CommandEntry): boolean {
+    if (this.#transaction.open || !SUBSCRIBES.test(name)) return false;
+    return !subscriberOf(this).hasCaughtUp(this.arrivedMs, () => this.#connection.replied());
+  }
+
+  /** A change of subscriptions is confirmed when all replicas count it, also after `CLIENT REPLY OFF`. */
+  #confirm(name: string, confirmations: Confirmations): void {
+    const reply = this.#open(name, 'server');
+    reply.silent = false;
+    this.#replies.keepAheadOfPushes(reply);
+    this.server.replica.broker.exchange.whenKnown(() => {
+      this.#settleExecuted(reply, confirmations);
+      this.#connection.replied();
+    });
+  }
+
+  /** The replica executes a command about the cluster; false if the connection answers it. */
+  #delegate(entry: CommandEntry, given: readonly string[]): boolean {
+    const data = entry.delegate?.(this, given);
+    if (data === undefined) return false;
+    const args = data.code === INTERNAL.setUser ? withHashes(given) : given;
+    if (this.#transaction.open) return this.#queue({ ...entry, data }, args);
+    if (data.code === INTERNAL.setUser) {
+      const reply = this.#open(entry.name, 'write');
+      reply.finish = this.access.beginChange(args[1] as string);
+      this.access.replica.write(data.code, args, this, reply.token);
+    } else this.#execute(entry.name, data, args);
+    // Later requests may depend on it, and be answered by the connection.
+    this.#awaitsOutcome = true;
+    return true;
+  }
+
+  /** The connection answers the command itself. */
+  #run(name: string, run: Run, args: readonly string[]): void {
+    // Run first: the replies to HELLO and CLIENT REPLY are sent in the mode that these commands switch to.
+    const reply = run(this, args);
+    if (reply instanceof Confirmations) this.#confirm(name, reply);
+    else if (reply !== NO_REPLY) this.#reply(name, reply);
+    this.#backpressure.repliedLocally();
+  }
+
+  /** The replica executes what a session's command stands for. */
+  #submit(name: string, submit: Submit, args: readonly string[]): true {
+    const submission = submit(args, { caller: this, transaction: this.#transaction, find: commandEntry });
+    if (submission instanceof ErrorReply) return this.#refuse(name, submission);
+    if (Array.isArray(submission)) this.#reply(name, submission);
+    else {
+      this.#awaitsOutcome = submission.local;
+      const reply = this.#open(name, 'write');
+      reply.finish = submission.finish;
+      this.access.replica.write(submission.code, submission.args, this, reply.token);
+    }
+    return true;
+  }
+
+  /** The command waits for EXEC. */
+  #queue(entry: CommandEntry, args: readonly string[]): true {
+    const refusal = entry.refuse?.(args) ?? this.#transaction.queue(entry, args, this.#parser.bytes);
+    if (refusal !== undefined) return this.#refuse(entry.name, refusal);
+    this.#backpressure.queued();
+    this.#replyUnexecuted(entry.name, QUEUED);
+    return true;
+  }
+
+  #transact(entry: CommandEntry, args: readonly string[]): void {
+    switch (entry.transaction) {
+      case 'multi':
+        return this.#reply(entry.name, this.#transaction.begin());
+      case 'discard':
+        return this.#reply(entry.name, this.#transaction.discard());
+      case 'watch':
+        return this.#watch(args);
+      case 'exec':
+        return this.#exec();
+      default:
+        this.#transaction.unwatch();
+        this.#reply(entry.name, OK);
+    }
+  }
+
+  #watch(keys: readonly string[]): void {
+    const { bytes } = this.#parser;
+    const refusal = this.#transaction.refuseWatch(keys.length, bytes);
+    if (refusal !== undefined) return this.#reply('watch', refusal);
+    const reply = this.#open('watch', this.#replies.writes > 0 ? 'write' : 'read');
+    reply.finish = this.#transaction.watch(keys, bytes);
+    if (reply.route === 'read') this.access.replica.read(INTERNAL.watch, keys, this, reply.token);
+    else this.access.replica.write(INTERNAL.watch, keys, this, reply.token);
+  }
+
+  #exec(): void {
+    const execution = this.#transaction.take(this);
+    if (execution instanceof ErrorReply) return this.#reply('exec', execution);
+    if (execution.args === undefined) {
+      // Opened first: a command in it may change how replies are sent.
+      const reply = this.#open('exec', 'server');
+      return this.#settleExecuted(reply, execution.finish([]));
+    }
+    this.#awaitsOutcome = execution.local;
+    const reply = this.#open('exec', 'write');
+    reply.finish = execution.finish;
+    this.access.replica.write(INTERNAL.exec, execution.args, this, reply.token);
+  }
+
+  /** The error that sends a client of the cluster port to the leader; undefined if the request may be served here. */
+  #redirectionOf(entry: CommandEntry, args: readonly string[]): ErrorReply | undefined {
+    const key =
+      entry.keys.first > 0
+        ? args[entry.keys.first - 1]
+        : entry.data && keysOfCommand(entry.name, args)[0]?.key;
+    if (key === undefined || (this.client.readOnly && entry.data?.access === 'read')) return undefined;
+    return this.server.topology.redirectionOf(key, this.arrivedMs);
+  }
+
+  /** The error also makes EXEC fail if a transaction is open. */
+  #refuse(name: string, error: ErrorReply): true {
+    this.#transaction.spoil();
+    this.server.diagnostics.rejected(name === 'unknown' ? undefined : name, error);
+    this.#replyUnexecuted(name, error);
+    return true;
+  }
+
+  /** A refused EXEC ends its transaction. */
+  #refuseCommand(entry: CommandEntry, error: ErrorReply): true {
+    return this.#refuse(entry.name, entry.transaction === 'exec' ? this.#transaction.abort(error) : error);
+  }
+
+  #refuseAccess(entry: CommandEntry, verdict: ErrorReply | Failure): true {
+    if (verdict instanceof ErrorReply) return this.#refuseCommand(entry, verdict);
+    this.#transaction.spoil();
+    this.#replyUnexecuted(entry.name, verdict);
+    return true;
+  }
+
+  #refuseUnknown(name: string, args: readonly string[]): true {
+    if (!isHttp(name)) return this.#refuse('unknown', unknownCommand(name, args));
+    this.#connection.kill();
+    return true;
+  }
+
+  /** Replies to the present request. */
+  #reply(name: string, value: ClientReply): void {
+    this.#settleExecuted(this.#open(name, 'server'), value);
+  }
+
+  /** The same for a request that is refused or queued. */
+  #replyUnexecuted(name: string, value: ClientReply): void {
+    this.#replies.settle(this.#open(name, 'server'), value);
+  }
+
+  #settleExecuted(reply: PendingReply, value: ClientReply): void {
+    const durationMs = performance.now() - Math.max(reply.arrivedMs, this.#waitEndedMs);
+    this.server.diagnostics.executed(this.client, reply, value, durationMs);
+    this.#replies.settle(reply, value);
+  }
+
+  /** Opens the place of the present request in the reply queue. */
+  #open(name: string, route: Route): PendingReply {
+    const { client } = this;
+    const bytes = this.#parser.bytes + this.#parser.args.length * OUTSTANDING_ARGUMENT_BYTES;
+    const reply = this.#replies.open(name, route, client.protocol, this.arrivedMs, bytes);
+    reply.command = client.lastCommand;
+    reply.spelling = this.#parser.name;
+    reply.args = this.#parser.args;
+    reply.silent = client.replyMode !== 'on';
+    if (client.replyMode === 'skipNext') client.replyMode = 'on';
+    client.tracking?.opened(reply, this.#parser.args, this.#transaction.open);
+    if (route === 'server') this.#backpressure.replied();
+    return reply;
+  }
+}

@@ -1,0 +1,41 @@
+/**
+ * Keeps the requests of one connection in their order. Reads and writes overtake each other inside the replica, so a connection never
+ * has both there at once: a read that follows an unanswered write goes through the log too, and a write waits for earlier reads.
+ */
+import { mayTakeLong } from '../../kv/declaration/command.ts';
+import type { CommandEntry } from './command-entry.ts';
+import type { ReplyQueue } from '../connection/reply-queue.ts';
+import type { Transaction } from './transaction.ts';
+
+/** Commands that tell of earlier writes. */
+const REPORTS: ReadonlySet<string> = new Set(['info', 'latency', 'memory', 'slowlog']);
+
+/** Whether a request must wait until the replica has answered earlier ones of its connection. */
+export function mustWaitForEarlier(
+  entry: CommandEntry,
+  { reads, writes, messages }: ReplyQueue,
+  transaction: Transaction,
+): boolean {
+  if (entry.isPubSub && !transaction.open) {
+    if (entry.data === undefined) return reads + writes > 0;
+    // A message follows a write through the log, but no chain of messages stays there.
+    return writes > 0 ? writes === messages : reads > messages;
+  }
+  if (entry.data !== undefined) {
+    if (transaction.open) return false;
+    if (entry.data.access === 'write') return reads > 0;
+    // A long read would block the log. One at a time for each client, so that other clients are served in between.
+    return mayTakeLong(entry.data) && writes + reads > 0;
+  }
+  // It may write, or read what an earlier one has written.
+  if (entry.delegate !== undefined) return reads + writes > 0;
+  // Its lines must not overtake a reply.
+  if (entry.name === 'monitor') return reads + writes > 0;
+  if (REPORTS.has(entry.name)) return writes > 0;
+  const isSubmitted = entry.submit !== undefined;
+  // EXEC compares with what WATCH has seen.
+  if (transaction.awaitsWatch && (isSubmitted || entry.transaction !== undefined || entry.name === 'reset')) {
+    return true;
+  }
+  return reads > 0 && (isSubmitted || entry.transaction === 'exec');
+}

@@ -1,0 +1,132 @@
+/**
+ * `PXKV.SESSION` and `PXKV.ONCE`. A client opens a session and numbers its requests. When it gets no reply to one, it sends the request
+ * again, to any replica: the cluster executes it once, and the client gets the same reply. Each request becomes one command of the log.
+ */
+import { createHash, randomBytes } from 'node:crypto';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { wrongArity } from '../../kv/declaration/command.ts';
+import {
+  encodeOnce,
+  type OnceKey,
+  parseSequence,
+  SESSION_PATTERN,
+} from '../../kv/wrappers/session-command.ts';
+import { quotable } from '../../kv/error-replies.ts';
+import { ErrorReply, OK, Status } from '../../redis/reply.ts';
+import type { Reply } from '../../redis/reply.ts';
+import { encodeTransaction } from '../../kv/wrappers/multi-exec.ts';
+import type { ClientReply } from '../wire/client-reply.ts';
+import type { Submission, Submit, SubmitContext } from './command-entry.ts';
+import { refuseData } from './command-refusal.ts';
+import { fitsArity, unknownSubcommand } from '../commands/connection-command.ts';
+
+/** 64 random bits: ids do not repeat, and can't be guessed. */
+const SESSION_BYTES = 8;
+/** The beginning of a SHA-256 hash: enough for different requests to have different fingerprints. */
+const FINGERPRINT_BYTES = 16;
+
+export const SESSION_SUBCOMMANDS: readonly string[] = ['open', 'end', 'help'];
+
+const HELP = [
+  'PXKV.SESSION <subcommand> [<arg> ...]. Subcommands are:',
+  'OPEN',
+  '    Open a session and return its id, for PXKV.ONCE.',
+  'END <session>',
+  '    End a session; return 1, or 0 when there is no such session.',
+  'HELP',
+  '    Print this help.',
+].map((line) => new Status(line));
+
+const IN_MULTI = new ErrorReply(
+  'ERR PXKV.SESSION and PXKV.ONCE are not allowed inside MULTI, except PXKV.ONCE <session> <sequence> EXEC',
+);
+const WATCHED = new ErrorReply(
+  'ERR PXKV.ONCE can not execute a transaction with watched keys: use EXEC without PXKV.ONCE, or do not use WATCH',
+);
+
+/** `PXKV.SESSION OPEN`, `END`, `HELP`. */
+export const submitSession: Submit = (args, { transaction }) => {
+  if (transaction.open) return IN_MULTI;
+  const [subcommand = '', id = ''] = args;
+  const name = subcommand.toLowerCase();
+  if (!SESSION_SUBCOMMANDS.includes(name)) return unknownSubcommand('PXKV.SESSION', subcommand);
+  if (args.length !== (name === 'end' ? 2 : 1)) return wrongArity(`pxkv.session|${name}`);
+  if (name === 'help') return HELP;
+  if (name === 'end') {
+    return refuseSession(id) ?? { code: INTERNAL.endSession, args: [id], local: false, finish: unchanged };
+  }
+  const drawn = randomBytes(SESSION_BYTES).toString('hex');
+  const finish = (outcome: ClientReply): ClientReply => (outcome === OK ? drawn : outcome);
+  return { code: INTERNAL.openSession, args: [drawn], local: false, finish };
+};
+
+/** `PXKV.ONCE session sequence command …`; the command is one about keys, or `EXEC`. */
+export const submitOnce: Submit = (args, context) => {
+  const [session = '', number = '', name = '', ...own] = args;
+  const refused = refuseSession(session);
+  if (refused !== undefined) return refused;
+  const sequence = parseSequence(number);
+  if (sequence === undefined) {
+    return new ErrorReply(
+      `ERR sequence must be a whole number from 1 to 2^53 - 1: it is '${quotable(number)}'`,
+    );
+  }
+  const key = { session, sequence };
+  const entry = context.find(name);
+  if (entry?.transaction === 'exec') return submitExec(key, own, context);
+  if (context.transaction.open) return IN_MULTI;
+  if (entry?.data === undefined) {
+    return new ErrorReply(
+      `ERR PXKV.ONCE executes only commands about data and EXEC, not '${quotable(name)}'`,
+    );
+  }
+  if (!fitsArity(entry.arity, own.length)) return wrongArity(entry.name);
+  const refusal = refuseData(entry.data, own, context.caller.server.replica);
+  if (refusal !== undefined) return refusal;
+  return once(key, entry.data.code, own, false, unchanged);
+};
+
+function submitExec(
+  key: OnceKey,
+  own: readonly string[],
+  { caller, transaction }: SubmitContext,
+): Submission | ErrorReply {
+  if (own.length > 0) return transaction.abort(wrongArity('exec'));
+  if (transaction.watchedKeys > 0) return transaction.abort(WATCHED);
+  const execution = transaction.take(caller);
+  if (execution instanceof ErrorReply) return execution;
+  const args = execution.args ?? encodeTransaction([], 0, []);
+  return once(key, INTERNAL.exec, args, execution.local, execution.finish);
+}
+
+function once(
+  key: OnceKey,
+  code: number,
+  args: readonly string[],
+  local: boolean,
+  finish: (outcome: ClientReply) => ClientReply,
+): Submission {
+  return {
+    code: INTERNAL.once,
+    args: encodeOnce(key, fingerprintOf(code, args), code, args),
+    local,
+    // The inner command's reply comes in an array. A single error is about the session, or a lack of space.
+    finish: (outcome) => (Array.isArray(outcome) ? finish((outcome as [number, Reply])[1]) : outcome),
+  };
+}
+
+function unchanged(outcome: ClientReply): ClientReply {
+  return outcome;
+}
+
+function refuseSession(id: string): ErrorReply | undefined {
+  if (SESSION_PATTERN.test(id)) return undefined;
+  return new ErrorReply(`ERR session must be 16 hexadecimal digits in lower case: it is '${quotable(id)}'`);
+}
+
+/** Tells requests apart. Must never change: a client may send a request again after an upgrade. */
+function fingerprintOf(code: number, args: readonly string[]): string {
+  const hash = createHash('sha256').update(`resp ${code}\n`);
+  for (const arg of args) hash.update(`${arg.length}:`).update(arg, 'latin1');
+  return hash.digest('binary').slice(0, FINGERPRINT_BYTES);
+}

@@ -1,0 +1,252 @@
+/**
+ * MULTI, EXEC and WATCH of one connection. Commands are queued here. EXEC sends them as one command, with the revisions of the watched
+ * keys: it has the same result on any leader.
+ */
+import type { Request } from '../../kv/acl/selector.ts';
+import { type Command, keysNamed } from '../../kv/declaration/command.ts';
+import { isPublish, messageOf } from '../../kv/commands/pubsub/publish.ts';
+import { TRANSACTION_COMMANDS_MAX } from '../../kv/limits.ts';
+import { encodeTransaction, type Watch } from '../../kv/wrappers/multi-exec.ts';
+import { ErrorReply, NULL_ARRAY, NullArray, OK } from '../../redis/reply.ts';
+import type { Reply } from '../../redis/reply.ts';
+import { Failure } from '../../replica/replica-api.ts';
+import type { ReplicaApi } from '../../replica/replica-api.ts';
+import { Confirmations, NoReply, Pushes, Verbatim } from '../wire/client-reply.ts';
+import type { ClientReply } from '../wire/client-reply.ts';
+import { type Caller, fullName, type Run } from '../commands/connection-command.ts';
+import { refuseKeyCount } from './key-bound.ts';
+import { QUEUED_COMMAND_BYTES, REQUEST_BYTES_MAX } from '../limits.ts';
+
+const EXEC_ABORT = new ErrorReply('EXECABORT Transaction discarded because of previous errors.');
+const TOO_MANY_COMMANDS = new ErrorReply(
+  `ERR the transaction has too many commands: the limit is ${TRANSACTION_COMMANDS_MAX}, use several transactions`,
+);
+const TOO_LARGE = new ErrorReply(
+  `ERR the transaction is too large: the limit is ${REQUEST_BYTES_MAX} bytes with its watched keys, use several transactions`,
+);
+
+/** A command that can be queued: the replica executes `data`, the connection calls `run`. */
+export interface QueuedCommand {
+  readonly name: string;
+  readonly open: boolean;
+  readonly subcommands: readonly string[];
+  readonly data: Command | undefined;
+  readonly run: Run | undefined;
+}
+
+interface Queued {
+  readonly entry: QueuedCommand;
+  readonly args: readonly string[];
+}
+
+/** What EXEC executes. */
+export interface Execution {
+  /** Arguments of the internal command; undefined when the replica has nothing to do. */
+  readonly args: string[] | undefined;
+  /** The connection answers some of the commands itself: later requests must wait for the outcome. */
+  readonly local: boolean;
+  /** Makes the client's reply from the outcome. */
+  readonly finish: (outcome: ClientReply) => ClientReply;
+}
+
+export class Transaction {
+  /** Between MULTI and EXEC. */
+  open = false;
+  readonly #replica: ReplicaApi;
+  #spoiled = false;
+  #queue: Queued[] = [];
+  #queueBytes = 0;
+  #queueKeys = 0;
+  /** By key: its revision when it was first watched, 0 if it was absent. */
+  #watches = new Map<string, number>();
+  #watchBytes = 0;
+  #unansweredWatches = 0;
+  /** The store's revision when an absent key was first watched: for such keys EXEC looks at later deletions. */
+  #storeRevision = Number.MAX_SAFE_INTEGER;
+  /** A WATCH has failed: the next EXEC must fail, too. */
+  #watchFailed = false;
+
+  constructor(replica: ReplicaApi) {
+    this.#replica = replica;
+  }
+
+  get queuedCommands(): number {
+    return this.open ? this.#queue.length : -1;
+  }
+
+  /** Roughly what the queue and the watched keys hold in memory. */
+  get bytes(): number {
+    return this.#queueBytes + this.#queue.length * QUEUED_COMMAND_BYTES + this.#watchBytes;
+  }
+
+  /** The queued commands that need a permission. */
+  get requests(): Request[] {
+    return this.#queue
+      .filter(({ entry }) => !entry.open)
+      .map(({ entry, args }) => ({ name: entry.name, args }));
+  }
+
+  get watchedKeys(): number {
+    return this.#watches.size;
+  }
+
+  /** The replica has not answered a WATCH yet. */
+  get awaitsWatch(): boolean {
+    return this.#unansweredWatches > 0;
+  }
+
+  begin(): ClientReply {
+    if (this.open) return new ErrorReply('ERR MULTI calls can not be nested');
+    this.open = true;
+    return OK;
+  }
+
+  /** A command was refused, so that EXEC must fail. No effect outside of a transaction. */
+  spoil(): void {
+    if (this.open) this.#spoiled = true;
+  }
+
+  /** Undefined when the command was queued. */
+  queue(entry: QueuedCommand, args: readonly string[], bytes: number): ErrorReply | undefined {
+    const keys = entry.data === undefined ? 0 : keysNamed(entry.data, args.length);
+    if (this.#queue.length >= TRANSACTION_COMMANDS_MAX) return TOO_MANY_COMMANDS;
+    const refusal = refuseKeyCount('the transaction names', this.#queueKeys + keys, this.#replica);
+    if (refusal !== undefined) return refusal;
+    if (this.#queueBytes + this.#watchBytes + bytes > REQUEST_BYTES_MAX) return TOO_LARGE;
+    this.#queue.push({ entry, args });
+    this.#queueBytes += bytes;
+    this.#queueKeys += keys;
+    return undefined;
+  }
+
+  /** Undefined when the keys may be watched. */
+  refuseWatch(keys: number, bytes: number): ErrorReply | undefined {
+    if (this.open) return new ErrorReply('ERR WATCH inside MULTI is not allowed');
+    const refusal = refuseKeyCount('the connection watches', this.#watches.size + keys, this.#replica);
+    if (refusal !== undefined) return refusal;
+    return this.#watchBytes + bytes > REQUEST_BYTES_MAX ? TOO_LARGE : undefined;
+  }
+
+  /** Begins to watch keys. The result takes the outcome of the internal watch command: the store's revision, then one per key. */
+  watch(keys: readonly string[], bytes: number): (outcome: ClientReply) => ClientReply {
+    this.#unansweredWatches += 1;
+    return (outcome) => {
+      this.#unansweredWatches -= 1;
+      if (Array.isArray(outcome)) {
+        this.#noteRevisions(keys, outcome as readonly number[]);
+        this.#watchBytes += bytes;
+        return OK;
+      }
+      this.#watchFailed = true;
+      return outcome;
+    };
+  }
+
+  #noteRevisions(keys: readonly string[], revisions: readonly number[]): void {
+    keys.forEach((key, index) => {
+      // The client relies on what it has read since it watched the key first.
+      if (this.#watches.has(key)) return;
+      const revision = revisions[index + 1] as number;
+      this.#watches.set(key, revision);
+      if (revision === 0) this.#storeRevision = Math.min(this.#storeRevision, revisions[0] as number);
+    });
+  }
+
+  unwatch(): void {
+    this.#watches.clear();
+    this.#watchBytes = 0;
+    this.#storeRevision = Number.MAX_SAFE_INTEGER;
+    this.#watchFailed = false;
+  }
+
+  discard(): ClientReply {
+    if (!this.open) return new ErrorReply('ERR DISCARD without MULTI');
+    this.reset();
+    return OK;
+  }
+
+  /** Ends the transaction because EXEC itself is refused. */
+  abort(error: ErrorReply): ErrorReply {
+    this.reset();
+    return aborted(error);
+  }
+
+  reset(): void {
+    this.open = false;
+    this.#spoiled = false;
+    this.#queue = [];
+    this.#queueBytes = 0;
+    this.#queueKeys = 0;
+    this.unwatch();
+  }
+
+  /** Ends the transaction and returns what to execute, or why EXEC fails. */
+  take(caller: Caller): Execution | ErrorReply {
+    if (!this.open) return new ErrorReply('ERR EXEC without MULTI');
+    const queue = this.#queue;
+    const refused = this.#spoiled || this.#watchFailed;
+    const watches: Watch[] = [];
+    for (const [key, revision] of this.#watches) watches.push({ key, revision });
+    const storeRevision = this.#storeRevision;
+    this.reset();
+    if (refused) return EXEC_ABORT;
+    const commands: { code: number; args: readonly string[] }[] = [];
+    for (const { entry, args } of queue)
+      if (entry.data !== undefined) commands.push({ code: entry.data.code, args });
+    const nothing = commands.length === 0 && watches.length === 0;
+    return {
+      args: nothing ? undefined : encodeTransaction(watches, storeRevision, commands),
+      local: commands.length < queue.length,
+      finish: (outcome) => combine(queue, outcome, caller),
+    };
+  }
+}
+
+function aborted(error: ErrorReply): ErrorReply {
+  const reason = error.message.replace(/^ERR /, '');
+  return new ErrorReply(`EXECABORT Transaction discarded because of: ${reason}`);
+}
+
+/** Runs the connection's own commands, and puts their replies between those of the replica. */
+function combine(queue: readonly Queued[], outcome: ClientReply, caller: Caller): ClientReply {
+  if (outcome === null) return NULL_ARRAY;
+  if (outcome instanceof ErrorReply) return aborted(outcome);
+  if (!Array.isArray(outcome)) return outcome;
+  const executed = outcome as readonly Reply[];
+  const replies: Reply[] = [];
+  let next = 0;
+  for (const { entry, args } of queue) {
+    if (entry.data === undefined) {
+      replies.push(replyOf(entry.run === undefined ? OK : entry.run(caller, args)));
+    } else {
+      // The log does not know the subscribers.
+      const { code } = entry.data;
+      const isCounted = isPublish(code) && executed[next] === 0;
+      replies.push(
+        isCounted
+          ? caller.server.replica.broker.subscriptions.receivers(messageOf(code, args))
+          : (executed[next] as Reply),
+      );
+      next += 1;
+    }
+    const call = { command: fullName(entry, args), spelling: entry.name, args };
+    caller.server.diagnostics.executedWithin(caller.client, call, replies.at(-1) as Reply);
+  }
+  const { tracking } = caller.client;
+  // A `CLIENT CACHING` among them ends with the transaction.
+  if (tracking !== undefined && next < queue.length) tracking.isException = false;
+  return replies;
+}
+
+/** In an array every command has a reply. */
+function replyOf(reply: ClientReply): Reply {
+  if (
+    reply instanceof NoReply ||
+    reply instanceof NullArray ||
+    reply instanceof Failure ||
+    reply instanceof Pushes
+  )
+    return OK;
+  if (reply instanceof Confirmations) return reply.pushes.flat();
+  return reply instanceof Verbatim ? reply.text : reply;
+}
