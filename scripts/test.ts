@@ -4,11 +4,15 @@
  *     npm test                                     the quick ones: units, properties, some seeds of the simulator, documents
  *     npm run test:cluster                         those that start clusters, browsers and other programs
  *     npm test -- paxos local/options              the files whose path holds one of these, quick or not
- *     npm test -- paxos --test-name-pattern=quorum an argument with a dash goes to `node --test`
+ *     npm test -- paxos --test-reporter=spec       lists every test with its output, not only the failures
+ *     npm test -- paxos --test-name-pattern=quorum any other option goes to the process of each test file
  */
-import { spawnSync } from 'node:child_process';
 import { globSync } from 'node:fs';
 import path from 'node:path';
+import { run } from 'node:test';
+import { dot, junit, spec, tap } from 'node:test/reporters';
+import { slowestFirst } from './test-order.ts';
+import summaryReporter from './test-reporter.ts';
 
 /** Of files at a time. Those that start clusters and browsers starve each other if there are more; quick ones wait for sockets now and then. */
 const CONCURRENCY = { clusters: 2, quick: 3 } as const;
@@ -18,13 +22,17 @@ const TEST_TIMEOUT_MS = 600_000;
 /** Tests with a script of their own, such as `npm run test:crd`. */
 const APART = /^test.(?:containers|crd|ecosystem|lua-suite|e2e|package|alerts|programs|simulation)\b/;
 
+const REPORTERS = { summary: summaryReporter, spec: new spec(), tap, dot, junit };
+/** The options that concern the whole run rather than the process of a file. */
+const RUNNER_OPTION = /^--test-(?:reporter|concurrency)=/;
+
 const root = path.join(import.meta.dirname, '..');
 /** Each test file is a process that loads much of the same source: compiled once, it takes half a second less. */
 const COMPILE_CACHE = path.join(root, 'node_modules/.cache/compiled');
 const wantsClusters = process.argv[2] === '--clusters';
 const given = process.argv.slice(wantsClusters ? 3 : 2);
 const filters = given.filter((argument) => !argument.startsWith('-'));
-const runnerOptions = given.filter((argument) => argument.startsWith('-'));
+const options = given.filter((argument) => argument.startsWith('-'));
 
 const files = globSync('{node,operator,test,bench,monitoring}/**/*.test.ts', { cwd: root })
   .filter((file) => !file.includes('node_modules') && !APART.test(file))
@@ -32,8 +40,7 @@ const files = globSync('{node,operator,test,bench,monitoring}/**/*.test.ts', { c
     filters.length === 0
       ? startsClusters(file) === wantsClusters
       : filters.some((filter) => file.includes(filter)),
-  )
-  .toSorted();
+  );
 
 /** What stands beside the sources is quick, but for alerts, which Prometheus judges; so is what only reads the repository. */
 function startsClusters(file: string): boolean {
@@ -46,17 +53,31 @@ if (files.length === 0) {
   process.exit(1);
 }
 
-const runner = spawnSync(
-  process.execPath,
-  [
-    '--test',
-    '--test-reporter=spec',
-    `--test-concurrency=${files.some(startsClusters) ? CONCURRENCY.clusters : CONCURRENCY.quick}`,
-    `--test-timeout=${TEST_TIMEOUT_MS}`,
-    ...runnerOptions,
-    ...files,
-  ],
-  { cwd: root, stdio: 'inherit', env: { NODE_COMPILE_CACHE: COMPILE_CACHE, ...process.env } },
-);
-if (runner.error !== undefined) throw runner.error;
-process.exitCode = runner.status ?? 1;
+function optionValue(name: string): string | undefined {
+  return options.findLast((option) => option.startsWith(`${name}=`))?.slice(name.length + 1);
+}
+
+const reporterName = optionValue('--test-reporter') ?? 'summary';
+const reporter = Object.entries(REPORTERS).find(([name]) => name === reporterName)?.[1];
+if (reporter === undefined) {
+  console.error(`--test-reporter must be one of ${Object.keys(REPORTERS).join(', ')}: it is ${reporterName}`);
+  process.exit(1);
+}
+
+process.chdir(root);
+process.env['NODE_COMPILE_CACHE'] ??= COMPILE_CACHE;
+// `node --test` would sort the files by name.
+const events = run({
+  files: slowestFirst(files),
+  concurrency: Number(
+    optionValue('--test-concurrency') ?? CONCURRENCY[files.some(startsClusters) ? 'clusters' : 'quick'],
+  ),
+  timeout: TEST_TIMEOUT_MS,
+  execArgv: options.filter((option) => !RUNNER_OPTION.test(option)),
+});
+// A run that ends without its summary has failed, too.
+process.exitCode = 1;
+events.on('test:summary', ({ file, success }) => {
+  if (file === undefined && success) process.exitCode = 0;
+});
+events.compose(reporter).pipe(process.stdout);
