@@ -2,16 +2,36 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';
+import { UNWRITTEN_BYTES_MAX } from '../../node/src/replica/limits.ts';
+import { eventually } from '../../node/src/testing/eventually.ts';
 import { paxosctlAt, succeeds } from '../testing/paxosctl.ts';
 import { consoleTells } from '../testing/console-tells.ts';
 import { prometheusMissing } from './testing/real-prometheus.ts';
-import { setFaults } from '../testing/machine-faults.ts';
+import { faultsNoticed, setFaults } from '../testing/machine-faults.ts';
+import type { RealCluster } from '../testing/real-cluster.ts';
+import { RespConnection } from '../testing/resp-connection.ts';
 import { SteadyLoad } from '../testing/steady-load.ts';
 import { watchedCluster } from './testing/watched-cluster.ts';
 
 const skip = prometheusMissing();
-/** In this time thousands of slots are chosen, also on a busy machine. */
-const STALLED_MS = 120_000;
+const NEVER_MS = 10 ** 9;
+const MIB = 2 ** 20;
+
+/**
+ * A follower whose disk hangs keeps up in memory, and lags only if the leader happens to be faster. It falls
+ * behind at any write rate once more than `UNWRITTEN_BYTES_MAX` wait for its disk.
+ */
+async function fillWriteBuffer(cluster: RealCluster, leader: number, follower: number): Promise<void> {
+  const client = await RespConnection.open(cluster.address(leader).redisPort);
+  const metrics = `http://127.0.0.1:${cluster.address(follower).adminPort}/metrics`;
+  for (let bytes = 0; bytes < UNWRITTEN_BYTES_MAX; bytes += MIB)
+    await client.ask('SET', 'large', 'v'.repeat(MIB));
+  await eventually('the follower drops messages because of its disk', async () => {
+    await client.ask('SET', 'large', 'v'.repeat(MIB));
+    return /^paxoskv_dropped_for_disk_total [1-9]/m.test(await (await fetch(metrics)).text());
+  });
+  client.close();
+}
 
 test('a lost volume, and the learner that takes its place', { skip }, async (t) => {
   const { cluster, prometheus } = await watchedCluster(t);
@@ -48,8 +68,10 @@ test('a follower that lags, and one that runs another release', { skip }, async 
   cluster.restart(follower);
   await cluster.allReady();
 
+  setFaults(cluster, follower, { release: '9.9.9', slowDiskMs: NEVER_MS });
+  await faultsNoticed(cluster, follower);
+  await fillWriteBuffer(cluster, leader, follower);
   const load = new SteadyLoad(cluster, leader, 4);
-  setFaults(cluster, follower, { release: '9.9.9', slowDiskMs: STALLED_MS });
   const [lagging] = await prometheus.fires('PaxosKVReplicaLagging');
   assert.equal(lagging?.labels['address'], `127.0.0.1:${cluster.address(follower).peerPort}`);
   await consoleTells(t, cluster, leader, 'releases-differ');
