@@ -10,7 +10,7 @@ import { test, type TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClientEndpoint } from '../node/ctl/client/client-endpoint.ts';
 import { CONNECTION_OPTIONS, Connections } from '../node/ctl/client/connections.ts';
-import { type CommandFailure, Interrupted } from '../node/ctl/cli/failure.ts';
+import { type CommandFailure, Interrupted } from '../node/src/cli/failure.ts';
 import { type Checkpoint, Copy } from '../node/ctl/migration/copy.ts';
 import { RedisSession } from '../node/ctl/redis/redis-session.ts';
 import { RetryingClient } from '../node/ctl/client/retrying-client.ts';

@@ -4,7 +4,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { EXIT } from '../node/ctl/cli/exit-code.ts';
+import { EXIT } from '../node/src/cli/exit-code.ts';
 import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
 import { temporaryDirectory } from '../node/src/storage/testing/temporary-directory.ts';
 import { eventually } from '../node/src/testing/eventually.ts';

@@ -4,9 +4,9 @@ import { parseArguments } from './cli/arguments.ts';
 import { COMMANDS } from './cli/command-list.ts';
 import { COMMON_OPTIONS } from './cli/common-options.ts';
 import { Connections } from './client/connections.ts';
-import { EXIT, type ExitCode } from './cli/exit-code.ts';
-import { Output } from './cli/output.ts';
-import { PROCESS_STREAMS, reportFailure } from './cli/process-output.ts';
+import { EXIT, type ExitCode } from '../src/cli/exit-code.ts';
+import { Output } from '../src/cli/output.ts';
+import { PROCESS_STREAMS, reportFailure } from '../src/cli/process-output.ts';
 
 const interrupted = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => interrupted.abort());

@@ -1,8 +1,8 @@
 /** Requests to the admin ports of a cluster's pods. They need neither the operator nor a quorum. */
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
-import { EXIT } from '../../node/ctl/cli/exit-code.ts';
-import { CommandFailure } from '../../node/ctl/cli/failure.ts';
+import { EXIT } from '../../node/src/cli/exit-code.ts';
+import { CommandFailure } from '../../node/src/cli/failure.ts';
 import { failureOf, jsonObject, problemOf } from '../../node/ctl/client/problem.ts';
 import { bodyOf } from '../../node/ctl/client/response-body.ts';
 import { MalformedAnswer } from '../../node/src/admin-api/answer-fields.ts';

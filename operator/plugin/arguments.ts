@@ -1,7 +1,7 @@
 /** From an argument list to a command, or to a text of help. As with kubectl, options may stand anywhere before `--`. */
-import { EXIT } from '../../node/ctl/cli/exit-code.ts';
-import { CommandFailure } from '../../node/ctl/cli/failure.ts';
-import { wrapped } from '../../node/ctl/cli/wrapped.ts';
+import { EXIT } from '../../node/src/cli/exit-code.ts';
+import { CommandFailure } from '../../node/src/cli/failure.ts';
+import { wrapped } from '../../node/src/cli/word-wrap.ts';
 import {
   ANSWER_SPECS,
   CommandLine,

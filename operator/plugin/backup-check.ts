@@ -1,9 +1,9 @@
 /** Checks every byte of a backup on this machine, after it has left Kubernetes or before it enters. */
-import { EXIT } from '../../node/ctl/cli/exit-code.ts';
-import { CommandFailure } from '../../node/ctl/cli/failure.ts';
-import type { Target } from '../../node/ctl/cli/new-file.ts';
-import { bytesText, type Output } from '../../node/ctl/cli/output.ts';
-import { Progress } from '../../node/ctl/cli/progress.ts';
+import { EXIT } from '../../node/src/cli/exit-code.ts';
+import { CommandFailure } from '../../node/src/cli/failure.ts';
+import type { Target } from '../../node/src/cli/new-file.ts';
+import { bytesText, type Output } from '../../node/src/cli/output.ts';
+import { Progress } from '../../node/src/cli/progress.ts';
 import { Corruption } from '../../node/src/errors.ts';
 import type { SnapshotSummary } from '../../node/src/snapshot/format/snapshot.ts';
 

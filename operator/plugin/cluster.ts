@@ -1,6 +1,6 @@
 /** Reads and changes a PaxosCluster. It is not validated: the plugin must show an invalid one, and one of another release. */
-import { EXIT } from '../../node/ctl/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../node/ctl/cli/failure.ts';
+import { EXIT } from '../../node/src/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../node/src/cli/failure.ts';
 import { InvalidInput } from '../../node/src/errors.ts';
 import { suggestion } from '../../node/src/logging/suggestion.ts';
 import { NAME_RULES } from '../src/resource/cluster-name.ts';

@@ -1,6 +1,6 @@
 /** What a command of the plugin is: help and parsing are made from this description. */
-import type { ExitCode } from '../../node/ctl/cli/exit-code.ts';
-import type { Output } from '../../node/ctl/cli/output.ts';
+import type { ExitCode } from '../../node/src/cli/exit-code.ts';
+import type { Output } from '../../node/src/cli/output.ts';
 import type { CommandLine, OptionSpec } from '../../node/src/cli/command-line.ts';
 import type { Kubectl } from './kubectl.ts';
 

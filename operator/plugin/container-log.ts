@@ -1,5 +1,5 @@
 /** Reads the log of one container across its restarts and across broken connections, each line once. */
-import type { CommandFailure } from '../../node/ctl/cli/failure.ts';
+import type { CommandFailure } from '../../node/src/cli/failure.ts';
 import { splitLines } from '../src/kube/line-splitter.ts';
 import type { Kubectl } from './kubectl.ts';
 import { type LogLine, parseLogLine } from './log-line.ts';

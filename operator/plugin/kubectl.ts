@@ -2,8 +2,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { pipeline, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { EXIT, type ExitCode } from '../../node/ctl/cli/exit-code.ts';
-import { CommandFailure } from '../../node/ctl/cli/failure.ts';
+import { EXIT, type ExitCode } from '../../node/src/cli/exit-code.ts';
+import { CommandFailure } from '../../node/src/cli/failure.ts';
 import type { CommandLine, OptionSpec } from '../../node/src/cli/command-line.ts';
 
 /** Passed on as they are. */

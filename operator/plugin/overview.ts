@@ -1,5 +1,5 @@
 /** The state of a cluster as `status` shows it. Health comes from the replicas, since the operator may be gone. */
-import { CommandFailure } from '../../node/ctl/cli/failure.ts';
+import { CommandFailure } from '../../node/src/cli/failure.ts';
 import type { MemberStatus } from '../../node/src/admin-api/replica-status.ts';
 import { podName } from '../src/desired/names.ts';
 import { quorumOf } from '../src/plan/cluster-view.ts';

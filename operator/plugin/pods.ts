@@ -1,6 +1,6 @@
 /** The pods of a cluster and of the operator, as far as the plugin reads them. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { EXIT } from '../../node/ctl/cli/exit-code.ts';
+import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { InvalidInput } from '../../node/src/errors.ts';
 import { ARCHIVE_LABEL, CLUSTER_LABEL, podSelectorText } from '../src/desired/labels.ts';
 import { asFailure, type Kubectl } from './kubectl.ts';

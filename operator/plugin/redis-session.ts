@@ -1,8 +1,8 @@
 /** One connection to the Redis port of a pod. A command is never sent twice. */
 import type { Socket } from 'node:net';
-import { EXIT } from '../../node/ctl/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../node/ctl/cli/failure.ts';
-import type { Output } from '../../node/ctl/cli/output.ts';
+import { EXIT } from '../../node/src/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../node/src/cli/failure.ts';
+import type { Output } from '../../node/src/cli/output.ts';
 import { splitInlineCommand } from '../../node/src/redis/inline-command.ts';
 import { PORTS } from '../src/desired/ports.ts';
 import { connectToPod, noAnswer, type Route } from './pod-socket.ts';

@@ -1,5 +1,5 @@
 /** The manifest of a new cluster that gets the data of another one. */
-import { refused } from '../../node/ctl/cli/failure.ts';
+import { refused } from '../../node/src/cli/failure.ts';
 import { InvalidInput } from '../../node/src/errors.ts';
 import { AWAIT_RESTORE_ANNOTATION } from '../src/resource/annotations.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';

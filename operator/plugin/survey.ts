@@ -1,5 +1,5 @@
 /** What follows from the answers of all replicas. */
-import { type CommandFailure, refused } from '../../node/ctl/cli/failure.ts';
+import { type CommandFailure, refused } from '../../node/src/cli/failure.ts';
 import {
   compareBallotTexts,
   type MemberStatus,

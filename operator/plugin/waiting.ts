@@ -1,7 +1,7 @@
 /** Waits for the operator, and shows what it does meanwhile. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { EXIT } from '../../node/ctl/cli/exit-code.ts';
-import { CommandFailure } from '../../node/ctl/cli/failure.ts';
+import { EXIT } from '../../node/src/cli/exit-code.ts';
+import { CommandFailure } from '../../node/src/cli/failure.ts';
 import type { OptionSpec } from '../../node/src/cli/command-line.ts';
 import type { PaxosCluster } from '../src/resource/paxos-cluster.ts';
 import type { ConditionType } from '../src/resource/status/conditions.ts';

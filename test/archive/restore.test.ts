@@ -6,7 +6,7 @@ import { isEmpty } from '../../node/ctl/archive/catalog.ts';
 import { ClusterArchive } from '../../node/ctl/archive/cluster-archive.ts';
 import { logSpanOf } from '../../node/ctl/archive/format.ts';
 import type { RestoreTarget } from '../../node/ctl/archive/restore-target.ts';
-import { CommandFailure } from '../../node/ctl/cli/failure.ts';
+import { CommandFailure } from '../../node/src/cli/failure.ts';
 import { beginRestore } from '../../node/ctl/offline/restore-directory.ts';
 import { lockDirectory } from '../../node/src/storage/lock.ts';
 import { flipBit } from '../testing/flip-bit.ts';

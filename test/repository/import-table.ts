@@ -221,7 +221,13 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // Sockets, configuration files and command lines, for any program.
   'node/src/net': ['node/src/errors.ts', 'node:'],
   'node/src/config-files': ['node/src/errors.ts', 'node:'],
-  'node/src/cli': ['node/src/errors.ts', 'node/src/release.ts', 'node/src/logging/suggestion.ts', 'node:'],
+  'node/src/cli': [
+    'node/src/errors.ts',
+    'node/src/release.ts',
+    'node/src/logging/suggestion.ts',
+    'node/src/storage/sync-directory.ts',
+    'node:',
+  ],
 
   // The composition root: the options, the start and the shutdown of a replica's process.
   'node/src/process': ['node/src/', 'node:'],

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { descriptionOf, nameAndOperands } from '../../node/ctl/cli/arguments.ts';
 import { COMMANDS } from '../../node/ctl/cli/command-list.ts';
 import { COMMON_OPTIONS } from '../../node/ctl/cli/common-options.ts';
-import { EXIT } from '../../node/ctl/cli/exit-code.ts';
+import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { describeOptions } from '../../node/src/cli/command-line.ts';
 
 const PAGE = path.join(import.meta.dirname, '../../docs/paxosctl.md');

@@ -10,7 +10,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { EXIT } from '../../node/ctl/cli/exit-code.ts';
+import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { isLeaderless, type Said } from './paxosctl.ts';
 
 export interface ConsoleDocumentOptions {

@@ -1,5 +1,5 @@
 /** `docs/paxoscluster.md`: every field of a `PaxosCluster`, generated from the description that the operator and its definition use. */
-import { wrapped } from '../../node/ctl/cli/wrapped.ts';
+import { wrapped } from '../../node/src/cli/word-wrap.ts';
 import type { Field, Node } from '../../operator/src/resource/schema/description.ts';
 import { SPEC } from '../../operator/src/resource/spec/spec.ts';
 import { STATUS } from '../../operator/src/resource/status/status.ts';

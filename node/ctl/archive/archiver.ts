@@ -4,9 +4,9 @@ import type { ArchiveStatus, ArchiveTask, RunningBackup } from '../../src/admin-
 import type { Logger } from '../../src/logging/logger.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Connections } from '../client/connections.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure, isExpected } from '../cli/failure.ts';
-import { bytesText } from '../cli/output.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure, isExpected } from '../../src/cli/failure.ts';
+import { bytesText } from '../../src/cli/output.ts';
 import { BackupSources } from './backup-choice.ts';
 import { type Catalog, type LogSpan, openGap, type Retention, timeText, windowsOf } from './catalog.ts';
 import { ClusterArchive, clustersAt } from './cluster-archive.ts';

@@ -6,7 +6,7 @@ import { bodyLength, decodeRecord, isIntact, recordBytes } from '../../src/codec
 import { Corruption } from '../../src/errors.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
-import { refused } from '../cli/failure.ts';
+import { refused } from '../../src/cli/failure.ts';
 import { jsonObject } from '../client/problem.ts';
 import { type LogSpan, timeText } from './catalog.ts';
 

@@ -1,8 +1,8 @@
 /** The state of a cluster at a past moment: a backup, and the archived log up to the first batch of a later time. */
 import type { ArchivedBackup } from '../../src/admin-api/archive-status.ts';
 import { Corruption } from '../../src/errors.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure, refused } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import { type Omissions, replayAround } from '../offline/omissions.ts';
 import { NO_SKIPS } from '../offline/skip-rules.ts';
 import { ReplicaState } from '../offline/replica-state.ts';

@@ -6,7 +6,7 @@ import { survey } from '../cluster/cluster-status.ts';
 import type { Connections } from '../client/connections.ts';
 import { type ContentAnswer, contentDigestAt } from '../cluster/content-check.ts';
 import type { Endpoint } from '../client/endpoint.ts';
-import { type CommandFailure, refused } from '../cli/failure.ts';
+import { type CommandFailure, refused } from '../../src/cli/failure.ts';
 import { failureOf, problemOf } from '../client/problem.ts';
 import { bodyOf } from '../client/response-body.ts';
 import type { LogPosition } from './catalog.ts';

@@ -5,10 +5,10 @@ import { suggestion } from '../../src/logging/suggestion.ts';
 import { PAXOSKV_VERSION } from '../../src/release.ts';
 import type { Command } from './command.ts';
 import { COMMANDS } from './command-list.ts';
-import { EXIT } from './exit-code.ts';
-import { CommandFailure } from './failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import { COMMON_OPTIONS } from './common-options.ts';
-import { wrapped } from './wrapped.ts';
+import { wrapped } from '../../src/cli/word-wrap.ts';
 
 /** As the documentation is wrapped, which shows the same texts. */
 const COLUMNS_MAX = 110;

@@ -1,8 +1,8 @@
 /** What a command of paxosctl is: the one description that help, parsing and completion are made from. */
 import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
 import type { Connections } from '../client/connections.ts';
-import type { ExitCode } from './exit-code.ts';
-import type { Output } from './output.ts';
+import type { ExitCode } from '../../src/cli/exit-code.ts';
+import type { Output } from '../../src/cli/output.ts';
 
 export interface OperandSpec {
   /** As it stands in the help: `KEY`. */

@@ -1,8 +1,8 @@
 /** Sends an operation to the leader. Another replica answers with status 421 and names the leader; the operation then goes there. */
 import type { Connections, Question } from './connections.ts';
 import type { Endpoint } from './endpoint.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import { failureOf, jsonObject, problemOf } from './problem.ts';
 import { survey } from '../cluster/cluster-status.ts';
 

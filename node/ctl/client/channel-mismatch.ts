@@ -1,6 +1,6 @@
 /** Recognizes an endpoint with `http` instead of `https` or the other way round, and suggests the right one. */
 import type { Endpoint } from './endpoint.ts';
-import { type CommandFailure, unreachable } from '../cli/failure.ts';
+import { type CommandFailure, unreachable } from '../../src/cli/failure.ts';
 
 /** The answers of PaxosKV, nginx and Go to plain HTTP at a TLS port. */
 const WANTS_TLS = /speaks TLS|plain HTTP request was sent to HTTPS port|HTTP request to an HTTPS server/i;

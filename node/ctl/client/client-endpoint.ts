@@ -2,8 +2,8 @@
 import type { Addresses } from '../../src/paxos/configuration.ts';
 import type { Answer, Connections, Question } from './connections.ts';
 import { type Endpoint, endpointOf } from './endpoint.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import { survey } from '../cluster/cluster-status.ts';
 
 export interface ClientEndpoint {

@@ -7,7 +7,7 @@ import { type FileName, readSecret, readTls } from './access-files.ts';
 import { type Endpoint, parseEndpoints } from './endpoint.ts';
 import { channelMismatch, isAnsweredPlainly, wantsTls } from './channel-mismatch.ts';
 import { hintFor } from './connection-hint.ts';
-import { CommandFailure, unreachable } from '../cli/failure.ts';
+import { CommandFailure, unreachable } from '../../src/cli/failure.ts';
 import { bodyOf } from './response-body.ts';
 
 export const ENDPOINTS_VARIABLE = 'PAXOSCTL_ENDPOINTS';

@@ -1,8 +1,8 @@
 /** Turns the problem that a replica answers into the failure of a command, with its exit code and a hint. */
 import { parseProblem, type Problem } from '../../src/admin-api/problem.ts';
 import type { Endpoint } from './endpoint.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 
 export function problemOf(status: number, body: Buffer): Problem {
   return parseProblem(status, jsonObject(body));

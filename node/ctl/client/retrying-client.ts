@@ -3,8 +3,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type ClientEndpoint, clientEndpoints } from './client-endpoint.ts';
 import type { Answer, Connections, Question } from './connections.ts';
 import type { Endpoint } from './endpoint.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure, throwIfInterrupted } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
 import { failureOf, jsonObject, problemOf } from './problem.ts';
 
 /** Longer than an election or the restart of a cluster. */

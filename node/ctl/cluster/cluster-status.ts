@@ -8,8 +8,8 @@ import {
 } from '../../src/admin-api/replica-status.ts';
 import type { Connections } from '../client/connections.ts';
 import { type Endpoint, endpointOf, isSameEndpoint } from '../client/endpoint.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
 
 export interface Reached {

@@ -5,7 +5,7 @@ import { type ContentChecksStatus, parseContentChecks } from '../../src/admin-ap
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Connections } from '../client/connections.ts';
 import type { Endpoint } from '../client/endpoint.ts';
-import { CommandFailure, refused } from '../cli/failure.ts';
+import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
 
 const PATH = '/v1/content-checks';

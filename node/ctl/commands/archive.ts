@@ -4,8 +4,8 @@ import { windowsOf } from '../archive/catalog.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
 import { hasBackup, listArchives, type ListedArchive, windowsText } from '../archive/point-in-time.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { bytesText, tableOf } from '../cli/output.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { bytesText, tableOf } from '../../src/cli/output.ts';
 
 export const ARCHIVE: Command = {
   name: 'archive',

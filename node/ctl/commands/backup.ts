@@ -4,12 +4,12 @@ import { type SnapshotSummary, SnapshotVerifier } from '../../src/snapshot/forma
 import { Corruption, NewerData } from '../../src/errors.ts';
 import { ReplicaReader } from '../archive/replica-reader.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { CommandFailure, refused, throwIfInterrupted } from '../cli/failure.ts';
-import { openTarget, requireTarget, type Target, tellBeside } from '../cli/new-file.ts';
-import { bytesText } from '../cli/output.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { CommandFailure, refused, throwIfInterrupted } from '../../src/cli/failure.ts';
+import { openTarget, requireTarget, type Target, tellBeside } from '../../src/cli/new-file.ts';
+import { bytesText } from '../../src/cli/output.ts';
 import { failureOf, problemOf } from '../client/problem.ts';
-import { Progress } from '../cli/progress.ts';
+import { Progress } from '../../src/cli/progress.ts';
 import { bodyOf } from '../client/response-body.ts';
 import { type Reached, survey } from '../cluster/cluster-status.ts';
 

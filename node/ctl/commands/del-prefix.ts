@@ -1,12 +1,12 @@
 /** `paxosctl del PREFIX --prefix`: deletes all keys with a prefix, page by page. */
 import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
 import type { Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { refused } from '../cli/failure.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { refused } from '../../src/cli/failure.ts';
 import { keyAddress } from '../keys/key-argument.ts';
 import { type ListedItem, RetryingClient } from '../client/retrying-client.ts';
 import { failureOf, problemOf } from '../client/problem.ts';
-import { Progress } from '../cli/progress.ts';
+import { Progress } from '../../src/cli/progress.ts';
 
 /** In one transaction, which blocks other requests for a millisecond or two. */
 const DELETIONS_MAX = 250;

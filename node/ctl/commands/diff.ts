@@ -1,11 +1,11 @@
 /** `paxosctl diff`: compares the logs of replicas slot by slot. A chosen slot must have the same value everywhere. */
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import { ReadOnlyFiles, requireDirectory } from '../offline/read-only-files.ts';
 import { ReplicaDirectory } from '../offline/replica-directory.ts';
-import type { Row } from '../cli/output.ts';
-import { Progress } from '../cli/progress.ts';
+import type { Row } from '../../src/cli/output.ts';
+import { Progress } from '../../src/cli/progress.ts';
 import {
   directorySource,
   runningSource,

@@ -4,15 +4,15 @@ import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
 import type { CollectionPage } from '../../src/http/keys/collection-page.ts';
 import { CollectionReader } from '../keys/collection-reader.ts';
 import type { Command } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { parseRecord } from '../import/import-lines.ts';
 import { KeyCommands } from '../import/key-commands.ts';
 import { encodeCommands } from '../redis/redis-connection.ts';
 import { bytesIn, printable } from '../keys/json-bytes.ts';
 import { BASE64, keyOf } from '../keys/key-argument.ts';
-import { openTarget, requireTarget, STANDARD, tellBeside } from '../cli/new-file.ts';
+import { openTarget, requireTarget, STANDARD, tellBeside } from '../../src/cli/new-file.ts';
 import { type ListedItem, RetryingClient } from '../client/retrying-client.ts';
-import { Progress } from '../cli/progress.ts';
+import { Progress } from '../../src/cli/progress.ts';
 
 /** Collections whose first pages are read at the same time. Most have only one. */
 const READS_MAX = 32;

@@ -3,10 +3,10 @@ import type { CollectionPage } from '../../src/http/keys/collection-page.ts';
 import { bytesInJson } from '../../src/http/keys/bytes-in-json.ts';
 import { CollectionReader } from '../keys/collection-reader.ts';
 import type { Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import { printable } from '../keys/json-bytes.ts';
-import type { Row } from '../cli/output.ts';
+import type { Row } from '../../src/cli/output.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 
 const COLUMNS: Readonly<Record<CollectionPage['type'], (element: Row) => string[]>> = {

@@ -5,8 +5,8 @@ import { appendOnlyWarning } from '../import/append-only-files.ts';
 import type { SplitPolicy } from '../redis/batch-execution.ts';
 import { importCommands } from '../import/command-importer.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { CommandFailure, Interrupted, throwIfInterrupted } from '../cli/failure.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { CommandFailure, Interrupted, throwIfInterrupted } from '../../src/cli/failure.ts';
 import { openImportFile } from '../import/import-file.ts';
 import { importKeys } from '../import/key-importer.ts';
 import { LineWarnings } from '../import/line-warnings.ts';
@@ -21,7 +21,7 @@ import {
   SOURCE_OPTIONS,
   SourceConnection,
 } from '../migration/source.ts';
-import { STANDARD } from '../cli/new-file.ts';
+import { STANDARD } from '../../src/cli/new-file.ts';
 import { RedisSession } from '../redis/redis-session.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 

@@ -5,7 +5,7 @@ import { InvalidInput } from '../../src/errors.ts';
 import { parseTtl } from '../../src/http/transport/query.ts';
 import { askClientEndpoint } from '../client/client-endpoint.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { deletePrefix } from './del-prefix.ts';
 import { printCollection } from './get-collection.ts';
 import { bytesFields } from '../keys/json-bytes.ts';

@@ -1,7 +1,7 @@
 /** `paxosctl list`: lists keys, page by page. */
 import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
 import type { Command } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { printable } from '../keys/json-bytes.ts';
 import { BASE64, keyOf } from '../keys/key-argument.ts';
 import { RetryingClient } from '../client/retrying-client.ts';

@@ -7,10 +7,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { InvalidInput } from '../../src/errors.ts';
 import { clientEndpoints } from '../client/client-endpoint.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { Latencies } from '../load/latencies.ts';
 import { type LoadClient, loadClient, type LoadOutcome } from '../load/load-client.ts';
-import { Progress } from '../cli/progress.ts';
+import { Progress } from '../../src/cli/progress.ts';
 
 /** After a refusal, which comes at once without a leader. */
 const REFUSED_PAUSE_MS = 50;

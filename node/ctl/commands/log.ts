@@ -8,11 +8,11 @@ import { recordText } from '../../src/storage/log-printer.ts';
 import { requireKnownVersion } from '../../src/process/stored-version.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { endpointOf } from '../client/endpoint.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { CommandFailure, refused } from '../cli/failure.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import { readRecords } from '../offline/log-records.ts';
 import { requireDirectory } from '../offline/read-only-files.ts';
-import type { Row } from '../cli/output.ts';
+import type { Row } from '../../src/cli/output.ts';
 import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
 import { type Reached, survey } from '../cluster/cluster-status.ts';
 

@@ -6,12 +6,12 @@ import type { Addresses } from '../../src/paxos/configuration.ts';
 import { type Done, askLeader } from '../client/admin-call.ts';
 import type { Command, Invocation, OperandSpec } from '../cli/command.ts';
 import { endpointOf } from '../client/endpoint.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { CommandFailure, refused, unreachable } from '../cli/failure.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { CommandFailure, refused, unreachable } from '../../src/cli/failure.ts';
 import { ADDRESS_HELP, parseMemberAddress } from '../cluster/member-address.ts';
 import { addition, promotion, removal } from '../cluster/member-requests.ts';
 import { jsonObject } from '../client/problem.ts';
-import { Progress } from '../cli/progress.ts';
+import { Progress } from '../../src/cli/progress.ts';
 import { survey } from '../cluster/cluster-status.ts';
 
 /** A change is answered when it is active, which takes as long as an election in the worst case. */

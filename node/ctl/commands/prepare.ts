@@ -9,8 +9,8 @@ import { Corruption, InvalidInput } from '../../src/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { endpointOf } from '../client/endpoint.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { CommandFailure, refused } from '../cli/failure.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import { parseMemberAddress } from '../cluster/member-address.ts';
 import { copyDirectory, DirectoryServer } from '../offline/directory-server.ts';
 import { namesIn } from '../offline/directory-owner.ts';
@@ -25,8 +25,8 @@ import {
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';
 import { ReplicaDirectory } from '../offline/replica-directory.ts';
 import { checkVolumeClaim } from '../offline/volume-claim.ts';
-import { Progress } from '../cli/progress.ts';
-import { syncDirectory } from '../offline/sync-directory.ts';
+import { Progress } from '../../src/cli/progress.ts';
+import { syncDirectory } from '../../src/storage/sync-directory.ts';
 import { examine, lockOrRefuse, make } from './recover.ts';
 
 /** A directory of this name replaces the replica's. A recovery has created it, or a user who has restored a backup. */

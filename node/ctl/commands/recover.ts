@@ -12,8 +12,8 @@ import type { ApplyGate } from '../../src/replica/apply/apply-failure.ts';
 import { DiskFiles } from '../../src/storage/disk-files.ts';
 import { DirectoryNotLocked, type DirectoryLock, lockForReading } from '../../src/storage/lock.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { CommandFailure, refused } from '../cli/failure.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import { localAddress, parseMemberAddress } from '../cluster/member-address.ts';
 import { makeDirectory, requireEmptyDirectory } from '../offline/empty-directory.ts';
 import { requireSurvivableReplay } from '../offline/fatal-commands.ts';
@@ -32,8 +32,8 @@ import {
   type SkipRules,
   skipRulesOf,
 } from '../offline/skip-rules.ts';
-import { bytesText } from '../cli/output.ts';
-import { Progress } from '../cli/progress.ts';
+import { bytesText } from '../../src/cli/output.ts';
+import { Progress } from '../../src/cli/progress.ts';
 import { bootstrapConfiguration, newReplicaId } from './restore.ts';
 
 const CLUSTER_ID_BYTES = 16;

@@ -11,10 +11,10 @@ import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
 import { stateAt } from '../archive/point-in-time.ts';
 import { TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { CommandFailure, refused } from '../cli/failure.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import { localAddress, parseMemberAddress } from '../cluster/member-address.ts';
-import { STANDARD } from '../cli/new-file.ts';
+import { STANDARD } from '../../src/cli/new-file.ts';
 import { revisionBehind } from '../offline/new-revisions.ts';
 import type { Omissions } from '../offline/omissions.ts';
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';
@@ -28,8 +28,8 @@ import {
 import { writeSeed } from '../offline/seed.ts';
 import { SKIP_OPTIONS, skipRulesOf } from '../offline/skip-rules.ts';
 import { StreamedFile } from '../offline/streamed-file.ts';
-import { bytesText } from '../cli/output.ts';
-import { Progress } from '../cli/progress.ts';
+import { bytesText } from '../../src/cli/output.ts';
+import { Progress } from '../../src/cli/progress.ts';
 
 const CLUSTER_ID_BYTES = 16;
 const REPLICA_ID_MAX = 2 ** 48 - 1;

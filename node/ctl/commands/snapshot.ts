@@ -1,8 +1,8 @@
 /** `paxosctl snapshot`: takes snapshots now, so that the log before them can be deleted. */
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { CommandFailure, refused } from '../cli/failure.ts';
-import type { Row } from '../cli/output.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../src/cli/failure.ts';
+import type { Row } from '../../src/cli/output.ts';
 import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
 import { survey } from '../cluster/cluster-status.ts';
 

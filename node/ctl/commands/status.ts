@@ -2,9 +2,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { haltAdvice } from '../../src/admin-api/halt.ts';
 import type { Command, Invocation } from '../cli/command.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
-import type { Column, Row } from '../cli/output.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
+import type { Column, Row } from '../../src/cli/output.ts';
 import { type Reached, type Survey, survey, type Unreached } from '../cluster/cluster-status.ts';
 
 const WATCH_INTERVAL_MS = 1_000;

@@ -6,8 +6,8 @@ import { type ClientEndpoint, clientEndpoints } from '../client/client-endpoint.
 import type { Command, Invocation } from '../cli/command.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { eventsOf } from '../client/event-stream.ts';
-import { EXIT, type ExitCode } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import { bytesIn } from '../keys/json-bytes.ts';
 import { BASE64, keyOf } from '../keys/key-argument.ts';
 import { failureOf, jsonObject, problemOf } from '../client/problem.ts';

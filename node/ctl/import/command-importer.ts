@@ -10,9 +10,9 @@ import {
 import { CommandBatch } from '../redis/command-batch.ts';
 import type { FileCommand } from './command-file.ts';
 import type { Invocation } from '../cli/command.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure, throwIfInterrupted } from '../cli/failure.ts';
-import { Progress } from '../cli/progress.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
+import { Progress } from '../../src/cli/progress.ts';
 import { RedisSession } from '../redis/redis-session.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 

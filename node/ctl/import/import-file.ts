@@ -2,8 +2,8 @@
 import { BASE_FILE_WARNING } from './append-only-files.ts';
 import { ByteInput } from '../redis/byte-input.ts';
 import { type FileCommand, fileTransactions } from './command-file.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import { type ImportedKey, importedKeys } from './import-lines.ts';
 import type { ImportedData } from './key-importer.ts';
 import { badLine } from './line-fields.ts';

@@ -4,8 +4,8 @@ import { executeAll } from '../redis/batch-execution.ts';
 import { checkReply, CollectionImporter, type ImportCounts } from './collection-importer.ts';
 import { CommandBatch } from '../redis/command-batch.ts';
 import type { Invocation } from '../cli/command.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure, throwIfInterrupted } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
 import type { ImportedKey } from './import-lines.ts';
 import { keyAddress } from '../keys/key-argument.ts';
 import { quoted } from '../keys/json-bytes.ts';
@@ -13,7 +13,7 @@ import { loadCommand, setCommand } from './key-commands.ts';
 import { RedisSession } from '../redis/redis-session.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 import { failureOf, problemOf } from '../client/problem.ts';
-import { Progress } from '../cli/progress.ts';
+import { Progress } from '../../src/cli/progress.ts';
 
 /** Concurrent requests, which share disk writes. */
 const REQUESTS_MAX = 32;

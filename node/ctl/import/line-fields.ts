@@ -1,6 +1,6 @@
 /** A JSON object in a line of `paxosctl import`. Errors name the line and the field. */
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import type { WarnOfLine } from './line-warnings.ts';
 
 /** The years 2001 to 5138 in seconds. Read as milliseconds, such an expiry time would drop the key as expired. */

@@ -13,8 +13,8 @@ import {
   UnitRefused,
 } from '../redis/batch-execution.ts';
 import { CommandBatch } from '../redis/command-batch.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure, refused } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import type { RedisSession } from '../redis/redis-session.ts';

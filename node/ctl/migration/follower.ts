@@ -1,10 +1,10 @@
 /** Copies a running Redis as its replica, and follows its writes until Ctrl-C or the switch. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ErrorReply } from '../../src/redis/reply.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure, Interrupted, refused } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure, Interrupted, refused } from '../../src/cli/failure.ts';
 import { KeyCommands, loadCommand } from '../import/key-commands.ts';
-import { bytesText } from '../cli/output.ts';
+import { bytesText } from '../../src/cli/output.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import type { Checkpoint, Copy } from './copy.ts';

@@ -3,7 +3,7 @@
  * are stored centuries late, and set back at the switch. See docs/decisions/0045.
  */
 import type { Reply } from '../../src/redis/reply.ts';
-import { CommandFailure, throwIfInterrupted } from '../cli/failure.ts';
+import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
 import type { RedisSession } from '../redis/redis-session.ts';
 
 /** Deadlines before the year 2527 are stored as the years 3084 to 3642, which fields can have, too. */

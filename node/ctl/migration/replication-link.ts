@@ -1,6 +1,6 @@
 /** Our end of Redis's replication protocol: a snapshot, then every write, counted in bytes. */
 import { ErrorReply } from '../../src/redis/reply.ts';
-import { refused } from '../cli/failure.ts';
+import { refused } from '../../src/cli/failure.ts';
 import type { ImportedKey } from '../import/import-lines.ts';
 import { damaged } from '../rdb/encodings.ts';
 import type { RdbReader } from '../rdb/rdb-reader.ts';

@@ -1,6 +1,6 @@
 /** Shows what a copy is doing: a line that changes on a terminal, else lines of text or JSON. */
-import type { Output, Row } from '../cli/output.ts';
-import { Progress } from '../cli/progress.ts';
+import type { Output, Row } from '../../src/cli/output.ts';
+import { Progress } from '../../src/cli/progress.ts';
 
 /** Between two lines about the same phase. */
 const LINE_MS = 5_000;

@@ -1,5 +1,5 @@
 /** What `INFO` of the source tells before anything is copied. */
-import { refused } from '../cli/failure.ts';
+import { refused } from '../../src/cli/failure.ts';
 import { isCopied } from '../rdb/rdb-reader.ts';
 import type { Position } from './replication-link.ts';
 import type { Source } from './source.ts';

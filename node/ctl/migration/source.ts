@@ -6,8 +6,8 @@ import { InvalidInput } from '../../src/errors.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import { type FileName, readSecret, readTls } from '../client/access-files.ts';
 import { ByteInput } from '../redis/byte-input.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure, refused, throwIfInterrupted } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure, refused, throwIfInterrupted } from '../../src/cli/failure.ts';
 import { encodeCommands, type RedisCommand } from '../redis/redis-connection.ts';
 import { readReply, type TextReply } from '../redis/resp-input.ts';
 

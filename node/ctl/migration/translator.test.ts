@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 import { Store } from '../../src/kv/store.ts';
-import { refused } from '../cli/failure.ts';
+import { refused } from '../../src/cli/failure.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import { releaseDeadlines } from './held-deadlines.ts';
 import { Translator } from './translator.ts';

@@ -5,8 +5,8 @@
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { DEADLINE_KINDS } from '../../src/kv/commands/support/deadline.ts';
 import { digitsOf } from '../import/collection-line.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import { KeyCommands, loadCommand } from '../import/key-commands.ts';
 import { isCopied, librariesIn } from '../rdb/rdb-reader.ts';

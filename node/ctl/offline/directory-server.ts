@@ -10,7 +10,7 @@ import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { Connections } from '../client/connections.ts';
 import type { Endpoint } from '../client/endpoint.ts';
-import { unreachable } from '../cli/failure.ts';
+import { unreachable } from '../../src/cli/failure.ts';
 
 const PATH = '/v1/directory';
 /** Of a log and its snapshots: no path leads out of the directory. */

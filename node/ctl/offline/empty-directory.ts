@@ -1,7 +1,7 @@
 /** A directory for a new replica: there is nothing in it, so nothing can be overwritten. */
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { DIRECTORY_MODE } from '../../src/storage/disk-files.ts';
-import { refused } from '../cli/failure.ts';
+import { refused } from '../../src/cli/failure.ts';
 
 /** Created by file systems, not by replicas. */
 const HARMLESS = new Set(['lost+found']);

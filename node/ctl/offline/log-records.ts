@@ -5,7 +5,7 @@ import type { LogRecord } from '../../src/codec/wal-record.ts';
 import { NodeError } from '../../src/errors.ts';
 import { segmentNumber } from '../../src/storage/segment.ts';
 import { scanSegment } from '../../src/storage/segment-scan.ts';
-import { refused } from '../cli/failure.ts';
+import { refused } from '../../src/cli/failure.ts';
 
 export type FoundRecord =
   | { readonly kind: 'record'; readonly file: string; readonly offset: number; readonly record: LogRecord }

@@ -3,8 +3,8 @@
  * drops a command for lack of memory: the operator has to name it.
  */
 import { type Halt, haltText } from '../../src/admin-api/halt.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 
 export const MORE_MEMORY =
   'run paxosctl on a machine with more memory, or raise --max-old-space-size in NODE_OPTIONS';

@@ -11,8 +11,8 @@ import { type RestoredSnapshot, restoreSnapshot } from '../../src/snapshot/resto
 import { toPromise } from '../../src/storage/to-promise.ts';
 import type { File, Files } from '../../src/storage/files.ts';
 import { snapshotName } from '../../src/snapshot/file-name.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import type { ReplicaDirectory } from './replica-directory.ts';
 
 /** No request of ours is in any log. */

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { LOCK_NAME } from '../../src/storage/lock.ts';
-import { syncDirectory } from './sync-directory.ts';
+import { syncDirectory } from '../../src/storage/sync-directory.ts';
 import { makeDirectory, requireEmptyDirectory } from './empty-directory.ts';
 
 const MARKER = 'restore.unfinished';

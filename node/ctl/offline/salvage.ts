@@ -9,7 +9,7 @@ import { LogCorruption } from '../../src/storage/failures.ts';
 import type { Done, File, Files } from '../../src/storage/files.ts';
 import { segmentNumber } from '../../src/storage/segment.ts';
 import { snapshotName, snapshotSlot } from '../../src/snapshot/file-name.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import { ReadOnlyFiles } from './read-only-files.ts';
 import { ReplicaDirectory } from './replica-directory.ts';
 import { checkSnapshot } from './snapshot-check.ts';

@@ -6,7 +6,7 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'nod
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { markAsCopy } from '../../src/storage/directory-mark.ts';
-import { syncDirectory } from './sync-directory.ts';
+import { syncDirectory } from '../../src/storage/sync-directory.ts';
 import { readOrders } from './startup-instructions.ts';
 
 const CLAIM_NAME = 'volume-claim';

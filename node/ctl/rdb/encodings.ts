@@ -1,7 +1,7 @@
 /** Numbers, strings and packed sequences in Redis's RDB format. */
 import { Cursor } from '../redis/byte-input.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 
 /** About Redis's longest string, and JavaScript's. */
 export const STRING_BYTES_READ_MAX = 500 * 1024 * 1024;

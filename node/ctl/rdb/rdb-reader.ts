@@ -1,7 +1,7 @@
 /** Reads Redis's snapshot format, from a file or from a replication link, key by key. */
 import { type ByteInput, Cursor } from '../redis/byte-input.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import type { ImportedKey } from '../import/import-lines.ts';
 import { Checksum } from './checksum.ts';
 import { damaged, readLength, readString, readTimeMs } from './encodings.ts';

@@ -4,8 +4,8 @@ import { doubleText } from '../../src/redis/double.ts';
 import type { CollectionType } from '../../src/kv/heap/value-type.ts';
 import { ByteInput, type Cursor } from '../redis/byte-input.ts';
 import { fieldSteps, type Step } from '../import/collection-line.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import { type ImportedKey, originOf } from '../import/import-lines.ts';
 import {
   intsetItems,

@@ -6,8 +6,8 @@ import {
 } from '../../src/kv/commands/internal/exec.ts';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 import { CommandBatch } from './command-batch.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import type { RedisCommand } from './redis-connection.ts';
 import { type RedisSession, TransactionAborted } from './redis-session.ts';
 

@@ -1,6 +1,6 @@
 /** Parses a file or a socket piece by piece, with parsers that are written as if all bytes were there. */
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 
 /** Redis's limit for a line of its protocol is 64 KiB; a typed value may be our longest, with each byte as `\xHH`. */
 const LINE_BYTES_MAX = 33 * 1024 * 1024;

@@ -1,8 +1,8 @@
 /** Reads Redis's protocol from a file or a socket. Texts are bytes, one per character. */
 import { ErrorReply } from '../../src/redis/reply.ts';
 import type { ByteInput, Cursor } from './byte-input.ts';
-import { EXIT } from '../cli/exit-code.ts';
-import { CommandFailure } from '../cli/failure.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
 import { STRING_BYTES_READ_MAX } from '../rdb/encodings.ts';
 
 /** Statuses and integers are texts, too. */

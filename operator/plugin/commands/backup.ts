@@ -1,9 +1,9 @@
 /** `backup`: by the archiver to the destination of `spec.backup`, or from a replica to a local file. */
 import { randomUUID } from 'node:crypto';
-import { EXIT, type ExitCode } from '../../../node/ctl/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../../node/ctl/cli/failure.ts';
-import { openTarget, requireTarget, tellBeside } from '../../../node/ctl/cli/new-file.ts';
-import { bytesText } from '../../../node/ctl/cli/output.ts';
+import { EXIT, type ExitCode } from '../../../node/src/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../../node/src/cli/failure.ts';
+import { openTarget, requireTarget, tellBeside } from '../../../node/src/cli/new-file.ts';
+import { bytesText } from '../../../node/src/cli/output.ts';
 import { BACKUP_ANNOTATION } from '../../src/resource/annotations.ts';
 import { AdminPorts } from '../admin-ports.ts';
 import { checkBackup } from '../backup-check.ts';

@@ -1,7 +1,7 @@
 /** `logs`: the lines of all containers of a cluster, merged by time. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { EXIT } from '../../../node/ctl/cli/exit-code.ts';
-import { CommandFailure } from '../../../node/ctl/cli/failure.ts';
+import { EXIT } from '../../../node/src/cli/exit-code.ts';
+import { CommandFailure } from '../../../node/src/cli/failure.ts';
 import { InvalidInput } from '../../../node/src/errors.ts';
 import { readCluster } from '../cluster.ts';
 import type { Command, Invocation } from '../command.ts';

@@ -1,7 +1,7 @@
 /** `restore`: creates a cluster from an archive or from a local file. It never replaces data. */
 import { createReadStream, statSync } from 'node:fs';
-import { EXIT } from '../../../node/ctl/cli/exit-code.ts';
-import { CommandFailure, refused } from '../../../node/ctl/cli/failure.ts';
+import { EXIT } from '../../../node/src/cli/exit-code.ts';
+import { CommandFailure, refused } from '../../../node/src/cli/failure.ts';
 import { InvalidInput } from '../../../node/src/errors.ts';
 import { podHost, podName } from '../../src/desired/names.ts';
 import { AWAIT_RESTORE_ANNOTATION } from '../../src/resource/annotations.ts';

@@ -1,6 +1,6 @@
 /** `status`: the replicas' own answers beside the operator's conditions. */
-import { EXIT, type ExitCode } from '../../../node/ctl/cli/exit-code.ts';
-import { bytesText, type Column, tableOf } from '../../../node/ctl/cli/output.ts';
+import { EXIT, type ExitCode } from '../../../node/src/cli/exit-code.ts';
+import { bytesText, type Column, tableOf } from '../../../node/src/cli/output.ts';
 import { fleetOf } from '../../src/fleet/fleet-view.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { AdminPorts } from '../admin-ports.ts';

@@ -1,6 +1,6 @@
 /** `switchover`: a leadership transfer, by the names of pods. */
-import { EXIT } from '../../../node/ctl/cli/exit-code.ts';
-import { refused } from '../../../node/ctl/cli/failure.ts';
+import { EXIT } from '../../../node/src/cli/exit-code.ts';
+import { refused } from '../../../node/src/cli/failure.ts';
 import { AdminPorts } from '../admin-ports.ts';
 import { readAwakeCluster } from '../cluster.ts';
 import type { Command } from '../command.ts';

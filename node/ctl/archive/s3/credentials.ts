@@ -1,8 +1,8 @@
 /** Finds the keys for S3 where the tools of AWS look for them, except in the metadata of an instance. Files are read at each request. */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { EXIT } from '../../cli/exit-code.ts';
-import { CommandFailure } from '../../cli/failure.ts';
+import { EXIT } from '../../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../../src/cli/failure.ts';
 import type { Transport } from './transport.ts';
 import { textOf } from './xml.ts';
 

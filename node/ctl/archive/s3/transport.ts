@@ -4,8 +4,8 @@ import https from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
 import type { Answer } from '../../client/connections.ts';
-import { EXIT } from '../../cli/exit-code.ts';
-import { CommandFailure, unreachable } from '../../cli/failure.ts';
+import { EXIT } from '../../../src/cli/exit-code.ts';
+import { CommandFailure, unreachable } from '../../../src/cli/failure.ts';
 import { bodyOf } from '../../client/response-body.ts';
 import { textOf } from './xml.ts';
 

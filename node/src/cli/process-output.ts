@@ -1,5 +1,5 @@
 /** Standard output and standard error of `paxosctl` and `kubectl paxoskv`. */
-import { InvalidInput, NewerData } from '../../src/errors.ts';
+import { InvalidInput, NewerData } from '../errors.ts';
 import { EXIT, type ExitCode } from './exit-code.ts';
 import { CommandFailure, isExpected, refused } from './failure.ts';
 import type { Streams } from './output.ts';

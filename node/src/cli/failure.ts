@@ -1,5 +1,5 @@
 /** The failure of a command: a message, a hint and the exit code. */
-import { NodeError } from '../../src/errors.ts';
+import { NodeError } from '../errors.ts';
 import { EXIT, type ExitCode } from './exit-code.ts';
 
 export class CommandFailure extends NodeError {

@@ -7,11 +7,11 @@ import { once } from 'node:events';
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { InvalidInput } from '../../src/errors.ts';
+import { InvalidInput } from '../errors.ts';
 import { EXIT } from './exit-code.ts';
 import { refused } from './failure.ts';
 import type { Output, Row } from './output.ts';
-import { syncDirectory } from '../offline/sync-directory.ts';
+import { syncDirectory } from '../storage/sync-directory.ts';
 
 /** Standard output or input, instead of a file. */
 export const STANDARD = '-';
