@@ -174,8 +174,8 @@ async function checkSeed(
   assert.equal(again.applier.store.digest, state.applier.store.digest);
   assert.equal(again.applier.applied, through);
   assert.equal(again.applier.store.revision, revisions.next);
-  const records = new Map([...state.applier.store.from('')].map((record) => [record.key, record]));
-  for (const copy of again.applier.store.from('')) {
+  const records = new Map([...state.applier.store.recordsFrom('')].map((record) => [record.key, record]));
+  for (const copy of again.applier.store.recordsFrom('')) {
     const { key, modifyRevision } = copy;
     const record = records.get(key);
     assert.ok(record !== undefined);
@@ -190,7 +190,9 @@ async function checkSeed(
 /** The value, or the elements of a large collection: their pages lie elsewhere in each store. */
 function contentOf(store: Store, { value }: KeyRecord): unknown {
   const places = elementPlaces(value);
-  return places === undefined ? value : places.roots.map((root) => [...store.sequence(root).from(0)]);
+  return places === undefined
+    ? value
+    : places.roots.map((root) => [...store.collections.sequence(root).from(0)]);
 }
 
 test('a directory that was half made is refused, wherever the making broke off', async () => {

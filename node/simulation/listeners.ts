@@ -2,7 +2,7 @@
  * Clients that get pushes: one for each process. It subscribes to the channel on which the load publishes through the log, publishes beside the
  * log, and caches keys. What the subscriptions have heard is compared at the end; caches are compared with their replica all the time.
  */
-import type { ChannelMessage } from '../src/kv/keyspace/effects.ts';
+import type { ChannelMessage } from '../src/kv/keyspace/channel-message.ts';
 import { commandByName } from '../src/kv/execution/registry.ts';
 import { INTERNAL } from '../src/kv/wrappers/internal-codes.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';

@@ -34,7 +34,7 @@ test('the naive types answer, expire and count in the quota as those of the stor
         [name, twin.execute(code, args, nowMs), twin.bytes, twin.revision],
       );
     }
-    for (const { key, value } of twin.contents()) assert.equal(store.stringOf(key) ?? '', value);
+    for (const { key, value } of twin.contents()) assert.equal(store.tryGetString(key) ?? '', value);
   }
   assert.deepEqual([...unused.values()], []);
 });

@@ -179,7 +179,12 @@ test('the naive store and the real one give the same replies and revisions', () 
       const found = naive
         .contents()
         .map((entry) => [entry.key, entry.value, entry.deadlineMs ?? 0, entry.revision]);
-      const expected = [...real.from('')].map((r) => [r.key, r.value, r.expiresAtMs, r.modifyRevision]);
+      const expected = [...real.recordsFrom('')].map((r) => [
+        r.key,
+        r.value,
+        r.expiresAtMs,
+        r.modifyRevision,
+      ]);
       assert.deepEqual(found, expected);
     }),
     { numRuns: 1_000 },

@@ -21,7 +21,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:zlib',
   ],
   'node/src/codec': [
-    'type node/src/kv/keyspace/effects.ts',
+    'type node/src/kv/keyspace/channel-message.ts',
     'node/src/paxos/',
     'node/src/errors.ts',
     'node:zlib',

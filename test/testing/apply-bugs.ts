@@ -36,7 +36,7 @@ if (only === undefined || process.argv.some((argument) => argument.endsWith(`/${
   after(Records.prototype, 'remove', (_id: number, key: string) => {
     if (key.startsWith('bug:expiry')) throw new RangeError('injected bug');
   });
-  after(Store.prototype, 'stringOf', (key: string) => {
+  after(Store.prototype, 'tryGetString', (key: string) => {
     if (key === 'bug:read') throw new TypeError('injected bug');
   });
 }

@@ -3,7 +3,7 @@
  * end of its frame. `docs/protocol.md` has the fields.
  */
 import { Corruption } from '../errors.ts';
-import type { ChannelMessage } from '../kv/keyspace/effects.ts';
+import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Ballot, Slot } from '../paxos/ballot.ts';
 import type { FrameReader, FrameWriter } from './frame.ts';
 

@@ -213,7 +213,9 @@ test('Store behaves like a naive model: replies, revisions, deadlines, contents'
         assert.equal(store.size, naive.records.size);
         assert.equal(store.earliestDeadlineMs(), naive.earliestDeadlineMs());
       }
-      const sequences = new Map([...store.from('')].map((record) => [record.key, record.createSequence]));
+      const sequences = new Map(
+        [...store.recordsFrom('')].map((record) => [record.key, record.createSequence]),
+      );
       const expected = naive
         .contents()
         .map((record) => ({ ...record, type: 'string', createSequence: sequences.get(record.key) }));
@@ -283,7 +285,7 @@ test('prefetching present, deleted and unknown keys changes no value while the i
     const record = store.find(key);
     if (index % 3 === 0 && record !== undefined) store.remove(record);
     store.prefetch(keys);
-    assert.equal(store.valueOf(key), index % 3 === 0 ? null : key);
+    assert.equal(store.getString(key), index % 3 === 0 ? null : key);
   }
 });
 

@@ -29,6 +29,7 @@ import { DeletionHistory } from './keyspace/deletion-history.ts';
 import { Digest } from './state/digest.ts';
 import type { DigestHistory } from './state/digest-history.ts';
 import { Effects } from './keyspace/effects.ts';
+import type { AtomicUnitLimits, CollectionStorage, KeysReader, Keyspace } from './keyspace/keyspace.ts';
 import { NO_BOUNDS } from './state/space-limits.ts';
 import type { GrowthBounds } from './state/space-limits.ts';
 import { INTERNAL } from './wrappers/internal-codes.ts';
@@ -56,6 +57,7 @@ import { ErrorReply, type Reply } from '../redis/reply.ts';
 import { agreedScriptMemory, LARGE_HOST, type ScriptHost } from './scripts/memory-budget.ts';
 import { SESSION_LIMITS, type SessionLimits } from './state/session-limits.ts';
 import { Sessions } from './state/sessions.ts';
+import { settingOf } from './state/settings.ts';
 import { StoreView } from './keyspace/store-view.ts';
 import type { StoreHeader } from './keyspace/store-view.ts';
 import { SINCE, VERSION } from '../paxos/cluster-version.ts';
@@ -70,7 +72,15 @@ const PREFETCH_KEYS_MIN = 20_000;
 /** `bytes` is to be within a tenth of the memory. Above this ratio records give up their room to grow, which takes a while. */
 const MEMORY_TO_SIZE_MAX = 1.07;
 
-export class Store {
+export class Store implements Keyspace {
+  readonly collections: CollectionStorage = {
+    read: (record) => this.collectionValueOf(record),
+    sequence: (root) => this.sequence(root),
+    update: (record, value, grownBytes) => this.changeCollection(record, value, grownBytes),
+    replace: (key, type, value, expiresAtMs) => this.replaceCollection(key, type, value, expiresAtMs),
+    removeEmptied: (record, grownBytes) => this.removeEmptied(record, grownBytes),
+  };
+  readonly atomicUnit: AtomicUnitLimits = this;
   /** For statistics; no part of the state. */
   expiredKeys = 0;
   readonly effects = new Effects();
@@ -157,7 +167,7 @@ export class Store {
   }
 
   /** A key whose deadline is not above it is absent. 0 while a key is there until it is deleted, as in an older release. */
-  get endedMs(): number {
+  get expiryCutoffMs(): number {
     return this.agreedVersion < SINCE.absentWhenExpired ? 0 : this.timeMs;
   }
 
@@ -346,6 +356,14 @@ export class Store {
   /** How much of the memory budget the earlier commands of the present transaction hold. */
   get transactionBytes(): number {
     return this.#transaction?.bytes ?? 0;
+  }
+
+  get heldBytes(): number {
+    return this.transactionBytes;
+  }
+
+  get memoryBudgetBytes(): number {
+    return this.scriptMemoryBytes;
   }
 
   holdInTransaction(bytes: number): void {
@@ -547,7 +565,7 @@ export class Store {
       const record = this.#records.heap.read(this.#records.firstDue as number);
       this.#revisionOfChange = this.#revision + 1;
       this.#work += 1;
-      if (this.hasEnded(record, stampMs)) {
+      if (this.isExpired(record, stampMs)) {
         this.#remove(record, true);
         count += 1;
         left -= 1;
@@ -601,19 +619,23 @@ export class Store {
 
   // For commands: reading.
 
+  setting(name: string): string {
+    return settingOf(this.definitions, name);
+  }
+
   /** A string alone, for commands that read nothing else: null when the key is absent. */
-  valueOf(key: string): string | null {
-    const value = this.stringOf(key);
+  getString(key: string): string | null {
+    const value = this.tryGetString(key);
     if (value === undefined) throw REFUSED_TYPE;
     return value;
   }
 
   /** The same; undefined for a value of another type. */
-  stringOf(key: string): string | null | undefined {
+  tryGetString(key: string): string | null | undefined {
     const id = this.#records.idOf(key);
     if (id < 0) return null;
     const { heap } = this.#records;
-    if (isPast(heap.expiresAtMsOf(id), this.endedMs)) return null;
+    if (isPast(heap.expiresAtMsOf(id), this.expiryCutoffMs)) return null;
     if (heap.typeOf(id) === 'string') return heap.valueOf(id);
     return this.find(key) === undefined ? null : undefined;
   }
@@ -641,21 +663,21 @@ export class Store {
   }
 
   /** Whether a key is absent though it may not be deleted yet: its deadline has come, or those of all fields of a hash. */
-  hasEnded(record: KeyRecord, atMs = this.endedMs): boolean {
+  isExpired(record: KeyRecord, atMs = this.expiryCutoffMs): boolean {
     return isPast(record.expiresAtMs, atMs) || isPast(deadlinesIn(record)?.lastMs ?? 0, atMs);
   }
 
   /** The same of a present record, without a look into the hash while nothing is due. */
   #isAbsent(record: KeyRecord): boolean {
-    const atMs = this.endedMs;
+    const atMs = this.expiryCutoffMs;
     if (isPast(record.expiresAtMs, atMs)) return true;
-    return record.type === 'hash' && isPast(this.#records.firstDueMs ?? 0, atMs) && this.hasEnded(record);
+    return record.type === 'hash' && isPast(this.#records.firstDueMs ?? 0, atMs) && this.isExpired(record);
   }
 
   // Expired records are among the results of the next four methods: callers skip them, and count them as work.
 
   /** Records in key order from `key` on. The store must not change while it is being read. */
-  *from(key: string): Generator<KeyRecord> {
+  *recordsFrom(key: string): Generator<KeyRecord> {
     for (const id of this.#records.byKey.from(key)) yield this.#records.heap.read(id);
   }
 
@@ -693,7 +715,7 @@ export class Store {
   }
 
   /** Accounts for work that the store does not see. */
-  spend(units: number): void {
+  chargeWork(units: number): void {
     this.#work += units;
   }
 
@@ -1029,10 +1051,4 @@ function deadlinesIn(record: KeyRecord): HashDeadlines | undefined {
 /** The value as listeners get it: that of a collection says nothing outside of the store. */
 function textFor(type: ValueType, value: string): string {
   return type === 'string' ? value : '';
-}
-
-/** Whoever opens it closes it. */
-export interface KeysReader {
-  next(): KeyRecord | undefined;
-  close(): void;
 }

@@ -1,6 +1,7 @@
 /** What a replica tells its clients unasked: messages, keyspace notifications and invalidations. All Redis ports share it. */
 import { SUBSCRIPTION_KINDS, type SubscriptionKind } from '../codec/pubsub-message.ts';
-import type { ChannelMessage, Effect } from '../kv/keyspace/effects.ts';
+import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
+import type { Effect } from '../kv/keyspace/effects.ts';
 import { eventClassesOf } from '../kv/keyspace/event-classes.ts';
 import { settingOf } from '../kv/state/settings.ts';
 import type { Store } from '../kv/store.ts';

@@ -2,7 +2,8 @@
  * Keyspace notifications, by Redis's names. They follow from a command and the keys that it has changed, so commands need not know of them: by
  * default the event has the command's name, and the class of the key's type. The tables here have the exceptions.
  */
-import type { ChannelMessage, Effect, ExecutedCommand, KeyChange } from '../kv/keyspace/effects.ts';
+import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
+import type { Effect, ExecutedCommand, KeyChange } from '../kv/keyspace/effects.ts';
 import { ErrorReply } from '../redis/reply.ts';
 import type { ValueType } from '../kv/heap/value-type.ts';
 

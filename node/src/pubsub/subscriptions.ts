@@ -1,6 +1,6 @@
 /** Who has subscribed to what: the clients of this replica, and how many clients of each peer. */
 import type { SubscriptionKind } from '../codec/pubsub-message.ts';
-import type { ChannelMessage } from '../kv/keyspace/effects.ts';
+import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import { Glob } from '../redis/glob.ts';
 import { MATCH_STEPS_MAX } from '../kv/limits.ts';
 

@@ -5,7 +5,7 @@
  */
 import type { Halt } from '../admin-api/halt.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
-import type { ChannelMessage } from '../kv/keyspace/effects.ts';
+import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Reply } from '../redis/reply.ts';
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';

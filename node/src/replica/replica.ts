@@ -17,7 +17,7 @@ import { isSnapshotMessage } from '../codec/snapshot-message.ts';
 import { isPubSubMessage } from '../codec/pubsub-message.ts';
 import { Corruption, NewerData } from '../errors.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
-import type { ChannelMessage } from '../kv/keyspace/effects.ts';
+import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Store } from '../kv/store.ts';
 import { commandByCode } from '../kv/execution/registry.ts';
 import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../paxos/ballot.ts';

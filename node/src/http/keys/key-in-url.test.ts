@@ -37,7 +37,7 @@ test('every key survives URL normalisation, as a parameter and, except for . and
     assert.equal(put.status, 201, JSON.stringify(key));
   }
   assert.deepEqual(
-    [...replica.store.from('')].map(({ key }) => key),
+    [...replica.store.recordsFrom('')].map(({ key }) => key),
     KEYS.toSorted(),
   );
   for (const key of KEYS) {

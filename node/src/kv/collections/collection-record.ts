@@ -1,7 +1,7 @@
 /** The record of a collection while a command works with it: how every type finds its elements, and saves them. */
 import type { KeyRecord } from '../heap/key-record.ts';
 import { RecordHeap } from '../heap/record-heap.ts';
-import type { Store } from '../store.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { ValueType } from '../heap/value-type.ts';
 import { elementMemory, type ElementPlaces, elementPlaces } from './collection-value.ts';
 import { Pages } from './pages/pages.ts';
@@ -18,26 +18,26 @@ export class CollectionRecord {
   readonly value: string | undefined;
   /** Undefined unless it begins large. */
   readonly places: ElementPlaces | undefined;
-  readonly store: Store;
+  readonly keyspace: Keyspace;
   readonly key: string;
   readonly #type: ValueType;
   readonly #opening: Opening;
   readonly #record: KeyRecord | undefined;
 
   /** Refuses the command if what is present has another type. */
-  constructor(store: Store, key: string, type: ValueType, opening: Opening) {
-    this.store = store;
+  constructor(keyspace: Keyspace, key: string, type: ValueType, opening: Opening) {
+    this.keyspace = keyspace;
     this.key = key;
     this.#type = type;
     this.#opening = opening;
-    this.#record = opening === 'present' ? store.findOf(type, key) : undefined;
-    this.value = this.#record === undefined ? undefined : store.collectionValueOf(this.#record);
+    this.#record = opening === 'present' ? keyspace.findOf(type, key) : undefined;
+    this.value = this.#record === undefined ? undefined : keyspace.collections.read(this.#record);
     this.places = this.value === undefined ? undefined : elementPlaces(this.value);
   }
 
   /** Without a root a new one. */
   sequence(root?: SequenceRoot): Sequence {
-    if (this.#opening !== 'temporary') return this.store.sequence(root);
+    if (this.#opening !== 'temporary') return this.keyspace.collections.sequence(root);
     // The garbage collector gives back the whole heap.
     return new Sequence(
       new Pages(
@@ -51,9 +51,13 @@ export class CollectionRecord {
 
   /** Ends the work. */
   save(value: string): void {
-    if (this.#record === undefined) this.store.replaceCollection(this.key, this.#type, value);
+    if (this.#record === undefined) this.keyspace.collections.replace(this.key, this.#type, value);
     else
-      this.store.changeCollection(this.#record, value, elementMemory(this.#type, value) - this.#memoryBefore);
+      this.keyspace.collections.update(
+        this.#record,
+        value,
+        elementMemory(this.#type, value) - this.#memoryBefore,
+      );
   }
 
   get #memoryBefore(): number {
@@ -62,8 +66,9 @@ export class CollectionRecord {
 
   /** Ends the work when no element is left, and all sequences are abandoned. */
   remove(): void {
-    if (this.#record !== undefined) return this.store.removeEmptied(this.#record, -this.#memoryBefore);
-    const replaced = this.store.find(this.key);
-    if (replaced !== undefined) this.store.remove(replaced);
+    if (this.#record !== undefined)
+      return this.keyspace.collections.removeEmptied(this.#record, -this.#memoryBefore);
+    const replaced = this.keyspace.find(this.key);
+    if (replaced !== undefined) this.keyspace.remove(replaced);
   }
 }

@@ -1,5 +1,5 @@
 /** What makes a hash large, as in Redis: its default settings `hash-max-listpack-entries` and `hash-max-listpack-value`. */
-import type { Store } from '../store.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { ElementRules } from './named/element-rules.ts';
 import { NamedElements } from './named/named-elements.ts';
 
@@ -12,11 +12,11 @@ const HASH_RULES: ElementRules = {
 };
 
 /** The fields of a hash, each with its value. An absent key is an empty hash; a field whose deadline has come at `atMs` is absent. */
-export function openHash(store: Store, key: string, atMs = store.endedMs): NamedElements {
-  return new NamedElements(store, key, HASH_RULES, 'present', atMs);
+export function openHash(keyspace: Keyspace, key: string, atMs = keyspace.expiryCutoffMs): NamedElements {
+  return new NamedElements(keyspace, key, HASH_RULES, 'present', atMs);
 }
 
 /** An empty hash that takes the place of whatever the key has, once it is saved. */
-export function newHash(store: Store, key: string): NamedElements {
-  return new NamedElements(store, key, HASH_RULES, 'new');
+export function newHash(keyspace: Keyspace, key: string): NamedElements {
+  return new NamedElements(keyspace, key, HASH_RULES, 'new');
 }

@@ -2,12 +2,12 @@
  * The elements of a list while a command works with them, whichever form they have. Those of a small list are packed into the value of its
  * record; those of a large one go into a sequence, and stay there.
  *
- *     const list = new ListElements(store, key);
+ *     const list = new ListElements(keyspace, key);
  *     list.insert(list.length, 'last');
  *     list.save();
  */
 import { parseInteger } from '../../redis/integer.ts';
-import type { Store } from '../store.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
 import { CollectionRecord, type Opening } from './collection-record.ts';
 import { packedElements, packedValue, placesValue } from './collection-value.ts';
 import { lengthBytes } from './pages/entry-text.ts';
@@ -34,14 +34,14 @@ export class ListElements {
   #isChanged: boolean;
 
   /** An absent key is an empty list. Refuses the command if the value has another type. */
-  constructor(store: Store, key: string, opening: Opening = 'present') {
-    this.#record = new CollectionRecord(store, key, 'list', opening);
+  constructor(keyspace: Keyspace, key: string, opening: Opening = 'present') {
+    this.#record = new CollectionRecord(keyspace, key, 'list', opening);
     this.#isChanged = opening === 'new';
     const { value, places } = this.#record;
     this.#bytes = places?.bytes ?? 0;
     if (places === undefined)
       this.#packed = new PackedEntries(value === undefined ? '' : packedElements(value));
-    else this.#sequence = store.sequence(places.roots[0]);
+    else this.#sequence = keyspace.collections.sequence(places.roots[0]);
   }
 
   get length(): number {

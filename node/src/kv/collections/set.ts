@@ -1,5 +1,5 @@
 /** What makes a set large, as in Redis: its default settings `set-max-listpack-entries`, `set-max-listpack-value` and `set-max-intset-entries`. */
-import type { Store } from '../store.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { Opening } from './collection-record.ts';
 import type { ElementRules } from './named/element-rules.ts';
 import { NamedElements } from './named/named-elements.ts';
@@ -13,6 +13,6 @@ const SET_RULES: ElementRules = {
 };
 
 /** The members of a set. An absent key is an empty set. */
-export function openSet(store: Store, key: string, opening?: Opening): NamedElements {
-  return new NamedElements(store, key, SET_RULES, opening);
+export function openSet(keyspace: Keyspace, key: string, opening?: Opening): NamedElements {
+  return new NamedElements(keyspace, key, SET_RULES, opening);
 }

@@ -3,7 +3,7 @@
  * sequences, and stays there.
  */
 import { inBatches, type Steps } from '../execution/long-work.ts';
-import type { Store } from '../store.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
 import { CollectionRecord, type Opening } from './collection-record.ts';
 import { packedElements, packedValue, placesValue } from './collection-value.ts';
 import { FewMembers } from './sorted/few-members.ts';
@@ -20,14 +20,18 @@ export class SortedSet {
   #isChanged: boolean;
 
   /** An absent key is an empty set. Refuses the command if the value has another type. */
-  constructor(store: Store, key: string, opening: Opening = 'present') {
-    this.#record = new CollectionRecord(store, key, 'zset', opening);
+  constructor(keyspace: Keyspace, key: string, opening: Opening = 'present') {
+    this.#record = new CollectionRecord(keyspace, key, 'zset', opening);
     this.#isChanged = opening === 'new';
     const { value, places } = this.#record;
     this.#members =
       places === undefined
         ? new FewMembers(value === undefined ? undefined : packedElements(value))
-        : new ManyMembers(store.sequence(places.roots[0]), store.sequence(places.roots[1]), places.bytes);
+        : new ManyMembers(
+            keyspace.collections.sequence(places.roots[0]),
+            keyspace.collections.sequence(places.roots[1]),
+            places.bytes,
+          );
   }
 
   /** What the members of a large set count as in the size of the data. */
@@ -180,8 +184,12 @@ export class SortedSet {
 }
 
 /** Puts a sorted set of these members in the place of what a key holds; without any the key is deleted. Returns their number. */
-export function* storeSorted(store: Store, key: string, entries: Iterable<ScoredMember>): Steps<number> {
-  const set = new SortedSet(store, key, 'new');
+export function* storeSorted(
+  keyspace: Keyspace,
+  key: string,
+  entries: Iterable<ScoredMember>,
+): Steps<number> {
+  const set = new SortedSet(keyspace, key, 'new');
   yield* set.putInSteps(entries);
   set.save();
   return set.length;

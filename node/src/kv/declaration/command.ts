@@ -2,6 +2,7 @@
 import { COPIED_BYTES, LOGGED_KEYS_MAX, OLDER_LOGGED_KEYS_MAX, STRING_BYTES_MAX } from '../limits.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { Store } from '../store.ts';
 import type { PlanWait } from '../state/waits.ts';
 import { SINCE, versionOfCode } from '../../paxos/cluster-version.ts';
@@ -60,7 +61,7 @@ export interface Command {
   /** `args` are without the name, and as many as `arity` asks for. Everything else about them is checked in here. */
   readonly execute: Execute;
   /** Of a read that may take long: begins it where it can be done in steps. `execute` does it at once, within limits. */
-  readonly walk: ((store: Store, args: readonly string[]) => Walk) | undefined;
+  readonly walk: ((keyspace: Keyspace, args: readonly string[]) => Walk) | undefined;
   /** Of a command that waits when it finds nothing: what it waits for. `execute` does not wait. */
   readonly waiting: PlanWait | undefined;
   /** Of a read that waits when it finds nothing: for changes of which keys; undefined where its arguments don't ask for that. */
@@ -72,7 +73,7 @@ export interface WatchPlan {
   /** 0 for no end. */
   readonly timeoutMs: number;
   /** The arguments to read with from now on: what came before is not asked for. */
-  argsFrom(store: Store): readonly string[];
+  argsFrom(keyspace: Keyspace): readonly string[];
 }
 
 /** Makes a command: `flags` and `keys` as words, `'write denyoom fast'` and `'1 -1 2'`. */

@@ -3,17 +3,17 @@
  * commands would build it: so no payload can make a value that commands could not.
  */
 import { type Integer, parseInteger } from '../../redis/integer.ts';
-import type { Store } from '../store.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
 
 export type Row = readonly string[];
 
 export interface RowFormat {
   /** Opens the value at once; its rows are read later. */
-  read(store: Store, key: string): Iterable<Row>;
+  read(keyspace: Keyspace, key: string): Iterable<Row>;
   /** Makes a function that gets all rows in their order, and says whether each is right. */
   checker(): (row: Row) => boolean;
   /** Takes rows that are right. Saving puts the value in the place of what the key has. */
-  builder(store: Store, key: string): { add(row: Row): void; save(): void };
+  builder(keyspace: Keyspace, key: string): { add(row: Row): void; save(): void };
 }
 
 /** Whether a text is an integer from 0 to `max`. */

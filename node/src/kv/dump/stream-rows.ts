@@ -15,12 +15,12 @@ import { type Integer, parseInteger } from '../../redis/integer.ts';
 import { isCount, type Row, type RowFormat } from './row-format.ts';
 
 export const STREAM_ROWS: RowFormat = {
-  read: (store, key) => rowsOf(new Stream(store, key)),
+  read: (keyspace, key) => rowsOf(new Stream(keyspace, key)),
   checker() {
     const checker = new StreamChecker();
     return (row) => checker.isNext(row);
   },
-  builder: (store, key) => new StreamBuilder(new Stream(store, key, 'new')),
+  builder: (keyspace, key) => new StreamBuilder(new Stream(keyspace, key, 'new')),
 };
 
 function* rowsOf(stream: Stream): Generator<Row> {

@@ -19,7 +19,7 @@ import { STREAM_ROWS } from './stream-rows.ts';
 
 export const ROW_FORMATS: Readonly<Record<ValueType, RowFormat>> = {
   string: {
-    read: (store, key) => [[store.valueOf(key) ?? '']],
+    read: (keyspace, key) => [[keyspace.getString(key) ?? '']],
     checker() {
       let rows = 0;
       return (row) => {
@@ -27,43 +27,44 @@ export const ROW_FORMATS: Readonly<Record<ValueType, RowFormat>> = {
         return rows === 1 && isSingle(row);
       };
     },
-    builder(store, key) {
+    builder(keyspace, key) {
       let value = '';
       return {
         add: ([text = '']) => {
           value = text;
         },
-        save: () => store.put(key, value, 0),
+        save: () => keyspace.put(key, value, 0),
       };
     },
   },
   list: {
-    read: (store, key) => Iterator.from(new ListElements(store, key).from(0)).map((element) => [element]),
+    read: (keyspace, key) =>
+      Iterator.from(new ListElements(keyspace, key).from(0)).map((element) => [element]),
     checker: () => isSingle,
-    builder(store, key) {
-      const list = new ListElements(store, key, 'new');
+    builder(keyspace, key) {
+      const list = new ListElements(keyspace, key, 'new');
       return { add: ([element = '']) => list.insert(list.length, element), save: () => list.save() };
     },
   },
   set: {
-    read: (store, key) =>
-      openSet(store, key)
+    read: (keyspace, key) =>
+      openSet(keyspace, key)
         .names()
         .map((member) => [member]),
     checker: () => isSingle,
-    builder(store, key) {
-      const set = openSet(store, key, 'new');
+    builder(keyspace, key) {
+      const set = openSet(keyspace, key, 'new');
       return { add: ([member = '']) => set.set(member), save: () => set.save() };
     },
   },
   zset: {
-    read(store, key) {
-      const set = new SortedSet(store, key);
+    read(keyspace, key) {
+      const set = new SortedSet(keyspace, key);
       return set.between(0, set.length).map(({ member, score }) => [member, doubleText(score)]);
     },
     checker: () => (row) => row.length === 2 && !Number.isNaN(parseDouble(row[1] as string) ?? Number.NaN),
-    builder(store, key) {
-      const set = new SortedSet(store, key, 'new');
+    builder(keyspace, key) {
+      const set = new SortedSet(keyspace, key, 'new');
       return {
         add: ([member = '', score = '']) =>
           set.put({ member, score: parseDouble(score) as number }, set.scoreOf(member)),
@@ -72,19 +73,19 @@ export const ROW_FORMATS: Readonly<Record<ValueType, RowFormat>> = {
     },
   },
   hash: {
-    read(store, key) {
-      const hash = openHash(store, key);
+    read(keyspace, key) {
+      const hash = openHash(keyspace, key);
       return Iterator.from(hash.all()).map(({ name, payload }) => {
         const deadlineMs = hash.deadlineOf(name);
         return deadlineMs === 0 ? [name, payload] : [name, payload, String(deadlineMs)];
       });
     },
     checker: () => (row) => row.length === 2 || (row.length === 3 && isCount(row[2], FIELD_DEADLINE_MS_MAX)),
-    builder(store, key) {
-      const hash = newHash(store, key);
+    builder(keyspace, key) {
+      const hash = newHash(keyspace, key);
       return {
         add([name = '', payload, deadline = '0']) {
-          if (isPast(Number(deadline), store.endedMs)) return;
+          if (isPast(Number(deadline), keyspace.expiryCutoffMs)) return;
           hash.set(name, payload);
           if (deadline !== '0') hash.setDeadline(name, Number(deadline));
         },

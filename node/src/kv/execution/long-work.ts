@@ -6,7 +6,7 @@
 import { COST_AT_ONCE_MAX, REPLY_BYTES_MAX, STEP_COST } from '../limits.ts';
 import { ErrorReply, limitError, MapReply, PairsReply, type Reply, SetReply } from '../../redis/reply.ts';
 import { refuseOverBudget } from './reply-size.ts';
-import type { Store } from '../store.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
 
 /** What an element costs: to read it in its order, to look it up by name, to add or remove it, and the same in a sorted set. A byte costs more in a name that is looked up. */
 export const COST = {
@@ -18,7 +18,7 @@ export const COST = {
   hashedByte: 1 / 64,
 } as const;
 
-/** So much counts as one unit of `Store.work`. */
+/** So much counts as one unit of work. */
 export const COST_OF_WORK = 16;
 
 export const REPLY_TOO_LONG = limitError(
@@ -43,9 +43,13 @@ export class LongWork {
 }
 
 /** Accounts for a cost; an error when it is too high. */
-export function refuseCost(store: Store, cost: number, costMax = COST_AT_ONCE_MAX): ErrorReply | undefined {
+export function refuseCost(
+  keyspace: Keyspace,
+  cost: number,
+  costMax = COST_AT_ONCE_MAX,
+): ErrorReply | undefined {
   if (cost > costMax) return tooCostly(cost, costMax);
-  store.spend(cost / COST_OF_WORK);
+  keyspace.chargeWork(cost / COST_OF_WORK);
   return undefined;
 }
 
@@ -149,16 +153,16 @@ type ReadPart = (from: number, to: number) => ReplyPart;
 
 /** A reply of `count` elements that take about so many bytes. */
 export function answerRange(
-  store: Store,
+  keyspace: Keyspace,
   count: number,
   bytes: number,
   read: ReadPart,
   elementCost: number = COST.read,
 ): Reply | LongWork {
-  const refusal = bytes > REPLY_BYTES_MAX ? REPLY_TOO_LONG : refuseOverBudget(store, bytes);
+  const refusal = bytes > REPLY_BYTES_MAX ? REPLY_TOO_LONG : refuseOverBudget(keyspace, bytes);
   if (refusal !== undefined) return refusal;
   const cost = count * elementCost + bytes * COST.byte;
-  if (cost <= STEP_COST) return refuseCost(store, cost) ?? read(0, count);
+  if (cost <= STEP_COST) return refuseCost(keyspace, cost) ?? read(0, count);
   return new LongWork(cost, readInParts(count, cost, read));
 }
 

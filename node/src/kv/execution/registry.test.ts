@@ -216,7 +216,7 @@ test('kv.list gives every key of a prefix once, page by page', () => {
     }
     assert.deepEqual(
       found,
-      [...client.store.from(prefix)].map(({ key }) => key).filter((key) => key.startsWith(prefix)),
+      [...client.store.recordsFrom(prefix)].map(({ key }) => key).filter((key) => key.startsWith(prefix)),
     );
   }
   assert.deepEqual(client.internal(INTERNAL.list, 'q', '', '5', 'values'), [[['q', 'x', 27]], 27, 0]);

@@ -9,17 +9,17 @@ import {
   type Reply,
   SetReply,
 } from '../../redis/reply.ts';
-import type { Store } from '../store.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
 
 export const REPLY_TOO_LARGE = limitError(
   `ERR the reply is too large: the limit is ${REPLY_BYTES_MAX} bytes, request it in parts`,
 );
 
 /** In a transaction or a script every replica builds the reply, so it must fit the memory budget of the smallest one. */
-export function refuseOverBudget(store: Store, replyBytes: number): ErrorReply | undefined {
-  if (replyBytes <= UNCHECKED_REPLY_BYTES_MAX || !store.rollsBackAtLimit) return undefined;
-  const budgetBytes = store.scriptMemoryBytes;
-  if (store.transactionBytes + replyBytes <= budgetBytes) return undefined;
+export function refuseOverBudget(keyspace: Keyspace, replyBytes: number): ErrorReply | undefined {
+  if (replyBytes <= UNCHECKED_REPLY_BYTES_MAX || !keyspace.atomicUnit.rollsBackAtLimit) return undefined;
+  const budgetBytes = keyspace.atomicUnit.memoryBudgetBytes;
+  if (keyspace.atomicUnit.heldBytes + replyBytes <= budgetBytes) return undefined;
   return limitError(
     `ERR the reply is too large for the memory budget of ${budgetBytes} bytes, request it in parts`,
   );
@@ -52,7 +52,7 @@ export function textBytes(reply: Reply): number {
 
 /** A text for each item, or an error as soon as they exceed one reply. */
 export function readTexts<Item, Text extends string | null>(
-  store: Store,
+  keyspace: Keyspace,
   items: readonly Item[],
   read: (item: Item) => Text,
   bytesMax = REPLY_BYTES_MAX,
@@ -62,10 +62,10 @@ export function readTexts<Item, Text extends string | null>(
   for (const item of items) {
     const text = read(item);
     bytes += text?.length ?? 0;
-    const refusal = bytes > bytesMax ? REPLY_TOO_LARGE : refuseOverBudget(store, bytes);
+    const refusal = bytes > bytesMax ? REPLY_TOO_LARGE : refuseOverBudget(keyspace, bytes);
     if (refusal !== undefined) {
       // A transaction or a script can't tell from the error how much was copied.
-      store.spend(bytes / COPIED_BYTES);
+      keyspace.chargeWork(bytes / COPIED_BYTES);
       return refusal;
     }
     texts.push(text);

@@ -196,7 +196,7 @@ test('a transaction passes the quota by one command at most, and what makes the 
 test('a transaction is cut at the same command whatever a replica did before', () => {
   const stores = [storeOfVersion3(), storeOfVersion3()] as const;
   for (const store of stores) run(store, 'SET', 'long', LONG);
-  for (let index = 0; index < 1_000; index += 1) stores[1].spend(0.1);
+  for (let index = 0; index < 1_000; index += 1) stores[1].chargeWork(0.1);
   const commands = repeated(300, (index) => ['APPEND', 'long', 'x'.repeat(index)]);
   const counts = stores.map((store) => executed(store, commands));
   assert.equal(counts[0], counts[1]);

@@ -5,13 +5,7 @@
 import type { Command } from '../declaration/command.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { ValueType } from '../heap/value-type.ts';
-
-export interface ChannelMessage {
-  /** Of `SPUBLISH`: shard channels have names of their own. */
-  readonly isSharded: boolean;
-  readonly channel: string;
-  readonly payload: string;
-}
+import type { ChannelMessage } from './channel-message.ts';
 
 export interface KeyChange {
   /** `fieldsExpired`: a hash has ended with its last fields. */
@@ -55,6 +49,10 @@ export class Effects {
     // Notifications need only the replies of writes. Those of a script's reads may point into large values.
     const isRead = effect.kind === 'command' && effect.command.access === 'read';
     this.#gathered.push(isRead ? { ...effect, reply: null } : effect);
+  }
+
+  addMessage(message: ChannelMessage): void {
+    this.add({ kind: 'message', message });
   }
 
   /** A keyspace notification that does not follow from the command alone. */

@@ -21,7 +21,7 @@ function set(store: Store, key: string, value: string): void {
 }
 
 function copyOf(store: Store): RecordImage[] {
-  return [...store.from('')].map((record) => imageOf(record));
+  return [...store.recordsFrom('')].map((record) => imageOf(record));
 }
 
 test('StoreView shows what the store held when it was opened, in key order, whatever changes meanwhile', () => {

@@ -36,7 +36,7 @@ const chunks = new CompiledChunks('@user_function');
 
 export function allLibraries(store: Store): readonly Library[] {
   const libraries = store.definitions.derived('library', decodeLibraries);
-  store.spend(functionCount(libraries));
+  store.chargeWork(functionCount(libraries));
   return libraries;
 }
 
@@ -58,7 +58,7 @@ export function addLibraries(
 ): Library[] | ErrorReply {
   const bytes = codes.reduce((sum, code) => sum + code.length, 0);
   if (codes.length > FUNCTIONS_MAX || bytes > LIBRARIES_BYTES_MAX) return NO_ROOM;
-  store.spend(bytes / COMPILED_BYTES);
+  store.chargeWork(bytes / COMPILED_BYTES);
   const client = new ScriptClient(store, context, true, undefined);
   const added = withinBudget(client, FUNCTION_GLOBALS, context.random, () => loadAll(codes));
   if (added instanceof BudgetExceeded)

@@ -126,7 +126,7 @@ export function withinBudget<Result extends Reply | object>(
   });
   running = undefined;
   store.scriptHost.onGarbage?.(usedBytes);
-  store.spend(Math.max(0, steps - stepsLeft - client.storeSteps) / STEPS_PER_WORK);
+  store.chargeWork(Math.max(0, steps - stepsLeft - client.storeSteps) / STEPS_PER_WORK);
   if (exceeded === undefined) return outcome as Result;
   if (exceeded instanceof LimitReached) return rolledBack(exceeded.reply);
   store.countRunawayScript();

@@ -93,7 +93,7 @@ export class ScriptClient {
     spendSteps(ERROR_STEPS);
     // As in Redis, a script may handle a lack of room, which it meets only before its first write.
     if (reply === this.#growthRefusal) this.refusedGrowth = reply;
-    else if (reply.isLimit && this.store.rollsBackAtLimit) throw new LimitReached(reply);
+    else if (reply.isLimit && this.store.atomicUnit.rollsBackAtLimit) throw new LimitReached(reply);
     return reply;
   }
 

@@ -53,7 +53,7 @@ export function addScript(store: Store, kind: ScriptKind, text: string): Script 
   const known = definitions.get('script', sha) ?? definitions.get(kind, sha);
   if (known !== undefined) return scriptOf(store, sha, known);
   if (kind === 'script' && !hasRoom(definitions, kind, text)) return NO_ROOM;
-  store.spend(text.length / COMPILED_BYTES);
+  store.chargeWork(text.length / COMPILED_BYTES);
   // An argument may be a slice of its whole batch, which it would keep in memory.
   const copy = Buffer.from(text, 'latin1').toString('latin1');
   const script = scriptOf(store, sha, copy);
@@ -80,7 +80,7 @@ function hasRoom(definitions: Definitions, kind: ScriptKind, text: string): bool
 }
 
 function scriptOf(store: Store, sha: string, text: string): Script | ErrorReply {
-  store.spend((text.length - withoutShebang(text).length) / SHEBANG_BYTES_PER_WORK);
+  store.chargeWork((text.length - withoutShebang(text).length) / SHEBANG_BYTES_PER_WORK);
   if (text === last?.text && last.compilingBytes <= footprintBytesMax(store)) return last.script;
   const flags = parseScriptFlags(text);
   if (flags instanceof ErrorReply) return flags;

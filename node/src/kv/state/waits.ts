@@ -10,7 +10,7 @@
  */
 import { Status } from '../../redis/reply.ts';
 import type { ErrorReply, Reply } from '../../redis/reply.ts';
-import type { Store } from '../store.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
 
 /** What a command asks for that may wait. */
 export type WaitPlan = PopPlan | GroupWaitPlan;
@@ -29,9 +29,9 @@ export interface PopPlan {
   /** The reply where it may not wait: in a transaction. */
   readonly nothing: Reply;
   /** How many elements a key of the type has. */
-  readonly length: (store: Store, key: string) => number;
+  readonly length: (keyspace: Keyspace, key: string) => number;
   /** Takes elements, and leaves so many at its end for those who have waited longer. The key has more of them. */
-  take(store: Store, key: string, left: number): Reply;
+  take(keyspace: Keyspace, key: string, left: number): Reply;
 }
 
 /** Of a consumer of a stream. Each group gets every entry, so it competes with the consumers of its own group alone. */
@@ -40,9 +40,9 @@ export interface GroupWaitPlan extends Pick<PopPlan, 'keys' | 'count' | 'timeout
   /** The name of the group. */
   readonly end: string;
   /** How many entries the group has not got yet. Infinite when the group is gone: there is an error for each of its consumers. */
-  length(store: Store, key: string): number;
+  length(keyspace: Keyspace, key: string): number;
   /** The reply if there is one now. `offered`: how many entries of a key are left to those who have waited longer. */
-  read(store: Store, nowMs: number, offered: (key: string) => number): Reply | undefined;
+  read(keyspace: Keyspace, nowMs: number, offered: (key: string) => number): Reply | undefined;
 }
 
 export interface Wait {
@@ -165,16 +165,16 @@ export class Waits {
   }
 
   /** After each command of the log: offers what is there to those who have waited longest. */
-  offer(store: Store): void {
+  offer(keyspace: Keyspace): void {
     if (this.#ready.size === 0) return;
-    for (const key of this.#ready) this.#offerAt(store, key);
+    for (const key of this.#ready) this.#offerAt(keyspace, key);
     this.#ready.clear();
   }
 
-  #offerAt(store: Store, key: string): void {
+  #offerAt(keyspace: Keyspace, key: string): void {
     const queue = this.#byKey.get(key);
     if (queue === undefined) return;
-    const type = store.find(key)?.type;
+    const type = keyspace.find(key)?.type;
     // What is not offered yet: by group, and without one of a list or a sorted set.
     const unoffered = new Map<string | undefined, number>();
     for (const wait of queue.waits) {
@@ -183,7 +183,7 @@ export class Waits {
       if (wait.offeredAt !== undefined || (group === undefined && plan.type !== type)) continue;
       const left =
         unoffered.get(group) ??
-        plan.length(store, key) - this.offeredBefore(Number.POSITIVE_INFINITY, key, group);
+        plan.length(keyspace, key) - this.offeredBefore(Number.POSITIVE_INFINITY, key, group);
       unoffered.set(group, left - plan.count);
       if (left > 0) {
         wait.offeredAt = key;

@@ -4,7 +4,7 @@
  *     PendingMessages ──publish──► Sequencer, at the leader ──published──► DeliveryQueue of each replica ──► Broker
  */
 import type { PubSubMessage } from '../../codec/pubsub-message.ts';
-import type { ChannelMessage } from '../../kv/keyspace/effects.ts';
+import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { type ReplicaId, sameBallot } from '../../paxos/ballot.ts';
 import { OLDER_RELEASE, SINCE } from '../../paxos/cluster-version.ts';
 import type { Event } from '../../paxos/message.ts';

@@ -3,7 +3,7 @@
  * gathers, so none overtakes another. A batch goes to a second leader only if the first has declined it (MessagesAtMostOnce).
  */
 import { type MessageBatch, messageBytes } from '../../codec/pubsub-message.ts';
-import type { ChannelMessage } from '../../kv/keyspace/effects.ts';
+import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { type Ballot, sameBallot } from '../../paxos/ballot.ts';
 import type { Broker } from '../../pubsub/broker.ts';
 import { FRAME_LIST_BYTES, REPEAT_MS, WAITING_MESSAGES_BYTES_MAX } from '../../pubsub/limits.ts';

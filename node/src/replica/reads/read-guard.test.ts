@@ -41,7 +41,7 @@ test('an exception in KEYS becomes its reply', (t) => {
 
 test('without a reporter the exception propagates', (t) => {
   const store = new Store();
-  t.mock.method(store, 'stringOf', bug);
+  t.mock.method(store, 'tryGetString', bug);
   assert.throws(() => new ReadGuard().begin(store, codeOf('GET'), ['key'], CONTEXT), TypeError);
 });
 
@@ -50,7 +50,7 @@ test('an exception in a read-only script becomes its reply, and later scripts ru
   const sha = store.execute(SCRIPT_SUBCOMMANDS.load.code, ['LOAD', "return redis.call('GET', 'a')"], CONTEXT);
   const guard = new ReadGuard(() => {});
   const read = () => guard.execute(store, codeOf('EVALSHA_RO'), [sha as string, '0'], CONTEXT);
-  t.mock.method(store, 'stringOf', bug);
+  t.mock.method(store, 'tryGetString', bug);
   assert.ok(read() instanceof ErrorReply);
   t.mock.restoreAll();
   store.execute(codeOf('EVAL'), ["redis.call('SET', 'a', 'written')", '0'], CONTEXT);

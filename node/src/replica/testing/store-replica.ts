@@ -1,5 +1,5 @@
 /** A replica as the servers see it, with a real store and no cluster: it executes commands at once, in order. */
-import type { ChannelMessage } from '../../kv/keyspace/effects.ts';
+import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
 import { Broker } from '../../pubsub/broker.ts';

@@ -1,5 +1,5 @@
 /** The subscriptions of one client, and its messages as the Redis protocol has them. */
-import type { ChannelMessage } from '../../kv/keyspace/effects.ts';
+import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { ENTRY_BYTES } from '../../pubsub/limits.ts';

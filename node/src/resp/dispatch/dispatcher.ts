@@ -6,7 +6,7 @@ import type { ClientLogin } from '../../auth/passwords.ts';
 import type { Command } from '../../kv/declaration/command.ts';
 import { keysOfCommand } from '../../kv/declaration/command-keys.ts';
 import { messageOf } from '../../kv/commands/pubsub/publish.ts';
-import type { ChannelMessage } from '../../kv/keyspace/effects.ts';
+import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply, OK, Status } from '../../redis/reply.ts';
 import type { Failure, Outcome, ReplySink } from '../../replica/replica-api.ts';

@@ -1,5 +1,5 @@
 /** A replica that answers when the test tells it to, in any order. */
-import type { ChannelMessage } from '../../kv/keyspace/effects.ts';
+import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import type { Outcome, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from '../../replica/replica-api.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 import { Handovers } from '../../replica/blocking/handovers.ts';

@@ -2,11 +2,11 @@
  * The elements of a hash or a set while a command works with them, whichever form they have. A small collection is packed into the value of its
  * record, in the order in which its elements came, as Redis keeps it; a large one goes into a sequence, and stays there.
  *
- *     const hash = new NamedElements(store, key, HASH_RULES);
+ *     const hash = new NamedElements(keyspace, key, HASH_RULES);
  *     hash.set('field', 'value');
  *     hash.save();
  */
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { CollectionRecord, type Opening } from '../collection-record.ts';
 import type { ElementRules } from './element-rules.ts';
 import { LargeElements } from './large-elements.ts';
@@ -21,13 +21,13 @@ export class NamedElements {
 
   /** An absent key is an empty collection. Fields whose deadline has come at `atMs` are absent. */
   constructor(
-    store: Store,
+    keyspace: Keyspace,
     key: string,
     rules: ElementRules,
     opening: Opening = 'present',
-    atMs = store.endedMs,
+    atMs = keyspace.expiryCutoffMs,
   ) {
-    const record = new CollectionRecord(store, key, rules.type, opening);
+    const record = new CollectionRecord(keyspace, key, rules.type, opening);
     this.#record = record;
     this.#rules = rules;
     this.#atMs = atMs;

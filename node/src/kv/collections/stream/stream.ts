@@ -8,12 +8,12 @@
  *
  * A stream with consumer groups is never packed. A second sequence holds them (`stream-group.ts`), and what it takes (8) follows `own`.
  *
- *     const stream = new Stream(store, key);
+ *     const stream = new Stream(keyspace, key);
  *     stream.add(id, fields);
  *     stream.save();
  */
 import { addIntegers, type Integer } from '../../../redis/integer.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { CollectionRecord, type Opening } from '../collection-record.ts';
 import { packedElements, packedValue, placesValue } from '../collection-value.ts';
 import { lengthBytes, textsIn, withLength } from '../pages/entry-text.ts';
@@ -55,16 +55,16 @@ export class Stream {
   added: Integer = 0;
 
   /** An absent key is an empty stream. Refuses the command if the value has another type. */
-  constructor(store: Store, key: string, opening: Opening = 'present') {
-    this.#record = new CollectionRecord(store, key, 'stream', opening);
+  constructor(keyspace: Keyspace, key: string, opening: Opening = 'present') {
+    this.#record = new CollectionRecord(keyspace, key, 'stream', opening);
     const { value, places } = this.#record;
     this.#bytes = places?.bytes ?? 0;
     if (places !== undefined) {
-      this.#sequence = store.sequence(places.roots[0]);
+      this.#sequence = keyspace.collections.sequence(places.roots[0]);
       this.#readOwn(places.own ?? '');
       if (places.roots[1] === undefined) return;
       const groupBytes = Number(integerAt(places.own ?? '', OWN_BYTES));
-      this.#groupRows = new SortedRows(store.sequence(places.roots[1]), groupBytes);
+      this.#groupRows = new SortedRows(keyspace.collections.sequence(places.roots[1]), groupBytes);
       this.#bytes -= groupBytes;
       return;
     }
@@ -75,7 +75,7 @@ export class Stream {
 
   /** See `Effects.addStreamEvent`. */
   notify(event: string): void {
-    this.#record.store.effects.addStreamEvent(event, this.#record.key);
+    this.#record.keyspace.effects.addStreamEvent(event, this.#record.key);
   }
 
   get exists(): boolean {

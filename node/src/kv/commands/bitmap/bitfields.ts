@@ -7,7 +7,7 @@ import type { KeyRecord } from '../../heap/key-record.ts';
 import { COPIED_BYTES, STRING_BYTES_MAX } from '../../limits.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { BIT_OFFSET_MAX, BIT_OFFSET_TOO_HIGH, NOT_A_BIT_OFFSET } from '../string/substrings.ts';
 
 export const BITFIELD_COMMANDS: readonly Command[] = [
@@ -41,18 +41,18 @@ interface Operation extends Field {
 /** How many words an operation has. */
 const WORDS: Readonly<Record<string, number>> = { GET: 3, SET: 4, INCRBY: 4 };
 
-function readAndWrite(store: Store, args: readonly string[]): Reply {
+function readAndWrite(keyspace: Keyspace, args: readonly string[]): Reply {
   const operations = parseOperations(args);
   if (operations instanceof ErrorReply) return operations;
   const writes = operations.filter(({ name }) => name !== 'GET');
-  const record = store.findOf('string', args[0] as string);
-  if (writes.length === 0) return readFields(store, record, operations);
+  const record = keyspace.findOf('string', args[0] as string);
+  if (writes.length === 0) return readFields(keyspace, record, operations);
   const lengthBefore = record?.valueBytes ?? 0;
   const length = writes.reduce(
     (longest, { offset, bits }) => Math.max(longest, Math.ceil((offset + bits) / 8)),
     lengthBefore,
   );
-  store.spend(length / COPIED_BYTES + operations.length / 4);
+  keyspace.chargeWork(length / COPIED_BYTES + operations.length / 4);
   const bytes = Buffer.alloc(length);
   if (record !== undefined) bytes.latin1Write(record.value);
   let isChanged = length !== lengthBefore;
@@ -69,21 +69,25 @@ function readAndWrite(store: Store, args: readonly string[]): Reply {
     return integerReply(operation.name === 'SET' ? before : now);
   });
   if (!isChanged) return replies;
-  if (record === undefined) store.put(args[0] as string, bytes.latin1Slice(), 0);
-  else store.setValue(record, bytes.latin1Slice());
+  if (record === undefined) keyspace.put(args[0] as string, bytes.latin1Slice(), 0);
+  else keyspace.setValue(record, bytes.latin1Slice());
   return replies;
 }
 
-function readOnly(store: Store, args: readonly string[]): Reply {
+function readOnly(keyspace: Keyspace, args: readonly string[]): Reply {
   const operations = parseOperations(args);
   if (operations instanceof ErrorReply) return operations;
   if (operations.some(({ name }) => name !== 'GET')) return ONLY_GET;
-  return readFields(store, store.findOf('string', args[0] as string), operations);
+  return readFields(keyspace, keyspace.findOf('string', args[0] as string), operations);
 }
 
 /** Of a long value only the bytes of the fields are read. */
-function readFields(store: Store, record: KeyRecord | undefined, operations: readonly Operation[]): Reply {
-  store.spend(operations.length / 4);
+function readFields(
+  keyspace: Keyspace,
+  record: KeyRecord | undefined,
+  operations: readonly Operation[],
+): Reply {
+  keyspace.chargeWork(operations.length / 4);
   return operations.map((operation) => {
     const { offset, bits } = operation;
     const start = Math.floor(offset / 8);

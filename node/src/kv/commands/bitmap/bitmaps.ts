@@ -7,7 +7,7 @@ import type { KeyRecord } from '../../heap/key-record.ts';
 import { COMBINED_BYTES_MAX, COPIED_BYTES } from '../../limits.ts';
 import { ErrorReply, limitError } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { fromStart } from '../string/substrings.ts';
 
 export const BITMAP_COMMANDS: readonly Command[] = [
@@ -31,10 +31,10 @@ interface BitRange {
   readonly last: number;
 }
 
-function countOnes(store: Store, args: readonly string[]): Reply {
-  const record = store.findOf('string', args[0] as string);
+function countOnes(keyspace: Keyspace, args: readonly string[]): Reply {
+  const record = keyspace.findOf('string', args[0] as string);
   if (record === undefined) return 0;
-  if (args.length === 1) return onesIn(store, record, { first: 0, last: record.valueBytes * 8 - 1 });
+  if (args.length === 1) return onesIn(keyspace, record, { first: 0, last: record.valueBytes * 8 - 1 });
   if (args.length !== 3 && args.length !== 4) return SYNTAX_ERROR;
   const first = parseInteger(args[1] as string);
   const last = parseInteger(args[2] as string);
@@ -43,14 +43,14 @@ function countOnes(store: Store, args: readonly string[]): Reply {
   const unit = unitBits(args[3]);
   return unit === undefined
     ? SYNTAX_ERROR
-    : onesIn(store, record, rangeOf(first, last, unit, record.valueBytes));
+    : onesIn(keyspace, record, rangeOf(first, last, unit, record.valueBytes));
 }
 
-function findBit(store: Store, args: readonly string[]): Reply {
+function findBit(keyspace: Keyspace, args: readonly string[]): Reply {
   const bit = parseInteger(args[1] as string);
   if (bit === undefined) return NOT_AN_INTEGER;
   if (bit !== 0 && bit !== 1) return NOT_A_BIT;
-  const record = store.findOf('string', args[0] as string);
+  const record = keyspace.findOf('string', args[0] as string);
   if (record === undefined) return bit === 1 ? -1 : 0;
   if (args.length > 5) return SYNTAX_ERROR;
   const first = parseInteger(args[2] ?? '0');
@@ -61,7 +61,7 @@ function findBit(store: Store, args: readonly string[]): Reply {
   if (last === undefined) return NOT_AN_INTEGER;
   const range = rangeOf(first, last, unit, record.valueBytes);
   if (range.first > range.last) return -1;
-  const found = firstIn(store, record, range, bit);
+  const found = firstIn(keyspace, record, range, bit);
   if (found !== undefined) return found;
   // Behind the end of a value all bits are 0. A request that names an end does not ask for those.
   return bit === 0 && args[3] === undefined ? record.valueBytes * 8 : -1;
@@ -89,7 +89,12 @@ interface Part {
 }
 
 /** What is looked for is 1 in the parts, whichever it is in the value. */
-function* partsOf(store: Store, record: KeyRecord, { first, last }: BitRange, bit: number): Generator<Part> {
+function* partsOf(
+  keyspace: Keyspace,
+  record: KeyRecord,
+  { first, last }: BitRange,
+  bit: number,
+): Generator<Part> {
   if (first > last) return;
   const start = first >>> 3;
   const end = (last >>> 3) + 1;
@@ -97,7 +102,7 @@ function* partsOf(store: Store, record: KeyRecord, { first, last }: BitRange, bi
   const bytes = Buffer.from(words.buffer);
   for (let at = start; at < end; at += PART_BYTES) {
     const length = bytes.latin1Write(record.part(at, Math.min(end, at + PART_BYTES)));
-    store.spend(length / COPIED_BYTES);
+    keyspace.chargeWork(length / COPIED_BYTES);
     if (bit === 0)
       for (let index = 0; index < words.length; index += 1) words[index] = ~(words[index] as number);
     bytes.fill(0, length);
@@ -107,9 +112,9 @@ function* partsOf(store: Store, record: KeyRecord, { first, last }: BitRange, bi
   }
 }
 
-function onesIn(store: Store, record: KeyRecord, range: BitRange): number {
+function onesIn(keyspace: Keyspace, record: KeyRecord, range: BitRange): number {
   let ones = 0;
-  for (const { words } of partsOf(store, record, range, 1)) {
+  for (const { words } of partsOf(keyspace, record, range, 1)) {
     for (let index = 0; index < words.length; index += 1) ones += onesOf(words[index] as number);
   }
   return ones;
@@ -123,8 +128,8 @@ function onesOf(word: number): number {
 }
 
 /** Undefined when no bit of the range is like that. */
-function firstIn(store: Store, record: KeyRecord, range: BitRange, bit: number): number | undefined {
-  for (const { at, words } of partsOf(store, record, range, bit)) {
+function firstIn(keyspace: Keyspace, record: KeyRecord, range: BitRange, bit: number): number | undefined {
+  for (const { at, words } of partsOf(keyspace, record, range, bit)) {
     for (let index = 0; index < words.length; index += 1) {
       const word = words[index] as number;
       if (word === 0) continue;
@@ -150,21 +155,21 @@ const OPERATIONS: ReadonlyMap<string, Operation> = new Map([
   ['NOT', { initial: ALL_ONES, join: (left, right) => left ^ right }],
 ]);
 
-function combine(store: Store, args: readonly string[]): Reply {
+function combine(keyspace: Keyspace, args: readonly string[]): Reply {
   const name = (args[0] as string).toUpperCase();
   const operation = OPERATIONS.get(name);
   if (operation === undefined) return SYNTAX_ERROR;
   if (name === 'NOT' && args.length !== 3) return ONE_SOURCE;
   const target = args[1] as string;
-  const sources = args.slice(2).map((key) => store.findOf('string', key));
+  const sources = args.slice(2).map((key) => keyspace.findOf('string', key));
   const lengths = sources.map((source) => source?.valueBytes ?? 0);
   if (lengths.reduce((sum, length) => sum + length, 0) > COMBINED_BYTES_MAX) return TOO_LONG_TOGETHER;
   const length = lengths.reduce((longest, each) => Math.max(longest, each), 0);
-  store.spend((length * sources.length) / COPIED_BYTES + sources.length / 8);
-  if (length > 0) store.put(target, combined(operation, sources, length), 0);
+  keyspace.chargeWork((length * sources.length) / COPIED_BYTES + sources.length / 8);
+  if (length > 0) keyspace.put(target, combined(operation, sources, length), 0);
   else {
-    const present = store.find(target);
-    if (present !== undefined) store.remove(present);
+    const present = keyspace.find(target);
+    if (present !== undefined) keyspace.remove(present);
   }
   return length;
 }

@@ -11,7 +11,7 @@ import { isPast } from '../../heap/key-record.ts';
 import { DUMP_ROWS_MAX, STRING_BYTES_MAX } from '../../limits.ts';
 import { COST, inBatches, LongWork, type Steps } from '../../execution/long-work.ts';
 import { ErrorReply, limitError, OK, type Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { VALUE_TYPES, type ValueType } from '../../heap/value-type.ts';
 import { deadlineMs } from '../support/deadline.ts';
 
@@ -29,15 +29,15 @@ const NEGATIVE_IDLE_TIME = new ErrorReply('ERR Invalid IDLETIME value, must be >
 const NOT_A_FREQUENCY = new ErrorReply('ERR Invalid FREQ value, must be >= 0 and <= 255');
 const NOT_A_PAYLOAD = new ErrorReply('ERR DUMP payload version or checksum are wrong');
 
-function dump(store: Store, [key = '']: readonly string[]): Reply | LongWork {
-  const record = store.find(key);
+function dump(keyspace: Keyspace, [key = '']: readonly string[]): Reply | LongWork {
+  const record = keyspace.find(key);
   if (record === undefined) return null;
   const { type } = record;
   const places = type === 'string' ? undefined : elementPlaces(record.value);
   const lengths = places?.roots.map(({ length }) => length) ?? [];
   if ((lengths[0] ?? 0) > DUMP_ROWS_MAX) return TOO_LARGE;
   const cost = Math.max(0, ...lengths) * COST.lookup + (places?.bytes ?? record.valueBytes) * COST.byte;
-  return new LongWork(cost, writePayload(type, ROW_FORMATS[type].read(store, key)));
+  return new LongWork(cost, writePayload(type, ROW_FORMATS[type].read(keyspace, key)));
 }
 
 function* writePayload(type: ValueType, rows: Iterable<Row>): Steps {
@@ -68,11 +68,11 @@ interface Restoring {
   readonly expiresAtMs: number;
 }
 
-function restore(store: Store, args: readonly string[], { nowMs }: Context): Reply | LongWork {
+function restore(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): Reply | LongWork {
   const [key, lifetime, payload] = args as [string, string, string];
   const options = parseOptions(args);
   if (options instanceof ErrorReply) return options;
-  if (!options.has('REPLACE') && store.find(key) !== undefined) return KEY_EXISTS;
+  if (!options.has('REPLACE') && keyspace.find(key) !== undefined) return KEY_EXISTS;
   const amount = parseInteger(lifetime);
   if (amount === undefined) return NOT_AN_INTEGER;
   if (amount < 0) return NEGATIVE_TTL;
@@ -87,7 +87,7 @@ function restore(store: Store, args: readonly string[], { nowMs }: Context): Rep
   if (type === undefined || count === '0' || !isCount(count, DUMP_ROWS_MAX)) return BAD_FORMAT.reply;
   const rows = Number(count);
   const cost = rows * COST.sortedChange + content.length * COST.hashedByte;
-  return new LongWork(cost, build(store, { key, type, rows, content, expiresAtMs }, nowMs));
+  return new LongWork(cost, build(keyspace, { key, type, rows, content, expiresAtMs }, nowMs));
 }
 
 /** `IDLETIME` and `FREQ` are for eviction: they are checked, and have no effect. */
@@ -109,7 +109,11 @@ function parseOptions(args: readonly string[]): ReadonlySet<string> | ErrorReply
 }
 
 /** All rows are checked before the first is taken, so a wrong one leaves nothing to undo. */
-function* build(store: Store, { key, type, rows, content, expiresAtMs }: Restoring, nowMs: number): Steps {
+function* build(
+  keyspace: Keyspace,
+  { key, type, rows, content, expiresAtMs }: Restoring,
+  nowMs: number,
+): Steps {
   const isRight = ROW_FORMATS[type].checker();
   let left = rows;
   for (const batch of batchesOf(content)) {
@@ -119,18 +123,18 @@ function* build(store: Store, { key, type, rows, content, expiresAtMs }: Restori
   }
   if (left > 0) return BAD_FORMAT.reply;
   if (isPast(expiresAtMs, nowMs)) {
-    const replaced = store.find(key);
-    if (replaced !== undefined) store.remove(replaced);
+    const replaced = keyspace.find(key);
+    if (replaced !== undefined) keyspace.remove(replaced);
     return OK;
   }
-  const builder = ROW_FORMATS[type].builder(store, key);
+  const builder = ROW_FORMATS[type].builder(keyspace, key);
   for (const batch of batchesOf(content)) {
     for (const row of batch) builder.add(row);
     yield;
   }
   builder.save();
-  const record = store.find(key);
-  if (record !== undefined && expiresAtMs !== 0) store.setDeadline(record, expiresAtMs);
+  const record = keyspace.find(key);
+  if (record !== undefined && expiresAtMs !== 0) keyspace.setDeadline(record, expiresAtMs);
   return OK;
 }
 

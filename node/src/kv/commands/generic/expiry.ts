@@ -7,7 +7,7 @@ import type { KeyRecord } from '../../heap/key-record.ts';
 import { NOT_AN_INTEGER, invalidExpireTime, quotable } from '../../error-replies.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { DEADLINE_KINDS, deadlineMs } from '../support/deadline.ts';
 import type { DeadlineKind } from '../support/deadline.ts';
 
@@ -16,17 +16,17 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
   command(51, 'PEXPIRE', -3, 'write fast', '1 1 1', expire('pexpire', DEADLINE_KINDS.PX)),
   command(52, 'EXPIREAT', -3, 'write fast', '1 1 1', expire('expireat', DEADLINE_KINDS.EXAT)),
   command(53, 'PEXPIREAT', -3, 'write fast', '1 1 1', expire('pexpireat', DEADLINE_KINDS.PXAT)),
-  command(54, 'TTL', 2, 'readonly fast', '1 1 1', (store, args, context) =>
-    answer(store, args, (record) => Math.floor((leftMs(record, context.nowMs) + 500) / 1000)),
+  command(54, 'TTL', 2, 'readonly fast', '1 1 1', (keyspace, args, context) =>
+    answer(keyspace, args, (record) => Math.floor((leftMs(record, context.nowMs) + 500) / 1000)),
   ),
-  command(55, 'PTTL', 2, 'readonly fast', '1 1 1', (store, args, context) =>
-    answer(store, args, (record) => leftMs(record, context.nowMs)),
+  command(55, 'PTTL', 2, 'readonly fast', '1 1 1', (keyspace, args, context) =>
+    answer(keyspace, args, (record) => leftMs(record, context.nowMs)),
   ),
-  command(56, 'EXPIRETIME', 2, 'readonly fast', '1 1 1', (store, args) =>
-    answer(store, args, (record) => Math.floor((record.expiresAtMs + 500) / 1000)),
+  command(56, 'EXPIRETIME', 2, 'readonly fast', '1 1 1', (keyspace, args) =>
+    answer(keyspace, args, (record) => Math.floor((record.expiresAtMs + 500) / 1000)),
   ),
-  command(57, 'PEXPIRETIME', 2, 'readonly fast', '1 1 1', (store, args) =>
-    answer(store, args, (record) => record.expiresAtMs),
+  command(57, 'PEXPIRETIME', 2, 'readonly fast', '1 1 1', (keyspace, args) =>
+    answer(keyspace, args, (record) => record.expiresAtMs),
   ),
   command(58, 'PERSIST', 2, 'write fast', '1 1 1', persist),
 ];
@@ -42,35 +42,35 @@ function leftMs(record: KeyRecord, nowMs: number): number {
   return Math.max(0, record.expiresAtMs - nowMs);
 }
 
-function answer(store: Store, args: readonly string[], read: (record: KeyRecord) => number): Reply {
-  const record = store.find(args[0] as string);
+function answer(keyspace: Keyspace, args: readonly string[], read: (record: KeyRecord) => number): Reply {
+  const record = keyspace.find(args[0] as string);
   if (record === undefined) return NO_SUCH_KEY;
   if (record.expiresAtMs === 0) return NO_DEADLINE;
   // Expiry times are doubles, so the highest ones are rounded up to 2^63.
-  return store.agreedVersion >= SINCE.clampedIntegers
+  return keyspace.agreedVersion >= SINCE.clampedIntegers
     ? clampedInteger(read(record))
     : integerOf(read(record));
 }
 
-function persist(store: Store, args: readonly string[]): Reply {
-  const record = store.find(args[0] as string);
+function persist(keyspace: Keyspace, args: readonly string[]): Reply {
+  const record = keyspace.find(args[0] as string);
   if (record === undefined || record.expiresAtMs === 0) return 0;
-  store.setDeadline(record, 0);
+  keyspace.setDeadline(record, 0);
   return 1;
 }
 
 function expire(name: string, kind: DeadlineKind): Execute {
-  return (store, args, context) => {
+  return (keyspace, args, context) => {
     const condition = parseCondition(args);
     if (condition instanceof ErrorReply) return condition;
     const amount = parseInteger(args[1] as string);
     if (amount === undefined) return NOT_AN_INTEGER;
     const deadline = deadlineMs(amount, kind, context.nowMs);
     if (deadline === undefined) return invalidExpireTime(name);
-    const record = store.find(args[0] as string);
+    const record = keyspace.find(args[0] as string);
     if (record === undefined || !holds(condition, record.expiresAtMs, deadline)) return 0;
-    if (deadline <= context.nowMs) store.remove(record);
-    else store.setDeadline(record, deadline);
+    if (deadline <= context.nowMs) keyspace.remove(record);
+    else keyspace.setDeadline(record, deadline);
     return 1;
   };
 }

@@ -6,7 +6,7 @@ import { KEYS_UNSORTED_MAX, STEP_COST } from '../../limits.ts';
 import { NOT_AN_INTEGER, NO_SUCH_KEY, SYNTAX_ERROR } from '../../error-replies.ts';
 import { ErrorReply, OK, Status } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { type ElementPlaces, elementPlaces, placesValue } from '../../collections/collection-value.ts';
 import type { SequenceRoot } from '../../collections/pages/sequence.ts';
@@ -24,7 +24,7 @@ export const KEY_COMMANDS: readonly Command[] = [
   command(36, 'COPY', -3, 'write denyoom', '1 2 1', copy),
   command(37, 'TOUCH', -2, 'readonly fast', '1 -1 1', countPresent),
   command(38, 'RANDOMKEY', 1, 'readonly', '', randomKey),
-  command(41, 'DBSIZE', 1, 'readonly fast', '', (store) => store.size),
+  command(41, 'DBSIZE', 1, 'readonly fast', '', (keyspace) => keyspace.size),
   command(42, 'FLUSHALL', -1, 'write', '', flush),
   command(43, 'FLUSHDB', -1, 'write', '', flush),
   command(45, 'TIME', 1, 'loading stale fast', '', time),
@@ -34,7 +34,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     3,
     'write fast',
     '1 1 1',
-    (_store, args) => refuseDatabase(args[1] as string) ?? SAME_KEY,
+    (_keyspace, args) => refuseDatabase(args[1] as string) ?? SAME_KEY,
   ),
   command(484, 'SWAPDB', 3, 'write fast', '', swapDatabases),
 ];
@@ -49,49 +49,49 @@ const DATABASE_NOT_AN_INT = new ErrorReply(
 );
 const SAME_KEY = new ErrorReply('ERR source and destination objects are the same');
 
-function remove(store: Store, args: readonly string[]): Reply {
+function remove(keyspace: Keyspace, args: readonly string[]): Reply {
   let count = 0;
-  const isSorted = args.length > KEYS_UNSORTED_MAX && store.agreedVersion >= SINCE.sortedKeys;
+  const isSorted = args.length > KEYS_UNSORTED_MAX && keyspace.agreedVersion >= SINCE.sortedKeys;
   for (const key of isSorted ? args.toSorted() : args) {
-    const record = store.find(key);
+    const record = keyspace.find(key);
     if (record === undefined) continue;
-    store.remove(record);
+    keyspace.remove(record);
     count += 1;
   }
   return count;
 }
 
 /** A key that is named twice counts twice, as in Redis. */
-function countPresent(store: Store, args: readonly string[]): Reply {
-  store.spend(args.length / 4);
+function countPresent(keyspace: Keyspace, args: readonly string[]): Reply {
+  keyspace.chargeWork(args.length / 4);
   let count = 0;
-  for (const key of args) if (store.find(key) !== undefined) count += 1;
+  for (const key of args) if (keyspace.find(key) !== undefined) count += 1;
   return count;
 }
 
-function type(store: Store, args: readonly string[]): Reply {
-  const record = store.find(args[0] as string);
+function type(keyspace: Keyspace, args: readonly string[]): Reply {
+  const record = keyspace.find(args[0] as string);
   return record === undefined ? TYPE_NONE : new Status(record.type);
 }
 
-function rename(store: Store, args: readonly string[]): Reply {
+function rename(keyspace: Keyspace, args: readonly string[]): Reply {
   const [source, target] = args as [string, string];
-  const record = store.find(source);
+  const record = keyspace.find(source);
   if (record === undefined) return NO_SUCH_KEY;
   if (source === target) return OK;
-  store.rename(record, target);
+  keyspace.rename(record, target);
   return OK;
 }
 
-function renameIfAbsent(store: Store, args: readonly string[]): Reply {
+function renameIfAbsent(keyspace: Keyspace, args: readonly string[]): Reply {
   const [source, target] = args as [string, string];
-  if (store.find(source) === undefined) return NO_SUCH_KEY;
-  if (store.find(target) !== undefined) return 0;
-  rename(store, args);
+  if (keyspace.find(source) === undefined) return NO_SUCH_KEY;
+  if (keyspace.find(target) !== undefined) return 0;
+  rename(keyspace, args);
   return 1;
 }
 
-function copy(store: Store, args: readonly string[]): Reply | LongWork {
+function copy(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
   const [source, target] = args as [string, string];
   let replace = false;
   for (let index = 2; index < args.length; index += 1) {
@@ -107,20 +107,20 @@ function copy(store: Store, args: readonly string[]): Reply | LongWork {
     }
   }
   if (source === target) return SAME_KEY;
-  const record = store.find(source);
+  const record = keyspace.find(source);
   if (record === undefined) return 0;
-  if (!replace && store.find(target) !== undefined) return 0;
+  if (!replace && keyspace.find(target) !== undefined) return 0;
   const places = record.type === 'string' ? undefined : elementPlaces(record.value);
   if (places !== undefined)
-    return new LongWork(places.bytes * COST.byte, copyPages(store, record, places, target));
-  store.copy(record, target);
+    return new LongWork(places.bytes * COST.byte, copyPages(keyspace, record, places, target));
+  keyspace.copy(record, target);
   return 1;
 }
 
-function* copyPages(store: Store, record: KeyRecord, places: ElementPlaces, target: string): Steps {
+function* copyPages(keyspace: Keyspace, record: KeyRecord, places: ElementPlaces, target: string): Steps {
   const roots: SequenceRoot[] = [];
   for (const root of places.roots) {
-    const copying = store.sequence(root).copy();
+    const copying = keyspace.collections.sequence(root).copy();
     let copied = copying.next();
     for (let cost = 0; copied.done !== true; copied = copying.next()) {
       cost += COST.change + copied.value * COST.byte;
@@ -130,11 +130,11 @@ function* copyPages(store: Store, record: KeyRecord, places: ElementPlaces, targ
     }
     roots.push(copied.value);
   }
-  store.replaceCollection(target, record.type, placesValue({ ...places, roots }), record.expiresAtMs);
+  keyspace.collections.replace(target, record.type, placesValue({ ...places, roots }), record.expiresAtMs);
   return 1;
 }
 
-function swapDatabases(_store: Store, args: readonly string[]): Reply {
+function swapDatabases(_keyspace: Keyspace, args: readonly string[]): Reply {
   const [first, second] = args.map(refuseDatabase);
   if (first !== undefined && first !== NO_SUCH_DATABASE) return new ErrorReply('ERR invalid first DB index');
   if (second !== undefined && second !== NO_SUCH_DATABASE)
@@ -150,30 +150,30 @@ function refuseDatabase(text: string): ErrorReply | undefined {
   return database === 0 ? undefined : NO_SUCH_DATABASE;
 }
 
-function randomKey(store: Store, _args: readonly string[], context: Context): Reply {
+function randomKey(keyspace: Keyspace, _args: readonly string[], context: Context): Reply {
   let { random } = context;
   for (let attempt = 0; attempt < RANDOM_KEY_ATTEMPTS; attempt += 1) {
-    const record = store.createdAt(Math.floor(random * store.size));
+    const record = keyspace.createdAt(Math.floor(random * keyspace.size));
     if (record === undefined) return null;
-    if (!store.hasEnded(record)) return record.key;
+    if (!keyspace.isExpired(record)) return record.key;
     random = nextRandom(random);
   }
   // Nearly all have ended together, and are deleted within a second or so.
-  for (const record of store.from('')) {
-    store.spend(1 / 16);
-    if (!store.hasEnded(record)) return record.key;
+  for (const record of keyspace.recordsFrom('')) {
+    keyspace.chargeWork(1 / 16);
+    if (!keyspace.isExpired(record)) return record.key;
   }
   return null;
 }
 
-function flush(store: Store, args: readonly string[]): Reply {
+function flush(keyspace: Keyspace, args: readonly string[]): Reply {
   const mode = args[0]?.toUpperCase();
   if (args.length > 1 || (mode !== undefined && mode !== 'ASYNC' && mode !== 'SYNC')) return SYNTAX_ERROR;
-  store.clear();
+  keyspace.clear();
   return OK;
 }
 
 /** Seconds, and the microseconds beside them. */
-function time(_store: Store, _args: readonly string[], context: Context): Reply {
+function time(_keyspace: Keyspace, _args: readonly string[], context: Context): Reply {
   return [String(Math.floor(context.nowMs / 1000)), String((context.nowMs % 1000) * 1000)];
 }

@@ -10,7 +10,7 @@ import { quotable } from '../../error-replies.ts';
 import { ErrorReply, Status } from '../../../redis/reply.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 
 export const OBJECT_COMMANDS: readonly Command[] = [command(44, 'OBJECT', -2, 'readonly', '2 2 1', object)];
 
@@ -40,40 +40,40 @@ const HELP = [
   '    Prints this help.',
 ].map((line) => new Status(line));
 
-function object(store: Store, args: readonly string[]): Reply {
+function object(keyspace: Keyspace, args: readonly string[]): Reply {
   const subcommand = (args[0] as string).toLowerCase();
   switch (subcommand) {
     case 'help':
       return args.length === 1 ? HELP : wrongArity('object|help');
     case 'encoding':
-      return aboutValue(store, args, subcommand, (record) => encodingOf(store, record));
+      return aboutValue(keyspace, args, subcommand, (record) => encodingOf(keyspace, record));
     case 'refcount':
-      return aboutValue(store, args, subcommand, () => 1);
+      return aboutValue(keyspace, args, subcommand, () => 1);
     case 'idletime':
-      return aboutValue(store, args, subcommand, () => 0);
+      return aboutValue(keyspace, args, subcommand, () => 0);
     case 'freq':
-      return aboutValue(store, args, subcommand, () => NO_FREQUENCY);
+      return aboutValue(keyspace, args, subcommand, () => NO_FREQUENCY);
     default:
       return new ErrorReply(`ERR unknown subcommand '${quotable(args[0] as string)}'. Try OBJECT HELP.`);
   }
 }
 
 function aboutValue(
-  store: Store,
+  keyspace: Keyspace,
   args: readonly string[],
   subcommand: string,
   tell: (record: KeyRecord) => Reply,
 ): Reply {
   if (args.length !== 2) return wrongArity(`object|${subcommand}`);
-  const record = store.find(args[1] as string);
+  const record = keyspace.find(args[1] as string);
   return record === undefined ? null : tell(record);
 }
 
-function encodingOf(store: Store, record: KeyRecord): Reply {
-  if (record.type === 'list') return listEncoding(new ListElements(store, record.key));
-  if (record.type === 'zset') return new SortedSet(store, record.key).isPacked ? 'listpack' : 'skiplist';
-  if (record.type === 'hash') return openHash(store, record.key).encoding;
-  if (record.type === 'set') return openSet(store, record.key).encoding;
+function encodingOf(keyspace: Keyspace, record: KeyRecord): Reply {
+  if (record.type === 'list') return listEncoding(new ListElements(keyspace, record.key));
+  if (record.type === 'zset') return new SortedSet(keyspace, record.key).isPacked ? 'listpack' : 'skiplist';
+  if (record.type === 'hash') return openHash(keyspace, record.key).encoding;
+  if (record.type === 'set') return openSet(keyspace, record.key).encoding;
   const { value } = record;
   if (parseInteger(value) !== undefined) return 'int';
   return value.length <= EMBEDDED_BYTES_MAX ? 'embstr' : 'raw';

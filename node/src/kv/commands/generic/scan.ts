@@ -13,13 +13,13 @@ import {
 } from '../../limits.ts';
 import { ErrorReply, limitError } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { KeysReader, Store } from '../../store.ts';
+import type { KeysReader, Keyspace } from '../../keyspace/keyspace.ts';
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { parseScan, PATTERN_TOO_LONG, TOO_MANY_STEPS, workOf } from '../support/scan-options.ts';
 
 export const SCAN_COMMANDS: readonly Command[] = [
   command(39, 'SCAN', -2, 'readonly', '', scan),
-  command(40, 'KEYS', 2, 'readonly', '', keys, (store, args) => new KeysWalk(store, args, 'in slices')),
+  command(40, 'KEYS', 2, 'readonly', '', keys, (keyspace, args) => new KeysWalk(keyspace, args, 'in slices')),
 ];
 
 const KEYS_TOO_LARGE = limitError(`ERR the names are over the limit of ${KEYS_BYTES_MAX} bytes, use SCAN`);
@@ -28,11 +28,11 @@ const KEYS_IN_ONE_PIECE = limitError(
 );
 
 /** The cursor is the creation sequence of the record visited last; 0 begins, and says that a scan has ended. */
-function scan(store: Store, args: readonly string[]): Reply {
+function scan(keyspace: Keyspace, args: readonly string[]): Reply {
   const options = parseScan(args, 0);
   if (options instanceof ErrorReply) return options;
   const { cursor } = options;
-  const visited = store.createdBelow(cursor > 0 ? cursor : Number.POSITIVE_INFINITY, options.count + 1);
+  const visited = keyspace.createdBelow(cursor > 0 ? cursor : Number.POSITIVE_INFINITY, options.count + 1);
   let isLast = visited.length <= options.count;
   if (!isLast) visited.pop();
   const { glob } = options;
@@ -42,32 +42,36 @@ function scan(store: Store, args: readonly string[]): Reply {
     const { key, type, createSequence } = record;
     last = createSequence;
     const hasType = options.type === undefined || options.type === type;
-    if (!hasType || store.hasEnded(record)) continue;
-    const isMatch = glob === undefined || matchesInTime(store, glob, key);
+    if (!hasType || keyspace.isExpired(record)) continue;
+    const isMatch = glob === undefined || matchesInTime(keyspace, glob, key);
     if (isMatch === undefined) return TOO_MANY_STEPS;
     if (isMatch) found.push(key);
-    if (glob === undefined || glob.steps <= MATCH_SLICE_STEPS || store.agreedVersion < SINCE.boundedCommands)
+    if (
+      glob === undefined ||
+      glob.steps <= MATCH_SLICE_STEPS ||
+      keyspace.agreedVersion < SINCE.boundedCommands
+    )
       continue;
     isLast &&= createSequence === visited.at(-1)?.createSequence;
     break;
   }
-  if (glob !== undefined) store.spend(workOf(glob));
+  if (glob !== undefined) keyspace.chargeWork(workOf(glob));
   return [isLast ? '0' : String(last), found];
 }
 
 /** Undefined when it takes too long. An older release goes on, and so does every replica of a cluster with one. */
-function matchesInTime(store: Store, glob: Glob, key: string): boolean | undefined {
+function matchesInTime(keyspace: Keyspace, glob: Glob, key: string): boolean | undefined {
   glob.stepsMax =
-    store.agreedVersion >= SINCE.boundedCommands ? glob.steps + MATCH_STEPS_MAX : Number.POSITIVE_INFINITY;
+    keyspace.agreedVersion >= SINCE.boundedCommands ? glob.steps + MATCH_STEPS_MAX : Number.POSITIVE_INFINITY;
   const isMatch = glob.matches(key);
   if (!glob.isSpent) return isMatch;
-  store.spend(workOf(glob));
+  keyspace.chargeWork(workOf(glob));
   return undefined;
 }
 
 /** At once, as a transaction needs it. */
-function keys(store: Store, args: readonly string[]): Reply {
-  const walk = new KeysWalk(store, args, 'at once');
+function keys(keyspace: Keyspace, args: readonly string[]): Reply {
+  const walk = new KeysWalk(keyspace, args, 'at once');
   for (let visited = 0; visited < KEYS_IN_TRANSACTION_MAX; visited += KEYS_SLICE) {
     const reply = walk.step();
     if (reply !== undefined) return reply;
@@ -78,29 +82,29 @@ function keys(store: Store, args: readonly string[]): Reply {
 
 /** In key order. A pattern that begins with plain characters looks only at the keys that begin with them. */
 class KeysWalk implements Walk {
-  readonly #store: Store;
+  readonly #keyspace: Keyspace;
   readonly #glob: Glob | undefined;
   /** Undefined when the pattern is refused. */
   readonly #keys: KeysReader | undefined;
   readonly #found: string[] = [];
   readonly #inSlices: boolean;
   /** The reply is that of the moment at which it begins. */
-  readonly #endedMs: number;
+  readonly #expiryCutoffMs: number;
   #bytes = 0;
 
-  constructor(store: Store, args: readonly string[], manner: 'in slices' | 'at once') {
+  constructor(keyspace: Keyspace, args: readonly string[], manner: 'in slices' | 'at once') {
     const pattern = args[0] as string;
-    this.#store = store;
-    this.#endedMs = store.endedMs;
+    this.#keyspace = keyspace;
+    this.#expiryCutoffMs = keyspace.expiryCutoffMs;
     this.#inSlices = manner === 'in slices';
     this.#glob = pattern.length > PATTERN_BYTES_MAX ? undefined : new Glob(pattern);
     if (this.#glob !== undefined) {
-      store.spend(workOf(this.#glob));
+      keyspace.chargeWork(workOf(this.#glob));
       // At once means as a part of the log, where all do as has been agreed on.
-      if (!this.#inSlices && store.agreedVersion >= SINCE.boundedCommands)
+      if (!this.#inSlices && keyspace.agreedVersion >= SINCE.boundedCommands)
         this.#glob.stepsMax = MATCH_STEPS_MAX;
     }
-    this.#keys = this.#glob === undefined ? undefined : store.openKeys(this.#glob.prefix);
+    this.#keys = this.#glob === undefined ? undefined : keyspace.openKeys(this.#glob.prefix);
   }
 
   step(): Reply | undefined {
@@ -111,7 +115,7 @@ class KeysWalk implements Walk {
       glob,
       this.#inSlices ? stepsBefore + MATCH_SLICE_STEPS : Number.POSITIVE_INFINITY,
     );
-    this.#store.spend(KEYS_SLICE / 16 + (glob.steps - stepsBefore) / MATCH_STEPS);
+    this.#keyspace.chargeWork(KEYS_SLICE / 16 + (glob.steps - stepsBefore) / MATCH_STEPS);
     if (reply !== undefined) this.close();
     return reply;
   }
@@ -127,7 +131,7 @@ class KeysWalk implements Walk {
       if (record === undefined) return this.#found;
       const { key } = record;
       if (!key.startsWith(glob.prefix)) return this.#found;
-      if (this.#store.hasEnded(record, this.#endedMs)) continue;
+      if (this.#keyspace.isExpired(record, this.#expiryCutoffMs)) continue;
       if (this.#inSlices) glob.stepsMax = glob.steps + MATCH_STEPS_MAX;
       const isMatch = glob.matches(key);
       if (glob.isSpent) return TOO_MANY_STEPS;

@@ -10,7 +10,7 @@ import { parseInteger } from '../../../redis/integer.ts';
 import { LIST_ELEMENTS_MAX, REPLY_BYTES_MAX, SORT_ELEMENTS_MAX } from '../../limits.ts';
 import { ErrorReply, limitError } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { ValueType } from '../../heap/value-type.ts';
 import {
   COST,
@@ -25,11 +25,11 @@ import { sortInSteps } from '../../execution/sort-in-steps.ts';
 import { RefusedCommand } from '../../execution/refused-command.ts';
 
 export const SORT_COMMANDS: readonly Command[] = [
-  command(310, 'SORT', -2, 'write denyoom movablekeys', '1 1 1', (store, args, context) =>
-    sort(store, args, context, true),
+  command(310, 'SORT', -2, 'write denyoom movablekeys', '1 1 1', (keyspace, args, context) =>
+    sort(keyspace, args, context, true),
   ),
-  command(311, 'SORT_RO', -2, 'readonly movablekeys', '1 1 1', (store, args, context) =>
-    sort(store, args, context, false),
+  command(311, 'SORT_RO', -2, 'readonly movablekeys', '1 1 1', (keyspace, args, context) =>
+    sort(keyspace, args, context, false),
   ),
 ];
 
@@ -41,22 +41,22 @@ interface Sortable {
 }
 
 /** The types whose elements can be sorted. */
-const SORTABLE: Readonly<Partial<Record<ValueType, (store: Store, key: string) => Sortable>>> = {
-  list: (store, key) => {
-    const list = new ListElements(store, key);
+const SORTABLE: Readonly<Partial<Record<ValueType, (keyspace: Keyspace, key: string) => Sortable>>> = {
+  list: (keyspace, key) => {
+    const list = new ListElements(keyspace, key);
     const { length } = list;
     return {
       length,
       elements: (isReversed) => (isReversed ? list.from(length - 1, -1) : list.from(0)),
     };
   },
-  zset: (store, key) => {
-    const set = new SortedSet(store, key);
+  zset: (keyspace, key) => {
+    const set = new SortedSet(keyspace, key);
     return { length: set.length, elements: (isReversed) => set.members(isReversed ? -1 : 1) };
   },
   // As in Redis, a set is never reversed.
-  set: (store, key) => {
-    const set = openSet(store, key);
+  set: (keyspace, key) => {
+    const set = openSet(keyspace, key);
     return { length: set.length, elements: () => set.names() };
   },
 };
@@ -78,11 +78,16 @@ interface SortOptions {
   target: string | undefined;
 }
 
-function sort(store: Store, args: readonly string[], context: Context, mayStore: boolean): Reply | LongWork {
+function sort(
+  keyspace: Keyspace,
+  args: readonly string[],
+  context: Context,
+  mayStore: boolean,
+): Reply | LongWork {
   const options = parseSort(args, mayStore);
   if (options instanceof ErrorReply) return options;
   const key = args[0] as string;
-  const record = store.find(key);
+  const record = keyspace.find(key);
   const open = record === undefined ? undefined : SORTABLE[record.type];
   if (record !== undefined && open === undefined) return WRONG_TYPE;
   if (
@@ -95,7 +100,7 @@ function sort(store: Store, args: readonly string[], context: Context, mayStore:
     options.isUnsorted = false;
     options.isAlphabetic = true;
   }
-  const sortable = open?.(store, key) ?? { length: 0, elements: () => [] };
+  const sortable = open?.(keyspace, key) ?? { length: 0, elements: () => [] };
   const { length } = sortable;
   const { by, count, offset, isUnsorted, patterns } = options;
   const end = count < 0 ? length : Math.min(length, offset + count);
@@ -103,16 +108,16 @@ function sort(store: Store, args: readonly string[], context: Context, mayStore:
   if (!isUnsorted && length > SORT_ELEMENTS_MAX) return TOO_MANY;
   if (Math.max(end, lookups) > LIST_ELEMENTS_MAX) return TOO_LONG;
   const cost = (isUnsorted ? end * COST.read : length * COST.change) + lookups * COST.lookup;
-  const steps = answer(store, sortable, end, options);
+  const steps = answer(keyspace, sortable, end, options);
   // Keys that are found later are those of one moment only while the log waits.
   const mayPause = mayStore || (lookups === 0 && (by === undefined || isUnsorted));
-  return mayPause ? new LongWork(cost, steps) : (refuseCost(store, cost) ?? runAtOnce(steps));
+  return mayPause ? new LongWork(cost, steps) : (refuseCost(keyspace, cost) ?? runAtOnce(steps));
 }
 
 /** `end`: the position behind the last element that is wanted. */
-function* answer(store: Store, sortable: Sortable, end: number, options: SortOptions): Steps {
+function* answer(keyspace: Keyspace, sortable: Sortable, end: number, options: SortOptions): Steps {
   const { offset, isDescending, isUnsorted, patterns, target } = options;
-  const ordered = isUnsorted ? sortable.elements(isDescending) : yield* sorted(store, sortable, options);
+  const ordered = isUnsorted ? sortable.elements(isDescending) : yield* sorted(keyspace, sortable, options);
   if (ordered instanceof ErrorReply) return ordered;
   const elements = yield* gather(Iterator.from(ordered).take(end));
   const chosen = elements.slice(offset);
@@ -123,11 +128,11 @@ function* answer(store: Store, sortable: Sortable, end: number, options: SortOpt
           chosen
             .values()
             .flatMap((element) =>
-              patterns.values().map((pattern) => valueFor(store, pattern, element) ?? null),
+              patterns.values().map((pattern) => valueFor(keyspace, pattern, element) ?? null),
             ),
         );
   if (target === undefined) return values;
-  const list = new ListElements(store, target, 'new');
+  const list = new ListElements(keyspace, target, 'new');
   for (const batch of inBatches(values, textCost)) {
     for (const value of batch) list.insert(list.length, value ?? '');
     yield;
@@ -193,7 +198,7 @@ function parseSort(args: readonly string[], mayStore: boolean): SortOptions | Er
 }
 
 function* sorted(
-  store: Store,
+  keyspace: Keyspace,
   sortable: Sortable,
   { by, isAlphabetic, isDescending }: SortOptions,
 ): Steps<string[] | ErrorReply> {
@@ -201,7 +206,7 @@ function* sorted(
   const texts =
     by === undefined
       ? elements
-      : yield* gather(elements.values().map((element) => valueFor(store, by, element) ?? null));
+      : yield* gather(elements.values().map((element) => valueFor(keyspace, by, element) ?? null));
   const weights: number[] = [];
   for (const batch of inBatches(isAlphabetic ? [] : texts, textCost)) {
     for (const text of batch) {
@@ -232,15 +237,17 @@ function compareTexts(left: string | null, right: string | null): number {
  * What a pattern names for an element: `#` the element itself, `weight_*` the string of a key, `user_*->age` the field of a hash. Undefined when
  * it is not there.
  */
-function valueFor(store: Store, pattern: string, element: string): string | undefined {
+function valueFor(keyspace: Keyspace, pattern: string, element: string): string | undefined {
   if (pattern === '#') return element;
   const star = pattern.indexOf('*');
   if (star < 0) return undefined;
   const arrow = pattern.indexOf('->', star + 1);
   const hasField = arrow >= 0 && arrow + 2 < pattern.length;
   const key = pattern.slice(0, star) + element + pattern.slice(star + 1, hasField ? arrow : undefined);
-  if (!hasField) return store.stringOf(key) ?? undefined;
-  return store.find(key)?.type === 'hash' ? openHash(store, key).get(pattern.slice(arrow + 2)) : undefined;
+  if (!hasField) return keyspace.tryGetString(key) ?? undefined;
+  return keyspace.find(key)?.type === 'hash'
+    ? openHash(keyspace, key).get(pattern.slice(arrow + 2))
+    : undefined;
 }
 
 const DECIMAL = /^\s*[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;

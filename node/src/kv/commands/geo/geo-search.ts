@@ -11,7 +11,7 @@ import { integerOf, parseInteger } from '../../../redis/integer.ts';
 import { PLACES_FOUND_MAX } from '../../limits.ts';
 import { ErrorReply, limitError } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { COST, inBatches, LongWork, readInParts, type Steps } from '../../execution/long-work.ts';
 import { sortInSteps } from '../../execution/sort-in-steps.ts';
 import { distanceReply, parsePlace, parseUnit, placeReply } from './geo.ts';
@@ -20,21 +20,21 @@ import { distanceReply, parsePlace, parseUnit, placeReply } from './geo.ts';
 type Form = 'search' | 'store' | 'place' | 'placeOnlyRead' | 'member' | 'memberOnlyRead';
 
 export const GEO_SEARCH_COMMANDS: readonly Command[] = [
-  command(452, 'GEOSEARCH', -7, 'readonly', '1 1 1', (store, args) => search(store, args, 'search')),
-  command(453, 'GEOSEARCHSTORE', -8, 'write denyoom', '1 2 1', (store, [target = '', ...args]) =>
-    search(store, args, 'store', target),
+  command(452, 'GEOSEARCH', -7, 'readonly', '1 1 1', (keyspace, args) => search(keyspace, args, 'search')),
+  command(453, 'GEOSEARCHSTORE', -8, 'write denyoom', '1 2 1', (keyspace, [target = '', ...args]) =>
+    search(keyspace, args, 'store', target),
   ),
-  command(454, 'GEORADIUS', -6, 'write denyoom movablekeys', '1 1 1', (store, args) =>
-    search(store, args, 'place'),
+  command(454, 'GEORADIUS', -6, 'write denyoom movablekeys', '1 1 1', (keyspace, args) =>
+    search(keyspace, args, 'place'),
   ),
-  command(455, 'GEORADIUSBYMEMBER', -5, 'write denyoom movablekeys', '1 1 1', (store, args) =>
-    search(store, args, 'member'),
+  command(455, 'GEORADIUSBYMEMBER', -5, 'write denyoom movablekeys', '1 1 1', (keyspace, args) =>
+    search(keyspace, args, 'member'),
   ),
-  command(456, 'GEORADIUS_RO', -6, 'readonly', '1 1 1', (store, args) =>
-    search(store, args, 'placeOnlyRead'),
+  command(456, 'GEORADIUS_RO', -6, 'readonly', '1 1 1', (keyspace, args) =>
+    search(keyspace, args, 'placeOnlyRead'),
   ),
-  command(457, 'GEORADIUSBYMEMBER_RO', -5, 'readonly', '1 1 1', (store, args) =>
-    search(store, args, 'memberOnlyRead'),
+  command(457, 'GEORADIUSBYMEMBER_RO', -5, 'readonly', '1 1 1', (keyspace, args) =>
+    search(keyspace, args, 'memberOnlyRead'),
   ),
 ];
 
@@ -71,8 +71,8 @@ interface Found extends ScoredMember {
   readonly distance: number;
 }
 
-function search(store: Store, args: readonly string[], form: Form, target?: string): Reply | LongWork {
-  const set = new SortedSet(store, args[0] as string);
+function search(keyspace: Keyspace, args: readonly string[], form: Form, target?: string): Reply | LongWork {
+  const set = new SortedSet(keyspace, args[0] as string);
   const request: Request = {
     center: undefined,
     centerIs: undefined,
@@ -100,12 +100,12 @@ function search(store: Store, args: readonly string[], form: Form, target?: stri
   const isRead = form === 'search' || form.endsWith('OnlyRead');
   return new LongWork(
     visited * COST.lookup,
-    answer(store, find(candidates, shape, request), request, isRead),
+    answer(keyspace, find(candidates, shape, request), request, isRead),
   );
 }
 
 function* answer(
-  store: Store,
+  keyspace: Keyspace,
   finding: Steps<Found[] | ErrorReply>,
   request: Request,
   isRead: boolean,
@@ -119,7 +119,7 @@ function* answer(
     found = yield* sortInSteps(found, (left, right) => sign * (left.distance - right.distance));
   }
   const chosen = count === 0 ? found : found.slice(0, count);
-  if (request.target !== undefined) return yield* keep(store, request.target, chosen, request);
+  if (request.target !== undefined) return yield* keep(keyspace, request.target, chosen, request);
   const read = (from: number, to: number): Reply[] =>
     chosen.slice(from, to).map((each) => foundReply(each, request));
   return isRead
@@ -290,16 +290,16 @@ function foundReply({ member, score, place, distance }: Found, { words, size }: 
 
 /** The result takes the place of what the key held. */
 function keep(
-  store: Store,
+  keyspace: Keyspace,
   target: string,
   found: readonly Found[],
   { size, storesDistance }: Request,
 ): Steps {
-  store.spend(found.length);
+  keyspace.chargeWork(found.length);
   const meters = size?.meters ?? 1;
   const entries = found.values().map(({ member, score, distance }) => ({
     member,
     score: storesDistance ? distance / meters : score,
   }));
-  return storeSorted(store, target, entries);
+  return storeSorted(keyspace, target, entries);
 }

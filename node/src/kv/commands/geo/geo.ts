@@ -9,16 +9,18 @@ import { distance } from './geo-shape.ts';
 import { geohashText, LATITUDE_MAX, LONGITUDE_MAX, type Place, placeOf, scoreOf } from './geohash.ts';
 import { Double, ErrorReply, NULL_ARRAY } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { addAll } from '../sorted-set/sorted-sets.ts';
 import type { LongWork } from '../../execution/long-work.ts';
 
 export const GEO_COMMANDS: readonly Command[] = [
   command(448, 'GEOADD', -5, 'write denyoom', '1 1 1', add),
-  command(449, 'GEOPOS', -2, 'readonly', '1 1 1', (store, args) =>
-    tellEach(store, args, NULL_ARRAY, placeReply),
+  command(449, 'GEOPOS', -2, 'readonly', '1 1 1', (keyspace, args) =>
+    tellEach(keyspace, args, NULL_ARRAY, placeReply),
   ),
-  command(450, 'GEOHASH', -2, 'readonly', '1 1 1', (store, args) => tellEach(store, args, null, geohashText)),
+  command(450, 'GEOHASH', -2, 'readonly', '1 1 1', (keyspace, args) =>
+    tellEach(keyspace, args, null, geohashText),
+  ),
   command(451, 'GEODIST', -4, 'readonly', '1 1 1', distanceBetween),
 ];
 
@@ -69,7 +71,7 @@ export function distanceReply(value: number): string {
   return `${digits.slice(0, -4)}.${digits.slice(-4)}`;
 }
 
-function add(store: Store, args: readonly string[]): Reply | LongWork {
+function add(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
   const options = new Set<AddOption>();
   let first = 1;
   for (; first < args.length; first += 1) {
@@ -85,28 +87,28 @@ function add(store: Store, args: readonly string[]): Reply | LongWork {
     if (place instanceof ErrorReply) return place;
     entries.push({ score: scoreOf(place), member: args[index + 2] as string });
   }
-  return addAll(store, args[0] as string, entries, options);
+  return addAll(keyspace, args[0] as string, entries, options);
 }
 
 function tellEach(
-  store: Store,
+  keyspace: Keyspace,
   [key = '', ...members]: readonly string[],
   absent: Reply,
   tell: (place: Place) => Reply,
 ): Reply {
-  const set = new SortedSet(store, key);
-  store.spend(members.length / 4);
+  const set = new SortedSet(keyspace, key);
+  keyspace.chargeWork(members.length / 4);
   return members.map((member) => {
     const score = set.scoreOf(member);
     return score === undefined ? absent : tell(placeOf(score));
   });
 }
 
-function distanceBetween(store: Store, args: readonly string[]): Reply {
+function distanceBetween(keyspace: Keyspace, args: readonly string[]): Reply {
   if (args.length > 4) return SYNTAX_ERROR;
   const meters = parseUnit(args[3] ?? 'm');
   if (meters instanceof ErrorReply) return meters;
-  const set = new SortedSet(store, args[0] as string);
+  const set = new SortedSet(keyspace, args[0] as string);
   const [from, to] = [set.scoreOf(args[1] as string), set.scoreOf(args[2] as string)];
   if (from === undefined || to === undefined) return null;
   return distanceReply(distance(placeOf(from), placeOf(to)) / meters);

@@ -6,7 +6,7 @@ import { invalidExpireTime, NOT_AN_INTEGER } from '../../error-replies.ts';
 import { type Integer, parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { DEADLINE_KINDS, deadlineMs } from '../support/deadline.ts';
 import type { DeadlineKind } from '../support/deadline.ts';
 import { FIELD_DEADLINE_MS_MAX } from '../../collections/named/hash-deadlines.ts';
@@ -49,8 +49,8 @@ const CONDITIONS: ReadonlySet<string> = new Set(['NX', 'XX', 'GT', 'LT']);
 
 /** key, time, `NX`, `XX`, `GT` or `LT`, `FIELDS`, number of fields, fields */
 function expire(name: string, kind: DeadlineKind): Execute {
-  return (store, args, context) => {
-    const hash = openHash(store, args[0] as string);
+  return (keyspace, args, context) => {
+    const hash = openHash(keyspace, args[0] as string);
     const amount = parseInteger(args[1] as string);
     if (amount === undefined) return NOT_AN_INTEGER;
     if (amount < 0) return NEGATIVE_TIME;
@@ -70,7 +70,7 @@ function expire(name: string, kind: DeadlineKind): Execute {
       hash.setDeadline(field, deadline);
       return DONE;
     });
-    store.spend(fields.length / 2);
+    keyspace.chargeWork(fields.length / 2);
     hash.save();
     return results;
   };
@@ -99,11 +99,11 @@ function holds(condition: string | undefined, presentMs: number, deadline: numbe
 
 /** key, `FIELDS`, number of fields, fields. `read` makes the answer for a field that has a deadline. */
 function ask(read: (deadline: number, nowMs: number) => number): Execute {
-  return (store, args, { nowMs }) => {
-    const hash = openHash(store, args[0] as string);
+  return (keyspace, args, { nowMs }) => {
+    const hash = openHash(keyspace, args[0] as string);
     const fields = parseFields(args, 1, NO_FIELDS);
     if (fields instanceof ErrorReply) return fields;
-    store.spend(fields.length / 4);
+    keyspace.chargeWork(fields.length / 4);
     return fields.map((field) => {
       if (!hash.has(field)) return NO_SUCH_FIELD;
       const deadline = hash.deadlineOf(field);
@@ -126,8 +126,8 @@ function wholeSeconds(milliseconds: number): number {
   return Math.ceil(milliseconds / 1000);
 }
 
-function persist(store: Store, args: readonly string[]): Reply {
-  const hash = openHash(store, args[0] as string);
+function persist(keyspace: Keyspace, args: readonly string[]): Reply {
+  const hash = openHash(keyspace, args[0] as string);
   const fields = parseFields(args, 1, NO_FIELDS);
   if (fields instanceof ErrorReply) return fields;
   const results = fields.map((field) => {
@@ -136,7 +136,7 @@ function persist(store: Store, args: readonly string[]): Reply {
     hash.setDeadline(field, 0);
     return DONE;
   });
-  store.spend(fields.length / 2);
+  keyspace.chargeWork(fields.length / 2);
   hash.save();
   return results;
 }

@@ -9,7 +9,7 @@ import { MERGED_COUNTERS_MAX } from '../../limits.ts';
 import { RefusedCommand } from '../../execution/refused-command.ts';
 import { ErrorReply, limitError, OK, Status } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 
 export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
   command(437, 'PFADD', -2, 'write denyoom fast', '1 1 1', add),
@@ -30,76 +30,76 @@ const NOT_SPARSE = new ErrorReply('ERR HLL encoding is not sparse');
 const WORK_OF_REGISTERS = 20;
 
 /** Undefined when the key is absent. */
-function open(store: Store, key: string): HyperLogLog | undefined {
-  const value = store.valueOf(key);
+function open(keyspace: Keyspace, key: string): HyperLogLog | undefined {
+  const value = keyspace.getString(key);
   if (value === null) return undefined;
   if (!isHyperLogLog(value)) throw NOT_A_HYPERLOGLOG;
   return new HyperLogLog(value);
 }
 
 /** The deadline of the key stays. */
-function save(store: Store, key: string, { value }: HyperLogLog): void {
-  const present = store.find(key);
-  if (present === undefined) store.put(key, value, 0);
-  else store.setValue(present, value);
+function save(keyspace: Keyspace, key: string, { value }: HyperLogLog): void {
+  const present = keyspace.find(key);
+  if (present === undefined) keyspace.put(key, value, 0);
+  else keyspace.setValue(present, value);
 }
 
-function add(store: Store, args: readonly string[]): Reply {
+function add(keyspace: Keyspace, args: readonly string[]): Reply {
   const key = args[0] as string;
-  const present = open(store, key);
+  const present = open(keyspace, key);
   const counter = present ?? new HyperLogLog();
-  store.spend(args.length / 4);
+  keyspace.chargeWork(args.length / 4);
   let isChanged = present === undefined;
   if (isChanged) counter.noteChange();
   for (let index = 1; index < args.length; index += 1) {
     if (counter.add(args[index] as string)) isChanged = true;
   }
-  if (isChanged) save(store, key, counter);
+  if (isChanged) save(keyspace, key, counter);
   return isChanged ? 1 : 0;
 }
 
 /** A read changes nothing, so the count is not noted in the value, as Redis does. */
-function count(store: Store, args: readonly string[]): Reply {
+function count(keyspace: Keyspace, args: readonly string[]): Reply {
   if (args.length > MERGED_COUNTERS_MAX) return TOO_MANY;
-  store.spend(args.length * WORK_OF_REGISTERS);
-  const estimate = estimateOf(store, args);
+  keyspace.chargeWork(args.length * WORK_OF_REGISTERS);
+  const estimate = estimateOf(keyspace, args);
   // Registers that were overwritten can give any estimate, up to infinity.
-  return store.agreedVersion >= SINCE.clampedIntegers ? clampedInteger(estimate) : estimate;
+  return keyspace.agreedVersion >= SINCE.clampedIntegers ? clampedInteger(estimate) : estimate;
 }
 
-function estimateOf(store: Store, keys: readonly string[]): Integer {
-  if (keys.length === 1) return open(store, keys[0] as string)?.count() ?? 0;
+function estimateOf(keyspace: Keyspace, keys: readonly string[]): Integer {
+  if (keys.length === 1) return open(keyspace, keys[0] as string)?.count() ?? 0;
   const registers = new Uint8Array(REGISTERS);
-  for (const key of keys) open(store, key)?.mergeInto(registers);
+  for (const key of keys) open(keyspace, key)?.mergeInto(registers);
   return countOf(registers);
 }
 
-function merge(store: Store, args: readonly string[]): Reply {
+function merge(keyspace: Keyspace, args: readonly string[]): Reply {
   if (args.length > MERGED_COUNTERS_MAX) return TOO_MANY;
-  store.spend((args.length + 1) * WORK_OF_REGISTERS);
+  keyspace.chargeWork((args.length + 1) * WORK_OF_REGISTERS);
   const registers = new Uint8Array(REGISTERS);
-  const counters = args.map((key) => open(store, key));
+  const counters = args.map((key) => open(keyspace, key));
   for (const counter of counters) counter?.mergeInto(registers);
   const target = counters[0] ?? new HyperLogLog();
   if (counters.some((counter) => counter?.isSparse === false)) target.makeDense();
   for (const [register, value] of registers.entries())
     if (value > 0) target.raise({ register, count: value });
   target.noteChange();
-  save(store, args[0] as string, target);
+  save(keyspace, args[0] as string, target);
   return OK;
 }
 
-function debug(store: Store, args: readonly string[]): Reply {
+function debug(keyspace: Keyspace, args: readonly string[]): Reply {
   const [subcommand, key] = args as [string, string];
-  const counter = open(store, key);
+  const counter = open(keyspace, key);
   if (counter === undefined) return NO_KEY;
   const { isSparse } = counter;
   switch (subcommand.toLowerCase()) {
     case 'getreg': {
       const registers = new Uint8Array(REGISTERS);
       counter.mergeInto(registers);
-      store.spend(WORK_OF_REGISTERS);
-      makeDense(store, key, counter);
+      keyspace.chargeWork(WORK_OF_REGISTERS);
+      makeDense(keyspace, key, counter);
       return [...registers];
     }
     case 'decode':
@@ -107,17 +107,17 @@ function debug(store: Store, args: readonly string[]): Reply {
     case 'encoding':
       return new Status(isSparse ? 'sparse' : 'dense');
     case 'todense':
-      makeDense(store, key, counter);
+      makeDense(keyspace, key, counter);
       return isSparse ? 1 : 0;
     default:
       return new ErrorReply(`ERR Unknown PFDEBUG subcommand '${quotable(subcommand)}'`);
   }
 }
 
-function makeDense(store: Store, key: string, counter: HyperLogLog): void {
+function makeDense(keyspace: Keyspace, key: string, counter: HyperLogLog): void {
   if (!counter.isSparse) return;
   counter.makeDense();
-  save(store, key, counter);
+  save(keyspace, key, counter);
 }
 
 function runText({ length, value, isLong }: Run): string {
@@ -130,8 +130,8 @@ const TESTED_WORK = 500;
 /** Six times the standard error. */
 const ERROR_MAX = 6 * (1.04 / Math.sqrt(REGISTERS));
 
-function testItself(store: Store): Reply {
-  store.spend(TESTED_WORK);
+function testItself(keyspace: Keyspace): Reply {
+  keyspace.chargeWork(TESTED_WORK);
   const sparse = new HyperLogLog();
   const dense = new HyperLogLog();
   dense.makeDense();

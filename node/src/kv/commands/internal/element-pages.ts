@@ -110,7 +110,7 @@ function readPage(store: Store, args: readonly string[]): ElementsReply | null {
   if (record === undefined) return null;
   const page = new Page(Number(limit));
   const extent = FILL[record.type](page, store, key, cursor);
-  store.spend(page.rows.length + page.bytes / COPIED_BYTES);
+  store.chargeWork(page.rows.length + page.bytes / COPIED_BYTES);
   return [record.type, record.modifyRevision, integerOf(record.expiresAtMs), page.rows, ...extent];
 }
 
@@ -161,7 +161,7 @@ function fillByIds(page: Page, store: Store, key: string, cursor: string): Exten
       pending.push(page.counted([idText(id), group.name, group.ownerName(entry), ...delivery]));
     }
   }
-  store.spend(page.rows.length * groups.length);
+  store.chargeWork(page.rows.length * groups.length);
   const positions = groups.map(({ name, position }) =>
     page.counted([name, idText(position.lastId), String(position.entriesRead ?? '')]),
   );

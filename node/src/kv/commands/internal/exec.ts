@@ -98,7 +98,7 @@ function executeWhole(
       // The texts are held until the whole reply has been sent, and are read for the digest.
       const bytes = textBytes(reply);
       repliesBytes += bytes;
-      store.spend(bytes / COPIED_BYTES);
+      store.chargeWork(bytes / COPIED_BYTES);
       replies.push(reply);
     }
   }
@@ -134,7 +134,7 @@ function executeUntilLimit(
     } else {
       const refused = isBounded ? store.refuseGrowth(code, args) : undefined;
       const reply = refused ?? store.executeWithin(code, args, context);
-      store.spend(bytesOf(reply) / COPIED_BYTES);
+      store.chargeWork(bytesOf(reply) / COPIED_BYTES);
       replies.push(reply);
     }
   }

@@ -100,12 +100,12 @@ function list(store: Store, args: readonly string[]): Reply {
   const entries: Reply[] = [];
   let bytes = 0;
   let counted = 0;
-  for (const record of store.from(after > prefix ? after : prefix)) {
+  for (const record of store.recordsFrom(after > prefix ? after : prefix)) {
     const { key } = record;
     if (key === after && after !== '') continue;
     if (!key.startsWith(prefix)) break;
-    if (store.hasEnded(record)) {
-      store.spend(1 / 16);
+    if (store.isExpired(record)) {
+      store.chargeWork(1 / 16);
       continue;
     }
     if (counted >= limit || bytes > LIST_BYTES_MAX) return [entries, store.revision, 1];

@@ -59,7 +59,7 @@ function keep(store: Store, name: string, text: string): Reply {
   // `default` is never deleted. So the store, which checks nothing without users, still refuses the writes of the last user that was.
   if (all.size === 0)
     definitions.set('user', DEFAULT_USER, JSON.stringify(usersOf(store).get(DEFAULT_USER)?.record));
-  store.spend(text.length / BYTES_PER_WORK);
+  store.chargeWork(text.length / BYTES_PER_WORK);
   definitions.set('user', name, text);
   return OK;
 }

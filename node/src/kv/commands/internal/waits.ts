@@ -62,7 +62,7 @@ function attempt(store: Store, plan: WaitPlan, ticket: number, { nowMs }: Contex
 }
 
 function pop(store: Store, plan: PopPlan, ticket: number, mode?: 'refuses other types'): Reply | undefined {
-  store.spend(plan.keys.length / 4);
+  store.chargeWork(plan.keys.length / 4);
   for (const key of plan.keys) {
     const record = mode === undefined ? store.find(key) : store.findOf(plan.type, key);
     if (record?.type !== plan.type) continue;
@@ -140,7 +140,7 @@ function end(store: Store, [process, number]: readonly string[]): Reply {
 function endAllOf(store: Store, [process]: readonly string[]): Reply {
   const waits = [...store.waits.all()].filter((wait) => wait.process === process);
   for (const wait of waits) store.waits.end(wait);
-  store.spend(store.waits.size / 32 + waits.length / 2);
+  store.chargeWork(store.waits.size / 32 + waits.length / 2);
   return waits.length;
 }
 

@@ -4,7 +4,7 @@ import { ListElements } from '../../collections/list.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { PopPlan } from '../../state/waits.ts';
 import { type End, endOf, moveBetween, parseMultiPop, take } from './lists.ts';
 import { popPlan, waitingCommand } from '../internal/waits.ts';
@@ -23,12 +23,12 @@ export const BLOCKING_LIST_COMMANDS: readonly Command[] = [
 
 const LISTS = {
   type: 'list',
-  length: (store: Store, key: string): number => new ListElements(store, key).length,
+  length: (keyspace: Keyspace, key: string): number => new ListElements(keyspace, key).length,
 } as const;
 
 function popOf(args: readonly string[], end: End): PopPlan | ErrorReply {
-  return popPlan(LISTS, { keys: args.slice(0, -1), end, count: 1 }, args.at(-1), (store, key, left) => {
-    const elements = take(store, new ListElements(store, key), end, 1, left);
+  return popPlan(LISTS, { keys: args.slice(0, -1), end, count: 1 }, args.at(-1), (keyspace, key, left) => {
+    const elements = take(keyspace, new ListElements(keyspace, key), end, 1, left);
     return elements instanceof ErrorReply ? elements : [key, elements[0] as string];
   });
 }
@@ -40,7 +40,7 @@ function moveOf(args: readonly string[], from: End | undefined, to: End | undefi
     LISTS,
     { keys: [source], end: from, count: 1 },
     args.at(-1),
-    (store, _key, left): Reply => moveBetween(store, source, target, from, to, left),
+    (keyspace, _key, left): Reply => moveBetween(keyspace, source, target, from, to, left),
     null,
   );
 }
@@ -49,8 +49,8 @@ function multiPopOf(args: readonly string[]): PopPlan | ErrorReply {
   const request = parseMultiPop(args, 1);
   if (request instanceof ErrorReply) return request;
   const { end, count } = request;
-  return popPlan(LISTS, request, args[0], (store, key, left) => {
-    const elements = take(store, new ListElements(store, key), end, count, left);
+  return popPlan(LISTS, request, args[0], (keyspace, key, left) => {
+    const elements = take(keyspace, new ListElements(keyspace, key), end, count, left);
     return elements instanceof ErrorReply ? elements : [key, elements];
   });
 }

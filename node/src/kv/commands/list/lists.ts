@@ -8,7 +8,7 @@ import { LIST_ELEMENTS_MAX, STEP_COST, STRING_BYTES_MAX } from '../../limits.ts'
 import { ErrorReply, limitError, NULL_ARRAY, OK } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import { poppedBytesMax } from '../../execution/reply-size.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import {
   answerRange,
   changeEach,
@@ -21,13 +21,17 @@ import {
 export type End = 'LEFT' | 'RIGHT';
 
 export const LIST_COMMANDS: readonly Command[] = [
-  command(288, 'LPUSH', -3, 'write denyoom fast', '1 1 1', (store, args) => push(store, args, 'LEFT')),
-  command(289, 'RPUSH', -3, 'write denyoom fast', '1 1 1', (store, args) => push(store, args, 'RIGHT')),
-  command(290, 'LPUSHX', -3, 'write denyoom fast', '1 1 1', (store, args) => pushX(store, args, 'LEFT')),
-  command(291, 'RPUSHX', -3, 'write denyoom fast', '1 1 1', (store, args) => pushX(store, args, 'RIGHT')),
-  command(292, 'LPOP', -2, 'write fast', '1 1 1', (store, args) => pop(store, args, 'LEFT')),
-  command(293, 'RPOP', -2, 'write fast', '1 1 1', (store, args) => pop(store, args, 'RIGHT')),
-  command(294, 'LLEN', 2, 'readonly fast', '1 1 1', (store, args) => listOf(store, args).length),
+  command(288, 'LPUSH', -3, 'write denyoom fast', '1 1 1', (keyspace, args) => push(keyspace, args, 'LEFT')),
+  command(289, 'RPUSH', -3, 'write denyoom fast', '1 1 1', (keyspace, args) => push(keyspace, args, 'RIGHT')),
+  command(290, 'LPUSHX', -3, 'write denyoom fast', '1 1 1', (keyspace, args) =>
+    pushX(keyspace, args, 'LEFT'),
+  ),
+  command(291, 'RPUSHX', -3, 'write denyoom fast', '1 1 1', (keyspace, args) =>
+    pushX(keyspace, args, 'RIGHT'),
+  ),
+  command(292, 'LPOP', -2, 'write fast', '1 1 1', (keyspace, args) => pop(keyspace, args, 'LEFT')),
+  command(293, 'RPOP', -2, 'write fast', '1 1 1', (keyspace, args) => pop(keyspace, args, 'RIGHT')),
+  command(294, 'LLEN', 2, 'readonly fast', '1 1 1', (keyspace, args) => listOf(keyspace, args).length),
   command(295, 'LRANGE', 4, 'readonly', '1 1 1', range),
   command(296, 'LINDEX', 3, 'readonly', '1 1 1', elementAt),
   command(297, 'LSET', 4, 'write denyoom', '1 1 1', replace),
@@ -35,11 +39,11 @@ export const LIST_COMMANDS: readonly Command[] = [
   command(299, 'LREM', 4, 'write', '1 1 1', removeEqual),
   command(300, 'LTRIM', 4, 'write', '1 1 1', trim),
   command(301, 'LPOS', -3, 'readonly', '1 1 1', findPositions),
-  command(302, 'LMOVE', 5, 'write denyoom', '1 2 1', (store, [from, to, source, target]) =>
-    moveBetween(store, from as string, to as string, endOf(source), endOf(target)),
+  command(302, 'LMOVE', 5, 'write denyoom', '1 2 1', (keyspace, [from, to, source, target]) =>
+    moveBetween(keyspace, from as string, to as string, endOf(source), endOf(target)),
   ),
-  command(303, 'RPOPLPUSH', 3, 'write denyoom', '1 2 1', (store, [from, to]) =>
-    moveBetween(store, from as string, to as string, 'RIGHT', 'LEFT'),
+  command(303, 'RPOPLPUSH', 3, 'write denyoom', '1 2 1', (keyspace, [from, to]) =>
+    moveBetween(keyspace, from as string, to as string, 'RIGHT', 'LEFT'),
   ),
   command(304, 'LMPOP', -4, 'write movablekeys', '', popFromFirst),
 ];
@@ -68,14 +72,14 @@ const READ_ELEMENTS = 32;
 const COMPARISON_COST = COST.read / 4;
 const REMOVED_PER_STEP = STEP_COST / COST.change;
 
-function listOf(store: Store, args: readonly string[]): ListElements {
-  return new ListElements(store, args[0] as string);
+function listOf(keyspace: Keyspace, args: readonly string[]): ListElements {
+  return new ListElements(keyspace, args[0] as string);
 }
 
-function push(store: Store, args: readonly string[], end: End): Reply | LongWork {
+function push(keyspace: Keyspace, args: readonly string[], end: End): Reply | LongWork {
   if (args.some((element) => element.length > STRING_BYTES_MAX)) return STRING_TOO_LONG;
-  const list = listOf(store, args);
-  store.spend(args.length / 4);
+  const list = listOf(keyspace, args);
+  keyspace.chargeWork(args.length / 4);
   const add = (index: number): true => {
     list.insert(end === 'LEFT' ? 0 : list.length, args[index + 1] as string);
     return true;
@@ -83,17 +87,17 @@ function push(store: Store, args: readonly string[], end: End): Reply | LongWork
   return changeEach(list, args.length - 1, COST.lookup, add, list.length);
 }
 
-function pushX(store: Store, args: readonly string[], end: End): Reply | LongWork {
-  return listOf(store, args).length === 0 ? 0 : push(store, args, end);
+function pushX(keyspace: Keyspace, args: readonly string[], end: End): Reply | LongWork {
+  return listOf(keyspace, args).length === 0 ? 0 : push(keyspace, args, end);
 }
 
-function pop(store: Store, args: readonly string[], end: End): Reply {
+function pop(keyspace: Keyspace, args: readonly string[], end: End): Reply {
   if (args.length > 2) return wrongArity(end === 'LEFT' ? 'lpop' : 'rpop');
   const count = args.length === 1 ? 1 : countOf(args[1]);
   if (count === undefined) return NOT_POSITIVE;
-  const list = listOf(store, args);
+  const list = listOf(keyspace, args);
   if (args.length === 1) return list.length === 0 ? null : takeOne(list, end);
-  return list.length === 0 ? NULL_ARRAY : take(store, list, end, count);
+  return list.length === 0 ? NULL_ARRAY : take(keyspace, list, end, count);
 }
 
 /** A number of elements, which may be 0; undefined for anything else. */
@@ -113,7 +117,7 @@ function takeOne(list: ListElements, end: End): string {
 
 /** Takes up to `count` elements at an end, the outermost first, and leaves so many that are farther out. */
 export function take(
-  store: Store,
+  keyspace: Keyspace,
   list: ListElements,
   end: End,
   count: number,
@@ -121,19 +125,24 @@ export function take(
 ): readonly string[] | ErrorReply {
   const taken = Math.min(count, list.length - left);
   const from = end === 'LEFT' ? left : list.length - left - taken;
-  const elements = elementsBetween(store, list, from, from + taken);
+  const elements = elementsBetween(keyspace, list, from, from + taken);
   if (elements instanceof ErrorReply) return elements;
   list.remove(from, from + taken);
   list.save();
   return end === 'LEFT' ? elements : elements.toReversed();
 }
 
-function elementsBetween(store: Store, list: ListElements, from: number, to: number): string[] | ErrorReply {
+function elementsBetween(
+  keyspace: Keyspace,
+  list: ListElements,
+  from: number,
+  to: number,
+): string[] | ErrorReply {
   if (from >= to) return [];
   if (to - from > LIST_ELEMENTS_MAX) return TOO_MANY_ELEMENTS;
   if (list.bytesBetween(from, to) > poppedBytesMax(to - from)) return REPLY_TOO_LONG;
   if (to - from === 1) return [list.get(from)];
-  store.spend((to - from) / READ_ELEMENTS);
+  keyspace.chargeWork((to - from) / READ_ELEMENTS);
   return list.slice(from, to);
 }
 
@@ -155,18 +164,18 @@ function positionOf(length: number, index: number): number {
   return index < 0 ? length + index : index;
 }
 
-function range(store: Store, args: readonly string[]): Reply | LongWork {
+function range(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
   if (rangeOf(0, args[1], args[2]) === undefined) return NOT_AN_INTEGER;
-  const list = listOf(store, args);
+  const list = listOf(keyspace, args);
   const { from, to } = rangeOf(list.length, args[1], args[2]) ?? { from: 0, to: 0 };
-  return answerRange(store, to - from, list.bytesBetween(from, to), (first, end) =>
+  return answerRange(keyspace, to - from, list.bytesBetween(from, to), (first, end) =>
     list.slice(from + first, from + end),
   );
 }
 
-function trim(store: Store, args: readonly string[]): Reply {
+function trim(keyspace: Keyspace, args: readonly string[]): Reply {
   if (rangeOf(0, args[1], args[2]) === undefined) return NOT_AN_INTEGER;
-  const list = listOf(store, args);
+  const list = listOf(keyspace, args);
   const { from, to } = rangeOf(list.length, args[1], args[2]) ?? { from: 0, to: 0 };
   list.remove(to, list.length);
   list.remove(0, from);
@@ -175,8 +184,8 @@ function trim(store: Store, args: readonly string[]): Reply {
 }
 
 /** Redis looks for the key before it looks at the index. */
-function elementAt(store: Store, args: readonly string[]): Reply {
-  const list = listOf(store, args);
+function elementAt(keyspace: Keyspace, args: readonly string[]): Reply {
+  const list = listOf(keyspace, args);
   if (list.length === 0) return null;
   const index = parseInteger(args[1] as string);
   if (index === undefined) return NOT_AN_INTEGER;
@@ -184,10 +193,10 @@ function elementAt(store: Store, args: readonly string[]): Reply {
   return position < 0 || position >= list.length ? null : list.get(position);
 }
 
-function replace(store: Store, args: readonly string[]): Reply {
+function replace(keyspace: Keyspace, args: readonly string[]): Reply {
   const [, index, element] = args as [string, string, string];
   if (element.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
-  const list = listOf(store, args);
+  const list = listOf(keyspace, args);
   if (list.length === 0) return NO_SUCH_KEY;
   const parsed = parseInteger(index);
   if (parsed === undefined) return NOT_AN_INTEGER;
@@ -198,24 +207,24 @@ function replace(store: Store, args: readonly string[]): Reply {
   return OK;
 }
 
-function insert(store: Store, args: readonly string[]): Reply | LongWork {
+function insert(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
   const [, where, pivot, element] = args as [string, string, string, string];
   const side = where.toUpperCase();
   if (side !== 'BEFORE' && side !== 'AFTER') return SYNTAX_ERROR;
   if (element.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
-  const list = listOf(store, args);
+  const list = listOf(keyspace, args);
   if (list.length === 0) return 0;
-  return searching(list, insertBeside(store, list, side, pivot, element));
+  return searching(list, insertBeside(keyspace, list, side, pivot, element));
 }
 
 function* insertBeside(
-  store: Store,
+  keyspace: Keyspace,
   list: ListElements,
   side: string,
   pivot: string,
   element: string,
 ): Steps {
-  const found = yield* matches(store, list, { element: pivot, direction: 1, skipped: 0, count: 1 });
+  const found = yield* matches(keyspace, list, { element: pivot, direction: 1, skipped: 0, count: 1 });
   if (found instanceof ErrorReply) return found;
   const position = found[0];
   if (position === undefined) return -1;
@@ -243,7 +252,7 @@ function searching(list: ListElements, steps: Steps): Reply | LongWork {
 }
 
 /** The positions of equal elements, in the direction of the search. */
-function* matches(store: Store, list: ListElements, search: Search): Steps<number[] | ErrorReply> {
+function* matches(keyspace: Keyspace, list: ListElements, search: Search): Steps<number[] | ErrorReply> {
   const { element, direction, skipped, count, lengthMax = list.length } = search;
   const found: number[] = [];
   let left = skipped;
@@ -264,20 +273,20 @@ function* matches(store: Store, list: ListElements, search: Search): Steps<numbe
     }
     compared += 1;
   }
-  store.spend(compared / READ_ELEMENTS);
+  keyspace.chargeWork(compared / READ_ELEMENTS);
   return found;
 }
 
 /** With a negative count the last ones go, with 0 all. */
-function removeEqual(store: Store, args: readonly string[]): Reply | LongWork {
+function removeEqual(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
   const count = parseInteger(args[1] as string);
   if (count === undefined) return NOT_AN_INTEGER;
-  const list = listOf(store, args);
-  return searching(list, removeMatches(store, list, args[2] as string, Number(count)));
+  const list = listOf(keyspace, args);
+  return searching(list, removeMatches(keyspace, list, args[2] as string, Number(count)));
 }
 
-function* removeMatches(store: Store, list: ListElements, element: string, count: number): Steps {
-  const found = yield* matches(store, list, {
+function* removeMatches(keyspace: Keyspace, list: ListElements, element: string, count: number): Steps {
+  const found = yield* matches(keyspace, list, {
     element,
     direction: count < 0 ? -1 : 1,
     skipped: 0,
@@ -293,7 +302,7 @@ function* removeMatches(store: Store, list: ListElements, element: string, count
     for (index += 1; positions[index] === first - 1; index += 1) first -= 1;
     list.remove(first, last + 1);
   }
-  store.spend(positions.length / 2);
+  keyspace.chargeWork(positions.length / 2);
   list.save();
   return positions.length;
 }
@@ -305,20 +314,20 @@ interface PositionOptions {
   lengthMax: number;
 }
 
-function findPositions(store: Store, args: readonly string[]): Reply | LongWork {
+function findPositions(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
   const options = parsePositions(args);
   if (options instanceof ErrorReply) return options;
-  const list = listOf(store, args);
-  return searching(list, positionsOf(store, list, args[1] as string, options));
+  const list = listOf(keyspace, args);
+  return searching(list, positionsOf(keyspace, list, args[1] as string, options));
 }
 
 function* positionsOf(
-  store: Store,
+  keyspace: Keyspace,
   list: ListElements,
   element: string,
   { rank, count, lengthMax }: PositionOptions,
 ): Steps {
-  const found = yield* matches(store, list, {
+  const found = yield* matches(keyspace, list, {
     element,
     direction: rank < 0 ? -1 : 1,
     skipped: Math.abs(rank) - 1,
@@ -368,7 +377,7 @@ export function endOf(text: string | undefined): End | undefined {
 
 /** Takes an element from an end of a list, and adds it at an end of another one, or of the same. `left` as in `take`. */
 export function moveBetween(
-  store: Store,
+  keyspace: Keyspace,
   source: string,
   target: string,
   from: End | undefined,
@@ -376,15 +385,15 @@ export function moveBetween(
   left = 0,
 ): Reply {
   if (from === undefined || to === undefined) return SYNTAX_ERROR;
-  const list = new ListElements(store, source);
+  const list = new ListElements(keyspace, source);
   if (list.length === 0) return null;
   // Refuses the command if the other key is no list, before anything changes.
-  if (source !== target) store.findOf('list', target);
+  if (source !== target) keyspace.findOf('list', target);
   const position = from === 'LEFT' ? left : list.length - 1 - left;
   const element = list.get(position);
   list.remove(position, position + 1);
   if (source !== target) list.save();
-  const receiver = source === target ? list : new ListElements(store, target);
+  const receiver = source === target ? list : new ListElements(keyspace, target);
   receiver.insert(to === 'LEFT' ? 0 : receiver.length, element);
   receiver.save();
   return element;
@@ -412,18 +421,18 @@ export function parseMultiPop(args: readonly string[], from: number): MultiPop |
   return args.length > endAt + 3 ? SYNTAX_ERROR : { keys, end, count };
 }
 
-function popFromFirst(store: Store, args: readonly string[]): Reply {
+function popFromFirst(keyspace: Keyspace, args: readonly string[]): Reply {
   const request = parseMultiPop(args, 0);
-  return request instanceof ErrorReply ? request : multiPop(store, request);
+  return request instanceof ErrorReply ? request : multiPop(keyspace, request);
 }
 
 /** Takes elements of the first list that has some. */
-function multiPop(store: Store, { keys, end, count }: MultiPop): Reply {
-  store.spend(keys.length / 4);
+function multiPop(keyspace: Keyspace, { keys, end, count }: MultiPop): Reply {
+  keyspace.chargeWork(keys.length / 4);
   for (const key of keys) {
-    const list = new ListElements(store, key);
+    const list = new ListElements(keyspace, key);
     if (list.length === 0) continue;
-    const elements = take(store, list, end, count);
+    const elements = take(keyspace, list, end, count);
     return elements instanceof ErrorReply ? elements : [key, elements];
   }
   return NULL_ARRAY;

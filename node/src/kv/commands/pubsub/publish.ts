@@ -3,7 +3,7 @@
  * its own subscribers. These are no part of the state, so the reply that all replicas agree on is 0.
  */
 import { command, type Command } from '../../declaration/command.ts';
-import type { ChannelMessage } from '../../keyspace/effects.ts';
+import type { ChannelMessage } from '../../keyspace/channel-message.ts';
 import { COPIED_BYTES } from '../../limits.ts';
 
 const PUBLISH = 608;
@@ -23,10 +23,10 @@ export function messageOf(code: number, args: readonly string[]): ChannelMessage
 }
 
 function publishCommand(code: number, name: string): Command {
-  const publish = command(code, name, 3, 'pubsub loading stale fast may_replicate', '', (store, args) => {
+  const publish = command(code, name, 3, 'pubsub loading stale fast may_replicate', '', (keyspace, args) => {
     const message = messageOf(code, args);
-    store.spend((message.channel.length + message.payload.length) / COPIED_BYTES);
-    store.effects.add({ kind: 'message', message });
+    keyspace.chargeWork((message.channel.length + message.payload.length) / COPIED_BYTES);
+    keyspace.effects.addMessage(message);
     return 0;
   });
   // Every replica must execute it, though it changes no key.

@@ -69,7 +69,7 @@ function matching(store: Store, pattern: string): Library[] | ErrorReply {
   const glob = new Glob(pattern.toLowerCase());
   glob.stepsMax = MATCH_STEPS_MAX;
   const libraries = allLibraries(store).filter(({ name }) => glob.matches(name.toLowerCase()));
-  store.spend(glob.steps / MATCH_STEPS);
+  store.chargeWork(glob.steps / MATCH_STEPS);
   return glob.isSpent ? COSTLY_PATTERN : libraries;
 }
 
@@ -94,7 +94,7 @@ function dump(store: Store): Reply {
       .map(({ code }) => withLength(code))
       .join(''),
   );
-  store.spend(payload.length / COPIED_BYTES);
+  store.chargeWork(payload.length / COPIED_BYTES);
   return payload;
 }
 

@@ -6,7 +6,7 @@ import { SYNTAX_ERROR } from '../../error-replies.ts';
 import { parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply, SetReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { COST, inBatches, LongWork, readInParts, type Steps } from '../../execution/long-work.ts';
 
 /** The members of `sources` that are kept, in Redis's order where that is one. To decide on one takes so many lookups at most. */
@@ -24,31 +24,31 @@ const NEGATIVE_LIMIT = new ErrorReply("ERR LIMIT can't be negative");
 
 /** keys → members */
 export function answer(operation: Operation): Execute {
-  return (store, args) => {
-    const selection = operation(openAll(store, args));
+  return (keyspace, args) => {
+    const selection = operation(openAll(keyspace, args));
     if (selection.sources.length === 1)
       return new LongWork(costOf(selection, COST.read), readSelected(selection));
     return new LongWork(
       costOf(selection, COST.change),
-      readDistinct(selection, openSet(store, '', 'temporary')),
+      readDistinct(selection, openSet(keyspace, '', 'temporary')),
     );
   };
 }
 
 /** target, keys → number of members. The target may be among the keys, and may have had any type. */
 export function keep(operation: Operation): Execute {
-  return (store, args) => {
+  return (keyspace, args) => {
     const [target, ...keys] = args as [string, ...string[]];
-    const selection = operation(openAll(store, keys));
+    const selection = operation(openAll(keyspace, keys));
     return new LongWork(
       costOf(selection, COST.change),
-      save(selection, openSet(store, target, 'new'), operation === intersection),
+      save(selection, openSet(keyspace, target, 'new'), operation === intersection),
     );
   };
 }
 
 /** number of keys, keys, `LIMIT` → number of members */
-export function countIntersection(store: Store, args: readonly string[]): Reply | LongWork {
+export function countIntersection(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
   const keyCount = parseInteger(args[0] as string);
   if (keyCount === undefined || keyCount < 1) return NO_KEYS;
   if (keyCount > args.length - 1) return TOO_FEW_KEYS;
@@ -60,7 +60,7 @@ export function countIntersection(store: Store, args: readonly string[]): Reply 
     if (given === undefined || given < 0) return NEGATIVE_LIMIT;
     limit = Number(given);
   }
-  const selection = intersection(openAll(store, args.slice(1, optionsAt)));
+  const selection = intersection(openAll(keyspace, args.slice(1, optionsAt)));
   return new LongWork(costOf(selection, COST.read), countMembers(select(selection), limit));
 }
 
@@ -142,8 +142,8 @@ export function* countMembers(batches: Iterable<readonly unknown[]>, limit: numb
   return found;
 }
 
-function openAll(store: Store, keys: readonly string[]): NamedElements[] {
-  return keys.map((key) => openSet(store, key));
+function openAll(keyspace: Keyspace, keys: readonly string[]): NamedElements[] {
+  return keys.map((key) => openSet(keyspace, key));
 }
 
 function areIntegers(members: readonly string[]): boolean {

@@ -9,7 +9,7 @@ import { STRING_BYTES_MAX } from '../../limits.ts';
 import { ErrorReply, SetReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import { poppedBytesMax, readTexts } from '../../execution/reply-size.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { answerChoice, chosenPositions, parseChoice } from '../support/random-choice.ts';
 import { NOTHING_FOUND, parseScan, refuseCursor, refuseSteps, workOf } from '../support/scan-options.ts';
 import {
@@ -30,7 +30,7 @@ export const SET_COMMANDS: readonly Command[] = [
   command(322, 'SMEMBERS', 2, 'readonly', '1 1 1', allMembers),
   command(323, 'SISMEMBER', 3, 'readonly fast', '1 1 1', isMember),
   command(324, 'SMISMEMBER', -3, 'readonly fast', '1 1 1', areMembers),
-  command(325, 'SCARD', 2, 'readonly fast', '1 1 1', (store, args) => setOf(store, args).length),
+  command(325, 'SCARD', 2, 'readonly fast', '1 1 1', (keyspace, args) => setOf(keyspace, args).length),
   command(326, 'SPOP', -2, 'write fast', '1 1 1', pop),
   command(327, 'SRANDMEMBER', -2, 'readonly', '1 1 1', choose),
   command(328, 'SMOVE', 4, 'write fast', '1 2 1', move),
@@ -46,14 +46,14 @@ export const SET_COMMANDS: readonly Command[] = [
 
 const NOT_POSITIVE = new ErrorReply('ERR value is out of range, must be positive');
 
-function setOf(store: Store, args: readonly string[]): NamedElements {
-  return openSet(store, args[0] as string);
+function setOf(keyspace: Keyspace, args: readonly string[]): NamedElements {
+  return openSet(keyspace, args[0] as string);
 }
 
-function add(store: Store, args: readonly string[]): Reply | LongWork {
+function add(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
   if (args.some((text) => text.length > STRING_BYTES_MAX)) return STRING_TOO_LONG;
-  const set = setOf(store, args);
-  store.spend(args.length / 4);
+  const set = setOf(keyspace, args);
+  keyspace.chargeWork(args.length / 4);
   return changeEach(
     set,
     args.length - 1,
@@ -62,9 +62,9 @@ function add(store: Store, args: readonly string[]): Reply | LongWork {
   );
 }
 
-function remove(store: Store, args: readonly string[]): Reply | LongWork {
-  const set = setOf(store, args);
-  store.spend(args.length / 4);
+function remove(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
+  const set = setOf(keyspace, args);
+  keyspace.chargeWork(args.length / 4);
   return changeEach(
     set,
     args.length - 1,
@@ -73,32 +73,32 @@ function remove(store: Store, args: readonly string[]): Reply | LongWork {
   );
 }
 
-function allMembers(store: Store, args: readonly string[]): Reply | LongWork {
-  const set = setOf(store, args);
-  return answerRange(store, set.length, set.bytes, (from, to) => membersBetween(set, from, to));
+function allMembers(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
+  const set = setOf(keyspace, args);
+  return answerRange(keyspace, set.length, set.bytes, (from, to) => membersBetween(set, from, to));
 }
 
-function isMember(store: Store, args: readonly string[]): Reply {
-  return Number(setOf(store, args).has(args[1] as string));
+function isMember(keyspace: Keyspace, args: readonly string[]): Reply {
+  return Number(setOf(keyspace, args).has(args[1] as string));
 }
 
-function areMembers(store: Store, args: readonly string[]): Reply {
-  const set = setOf(store, args);
-  store.spend(args.length / 8);
+function areMembers(keyspace: Keyspace, args: readonly string[]): Reply {
+  const set = setOf(keyspace, args);
+  keyspace.chargeWork(args.length / 8);
   return args.slice(1).map((member) => Number(set.has(member)));
 }
 
 /** With a count it answers with a set, without one with a member or nil. */
-function pop(store: Store, args: readonly string[], context: Context): Reply {
+function pop(keyspace: Keyspace, args: readonly string[], context: Context): Reply {
   if (args.length > 2) return SYNTAX_ERROR;
   const count = args.length === 1 ? 1 : parseInteger(args[1] as string);
   if (count === undefined || count < 0) return NOT_POSITIVE;
-  const set = setOf(store, args);
-  const refusal = refuseChanges(store, Math.min(set.length, Number(count)));
+  const set = setOf(keyspace, args);
+  const refusal = refuseChanges(keyspace, Math.min(set.length, Number(count)));
   if (refusal !== undefined) return refusal;
   const positions = chosenPositions(set.length, Number(count), context.random);
   const members = readTexts(
-    store,
+    keyspace,
     positions,
     (position) => set.at(position).name,
     poppedBytesMax(positions.length),
@@ -110,14 +110,14 @@ function pop(store: Store, args: readonly string[], context: Context): Reply {
 }
 
 /** With a negative count members may come more than once. */
-function choose(store: Store, args: readonly string[], context: Context): Reply | LongWork {
+function choose(keyspace: Keyspace, args: readonly string[], context: Context): Reply | LongWork {
   if (args.length === 1) {
-    const set = setOf(store, args);
+    const set = setOf(keyspace, args);
     return set.length === 0 ? null : set.at(Math.floor(context.random * set.length)).name;
   }
   const choice = parseChoice(args);
   if (choice instanceof ErrorReply) return choice;
-  const set = setOf(store, args);
+  const set = setOf(keyspace, args);
   return answerChoice(
     {
       length: set.length,
@@ -130,11 +130,11 @@ function choose(store: Store, args: readonly string[], context: Context): Reply 
   );
 }
 
-function move(store: Store, args: readonly string[]): Reply {
+function move(keyspace: Keyspace, args: readonly string[]): Reply {
   const [source, target, member] = args as [string, string, string];
-  if (store.find(source) === undefined) return 0;
-  const from = openSet(store, source);
-  const to = openSet(store, target);
+  if (keyspace.find(source) === undefined) return 0;
+  const from = openSet(keyspace, source);
+  const to = openSet(keyspace, target);
   if (source === target) return Number(from.has(member));
   if (from.remove(member) === undefined) return 0;
   to.set(member);
@@ -143,10 +143,10 @@ function move(store: Store, args: readonly string[]): Reply {
   return 1;
 }
 
-function scan(store: Store, args: readonly string[]): Reply {
+function scan(keyspace: Keyspace, args: readonly string[]): Reply {
   const refusal = refuseCursor(args[1] as string);
   if (refusal !== undefined) return refusal;
-  const set = setOf(store, args);
+  const set = setOf(keyspace, args);
   if (set.length === 0) return NOTHING_FOUND;
   const options = parseScan(args, 1);
   if (options instanceof ErrorReply) return options;
@@ -155,6 +155,6 @@ function scan(store: Store, args: readonly string[]): Reply {
   for (const { name } of entries) {
     if (options.glob === undefined || options.glob.matches(name)) found.push(name);
   }
-  store.spend(entries.length / 16 + workOf(options.glob));
+  keyspace.chargeWork(entries.length / 16 + workOf(options.glob));
   return refuseSteps(options.glob) ?? [String(cursor), found];
 }

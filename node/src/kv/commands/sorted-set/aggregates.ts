@@ -8,7 +8,7 @@ import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../error-replies.ts';
 import { parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { COST, inBatches, LongWork, readInParts, type Steps } from '../../execution/long-work.ts';
 import { openScored, type ScoredSource } from './scored-source.ts';
 import { rangeReply } from './ranges.ts';
@@ -67,32 +67,32 @@ export const SORTED_SET_AGGREGATE_COMMANDS: readonly Command[] = [
 ];
 
 function reading(code: number, name: string, aggregate: Aggregate, words: readonly OptionWord[]): Command {
-  return command(code, name, -3, 'readonly movablekeys', '', (store, args) => {
-    const request = parseRequest(store, args, name, [...words, 'WITHSCORES']);
+  return command(code, name, -3, 'readonly movablekeys', '', (keyspace, args) => {
+    const request = parseRequest(keyspace, args, name, [...words, 'WITHSCORES']);
     if (request instanceof ErrorReply) return request;
     const selection = aggregate(request);
     return new LongWork(
       costOf(selection, COST.sortedChange),
-      read(selection, request, new SortedSet(store, '', 'temporary')),
+      read(selection, request, new SortedSet(keyspace, '', 'temporary')),
     );
   });
 }
 
 function storing(code: number, name: string, aggregate: Aggregate, words: readonly OptionWord[]): Command {
-  return command(code, name, -4, 'write denyoom movablekeys', '1 1 1', (store, [target = '', ...args]) => {
-    const request = parseRequest(store, args, name, words);
+  return command(code, name, -4, 'write denyoom movablekeys', '1 1 1', (keyspace, [target = '', ...args]) => {
+    const request = parseRequest(keyspace, args, name, words);
     if (request instanceof ErrorReply) return request;
     const selection = aggregate(request);
     return new LongWork(
       costOf(selection, COST.sortedChange),
-      save(selection, request, new SortedSet(store, target, 'new')),
+      save(selection, request, new SortedSet(keyspace, target, 'new')),
     );
   });
 }
 
 /** `count key... [options]`. Redis looks at the keys before the options. */
 function parseRequest(
-  store: Store,
+  keyspace: Keyspace,
   args: readonly string[],
   name: string,
   words: readonly OptionWord[],
@@ -103,7 +103,7 @@ function parseRequest(
     return new ErrorReply(`ERR at least 1 input key is needed for '${name.toLowerCase()}' command`);
   if (keys >= args.length) return SYNTAX_ERROR;
   const optionsAt = Number(keys) + 1;
-  const opened = args.slice(1, optionsAt).map((key) => openScored(store, key));
+  const opened = args.slice(1, optionsAt).map((key) => openScored(keyspace, key));
   const options = parseOptions(args, optionsAt, words);
   if (options instanceof ErrorReply) return options;
   const sources = opened.map((members, index) => ({ members, weight: options.weights[index] ?? 1 }));
@@ -238,8 +238,8 @@ function* save(selection: Selection, { join }: Request, set: SortedSet): Steps {
   return set.length;
 }
 
-function countCommon(store: Store, args: readonly string[]): Reply | LongWork {
-  const request = parseRequest(store, args, 'ZINTERCARD', ['LIMIT']);
+function countCommon(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
+  const request = parseRequest(keyspace, args, 'ZINTERCARD', ['LIMIT']);
   if (request instanceof ErrorReply) return request;
   const selection = intersect(request);
   return new LongWork(costOf(selection, COST.read), countMembers(select(selection), request.limit));

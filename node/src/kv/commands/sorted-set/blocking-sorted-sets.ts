@@ -3,7 +3,7 @@ import type { Command } from '../../declaration/command.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { PopPlan } from '../../state/waits.ts';
 import { type End, parseMultiPop, take } from './sorted-sets.ts';
 import { popPlan, waitingCommand } from '../internal/waits.ts';
@@ -16,7 +16,7 @@ export const BLOCKING_SORTED_SET_COMMANDS: readonly Command[] = [
 
 const SORTED_SETS = {
   type: 'zset',
-  length: (store: Store, key: string): number => new SortedSet(store, key).length,
+  length: (keyspace: Keyspace, key: string): number => new SortedSet(keyspace, key).length,
 } as const;
 
 function popOf(args: readonly string[], end: End): PopPlan | ErrorReply {
@@ -24,8 +24,8 @@ function popOf(args: readonly string[], end: End): PopPlan | ErrorReply {
     SORTED_SETS,
     { keys: args.slice(0, -1), end, count: 1 },
     args.at(-1),
-    (store, key, left): Reply => {
-      const popped = take(store, new SortedSet(store, key), 1, end, left);
+    (keyspace, key, left): Reply => {
+      const popped = take(keyspace, new SortedSet(keyspace, key), 1, end, left);
       return popped instanceof ErrorReply ? popped : [key, ...popped.flat()];
     },
   );
@@ -35,8 +35,8 @@ function multiPopOf(args: readonly string[]): PopPlan | ErrorReply {
   const request = parseMultiPop(args, 1);
   if (request instanceof ErrorReply) return request;
   const { end, count } = request;
-  return popPlan(SORTED_SETS, request, args[0], (store, key, left): Reply => {
-    const popped = take(store, new SortedSet(store, key), count, end, left);
+  return popPlan(SORTED_SETS, request, args[0], (keyspace, key, left): Reply => {
+    const popped = take(keyspace, new SortedSet(keyspace, key), count, end, left);
     return popped instanceof ErrorReply ? popped : [key, popped];
   });
 }

@@ -8,22 +8,22 @@ import { parseInteger } from '../../../redis/integer.ts';
 import { answerRange, COST, LongWork, type ReplyPart, type Steps } from '../../execution/long-work.ts';
 import { ErrorReply, PairsReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { pairReply } from './sorted-sets.ts';
 
 export const SORTED_SET_RANGE_COMMANDS: readonly Command[] = [
-  command(368, 'ZRANGE', -4, 'readonly', '1 1 1', (store, args) => range(store, args, {})),
+  command(368, 'ZRANGE', -4, 'readonly', '1 1 1', (keyspace, args) => range(keyspace, args, {})),
   command(369, 'ZRANGESTORE', -5, 'write denyoom', '1 2 1', storeRange),
   rangeCommand(370, 'ZREVRANGE', { by: 'rank', isReverse: true }),
   rangeCommand(371, 'ZRANGEBYSCORE', { by: 'score', isReverse: false }),
   rangeCommand(372, 'ZREVRANGEBYSCORE', { by: 'score', isReverse: true }),
   rangeCommand(373, 'ZRANGEBYLEX', { by: 'lex', isReverse: false }),
   rangeCommand(374, 'ZREVRANGEBYLEX', { by: 'lex', isReverse: true }),
-  command(375, 'ZCOUNT', 4, 'readonly fast', '1 1 1', (store, args) => count(store, args, 'score')),
-  command(376, 'ZLEXCOUNT', 4, 'readonly fast', '1 1 1', (store, args) => count(store, args, 'lex')),
-  command(377, 'ZREMRANGEBYRANK', 4, 'write', '1 1 1', (store, args) => remove(store, args, 'rank')),
-  command(378, 'ZREMRANGEBYSCORE', 4, 'write', '1 1 1', (store, args) => remove(store, args, 'score')),
-  command(379, 'ZREMRANGEBYLEX', 4, 'write', '1 1 1', (store, args) => remove(store, args, 'lex')),
+  command(375, 'ZCOUNT', 4, 'readonly fast', '1 1 1', (keyspace, args) => count(keyspace, args, 'score')),
+  command(376, 'ZLEXCOUNT', 4, 'readonly fast', '1 1 1', (keyspace, args) => count(keyspace, args, 'lex')),
+  command(377, 'ZREMRANGEBYRANK', 4, 'write', '1 1 1', (keyspace, args) => remove(keyspace, args, 'rank')),
+  command(378, 'ZREMRANGEBYSCORE', 4, 'write', '1 1 1', (keyspace, args) => remove(keyspace, args, 'score')),
+  command(379, 'ZREMRANGEBYLEX', 4, 'write', '1 1 1', (keyspace, args) => remove(keyspace, args, 'lex')),
 ];
 
 const NOT_A_SCORE = new ErrorReply('ERR min or max is not a float');
@@ -60,15 +60,15 @@ interface Positions {
 type Find = (set: SortedSet, isReverse: boolean) => Positions;
 
 function rangeCommand(code: number, name: string, fixed: Fixed): Command {
-  return command(code, name, -4, 'readonly', '1 1 1', (store, args) => range(store, args, fixed));
+  return command(code, name, -4, 'readonly', '1 1 1', (keyspace, args) => range(keyspace, args, fixed));
 }
 
-function range(store: Store, args: readonly string[], fixed: Fixed): Reply | LongWork {
+function range(keyspace: Keyspace, args: readonly string[], fixed: Fixed): Reply | LongWork {
   const options = parseOptions(args, 3, fixed, 'WITHSCORES');
   if (options instanceof ErrorReply) return options;
   const find = parseRange(options, args[1] as string, args[2] as string);
   if (find instanceof ErrorReply) return find;
-  const set = new SortedSet(store, args[0] as string);
+  const set = new SortedSet(keyspace, args[0] as string);
   const { from, to } = limited(find(set, options.isReverse), options);
   const { isReverse, withScores } = options;
   const read = (first: number, end: number): ReplyPart =>
@@ -76,7 +76,7 @@ function range(store: Store, args: readonly string[], fixed: Fixed): Reply | Lon
       ? rangeReply(set, to - end, to - first, -1, withScores)
       : rangeReply(set, from + first, from + end, 1, withScores);
   return answerRange(
-    store,
+    keyspace,
     to - from,
     set.bytesBetween(from, to),
     read,
@@ -97,28 +97,28 @@ export function rangeReply(
 }
 
 /** `ZRANGESTORE destination source start stop` and options. */
-function storeRange(store: Store, args: readonly string[]): Reply | LongWork {
+function storeRange(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
   const options = parseOptions(args, 4, {});
   if (options instanceof ErrorReply) return options;
   const find = parseRange(options, args[2] as string, args[3] as string);
   if (find instanceof ErrorReply) return find;
-  const set = new SortedSet(store, args[1] as string);
+  const set = new SortedSet(keyspace, args[1] as string);
   const { from, to } = limited(find(set, options.isReverse), options);
   const cost = (to - from) * COST.sortedChange + set.bytesBetween(from, to) * COST.hashedByte;
-  return new LongWork(cost, storeSorted(store, args[0] as string, set.between(from, to)));
+  return new LongWork(cost, storeSorted(keyspace, args[0] as string, set.between(from, to)));
 }
 
-function count(store: Store, args: readonly string[], by: By): Reply {
+function count(keyspace: Keyspace, args: readonly string[], by: By): Reply {
   const find = parseLimits(by, args[1] as string, args[2] as string);
   if (find instanceof ErrorReply) return find;
-  const { from, to } = find(new SortedSet(store, args[0] as string), false);
+  const { from, to } = find(new SortedSet(keyspace, args[0] as string), false);
   return Math.max(0, to - from);
 }
 
-function remove(store: Store, args: readonly string[], by: By): Reply | LongWork {
+function remove(keyspace: Keyspace, args: readonly string[], by: By): Reply | LongWork {
   const find = parseLimits(by, args[1] as string, args[2] as string);
   if (find instanceof ErrorReply) return find;
-  const set = new SortedSet(store, args[0] as string);
+  const set = new SortedSet(keyspace, args[0] as string);
   const { from, to } = find(set, false);
   if (from >= to) return 0;
   return new LongWork(set.removalSize(from, to) * COST.sortedChange, removeRange(set, from, to));

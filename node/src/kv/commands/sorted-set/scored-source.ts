@@ -2,7 +2,7 @@
 import { openSet } from '../../collections/set.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
 import type { ScoredMember } from '../../collections/sorted/sorted-members.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 
 export interface ScoredSource {
   readonly length: number;
@@ -12,9 +12,9 @@ export interface ScoredSource {
 }
 
 /** An absent key is an empty one. Refuses the command if the value has another type. */
-export function openScored(store: Store, key: string): ScoredSource {
-  if (store.find(key)?.type === 'set') return openUnscored(store, key);
-  const set = new SortedSet(store, key);
+export function openScored(keyspace: Keyspace, key: string): ScoredSource {
+  if (keyspace.find(key)?.type === 'set') return openUnscored(keyspace, key);
+  const set = new SortedSet(keyspace, key);
   return {
     length: set.length,
     bytes: set.bytes,
@@ -23,8 +23,8 @@ export function openScored(store: Store, key: string): ScoredSource {
   };
 }
 
-function openUnscored(store: Store, key: string): ScoredSource {
-  const set = openSet(store, key);
+function openUnscored(keyspace: Keyspace, key: string): ScoredSource {
+  const set = openSet(keyspace, key);
   return {
     length: set.length,
     bytes: set.bytes,

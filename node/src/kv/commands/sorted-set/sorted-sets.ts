@@ -10,7 +10,7 @@ import { STRING_BYTES_MAX } from '../../limits.ts';
 import { Double, ErrorReply, NULL_ARRAY, PairsReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import { poppedBytesMax } from '../../execution/reply-size.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { answerChoice, parseChoice } from '../support/random-choice.ts';
 import { NOTHING_FOUND, parseScan, refuseCursor, refuseSteps, workOf } from '../support/scan-options.ts';
 import { changeEach, COST, type LongWork, refuseCost, REPLY_TOO_LONG } from '../../execution/long-work.ts';
@@ -19,13 +19,15 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
   command(352, 'ZADD', -4, 'write denyoom fast', '1 1 1', add),
   command(353, 'ZINCRBY', 4, 'write denyoom fast', '1 1 1', increaseBy),
   command(354, 'ZREM', -3, 'write fast', '1 1 1', remove),
-  command(355, 'ZCARD', 2, 'readonly fast', '1 1 1', (store, args) => openSorted(store, args).length),
+  command(355, 'ZCARD', 2, 'readonly fast', '1 1 1', (keyspace, args) => openSorted(keyspace, args).length),
   command(356, 'ZSCORE', 3, 'readonly fast', '1 1 1', score),
   command(357, 'ZMSCORE', -3, 'readonly fast', '1 1 1', scores),
-  command(358, 'ZRANK', -3, 'readonly fast', '1 1 1', (store, args) => rank(store, args, 'zrank')),
-  command(359, 'ZREVRANK', -3, 'readonly fast', '1 1 1', (store, args) => rank(store, args, 'zrevrank')),
-  command(360, 'ZPOPMIN', -2, 'write fast', '1 1 1', (store, args) => pop(store, args, 'MIN')),
-  command(361, 'ZPOPMAX', -2, 'write fast', '1 1 1', (store, args) => pop(store, args, 'MAX')),
+  command(358, 'ZRANK', -3, 'readonly fast', '1 1 1', (keyspace, args) => rank(keyspace, args, 'zrank')),
+  command(359, 'ZREVRANK', -3, 'readonly fast', '1 1 1', (keyspace, args) =>
+    rank(keyspace, args, 'zrevrank'),
+  ),
+  command(360, 'ZPOPMIN', -2, 'write fast', '1 1 1', (keyspace, args) => pop(keyspace, args, 'MIN')),
+  command(361, 'ZPOPMAX', -2, 'write fast', '1 1 1', (keyspace, args) => pop(keyspace, args, 'MAX')),
   command(362, 'ZMPOP', -4, 'write movablekeys', '', popFromFirst),
   command(363, 'ZRANDMEMBER', -2, 'readonly', '1 1 1', choose),
   command(364, 'ZSCAN', -3, 'readonly', '1 1 1', scan),
@@ -43,11 +45,11 @@ type AddOption = 'NX' | 'XX' | 'GT' | 'LT' | 'CH' | 'INCR';
 const ADD_OPTIONS: ReadonlySet<string> = new Set<AddOption>(['NX', 'XX', 'GT', 'LT', 'CH', 'INCR']);
 const NO_OPTIONS: ReadonlySet<AddOption> = new Set();
 
-function openSorted(store: Store, args: readonly string[]): SortedSet {
-  return new SortedSet(store, args[0] as string);
+function openSorted(keyspace: Keyspace, args: readonly string[]): SortedSet {
+  return new SortedSet(keyspace, args[0] as string);
 }
 
-function add(store: Store, args: readonly string[]): Reply | LongWork {
+function add(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
   let options = NO_OPTIONS;
   let first = 1;
   // Digits and signs come before all letters.
@@ -69,20 +71,20 @@ function add(store: Store, args: readonly string[]): Reply | LongWork {
     entries.push({ score: value, member: args[index + 1] as string });
   }
   return options.has('INCR')
-    ? increase(store, args[0] as string, entries[0] as ScoredMember, options)
-    : addAll(store, args[0] as string, entries, options);
+    ? increase(keyspace, args[0] as string, entries[0] as ScoredMember, options)
+    : addAll(keyspace, args[0] as string, entries, options);
 }
 
 /** For what adds members in other words, such as `GEOADD`, too. */
 export function addAll(
-  store: Store,
+  keyspace: Keyspace,
   key: string,
   entries: readonly ScoredMember[],
   options: ReadonlySet<AddOption>,
 ): Reply | LongWork {
   if (entries.some(({ member }) => member.length > STRING_BYTES_MAX)) return STRING_TOO_LONG;
-  const set = new SortedSet(store, key);
-  store.spend(entries.length);
+  const set = new SortedSet(keyspace, key);
+  keyspace.chargeWork(entries.length);
   return changeEach(set, entries.length, COST.sortedChange, (index) => {
     const entry = entries[index] as ScoredMember;
     const before = set.scoreOf(entry.member);
@@ -98,21 +100,21 @@ function isWanted(value: number, before: number | undefined, options: ReadonlySe
   return !(options.has('GT') && value <= before) && !(options.has('LT') && value >= before);
 }
 
-function increaseBy(store: Store, args: readonly string[]): Reply {
+function increaseBy(keyspace: Keyspace, args: readonly string[]): Reply {
   const amount = parseDouble(args[1] as string);
   if (amount === undefined) return NOT_A_FLOAT;
-  return increase(store, args[0] as string, { score: amount, member: args[2] as string }, NO_OPTIONS);
+  return increase(keyspace, args[0] as string, { score: amount, member: args[2] as string }, NO_OPTIONS);
 }
 
 /** Nil when the options say that nothing is to be done. */
 function increase(
-  store: Store,
+  keyspace: Keyspace,
   key: string,
   { member, score: amount }: ScoredMember,
   options: ReadonlySet<AddOption>,
 ): Reply {
   if (member.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
-  const set = new SortedSet(store, key);
+  const set = new SortedSet(keyspace, key);
   const before = set.scoreOf(member);
   if (before !== undefined && options.has('NX')) return null;
   const sum = before === undefined ? amount : before + amount;
@@ -123,21 +125,21 @@ function increase(
   return new Double(sum);
 }
 
-function remove(store: Store, args: readonly string[]): Reply | LongWork {
-  const set = openSorted(store, args);
-  store.spend(args.length / 2);
+function remove(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
+  const set = openSorted(keyspace, args);
+  keyspace.chargeWork(args.length / 2);
   return changeEach(set, args.length - 1, COST.sortedChange, (index) =>
     set.remove(args[index + 1] as string),
   );
 }
 
-function score(store: Store, args: readonly string[]): Reply {
-  return scoreReply(openSorted(store, args).scoreOf(args[1] as string));
+function score(keyspace: Keyspace, args: readonly string[]): Reply {
+  return scoreReply(openSorted(keyspace, args).scoreOf(args[1] as string));
 }
 
-function scores(store: Store, args: readonly string[]): Reply {
-  const set = openSorted(store, args);
-  store.spend(args.length / 8);
+function scores(keyspace: Keyspace, args: readonly string[]): Reply {
+  const set = openSorted(keyspace, args);
+  keyspace.chargeWork(args.length / 8);
   return args.slice(1).map((member) => scoreReply(set.scoreOf(member)));
 }
 
@@ -145,11 +147,11 @@ function scoreReply(value: number | undefined): Reply {
   return value === undefined ? null : new Double(value);
 }
 
-function rank(store: Store, args: readonly string[], name: 'zrank' | 'zrevrank'): Reply {
+function rank(keyspace: Keyspace, args: readonly string[], name: 'zrank' | 'zrevrank'): Reply {
   if (args.length > 3) return wrongArity(name);
   const withScore = args.length === 3;
   if (withScore && args[2]?.toUpperCase() !== 'WITHSCORE') return SYNTAX_ERROR;
-  const set = openSorted(store, args);
+  const set = openSorted(keyspace, args);
   const found = set.rankOf(args[1] as string);
   if (found === undefined) return withScore ? NULL_ARRAY : null;
   const position = name === 'zrank' ? found.rank : set.length - 1 - found.rank;
@@ -158,12 +160,12 @@ function rank(store: Store, args: readonly string[], name: 'zrank' | 'zrevrank')
 
 export type End = 'MIN' | 'MAX';
 
-function pop(store: Store, args: readonly string[], end: End): Reply {
+function pop(keyspace: Keyspace, args: readonly string[], end: End): Reply {
   if (args.length > 2) return SYNTAX_ERROR;
   const countText = args[1];
   const count = countText === undefined ? 1 : parseInteger(countText);
   if (count === undefined || count < 0) return NOT_POSITIVE;
-  const popped = take(store, openSorted(store, args), Number(count), end);
+  const popped = take(keyspace, openSorted(keyspace, args), Number(count), end);
   if (popped instanceof ErrorReply) return popped;
   // Without a count there are no pairs in RESP3 either.
   return countText === undefined ? popped.flat() : new PairsReply(popped);
@@ -195,13 +197,13 @@ export function parseMultiPop(args: readonly string[], from: number): MultiPop |
   return { keys: args.slice(from + 1, endAt), end, count: count ?? 1 };
 }
 
-function popFromFirst(store: Store, args: readonly string[]): Reply {
+function popFromFirst(keyspace: Keyspace, args: readonly string[]): Reply {
   const request = parseMultiPop(args, 0);
   if (request instanceof ErrorReply) return request;
   for (const key of request.keys) {
-    const set = new SortedSet(store, key);
+    const set = new SortedSet(keyspace, key);
     if (set.length === 0) continue;
-    const popped = take(store, set, request.count, request.end);
+    const popped = take(keyspace, set, request.count, request.end);
     return popped instanceof ErrorReply ? popped : [key, popped];
   }
   return NULL_ARRAY;
@@ -209,7 +211,7 @@ function popFromFirst(store: Store, args: readonly string[]): Reply {
 
 /** Removes members from one end, the outermost first, and leaves so many that are farther out. */
 export function take(
-  store: Store,
+  keyspace: Keyspace,
   set: SortedSet,
   countMax: number,
   end: End,
@@ -220,7 +222,7 @@ export function take(
   const bytes = set.bytesBetween(from, from + count);
   if (bytes > poppedBytesMax(count)) return REPLY_TOO_LONG;
   const refusal = refuseCost(
-    store,
+    keyspace,
     count * COST.read + set.removalSize(from, from + count) * COST.change + bytes * COST.byte,
   );
   if (refusal !== undefined) return refusal;
@@ -235,14 +237,14 @@ export function pairReply(entry: ScoredMember): [Reply, Reply] {
 }
 
 /** With a negative count members may come more than once. */
-function choose(store: Store, args: readonly string[], context: Context): Reply | LongWork {
+function choose(keyspace: Keyspace, args: readonly string[], context: Context): Reply | LongWork {
   if (args.length === 1) {
-    const set = openSorted(store, args);
+    const set = openSorted(keyspace, args);
     return set.length === 0 ? null : set.at(Math.floor(context.random * set.length)).member;
   }
   const choice = parseChoice(args, 'WITHSCORES');
   if (choice instanceof ErrorReply) return choice;
-  const set = openSorted(store, args);
+  const set = openSorted(keyspace, args);
   return answerChoice(
     {
       length: set.length,
@@ -256,10 +258,10 @@ function choose(store: Store, args: readonly string[], context: Context): Reply 
   );
 }
 
-function scan(store: Store, args: readonly string[]): Reply {
+function scan(keyspace: Keyspace, args: readonly string[]): Reply {
   const refusal = refuseCursor(args[1] as string);
   if (refusal !== undefined) return refusal;
-  const set = openSorted(store, args);
+  const set = openSorted(keyspace, args);
   if (set.length === 0) return NOTHING_FOUND;
   const options = parseScan(args, 1);
   if (options instanceof ErrorReply) return options;
@@ -269,6 +271,6 @@ function scan(store: Store, args: readonly string[]): Reply {
     if (options.glob !== undefined && !options.glob.matches(entry.member)) continue;
     found.push(entry.member, doubleText(entry.score));
   }
-  store.spend(entries.length / 16 + workOf(options.glob));
+  keyspace.chargeWork(entries.length / 16 + workOf(options.glob));
   return refuseSteps(options.glob) ?? [String(cursor), found];
 }

@@ -8,7 +8,7 @@ import { REPLY_BYTES_MAX, STREAM_ENTRIES_DELIVERED_MAX } from '../../limits.ts';
 import { RefusedCommand } from '../../execution/refused-command.ts';
 import { ErrorReply, limitError } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { refuseChanges } from '../support/element-limits.ts';
 import { consumerNamed, DeliveryBudget, endDelivery, oneMoreDelivery, openGroup } from './delivery.ts';
 import { idleMs } from './pending.ts';
@@ -36,12 +36,12 @@ const TOO_MANY_CLAIMS = limitError(
   `ERR too many entries: XCLAIM claims at most ${STREAM_ENTRIES_DELIVERED_MAX} entries or ${REPLY_BYTES_MAX / 2} bytes at a time`,
 );
 
-export function claim(store: Store, args: readonly string[], { nowMs }: Context): Reply {
+export function claim(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): Reply {
   const [key = '', groupName = '', consumerName = '', idleText = ''] = args;
-  const open = openGroup(store, key, groupName);
+  const open = openGroup(keyspace, key, groupName);
   const { stream, group } = open;
   const idleMsMin = integerArgument(idleText, 'min-idle-time argument for XCLAIM');
-  const refusal = refuseChanges(store, args.length - 4);
+  const refusal = refuseChanges(keyspace, args.length - 4);
   if (refusal !== undefined) return refusal;
   const ids = leadingIds(args.slice(4));
   const options = parseClaimOptions(args.slice(4 + ids.length), nowMs);
@@ -49,12 +49,12 @@ export function claim(store: Store, args: readonly string[], { nowMs }: Context)
   const { isForced, isIdOnly, deliveredMs, lastId } = options;
   if (lastId > group.position.lastId) group.moveTo({ ...group.position, lastId });
   const consumer = consumerNamed(open, consumerName, nowMs);
-  const budget = new DeliveryBudget(store);
+  const budget = new DeliveryBudget(keyspace);
   const claimed: Reply[] = [];
   for (const id of ids) {
     if (budget.entriesLeft === 0) {
       // The commands that follow may rely on all entries having been claimed.
-      if (store.rollsBackAtLimit) return TOO_MANY_CLAIMS;
+      if (keyspace.atomicUnit.rollsBackAtLimit) return TOO_MANY_CLAIMS;
       break;
     }
     const pending = group.pending(id);
@@ -71,7 +71,7 @@ export function claim(store: Store, args: readonly string[], { nowMs }: Context)
   return claimed;
 }
 
-export function claimIdle(store: Store, args: readonly string[], { nowMs }: Context): Reply {
+export function claimIdle(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): Reply {
   const [key = '', groupName = '', consumerName = '', idleText = '', startText = ''] = args;
   const idleMsMin = integerArgument(idleText, 'min-idle-time argument for XAUTOCLAIM');
   const start = parseBound(startText, FIRST_ID);
@@ -79,7 +79,7 @@ export function claimIdle(store: Store, args: readonly string[], { nowMs }: Cont
   const options = parseScanOptions(args.slice(5));
   if (options instanceof ErrorReply) return options;
   const { count, isIdOnly } = options;
-  const open = openGroup(store, key, groupName);
+  const open = openGroup(keyspace, key, groupName);
   const { stream, group } = open;
   const consumer = consumerNamed(open, consumerName, nowMs);
   const looksMax = Math.min(count * LOOKS_PER_ENTRY, STREAM_ENTRIES_DELIVERED_MAX);
@@ -88,8 +88,8 @@ export function claimIdle(store: Store, args: readonly string[], { nowMs }: Cont
     .pendingFrom(start)
     .take(looksMax + 1)
     .toArray();
-  store.spend(candidates.length / 2);
-  const budget = new DeliveryBudget(store);
+  keyspace.chargeWork(candidates.length / 2);
+  const budget = new DeliveryBudget(keyspace);
   const claimed: Reply[] = [];
   const deleted: Reply[] = [];
   let looks = 0;

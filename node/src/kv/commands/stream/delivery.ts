@@ -6,7 +6,7 @@ import { addIntegers, type Integer } from '../../../redis/integer.ts';
 import { COPIED_BYTES, REPLY_BYTES_MAX, STREAM_ENTRIES_DELIVERED_MAX } from '../../limits.ts';
 import { RefusedCommand } from '../../execution/refused-command.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 
 export interface OpenGroup {
   readonly stream: Stream;
@@ -14,8 +14,8 @@ export interface OpenGroup {
 }
 
 /** Ends the command with an error when there is no such group. `where` ends its text. */
-export function openGroup(store: Store, key: string, name: string, where = ''): OpenGroup {
-  const stream = new Stream(store, key);
+export function openGroup(keyspace: Keyspace, key: string, name: string, where = ''): OpenGroup {
+  const stream = new Stream(keyspace, key);
   const group = stream.group(name);
   if (group !== undefined) return { stream, group };
   throw new RefusedCommand(
@@ -48,13 +48,13 @@ export function oneMoreDelivery({ deliveries }: Pick<PendingEntry, 'deliveries'>
 
 /** What one command may still deliver. When it is used up the command answers with what it has, and the next one gets the rest. */
 export class DeliveryBudget {
-  readonly #store: Store;
+  readonly #keyspace: Keyspace;
   #entries = STREAM_ENTRIES_DELIVERED_MAX;
   /** The other half is for the entry that exceeds it: what is delivered must fit into the reply. */
   #bytes = REPLY_BYTES_MAX / 2;
 
-  constructor(store: Store) {
-    this.#store = store;
+  constructor(keyspace: Keyspace) {
+    this.#keyspace = keyspace;
   }
 
   get entriesLeft(): number {
@@ -66,7 +66,7 @@ export class DeliveryBudget {
     const bytes = entry?.fields.reduce((sum, text) => sum + text.length + FIELD_BYTES, 0) ?? 0;
     this.#entries -= 1;
     this.#bytes -= bytes;
-    this.#store.spend(2 + bytes / COPIED_BYTES);
+    this.#keyspace.chargeWork(2 + bytes / COPIED_BYTES);
   }
 }
 

@@ -4,12 +4,12 @@ import type { Consumer, StreamGroup } from '../../collections/stream/stream-grou
 import { FIRST_ID, idText } from '../../collections/stream/stream-id.ts';
 import { MapReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { lagOf } from './lag.ts';
 import { idleMs, ListingBudget } from './pending.ts';
 
-export function aboutGroups(store: Store, stream: Stream): Reply {
-  const budget = new ListingBudget(store);
+export function aboutGroups(keyspace: Keyspace, stream: Stream): Reply {
+  const budget = new ListingBudget(keyspace);
   return Array.from(
     stream.groups(),
     (group) =>
@@ -22,8 +22,8 @@ export function aboutGroups(store: Store, stream: Stream): Reply {
   );
 }
 
-export function aboutConsumers(store: Store, group: StreamGroup, nowMs: number): Reply {
-  const budget = new ListingBudget(store);
+export function aboutConsumers(keyspace: Keyspace, group: StreamGroup, nowMs: number): Reply {
+  const budget = new ListingBudget(keyspace);
   return Array.from(
     group.consumers(),
     (consumer) =>
@@ -37,8 +37,8 @@ export function aboutConsumers(store: Store, group: StreamGroup, nowMs: number):
 }
 
 /** With at most `count` pending entries of each group and each consumer. */
-export function groupsInFull(store: Store, stream: Stream, count: number): Reply {
-  const budget = new ListingBudget(store);
+export function groupsInFull(keyspace: Keyspace, stream: Stream, count: number): Reply {
+  const budget = new ListingBudget(keyspace);
   return Array.from(stream.groups(), (group) => {
     const pending = Array.from(group.pendingFrom(FIRST_ID).take(count), (entry) => [
       idText(entry.id),

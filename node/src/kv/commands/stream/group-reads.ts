@@ -7,7 +7,7 @@ import { COPIED_BYTES, STREAM_ENTRIES_DELIVERED_MAX, STRING_BYTES_MAX } from '..
 import { RefusedCommand } from '../../execution/refused-command.ts';
 import { ErrorReply, KeyedReply, limitError, NULL_ARRAY } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { GroupWaitPlan } from '../../state/waits.ts';
 import {
   consumerNamed,
@@ -40,10 +40,10 @@ interface Delivery extends OpenGroup {
 }
 
 /** With `BLOCK` it answers at once, too, as in a transaction. */
-export function readGroup(store: Store, args: readonly string[], { nowMs }: Context): Reply {
+export function readGroup(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): Reply {
   const request = parseGroupRead(args);
   if (request instanceof ErrorReply) return request;
-  return deliver(store, request, nowMs, () => 0) ?? NULL_ARRAY;
+  return deliver(keyspace, request, nowMs, () => 0) ?? NULL_ARRAY;
 }
 
 export function waiting(args: readonly string[]): GroupWaitPlan | ErrorReply | undefined {
@@ -57,13 +57,13 @@ export function waiting(args: readonly string[]): GroupWaitPlan | ErrorReply | u
     end: groupName,
     count,
     timeoutMs: blockMs,
-    length: (store, key) => {
-      const stream = store.find(key)?.type === 'stream' ? new Stream(store, key) : undefined;
+    length: (keyspace, key) => {
+      const stream = keyspace.find(key)?.type === 'stream' ? new Stream(keyspace, key) : undefined;
       const group = stream?.group(groupName);
       if (stream === undefined || group === undefined) return Number.POSITIVE_INFINITY;
       return stream.length - stream.countThrough(group.position.lastId);
     },
-    read: (store, nowMs, offered) => deliver(store, request, nowMs, offered),
+    read: (keyspace, nowMs, offered) => deliver(keyspace, request, nowMs, offered),
   };
 }
 
@@ -83,7 +83,7 @@ function parseGroupRead(args: readonly string[]): GroupRead | ErrorReply {
 
 /** Undefined when there is nothing to deliver. */
 function deliver(
-  store: Store,
+  keyspace: Keyspace,
   request: GroupRead,
   nowMs: number,
   offered: (key: string) => number,
@@ -91,15 +91,15 @@ function deliver(
   const { keys, idTexts, groupName, consumerName, count, isAcknowledged } = request;
   // All that can fail comes before the first change.
   const starts = keys.map((key, index) => {
-    openGroup(store, key, groupName, ' in XREADGROUP with GROUP option');
+    openGroup(keyspace, key, groupName, ' in XREADGROUP with GROUP option');
     return parseStart(idTexts[index] as string);
   });
-  store.spend(keys.length * (4 + (groupName.length + consumerName.length) / COPIED_BYTES));
-  const budget = new DeliveryBudget(store);
+  keyspace.chargeWork(keys.length * (4 + (groupName.length + consumerName.length) / COPIED_BYTES));
+  const budget = new DeliveryBudget(keyspace);
   const found: [string, Reply][] = [];
   for (const [index, key] of keys.entries()) {
     // Opened anew, since a key may be named twice.
-    const open = openGroup(store, key, groupName);
+    const open = openGroup(keyspace, key, groupName);
     const consumer = consumerNamed(open, consumerName, nowMs);
     const delivery = { stream: open.stream, group: open.group, consumer, count, budget, nowMs };
     const start = starts[index];

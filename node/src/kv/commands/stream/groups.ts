@@ -8,7 +8,7 @@ import { NOT_AN_INTEGER } from '../../error-replies.ts';
 import { type Integer, parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply, OK, Status } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { refuseChanges } from '../support/element-limits.ts';
 import { claim, claimIdle } from './claims.ts';
 import { readGroup, waiting } from './group-reads.ts';
@@ -68,16 +68,16 @@ export function createsInGroup([subcommand = '']: readonly string[]): boolean {
   return subcommand.toLowerCase().startsWith('create');
 }
 
-function manage(store: Store, args: readonly string[], { nowMs }: Context): Reply {
+function manage(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): Reply {
   const subcommand = parseSubcommand('XGROUP', ARITIES, args);
   if (subcommand instanceof ErrorReply) return subcommand;
   if (subcommand === 'help') return HELP;
   const options = parseOptions(subcommand, args);
   if (options instanceof ErrorReply) return options;
   const [, key = '', name = '', operand = ''] = args;
-  const stream = new Stream(store, key);
+  const stream = new Stream(keyspace, key);
   if (!stream.exists && !options.createsStream) return NO_STREAM;
-  store.spend(4);
+  keyspace.chargeWork(4);
   if (subcommand === 'create') return create(stream, name, operand, options);
   const group = stream.group(name);
   if (group === undefined) return subcommand === 'destroy' ? 0 : noSuchGroup(args);
@@ -87,7 +87,7 @@ function manage(store: Store, args: readonly string[], { nowMs }: Context): Repl
     case 'createconsumer':
       return createConsumer(stream, group, operand, nowMs);
     case 'delconsumer':
-      return deleteConsumer(store, stream, group, operand);
+      return deleteConsumer(keyspace, stream, group, operand);
     default:
       group.destroy();
       stream.save();
@@ -136,11 +136,11 @@ function createConsumer(stream: Stream, group: StreamGroup, name: string, nowMs:
   return 1;
 }
 
-function deleteConsumer(store: Store, stream: Stream, group: StreamGroup, name: string): Reply {
+function deleteConsumer(keyspace: Keyspace, stream: Stream, group: StreamGroup, name: string): Reply {
   const consumer = group.consumer(name);
   if (consumer === undefined) return 0;
   const count = group.pendingCount(consumer);
-  const refusal = count === group.pendingCount() ? undefined : refuseChanges(store, count);
+  const refusal = count === group.pendingCount() ? undefined : refuseChanges(keyspace, count);
   if (refusal !== undefined) return refusal;
   group.deleteConsumer(consumer);
   stream.save();

@@ -6,7 +6,7 @@ import { NO_SUCH_KEY, NOT_AN_INTEGER } from '../../error-replies.ts';
 import { parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply, MapReply, Status } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { aboutConsumers, aboutGroups, groupsInFull } from './group-info.ts';
 import { entriesOf, entryReply } from './reads.ts';
 import { type Arities, noSuchGroup, parseSubcommand, wrongOptions } from './subcommands.ts';
@@ -34,24 +34,24 @@ const ARITIES: Arities = {
   consumers: [2, 2],
 };
 
-export function about(store: Store, args: readonly string[], { nowMs }: Context): Reply {
+export function about(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): Reply {
   const subcommand = parseSubcommand('XINFO', ARITIES, args);
   if (subcommand instanceof ErrorReply) return subcommand;
   if (subcommand === 'help') return HELP;
-  const stream = new Stream(store, args[1] as string);
+  const stream = new Stream(keyspace, args[1] as string);
   if (!stream.exists) return NO_SUCH_KEY;
-  if (subcommand === 'stream') return aboutStream(store, stream, args);
-  if (subcommand === 'groups') return aboutGroups(store, stream);
+  if (subcommand === 'stream') return aboutStream(keyspace, stream, args);
+  if (subcommand === 'groups') return aboutGroups(keyspace, stream);
   const group = stream.group(args[2] as string);
-  return group === undefined ? noSuchGroup(args) : aboutConsumers(store, group, nowMs);
+  return group === undefined ? noSuchGroup(args) : aboutConsumers(keyspace, group, nowMs);
 }
 
-function aboutStream(store: Store, stream: Stream, args: readonly string[]): Reply {
+function aboutStream(keyspace: Keyspace, stream: Stream, args: readonly string[]): Reply {
   const options = args.slice(2).map((word) => word.toUpperCase());
   if (options.length === 0) {
     const [first, last] = [stream.at(0), stream.at(stream.length - 1)];
     return new MapReply([
-      ...figures(store, stream),
+      ...figures(keyspace, stream),
       ['groups', stream.groupCount],
       ['first-entry', first === undefined ? null : entryReply(first)],
       ['last-entry', last === undefined ? null : entryReply(last)],
@@ -64,16 +64,16 @@ function aboutStream(store: Store, stream: Stream, args: readonly string[]): Rep
   // 0 is all of them.
   const countMax = count === 0 ? Number.POSITIVE_INFINITY : count < 0 ? FULL_COUNT : Number(count);
   return new MapReply([
-    ...figures(store, stream),
-    ['entries', entriesOf(store, stream, 0, Math.min(stream.length, countMax), 1)],
-    ['groups', groupsInFull(store, stream, Math.min(countMax, Number.MAX_SAFE_INTEGER))],
+    ...figures(keyspace, stream),
+    ['entries', entriesOf(keyspace, stream, 0, Math.min(stream.length, countMax), 1)],
+    ['groups', groupsInFull(keyspace, stream, Math.min(countMax, Number.MAX_SAFE_INTEGER))],
   ]);
 }
 
 /** Redis keeps entries in a tree of blocks. Here they are those by which `~` trims. */
-function figures(store: Store, stream: Stream): (readonly [string, Reply])[] {
+function figures(keyspace: Keyspace, stream: Stream): (readonly [string, Reply])[] {
   const { length, added } = stream;
-  const size = blockEntries(store);
+  const size = blockEntries(keyspace);
   const blocks = length === 0 ? 0 : Math.ceil((placeInBlock(stream, size) + length) / size);
   return [
     ['length', length],

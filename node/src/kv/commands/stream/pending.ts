@@ -8,7 +8,7 @@ import { type Integer, parseInteger } from '../../../redis/integer.ts';
 import { COPIED_BYTES, COST_AT_ONCE_MAX, REPLY_BYTES_MAX, STREAM_ENTRIES_READ_MAX } from '../../limits.ts';
 import { ErrorReply, limitError, NULL_ARRAY } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { refuseChanges } from '../support/element-limits.ts';
 import { openGroup } from './delivery.ts';
 import { parseBound, TOO_MANY_BYTES, TOO_MANY_ENTRIES } from './reads.ts';
@@ -24,19 +24,19 @@ interface PendingRange {
 
 /** Counts the groups, consumers and pending entries that a read lists, and ends it with an error when they are too many or too long. */
 export class ListingBudget {
-  readonly #store: Store;
+  readonly #keyspace: Keyspace;
   #items = 0;
   #bytes = 0;
 
-  constructor(store: Store) {
-    this.#store = store;
+  constructor(keyspace: Keyspace) {
+    this.#keyspace = keyspace;
   }
 
   /** Accounts for an item by its name, and returns the name. */
   listed(name: string): string {
     this.#items += 1;
     this.#bytes += name.length;
-    this.#store.spend(1 + name.length / COPIED_BYTES);
+    this.#keyspace.chargeWork(1 + name.length / COPIED_BYTES);
     if (this.#items > STREAM_ENTRIES_READ_MAX) throw TOO_MANY_ENTRIES;
     if (this.#bytes > REPLY_BYTES_MAX) throw TOO_MANY_BYTES;
     return name;
@@ -48,35 +48,35 @@ export function idleMs(sinceMs: number, nowMs: number): number {
   return Math.max(0, nowMs - sinceMs);
 }
 
-export function acknowledge(store: Store, [key = '', name = '', ...idTexts]: readonly string[]): Reply {
-  const stream = new Stream(store, key);
+export function acknowledge(keyspace: Keyspace, [key = '', name = '', ...idTexts]: readonly string[]): Reply {
+  const stream = new Stream(keyspace, key);
   const group = stream.group(name);
   if (group === undefined) return 0;
-  const refusal = refuseChanges(store, idTexts.length);
+  const refusal = refuseChanges(keyspace, idTexts.length);
   if (refusal !== undefined) return refusal;
   const ids = idTexts.map((text) => parseId(text));
   if (ids.includes(undefined)) return NOT_AN_ID;
   const count = ids.filter((id) => group.acknowledge(id as StreamId)).length;
-  store.spend(count);
+  keyspace.chargeWork(count);
   if (count > 0) stream.save();
   return count;
 }
 
 export function listPending(
-  store: Store,
+  keyspace: Keyspace,
   [key = '', name = '', ...words]: readonly string[],
   { nowMs }: Context,
 ): Reply {
   const range = words.length === 0 ? undefined : parseRange(words);
   if (range instanceof ErrorReply) return range;
-  const { group } = openGroup(store, key, name);
-  return range === undefined ? summary(store, group) : listRange(store, group, range, nowMs);
+  const { group } = openGroup(keyspace, key, name);
+  return range === undefined ? summary(keyspace, group) : listRange(keyspace, group, range, nowMs);
 }
 
-function summary(store: Store, group: StreamGroup): Reply {
+function summary(keyspace: Keyspace, group: StreamGroup): Reply {
   const [first] = group.pendingFrom(FIRST_ID);
   if (first === undefined) return [0, null, null, NULL_ARRAY];
-  const budget = new ListingBudget(store);
+  const budget = new ListingBudget(keyspace);
   const owners: Reply[] = [];
   for (const consumer of group.consumers()) {
     const name = budget.listed(consumer.name);
@@ -86,11 +86,11 @@ function summary(store: Store, group: StreamGroup): Reply {
   return [group.pendingCount(), idText(first.id), idText(group.lastPendingId as StreamId), owners];
 }
 
-function listRange(store: Store, group: StreamGroup, range: PendingRange, nowMs: number): Reply {
+function listRange(keyspace: Keyspace, group: StreamGroup, range: PendingRange, nowMs: number): Reply {
   const { first, last, count, idleMsMin, consumerName } = range;
   const consumer = consumerName === undefined ? undefined : group.consumer(consumerName);
   if (consumer === undefined && consumerName !== undefined) return [];
-  const budget = new ListingBudget(store);
+  const budget = new ListingBudget(keyspace);
   // Those of one consumer are looked up one by one.
   const looksMax = consumer === undefined ? COST_AT_ONCE_MAX / 2 : STREAM_ENTRIES_READ_MAX;
   const found: Reply[] = [];
@@ -98,7 +98,7 @@ function listRange(store: Store, group: StreamGroup, range: PendingRange, nowMs:
   for (const pending of group.pendingFrom(first, consumer)) {
     if (found.length >= count || pending.id > last) break;
     looks += 1;
-    store.spend(STREAM_ENTRIES_READ_MAX / looksMax);
+    keyspace.chargeWork(STREAM_ENTRIES_READ_MAX / looksMax);
     if (looks > looksMax)
       return limitError(
         `ERR too many entries: XPENDING looks at ${looksMax} at most, use a narrower range or XAUTOCLAIM`,

@@ -16,7 +16,7 @@ import { RefusedCommand } from '../../execution/refused-command.ts';
 import { ErrorReply, KeyedReply, limitError, NULL_ARRAY } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import { refuseOverBudget } from '../../execution/reply-size.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { WatchPlan } from '../../declaration/command.ts';
 import { NOT_AN_ID } from './trim.ts';
 import { answerRange, COST, type LongWork } from '../../execution/long-work.ts';
@@ -38,7 +38,7 @@ const ID_OF_GROUPS = new ErrorReply(
 const NOT_A_TIMEOUT = new ErrorReply('ERR timeout is not an integer or out of range');
 const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
 
-export function range(store: Store, args: readonly string[], direction: 1 | -1): Reply | LongWork {
+export function range(keyspace: Keyspace, args: readonly string[], direction: 1 | -1): Reply | LongWork {
   const [start, end] = direction === 1 ? [args[1], args[2]] : [args[2], args[1]];
   const first = parseBound(start as string, FIRST_ID);
   if (first instanceof ErrorReply) return first;
@@ -51,7 +51,7 @@ export function range(store: Store, args: readonly string[], direction: 1 | -1):
     if (parsed === undefined) return NOT_AN_INTEGER;
     count = Math.max(0, Number(parsed));
   }
-  const stream = new Stream(store, args[0] as string);
+  const stream = new Stream(keyspace, args[0] as string);
   if (!stream.exists) return [];
   if (count === 0) return NULL_ARRAY;
   const from = stream.countBefore(first);
@@ -64,7 +64,7 @@ export function range(store: Store, args: readonly string[], direction: 1 | -1):
       .take(stop - begin)
       .map(entryReply)
       .toArray();
-  return answerRange(store, found, stream.bytesBetween(lowest, lowest + found), readPart, ENTRY_COST);
+  return answerRange(keyspace, found, stream.bytesBetween(lowest, lowest + found), readPart, ENTRY_COST);
 }
 
 /** An end of a range. `(` excludes the id itself. */
@@ -80,14 +80,14 @@ export function parseBound(text: string, edge: StreamId): StreamId | ErrorReply 
 
 /** `count` entries from a position on, or down from it. Ends the command with an error when they are too many or too long. */
 export function entriesOf(
-  store: Store,
+  keyspace: Keyspace,
   stream: Stream,
   position: number,
   count: number,
   direction: 1 | -1,
 ): Reply[] {
   if (count > STREAM_ENTRIES_READ_MAX) throw TOO_MANY_ENTRIES;
-  store.spend(count / 4);
+  keyspace.chargeWork(count / 4);
   const entries: Reply[] = [];
   if (count === 0) return entries;
   const from = direction === 1 ? position : position - count + 1;
@@ -121,20 +121,20 @@ export interface ReadRequest {
  * What came behind an id, in each stream that has something. With `BLOCK` it answers at once, too, as in a transaction: a replica whose client
  * waits executes it again when a stream has grown.
  */
-export function read(store: Store, args: readonly string[]): Reply {
+export function read(keyspace: Keyspace, args: readonly string[]): Reply {
   const request = parseRead(args, 'xread');
   if (request instanceof ErrorReply) return request;
   const { keys, idTexts, count } = request;
   const streams: { readonly key: string; readonly stream: Stream; readonly id: StreamId }[] = [];
   for (const [index, key] of keys.entries()) {
-    const stream = new Stream(store, key);
+    const stream = new Stream(keyspace, key);
     const text = idTexts[index] as string;
     if (text === '>') return ID_OF_GROUPS;
     const id = text === '$' ? stream.lastId : parseId(text);
     if (id === undefined) return NOT_AN_ID;
     streams.push({ key, stream, id });
   }
-  store.spend(keys.length);
+  keyspace.chargeWork(keys.length);
   const found: { key: string; stream: Stream; position: number; length: number }[] = [];
   let bytes = 0;
   let left = STREAM_ENTRIES_READ_MAX;
@@ -146,13 +146,13 @@ export function read(store: Store, args: readonly string[]): Reply {
     if (left < 0) throw TOO_MANY_ENTRIES;
     bytes += stream.bytesBetween(position, position + length);
     if (bytes > REPLY_BYTES_MAX) throw TOO_MANY_BYTES;
-    const refusal = refuseOverBudget(store, bytes);
+    const refusal = refuseOverBudget(keyspace, bytes);
     if (refusal !== undefined) return refusal;
     found.push({ key, stream, position, length });
   }
   if (found.length === 0) return NULL_ARRAY;
   return new KeyedReply(
-    found.map(({ key, stream, position, length }) => [key, entriesOf(store, stream, position, length, 1)]),
+    found.map(({ key, stream, position, length }) => [key, entriesOf(keyspace, stream, position, length, 1)]),
   );
 }
 
@@ -164,9 +164,9 @@ export function watching(args: readonly string[]): WatchPlan | undefined {
   return {
     keys,
     timeoutMs,
-    argsFrom: (store) => {
+    argsFrom: (keyspace) => {
       const ids = idTexts.map((text, index) =>
-        text === '$' ? idText(new Stream(store, keys[index] as string).lastId) : text,
+        text === '$' ? idText(new Stream(keyspace, keys[index] as string).lastId) : text,
       );
       return [...args.slice(0, -ids.length), ...ids];
     },

@@ -20,16 +20,16 @@ import { type Integer, parseInteger } from '../../../redis/integer.ts';
 import { STRING_BYTES_MAX } from '../../limits.ts';
 import { ErrorReply, limitError, OK } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { about } from './info.ts';
 import { range, read, watching } from './reads.ts';
 import { NOT_AN_ID, parseTrim, refuseTrim, trim } from './trim.ts';
 
 export const STREAM_COMMANDS: readonly Command[] = [
   command(400, 'XADD', -5, 'write denyoom fast', '1 1 1', add),
-  command(401, 'XLEN', 2, 'readonly fast', '1 1 1', (store, args) => streamOf(store, args).length),
-  command(402, 'XRANGE', -4, 'readonly', '1 1 1', (store, args) => range(store, args, 1)),
-  command(403, 'XREVRANGE', -4, 'readonly', '1 1 1', (store, args) => range(store, args, -1)),
+  command(401, 'XLEN', 2, 'readonly fast', '1 1 1', (keyspace, args) => streamOf(keyspace, args).length),
+  command(402, 'XRANGE', -4, 'readonly', '1 1 1', (keyspace, args) => range(keyspace, args, 1)),
+  command(403, 'XREVRANGE', -4, 'readonly', '1 1 1', (keyspace, args) => range(keyspace, args, -1)),
   command(404, 'XDEL', -3, 'write fast', '1 1 1', remove),
   command(405, 'XTRIM', -4, 'write', '1 1 1', shorten),
   { ...command(406, 'XREAD', -4, 'readonly blocking movablekeys', '', read), watching },
@@ -60,11 +60,11 @@ const ADDED_BELOW_LENGTH = new ErrorReply(
   'ERR The entries_added specified in XSETID is smaller than the target stream length',
 );
 
-function streamOf(store: Store, args: readonly string[]): Stream {
-  return new Stream(store, args[0] as string);
+function streamOf(keyspace: Keyspace, args: readonly string[]): Stream {
+  return new Stream(keyspace, args[0] as string);
 }
 
-function add(store: Store, args: readonly string[], context: Context): Reply {
+function add(keyspace: Keyspace, args: readonly string[], context: Context): Reply {
   const options = parseTrim(args, true);
   if (options instanceof ErrorReply) return options;
   const idArgument = args[options.end] ?? '*';
@@ -75,7 +75,7 @@ function add(store: Store, args: readonly string[], context: Context): Reply {
   const first = options.end + 1;
   if (args.length - first < 2 || (args.length - first) % 2 === 1) return wrongArity('xadd');
   if (given?.hasNumber === true && given.id === FIRST_ID) return NOT_ABOVE_ZERO;
-  const stream = streamOf(store, args);
+  const stream = streamOf(keyspace, args);
   if (!stream.exists && !options.mayCreate) return null;
   if (stream.lastId === LAST_ID) return NO_ID_LEFT;
   const id = given === undefined ? nextId(stream.lastId, context.nowMs) : chosenId(stream.lastId, given);
@@ -83,9 +83,9 @@ function add(store: Store, args: readonly string[], context: Context): Reply {
   let fields = '';
   for (let index = first; index < args.length; index += 1) fields += withLength(args[index] as string);
   if (fields.length > STRING_BYTES_MAX) return TOO_LARGE;
-  store.spend(args.length / 16);
+  keyspace.chargeWork(args.length / 16);
   stream.add(id, fields);
-  const trimmed = trim(store, stream, options);
+  const trimmed = trim(keyspace, stream, options);
   stream.save();
   stream.notify('xadd');
   if (trimmed > 0) stream.notify('xtrim');
@@ -104,24 +104,24 @@ function chosenId(lastId: StreamId, { id, hasNumber }: ParsedId): StreamId | und
   return next !== undefined && isSameTime(next, id) ? next : undefined;
 }
 
-function remove(store: Store, args: readonly string[]): Reply {
-  const stream = streamOf(store, args);
+function remove(keyspace: Keyspace, args: readonly string[]): Reply {
+  const stream = streamOf(keyspace, args);
   if (!stream.exists) return 0;
   const ids = args.slice(1).map((text) => parseId(text));
   if (ids.includes(undefined)) return NOT_AN_ID;
-  store.spend(args.length / 4);
+  keyspace.chargeWork(args.length / 4);
   const removed = ids.filter((id) => stream.delete(id as StreamId)).length;
   if (removed > 0) stream.save();
   return removed;
 }
 
-function shorten(store: Store, args: readonly string[]): Reply {
+function shorten(keyspace: Keyspace, args: readonly string[]): Reply {
   const options = parseTrim(args, false);
   if (options instanceof ErrorReply) return options;
   const refusal = refuseTrim(options, false);
   if (refusal !== undefined) return refusal;
-  const stream = streamOf(store, args);
-  const removed = trim(store, stream, options);
+  const stream = streamOf(keyspace, args);
+  const removed = trim(keyspace, stream, options);
   if (removed > 0) stream.save();
   return removed;
 }
@@ -132,11 +132,11 @@ interface Setting {
   readonly highestDeletedId: StreamId | undefined;
 }
 
-function setLastId(store: Store, args: readonly string[]): Reply {
+function setLastId(keyspace: Keyspace, args: readonly string[]): Reply {
   const setting = parseSetting(args);
   if (setting instanceof ErrorReply) return setting;
   const { id, added, highestDeletedId } = setting;
-  const stream = streamOf(store, args);
+  const stream = streamOf(keyspace, args);
   if (!stream.exists) return NO_SUCH_KEY;
   if (id < stream.highestDeletedId) return BELOW_DELETED;
   const last = stream.at(stream.length - 1);

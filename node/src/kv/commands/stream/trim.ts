@@ -4,8 +4,7 @@ import { addIntegers, parseInteger } from '../../../redis/integer.ts';
 import type { Stream } from '../../collections/stream/stream.ts';
 import { parseId, type StreamId } from '../../collections/stream/stream-id.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
-import { settingOf } from '../../state/settings.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 
 export const NOT_AN_ID = new ErrorReply('ERR Invalid stream ID specified as stream command argument');
 const TWO_BOUNDS = new ErrorReply(
@@ -76,17 +75,17 @@ export function refuseTrim(
 }
 
 /** Returns how many entries went. */
-export function trim(store: Store, stream: Stream, { bound, isByBlocks, limit }: TrimOptions): number {
+export function trim(keyspace: Keyspace, stream: Stream, { bound, isByBlocks, limit }: TrimOptions): number {
   if (bound === undefined) return 0;
   const excess = typeof bound === 'string' ? stream.countBefore(bound) : Math.max(0, stream.length - bound);
-  const count = isByBlocks ? inBlocks(stream, blockEntries(store), excess, limit) : excess;
+  const count = isByBlocks ? inBlocks(stream, blockEntries(keyspace), excess, limit) : excess;
   if (count > 0) stream.remove(0, count);
   return count;
 }
 
 /** With `~` whole blocks of so many entries go, counted from the first one there ever was. Without a size of blocks, trimming is exact. */
-export function blockEntries({ definitions }: Store): number {
-  return Math.max(1, Number(settingOf(definitions, 'stream-node-max-entries')));
+export function blockEntries(keyspace: Keyspace): number {
+  return Math.max(1, Number(keyspace.setting('stream-node-max-entries')));
 }
 
 /** The position of the first entry in its block, if none was deleted but the first ones. */

@@ -5,7 +5,7 @@ import { parseInteger } from '../../../redis/integer.ts';
 import { COMPARED_PAIRS_MAX, STEP_COST } from '../../limits.ts';
 import { LongWork, type Steps } from '../../execution/long-work.ts';
 import { ErrorReply, MapReply, type Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 
 export const SUBSEQUENCE_COMMANDS: readonly Command[] = [
   command(483, 'LCS', -3, 'readonly', '1 2 1', compare),
@@ -30,8 +30,8 @@ interface Match {
   length: number;
 }
 
-function compare(store: Store, args: readonly string[]): Reply | LongWork {
-  const [left, right] = args.slice(0, 2).map((key) => store.stringOf(key));
+function compare(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
+  const [left, right] = args.slice(0, 2).map((key) => keyspace.tryGetString(key));
   if (left === undefined || right === undefined) return NOT_STRINGS;
   const words = new Set<string>();
   let lengthMin = 0;

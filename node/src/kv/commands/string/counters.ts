@@ -7,12 +7,16 @@ import type { Integer } from '../../../redis/integer.ts';
 import { NOT_AN_INTEGER, NOT_A_FLOAT, OUT_OF_RANGE_SUM } from '../../error-replies.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 
 export const COUNTER_COMMANDS: readonly Command[] = [
-  command(20, 'INCR', 2, 'write denyoom fast', '1 1 1', (store, args) => add(store, args[0] as string, 1)),
+  command(20, 'INCR', 2, 'write denyoom fast', '1 1 1', (keyspace, args) =>
+    add(keyspace, args[0] as string, 1),
+  ),
   command(21, 'INCRBY', 3, 'write denyoom fast', '1 1 1', increaseBy),
-  command(22, 'DECR', 2, 'write denyoom fast', '1 1 1', (store, args) => add(store, args[0] as string, -1)),
+  command(22, 'DECR', 2, 'write denyoom fast', '1 1 1', (keyspace, args) =>
+    add(keyspace, args[0] as string, -1),
+  ),
   command(23, 'DECRBY', 3, 'write denyoom fast', '1 1 1', decreaseBy),
   command(24, 'INCRBYFLOAT', 3, 'write denyoom fast', '1 1 1', increaseByFloat),
 ];
@@ -20,42 +24,42 @@ export const COUNTER_COMMANDS: readonly Command[] = [
 const DECREMENT_OVERFLOW = new ErrorReply('ERR decrement would overflow');
 const INFINITE_SUM = new ErrorReply('ERR increment would produce NaN or Infinity');
 
-function increaseBy(store: Store, args: readonly string[]): Reply {
+function increaseBy(keyspace: Keyspace, args: readonly string[]): Reply {
   const amount = parseInteger(args[1] as string);
-  return amount === undefined ? NOT_AN_INTEGER : add(store, args[0] as string, amount);
+  return amount === undefined ? NOT_AN_INTEGER : add(keyspace, args[0] as string, amount);
 }
 
-function decreaseBy(store: Store, args: readonly string[]): Reply {
+function decreaseBy(keyspace: Keyspace, args: readonly string[]): Reply {
   const amount = parseInteger(args[1] as string);
   if (amount === undefined) return NOT_AN_INTEGER;
   const negated = negateInteger(amount);
-  return negated === undefined ? DECREMENT_OVERFLOW : add(store, args[0] as string, negated);
+  return negated === undefined ? DECREMENT_OVERFLOW : add(keyspace, args[0] as string, negated);
 }
 
-function add(store: Store, key: string, amount: Integer): Reply {
-  const record = store.findOf('string', key);
+function add(keyspace: Keyspace, key: string, amount: Integer): Reply {
+  const record = keyspace.findOf('string', key);
   const present = record === undefined ? 0 : parseInteger(record.value);
   if (present === undefined) return NOT_AN_INTEGER;
   const sum = addIntegers(present, amount);
   if (sum === undefined) return OUT_OF_RANGE_SUM;
-  if (record === undefined) store.put(key, String(sum), 0);
-  else store.setValue(record, String(sum));
+  if (record === undefined) keyspace.put(key, String(sum), 0);
+  else keyspace.setValue(record, String(sum));
   return sum;
 }
 
-function increaseByFloat(store: Store, args: readonly string[]): Reply {
+function increaseByFloat(keyspace: Keyspace, args: readonly string[]): Reply {
   const key = args[0] as string;
-  const record = store.findOf('string', key);
+  const record = keyspace.findOf('string', key);
   const presentText = record === undefined ? '0' : record.value;
   const amountText = args[1] as string;
   const present = parseExtended(presentText);
   const amount = parseExtended(amountText);
-  store.spend(extendedWork(presentText, present) + extendedWork(amountText, amount));
+  keyspace.chargeWork(extendedWork(presentText, present) + extendedWork(amountText, amount));
   if (present === undefined || amount === undefined) return NOT_A_FLOAT;
   const sum = addExtended(present, amount);
   if (sum === 'infinite') return INFINITE_SUM;
   const text = formatExtended(sum);
-  if (record === undefined) store.put(key, text, 0);
-  else store.setValue(record, text);
+  if (record === undefined) keyspace.put(key, text, 0);
+  else keyspace.setValue(record, text);
   return text;
 }

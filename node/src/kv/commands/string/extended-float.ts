@@ -44,7 +44,7 @@ export function parseExtended(text: string): Extended | undefined {
 }
 
 /**
- * What reading a text, adding and printing cost with it, in units of `Store.work`: large and tiny numbers are integers of thousands of
+ * What reading a text, adding and printing cost with it, in units of work: large and tiny numbers are integers of thousands of
  * digits on the way. Measured: about 0.4 ms with the extremes on both sides, 4 µs without.
  */
 export function extendedWork(text: string, value: Extended | undefined): number {

@@ -6,7 +6,7 @@ import { STRING_TOO_LONG, SYNTAX_ERROR } from '../../error-replies.ts';
 import { ErrorReply, OK } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import { readTexts } from '../../execution/reply-size.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { DEADLINE_KINDS, positiveDeadlineMs } from '../support/deadline.ts';
 import type { DeadlineKind } from '../support/deadline.ts';
 import { SINCE } from '../../../paxos/cluster-version.ts';
@@ -15,11 +15,11 @@ export const STRING_COMMANDS: readonly Command[] = [
   command(1, 'GET', 2, 'readonly fast', '1 1 1', get),
   command(2, 'SET', -3, 'write denyoom', '1 1 1', set),
   command(3, 'SETNX', 3, 'write denyoom fast', '1 1 1', setIfAbsent),
-  command(4, 'SETEX', 4, 'write denyoom', '1 1 1', (store, args, context) =>
-    setWithDeadline(store, args, context, DEADLINE_KINDS.EX, 'setex'),
+  command(4, 'SETEX', 4, 'write denyoom', '1 1 1', (keyspace, args, context) =>
+    setWithDeadline(keyspace, args, context, DEADLINE_KINDS.EX, 'setex'),
   ),
-  command(5, 'PSETEX', 4, 'write denyoom', '1 1 1', (store, args, context) =>
-    setWithDeadline(store, args, context, DEADLINE_KINDS.PX, 'psetex'),
+  command(5, 'PSETEX', 4, 'write denyoom', '1 1 1', (keyspace, args, context) =>
+    setWithDeadline(keyspace, args, context, DEADLINE_KINDS.PX, 'psetex'),
   ),
   command(6, 'GETSET', 3, 'write denyoom fast', '1 1 1', getAndSet),
   command(7, 'GETDEL', 2, 'write fast', '1 1 1', getAndDelete),
@@ -30,19 +30,19 @@ export const STRING_COMMANDS: readonly Command[] = [
   command(486, 'DELIFEQ', 3, 'write fast', '1 1 1', deleteIfEqual),
 ];
 
-function get(store: Store, args: readonly string[]): Reply {
-  return store.valueOf(args[0] as string);
+function get(keyspace: Keyspace, args: readonly string[]): Reply {
+  return keyspace.getString(args[0] as string);
 }
 
-function set(store: Store, args: readonly string[], context: Context): Reply {
+function set(keyspace: Keyspace, args: readonly string[], context: Context): Reply {
   const value = args[1] as string;
   if (value.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
-  if (args.length > 2) return setWithOptions(store, args, context);
-  store.put(args[0] as string, value, 0);
+  if (args.length > 2) return setWithOptions(keyspace, args, context);
+  keyspace.put(args[0] as string, value, 0);
   return OK;
 }
 
-function setWithOptions(store: Store, args: readonly string[], context: Context): Reply {
+function setWithOptions(keyspace: Keyspace, args: readonly string[], context: Context): Reply {
   const [key, value] = args as [string, string];
   const options = parseOptions(args, 2, SET_WORDS);
   if (options === undefined) return SYNTAX_ERROR;
@@ -52,28 +52,28 @@ function setWithOptions(store: Store, args: readonly string[], context: Context)
     if (parsed instanceof ErrorReply) return parsed;
     deadline = parsed;
   }
-  const present = store.find(key);
-  const valueBefore = options.get ? store.valueOf(key) : null;
+  const present = keyspace.find(key);
+  const valueBefore = options.get ? keyspace.getString(key) : null;
   if (
     options.condition === 'NX' ? present !== undefined : options.condition === 'XX' && present === undefined
   ) {
     return options.get ? valueBefore : null;
   }
-  if (options.keepDeadline) store.put(key, value, present?.expiresAtMs ?? 0);
-  else putOrRemove(store, key, value, deadline, context);
+  if (options.keepDeadline) keyspace.put(key, value, present?.expiresAtMs ?? 0);
+  else putOrRemove(keyspace, key, value, deadline, context);
   return options.get ? valueBefore : OK;
 }
 
-function setIfAbsent(store: Store, args: readonly string[]): Reply {
+function setIfAbsent(keyspace: Keyspace, args: readonly string[]): Reply {
   const [key, value] = args as [string, string];
   if (value.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
-  if (store.find(key) !== undefined) return 0;
-  store.put(key, value, 0);
+  if (keyspace.find(key) !== undefined) return 0;
+  keyspace.put(key, value, 0);
   return 1;
 }
 
 function setWithDeadline(
-  store: Store,
+  keyspace: Keyspace,
   args: readonly string[],
   context: Context,
   kind: DeadlineKind,
@@ -83,85 +83,91 @@ function setWithDeadline(
   const deadline = positiveDeadlineMs(amount, kind, context.nowMs, name);
   if (deadline instanceof ErrorReply) return deadline;
   if (value.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
-  putOrRemove(store, key, value, deadline, context);
+  putOrRemove(keyspace, key, value, deadline, context);
   return OK;
 }
 
 /** A key whose deadline has passed already is deleted at once; 0 is no deadline. */
-function putOrRemove(store: Store, key: string, value: string, deadline: number, context: Context): void {
+function putOrRemove(
+  keyspace: Keyspace,
+  key: string,
+  value: string,
+  deadline: number,
+  context: Context,
+): void {
   if (deadline === 0 || deadline > context.nowMs) {
-    store.put(key, value, deadline);
+    keyspace.put(key, value, deadline);
     return;
   }
-  const present = store.find(key);
-  if (present !== undefined) store.remove(present);
+  const present = keyspace.find(key);
+  if (present !== undefined) keyspace.remove(present);
 }
 
-function getAndSet(store: Store, args: readonly string[]): Reply {
+function getAndSet(keyspace: Keyspace, args: readonly string[]): Reply {
   const [key, value] = args as [string, string];
   if (value.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
-  const valueBefore = get(store, args);
-  store.put(key, value, 0);
+  const valueBefore = get(keyspace, args);
+  keyspace.put(key, value, 0);
   return valueBefore;
 }
 
-function getAndDelete(store: Store, args: readonly string[]): Reply {
-  const record = store.findOf('string', args[0] as string);
+function getAndDelete(keyspace: Keyspace, args: readonly string[]): Reply {
+  const record = keyspace.findOf('string', args[0] as string);
   if (record === undefined) return null;
   const { value } = record;
-  store.remove(record);
+  keyspace.remove(record);
   return value;
 }
 
-function deleteIfEqual(store: Store, [key = '', expected = '']: readonly string[]): Reply {
-  const record = store.findOf('string', key);
+function deleteIfEqual(keyspace: Keyspace, [key = '', expected = '']: readonly string[]): Reply {
+  const record = keyspace.findOf('string', key);
   if (record?.valueBytes !== expected.length) return 0;
-  store.spend(expected.length / COPIED_BYTES);
+  keyspace.chargeWork(expected.length / COPIED_BYTES);
   if (record.value !== expected) return 0;
-  store.remove(record);
+  keyspace.remove(record);
   return 1;
 }
 
-function getAndExpire(store: Store, args: readonly string[], context: Context): Reply {
+function getAndExpire(keyspace: Keyspace, args: readonly string[], context: Context): Reply {
   const options = parseOptions(args, 1, GETEX_WORDS);
   if (options === undefined) return SYNTAX_ERROR;
-  const record = store.findOf('string', args[0] as string);
+  const record = keyspace.findOf('string', args[0] as string);
   if (record === undefined) return null;
   const { value } = record;
   if (options.kind !== undefined) {
     const deadline = positiveDeadlineMs(options.amount, options.kind, context.nowMs, 'getex');
     if (deadline instanceof ErrorReply) return deadline;
-    if (deadline <= context.nowMs) store.remove(record);
-    else store.setDeadline(record, deadline);
+    if (deadline <= context.nowMs) keyspace.remove(record);
+    else keyspace.setDeadline(record, deadline);
   } else if (options.persist && record.expiresAtMs !== 0) {
-    store.setDeadline(record, 0);
+    keyspace.setDeadline(record, 0);
   }
   return value;
 }
 
-function getMany(store: Store, args: readonly string[]): Reply {
-  store.spend(args.length / 4);
-  if (store.agreedVersion >= SINCE.boundedReplies)
-    return readTexts(store, args, (key) => store.stringOf(key) ?? null);
+function getMany(keyspace: Keyspace, args: readonly string[]): Reply {
+  keyspace.chargeWork(args.length / 4);
+  if (keyspace.agreedVersion >= SINCE.boundedReplies)
+    return readTexts(keyspace, args, (key) => keyspace.tryGetString(key) ?? null);
   // Replies are a part of what replicas agree on, and an older release has no limit here. It holds each value once.
-  const values = new Map([...new Set(args)].map((key) => [key, store.stringOf(key)]));
+  const values = new Map([...new Set(args)].map((key) => [key, keyspace.tryGetString(key)]));
   return args.map((key) => values.get(key) ?? null);
 }
 
-function setMany(store: Store, args: readonly string[]): Reply {
+function setMany(keyspace: Keyspace, args: readonly string[]): Reply {
   const refusal = refusePairs(args, 'mset');
   if (refusal !== undefined) return refusal;
-  putPairs(store, args);
+  putPairs(keyspace, args);
   return OK;
 }
 
-function setManyIfAbsent(store: Store, args: readonly string[]): Reply {
+function setManyIfAbsent(keyspace: Keyspace, args: readonly string[]): Reply {
   const refusal = refusePairs(args, 'msetnx');
   if (refusal !== undefined) return refusal;
   for (let index = 0; index < args.length; index += 2) {
-    if (store.find(args[index] as string) !== undefined) return 0;
+    if (keyspace.find(args[index] as string) !== undefined) return 0;
   }
-  putPairs(store, args);
+  putPairs(keyspace, args);
   return 1;
 }
 
@@ -173,22 +179,22 @@ function refusePairs(args: readonly string[], name: string): ErrorReply | undefi
   return undefined;
 }
 
-function putPairs(store: Store, args: readonly string[]): void {
-  if (args.length > 2 * KEYS_UNSORTED_MAX && store.agreedVersion >= SINCE.sortedKeys)
-    return putSorted(store, args);
+function putPairs(keyspace: Keyspace, args: readonly string[]): void {
+  if (args.length > 2 * KEYS_UNSORTED_MAX && keyspace.agreedVersion >= SINCE.sortedKeys)
+    return putSorted(keyspace, args);
   for (let index = 0; index < args.length; index += 2) {
-    store.put(args[index] as string, args[index + 1] as string, 0);
+    keyspace.put(args[index] as string, args[index + 1] as string, 0);
   }
 }
 
 /** Of a key that is named twice the last value counts: sorting keeps the order of equals. */
-function putSorted(store: Store, args: readonly string[]): void {
+function putSorted(keyspace: Keyspace, args: readonly string[]): void {
   const positions: number[] = [];
   for (let index = 0; index < args.length; index += 2) positions.push(index);
   positions.sort((left, right) =>
     (args[left] as string) < (args[right] as string) ? -1 : args[left] === args[right] ? left - right : 1,
   );
-  for (const index of positions) store.put(args[index] as string, args[index + 1] as string, 0);
+  for (const index of positions) keyspace.put(args[index] as string, args[index + 1] as string, 0);
 }
 
 interface Options {

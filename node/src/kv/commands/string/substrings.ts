@@ -6,7 +6,7 @@ import { COPIED_BYTES, STRING_BYTES_MAX } from '../../limits.ts';
 import { NOT_AN_INTEGER, STRING_TOO_LONG, VALUE_RULE } from '../../error-replies.ts';
 import { ErrorReply, limitError } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 
 export const SUBSTRING_COMMANDS: readonly Command[] = [
   command(12, 'APPEND', 3, 'write denyoom fast', '1 1 1', append),
@@ -37,12 +37,12 @@ export const BIT_OFFSET_MAX = 2 ** 32 - 1;
 const PIECES_BYTES_MIN = 4096;
 const PIECES_SHARE = 1 / 32;
 
-function append(store: Store, args: readonly string[]): Reply {
+function append(keyspace: Keyspace, args: readonly string[]): Reply {
   const [key, tail] = args as [string, string];
-  const record = store.findOf('string', key);
+  const record = keyspace.findOf('string', key);
   if (record === undefined) {
     if (tail.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
-    store.put(key, tail, 0);
+    keyspace.put(key, tail, 0);
     return tail.length;
   }
   const lengthBefore = record.valueBytes;
@@ -50,8 +50,8 @@ function append(store: Store, args: readonly string[]): Reply {
   if (length > STRING_BYTES_MAX) return STRING_TOO_LONG;
   const stepBytes = piecesBytes(length);
   const isDue = Math.floor(length / stepBytes) !== Math.floor(lengthBefore / stepBytes);
-  if (isDue) store.spend(length / COPIED_BYTES);
-  store.append(record, tail);
+  if (isDue) keyspace.chargeWork(length / COPIED_BYTES);
+  keyspace.append(record, tail);
   return length;
 }
 
@@ -60,15 +60,15 @@ function piecesBytes(length: number): number {
   return Math.max(PIECES_BYTES_MIN, 2 ** (31 - Math.clz32(length * PIECES_SHARE)));
 }
 
-function stringLength(store: Store, args: readonly string[]): Reply {
-  return store.findOf('string', args[0] as string)?.valueBytes ?? 0;
+function stringLength(keyspace: Keyspace, args: readonly string[]): Reply {
+  return keyspace.findOf('string', args[0] as string)?.valueBytes ?? 0;
 }
 
-function getRange(store: Store, args: readonly string[]): Reply {
+function getRange(keyspace: Keyspace, args: readonly string[]): Reply {
   const first = parseInteger(args[1] as string);
   const last = parseInteger(args[2] as string);
   if (first === undefined || last === undefined) return NOT_AN_INTEGER;
-  const record = store.findOf('string', args[0] as string);
+  const record = keyspace.findOf('string', args[0] as string);
   if (record === undefined) return '';
   if (first < 0 && last < 0 && first > last) return '';
   const length = record.valueBytes;
@@ -83,22 +83,22 @@ export function fromStart(position: number, length: number): number {
 }
 
 /** Bit 0 is the highest of the first byte. */
-function getBit(store: Store, args: readonly string[]): Reply {
+function getBit(keyspace: Keyspace, args: readonly string[]): Reply {
   const offset = parseInteger(args[1] as string);
   if (offset === undefined || offset < 0 || offset > BIT_OFFSET_MAX) return NOT_A_BIT_OFFSET;
-  const record = store.findOf('string', args[0] as string);
+  const record = keyspace.findOf('string', args[0] as string);
   const position = Math.floor(Number(offset) / 8);
   if (record === undefined || position >= record.valueBytes) return 0;
   const byte = record.part(position, position + 1).charCodeAt(0);
   return (byte >> (7 - (Number(offset) % 8))) & 1;
 }
 
-function setRange(store: Store, args: readonly string[]): Reply {
+function setRange(keyspace: Keyspace, args: readonly string[]): Reply {
   const [key, offsetText, part] = args as [string, string, string];
   const offset = parseInteger(offsetText);
   if (offset === undefined) return NOT_AN_INTEGER;
   if (offset < 0) return OFFSET_OUT_OF_RANGE;
-  const record = store.findOf('string', key);
+  const record = keyspace.findOf('string', key);
   const value = record?.value ?? '';
   if (part.length === 0) return value.length;
   const start = Number(offset);
@@ -106,14 +106,14 @@ function setRange(store: Store, args: readonly string[]): Reply {
   if (start + part.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
   const head = value.length >= start ? value.slice(0, start) : value.padEnd(start, '\0');
   const whole = head + part + value.slice(start + part.length);
-  store.spend(whole.length / COPIED_BYTES);
-  if (record === undefined) store.put(key, whole, 0);
-  else store.setValue(record, whole);
+  keyspace.chargeWork(whole.length / COPIED_BYTES);
+  if (record === undefined) keyspace.put(key, whole, 0);
+  else keyspace.setValue(record, whole);
   return whole.length;
 }
 
 /** Bit 0 is the highest one of the first byte. The reply is the bit before. */
-function setBit(store: Store, args: readonly string[]): Reply {
+function setBit(keyspace: Keyspace, args: readonly string[]): Reply {
   const [key, offsetText, bit] = args as [string, string, string];
   const offset = parseInteger(offsetText);
   if (offset === undefined || offset < 0 || offset > BIT_OFFSET_MAX) return NOT_A_BIT_OFFSET;
@@ -121,18 +121,18 @@ function setBit(store: Store, args: readonly string[]): Reply {
   if (bit !== '0' && bit !== '1') return NOT_A_BIT;
   const position = Math.floor(Number(offset) / 8);
   const mask = 0x80 >> (Number(offset) % 8);
-  const record = store.findOf('string', key);
+  const record = keyspace.findOf('string', key);
   const value = record?.value ?? '';
   const isInside = position < value.length;
   const byteBefore = isInside ? value.charCodeAt(position) : 0;
   const bitBefore = (byteBefore & mask) === 0 ? 0 : 1;
-  store.spend(Math.max(value.length, position + 1) / COPIED_BYTES);
+  keyspace.chargeWork(Math.max(value.length, position + 1) / COPIED_BYTES);
   // As in Redis, a watched key has not changed then.
   if (isInside && Number(bit) === bitBefore) return bitBefore;
   const byte = bit === '1' ? byteBefore | mask : byteBefore & ~mask;
   const whole =
     value.slice(0, position).padEnd(position, '\0') + String.fromCharCode(byte) + value.slice(position + 1);
-  if (record === undefined) store.put(key, whole, 0);
-  else store.setValue(record, whole);
+  if (record === undefined) keyspace.put(key, whole, 0);
+  else keyspace.setValue(record, whole);
   return bitBefore;
 }

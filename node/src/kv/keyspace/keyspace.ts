@@ -1,0 +1,106 @@
+/**
+ * Everything that a data command can see: the keys of one database, and a way to account for its work.
+ * Sessions, users, scripts and the execution of other commands are deliberately out of reach.
+ *
+ * No lookup consults a clock. A key is absent once the log's time has reached its deadline, even if its
+ * record has not been deleted yet.
+ */
+import type { Sequence, SequenceRoot } from '../collections/pages/sequence.ts';
+import type { KeyRecord } from '../heap/key-record.ts';
+import type { ValueType } from '../heap/value-type.ts';
+import type { ChannelMessage } from './channel-message.ts';
+
+export interface Keyspace {
+  /** The cluster version at the current slot. A command must apply exactly as in the release that had it. */
+  readonly agreedVersion: number;
+  readonly collections: CollectionStorage;
+  readonly effects: EffectSink;
+  readonly atomicUnit: AtomicUnitLimits;
+
+  /** Accounts for work that the keyspace cannot see. One unit is the cost of changing one key (2 to 4 µs). */
+  chargeWork(units: number): void;
+  /** Returns the cluster-wide value of a `CONFIG` parameter. */
+  setting(name: string): string;
+
+  // Lookups.
+
+  find(key: string): KeyRecord | undefined;
+  /** Like `find`, but ends the command with `WRONGTYPE` if the key has another type. */
+  findOf(type: ValueType, key: string): KeyRecord | undefined;
+  /** Returns null if the key is absent, and ends the command with `WRONGTYPE` if it is not a string. */
+  getString(key: string): string | null;
+  /** Like `getString`, but returns undefined if the key is not a string. */
+  tryGetString(key: string): string | null | undefined;
+
+  // Iteration. These members include expired keys that have not been deleted yet: callers skip them.
+
+  readonly size: number;
+  /** A deadline at or before this time has passed. It is 0 in versions where a key exists until deleted. */
+  readonly expiryCutoffMs: number;
+  /** Whether the deadline of the key has passed, or those of all fields of a hash. */
+  isExpired(record: KeyRecord, cutoffMs?: number): boolean;
+  /** Iterates in key order, starting at `key`. The keyspace must not change during the iteration. */
+  recordsFrom(key: string): Iterable<KeyRecord>;
+  /** Like `recordsFrom`, but the set of keys is fixed when it is opened, so the keyspace may change. */
+  openKeys(key: string): KeysReader;
+  /** Returns up to `count` records whose creation sequence number is below `sequence`, newest first. */
+  createdBelow(sequence: number, count: number): KeyRecord[];
+  /** Returns the record at a position in creation order. */
+  createdAt(position: number): KeyRecord | undefined;
+
+  // Changes. The first change gives the current command its revision. A deadline of 0 means none.
+
+  /** Creates a string, or overwrites a key of any type. */
+  put(key: string, value: string, expiresAtMs: number): void;
+  /** Overwrites a string and keeps its deadline. */
+  setValue(record: KeyRecord, value: string): void;
+  append(record: KeyRecord, tail: string): void;
+  setDeadline(record: KeyRecord, expiresAtMs: number): void;
+  /** Overwrites `target` with the value and the deadline of a record. The value must not have sequences. */
+  copy(record: KeyRecord, target: string): void;
+  /** Moves a value and its deadline to `target`, which is overwritten. */
+  rename(record: KeyRecord, target: string): void;
+  remove(record: KeyRecord): void;
+  /** Deletes every key. This is not a change if there is none. */
+  clear(): void;
+}
+
+/** The caller must close it. */
+export interface KeysReader {
+  next(): KeyRecord | undefined;
+  close(): void;
+}
+
+/**
+ * How the classes in `kv/collections` load and save their elements. `grownBytes` is the change in the size of
+ * the elements that are stored in sequences, and may be negative.
+ */
+export interface CollectionStorage {
+  /** Returns the `value` of a collection that has just been found, typically without copying it. */
+  read(record: KeyRecord): string;
+  /** Opens the elements of a large collection. Without a root, it creates an empty sequence. */
+  sequence(root?: SequenceRoot): Sequence;
+  /** Changes the value of a collection and keeps its deadline. */
+  update(record: KeyRecord, value: string, grownBytes: number): void;
+  /** Creates a collection, or overwrites a key of any type and its deadline. */
+  replace(key: string, type: ValueType, value: string, expiresAtMs?: number): void;
+  /** Deletes a collection whose last element is gone, and whose sequences are already released. */
+  removeEmptied(record: KeyRecord, grownBytes: number): void;
+}
+
+/** What a command sends to other clients. It is delivered only if the command is not rolled back. */
+export interface EffectSink {
+  addMessage(message: ChannelMessage): void;
+  /** Adds a keyspace notification that cannot be derived from the command and its reply. */
+  addStreamEvent(name: string, key: string): void;
+}
+
+/** The limits of the transaction or script in which the current command runs, if there is one. */
+export interface AtomicUnitLimits {
+  /** Whether a `limitError` rolls back what the current command has changed so far. */
+  readonly rollsBackAtLimit: boolean;
+  /** The memory that one transaction or script may use. It is the same on every replica. */
+  readonly memoryBudgetBytes: number;
+  /** The part of the budget that earlier commands of the transaction hold. */
+  readonly heldBytes: number;
+}
