@@ -6,7 +6,7 @@ import type { QueuedCommand } from '../wrappers/multi-exec.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { wrappedCommands } from '../wrappers/wrapped-commands.ts';
 import { decodeAsUser } from './as-user-command.ts';
-import { hasSubcommands } from './categories.ts';
+import { hasSubcommands } from './catalog.ts';
 import { denialError } from './denial.ts';
 import type { Request } from './selector.ts';
 import type { Users } from './users.ts';

@@ -1,7 +1,7 @@
 /** The language of `ACL SETUSER`: rules make the record of a user, and a record reads as rules again. Passwords arrive here as hashes. */
 import { quotable } from '../error-replies.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
-import { CATEGORIES, hasSubcommands, isCommandName } from './categories.ts';
+import { CATEGORIES, hasSubcommands, isCommandName } from './catalog.ts';
 
 /** Each rule is compared with all that the user has: this bounds one change to milliseconds. */
 export const RULES_MAX = 1024;

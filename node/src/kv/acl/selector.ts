@@ -1,7 +1,7 @@
 /** Judges requests by one set of commands, keys and channels. */
 import { keysOfCommand, optionWithKeyPattern } from '../declaration/command-keys.ts';
 import { Glob } from '../../redis/glob.ts';
-import { categoriesOf, fullName, isCommandName } from './categories.ts';
+import { categoriesOf, fullName, isCommandName } from './catalog.ts';
 import type { Denial } from './denial.ts';
 import type { KeyAccess, SelectorRecord } from './rules.ts';
 

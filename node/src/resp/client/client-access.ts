@@ -4,7 +4,7 @@
  */
 import { authenticate, type ClientLogin } from '../../auth/passwords.ts';
 import { catchUp, ReplicaAsUser, type RequestTarget } from '../../auth/replica-as-user.ts';
-import { fullName } from '../../kv/acl/categories.ts';
+import { fullName } from '../../kv/acl/catalog.ts';
 import { type Denial, type DenialContext, denialError } from '../../kv/acl/denial.ts';
 import type { Request } from '../../kv/acl/selector.ts';
 import { ANONYMOUS, DEFAULT_USER, type User, usersOf } from '../../kv/acl/users.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { passwordHash } from '../../auth/passwords.ts';
 import { secretsOf } from '../../auth/testing/secret-files.ts';
-import { categoriesOf, hasSubcommands, isCommandName } from '../../kv/acl/categories.ts';
+import { categoriesOf, hasSubcommands, isCommandName } from '../../kv/acl/catalog.ts';
 import { keySpecsOf } from '../../kv/declaration/key-specs.ts';
 import { COMMANDS } from '../../kv/execution/registry.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
@@ -41,7 +41,7 @@ test('every command has categories that fit its flags, and its keys are known', 
   assert.deepEqual(
     listed.filter((name) => !isCommandName(name)),
     [],
-    'add them to kv/acl/categories.ts',
+    'add them to kv/acl/catalog.ts',
   );
   for (const { name, flags, keys } of COMMANDS) {
     const lower = name.toLowerCase();

@@ -1,7 +1,7 @@
 /** ACL. Changes go through the log; the rest is answered from this replica's users, after `ClientAccess` has let it catch up. */
 import { randomBytes } from 'node:crypto';
 import { hashedRule, passwordHash } from '../../auth/passwords.ts';
-import { CATEGORIES, commandsIn, fullName } from '../../kv/acl/categories.ts';
+import { CATEGORIES, commandsIn, fullName } from '../../kv/acl/catalog.ts';
 import { denialDetails } from '../../kv/acl/denial.ts';
 import {
   channelsText,

@@ -3,7 +3,7 @@ import { Glob } from '../../redis/glob.ts';
 import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';
 import { SYNTAX_ERROR } from '../../kv/error-replies.ts';
 import { ErrorReply, type Reply } from '../../redis/reply.ts';
-import { categoriesOf } from '../../kv/acl/categories.ts';
+import { categoriesOf } from '../../kv/acl/catalog.ts';
 import { keysOfCommand, type KeyUse } from '../../kv/declaration/command-keys.ts';
 import { keySpecsOf } from '../../kv/declaration/key-specs.ts';
 import type { ClientReply } from '../wire/client-reply.ts';

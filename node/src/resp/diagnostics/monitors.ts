@@ -1,5 +1,5 @@
 /** The clients that have sent MONITOR, and the lines that they get. */
-import { categoriesOf } from '../../kv/acl/categories.ts';
+import { categoriesOf } from '../../kv/acl/catalog.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 import type { Client, ClientHandle } from '../client/client.ts';
 import { type Call, shownWords } from './call.ts';

@@ -1,9 +1,9 @@
 /** A page of the manual in the shapes of `COMMAND INFO` and `COMMAND DOCS`. */
-import { categoriesOf } from '../../kv/acl/categories.ts';
+import { categoriesOf } from '../../kv/acl/catalog.ts';
 import { type KeyPlace, type KeySpec, keySpecsOf } from '../../kv/declaration/key-specs.ts';
 import { mapOf, MapReply, type Reply, SetReply, Status } from '../../redis/reply.ts';
 import type { ManualPage } from './manual.ts';
-import { type Argument, parseSyntax } from './syntax.ts';
+import { type Argument, parseSyntax } from '../../kv/declaration/syntax.ts';
 
 export function statuses(words: readonly string[]): SetReply {
   return new SetReply(words.map((word) => new Status(word)));

@@ -1,7 +1,7 @@
 /** Joins the command table with its texts. */
 import type { CommandEntry } from '../dispatch/command-entry.ts';
 import { COMMAND_TEXTS, type CommandGroup } from './command-texts.ts';
-import { parseSyntax } from './syntax.ts';
+import { parseSyntax } from '../../kv/declaration/syntax.ts';
 
 interface CommandText {
   /** In lower case, a subcommand behind a bar. */

@@ -3,7 +3,7 @@ import { withLength } from '../../kv/collections/pages/entry-text.ts';
 import { sealPayload } from '../../kv/dump/payload.ts';
 import { COMMAND_TABLE } from '../dispatch/command-table.ts';
 import { manualOf } from '../manual/manual.ts';
-import { type Argument, parseSyntax } from '../manual/syntax.ts';
+import { type Argument, parseSyntax } from '../../kv/declaration/syntax.ts';
 
 export type Words = readonly string[];
 

@@ -1,5 +1,5 @@
 /** The commands that change users. Servers have put hashes in the place of passwords. */
-import { isCommandName } from '../../acl/categories.ts';
+import { isCommandName } from '../../acl/catalog.ts';
 import { type IsKnown, newUser, SPACE_OR_NULL, type UserRecord, withRules } from '../../acl/rules.ts';
 import { DEFAULT_USER, USERS_MAX, usersOf } from '../../acl/users.ts';
 import { command } from '../../declaration/command.ts';
