@@ -4,13 +4,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { COMMAND_TABLE } from '../../node/src/resp/dispatch/command-table.ts';
-import type { CommandGroup } from '../../node/src/resp/manual/command-texts.ts';
+import type { CommandGroup } from '../../node/src/kv/declaration/categories.ts';
 import { manualOf, type ManualPage } from '../../node/src/resp/manual/manual.ts';
 
 const PAGE = path.join(import.meta.dirname, '../../docs/commands.md');
 const MARK = '<!-- generated: RECORD=1 npm test -- commands-doc -->\n';
 
-const HEADINGS: Readonly<Record<CommandGroup, string>> = {
+const HEADINGS: Readonly<Record<Exclude<CommandGroup, 'internal'>, string>> = {
   string: 'Strings',
   generic: 'Keys',
   hash: 'Hashes',

@@ -9,7 +9,6 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import * as fc from 'fast-check';
-import { COMMANDS } from '../../node/src/kv/execution/registry.ts';
 import { SCRIPTS } from '../lua/scripts.arbitrary.ts';
 import { releaseNamed, sourcesMissing, writePrograms } from '../testing/releases.ts';
 import {
@@ -33,6 +32,7 @@ import {
   PREPARATION,
 } from './testing/logs.arbitrary.ts';
 import { loadSources, type Sources, StateMachines } from './testing/state-machines.ts';
+import { COMMANDS } from '../../node/src/kv/commands/client-commands.ts';
 
 const release = releaseNamed('0.2.0');
 /** `PAXOSKV_TEST_RUNS` asks for that many logs of each family, with new seeds. */

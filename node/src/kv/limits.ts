@@ -162,3 +162,6 @@ export const KEYS_IN_TRANSACTION_MAX = 50_000;
 
 /** Names that `KEYS` answers with, in bytes. Over it: `ERR`, use `SCAN`. */
 export const KEYS_BYTES_MAX = 64 * 1024 * 1024;
+
+/** The work of copying the longest possible string. */
+export const COPY_WORK_MAX = STRING_BYTES_MAX / COPIED_BYTES;

@@ -57,24 +57,5 @@ export const SINCE = {
   clampedIntegers: 4,
 } as const;
 
-/** The command codes of each closed version, as inclusive ranges. Every other code belongs to `VERSION`. */
-// oxfmt-ignore
-const CLOSED_CODES: readonly (readonly [version: number, ...ranges: (readonly [number, number])[]])[] = [
-  [1, [1, 16], [20, 24], [30, 45], [50, 58], [200, 206]],
-  [2, [210, 213], [220, 220]],
-  [
-    3, [17, 18], [256, 280], [288, 315], [320, 336], [352, 364], [368, 379], [384, 390], [396, 398], [400, 408],
-    [432, 441], [448, 457], [480, 485], [512, 513], [544, 549], [576, 591], [608, 609], [640, 644], [672, 672],
-  ],
-];
-
-/** The first version that has the command with this code. */
-export function versionOfCode(code: number): number {
-  const closed = CLOSED_CODES.find(([, ...ranges]) =>
-    ranges.some(([first, last]) => first <= code && code <= last),
-  );
-  return closed?.[0] ?? VERSION;
-}
-
 /** The refusal of a request that needs a later version than the cluster uses. */
 export const OLDER_RELEASE = 'a member runs an older release, which does not support this: upgrade it first';

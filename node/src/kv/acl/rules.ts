@@ -1,7 +1,8 @@
 /** The language of `ACL SETUSER`: rules make the record of a user, and a record reads as rules again. Passwords arrive here as hashes. */
 import { quotable } from '../error-replies.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
-import { CATEGORIES, hasSubcommands, isCommandName } from './catalog.ts';
+import { hasSubcommands, isCommandName } from './catalog.ts';
+import { CATEGORIES } from '../declaration/categories.ts';
 
 /** Each rule is compared with all that the user has: this bounds one change to milliseconds. */
 export const RULES_MAX = 1024;
@@ -172,7 +173,7 @@ function patternAfterAll(what: string, items: string): string {
 function addCommands(selector: SelectorRecord, rule: string, isKnown: IsKnown): string | undefined {
   const name = rule.slice(1);
   const isValid = name.startsWith('@')
-    ? name === '@all' || CATEGORIES.includes(name.slice(1))
+    ? name === '@all' || CATEGORIES.some((category) => name === `@${category}`)
     : isKnown(name);
   const fault = isValid ? undefined : faultOfFirstArgument(rule, isKnown);
   if (fault !== undefined) return fault;

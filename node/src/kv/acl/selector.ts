@@ -1,7 +1,13 @@
 /** Judges requests by one set of commands, keys and channels. */
-import { keysOfCommand, optionWithKeyPattern } from '../declaration/command-keys.ts';
 import { Glob } from '../../redis/glob.ts';
-import { categoriesOf, fullName, isCommandName } from './catalog.ts';
+import {
+  categoriesOf,
+  fullName,
+  isCommandName,
+  keysOfCommand,
+  optionWithKeyPattern,
+  channelsOfCommand,
+} from './catalog.ts';
 import type { Denial } from './denial.ts';
 import type { KeyAccess, SelectorRecord } from './rules.ts';
 
@@ -55,7 +61,7 @@ export class Selector {
         return { reason: 'key', object: key, passed };
       passed += 1;
     }
-    for (const channel of channelsOf(name, args)) {
+    for (const channel of channelsOfCommand(name, args)) {
       if (!this.allowsChannel(channel, name === 'psubscribe', spend))
         return { reason: 'channel', object: channel, passed };
       passed += 1;
@@ -102,9 +108,4 @@ function matches(glob: Glob, text: string, spend: Spend | undefined): boolean {
   const isMatch = glob.matches(text);
   spend?.(CHARACTER_STEPS * (1 + glob.steps));
   return isMatch;
-}
-
-function channelsOf(name: string, args: readonly string[]): readonly string[] {
-  if (name === 'publish' || name === 'spublish') return args.slice(0, 1);
-  return name === 'subscribe' || name === 'psubscribe' || name === 'ssubscribe' ? args : [];
 }

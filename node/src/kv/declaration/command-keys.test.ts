@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keysOfCommand, optionWithKeyPattern } from './command-keys.ts';
-import { COMMANDS } from '../execution/registry.ts';
-import { keySpecsOf } from './key-specs.ts';
+import { keysOfCommand, optionWithKeyPattern } from '../acl/catalog.ts';
+import { COMMANDS } from '../commands/client-commands.ts';
+import { type Argument, parseSyntax } from './syntax.ts';
 
 function uses(request: string): string {
   const [name = '', ...args] = request.split(' ');
@@ -43,9 +43,10 @@ test('SORT reads other keys only by a pattern with a star', () => {
   assert.equal(optionWithKeyPattern('sort', ['a', 'BY', 'nosort', 'GET', '#', 'STORE', '*']), undefined);
 });
 
-test('every command that begins with a key or has movable keys has a specification', () => {
-  const missing = COMMANDS.filter(({ keys, flags }) => keys.first === 1 || flags.includes('movablekeys'))
-    .map(({ name }) => name.toLowerCase())
-    .filter((name) => name !== 'spublish' && keySpecsOf(name) === undefined);
+test('every command whose syntax has a key declares where its keys are', () => {
+  const hasKey = ({ type, arguments: parts = [] }: Argument): boolean => type === 'key' || parts.some(hasKey);
+  const missing = COMMANDS.flatMap((command) => [command, ...command.subcommands])
+    .filter(({ parameters, keySpecs }) => parseSyntax(parameters).some(hasKey) && keySpecs.length === 0)
+    .map(({ name }) => name);
   assert.deepEqual(missing, []);
 });

@@ -1,13 +1,13 @@
 /** The keys that a request names. Arguments may be anything that a client sends: nothing here throws. */
-import type { Command } from './command.ts';
-import { KEY_TOO_LONG } from '../error-replies.ts';
-import { type KeyPlace, type KeySpec, keySpecsOf } from './key-specs.ts';
-import { CREATED_KEY_BYTES_MAX } from '../limits.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
+import { KEY_TOO_LONG } from '../error-replies.ts';
+import { CREATED_KEY_BYTES_MAX } from '../limits.ts';
+import type { Command } from './command.ts';
+import type { KeyPlace, KeySpec } from './key-specs.ts';
 
 export interface KeyUse {
   readonly key: string;
-  /** See `KeySpec`. */
+  /** The words of its `KeyAccess`. */
   readonly flags: readonly string[];
   /** Data of the key gets into the reply or into another key. Neither this nor `writes` holds for a look at its size or type. */
   readonly reads: boolean;
@@ -21,13 +21,18 @@ const VALUES_OF_OPTION: ReadonlyMap<string, number> = new Map(
 
 const WRITING_FLAGS: ReadonlySet<string> = new Set(['insert', 'update', 'delete']);
 
-/** `name` in any case, `args` without it. Keys that malformed arguments leave open are left out: the command refuses such a request. */
-export function keysOfCommand(name: string, args: readonly string[]): KeyUse[] {
-  const lower = name.toLowerCase();
-  const specs = keySpecsOf(lower) ?? keySpecsOf(`${lower}|${args[0]?.toLowerCase()}`) ?? [];
+/** `args` do not include the command's name. */
+export function keysOfRequest({ keySpecs, subcommands }: Command, args: readonly string[]): KeyUse[] {
+  if (subcommands.length === 0) return keysBySpecs(keySpecs, args);
+  const given = args[0]?.toLowerCase();
+  return keysBySpecs(subcommands.find(({ name }) => name.toLowerCase() === given)?.keySpecs ?? [], args);
+}
+
+/** Malformed arguments may leave keys undetermined. These are omitted, since the command refuses such a request. */
+export function keysBySpecs(specs: readonly KeySpec[], args: readonly string[]): KeyUse[] {
   const uses: KeyUse[] = [];
   for (const spec of specs) {
-    const flags = flagsOf(lower, spec, args);
+    const flags = (spec.accessOf?.(args) ?? spec.access).split(' ');
     const reads = flags.includes('access');
     const writes = flags.some((flag) => WRITING_FLAGS.has(flag));
     for (const key of keysAt(spec.place, args)) uses.push({ key, flags, reads, writes });
@@ -42,20 +47,14 @@ export function refuseLongKey(command: Command, args: readonly string[]): ErrorR
     : undefined;
 }
 
-function createsLongKey({ name, grows }: Command, args: readonly string[]): boolean {
+function createsLongKey(command: Command, args: readonly string[]): boolean {
   const creates = (flag: string): boolean =>
-    flag === 'OW' || flag === 'insert' || (grows && flag === 'update');
-  return keysOfCommand(name, args).some(({ key, flags }) => isTooLong(key) && flags.some(creates));
+    flag === 'OW' || flag === 'insert' || (command.grows && flag === 'update');
+  return keysOfRequest(command, args).some(({ key, flags }) => isTooLong(key) && flags.some(creates));
 }
 
 function isTooLong(key: string): boolean {
   return key.length > CREATED_KEY_BYTES_MAX;
-}
-
-/** The option by which the request also reads keys that it does not name: BY or GET of SORT, with a pattern. `name` in lower case. */
-export function optionWithKeyPattern(name: string, args: readonly string[]): string | undefined {
-  if (name !== 'sort' && name !== 'sort_ro') return undefined;
-  return ['BY', 'GET'].find((option) => valuesOf(option, args, 1).some((at) => args[at]?.includes('*')));
 }
 
 function keysAt(place: KeyPlace, args: readonly string[]): readonly string[] {
@@ -70,32 +69,33 @@ function keysAt(place: KeyPlace, args: readonly string[]): readonly string[] {
       return end > start && end <= args.length ? args.slice(start + 1, end) : [];
     }
     case 'option': {
-      const at = valuesOf(place.keyword, args, start).at(-1);
+      const at = optionValuePositions(place.keyword, args, start).at(-1);
       return at === undefined ? [] : args.slice(at, at + 1);
     }
     case 'streams': {
-      const [at = args.length] = valuesOf('STREAMS', args, 0);
+      const [at = args.length] = optionValuePositions('STREAMS', args, 0);
       return args.slice(at, at + (args.length - at) / 2);
     }
   }
 }
 
-/** The index behind each occurrence of an option. */
-function valuesOf(keyword: string, args: readonly string[], start: number): number[] {
+/** Returns the index that follows each occurrence of an option. */
+export function optionValuePositions(keyword: string, args: readonly string[], start: number): number[] {
   const found: number[] = [];
   for (let at = start; at < args.length; at += 1) {
-    const word = (args[at] as string).toUpperCase();
+    const word = args[at]?.toUpperCase() ?? '';
     if (word === keyword) found.push(at + 1);
     at += VALUES_OF_OPTION.get(word) ?? 0;
   }
   return found;
 }
 
-/** What SET and BITFIELD do to their key depends on their options. */
-function flagsOf(name: string, { flags }: KeySpec, args: readonly string[]): readonly string[] {
-  if (!flags.includes('variable_flags')) return flags;
-  const has = (option: RegExp, start: number): boolean => args.slice(start).some((arg) => option.test(arg));
-  if (name === 'set' && !has(/^get$/i, 2)) return ['OW', 'update'];
-  if (name === 'bitfield' && !has(/^(?:set|incrby)$/i, 1)) return ['RO', 'access'];
-  return ['RW', 'access', 'update'];
+/** Whether any argument from index `start` on matches. */
+export function hasOption(args: readonly string[], start: number, option: RegExp): boolean {
+  return args.slice(start).some((arg) => option.test(arg));
+}
+
+/** The argument that follows the keys, whose number is at index `countIndex`. */
+export function wordAfterCountedKeys(args: readonly string[], countIndex: number): string {
+  return args[countIndex + Number(args[countIndex]) + 1] ?? '';
 }

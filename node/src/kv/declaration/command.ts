@@ -1,13 +1,16 @@
-/** What a command is: how it is called, what it touches, and the function that executes it. */
-import { COPIED_BYTES, LOGGED_KEYS_MAX, OLDER_LOGGED_KEYS_MAX, STRING_BYTES_MAX } from '../limits.ts';
+/** A command as the rest of PaxosKV sees it, and the checks of its number of arguments. */
+import { LOGGED_KEYS_MAX, OLDER_LOGGED_KEYS_MAX } from '../limits.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { Store } from '../store.ts';
 import type { PlanWait } from '../state/waits.ts';
-import { SINCE, versionOfCode } from '../../paxos/cluster-version.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 import type { LongWork } from '../execution/long-work.ts';
 import { isWrapper } from '../wrappers/wrapped-commands.ts';
+import { type Category, type CommandGroup } from './categories.ts';
+import { type KeyRange, type KeySpec } from './key-specs.ts';
+import { type Notification } from './notifications.ts';
 
 /** What a command may know beside the store and its arguments: only what the log (or the reader) hands in. */
 export interface Context {
@@ -39,33 +42,52 @@ export interface Walk {
   close(): void;
 }
 
-export interface Command {
-  /** From 1 on, written in the log, those above 255 since version 3: never changed, never used again for another command. */
-  readonly code: number;
-  /** The first cluster version that has the command. */
-  readonly since: number;
-  /** For a command that gained arguments in a later version: the version that these arguments need. */
-  readonly versionOfArguments: ((args: readonly string[]) => number) | undefined;
-  /** Upper case; internal commands have a dot in their name and lower case, so no Redis client can call them. */
+export interface Subcommand {
+  /** Upper case. */
   readonly name: string;
-  /** Redis's convention: the name counts; −n means at least n. */
+  /** The syntax without the name. */
+  readonly parameters: string;
+  readonly summary: string;
+  readonly difference: string;
+  readonly categories: readonly Category[];
+  readonly keySpecs: readonly KeySpec[];
+}
+
+/** Made by `command()`. `declaration.ts` explains the fields that have no comment here. */
+export interface Command extends Subcommand {
+  readonly code: number;
+  readonly since: number;
+  readonly group: CommandGroup;
+  /** Redis's convention: the name counts, and −n means at least n words. */
   readonly arity: number;
   /** A `write` must go through the log. A `read` changes nothing, wherever it is executed. */
   readonly access: 'read' | 'write';
-  /** Redis's convention: positions of keys, the name being 0; a last of −1 is the last argument, all 0 is none. */
-  readonly keys: { readonly first: number; readonly last: number; readonly step: number };
-  /** As `COMMAND` lists them. */
+  /** As `COMMAND INFO` lists them. */
   readonly flags: readonly string[];
-  /** Whether it may make the data larger, and so is refused when the quota is used up (`denyoom`). */
-  readonly grows: boolean;
-  /** `args` are without the name, and as many as `arity` asks for. Everything else about them is checked in here. */
+  readonly subcommands: readonly Subcommand[];
+  readonly keys: KeyRange;
   readonly execute: Execute;
-  /** Of a read that may take long: begins it where it can be done in steps. `execute` does it at once, within limits. */
+  /** Whether it has the flag `denyoom`. */
+  readonly grows: boolean;
+  readonly growsWith: ((args: readonly string[]) => boolean) | undefined;
+  readonly notifications: (
+    args: readonly string[],
+    reply: Reply,
+    changedKeys: readonly string[],
+  ) => readonly Notification[];
+  readonly notifiesWithoutChange: boolean;
+  readonly returnsValues: boolean;
+  readonly expectedWork: number | undefined;
+  readonly mayTakeLong: boolean;
   readonly walk: ((keyspace: Keyspace, args: readonly string[]) => Walk) | undefined;
-  /** Of a command that waits when it finds nothing: what it waits for. `execute` does not wait. */
   readonly waiting: PlanWait | undefined;
-  /** Of a read that waits when it finds nothing: for changes of which keys; undefined where its arguments don't ask for that. */
   readonly watching: ((args: readonly string[]) => WatchPlan | undefined) | undefined;
+  readonly versionOfArguments: ((args: readonly string[]) => number) | undefined;
+  readonly channels: ((args: readonly string[]) => readonly string[]) | undefined;
+  readonly optionWithKeyPattern: ((args: readonly string[]) => string | undefined) | undefined;
+  readonly refuseInScript: ((args: readonly string[]) => ErrorReply | undefined) | undefined;
+  readonly scriptStepFactor: number;
+  readonly scriptOverheadBytes: number;
 }
 
 export interface WatchPlan {
@@ -76,48 +98,6 @@ export interface WatchPlan {
   argsFrom(keyspace: Keyspace): readonly string[];
 }
 
-/** Makes a command: `flags` and `keys` as words, `'write denyoom fast'` and `'1 -1 2'`. */
-export function command(
-  code: number,
-  name: string,
-  arity: number,
-  flags: string,
-  keys: string,
-  execute: Execute,
-  walk?: Command['walk'],
-): Command {
-  const words = flags === '' ? [] : flags.split(' ');
-  const [first = 0, last = 0, step = 0] = keys === '' ? [] : keys.split(' ').map(Number);
-  return {
-    code,
-    since: versionOfCode(code),
-    versionOfArguments: undefined,
-    name,
-    arity,
-    access: words.includes('write') ? 'write' : 'read',
-    keys: { first, last, step },
-    flags: words,
-    grows: words.includes('denyoom'),
-    execute,
-    walk,
-    waiting: undefined,
-    watching: undefined,
-  };
-}
-
-/** From `EVAL` to `FCALL_RO`. */
-export function runsScript(code: number): boolean {
-  return code >= 576 && code <= 581;
-}
-
-/** Which argument is a key as a rule: that of a script follows its name and the number of keys. */
-export function likelyKeyIndex(code: number): number {
-  return runsScript(code) ? 2 : 0;
-}
-
-/** A usual script calls some commands. */
-const SCRIPT_WORK = 10;
-
 /** How many keys a command with so many arguments names; one without keys counts as one that does. */
 export function keysNamed({ keys }: Command, argumentCount: number): number {
   if (keys.first === 0) return 1;
@@ -125,31 +105,12 @@ export function keysNamed({ keys }: Command, argumentCount: number): number {
   return Math.max(1, Math.ceil((last - keys.first + 1) / keys.step));
 }
 
-/** Whether a read may take long, however few its arguments are: it does not go through the log, where others would have to wait for it. */
-export function mayTakeLong({ name, walk }: Command): boolean {
-  return walk !== undefined || name === 'SCAN';
-}
-
-/** The longest value in one piece costs this much. */
-const COPY_WORK_MAX = STRING_BYTES_MAX / COPIED_BYTES;
-
 /**
- * An `APPEND` leaves the copying of a long value to the next reader: seldom one for each, but it may come to
- * that.
- */
-const APPEND_WORK = COPY_WORK_MAX / 32;
-
-/** Commands that may copy the longest value there is to change a part of it. */
-const COPIES_VALUE: ReadonlySet<string> = new Set(['SETRANGE', 'SETBIT', 'BITFIELD', 'BITOP']);
-
-/**
- * What a command will cost about, in units of `Store.work`, as far as its arguments tell. Of a transaction each command has a code, a count
- * and an argument at least. In a session it may be any of these.
+ * Estimates the work of a command from the number of its arguments. Each command inside a transaction or a session
+ * takes at least three arguments: a code, a count and a key.
  */
 export function workExpected(target: Command, argumentCount: number): number {
-  if (COPIES_VALUE.has(target.name)) return COPY_WORK_MAX;
-  if (runsScript(target.code)) return SCRIPT_WORK;
-  if (target.name === 'APPEND') return APPEND_WORK;
+  if (target.expectedWork !== undefined) return target.expectedWork;
   if (isWrapper(target.code)) return Math.max(1, argumentCount / 3);
   return keysNamed(target, argumentCount);
 }

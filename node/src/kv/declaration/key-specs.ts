@@ -1,4 +1,4 @@
-/** Where the keys of each command stand among its arguments, and what it does to them: Redis's key specifications. */
+/** Redis's key specifications: where the keys of a command are among its arguments, and what it does to them. */
 
 /** Positions count the command's name as 0. */
 export type KeyPlace =
@@ -6,106 +6,69 @@ export type KeyPlace =
   | { readonly kind: 'range'; readonly first: number; readonly last: number; readonly step: number }
   /** The argument at `first` is the number of keys that follow it. */
   | { readonly kind: 'counted'; readonly first: number }
-  /** The value of an option; options begin at `first`. */
+  /** The key is the value of an option. The options begin at `first`. */
   | { readonly kind: 'option'; readonly first: number; readonly keyword: string }
-  /** The first half of what follows STREAMS, which stands at `first` or later. */
+  /** The keys are the first half of what follows STREAMS, which is at `first` or later. */
   | { readonly kind: 'streams'; readonly first: number };
 
+/**
+ * What a command does to a key: `RO` reads it, `RW` changes it, `OW` overwrites it and `RM` removes it. `access`
+ * means that its data reaches the reply or another key, which needs read permission. `insert`, `update` and
+ * `delete` say how it changes, and need write permission.
+ */
+export type KeyAccess =
+  | `RO${'' | ' access'}`
+  | 'RW access'
+  | `${'RW' | 'OW' | 'RM'}${'' | ' access'} ${'insert' | 'update' | 'delete'}`;
+
 export interface KeySpec {
-  /**
-   * One of `RO` (read), `RW` (changed), `OW` (overwritten), `RM` (removed); then `access` if the reply or another key gets data of it,
-   * and `insert`, `update` or `delete` for a change.
-   */
-  readonly flags: readonly string[];
   readonly place: KeyPlace;
+  /** The most that the command can do to these keys. */
+  readonly access: KeyAccess;
+  /** What one request does, if that depends on its options. */
+  readonly accessOf?: (args: readonly string[]) => KeyAccess;
 }
 
-const spec = (flags: string, place: KeyPlace): KeySpec => ({ flags: flags.split(' '), place });
-const at = (first: number, flags: string): KeySpec => from(first, flags, 0);
-const from = (first: number, flags: string, last = -1, step = 1): KeySpec =>
-  spec(flags, { kind: 'range', first, last, step });
-const counted = (first: number, flags: string): KeySpec => spec(flags, { kind: 'counted', first });
-const stored = (first: number, keyword: string): KeySpec => spec(REPLACE, { kind: 'option', first, keyword });
+/** The older description that `COMMAND INFO` also returns. A `last` of −1 is the last argument. */
+export interface KeyRange {
+  readonly first: number;
+  readonly last: number;
+  readonly step: number;
+}
 
-const READ = 'RO access';
-const TAKE = 'RW access delete';
-const EXCHANGE = 'RW access update';
-const REPLACE = 'OW update';
+/** One key. Position 1 is the first argument. */
+export function keyAt(position: number, access: KeyAccess): KeySpec {
+  return keysFrom(position, access, { last: 0 });
+}
 
-/** Names of commands, a subcommand behind a bar, and their specifications. */
-const ROWS: readonly (readonly [string, ...KeySpec[]])[] = [
-  ['hexists hlen hstrlen llen scard sismember strlen type xlen zcard', at(1, 'RO')],
-  ['memory|usage object|encoding object|freq object|idletime object|refcount', at(2, 'RO')],
-  ['exists touch watch', from(1, 'RO')],
-  [
-    `get getrange substr getbit bitcount bitpos bitfield_ro dump ttl pttl expiretime pexpiretime sort_ro
-    hget hgetall hkeys hmget hrandfield hscan hvals httl hpttl hexpiretime hpexpiretime lindex lpos lrange
-    smembers smismember srandmember sscan xpending xrange xrevrange
-    zcount zlexcount zmscore zrandmember zrange zrangebylex zrangebyscore zrank zrevrange zrevrangebylex
-    zrevrangebyscore zrevrank zscan zscore geodist geohash geopos georadius_ro georadiusbymember_ro geosearch`,
-    at(1, READ),
-  ],
-  ['xinfo|consumers xinfo|groups xinfo|stream', at(2, READ)],
-  ['mget sdiff sinter sunion', from(1, READ)],
-  ['lcs', from(1, READ, 1)],
-  ['sintercard zdiff zinter zintercard zunion', counted(1, READ)],
-  ['eval_ro evalsha_ro fcall_ro', counted(2, READ)],
-  ['xread', spec(READ, { kind: 'streams', first: 1 })],
-  ['xreadgroup', spec(READ, { kind: 'streams', first: 4 })],
-  ['pfcount', from(1, 'RW access')],
-  ['pfdebug', at(2, 'RW access')],
+/** By default, all arguments from this position on are keys. */
+export function keysFrom(
+  first: number,
+  access: KeyAccess,
+  { last = -1, step = 1 }: { readonly last?: number; readonly step?: number } = {},
+): KeySpec {
+  return { access, place: { kind: 'range', first, last, step } };
+}
 
-  ['append hsetnx linsert lpush lpushx pfadd rpush rpushx sadd', at(1, 'RW insert')],
-  ['xgroup|create xgroup|createconsumer', at(2, 'RW insert')],
-  [
-    `expire expireat pexpire pexpireat persist hexpire hexpireat hpexpire hpexpireat hpersist
-    geoadd hmset hset lset setrange xack xadd xclaim xsetid zadd`,
-    at(1, 'RW update'),
-  ],
-  ['xgroup|setid', at(2, 'RW update')],
-  [
-    'decr decrby getex getset hincrby hincrbyfloat incr incrby incrbyfloat move setbit zincrby',
-    at(1, EXCHANGE),
-  ],
-  ['bitfield set', at(1, `${EXCHANGE} variable_flags`)],
-  ['eval evalsha fcall', counted(2, EXCHANGE)],
-  ['setnx', at(1, 'OW insert')],
-  ['msetnx', from(1, 'OW insert', -1, 2)],
-  ['psetex restore setex', at(1, REPLACE)],
-  ['mset', from(1, REPLACE, -1, 2)],
+/** The number of keys at this position, followed by the keys. */
+export function countedKeys(position: number, access: KeyAccess): KeySpec {
+  return { access, place: { kind: 'counted', first: position } };
+}
 
-  ['del unlink', from(1, 'RM delete')],
-  [
-    'hdel lrem ltrim srem xautoclaim xdel xtrim zrem zremrangebylex zremrangebyrank zremrangebyscore',
-    at(1, 'RW delete'),
-  ],
-  ['xgroup|delconsumer xgroup|destroy', at(2, 'RW delete')],
-  ['getdel lpop rpop spop zpopmax zpopmin', at(1, TAKE)],
-  ['delifeq', at(1, 'RM access delete')],
-  ['blpop brpop bzpopmax bzpopmin', from(1, TAKE, -2)],
-  ['lmpop zmpop', counted(1, TAKE)],
-  ['blmpop bzmpop', counted(2, TAKE)],
+/** The key that follows an option such as STORE. */
+export function keyAfter(keyword: string, firstOption: number, access: KeyAccess): KeySpec {
+  return { access, place: { kind: 'option', first: firstOption, keyword } };
+}
 
-  ['rename', at(1, TAKE), at(2, REPLACE)],
-  ['renamenx', at(1, TAKE), at(2, 'OW insert')],
-  ['blmove brpoplpush lmove rpoplpush smove', at(1, TAKE), at(2, 'RW insert')],
-  ['copy', at(1, READ), at(2, REPLACE)],
-  ['geosearchstore zrangestore', at(1, REPLACE), at(2, READ)],
-  ['sdiffstore sunionstore', at(1, REPLACE), from(2, READ)],
-  ['sinterstore', at(1, 'RW update'), from(2, READ)],
-  ['zdiffstore zinterstore zunionstore', at(1, REPLACE), counted(2, READ)],
-  ['pfmerge', at(1, 'RW access insert'), from(2, READ)],
-  ['bitop', at(2, REPLACE), from(3, READ)],
-  ['sort', at(1, READ), stored(2, 'STORE')],
-  ['georadius', at(1, READ), stored(6, 'STORE'), stored(6, 'STOREDIST')],
-  ['georadiusbymember', at(1, READ), stored(5, 'STORE'), stored(5, 'STOREDIST')],
-];
+export function streamKeys(firstOption: number, access: KeyAccess): KeySpec {
+  return { access, place: { kind: 'streams', first: firstOption } };
+}
 
-const BY_NAME = new Map(
-  ROWS.flatMap(([names, ...specs]) => names.split(/\s+/).map((name) => [name, specs] as const)),
-);
-
-/** `name` in lower case, such as `get` or `xinfo|stream`. Undefined for a command without keys. */
-export function keySpecsOf(name: string): readonly KeySpec[] | undefined {
-  return BY_NAME.get(name);
+/** Joins the specifications with fixed positions, which must be adjacent. Without any, all three numbers are 0. */
+export function keyRangeOf(specs: readonly KeySpec[]): KeyRange {
+  const ranges = specs.map(({ place }) => place).filter((place) => place.kind === 'range');
+  const [head] = ranges;
+  const tail = ranges.at(-1);
+  if (head === undefined || tail === undefined) return { first: 0, last: 0, step: 0 };
+  return { first: head.first, last: tail.last < 0 ? tail.last : tail.first + tail.last, step: tail.step };
 }

@@ -1,7 +1,28 @@
 /**
- * Reads the notation of arguments into the tree that `COMMAND DOCS` returns, from which redis-cli makes its hints. `WORD` stands for itself,
- * `word` for a value; `[…]` is optional, `(…)` and `<…>` group, `|` separates choices, and `...` repeats what is before it.
+ * The notation in which commands declare their arguments. `WORD` stands for itself and `word` for a value. `[…]`
+ * is optional, `(…)` and `<…>` group, `|` separates choices, and `...` repeats what precedes it. The arity, the
+ * type of the arguments, and the tree that `COMMAND DOCS` returns are derived from it.
  */
+
+/** At least `Count` arguments, so that the first ones can be destructured as strings. */
+export type Arguments<Count extends number, Known extends string[] = []> = Known['length'] extends Count
+  ? readonly [...Known, ...string[]]
+  : Arguments<Count, [...Known, string]>;
+
+/** The arguments that a syntax guarantees: those before its first optional part or uneven choice. */
+export type ArgumentsOf<Syntax extends string> = Syntax extends `${string} ${infer Parameters}`
+  ? readonly [...Mandatory<`${Parameters} `>, ...string[]]
+  : readonly string[];
+
+type Mandatory<Words extends string> = Words extends `${infer Word} ${infer Rest}`
+  ? Word extends '...'
+    ? Mandatory<Rest>
+    : Word extends `(${string})`
+      ? [string, ...Mandatory<Rest>]
+      : Word extends `[${string}` | `${string}|${string}`
+        ? []
+        : [string, ...Mandatory<Rest>]
+  : [];
 
 export interface Argument {
   readonly name: string;
@@ -31,6 +52,29 @@ const TYPES: readonly (readonly [RegExp, Argument['type']])[] = [
   [/^unix-/, 'unix-time'],
   [/^pattern$/, 'pattern'],
 ];
+
+export function splitSyntax(syntax: string): { readonly name: string; readonly parameters: string } {
+  const [name = '', ...parameters] = syntax.split(' ');
+  return { name, parameters: parameters.join(' ') };
+}
+
+/** Redis's convention: the name counts, and −n means at least n words. A subcommand has a name of two words. */
+export function arityOf(parameters: string, nameWords = 1): number {
+  const words = nameWords + sum(parseSyntax(parameters).map(leastWords));
+  return /\[|\.\.\./.test(parameters) ? -words : words;
+}
+
+function leastWords({ type, token, optional, arguments: parts = [] }: Argument): number {
+  if (optional === true) return 0;
+  if (type === 'pure-token') return 1;
+  const own = token === undefined ? 0 : 1;
+  if (type === 'oneof') return own + Math.min(...parts.map(leastWords));
+  return own + (type === 'block' ? sum(parts.map(leastWords)) : 1);
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, number) => total + number, 0);
+}
 
 export function parseSyntax(syntax: string): readonly Argument[] {
   // HELP writes a repetition as `x [x ...]`.

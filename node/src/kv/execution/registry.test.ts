@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { arityIsRight } from '../declaration/command.ts';
-import { COMMANDS, commandByCode, commandByName } from './registry.ts';
+import { commandByCode, commandByName } from './registry.ts';
 import { queued } from '../testing/commands.arbitrary.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { STRING_BYTES_MAX } from '../limits.ts';
 import { ErrorReply, OK, Status } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { Store } from '../store.ts';
+import { COMMANDS } from '../commands/client-commands.ts';
 
 const NOW_MS = 1_800_000_000_000;
 

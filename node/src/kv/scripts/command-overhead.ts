@@ -5,10 +5,8 @@ import type { Command } from '../declaration/command.ts';
 const READ_BYTES = 96;
 /** For the entries of the undo journal, and for the changes and messages that wait for watchers and subscribers. */
 const BYTES_PER_WORK = 192;
-/** A flush creates empty indexes, and the undo journal keeps the previous ones. */
-const FLUSH_BYTES = 128 * 1024;
 
-export function commandOverheadBytes({ access, name }: Command, work: number): number {
+export function commandOverheadBytes({ access, scriptOverheadBytes }: Command, work: number): number {
   if (access === 'read') return READ_BYTES;
-  return Math.ceil(work * BYTES_PER_WORK) + (name === 'FLUSHALL' || name === 'FLUSHDB' ? FLUSH_BYTES : 0);
+  return Math.ceil(work * BYTES_PER_WORK) + scriptOverheadBytes;
 }

@@ -3,10 +3,12 @@
  * same on all of them.
  */
 import { SINCE } from '../../paxos/cluster-version.ts';
-import { command, type Command, wrongArity } from '../declaration/command.ts';
+import { type Command, wrongArity } from '../declaration/command.ts';
 import { NOT_AN_INTEGER } from '../error-replies.ts';
 import { parseInteger } from '../../redis/integer.ts';
 import { ErrorReply, OK, type Reply, Status } from '../../redis/reply.ts';
+import { command } from '../declaration/declaration.ts';
+import { type CommandFlag } from '../declaration/categories.ts';
 
 /** The Redis whose scripting this is. Scripts can read it, so it may change only with the agreed version. */
 export const SCRIPTING_VERSION = { text: '7.2.0', number: 0x07_02_00 } as const;
@@ -25,16 +27,24 @@ const REFUSED =
   'FUNCTION SCRIPT UNSUBSCRIBE UNWATCH WAIT WAITAOF WATCH';
 
 export const CONNECTION_COMMANDS: ReadonlyMap<string, Command> = new Map([
-  entry('PING', -1, 'fast'),
-  entry('ECHO', 2, 'fast'),
-  entry('SELECT', 2, 'fast'),
-  entry('INFO', -1, ''),
-  ...REFUSED.split(' ').map((name) => entry(name, -1, 'noscript')),
+  entry('PING [message]', ['fast']),
+  entry('ECHO message', ['fast']),
+  entry('SELECT index', ['fast']),
+  entry('INFO [section ...]', []),
+  ...REFUSED.split(' ').map((name) => entry(`${name} [arg ...]`, ['noscript'])),
 ]);
 
-function entry(name: string, arity: number, flags: string): [string, Command] {
-  const answered = command(NO_CODE, name, arity, flags, '', (_, args) => connectionReply(name, args));
-  return [name, { ...answered, since: SINCE.scripts }];
+function entry(syntax: string, flags: readonly CommandFlag[]): [string, Command] {
+  const answered: Command = command({
+    syntax,
+    summary: 'Stand in for a command of the connection',
+    group: 'internal',
+    code: NO_CODE,
+    since: SINCE.scripts,
+    flags,
+    run: (_keyspace, args) => connectionReply(answered.name, args),
+  });
+  return [answered.name, answered];
 }
 
 export function connectionReply(name: string, args: readonly string[]): Reply {

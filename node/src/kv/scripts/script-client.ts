@@ -29,12 +29,6 @@ const FRACTION_STEPS = 200;
 /** Work beyond that of a simple command counts three times: a unit of it takes up to 15 µs in commands that copy or scan a value. */
 const SIMPLE_WORK = 4;
 
-/** Commands that take longer for a unit of work than others: their steps count so many times, so that loops over them end as soon. */
-const STEP_FACTORS: ReadonlyMap<string, number> = new Map([
-  ...['COPY', 'PFADD', 'PFCOUNT', 'SISMEMBER', 'XGROUP', 'XREADGROUP'].map((name) => [name, 2] as const),
-  ...['HEXPIRE', 'HPEXPIRE', 'HEXPIREAT', 'HPEXPIREAT', 'PFMERGE'].map((name) => [name, 4] as const),
-]);
-
 /** Commands by the names that scripts have used, in lower or upper case: to change the case takes longer than to look it up. */
 const spellings = new Map<string, Callable>();
 
@@ -42,7 +36,6 @@ const spellings = new Map<string, Callable>();
 interface Callable {
   readonly command: Command;
   readonly isAllowed: boolean;
-  readonly stepFactor: number;
 }
 
 interface Request {
@@ -146,7 +139,6 @@ export class ScriptClient {
     const callable = {
       command,
       isAllowed: !command.flags.includes('noscript'),
-      stepFactor: STEP_FACTORS.get(command.name) ?? 1,
     };
     spellings.set(command.name, callable).set(command.name.toLowerCase(), callable);
     return callable;
@@ -159,10 +151,10 @@ export class ScriptClient {
     if (denied !== undefined) return denied;
     if (this.#isReadOnly && (command.access === 'write' || command.flags.includes('may_replicate')))
       return READ_ONLY;
-    return command.grows ? this.#growthRefusal : refuseBlock(command, args);
+    return command.grows ? this.#growthRefusal : command.refuseInScript?.(args);
   }
 
-  #execute({ command, stepFactor }: Callable, args: readonly string[]): Reply {
+  #execute({ command }: Callable, args: readonly string[]): Reply {
     const { store } = this;
     const context = this.#context;
     if (command.code === NO_CODE) return connectionReply(command.name, args);
@@ -173,7 +165,7 @@ export class ScriptClient {
     const work = store.workCounted - workCounted;
     const steps = Math.ceil((work + 2 * Math.max(0, work - SIMPLE_WORK)) * STEPS_PER_WORK);
     this.storeSteps += work * STEPS_PER_WORK;
-    spendSteps(steps * stepFactor);
+    spendSteps(steps * command.scriptStepFactor);
     spendBytes(Math.max(0, store.bytes - bytes) + store.undoBytes - undoBytes);
     spendOverhead(commandOverheadBytes(command, work));
     return reply;
@@ -195,18 +187,4 @@ function refuseSize(command: Command, args: readonly string[], bytes: number): E
   if (args.some((arg) => arg.length > STRING_BYTES_MAX)) return STRING_TOO_LONG;
   if (bytes > 2 * STRING_BYTES_MAX) return TOO_LARGE;
   return refuseLongKey(command, args);
-}
-
-function refuseBlock({ name }: Command, args: readonly string[]): ErrorReply | undefined {
-  if (name !== 'XREAD' && name !== 'XREADGROUP') return undefined;
-  for (let index = 0; index < args.length; index += 1) {
-    const option = args[index]?.toUpperCase();
-    if (option === 'STREAMS') break;
-    if (option === 'GROUP') index += 2;
-    if (option === 'BLOCK')
-      return new ErrorReply(
-        `ERR ${name.toLowerCase()} command is not allowed with BLOCK option from scripts`,
-      );
-  }
-  return undefined;
 }

@@ -30,3 +30,22 @@ export const INTERNAL = {
   deleteUsers: 643,
   manageUser: 644,
 } as const;
+
+/** The commands that run scripts. Like wrappers they execute other commands, so their codes are needed here. */
+export const SCRIPT_CODES = {
+  eval: 576,
+  evalSha: 577,
+  evalReadOnly: 578,
+  evalShaReadOnly: 579,
+  call: 580,
+  callReadOnly: 581,
+} as const;
+
+export function runsScript(code: number): boolean {
+  return code >= SCRIPT_CODES.eval && code <= SCRIPT_CODES.callReadOnly;
+}
+
+/** The index of the argument that is typically a key. That of a script follows its name and the number of keys. */
+export function likelyKeyIndex(code: number): number {
+  return runsScript(code) ? 2 : 0;
+}

@@ -1,5 +1,5 @@
 /** What a transaction may hold, whichever server it came through: it is applied in one piece, and others wait meanwhile. */
-import { loggedKeysMax, runsScript } from '../declaration/command.ts';
+import { loggedKeysMax } from '../declaration/command.ts';
 import {
   OLDER_TRANSACTION_WORK_MAX,
   OLDER_WORK_OF_KEY,
@@ -14,6 +14,7 @@ import { scriptText } from '../scripts/stored-scripts.ts';
 import type { Store } from '../store.ts';
 import type { QueuedCommand } from './multi-exec.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
+import { runsScript } from './internal-codes.ts';
 
 /** Undefined unless there are more commands, or keys or scripts in them, or keys that are compared, than are allowed: nothing is done then. */
 export function refuseTransaction(

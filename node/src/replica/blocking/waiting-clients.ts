@@ -10,7 +10,6 @@
  * sent again until they are done.
  */
 import type { Applier } from '../apply/applier.ts';
-import { keysOfCommand } from '../../kv/declaration/command-keys.ts';
 import { knownCommand } from '../../kv/execution/registry.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply, NULL_ARRAY } from '../../redis/reply.ts';
@@ -20,6 +19,7 @@ import { type Wait, WAITING, type WaitListener, type WaitPlan } from '../../kv/s
 import { Handovers } from './handovers.ts';
 import { OFFER_MS_MAX, WAIT_RETRY_MS } from '../limits.ts';
 import { Failure, type Outcome, type ReplySink } from '../replica-api.ts';
+import { keysOfCommand } from '../../kv/acl/catalog.ts';
 
 type WriteToLog = (code: number, args: readonly string[], sink: ReplySink, token: number) => void;
 

@@ -1,6 +1,5 @@
 /** Client-side caching of one connection: which of its reads are tracked, and where its invalidations go. */
 import type { Command } from '../../kv/declaration/command.ts';
-import { keysOfCommand } from '../../kv/declaration/command-keys.ts';
 import { commandByName } from '../../kv/execution/registry.ts';
 import type { Effect } from '../../kv/keyspace/effects.ts';
 import { ErrorReply } from '../../redis/reply.ts';
@@ -12,6 +11,7 @@ import type { Caller } from '../commands/connection-command.ts';
 import { encodePush } from '../wire/encoder.ts';
 import type { TrackingMode, TrackingOptions } from './push-modes.ts';
 import type { PendingReply } from '../connection/reply-queue.ts';
+import { keysOfCommand } from '../../kv/acl/catalog.ts';
 
 /** Commands that run others: what these have read is tracked. */
 const RUNS_COMMANDS = /^(exec|pxkv\.once|eval|fcall)/i;

@@ -2,15 +2,14 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { passwordHash } from '../../auth/passwords.ts';
 import { secretsOf } from '../../auth/testing/secret-files.ts';
-import { categoriesOf, hasSubcommands, isCommandName } from '../../kv/acl/catalog.ts';
-import { keySpecsOf } from '../../kv/declaration/key-specs.ts';
-import { COMMANDS } from '../../kv/execution/registry.ts';
+import { categoriesOf, hasSubcommands, isCommandName, keySpecsOf } from '../../kv/acl/catalog.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { Failure } from '../../replica/replica-api.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 import type { RespServerOptions } from '../server.ts';
 import { RawClient } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
+import { COMMANDS } from '../../kv/commands/client-commands.ts';
 
 const OK = '+OK\r\n';
 const NO_KEY = '-NOPERM No permissions to access a key\r\n';

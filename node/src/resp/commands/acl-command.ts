@@ -1,7 +1,7 @@
 /** ACL. Changes go through the log; the rest is answered from this replica's users, after `ClientAccess` has let it catch up. */
 import { randomBytes } from 'node:crypto';
 import { hashedRule, passwordHash } from '../../auth/passwords.ts';
-import { CATEGORIES, commandsIn, fullName } from '../../kv/acl/catalog.ts';
+import { commandsIn, fullName } from '../../kv/acl/catalog.ts';
 import { denialDetails } from '../../kv/acl/denial.ts';
 import {
   channelsText,
@@ -31,6 +31,7 @@ import {
   fitsArity,
   type Run,
 } from './connection-command.ts';
+import { CATEGORIES } from '../../kv/declaration/categories.ts';
 
 type Table = ReadonlyMap<string, CommandEntry>;
 
@@ -135,7 +136,7 @@ function cat(table: Table, [subcommand, category, ...more]: readonly string[]): 
       `ERR unknown subcommand or wrong number of arguments for '${subcommand}'. Try ACL HELP.`,
     );
   if (category === undefined) return CATEGORIES;
-  if (!CATEGORIES.includes(category.toLowerCase()))
+  if (!CATEGORIES.some((known) => known === category.toLowerCase()))
     return new ErrorReply(`ERR Unknown category '${quotable(category)}'`);
   return commandsIn(category).filter((name) => {
     const [container = '', own] = name.split('|');

@@ -3,9 +3,8 @@ import { Glob } from '../../redis/glob.ts';
 import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';
 import { SYNTAX_ERROR } from '../../kv/error-replies.ts';
 import { ErrorReply, type Reply } from '../../redis/reply.ts';
-import { categoriesOf } from '../../kv/acl/catalog.ts';
-import { keysOfCommand, type KeyUse } from '../../kv/declaration/command-keys.ts';
-import { keySpecsOf } from '../../kv/declaration/key-specs.ts';
+import { categoriesOf, keysOfCommand, keySpecsOf } from '../../kv/acl/catalog.ts';
+import { type KeyUse } from '../../kv/declaration/command-keys.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
 import type { CommandEntry } from '../dispatch/command-entry.ts';
 import { docsReply, infoReply, statuses } from '../manual/command-replies.ts';
@@ -107,7 +106,7 @@ function listKeys(
 ): Reply {
   const page = pages.get(`${name}|${args[0]}`.toLowerCase()) ?? pages.get(name.toLowerCase());
   if (page === undefined) return new ErrorReply('ERR Invalid command specified');
-  if (keySpecsOf(page.name) === undefined) return new ErrorReply('ERR The command has no key arguments');
+  if (keySpecsOf(page.name).length === 0) return new ErrorReply('ERR The command has no key arguments');
   if (!fitsArity(page.arity, args.length)) {
     return new ErrorReply('ERR Invalid number of arguments specified for command');
   }

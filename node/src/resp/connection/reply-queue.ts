@@ -8,6 +8,7 @@ import { NO_REPLY, Pushes, Verbatim } from '../wire/client-reply.ts';
 import type { ClientReply, Protocol } from '../wire/client-reply.ts';
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, REPLIES_AHEAD_BYTES_MAX } from '../limits.ts';
 import type { LongReply } from '../wire/long-reply.ts';
+import { COMMANDS } from '../../kv/commands/client-commands.ts';
 
 const NO_ARGUMENTS: readonly string[] = [];
 const RING_START = 8;
@@ -22,12 +23,11 @@ const TOKEN_MASK = 0x3fff_ffff;
 export type Route = 'server' | 'read' | 'write' | 'readInLog' | 'message' | 'messageInLog';
 
 /** Writes whose reply holds values. `SET` with `GET` is not among them: its own value is counted with the request. */
-const WRITES_WITH_VALUES: ReadonlySet<string> = new Set(
-  [
-    'exec getdel getex getset pxkv.once eval evalsha fcall sort',
-    'lpop rpop lmpop lmove rpoplpush spop zpopmin zpopmax zmpop xclaim xautoclaim',
-  ].flatMap((names) => names.split(' ')),
-);
+const WRITES_WITH_VALUES: ReadonlySet<string> = new Set([
+  'exec',
+  'pxkv.once',
+  ...COMMANDS.filter(({ returnsValues }) => returnsValues).map(({ name }) => name.toLowerCase()),
+]);
 
 function mayBeLong(name: string, route: Route): boolean {
   return route === 'read' || route === 'readInLog' || (route === 'write' && WRITES_WITH_VALUES.has(name));

@@ -4,7 +4,6 @@
  * - a command about keys: in `kv/commands`; this table finds it there, and `docs/architecture.md` lists the steps
  * - a command about the connection, the server or the cluster: in `resp/commands`, then in the list below
  */
-import { COMMANDS } from '../../kv/execution/registry.ts';
 import type { CommandEntry } from './command-entry.ts';
 import { aclCommand } from '../commands/acl-command.ts';
 import { CLIENT_COMMAND } from '../commands/client-command.ts';
@@ -18,6 +17,7 @@ import { PUBSUB_COMMANDS } from '../commands/pubsub-commands.ts';
 import { SCRIPT_CONTAINERS } from '../commands/script-commands.ts';
 import { SERVER_COMMANDS } from '../commands/server-commands.ts';
 import { SESSION_SUBCOMMANDS, submitOnce, submitSession } from './session-commands.ts';
+import { COMMANDS } from '../../kv/commands/client-commands.ts';
 
 const BY_LOWER_NAME = new Map<string, CommandEntry>();
 

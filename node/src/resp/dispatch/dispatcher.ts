@@ -4,7 +4,6 @@
  */
 import type { ClientLogin } from '../../auth/passwords.ts';
 import type { Command } from '../../kv/declaration/command.ts';
-import { keysOfCommand } from '../../kv/declaration/command-keys.ts';
 import { messageOf } from '../../kv/commands/pubsub/publish.ts';
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
@@ -28,6 +27,7 @@ import type { ServerContext } from '../server-context.ts';
 import { Transaction } from './transaction.ts';
 import { LongReply } from '../wire/long-reply.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
+import { keysOfCommand } from '../../kv/acl/catalog.ts';
 
 const SUBSCRIBES = /^[ps]?subscribe$/;
 const QUEUED = new Status('QUEUED');

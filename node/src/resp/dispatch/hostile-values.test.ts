@@ -7,7 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { runHttpServer } from '../../http/testing/running-server.ts';
 import { encodeAsUser } from '../../kv/acl/as-user-command.ts';
 import { arityIsRight } from '../../kv/declaration/command.ts';
-import { commandByName, COMMANDS, knownCommand } from '../../kv/execution/registry.ts';
+import { commandByName, knownCommand } from '../../kv/execution/registry.ts';
 import { FUNCTION_SUBCOMMANDS } from '../../kv/commands/scripting/functions.ts';
 import { SCRIPT_SUBCOMMANDS } from '../../kv/commands/scripting/scripts.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
@@ -24,6 +24,7 @@ import { HostileRequests, USAGES, type Words } from '../testing/hostile-requests
 import { RawClient, request } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { splitReplies } from '../testing/strict-resp.ts';
+import { COMMANDS } from '../../kv/commands/client-commands.ts';
 
 const FIRST_SEED = Number(process.env['PAXOSKV_TEST_SEED'] ?? 1);
 const SEEDS = Array.from(

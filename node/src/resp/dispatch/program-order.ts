@@ -2,7 +2,6 @@
  * Keeps the requests of one connection in their order. Reads and writes overtake each other inside the replica, so a connection never
  * has both there at once: a read that follows an unanswered write goes through the log too, and a write waits for earlier reads.
  */
-import { mayTakeLong } from '../../kv/declaration/command.ts';
 import type { CommandEntry } from './command-entry.ts';
 import type { ReplyQueue } from '../connection/reply-queue.ts';
 import type { Transaction } from './transaction.ts';
@@ -25,7 +24,7 @@ export function mustWaitForEarlier(
     if (transaction.open) return false;
     if (entry.data.access === 'write') return reads > 0;
     // A long read would block the log. One at a time for each client, so that other clients are served in between.
-    return mayTakeLong(entry.data) && writes + reads > 0;
+    return entry.data.mayTakeLong && writes + reads > 0;
   }
   // It may write, or read what an earlier one has written.
   if (entry.delegate !== undefined) return reads + writes > 0;

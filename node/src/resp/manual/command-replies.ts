@@ -1,6 +1,6 @@
 /** A page of the manual in the shapes of `COMMAND INFO` and `COMMAND DOCS`. */
-import { categoriesOf } from '../../kv/acl/catalog.ts';
-import { type KeyPlace, type KeySpec, keySpecsOf } from '../../kv/declaration/key-specs.ts';
+import { categoriesOf, keySpecsOf } from '../../kv/acl/catalog.ts';
+import { type KeyPlace, type KeySpec } from '../../kv/declaration/key-specs.ts';
 import { mapOf, MapReply, type Reply, SetReply, Status } from '../../redis/reply.ts';
 import type { ManualPage } from './manual.ts';
 import { type Argument, parseSyntax } from '../../kv/declaration/syntax.ts';
@@ -11,9 +11,8 @@ export function statuses(words: readonly string[]): SetReply {
 
 /** Name, arity, flags, first key, last key, step, ACL categories, tips, key specifications, subcommands. */
 export function infoReply({ name, arity, entry, subcommands }: ManualPage): Reply {
-  const specs = keySpecsOf(name) ?? [];
-  const isMovable = name === 'sort_ro' || specs.some(({ place }) => place.kind !== 'range');
-  const flags = new Set(isMovable ? [...entry.flags, 'movablekeys'] : entry.flags);
+  const specs = keySpecsOf(name);
+  const flags = new Set(entry.flags);
   const categories = categoriesOf(name);
   if (name !== entry.name) {
     // Subcommands of one command differ in these.
@@ -37,7 +36,8 @@ export function infoReply({ name, arity, entry, subcommands }: ManualPage): Repl
   ];
 }
 
-function keySpecReply({ flags, place }: KeySpec): Reply {
+function keySpecReply({ access, accessOf, place }: KeySpec): Reply {
+  const flags = [...access.split(' '), ...(accessOf === undefined ? [] : ['variable_flags'])];
   const [begin, find] = searchOf(place);
   return mapOf({ flags: statuses(flags), begin_search: begin, find_keys: find });
 }
@@ -70,7 +70,7 @@ export function docsReply(pages: readonly ManualPage[]): MapReply {
 }
 
 function pageReply({ name, group, syntax, summary, difference, subcommands }: ManualPage): Reply {
-  const lastSpec = (keySpecsOf(name)?.length ?? 0) - 1;
+  const lastSpec = keySpecsOf(name).length - 1;
   let keys = 0;
   const nextSpec = (): number | undefined => {
     keys += 1;

@@ -1,7 +1,9 @@
 /** Joins the command table with its texts. */
 import type { CommandEntry } from '../dispatch/command-entry.ts';
-import { COMMAND_TEXTS, type CommandGroup } from './command-texts.ts';
-import { parseSyntax } from '../../kv/declaration/syntax.ts';
+import { COMMAND_TEXTS } from './command-texts.ts';
+import { arityOf } from '../../kv/declaration/syntax.ts';
+import { COMMAND_GROUPS, type CommandGroup } from '../../kv/declaration/categories.ts';
+import { COMMANDS } from '../../kv/commands/client-commands.ts';
 
 interface CommandText {
   /** In lower case, a subcommand behind a bar. */
@@ -20,7 +22,7 @@ export interface ManualPage extends CommandText {
   readonly subcommands: readonly ManualPage[];
 }
 
-const TEXTS: readonly CommandText[] = Object.entries(COMMAND_TEXTS).flatMap(([group, lines]) =>
+const CONNECTION_TEXTS: readonly CommandText[] = Object.entries(COMMAND_TEXTS).flatMap(([group, lines]) =>
   lines
     .trim()
     .split('\n')
@@ -37,7 +39,21 @@ const TEXTS: readonly CommandText[] = Object.entries(COMMAND_TEXTS).flatMap(([gr
     }),
 );
 
-/** In the order of the texts. */
+const TEXTS: readonly CommandText[] = [
+  ...COMMANDS.flatMap(({ name, group, subcommands, parameters, summary, difference }) => [
+    { name: name.toLowerCase(), group, syntax: parameters, summary, difference },
+    ...subcommands.slice(0, -1).map((each) => ({
+      name: `${name}|${each.name}`.toLowerCase(),
+      group,
+      syntax: each.parameters,
+      summary: each.summary,
+      difference: each.difference,
+    })),
+  ]),
+  ...CONNECTION_TEXTS,
+].toSorted((left, right) => COMMAND_GROUPS.indexOf(left.group) - COMMAND_GROUPS.indexOf(right.group));
+
+/** In the order of the groups. */
 export function manualOf(table: ReadonlyMap<string, CommandEntry>): ManualPage[] {
   return TEXTS.flatMap((text) => {
     const entry = table.get(text.name);
@@ -65,10 +81,5 @@ function subcommandsOf(entry: CommandEntry, group: CommandGroup): (CommandText &
     summary: 'List the subcommands',
     difference: '',
   };
-  return [...texts, help].map((text) => ({ ...text, arity: subcommandArity(text.syntax) }));
-}
-
-function subcommandArity(syntax: string): number {
-  const words = 2 + parseSyntax(syntax).filter(({ optional }) => optional !== true).length;
-  return /\[|\.\.\./.test(syntax) ? -words : words;
+  return [...texts, help].map((text) => ({ ...text, arity: arityOf(text.syntax, 2) }));
 }

@@ -1,18 +1,46 @@
 /** Integers of any width at any bit of a string: `BITFIELD`, `BITFIELD_RO`. */
-import { command } from '../../declaration/command.ts';
 import type { Command } from '../../declaration/command.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../error-replies.ts';
 import { multiplyIntegers, parseInteger } from '../../../redis/integer.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
-import { COPIED_BYTES, STRING_BYTES_MAX } from '../../limits.ts';
+import { COPIED_BYTES, STRING_BYTES_MAX, COPY_WORK_MAX } from '../../limits.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { BIT_OFFSET_MAX, BIT_OFFSET_TOO_HIGH, NOT_A_BIT_OFFSET } from '../string/substrings.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
+import { hasOption } from '../../declaration/command-keys.ts';
 
 export const BITFIELD_COMMANDS: readonly Command[] = [
-  command(435, 'BITFIELD', -2, 'write denyoom', '1 1 1', readAndWrite),
-  command(436, 'BITFIELD_RO', -2, 'readonly fast', '1 1 1', readOnly),
+  command({
+    syntax:
+      'BITFIELD key [GET type offset|SET type offset value|INCRBY type offset increment|OVERFLOW (WRAP|SAT|FAIL)] ...',
+    summary: 'Read and change integers within a value',
+    group: 'bitmap',
+    code: 435,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [
+      {
+        ...keyAt(1, 'RW access update'),
+        accessOf: (args) => (hasOption(args, 1, /^(?:set|incrby)$/i) ? 'RW access update' : 'RO access'),
+      },
+    ],
+    event: 'setbit',
+    expectedWork: COPY_WORK_MAX,
+    run: readAndWrite,
+  }),
+  command({
+    syntax: 'BITFIELD_RO key [GET type offset] ...',
+    summary: 'Read integers within a value',
+    group: 'bitmap',
+    code: 436,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: readOnly,
+  }),
 ];
 
 const NOT_A_FIELD_TYPE = new ErrorReply(

@@ -1,19 +1,49 @@
 /** Strings as rows of bits: `BITCOUNT`, `BITPOS`, `BITOP`. Bit 0 is the highest of the first byte. See also `bitfields.ts`. */
-import { command } from '../../declaration/command.ts';
 import type { Command } from '../../declaration/command.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../error-replies.ts';
 import { type Integer, parseInteger } from '../../../redis/integer.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
-import { COMBINED_BYTES_MAX, COPIED_BYTES } from '../../limits.ts';
+import { COMBINED_BYTES_MAX, COPIED_BYTES, COPY_WORK_MAX } from '../../limits.ts';
 import { ErrorReply, limitError } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { fromStart } from '../string/substrings.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
 
 export const BITMAP_COMMANDS: readonly Command[] = [
-  command(432, 'BITCOUNT', -2, 'readonly', '1 1 1', countOnes),
-  command(433, 'BITPOS', -3, 'readonly', '1 1 1', findBit),
-  command(434, 'BITOP', -4, 'write denyoom', '2 -1 1', combine),
+  command({
+    syntax: 'BITCOUNT key [start end [BYTE|BIT]]',
+    summary: 'Count the ones',
+    group: 'bitmap',
+    code: 432,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: countOnes,
+  }),
+  command({
+    syntax: 'BITPOS key bit [start [end [BYTE|BIT]]]',
+    summary: 'Find the first one or zero',
+    group: 'bitmap',
+    code: 433,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: findBit,
+  }),
+  command({
+    syntax: 'BITOP (AND|OR|XOR|NOT) destination key ...',
+    summary: 'Combine values bit by bit',
+    group: 'bitmap',
+    code: 434,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(2, 'OW update'), keysFrom(3, 'RO access')],
+    event: 'set',
+    expectedWork: COPY_WORK_MAX,
+    run: combine,
+  }),
 ];
 
 const NOT_A_BIT = new ErrorReply('ERR The bit argument must be 1 or 0.');

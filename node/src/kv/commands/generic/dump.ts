@@ -1,7 +1,7 @@
 /** `DUMP` and `RESTORE`. The content of a payload is the name of the type, the number of rows, and the rows, all with their lengths in front. */
 import { elementPlaces } from '../../collections/collection-value.ts';
 import { withLength } from '../../collections/pages/entry-text.ts';
-import { type Command, command, type Context } from '../../declaration/command.ts';
+import { type Command, type Context } from '../../declaration/command.ts';
 import { BAD_FORMAT, checkedTexts, openPayload, sealPayload } from '../../dump/payload.ts';
 import { isCount, type Row } from '../../dump/row-format.ts';
 import { ROW_FORMATS } from '../../dump/value-rows.ts';
@@ -14,10 +14,33 @@ import { ErrorReply, limitError, OK, type Reply } from '../../../redis/reply.ts'
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { VALUE_TYPES, type ValueType } from '../../heap/value-type.ts';
 import { deadlineMs } from '../support/deadline.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
 
 export const DUMP_COMMANDS: readonly Command[] = [
-  command(480, 'DUMP', 2, 'readonly', '1 1 1', dump),
-  command(481, 'RESTORE', -4, 'write denyoom', '1 1 1', restore),
+  command({
+    syntax: 'DUMP key',
+    summary: 'Serialize a value',
+    difference: 'In a format that Redis does not read',
+    group: 'generic',
+    code: 480,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: dump,
+  }),
+  command({
+    syntax: 'RESTORE key ttl payload [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]',
+    summary: 'Create a key from a dump',
+    difference: 'Takes dumps of PaxosKV only',
+    group: 'generic',
+    code: 481,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    categories: ['keyspace', 'dangerous'],
+    keys: [keyAt(1, 'OW update')],
+    run: restore,
+  }),
 ];
 
 const TOO_LARGE = limitError(

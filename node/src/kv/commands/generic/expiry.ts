@@ -1,7 +1,6 @@
 /** Deadlines of keys: setting, asking, taking them away. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import { command } from '../../declaration/command.ts';
-import type { Command, Execute } from '../../declaration/command.ts';
+import type { Command } from '../../declaration/command.ts';
 import { clampedInteger, integerOf, parseInteger } from '../../../redis/integer.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import { NOT_AN_INTEGER, invalidExpireTime, quotable } from '../../error-replies.ts';
@@ -10,25 +9,105 @@ import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { DEADLINE_KINDS, deadlineMs } from '../support/deadline.ts';
 import type { DeadlineKind } from '../support/deadline.ts';
+import { command, type Run } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
 
 export const EXPIRY_COMMANDS: readonly Command[] = [
-  command(50, 'EXPIRE', -3, 'write fast', '1 1 1', expire('expire', DEADLINE_KINDS.EX)),
-  command(51, 'PEXPIRE', -3, 'write fast', '1 1 1', expire('pexpire', DEADLINE_KINDS.PX)),
-  command(52, 'EXPIREAT', -3, 'write fast', '1 1 1', expire('expireat', DEADLINE_KINDS.EXAT)),
-  command(53, 'PEXPIREAT', -3, 'write fast', '1 1 1', expire('pexpireat', DEADLINE_KINDS.PXAT)),
-  command(54, 'TTL', 2, 'readonly fast', '1 1 1', (keyspace, args, context) =>
-    answer(keyspace, args, (record) => Math.floor((leftMs(record, context.nowMs) + 500) / 1000)),
-  ),
-  command(55, 'PTTL', 2, 'readonly fast', '1 1 1', (keyspace, args, context) =>
-    answer(keyspace, args, (record) => leftMs(record, context.nowMs)),
-  ),
-  command(56, 'EXPIRETIME', 2, 'readonly fast', '1 1 1', (keyspace, args) =>
-    answer(keyspace, args, (record) => Math.floor((record.expiresAtMs + 500) / 1000)),
-  ),
-  command(57, 'PEXPIRETIME', 2, 'readonly fast', '1 1 1', (keyspace, args) =>
-    answer(keyspace, args, (record) => record.expiresAtMs),
-  ),
-  command(58, 'PERSIST', 2, 'write fast', '1 1 1', persist),
+  command({
+    syntax: 'EXPIRE key seconds [NX|XX|GT|LT]',
+    summary: 'Set a lifetime',
+    group: 'generic',
+    code: 50,
+    since: 1,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    run: expire('expire', DEADLINE_KINDS.EX),
+  }),
+  command({
+    syntax: 'PEXPIRE key milliseconds [NX|XX|GT|LT]',
+    summary: 'Set a lifetime',
+    group: 'generic',
+    code: 51,
+    since: 1,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    event: 'expire',
+    run: expire('pexpire', DEADLINE_KINDS.PX),
+  }),
+  command({
+    syntax: 'EXPIREAT key unix-seconds [NX|XX|GT|LT]',
+    summary: 'Set a deadline',
+    group: 'generic',
+    code: 52,
+    since: 1,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    event: 'expire',
+    run: expire('expireat', DEADLINE_KINDS.EXAT),
+  }),
+  command({
+    syntax: 'PEXPIREAT key unix-milliseconds [NX|XX|GT|LT]',
+    summary: 'Set a deadline',
+    group: 'generic',
+    code: 53,
+    since: 1,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    event: 'expire',
+    run: expire('pexpireat', DEADLINE_KINDS.PXAT),
+  }),
+  command({
+    syntax: 'TTL key',
+    summary: 'Return the seconds that are left',
+    group: 'generic',
+    code: 54,
+    since: 1,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args, context) =>
+      answer(keyspace, args, (record) => Math.floor((leftMs(record, context.nowMs) + 500) / 1000)),
+  }),
+  command({
+    syntax: 'PTTL key',
+    summary: 'Return the milliseconds that are left',
+    group: 'generic',
+    code: 55,
+    since: 1,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args, context) => answer(keyspace, args, (record) => leftMs(record, context.nowMs)),
+  }),
+  command({
+    syntax: 'EXPIRETIME key',
+    summary: 'Return the deadline in seconds',
+    group: 'generic',
+    code: 56,
+    since: 1,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) =>
+      answer(keyspace, args, (record) => Math.floor((record.expiresAtMs + 500) / 1000)),
+  }),
+  command({
+    syntax: 'PEXPIRETIME key',
+    summary: 'Return the deadline in milliseconds',
+    group: 'generic',
+    code: 57,
+    since: 1,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => answer(keyspace, args, (record) => record.expiresAtMs),
+  }),
+  command({
+    syntax: 'PERSIST key',
+    summary: 'Remove the deadline',
+    group: 'generic',
+    code: 58,
+    since: 1,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    run: persist,
+  }),
 ];
 
 const NO_SUCH_KEY = -2;
@@ -59,7 +138,7 @@ function persist(keyspace: Keyspace, args: readonly string[]): Reply {
   return 1;
 }
 
-function expire(name: string, kind: DeadlineKind): Execute {
+function expire(name: string, kind: DeadlineKind): Run {
   return (keyspace, args, context) => {
     const condition = parseCondition(args);
     if (condition instanceof ErrorReply) return condition;

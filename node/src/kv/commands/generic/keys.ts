@@ -1,5 +1,4 @@
 /** Keys as such: whether they are there, their names, removing them. */
-import { command } from '../../declaration/command.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { parseInteger } from '../../../redis/integer.ts';
 import { KEYS_UNSORTED_MAX, STEP_COST } from '../../limits.ts';
@@ -13,30 +12,176 @@ import type { SequenceRoot } from '../../collections/pages/sequence.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import { COST, LongWork, type Steps } from '../../execution/long-work.ts';
 import { nextRandom } from '../support/random-choice.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
+import { type Notification } from '../../declaration/notifications.ts';
+import { type Arguments } from '../../declaration/syntax.ts';
+
+/** A flush creates empty indexes, and the undo journal of a script keeps the previous ones. */
+const FLUSH_OVERHEAD_BYTES = 128 * 1024;
 
 export const KEY_COMMANDS: readonly Command[] = [
-  command(30, 'DEL', -2, 'write', '1 -1 1', remove),
-  command(31, 'UNLINK', -2, 'write fast', '1 -1 1', remove),
-  command(32, 'EXISTS', -2, 'readonly fast', '1 -1 1', countPresent),
-  command(33, 'TYPE', 2, 'readonly fast', '1 1 1', type),
-  command(34, 'RENAME', 3, 'write', '1 2 1', rename),
-  command(35, 'RENAMENX', 3, 'write fast', '1 2 1', renameIfAbsent),
-  command(36, 'COPY', -3, 'write denyoom', '1 2 1', copy),
-  command(37, 'TOUCH', -2, 'readonly fast', '1 -1 1', countPresent),
-  command(38, 'RANDOMKEY', 1, 'readonly', '', randomKey),
-  command(41, 'DBSIZE', 1, 'readonly fast', '', (keyspace) => keyspace.size),
-  command(42, 'FLUSHALL', -1, 'write', '', flush),
-  command(43, 'FLUSHDB', -1, 'write', '', flush),
-  command(45, 'TIME', 1, 'loading stale fast', '', time),
-  command(
-    482,
-    'MOVE',
-    3,
-    'write fast',
-    '1 1 1',
-    (_keyspace, args) => refuseDatabase(args[1] as string) ?? SAME_KEY,
-  ),
-  command(484, 'SWAPDB', 3, 'write fast', '', swapDatabases),
+  command({
+    syntax: 'DEL key ...',
+    summary: 'Delete keys',
+    group: 'generic',
+    code: 30,
+    since: 1,
+    flags: ['write'],
+    keys: [keysFrom(1, 'RM delete')],
+    run: remove,
+  }),
+  command({
+    syntax: 'UNLINK key ...',
+    summary: 'Delete keys',
+    difference: 'The same as DEL: both free memory in the background',
+    group: 'generic',
+    code: 31,
+    since: 1,
+    flags: ['write', 'fast'],
+    keys: [keysFrom(1, 'RM delete')],
+    run: remove,
+  }),
+  command({
+    syntax: 'EXISTS key ...',
+    summary: 'Count the keys that exist',
+    group: 'generic',
+    code: 32,
+    since: 1,
+    flags: ['readonly', 'fast'],
+    keys: [keysFrom(1, 'RO')],
+    run: countPresent,
+  }),
+  command({
+    syntax: 'TYPE key',
+    summary: 'Return the type of a key',
+    group: 'generic',
+    code: 33,
+    since: 1,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO')],
+    run: type,
+  }),
+  command({
+    syntax: 'RENAME key newkey',
+    summary: 'Rename a key',
+    group: 'generic',
+    code: 34,
+    since: 1,
+    flags: ['write'],
+    keys: [keyAt(1, 'RW access delete'), keyAt(2, 'OW update')],
+    notifications: renameNotifications,
+    run: rename,
+  }),
+  command({
+    syntax: 'RENAMENX key newkey',
+    summary: 'Rename a key if the new name is free',
+    group: 'generic',
+    code: 35,
+    since: 1,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW access delete'), keyAt(2, 'OW insert')],
+    notifications: renameNotifications,
+    run: renameIfAbsent,
+  }),
+  command({
+    syntax: 'COPY source destination [DB db] [REPLACE]',
+    summary: 'Copy a key',
+    difference: 'Database 0 only',
+    group: 'generic',
+    code: 36,
+    since: 1,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'RO access'), keyAt(2, 'OW update')],
+    event: 'copy_to',
+    scriptStepFactor: 2,
+    run: copy,
+  }),
+  command({
+    syntax: 'TOUCH key ...',
+    summary: 'Count the keys that exist',
+    difference: 'Keys have no access time',
+    group: 'generic',
+    code: 37,
+    since: 1,
+    flags: ['readonly', 'fast'],
+    keys: [keysFrom(1, 'RO')],
+    run: countPresent,
+  }),
+  command({
+    syntax: 'RANDOMKEY',
+    summary: 'Return any key',
+    group: 'generic',
+    code: 38,
+    since: 1,
+    flags: ['readonly'],
+    run: randomKey,
+  }),
+  command({
+    syntax: 'DBSIZE',
+    summary: 'Count the keys',
+    difference: 'Counts expired keys until they are deleted',
+    group: 'server',
+    code: 41,
+    since: 1,
+    flags: ['readonly', 'fast'],
+    categories: ['keyspace'],
+    run: (keyspace) => keyspace.size,
+  }),
+  command({
+    syntax: 'FLUSHALL [ASYNC|SYNC]',
+    summary: 'Delete all keys',
+    group: 'server',
+    code: 42,
+    since: 1,
+    flags: ['write'],
+    categories: ['keyspace', 'dangerous'],
+    scriptOverheadBytes: FLUSH_OVERHEAD_BYTES,
+    run: flush,
+  }),
+  command({
+    syntax: 'FLUSHDB [ASYNC|SYNC]',
+    summary: 'Delete all keys',
+    group: 'server',
+    code: 43,
+    since: 1,
+    flags: ['write'],
+    categories: ['keyspace', 'dangerous'],
+    scriptOverheadBytes: FLUSH_OVERHEAD_BYTES,
+    run: flush,
+  }),
+  command({
+    syntax: 'TIME',
+    summary: 'Return the time',
+    difference: 'That of the cluster, which deadlines follow',
+    group: 'server',
+    code: 45,
+    since: 1,
+    flags: ['loading', 'stale', 'fast'],
+    run: time,
+  }),
+  command({
+    syntax: 'MOVE key db',
+    summary: 'Move a key to another database',
+    difference: 'Refused: there is only one',
+    group: 'generic',
+    code: 482,
+    since: 3,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW access update')],
+    run: (_keyspace, args) => refuseDatabase(args[1] as string) ?? SAME_KEY,
+  }),
+  command({
+    syntax: 'SWAPDB index1 index2',
+    summary: 'Swap two databases',
+    difference: 'Database 0 only',
+    group: 'server',
+    code: 484,
+    since: 3,
+    flags: ['write', 'fast'],
+    categories: ['keyspace', 'dangerous'],
+    run: swapDatabases,
+  }),
 ];
 
 /** Positions that `RANDOMKEY` looks at, each far from those before it, until it finds a key that has not ended. */
@@ -176,4 +321,11 @@ function flush(keyspace: Keyspace, args: readonly string[]): Reply {
 /** Seconds, and the microseconds beside them. */
 function time(_keyspace: Keyspace, _args: readonly string[], context: Context): Reply {
   return [String(Math.floor(context.nowMs / 1000)), String((context.nowMs % 1000) * 1000)];
+}
+
+function renameNotifications([key, newKey]: Arguments<2>): Notification[] {
+  return [
+    ['rename_from', key],
+    ['rename_to', newKey],
+  ];
 }

@@ -1,5 +1,5 @@
 /** `OBJECT`: how Redis stores a value. PaxosKV stores all values alike, and answers what Redis would. */
-import { command, wrongArity } from '../../declaration/command.ts';
+import { wrongArity } from '../../declaration/command.ts';
 import type { Command } from '../../declaration/command.ts';
 import { openHash } from '../../collections/hash.ts';
 import { openSet } from '../../collections/set.ts';
@@ -11,8 +11,47 @@ import { ErrorReply, Status } from '../../../redis/reply.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
 
-export const OBJECT_COMMANDS: readonly Command[] = [command(44, 'OBJECT', -2, 'readonly', '2 2 1', object)];
+export const OBJECT_COMMANDS: readonly Command[] = [
+  command({
+    syntax: 'OBJECT subcommand [arg ...]',
+    summary: 'Inspect a key',
+    difference: 'MULTI queues a wrong subcommand',
+    group: 'generic',
+    code: 44,
+    since: 1,
+    flags: ['readonly'],
+    subcommands: [
+      {
+        syntax: 'ENCODING key',
+        summary: 'Return how Redis would store the value',
+        difference: 'Derived from the value',
+        keys: [keyAt(2, 'RO')],
+      },
+      {
+        syntax: 'REFCOUNT key',
+        summary: 'Count the references to a value',
+        difference: 'Always 1',
+        keys: [keyAt(2, 'RO')],
+      },
+      {
+        syntax: 'IDLETIME key',
+        summary: 'Return the time since the last access',
+        difference: 'Always 0',
+        keys: [keyAt(2, 'RO')],
+      },
+      {
+        syntax: 'FREQ key',
+        summary: 'Return how often a key is used',
+        difference: 'Refused, as by Redis without LFU eviction',
+        keys: [keyAt(2, 'RO')],
+      },
+    ],
+    run: object,
+  }),
+];
 
 /** The longest string that Redis allocates together with its object. */
 const EMBEDDED_BYTES_MAX = 44;

@@ -1,5 +1,4 @@
 /** Going through keys: `SCAN` in steps, `KEYS` at once. */
-import { command } from '../../declaration/command.ts';
 import type { Command, Walk } from '../../declaration/command.ts';
 import { Glob } from '../../../redis/glob.ts';
 import {
@@ -16,10 +15,32 @@ import type { Reply } from '../../../redis/reply.ts';
 import type { KeysReader, Keyspace } from '../../keyspace/keyspace.ts';
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { parseScan, PATTERN_TOO_LONG, TOO_MANY_STEPS, workOf } from '../support/scan-options.ts';
+import { command } from '../../declaration/declaration.ts';
 
 export const SCAN_COMMANDS: readonly Command[] = [
-  command(39, 'SCAN', -2, 'readonly', '', scan),
-  command(40, 'KEYS', 2, 'readonly', '', keys, (keyspace, args) => new KeysWalk(keyspace, args, 'in slices')),
+  command({
+    syntax: 'SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]',
+    summary: 'List keys in parts',
+    difference: 'The newest first; none twice, and none that is created meanwhile',
+    group: 'generic',
+    code: 39,
+    since: 1,
+    flags: ['readonly'],
+    mayTakeLong: true,
+    run: scan,
+  }),
+  command({
+    syntax: 'KEYS pattern',
+    summary: 'List the keys that match',
+    difference: 'In byte order, without holding up other clients',
+    group: 'generic',
+    code: 40,
+    since: 1,
+    flags: ['readonly'],
+    categories: ['keyspace', 'dangerous'],
+    walk: (keyspace, args) => new KeysWalk(keyspace, args, 'in slices'),
+    run: keys,
+  }),
 ];
 
 const KEYS_TOO_LARGE = limitError(`ERR the names are over the limit of ${KEYS_BYTES_MAX} bytes, use SCAN`);

@@ -1,5 +1,4 @@
 /** `SORT`: the elements of a list, a set or a sorted set, by their own value or by that of a key named after each. */
-import { command } from '../../declaration/command.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { openHash } from '../../collections/hash.ts';
 import { ListElements } from '../../collections/list.ts';
@@ -23,14 +22,38 @@ import {
 } from '../../execution/long-work.ts';
 import { sortInSteps } from '../../execution/sort-in-steps.ts';
 import { RefusedCommand } from '../../execution/refused-command.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAfter, keyAt } from '../../declaration/key-specs.ts';
+import { optionValuePositions } from '../../declaration/command-keys.ts';
 
 export const SORT_COMMANDS: readonly Command[] = [
-  command(310, 'SORT', -2, 'write denyoom movablekeys', '1 1 1', (keyspace, args, context) =>
-    sort(keyspace, args, context, true),
-  ),
-  command(311, 'SORT_RO', -2, 'readonly movablekeys', '1 1 1', (keyspace, args, context) =>
-    sort(keyspace, args, context, false),
-  ),
+  command({
+    syntax:
+      'SORT key [BY pattern] [LIMIT offset count] [GET pattern] ... [ASC|DESC] [ALPHA] [STORE destination]',
+    summary: 'Sort the elements of a collection',
+    group: 'generic',
+    code: 310,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    categories: ['set', 'sortedset', 'list', 'dangerous'],
+    keys: [keyAt(1, 'RO access'), keyAfter('STORE', 2, 'OW update')],
+    event: 'sortstore',
+    returnsValues: true,
+    optionWithKeyPattern,
+    run: (keyspace, args, context) => sort(keyspace, args, context, true),
+  }),
+  command({
+    syntax: 'SORT_RO key [BY pattern] [LIMIT offset count] [GET pattern] ... [ASC|DESC] [ALPHA]',
+    summary: 'Sort without storing',
+    group: 'generic',
+    code: 311,
+    since: 3,
+    flags: ['readonly'],
+    categories: ['set', 'sortedset', 'list', 'dangerous'],
+    keys: [keyAt(1, 'RO access')],
+    optionWithKeyPattern,
+    run: (keyspace, args, context) => sort(keyspace, args, context, false),
+  }),
 ];
 
 /** What is sorted: a collection as each type opens it. */
@@ -263,4 +286,10 @@ function parseDouble(text: string): number | undefined {
   const infinite = INFINITE.exec(text);
   if (infinite === null) return undefined;
   return infinite[1] === '-' ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
+}
+
+function optionWithKeyPattern(args: readonly string[]): string | undefined {
+  return ['BY', 'GET'].find((option) =>
+    optionValuePositions(option, args, 1).some((at) => args[at]?.includes('*')),
+  );
 }

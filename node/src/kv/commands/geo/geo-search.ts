@@ -1,5 +1,4 @@
 /** `GEOSEARCH` and its relatives: members within a circle or a box. */
-import { command } from '../../declaration/command.ts';
 import type { Command } from '../../declaration/command.ts';
 import { SortedSet, storeSorted } from '../../collections/sorted-set.ts';
 import type { ScoredMember } from '../../collections/sorted/sorted-members.ts';
@@ -15,27 +14,81 @@ import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { COST, inBatches, LongWork, readInParts, type Steps } from '../../execution/long-work.ts';
 import { sortInSteps } from '../../execution/sort-in-steps.ts';
 import { distanceReply, parsePlace, parseUnit, placeReply } from './geo.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAfter, keyAt } from '../../declaration/key-specs.ts';
 
 /** `GEOSEARCH key`, `GEOSEARCHSTORE target key`; the older ones have the center and the radius in front of the options. */
 type Form = 'search' | 'store' | 'place' | 'placeOnlyRead' | 'member' | 'memberOnlyRead';
 
 export const GEO_SEARCH_COMMANDS: readonly Command[] = [
-  command(452, 'GEOSEARCH', -7, 'readonly', '1 1 1', (keyspace, args) => search(keyspace, args, 'search')),
-  command(453, 'GEOSEARCHSTORE', -8, 'write denyoom', '1 2 1', (keyspace, [target = '', ...args]) =>
-    search(keyspace, args, 'store', target),
-  ),
-  command(454, 'GEORADIUS', -6, 'write denyoom movablekeys', '1 1 1', (keyspace, args) =>
-    search(keyspace, args, 'place'),
-  ),
-  command(455, 'GEORADIUSBYMEMBER', -5, 'write denyoom movablekeys', '1 1 1', (keyspace, args) =>
-    search(keyspace, args, 'member'),
-  ),
-  command(456, 'GEORADIUS_RO', -6, 'readonly', '1 1 1', (keyspace, args) =>
-    search(keyspace, args, 'placeOnlyRead'),
-  ),
-  command(457, 'GEORADIUSBYMEMBER_RO', -5, 'readonly', '1 1 1', (keyspace, args) =>
-    search(keyspace, args, 'memberOnlyRead'),
-  ),
+  command({
+    syntax:
+      'GEOSEARCH key (FROMMEMBER member|FROMLONLAT longitude latitude) (BYRADIUS radius (M|KM|FT|MI)|BYBOX width height (M|KM|FT|MI)) [ASC|DESC] [COUNT count [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]',
+    summary: 'Find the places in an area',
+    group: 'geo',
+    code: 452,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => search(keyspace, args, 'search'),
+  }),
+  command({
+    syntax:
+      'GEOSEARCHSTORE destination source (FROMMEMBER member|FROMLONLAT longitude latitude) (BYRADIUS radius (M|KM|FT|MI)|BYBOX width height (M|KM|FT|MI)) [ASC|DESC] [COUNT count [ANY]] [STOREDIST]',
+    summary: 'Store the places in an area',
+    group: 'geo',
+    code: 453,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'OW update'), keyAt(2, 'RO access')],
+    run: (keyspace, [target = '', ...args]) => search(keyspace, args, 'store', target),
+  }),
+  command({
+    syntax:
+      'GEORADIUS key longitude latitude radius (M|KM|FT|MI) [WITHCOORD] [WITHDIST] [WITHHASH] [ASC|DESC] [COUNT count [ANY]] [STORE destination|STOREDIST destination]',
+    summary: 'Find places around a point',
+    group: 'geo',
+    code: 454,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'RO access'), keyAfter('STORE', 6, 'OW update'), keyAfter('STOREDIST', 6, 'OW update')],
+    event: 'georadiusstore',
+    run: (keyspace, args) => search(keyspace, args, 'place'),
+  }),
+  command({
+    syntax:
+      'GEORADIUSBYMEMBER key member radius (M|KM|FT|MI) [WITHCOORD] [WITHDIST] [WITHHASH] [ASC|DESC] [COUNT count [ANY]] [STORE destination|STOREDIST destination]',
+    summary: 'Find places around a member',
+    group: 'geo',
+    code: 455,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'RO access'), keyAfter('STORE', 5, 'OW update'), keyAfter('STOREDIST', 5, 'OW update')],
+    event: 'georadiusstore',
+    run: (keyspace, args) => search(keyspace, args, 'member'),
+  }),
+  command({
+    syntax:
+      'GEORADIUS_RO key longitude latitude radius (M|KM|FT|MI) [WITHCOORD] [WITHDIST] [WITHHASH] [ASC|DESC] [COUNT count [ANY]]',
+    summary: 'Find places around a point',
+    group: 'geo',
+    code: 456,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => search(keyspace, args, 'placeOnlyRead'),
+  }),
+  command({
+    syntax:
+      'GEORADIUSBYMEMBER_RO key member radius (M|KM|FT|MI) [WITHCOORD] [WITHDIST] [WITHHASH] [ASC|DESC] [COUNT count [ANY]]',
+    summary: 'Find places around a member',
+    group: 'geo',
+    code: 457,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => search(keyspace, args, 'memberOnlyRead'),
+  }),
 ];
 
 const TOO_MANY = limitError(

@@ -1,5 +1,4 @@
 /** Places on earth: members of a sorted set whose scores say where they are. Searches are in a file of their own. */
-import { command } from '../../declaration/command.ts';
 import type { Command } from '../../declaration/command.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
 import type { ScoredMember } from '../../collections/sorted/sorted-members.ts';
@@ -12,16 +11,51 @@ import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { addAll } from '../sorted-set/sorted-sets.ts';
 import type { LongWork } from '../../execution/long-work.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
 
 export const GEO_COMMANDS: readonly Command[] = [
-  command(448, 'GEOADD', -5, 'write denyoom', '1 1 1', add),
-  command(449, 'GEOPOS', -2, 'readonly', '1 1 1', (keyspace, args) =>
-    tellEach(keyspace, args, NULL_ARRAY, placeReply),
-  ),
-  command(450, 'GEOHASH', -2, 'readonly', '1 1 1', (keyspace, args) =>
-    tellEach(keyspace, args, null, geohashText),
-  ),
-  command(451, 'GEODIST', -4, 'readonly', '1 1 1', distanceBetween),
+  command({
+    syntax: 'GEOADD key [NX|XX] [CH] (longitude latitude member) ...',
+    summary: 'Add places',
+    group: 'geo',
+    code: 448,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'RW update')],
+    event: 'zadd',
+    run: add,
+  }),
+  command({
+    syntax: 'GEOPOS key [member ...]',
+    summary: 'Return coordinates',
+    group: 'geo',
+    code: 449,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => tellEach(keyspace, args, NULL_ARRAY, placeReply),
+  }),
+  command({
+    syntax: 'GEOHASH key [member ...]',
+    summary: 'Return geohashes',
+    group: 'geo',
+    code: 450,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => tellEach(keyspace, args, null, geohashText),
+  }),
+  command({
+    syntax: 'GEODIST key member1 member2 [M|KM|FT|MI]',
+    summary: 'Return a distance',
+    group: 'geo',
+    code: 451,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: distanceBetween,
+  }),
 ];
 
 const UNKNOWN_UNIT = new ErrorReply('ERR unsupported unit provided. please use M, KM, FT, MI');

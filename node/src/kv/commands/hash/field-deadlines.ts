@@ -1,7 +1,6 @@
 /** Deadlines of the fields of a hash, as since Redis 7.4. Each command answers with one number for each field. */
 import { openHash } from '../../collections/hash.ts';
-import { command } from '../../declaration/command.ts';
-import type { Command, Execute } from '../../declaration/command.ts';
+import type { Command } from '../../declaration/command.ts';
 import { invalidExpireTime, NOT_AN_INTEGER } from '../../error-replies.ts';
 import { type Integer, parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
@@ -10,24 +9,117 @@ import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { DEADLINE_KINDS, deadlineMs } from '../support/deadline.ts';
 import type { DeadlineKind } from '../support/deadline.ts';
 import { FIELD_DEADLINE_MS_MAX } from '../../collections/named/hash-deadlines.ts';
+import { command, type Run } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
 
 export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
-  command(272, 'HEXPIRE', -6, 'write denyoom fast', '1 1 1', expire('hexpire', DEADLINE_KINDS.EX)),
-  command(273, 'HPEXPIRE', -6, 'write denyoom fast', '1 1 1', expire('hpexpire', DEADLINE_KINDS.PX)),
-  command(274, 'HEXPIREAT', -6, 'write denyoom fast', '1 1 1', expire('hexpireat', DEADLINE_KINDS.EXAT)),
-  command(275, 'HPEXPIREAT', -6, 'write denyoom fast', '1 1 1', expire('hpexpireat', DEADLINE_KINDS.PXAT)),
-  command(276, 'HTTL', -5, 'readonly fast', '1 1 1', ask(secondsLeft)),
-  command(277, 'HPTTL', -5, 'readonly fast', '1 1 1', ask(millisecondsLeft)),
-  command(278, 'HEXPIRETIME', -5, 'readonly fast', '1 1 1', ask(wholeSeconds)),
-  command(
-    279,
-    'HPEXPIRETIME',
-    -5,
-    'readonly fast',
-    '1 1 1',
-    ask((deadline) => deadline),
-  ),
-  command(280, 'HPERSIST', -5, 'write fast', '1 1 1', persist),
+  command({
+    syntax: 'HEXPIRE key seconds [NX|XX|GT|LT] FIELDS numfields field ...',
+    summary: 'Set the lifetime of fields',
+    difference: 'From Redis 7.4',
+    group: 'hash',
+    code: 272,
+    since: 3,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    event: expireEvent,
+    scriptStepFactor: 4,
+    run: expire('hexpire', DEADLINE_KINDS.EX),
+  }),
+  command({
+    syntax: 'HPEXPIRE key milliseconds [NX|XX|GT|LT] FIELDS numfields field ...',
+    summary: 'Set the lifetime of fields',
+    difference: 'From Redis 7.4',
+    group: 'hash',
+    code: 273,
+    since: 3,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    event: expireEvent,
+    scriptStepFactor: 4,
+    run: expire('hpexpire', DEADLINE_KINDS.PX),
+  }),
+  command({
+    syntax: 'HEXPIREAT key unix-seconds [NX|XX|GT|LT] FIELDS numfields field ...',
+    summary: 'Set the deadline of fields',
+    difference: 'From Redis 7.4',
+    group: 'hash',
+    code: 274,
+    since: 3,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    event: expireEvent,
+    scriptStepFactor: 4,
+    run: expire('hexpireat', DEADLINE_KINDS.EXAT),
+  }),
+  command({
+    syntax: 'HPEXPIREAT key unix-milliseconds [NX|XX|GT|LT] FIELDS numfields field ...',
+    summary: 'Set the deadline of fields',
+    difference: 'From Redis 7.4',
+    group: 'hash',
+    code: 275,
+    since: 3,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    event: expireEvent,
+    scriptStepFactor: 4,
+    run: expire('hpexpireat', DEADLINE_KINDS.PXAT),
+  }),
+  command({
+    syntax: 'HTTL key FIELDS numfields field ...',
+    summary: 'Return the seconds that fields have left',
+    difference: 'From Redis 7.4',
+    group: 'hash',
+    code: 276,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: ask(secondsLeft),
+  }),
+  command({
+    syntax: 'HPTTL key FIELDS numfields field ...',
+    summary: 'Return the milliseconds that fields have left',
+    difference: 'From Redis 7.4',
+    group: 'hash',
+    code: 277,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: ask(millisecondsLeft),
+  }),
+  command({
+    syntax: 'HEXPIRETIME key FIELDS numfields field ...',
+    summary: 'Return deadlines in seconds',
+    difference: 'From Redis 7.4',
+    group: 'hash',
+    code: 278,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: ask(wholeSeconds),
+  }),
+  command({
+    syntax: 'HPEXPIRETIME key FIELDS numfields field ...',
+    summary: 'Return deadlines in milliseconds',
+    difference: 'From Redis 7.4',
+    group: 'hash',
+    code: 279,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: ask((deadline) => deadline),
+  }),
+  command({
+    syntax: 'HPERSIST key FIELDS numfields field ...',
+    summary: 'Remove the deadlines of fields',
+    difference: 'From Redis 7.4',
+    group: 'hash',
+    code: 280,
+    since: 3,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    run: persist,
+  }),
 ];
 
 /** What the commands say of a field. */
@@ -48,7 +140,7 @@ const WRONG_NUMBER = new ErrorReply('ERR The `numfields` parameter must match th
 const CONDITIONS: ReadonlySet<string> = new Set(['NX', 'XX', 'GT', 'LT']);
 
 /** key, time, `NX`, `XX`, `GT` or `LT`, `FIELDS`, number of fields, fields */
-function expire(name: string, kind: DeadlineKind): Execute {
+function expire(name: string, kind: DeadlineKind): Run {
   return (keyspace, args, context) => {
     const hash = openHash(keyspace, args[0] as string);
     const amount = parseInteger(args[1] as string);
@@ -98,7 +190,7 @@ function holds(condition: string | undefined, presentMs: number, deadline: numbe
 }
 
 /** key, `FIELDS`, number of fields, fields. `read` makes the answer for a field that has a deadline. */
-function ask(read: (deadline: number, nowMs: number) => number): Execute {
+function ask(read: (deadline: number, nowMs: number) => number): Run {
   return (keyspace, args, { nowMs }) => {
     const hash = openHash(keyspace, args[0] as string);
     const fields = parseFields(args, 1, NO_FIELDS);
@@ -152,4 +244,9 @@ function parseFields(
   if (count === undefined || count < 1) return noFields;
   const fields = args.slice(at + 2);
   return fields.length === Number(count) ? fields : WRONG_NUMBER;
+}
+
+/** An expiry time in the past deletes the field, for which the reply has a 2. */
+function expireEvent(_args: readonly string[], reply: Reply): string {
+  return Array.isArray(reply) && reply.includes(2) ? 'hdel' : 'hexpire';
 }

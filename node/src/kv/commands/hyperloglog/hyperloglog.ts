@@ -1,6 +1,5 @@
 /** Counts of different elements: `PFADD`, `PFCOUNT`, `PFMERGE`, and what Redis has to test them. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import { command } from '../../declaration/command.ts';
 import type { Command } from '../../declaration/command.ts';
 import { quotable } from '../../error-replies.ts';
 import { countOf, HyperLogLog, isHyperLogLog, REGISTERS, type Run } from './registers.ts';
@@ -10,13 +9,67 @@ import { RefusedCommand } from '../../execution/refused-command.ts';
 import { ErrorReply, limitError, OK, Status } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
+import { noNotifications } from '../../declaration/notifications.ts';
 
 export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
-  command(437, 'PFADD', -2, 'write denyoom fast', '1 1 1', add),
-  command(438, 'PFCOUNT', -2, 'readonly', '1 -1 1', count),
-  command(439, 'PFMERGE', -2, 'write denyoom', '1 -1 1', merge),
-  command(440, 'PFDEBUG', 3, 'write denyoom admin', '2 2 1', debug),
-  command(441, 'PFSELFTEST', 1, 'admin', '', testItself),
+  command({
+    syntax: 'PFADD key [element ...]',
+    summary: 'Add elements',
+    group: 'hyperloglog',
+    code: 437,
+    since: 3,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW insert')],
+    scriptStepFactor: 2,
+    run: add,
+  }),
+  command({
+    syntax: 'PFCOUNT key ...',
+    summary: 'Estimate the number of distinct elements',
+    difference:
+      'Does not write the estimate into the value. An estimate above 2^63 - 1 is returned as 2^63 - 1, not as a negative number',
+    group: 'hyperloglog',
+    code: 438,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keysFrom(1, 'RW access')],
+    scriptStepFactor: 2,
+    run: count,
+  }),
+  command({
+    syntax: 'PFMERGE destination [source ...]',
+    summary: 'Store the union',
+    group: 'hyperloglog',
+    code: 439,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'RW access insert'), keysFrom(2, 'RO access')],
+    event: 'pfadd',
+    scriptStepFactor: 4,
+    run: merge,
+  }),
+  command({
+    syntax: 'PFDEBUG subcommand key',
+    summary: 'Inspect the registers',
+    group: 'hyperloglog',
+    code: 440,
+    since: 3,
+    flags: ['write', 'denyoom', 'admin'],
+    keys: [keyAt(2, 'RW access')],
+    notifications: noNotifications,
+    run: debug,
+  }),
+  command({
+    syntax: 'PFSELFTEST',
+    summary: 'Check the estimates',
+    group: 'hyperloglog',
+    code: 441,
+    since: 3,
+    flags: ['admin'],
+    run: testItself,
+  }),
 ];
 
 const NOT_A_HYPERLOGLOG = new RefusedCommand(

@@ -2,11 +2,11 @@
 import { decodeAsUser } from '../../acl/as-user-command.ts';
 import type { CommandOf } from '../../acl/logged-requests.ts';
 import { ScriptPermissions } from '../../acl/script-permissions.ts';
-import { command } from '../../declaration/command.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Store } from '../../store.ts';
+import { storeCommand } from '../../declaration/declaration.ts';
 
 export function asUserCommands(commandOf: CommandOf): Command[] {
   const waiting: Command['waiting'] = (args) => {
@@ -15,8 +15,25 @@ export function asUserCommands(commandOf: CommandOf): Command[] {
   };
   return [
     // Whether it grows depends on what is in it: see `growsData`.
-    { ...command(INTERNAL.asUser, 'kv.as', -4, 'write', '', executeAsUser), waiting },
-    command(INTERNAL.readAsUser, 'kv.as.read', -4, 'readonly', '', executeAsUser),
+    storeCommand({
+      syntax: 'kv.as username login code [arg ...]',
+      summary: 'Execute a write with the permissions of a user',
+      group: 'internal',
+      code: INTERNAL.asUser,
+      since: 3,
+      flags: ['write'],
+      waiting,
+      run: executeAsUser,
+    }),
+    storeCommand({
+      syntax: 'kv.as.read username login code [arg ...]',
+      summary: 'Execute a read with the permissions of a user',
+      group: 'internal',
+      code: INTERNAL.readAsUser,
+      since: 3,
+      flags: ['readonly'],
+      run: executeAsUser,
+    }),
   ];
 }
 

@@ -6,7 +6,7 @@ import { openSet } from '../../collections/set.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
 import { FIRST_ID, idText, parseId } from '../../collections/stream/stream-id.ts';
 import { Stream } from '../../collections/stream/stream.ts';
-import { type Command, command } from '../../declaration/command.ts';
+import { type Command } from '../../declaration/command.ts';
 import { doubleText } from '../../../redis/double.ts';
 import { type Integer, integerOf } from '../../../redis/integer.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
@@ -15,9 +15,20 @@ import { RefusedCommand } from '../../execution/refused-command.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Store } from '../../store.ts';
 import type { ValueType } from '../../heap/value-type.ts';
+import { storeCommand } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
 
 export const ELEMENT_PAGE_COMMANDS: readonly Command[] = [
-  command(INTERNAL.elements, 'kv.elements', 4, 'readonly', '1 1 1', readPage),
+  storeCommand({
+    syntax: 'kv.elements key cursor limit',
+    summary: 'Return a page of a collection',
+    group: 'internal',
+    code: INTERNAL.elements,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: readPage,
+  }),
 ];
 
 /** A page ends when its elements pass this: it becomes JSON in one turn of the event loop. */

@@ -1,6 +1,6 @@
 /** `kv.exec`, which is a whole `MULTI` … `EXEC` as one command of the log. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import { command, type Command, type Context } from '../../declaration/command.ts';
+import { type Command, type Context } from '../../declaration/command.ts';
 import { isForWantOfRoom } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { COPIED_BYTES, COST_AT_ONCE_MAX } from '../../limits.ts';
@@ -10,18 +10,41 @@ import { ErrorReply, isLimitError, OK, type Reply } from '../../../redis/reply.t
 import { textBytes } from '../../execution/reply-size.ts';
 import type { Store } from '../../store.ts';
 import { refuseTransaction, transactionWorkMax } from '../../wrappers/transaction-bounds.ts';
+import { storeCommand } from '../../declaration/declaration.ts';
 
 // Whether it grows depends on what is in it: see `growsData`.
-export const EXEC: Command = command(INTERNAL.exec, 'kv.exec', -3, 'write', '', execute);
+export const EXEC: Command = storeCommand({
+  syntax: 'kv.exec watch-count arg ...',
+  summary: 'Execute a transaction',
+  group: 'internal',
+  code: INTERNAL.exec,
+  since: 1,
+  flags: ['write'],
+  run: execute,
+});
 
 /** After it, the first error skips the rest of the transaction. */
-export const STOP_ON_ERROR: Command = transactionMode(485, 'PXKV.STOPONERROR');
+export const STOP_ON_ERROR: Command = storeCommand({
+  syntax: 'PXKV.STOPONERROR',
+  summary: 'Skip the rest of a transaction after its next error',
+  difference: 'Not in Redis',
+  group: 'transactions',
+  code: 485,
+  since: 3,
+  flags: ['write', 'noscript', 'fast'],
+  run: () => new ErrorReply('ERR PXKV.STOPONERROR without MULTI'),
+});
 /** After it, the first error rolls back the whole transaction. */
-export const ROLLBACK_ON_ERROR: Command = transactionMode(487, 'PXKV.ROLLBACKONERROR');
-
-function transactionMode(code: number, name: string): Command {
-  return command(code, name, 1, 'write noscript fast', '', () => new ErrorReply(`ERR ${name} without MULTI`));
-}
+export const ROLLBACK_ON_ERROR: Command = storeCommand({
+  syntax: 'PXKV.ROLLBACKONERROR',
+  summary: 'Roll back a transaction at its next error',
+  difference: 'Not in Redis',
+  group: 'transactions',
+  code: 487,
+  since: 4,
+  flags: ['write', 'noscript', 'fast'],
+  run: () => new ErrorReply('ERR PXKV.ROLLBACKONERROR without MULTI'),
+});
 
 const STOPPED = new ErrorReply(
   'ERR an earlier command of the transaction failed: this command was not executed',

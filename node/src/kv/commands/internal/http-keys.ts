@@ -1,5 +1,4 @@
 /** Commands of our own servers: reading and writing with revisions for HTTP. */
-import { command } from '../../declaration/command.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { conditionHolds } from '../../wrappers/condition.ts';
 import { decodeGrowth } from '../../state/space-limits.ts';
@@ -13,23 +12,99 @@ import { setScriptMemory } from '../../scripts/memory-budget.ts';
 import type { Store } from '../../store.ts';
 import { DEADLINE_KINDS, positiveDeadlineMs } from '../support/deadline.ts';
 import { SINCE, VERSION_OLDEST } from '../../../paxos/cluster-version.ts';
+import { storeCommand } from '../../declaration/declaration.ts';
+import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
+import { setNotifications } from '../../declaration/notifications.ts';
 
 export const INTERNAL_COMMANDS: readonly Command[] = [
-  {
-    ...command(INTERNAL.put, 'kv.put', 6, 'write denyoom', '1 1 1', put),
+  storeCommand({
+    syntax: 'kv.put key value condition expected ttl-ms',
+    summary: 'Set a string if a condition holds',
+    group: 'internal',
+    code: INTERNAL.put,
+    since: 1,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'OW update')],
+    notifications: ([key, , , , ttlMs]) => setNotifications(key, ttlMs !== ''),
     versionOfArguments: ([, , condition]) => versionOfCondition(condition),
-  },
-  {
-    ...command(INTERNAL.delete, 'kv.delete', 4, 'write', '1 1 1', remove),
+    run: put,
+  }),
+  storeCommand({
+    syntax: 'kv.delete key condition expected',
+    summary: 'Delete a key if a condition holds',
+    group: 'internal',
+    code: INTERNAL.delete,
+    since: 1,
+    flags: ['write'],
+    keys: [keyAt(1, 'RM delete')],
     versionOfArguments: ([, condition]) => versionOfCondition(condition),
-  },
-  command(INTERNAL.get, 'kv.get', 2, 'readonly', '1 1 1', get),
-  command(INTERNAL.list, 'kv.list', 5, 'readonly', '', list),
-  command(INTERNAL.nop, 'kv.nop', 1, 'write', '', () => 0),
-  command(INTERNAL.check, 'kv.check', 1, 'write', '', () => OK),
-  command(INTERNAL.watch, 'kv.watch', -2, 'readonly', '1 -1 1', watch),
-  command(INTERNAL.growth, 'kv.growth', 3, 'write', '', setGrowth),
-  command(INTERNAL.scriptMemory, 'kv.scriptmemory', 2, 'write', '', setScriptMemory),
+    run: remove,
+  }),
+  storeCommand({
+    syntax: 'kv.get key',
+    summary: 'Return a value with its revisions',
+    group: 'internal',
+    code: INTERNAL.get,
+    since: 1,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: get,
+  }),
+  storeCommand({
+    syntax: 'kv.list prefix after limit mode',
+    summary: 'List the keys that have a prefix',
+    group: 'internal',
+    code: INTERNAL.list,
+    since: 1,
+    flags: ['readonly'],
+    run: list,
+  }),
+  storeCommand({
+    syntax: 'kv.nop',
+    summary: 'Do nothing',
+    group: 'internal',
+    code: INTERNAL.nop,
+    since: 1,
+    flags: ['write'],
+    run: () => 0,
+  }),
+  storeCommand({
+    syntax: 'kv.check',
+    summary: 'Mark the slot of a content check',
+    group: 'internal',
+    code: INTERNAL.check,
+    since: 4,
+    flags: ['write'],
+    run: () => OK,
+  }),
+  storeCommand({
+    syntax: 'kv.watch key ...',
+    summary: 'Return the revisions that EXEC compares with',
+    group: 'internal',
+    code: INTERNAL.watch,
+    since: 1,
+    flags: ['readonly'],
+    keys: [keysFrom(1, 'RO')],
+    run: watch,
+  }),
+  storeCommand({
+    syntax: 'kv.growth quota-bytes disk-full',
+    summary: 'Set the data quota and the state of the disk',
+    group: 'internal',
+    code: INTERNAL.growth,
+    since: 2,
+    flags: ['write'],
+    run: setGrowth,
+  }),
+  storeCommand({
+    syntax: 'kv.scriptmemory bytes',
+    summary: 'Set the memory budget of scripts',
+    group: 'internal',
+    code: INTERNAL.scriptMemory,
+    since: 4,
+    flags: ['write'],
+    run: setScriptMemory,
+  }),
 ];
 
 const LIST_LIMIT = new ErrorReply(`ERR limit must be an integer from 1 to ${LIST_KEYS_MAX}`);

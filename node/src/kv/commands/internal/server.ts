@@ -1,16 +1,33 @@
 /** What the store does for CONFIG SET and MEMORY USAGE. */
 import { elementMemory } from '../../collections/collection-value.ts';
-import { command, type Command } from '../../declaration/command.ts';
+import { type Command } from '../../declaration/command.ts';
 import { RECORD_BYTES } from '../../limits.ts';
 import { OK, type Reply } from '../../../redis/reply.ts';
 import { settingName, SETTINGS } from '../../state/settings.ts';
 import type { Store } from '../../store.ts';
+import { storeCommand } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
 
-export const CONFIGURE: Command = {
-  ...command(512, 'kv.config.set', -4, 'write', '', configure),
+export const CONFIGURE: Command = storeCommand({
+  syntax: 'kv.config.set SET (parameter value) ...',
+  summary: 'Change settings of the cluster',
+  group: 'internal',
+  code: 512,
+  since: 3,
+  flags: ['write'],
   versionOfArguments: versionOfSettings,
-};
-export const MEMORY_USAGE = command(513, 'kv.memory.usage', 2, 'readonly', '1 1 1', memoryUsage);
+  run: configure,
+});
+export const MEMORY_USAGE = storeCommand({
+  syntax: 'kv.memory.usage key',
+  summary: 'Return the size of a key',
+  group: 'internal',
+  code: 513,
+  since: 3,
+  flags: ['readonly'],
+  keys: [keyAt(1, 'RO')],
+  run: memoryUsage,
+});
 
 export const SERVER_COMMANDS: readonly Command[] = [CONFIGURE, MEMORY_USAGE];
 

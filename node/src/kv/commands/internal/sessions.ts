@@ -1,5 +1,4 @@
 /** Commands of sessions: to open one, to end it, and to do something in it exactly once. */
-import { command } from '../../declaration/command.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { isForWantOfRoom } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
@@ -8,12 +7,37 @@ import { ErrorReply, OK } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import { replyOfText, replyText } from '../../state/reply-text.ts';
 import type { Store } from '../../store.ts';
+import { storeCommand } from '../../declaration/declaration.ts';
 
 export const SESSION_COMMANDS: readonly Command[] = [
-  command(INTERNAL.openSession, 'kv.session.open', 2, 'write', '', open),
-  command(INTERNAL.endSession, 'kv.session.end', 2, 'write', '', end),
+  storeCommand({
+    syntax: 'kv.session.open session',
+    summary: 'Open a session',
+    group: 'internal',
+    code: INTERNAL.openSession,
+    since: 2,
+    flags: ['write'],
+    run: open,
+  }),
+  storeCommand({
+    syntax: 'kv.session.end session',
+    summary: 'End a session',
+    group: 'internal',
+    code: INTERNAL.endSession,
+    since: 2,
+    flags: ['write'],
+    run: end,
+  }),
   // Whether it grows depends on what is in it: see `growsData`.
-  command(INTERNAL.once, 'kv.once', -5, 'write', '', once),
+  storeCommand({
+    syntax: 'kv.once session sequence fingerprint code [arg ...]',
+    summary: 'Execute a command exactly once',
+    group: 'internal',
+    code: INTERNAL.once,
+    since: 2,
+    flags: ['write'],
+    run: once,
+  }),
 ];
 
 const EXISTS = new ErrorReply('ERR there is a session of this id already');

@@ -1,5 +1,4 @@
 /** `kv.txn`: conditions, and one of two branches, at one moment and under one revision. */
-import { command } from '../../declaration/command.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { conditionHolds } from '../../wrappers/condition.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
@@ -11,10 +10,19 @@ import type { QueuedCommand } from '../../wrappers/multi-exec.ts';
 import { refuseTransaction } from '../../wrappers/transaction-bounds.ts';
 import { decodeTxn } from '../../wrappers/conditional-txn.ts';
 import { SINCE } from '../../../paxos/cluster-version.ts';
+import { storeCommand } from '../../declaration/declaration.ts';
 
 export const TXN_COMMANDS: readonly Command[] = [
   // Whether it grows depends on what is in it: see `growsData`.
-  command(INTERNAL.txn, 'kv.txn', -3, 'write', '', executeTxn),
+  storeCommand({
+    syntax: 'kv.txn comparison-count arg ...',
+    summary: 'Execute one of two branches, depending on conditions',
+    group: 'internal',
+    code: INTERNAL.txn,
+    since: 2,
+    flags: ['write'],
+    run: executeTxn,
+  }),
 ];
 
 const TOO_LARGE = `REPLYTOOLARGE the values that the transaction reads are over ${TXN_REPLY_BYTES_MAX} bytes`;

@@ -2,17 +2,41 @@
 import { isCommandName } from '../../acl/catalog.ts';
 import { type IsKnown, newUser, SPACE_OR_NULL, type UserRecord, withRules } from '../../acl/rules.ts';
 import { DEFAULT_USER, USERS_MAX, usersOf } from '../../acl/users.ts';
-import { command } from '../../declaration/command.ts';
 import type { Command } from '../../declaration/command.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { ErrorReply, limitError, OK } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Store } from '../../store.ts';
+import { storeCommand } from '../../declaration/declaration.ts';
 
 export const USER_COMMANDS: readonly Command[] = [
-  command(INTERNAL.setUser, 'kv.acl.setuser', -3, 'write', '', setUser),
-  command(INTERNAL.deleteUsers, 'kv.acl.deluser', -3, 'write', '', deleteUsers),
-  command(INTERNAL.manageUser, 'kv.user.manage', 3, 'write', '', manageUser),
+  storeCommand({
+    syntax: 'kv.acl.setuser SETUSER username [rule ...]',
+    summary: 'Create or change a user',
+    group: 'internal',
+    code: INTERNAL.setUser,
+    since: 3,
+    flags: ['write'],
+    run: setUser,
+  }),
+  storeCommand({
+    syntax: 'kv.acl.deluser DELUSER username ...',
+    summary: 'Delete users',
+    group: 'internal',
+    code: INTERNAL.deleteUsers,
+    since: 3,
+    flags: ['write'],
+    run: deleteUsers,
+  }),
+  storeCommand({
+    syntax: 'kv.user.manage username record',
+    summary: 'Store or delete a user for the admin port',
+    group: 'internal',
+    code: INTERNAL.manageUser,
+    since: 3,
+    flags: ['write'],
+    run: manageUser,
+  }),
 ];
 
 /** The name is in the log with each write of the user. */

@@ -1,5 +1,4 @@
 /** Commands of the log for clients that wait, which only replicas send, and what all commands have in common that may wait. */
-import { command } from '../../declaration/command.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { parseExtended } from '../string/extended-float.ts';
@@ -9,13 +8,49 @@ import { RefusedCommand } from '../../execution/refused-command.ts';
 import type { Store } from '../../store.ts';
 import { type PopPlan, type Wait, WAITING, type WaitPlan } from '../../state/waits.ts';
 import { commandOfWait } from '../../wrappers/wrapped-commands.ts';
+import { type Run, storeCommand } from '../../declaration/declaration.ts';
+import { noNotifications } from '../../declaration/notifications.ts';
 
 export const WAIT_COMMANDS: readonly Command[] = [
   // Whether it grows depends on what is in it: see `growsData`.
-  command(INTERNAL.beginWait, 'kv.wait.begin', -5, 'write', '', begin),
-  command(INTERNAL.takeForWait, 'kv.wait.take', 3, 'write', '', take),
-  command(INTERNAL.endWait, 'kv.wait.end', 3, 'write', '', end),
-  command(INTERNAL.endWaitsOf, 'kv.wait.end.process', 2, 'write', '', endAllOf),
+  storeCommand({
+    syntax: 'kv.wait.begin process number ticket code [arg ...]',
+    summary: 'Execute a blocking command, or register its client',
+    group: 'internal',
+    code: INTERNAL.beginWait,
+    since: 3,
+    flags: ['write'],
+    notifications: noNotifications,
+    run: begin,
+  }),
+  storeCommand({
+    syntax: 'kv.wait.take process number',
+    summary: 'Serve a blocked client',
+    group: 'internal',
+    code: INTERNAL.takeForWait,
+    since: 3,
+    flags: ['write'],
+    notifications: noNotifications,
+    run: take,
+  }),
+  storeCommand({
+    syntax: 'kv.wait.end process number',
+    summary: 'Unregister a blocked client',
+    group: 'internal',
+    code: INTERNAL.endWait,
+    since: 3,
+    flags: ['write'],
+    run: end,
+  }),
+  storeCommand({
+    syntax: 'kv.wait.end.process process',
+    summary: 'Unregister the blocked clients of a process',
+    group: 'internal',
+    code: INTERNAL.endWaitsOf,
+    since: 3,
+    flags: ['write'],
+    run: endAllOf,
+  }),
 ];
 
 const NOT_A_TIMEOUT = new ErrorReply('ERR timeout is not a float or out of range');
@@ -27,21 +62,22 @@ const NEWEST = Number.POSITIVE_INFINITY;
 /** Nobody has: in a transaction a command takes what is there. */
 const FIRST = 0;
 
-/** A command that waits when it finds nothing, unless it is in a transaction. The replica asks for `waiting`. */
-export function waitingCommand(
-  code: number,
-  name: string,
-  arity: number,
-  flags: string,
-  keys: string,
-  waiting: (args: readonly string[]) => PopPlan | ErrorReply,
-): Command {
-  const execute = (store: Store, args: readonly string[]): Reply => {
+/**
+ * Implements a blocking pop from the function that plans it. `run` takes what is there and never blocks, as in a
+ * transaction. Outside of one, the replica uses `waiting` to register the client.
+ */
+export function blockingPop<Args extends readonly string[]>(
+  waiting: (args: Args) => PopPlan | ErrorReply,
+): {
+  readonly waiting: (args: Args) => PopPlan | ErrorReply;
+  readonly run: Run<Args, Store>;
+} {
+  const run: Run<Args, Store> = (store, args) => {
     const plan = waiting(args);
     if (plan instanceof ErrorReply) return plan;
     return pop(store, plan, FIRST, 'refuses other types') ?? plan.nothing;
   };
-  return { ...command(code, name, arity, flags, keys, execute), waiting };
+  return { waiting, run };
 }
 
 /** Seconds, with decimals, as milliseconds; 0 is for ever. */

@@ -6,19 +6,68 @@ import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { PopPlan } from '../../state/waits.ts';
-import { type End, endOf, moveBetween, parseMultiPop, take } from './lists.ts';
-import { popPlan, waitingCommand } from '../internal/waits.ts';
+import { type End, endOf, moveBetween, parseMultiPop, take, moveNotifications, popEvent } from './lists.ts';
+import { popPlan, blockingPop } from '../internal/waits.ts';
+import { storeCommand } from '../../declaration/declaration.ts';
+import { countedKeys, keyAt, keysFrom } from '../../declaration/key-specs.ts';
+import { wordAfterCountedKeys } from '../../declaration/command-keys.ts';
 
 export const BLOCKING_LIST_COMMANDS: readonly Command[] = [
-  waitingCommand(305, 'BLPOP', -3, 'write noscript blocking', '1 -2 1', (args) => popOf(args, 'LEFT')),
-  waitingCommand(306, 'BRPOP', -3, 'write noscript blocking', '1 -2 1', (args) => popOf(args, 'RIGHT')),
-  waitingCommand(307, 'BLMOVE', 6, 'write denyoom noscript blocking', '1 2 1', (args) =>
-    moveOf(args, endOf(args[2]), endOf(args[3])),
-  ),
-  waitingCommand(308, 'BRPOPLPUSH', 4, 'write denyoom noscript blocking', '1 2 1', (args) =>
-    moveOf(args, 'RIGHT', 'LEFT'),
-  ),
-  waitingCommand(309, 'BLMPOP', -5, 'write blocking movablekeys', '', multiPopOf),
+  storeCommand({
+    syntax: 'BLPOP key ... timeout',
+    summary: 'Take from a head, or wait',
+    group: 'list',
+    code: 305,
+    since: 3,
+    flags: ['write', 'noscript', 'blocking'],
+    keys: [keysFrom(1, 'RW access delete', { last: -2 })],
+    event: 'lpop',
+    ...blockingPop((args) => popOf(args, 'LEFT')),
+  }),
+  storeCommand({
+    syntax: 'BRPOP key ... timeout',
+    summary: 'Take from a tail, or wait',
+    group: 'list',
+    code: 306,
+    since: 3,
+    flags: ['write', 'noscript', 'blocking'],
+    keys: [keysFrom(1, 'RW access delete', { last: -2 })],
+    event: 'rpop',
+    ...blockingPop((args) => popOf(args, 'RIGHT')),
+  }),
+  storeCommand({
+    syntax: 'BLMOVE source destination (LEFT|RIGHT) (LEFT|RIGHT) timeout',
+    summary: 'LMOVE, or wait',
+    group: 'list',
+    code: 307,
+    since: 3,
+    flags: ['write', 'denyoom', 'noscript', 'blocking'],
+    keys: [keyAt(1, 'RW access delete'), keyAt(2, 'RW insert')],
+    notifications: ([source, destination, from, to]) => moveNotifications(source, destination, from, to),
+    ...blockingPop((args) => moveOf(args, endOf(args[2]), endOf(args[3]))),
+  }),
+  storeCommand({
+    syntax: 'BRPOPLPUSH source destination timeout',
+    summary: 'RPOPLPUSH, or wait',
+    group: 'list',
+    code: 308,
+    since: 3,
+    flags: ['write', 'denyoom', 'noscript', 'blocking'],
+    keys: [keyAt(1, 'RW access delete'), keyAt(2, 'RW insert')],
+    notifications: ([source, destination]) => moveNotifications(source, destination, 'RIGHT', 'LEFT'),
+    ...blockingPop((args) => moveOf(args, 'RIGHT', 'LEFT')),
+  }),
+  storeCommand({
+    syntax: 'BLMPOP timeout numkeys key ... (LEFT|RIGHT) [COUNT count]',
+    summary: 'LMPOP, or wait',
+    group: 'list',
+    code: 309,
+    since: 3,
+    flags: ['write', 'blocking'],
+    keys: [countedKeys(2, 'RW access delete')],
+    event: (args) => popEvent(wordAfterCountedKeys(args, 1)),
+    ...blockingPop(multiPopOf),
+  }),
 ];
 
 const LISTS = {

@@ -1,5 +1,5 @@
 /** Lists: elements in an order, taken and added at both ends. */
-import { command, wrongArity } from '../../declaration/command.ts';
+import { wrongArity } from '../../declaration/command.ts';
 import type { Command } from '../../declaration/command.ts';
 import { ListElements } from '../../collections/list.ts';
 import { NOT_AN_INTEGER, NO_SUCH_KEY, STRING_TOO_LONG, SYNTAX_ERROR } from '../../error-replies.ts';
@@ -17,35 +17,195 @@ import {
   REPLY_TOO_LONG,
   type Steps,
 } from '../../execution/long-work.ts';
+import { command } from '../../declaration/declaration.ts';
+import { countedKeys, keyAt } from '../../declaration/key-specs.ts';
+import { wordAfterCountedKeys } from '../../declaration/command-keys.ts';
+import { type Notification } from '../../declaration/notifications.ts';
 
 export type End = 'LEFT' | 'RIGHT';
 
 export const LIST_COMMANDS: readonly Command[] = [
-  command(288, 'LPUSH', -3, 'write denyoom fast', '1 1 1', (keyspace, args) => push(keyspace, args, 'LEFT')),
-  command(289, 'RPUSH', -3, 'write denyoom fast', '1 1 1', (keyspace, args) => push(keyspace, args, 'RIGHT')),
-  command(290, 'LPUSHX', -3, 'write denyoom fast', '1 1 1', (keyspace, args) =>
-    pushX(keyspace, args, 'LEFT'),
-  ),
-  command(291, 'RPUSHX', -3, 'write denyoom fast', '1 1 1', (keyspace, args) =>
-    pushX(keyspace, args, 'RIGHT'),
-  ),
-  command(292, 'LPOP', -2, 'write fast', '1 1 1', (keyspace, args) => pop(keyspace, args, 'LEFT')),
-  command(293, 'RPOP', -2, 'write fast', '1 1 1', (keyspace, args) => pop(keyspace, args, 'RIGHT')),
-  command(294, 'LLEN', 2, 'readonly fast', '1 1 1', (keyspace, args) => listOf(keyspace, args).length),
-  command(295, 'LRANGE', 4, 'readonly', '1 1 1', range),
-  command(296, 'LINDEX', 3, 'readonly', '1 1 1', elementAt),
-  command(297, 'LSET', 4, 'write denyoom', '1 1 1', replace),
-  command(298, 'LINSERT', 5, 'write denyoom', '1 1 1', insert),
-  command(299, 'LREM', 4, 'write', '1 1 1', removeEqual),
-  command(300, 'LTRIM', 4, 'write', '1 1 1', trim),
-  command(301, 'LPOS', -3, 'readonly', '1 1 1', findPositions),
-  command(302, 'LMOVE', 5, 'write denyoom', '1 2 1', (keyspace, [from, to, source, target]) =>
-    moveBetween(keyspace, from as string, to as string, endOf(source), endOf(target)),
-  ),
-  command(303, 'RPOPLPUSH', 3, 'write denyoom', '1 2 1', (keyspace, [from, to]) =>
-    moveBetween(keyspace, from as string, to as string, 'RIGHT', 'LEFT'),
-  ),
-  command(304, 'LMPOP', -4, 'write movablekeys', '', popFromFirst),
+  command({
+    syntax: 'LPUSH key element ...',
+    summary: 'Add at the head',
+    group: 'list',
+    code: 288,
+    since: 3,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW insert')],
+    run: (keyspace, args) => push(keyspace, args, 'LEFT'),
+  }),
+  command({
+    syntax: 'RPUSH key element ...',
+    summary: 'Add at the tail',
+    group: 'list',
+    code: 289,
+    since: 3,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW insert')],
+    run: (keyspace, args) => push(keyspace, args, 'RIGHT'),
+  }),
+  command({
+    syntax: 'LPUSHX key element ...',
+    summary: 'Add at the head if the list exists',
+    group: 'list',
+    code: 290,
+    since: 3,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW insert')],
+    event: 'lpush',
+    run: (keyspace, args) => pushX(keyspace, args, 'LEFT'),
+  }),
+  command({
+    syntax: 'RPUSHX key element ...',
+    summary: 'Add at the tail if the list exists',
+    group: 'list',
+    code: 291,
+    since: 3,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW insert')],
+    event: 'rpush',
+    run: (keyspace, args) => pushX(keyspace, args, 'RIGHT'),
+  }),
+  command({
+    syntax: 'LPOP key [count]',
+    summary: 'Take from the head',
+    group: 'list',
+    code: 292,
+    since: 3,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW access delete')],
+    returnsValues: true,
+    run: (keyspace, args) => pop(keyspace, args, 'LEFT'),
+  }),
+  command({
+    syntax: 'RPOP key [count]',
+    summary: 'Take from the tail',
+    group: 'list',
+    code: 293,
+    since: 3,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW access delete')],
+    returnsValues: true,
+    run: (keyspace, args) => pop(keyspace, args, 'RIGHT'),
+  }),
+  command({
+    syntax: 'LLEN key',
+    summary: 'Count the elements',
+    group: 'list',
+    code: 294,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO')],
+    run: (keyspace, args) => listOf(keyspace, args).length,
+  }),
+  command({
+    syntax: 'LRANGE key start stop',
+    summary: 'Return a range',
+    group: 'list',
+    code: 295,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: range,
+  }),
+  command({
+    syntax: 'LINDEX key index',
+    summary: 'Return one element',
+    group: 'list',
+    code: 296,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: elementAt,
+  }),
+  command({
+    syntax: 'LSET key index element',
+    summary: 'Replace one element',
+    group: 'list',
+    code: 297,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'RW update')],
+    run: replace,
+  }),
+  command({
+    syntax: 'LINSERT key (BEFORE|AFTER) pivot element',
+    summary: 'Add beside another element',
+    group: 'list',
+    code: 298,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'RW insert')],
+    run: insert,
+  }),
+  command({
+    syntax: 'LREM key count element',
+    summary: 'Delete equal elements',
+    group: 'list',
+    code: 299,
+    since: 3,
+    flags: ['write'],
+    keys: [keyAt(1, 'RW delete')],
+    run: removeEqual,
+  }),
+  command({
+    syntax: 'LTRIM key start stop',
+    summary: 'Keep only a range',
+    group: 'list',
+    code: 300,
+    since: 3,
+    flags: ['write'],
+    keys: [keyAt(1, 'RW delete')],
+    run: trim,
+  }),
+  command({
+    syntax: 'LPOS key element [RANK rank] [COUNT count] [MAXLEN length]',
+    summary: 'Find the positions of an element',
+    group: 'list',
+    code: 301,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: findPositions,
+  }),
+  command({
+    syntax: 'LMOVE source destination (LEFT|RIGHT) (LEFT|RIGHT)',
+    summary: 'Move an element to another list',
+    group: 'list',
+    code: 302,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'RW access delete'), keyAt(2, 'RW insert')],
+    notifications: ([source, destination, from, to]) => moveNotifications(source, destination, from, to),
+    returnsValues: true,
+    run: (keyspace, [from, to, source, target]) =>
+      moveBetween(keyspace, from as string, to as string, endOf(source), endOf(target)),
+  }),
+  command({
+    syntax: 'RPOPLPUSH source destination',
+    summary: 'Move the tail to the head of another list',
+    group: 'list',
+    code: 303,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'RW access delete'), keyAt(2, 'RW insert')],
+    notifications: ([source, destination]) => moveNotifications(source, destination, 'RIGHT', 'LEFT'),
+    returnsValues: true,
+    run: (keyspace, [from, to]) => moveBetween(keyspace, from as string, to as string, 'RIGHT', 'LEFT'),
+  }),
+  command({
+    syntax: 'LMPOP numkeys key ... (LEFT|RIGHT) [COUNT count]',
+    summary: 'Take from the first list that exists',
+    group: 'list',
+    code: 304,
+    since: 3,
+    flags: ['write'],
+    keys: [countedKeys(1, 'RW access delete')],
+    event: (args) => popEvent(wordAfterCountedKeys(args, 0)),
+    returnsValues: true,
+    run: popFromFirst,
+  }),
 ];
 
 const NOT_POSITIVE = new ErrorReply('ERR value is out of range, must be positive');
@@ -436,4 +596,21 @@ function multiPop(keyspace: Keyspace, { keys, end, count }: MultiPop): Reply {
     return elements instanceof ErrorReply ? elements : [key, elements];
   }
   return NULL_ARRAY;
+}
+
+/** `end` is LEFT or RIGHT in any case. */
+export function popEvent(end: string): string {
+  return endOf(end) === 'LEFT' ? 'lpop' : 'rpop';
+}
+
+export function moveNotifications(
+  source: string,
+  destination: string,
+  from: string,
+  to: string,
+): Notification[] {
+  return [
+    [endOf(to) === 'LEFT' ? 'lpush' : 'rpush', destination],
+    [popEvent(from), source],
+  ];
 }

@@ -1,6 +1,6 @@
 /** The subcommands of `FUNCTION`. Their arguments begin with the name of the subcommand. */
 import { withLength } from '../../collections/pages/entry-text.ts';
-import { command, type Context } from '../../declaration/command.ts';
+import { type Context } from '../../declaration/command.ts';
 import { checkedTexts, openPayload, sealPayload } from '../../dump/payload.ts';
 import { quotable } from '../../error-replies.ts';
 import { Glob } from '../../../redis/glob.ts';
@@ -10,15 +10,74 @@ import { addLibraries, allLibraries, functionCount, type Library } from '../../s
 import { FUNCTIONS_MAX } from '../../scripts/limits.ts';
 import type { Store } from '../../store.ts';
 import { isFlushMode } from './scripts.ts';
+import { storeCommand } from '../../declaration/declaration.ts';
 
 export const FUNCTION_SUBCOMMANDS = {
-  load: command(585, 'kv.function.load', -3, 'write denyoom', '', load),
-  delete: command(586, 'kv.function.delete', 3, 'write', '', remove),
-  flush: command(587, 'kv.function.flush', -2, 'write', '', flush),
-  list: command(588, 'kv.function.list', -2, 'readonly', '', list),
-  stats: command(589, 'kv.function.stats', 2, 'readonly', '', stats),
-  dump: command(590, 'kv.function.dump', 2, 'readonly', '', dump),
-  restore: command(591, 'kv.function.restore', -3, 'write denyoom', '', restore),
+  load: storeCommand({
+    syntax: 'kv.function.load LOAD [REPLACE] code',
+    summary: 'Load a library',
+    group: 'internal',
+    code: 585,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    run: load,
+  }),
+  delete: storeCommand({
+    syntax: 'kv.function.delete DELETE library',
+    summary: 'Delete a library',
+    group: 'internal',
+    code: 586,
+    since: 3,
+    flags: ['write'],
+    run: remove,
+  }),
+  flush: storeCommand({
+    syntax: 'kv.function.flush FLUSH [ASYNC|SYNC]',
+    summary: 'Delete all libraries',
+    group: 'internal',
+    code: 587,
+    since: 3,
+    flags: ['write'],
+    run: flush,
+  }),
+  list: storeCommand({
+    syntax: 'kv.function.list LIST [LIBRARYNAME pattern] [WITHCODE]',
+    summary: 'List libraries',
+    group: 'internal',
+    code: 588,
+    since: 3,
+    flags: ['readonly'],
+    run: list,
+  }),
+  stats: storeCommand({
+    syntax: 'kv.function.stats STATS',
+    summary: 'Count libraries and functions',
+    group: 'internal',
+    code: 589,
+    since: 3,
+    flags: ['readonly'],
+    run: stats,
+  }),
+  dump: storeCommand({
+    syntax: 'kv.function.dump DUMP',
+    summary: 'Serialize all libraries',
+    difference: 'In a format that Redis does not read',
+    group: 'internal',
+    code: 590,
+    since: 3,
+    flags: ['readonly'],
+    run: dump,
+  }),
+  restore: storeCommand({
+    syntax: 'kv.function.restore RESTORE payload [FLUSH|APPEND|REPLACE]',
+    summary: 'Load libraries from a dump',
+    difference: 'Takes dumps of PaxosKV only',
+    group: 'internal',
+    code: 591,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    run: restore,
+  }),
 } as const;
 
 const COSTLY_PATTERN = limitError(

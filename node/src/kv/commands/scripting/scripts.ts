@@ -1,5 +1,5 @@
 /** Commands that run scripts and functions, and the subcommands of `SCRIPT`. */
-import { command, type Command, type Execute } from '../../declaration/command.ts';
+import { type Command, type Execute } from '../../declaration/command.ts';
 import { NOT_AN_INTEGER } from '../../error-replies.ts';
 import { parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
@@ -7,6 +7,9 @@ import { findFunction } from '../../scripts/libraries.ts';
 import { runScript, type Script } from '../../scripts/run-script.ts';
 import { addScript, findScript, removeScripts, scriptText } from '../../scripts/stored-scripts.ts';
 import type { Store } from '../../store.ts';
+import { SCRIPT_CODES } from '../../wrappers/internal-codes.ts';
+import { storeCommand } from '../../declaration/declaration.ts';
+import { countedKeys } from '../../declaration/key-specs.ts';
 
 /** By the first argument of the command. */
 type Find = (store: Store, argument: string) => Script | ErrorReply;
@@ -18,26 +21,122 @@ const BAD_KEY_COUNT = new ErrorReply('ERR Bad number of keys provided');
 const TOO_MANY_KEYS = new ErrorReply("ERR Number of keys can't be greater than number of args");
 const NEGATIVE_KEYS = new ErrorReply("ERR Number of keys can't be negative");
 
+/** A typical script calls several commands. */
+const SCRIPT_WORK = 10;
+
 export const SCRIPT_COMMANDS: readonly Command[] = [
-  runningCommand(576, 'EVAL', 'write', byText),
-  runningCommand(577, 'EVALSHA', 'write', findScript),
+  storeCommand({
+    syntax: 'EVAL script numkeys [key ...] [arg ...]',
+    summary: 'Run a Lua script',
+    difference: 'A script over its budget is ended and undone',
+    group: 'scripting',
+    code: SCRIPT_CODES.eval,
+    since: 3,
+    flags: ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'],
+    isLogged: true,
+    keys: [countedKeys(2, 'RW access update')],
+    returnsValues: true,
+    expectedWork: SCRIPT_WORK,
+    run: running(byText, 'read-write'),
+  }),
+  storeCommand({
+    syntax: 'EVALSHA sha1 numkeys [key ...] [arg ...]',
+    summary: 'Run a loaded script',
+    group: 'scripting',
+    code: SCRIPT_CODES.evalSha,
+    since: 3,
+    flags: ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'],
+    isLogged: true,
+    keys: [countedKeys(2, 'RW access update')],
+    returnsValues: true,
+    expectedWork: SCRIPT_WORK,
+    run: running(findScript, 'read-write'),
+  }),
   // It goes through the log, since all replicas must know its script afterwards.
-  runningCommand(578, 'EVAL_RO', 'write', byText),
-  runningCommand(579, 'EVALSHA_RO', 'read', findScript),
-  runningCommand(580, 'FCALL', 'write', byName),
-  runningCommand(581, 'FCALL_RO', 'read', byName),
+  storeCommand({
+    syntax: 'EVAL_RO script numkeys [key ...] [arg ...]',
+    summary: 'Run a script that only reads',
+    group: 'scripting',
+    code: SCRIPT_CODES.evalReadOnly,
+    since: 3,
+    flags: ['readonly', 'noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'],
+    isLogged: true,
+    keys: [countedKeys(2, 'RO access')],
+    expectedWork: SCRIPT_WORK,
+    run: running(byText, 'read-only'),
+  }),
+  storeCommand({
+    syntax: 'EVALSHA_RO sha1 numkeys [key ...] [arg ...]',
+    summary: 'Run a loaded script that only reads',
+    group: 'scripting',
+    code: SCRIPT_CODES.evalShaReadOnly,
+    since: 3,
+    flags: ['readonly', 'noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'],
+    keys: [countedKeys(2, 'RO access')],
+    expectedWork: SCRIPT_WORK,
+    run: running(findScript, 'read-only'),
+  }),
+  storeCommand({
+    syntax: 'FCALL function numkeys [key ...] [arg ...]',
+    summary: 'Call a function',
+    group: 'scripting',
+    code: SCRIPT_CODES.call,
+    since: 3,
+    flags: ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'],
+    isLogged: true,
+    keys: [countedKeys(2, 'RW access update')],
+    returnsValues: true,
+    expectedWork: SCRIPT_WORK,
+    run: running(byName, 'read-write'),
+  }),
+  storeCommand({
+    syntax: 'FCALL_RO function numkeys [key ...] [arg ...]',
+    summary: 'Call a function that only reads',
+    group: 'scripting',
+    code: SCRIPT_CODES.callReadOnly,
+    since: 3,
+    flags: ['readonly', 'noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'],
+    keys: [countedKeys(2, 'RO access')],
+    expectedWork: SCRIPT_WORK,
+    run: running(byName, 'read-only'),
+  }),
 ];
 
 /** Their arguments begin with the name of the subcommand. */
 export const SCRIPT_SUBCOMMANDS = {
-  load: command(582, 'kv.script.load', 3, 'write', '', load),
-  exists: command(583, 'kv.script.exists', -3, 'readonly', '', exists),
-  flush: command(584, 'kv.script.flush', -2, 'write', '', flush),
+  load: storeCommand({
+    syntax: 'kv.script.load LOAD script',
+    summary: 'Load a script',
+    difference: 'For all replicas, and across restarts',
+    group: 'internal',
+    code: 582,
+    since: 3,
+    flags: ['write'],
+    run: load,
+  }),
+  exists: storeCommand({
+    syntax: 'kv.script.exists EXISTS sha1 ...',
+    summary: 'Tell which scripts are loaded',
+    group: 'internal',
+    code: 583,
+    since: 3,
+    flags: ['readonly'],
+    run: exists,
+  }),
+  flush: storeCommand({
+    syntax: 'kv.script.flush FLUSH [ASYNC|SYNC]',
+    summary: 'Forget all scripts',
+    group: 'internal',
+    code: 584,
+    since: 3,
+    flags: ['write'],
+    run: flush,
+  }),
 } as const;
 
-function runningCommand(code: number, name: string, access: Command['access'], find: Find): Command {
-  const isReadOnly = name.endsWith('_RO');
-  const execute: Execute = (store, args, context) => {
+function running(find: Find, mode: 'read-write' | 'read-only'): Execute {
+  const isReadOnly = mode === 'read-only';
+  return (store, args, context) => {
     const keyCount = parseInteger(args[1] as string);
     if (keyCount === undefined) return find === byName ? BAD_KEY_COUNT : NOT_AN_INTEGER;
     if (keyCount > args.length - 2) return TOO_MANY_KEYS;
@@ -51,8 +150,6 @@ function runningCommand(code: number, name: string, access: Command['access'], f
       isReadOnly,
     });
   };
-  const flags = `${isReadOnly ? 'readonly ' : ''}noscript stale skip_monitor no_mandatory_keys movablekeys`;
-  return { ...command(code, name, -3, flags, '', execute), access };
 }
 
 function load(store: Store, args: readonly string[]): Reply {

@@ -1,7 +1,7 @@
 /** What several sets have together: their intersection, union and difference, as a reply, a number, or a new set. */
+import type { Run } from '../../declaration/declaration.ts';
 import type { NamedElements } from '../../collections/named/named-elements.ts';
 import { openSet } from '../../collections/set.ts';
-import type { Execute } from '../../declaration/command.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
 import { parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply, SetReply } from '../../../redis/reply.ts';
@@ -23,7 +23,7 @@ const TOO_FEW_KEYS = new ErrorReply("ERR Number of keys can't be greater than nu
 const NEGATIVE_LIMIT = new ErrorReply("ERR LIMIT can't be negative");
 
 /** keys → members */
-export function answer(operation: Operation): Execute {
+export function answer(operation: Operation): Run {
   return (keyspace, args) => {
     const selection = operation(openAll(keyspace, args));
     if (selection.sources.length === 1)
@@ -36,7 +36,7 @@ export function answer(operation: Operation): Execute {
 }
 
 /** target, keys → number of members. The target may be among the keys, and may have had any type. */
-export function keep(operation: Operation): Execute {
+export function keep(operation: Operation): Run {
   return (keyspace, args) => {
     const [target, ...keys] = args as [string, ...string[]];
     const selection = operation(openAll(keyspace, keys));

@@ -1,5 +1,4 @@
 /** Unions, intersections and differences of sorted sets, and of sets, whose members all have the score 1. */
-import { command } from '../../declaration/command.ts';
 import type { Command } from '../../declaration/command.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
 import { changeCost, type ScoredMember } from '../../collections/sorted/sorted-members.ts';
@@ -13,6 +12,8 @@ import { COST, inBatches, LongWork, readInParts, type Steps } from '../../execut
 import { openScored, type ScoredSource } from './scored-source.ts';
 import { rangeReply } from './ranges.ts';
 import { countMembers } from '../set/set-operations.ts';
+import { type Run, command } from '../../declaration/declaration.ts';
+import { countedKeys, keyAt } from '../../declaration/key-specs.ts';
 
 const NOT_A_WEIGHT = new ErrorReply('ERR weight value is not a float');
 const NEGATIVE_LIMIT = new ErrorReply("ERR LIMIT can't be negative");
@@ -57,17 +58,80 @@ type Aggregate = (request: Request) => Selection;
 const JOINING: readonly OptionWord[] = ['WEIGHTS', 'AGGREGATE'];
 
 export const SORTED_SET_AGGREGATE_COMMANDS: readonly Command[] = [
-  reading(384, 'ZUNION', union, JOINING),
-  reading(385, 'ZINTER', intersect, JOINING),
-  reading(386, 'ZDIFF', subtract, []),
-  storing(387, 'ZUNIONSTORE', union, JOINING),
-  storing(388, 'ZINTERSTORE', intersect, JOINING),
-  storing(389, 'ZDIFFSTORE', subtract, []),
-  command(390, 'ZINTERCARD', -3, 'readonly movablekeys', '', countCommon),
+  command({
+    syntax: 'ZUNION numkeys key ... [WEIGHTS weight ...] [AGGREGATE (SUM|MIN|MAX)] [WITHSCORES]',
+    summary: 'Return the union',
+    group: 'sorted-set',
+    code: 384,
+    since: 3,
+    flags: ['readonly'],
+    keys: [countedKeys(1, 'RO access')],
+    run: reading('ZUNION', union, JOINING),
+  }),
+  command({
+    syntax: 'ZINTER numkeys key ... [WEIGHTS weight ...] [AGGREGATE (SUM|MIN|MAX)] [WITHSCORES]',
+    summary: 'Return the intersection',
+    group: 'sorted-set',
+    code: 385,
+    since: 3,
+    flags: ['readonly'],
+    keys: [countedKeys(1, 'RO access')],
+    run: reading('ZINTER', intersect, JOINING),
+  }),
+  command({
+    syntax: 'ZDIFF numkeys key ... [WITHSCORES]',
+    summary: 'Return the difference',
+    group: 'sorted-set',
+    code: 386,
+    since: 3,
+    flags: ['readonly'],
+    keys: [countedKeys(1, 'RO access')],
+    run: reading('ZDIFF', subtract, []),
+  }),
+  command({
+    syntax: 'ZUNIONSTORE destination numkeys key ... [WEIGHTS weight ...] [AGGREGATE (SUM|MIN|MAX)]',
+    summary: 'Store the union',
+    group: 'sorted-set',
+    code: 387,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'OW update'), countedKeys(2, 'RO access')],
+    run: storing('ZUNIONSTORE', union, JOINING),
+  }),
+  command({
+    syntax: 'ZINTERSTORE destination numkeys key ... [WEIGHTS weight ...] [AGGREGATE (SUM|MIN|MAX)]',
+    summary: 'Store the intersection',
+    group: 'sorted-set',
+    code: 388,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'OW update'), countedKeys(2, 'RO access')],
+    run: storing('ZINTERSTORE', intersect, JOINING),
+  }),
+  command({
+    syntax: 'ZDIFFSTORE destination numkeys key ...',
+    summary: 'Store the difference',
+    group: 'sorted-set',
+    code: 389,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'OW update'), countedKeys(2, 'RO access')],
+    run: storing('ZDIFFSTORE', subtract, []),
+  }),
+  command({
+    syntax: 'ZINTERCARD numkeys key ... [LIMIT count]',
+    summary: 'Count the intersection',
+    group: 'sorted-set',
+    code: 390,
+    since: 3,
+    flags: ['readonly'],
+    keys: [countedKeys(1, 'RO access')],
+    run: countCommon,
+  }),
 ];
 
-function reading(code: number, name: string, aggregate: Aggregate, words: readonly OptionWord[]): Command {
-  return command(code, name, -3, 'readonly movablekeys', '', (keyspace, args) => {
+function reading(name: string, aggregate: Aggregate, words: readonly OptionWord[]): Run {
+  return (keyspace, args) => {
     const request = parseRequest(keyspace, args, name, [...words, 'WITHSCORES']);
     if (request instanceof ErrorReply) return request;
     const selection = aggregate(request);
@@ -75,11 +139,11 @@ function reading(code: number, name: string, aggregate: Aggregate, words: readon
       costOf(selection, COST.sortedChange),
       read(selection, request, new SortedSet(keyspace, '', 'temporary')),
     );
-  });
+  };
 }
 
-function storing(code: number, name: string, aggregate: Aggregate, words: readonly OptionWord[]): Command {
-  return command(code, name, -4, 'write denyoom movablekeys', '1 1 1', (keyspace, [target = '', ...args]) => {
+function storing(name: string, aggregate: Aggregate, words: readonly OptionWord[]): Run {
+  return (keyspace, [target = '', ...args]) => {
     const request = parseRequest(keyspace, args, name, words);
     if (request instanceof ErrorReply) return request;
     const selection = aggregate(request);
@@ -87,7 +151,7 @@ function storing(code: number, name: string, aggregate: Aggregate, words: readon
       costOf(selection, COST.sortedChange),
       save(selection, request, new SortedSet(keyspace, target, 'new')),
     );
-  });
+  };
 }
 
 /** `count key... [options]`. Redis looks at the keys before the options. */

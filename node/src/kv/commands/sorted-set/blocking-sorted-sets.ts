@@ -6,12 +6,45 @@ import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { PopPlan } from '../../state/waits.ts';
 import { type End, parseMultiPop, take } from './sorted-sets.ts';
-import { popPlan, waitingCommand } from '../internal/waits.ts';
+import { popPlan, blockingPop } from '../internal/waits.ts';
+import { storeCommand } from '../../declaration/declaration.ts';
+import { countedKeys, keysFrom } from '../../declaration/key-specs.ts';
+import { wordAfterCountedKeys } from '../../declaration/command-keys.ts';
 
 export const BLOCKING_SORTED_SET_COMMANDS: readonly Command[] = [
-  waitingCommand(396, 'BZPOPMIN', -3, 'write noscript fast blocking', '1 -2 1', (args) => popOf(args, 'MIN')),
-  waitingCommand(397, 'BZPOPMAX', -3, 'write noscript fast blocking', '1 -2 1', (args) => popOf(args, 'MAX')),
-  waitingCommand(398, 'BZMPOP', -5, 'write blocking movablekeys', '', multiPopOf),
+  storeCommand({
+    syntax: 'BZPOPMIN key ... timeout',
+    summary: 'Take the lowest, or wait',
+    group: 'sorted-set',
+    code: 396,
+    since: 3,
+    flags: ['write', 'noscript', 'fast', 'blocking'],
+    keys: [keysFrom(1, 'RW access delete', { last: -2 })],
+    event: 'zpopmin',
+    ...blockingPop((args) => popOf(args, 'MIN')),
+  }),
+  storeCommand({
+    syntax: 'BZPOPMAX key ... timeout',
+    summary: 'Take the highest, or wait',
+    group: 'sorted-set',
+    code: 397,
+    since: 3,
+    flags: ['write', 'noscript', 'fast', 'blocking'],
+    keys: [keysFrom(1, 'RW access delete', { last: -2 })],
+    event: 'zpopmax',
+    ...blockingPop((args) => popOf(args, 'MAX')),
+  }),
+  storeCommand({
+    syntax: 'BZMPOP timeout numkeys key ... (MIN|MAX) [COUNT count]',
+    summary: 'ZMPOP, or wait',
+    group: 'sorted-set',
+    code: 398,
+    since: 3,
+    flags: ['write', 'blocking'],
+    keys: [countedKeys(2, 'RW access delete')],
+    event: (args) => `zpop${wordAfterCountedKeys(args, 1).toLowerCase()}`,
+    ...blockingPop(multiPopOf),
+  }),
 ];
 
 const SORTED_SETS = {

@@ -1,5 +1,4 @@
 /** Ranges of sorted sets: by position, by score, or by member where all scores are equal. */
-import { command } from '../../declaration/command.ts';
 import type { Command } from '../../declaration/command.ts';
 import { SortedSet, storeSorted } from '../../collections/sorted-set.ts';
 import { parseAnyDouble } from '../../../redis/double.ts';
@@ -10,20 +9,130 @@ import { ErrorReply, PairsReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { pairReply } from './sorted-sets.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
 
 export const SORTED_SET_RANGE_COMMANDS: readonly Command[] = [
-  command(368, 'ZRANGE', -4, 'readonly', '1 1 1', (keyspace, args) => range(keyspace, args, {})),
-  command(369, 'ZRANGESTORE', -5, 'write denyoom', '1 2 1', storeRange),
-  rangeCommand(370, 'ZREVRANGE', { by: 'rank', isReverse: true }),
-  rangeCommand(371, 'ZRANGEBYSCORE', { by: 'score', isReverse: false }),
-  rangeCommand(372, 'ZREVRANGEBYSCORE', { by: 'score', isReverse: true }),
-  rangeCommand(373, 'ZRANGEBYLEX', { by: 'lex', isReverse: false }),
-  rangeCommand(374, 'ZREVRANGEBYLEX', { by: 'lex', isReverse: true }),
-  command(375, 'ZCOUNT', 4, 'readonly fast', '1 1 1', (keyspace, args) => count(keyspace, args, 'score')),
-  command(376, 'ZLEXCOUNT', 4, 'readonly fast', '1 1 1', (keyspace, args) => count(keyspace, args, 'lex')),
-  command(377, 'ZREMRANGEBYRANK', 4, 'write', '1 1 1', (keyspace, args) => remove(keyspace, args, 'rank')),
-  command(378, 'ZREMRANGEBYSCORE', 4, 'write', '1 1 1', (keyspace, args) => remove(keyspace, args, 'score')),
-  command(379, 'ZREMRANGEBYLEX', 4, 'write', '1 1 1', (keyspace, args) => remove(keyspace, args, 'lex')),
+  command({
+    syntax: 'ZRANGE key start stop [BYSCORE|BYLEX] [REV] [LIMIT offset count] [WITHSCORES]',
+    summary: 'Return a range',
+    group: 'sorted-set',
+    code: 368,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => range(keyspace, args, {}),
+  }),
+  command({
+    syntax: 'ZRANGESTORE destination source start stop [BYSCORE|BYLEX] [REV] [LIMIT offset count]',
+    summary: 'Store a range',
+    group: 'sorted-set',
+    code: 369,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'OW update'), keyAt(2, 'RO access')],
+    run: storeRange,
+  }),
+  command({
+    syntax: 'ZREVRANGE key start stop [WITHSCORES]',
+    summary: 'Return a range of ranks, backwards',
+    group: 'sorted-set',
+    code: 370,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => range(keyspace, args, { by: 'rank', isReverse: true }),
+  }),
+  command({
+    syntax: 'ZRANGEBYSCORE key min max [WITHSCORES] [LIMIT offset count]',
+    summary: 'Return a range of scores',
+    group: 'sorted-set',
+    code: 371,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => range(keyspace, args, { by: 'score', isReverse: false }),
+  }),
+  command({
+    syntax: 'ZREVRANGEBYSCORE key max min [WITHSCORES] [LIMIT offset count]',
+    summary: 'Return a range of scores, backwards',
+    group: 'sorted-set',
+    code: 372,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => range(keyspace, args, { by: 'score', isReverse: true }),
+  }),
+  command({
+    syntax: 'ZRANGEBYLEX key min max [LIMIT offset count]',
+    summary: 'Return a range of names',
+    group: 'sorted-set',
+    code: 373,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => range(keyspace, args, { by: 'lex', isReverse: false }),
+  }),
+  command({
+    syntax: 'ZREVRANGEBYLEX key max min [LIMIT offset count]',
+    summary: 'Return a range of names, backwards',
+    group: 'sorted-set',
+    code: 374,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => range(keyspace, args, { by: 'lex', isReverse: true }),
+  }),
+  command({
+    syntax: 'ZCOUNT key min max',
+    summary: 'Count a range of scores',
+    group: 'sorted-set',
+    code: 375,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => count(keyspace, args, 'score'),
+  }),
+  command({
+    syntax: 'ZLEXCOUNT key min max',
+    summary: 'Count a range of names',
+    group: 'sorted-set',
+    code: 376,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => count(keyspace, args, 'lex'),
+  }),
+  command({
+    syntax: 'ZREMRANGEBYRANK key start stop',
+    summary: 'Delete a range of ranks',
+    group: 'sorted-set',
+    code: 377,
+    since: 3,
+    flags: ['write'],
+    keys: [keyAt(1, 'RW delete')],
+    run: (keyspace, args) => remove(keyspace, args, 'rank'),
+  }),
+  command({
+    syntax: 'ZREMRANGEBYSCORE key min max',
+    summary: 'Delete a range of scores',
+    group: 'sorted-set',
+    code: 378,
+    since: 3,
+    flags: ['write'],
+    keys: [keyAt(1, 'RW delete')],
+    run: (keyspace, args) => remove(keyspace, args, 'score'),
+  }),
+  command({
+    syntax: 'ZREMRANGEBYLEX key min max',
+    summary: 'Delete a range of names',
+    group: 'sorted-set',
+    code: 379,
+    since: 3,
+    flags: ['write'],
+    keys: [keyAt(1, 'RW delete')],
+    run: (keyspace, args) => remove(keyspace, args, 'lex'),
+  }),
 ];
 
 const NOT_A_SCORE = new ErrorReply('ERR min or max is not a float');
@@ -58,10 +167,6 @@ interface Positions {
 
 /** Finds a range whose limits are right. */
 type Find = (set: SortedSet, isReverse: boolean) => Positions;
-
-function rangeCommand(code: number, name: string, fixed: Fixed): Command {
-  return command(code, name, -4, 'readonly', '1 1 1', (keyspace, args) => range(keyspace, args, fixed));
-}
 
 function range(keyspace: Keyspace, args: readonly string[], fixed: Fixed): Reply | LongWork {
   const options = parseOptions(args, 3, fixed, 'WITHSCORES');

@@ -1,5 +1,5 @@
 /** Sorted sets: members with scores. What adds, removes or looks up members; ranges and sets of sets are in files of their own. */
-import { command, wrongArity } from '../../declaration/command.ts';
+import { wrongArity } from '../../declaration/command.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
 import type { ScoredMember } from '../../collections/sorted/sorted-members.ts';
@@ -14,23 +14,147 @@ import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { answerChoice, parseChoice } from '../support/random-choice.ts';
 import { NOTHING_FOUND, parseScan, refuseCursor, refuseSteps, workOf } from '../support/scan-options.ts';
 import { changeEach, COST, type LongWork, refuseCost, REPLY_TOO_LONG } from '../../execution/long-work.ts';
+import { command } from '../../declaration/declaration.ts';
+import { countedKeys, keyAt } from '../../declaration/key-specs.ts';
+import { wordAfterCountedKeys } from '../../declaration/command-keys.ts';
 
 export const SORTED_SET_COMMANDS: readonly Command[] = [
-  command(352, 'ZADD', -4, 'write denyoom fast', '1 1 1', add),
-  command(353, 'ZINCRBY', 4, 'write denyoom fast', '1 1 1', increaseBy),
-  command(354, 'ZREM', -3, 'write fast', '1 1 1', remove),
-  command(355, 'ZCARD', 2, 'readonly fast', '1 1 1', (keyspace, args) => openSorted(keyspace, args).length),
-  command(356, 'ZSCORE', 3, 'readonly fast', '1 1 1', score),
-  command(357, 'ZMSCORE', -3, 'readonly fast', '1 1 1', scores),
-  command(358, 'ZRANK', -3, 'readonly fast', '1 1 1', (keyspace, args) => rank(keyspace, args, 'zrank')),
-  command(359, 'ZREVRANK', -3, 'readonly fast', '1 1 1', (keyspace, args) =>
-    rank(keyspace, args, 'zrevrank'),
-  ),
-  command(360, 'ZPOPMIN', -2, 'write fast', '1 1 1', (keyspace, args) => pop(keyspace, args, 'MIN')),
-  command(361, 'ZPOPMAX', -2, 'write fast', '1 1 1', (keyspace, args) => pop(keyspace, args, 'MAX')),
-  command(362, 'ZMPOP', -4, 'write movablekeys', '', popFromFirst),
-  command(363, 'ZRANDMEMBER', -2, 'readonly', '1 1 1', choose),
-  command(364, 'ZSCAN', -3, 'readonly', '1 1 1', scan),
+  command({
+    syntax: 'ZADD key [NX|XX] [GT|LT] [CH] [INCR] (score member) ...',
+    summary: 'Add members, or change their scores',
+    group: 'sorted-set',
+    code: 352,
+    since: 3,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    event: addEvent,
+    run: add,
+  }),
+  command({
+    syntax: 'ZINCRBY key number member',
+    summary: 'Add to a score',
+    group: 'sorted-set',
+    code: 353,
+    since: 3,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW access update')],
+    event: 'zincr',
+    run: increaseBy,
+  }),
+  command({
+    syntax: 'ZREM key member ...',
+    summary: 'Delete members',
+    group: 'sorted-set',
+    code: 354,
+    since: 3,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW delete')],
+    run: remove,
+  }),
+  command({
+    syntax: 'ZCARD key',
+    summary: 'Count the members',
+    group: 'sorted-set',
+    code: 355,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO')],
+    run: (keyspace, args) => openSorted(keyspace, args).length,
+  }),
+  command({
+    syntax: 'ZSCORE key member',
+    summary: 'Return a score',
+    group: 'sorted-set',
+    code: 356,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: score,
+  }),
+  command({
+    syntax: 'ZMSCORE key member ...',
+    summary: 'Return several scores',
+    group: 'sorted-set',
+    code: 357,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: scores,
+  }),
+  command({
+    syntax: 'ZRANK key member [WITHSCORE]',
+    summary: 'Return a rank, from the lowest score',
+    group: 'sorted-set',
+    code: 358,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => rank(keyspace, args, 'zrank'),
+  }),
+  command({
+    syntax: 'ZREVRANK key member [WITHSCORE]',
+    summary: 'Return a rank, from the highest score',
+    group: 'sorted-set',
+    code: 359,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => rank(keyspace, args, 'zrevrank'),
+  }),
+  command({
+    syntax: 'ZPOPMIN key [count]',
+    summary: 'Take the lowest',
+    group: 'sorted-set',
+    code: 360,
+    since: 3,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW access delete')],
+    returnsValues: true,
+    run: (keyspace, args) => pop(keyspace, args, 'MIN'),
+  }),
+  command({
+    syntax: 'ZPOPMAX key [count]',
+    summary: 'Take the highest',
+    group: 'sorted-set',
+    code: 361,
+    since: 3,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW access delete')],
+    returnsValues: true,
+    run: (keyspace, args) => pop(keyspace, args, 'MAX'),
+  }),
+  command({
+    syntax: 'ZMPOP numkeys key ... (MIN|MAX) [COUNT count]',
+    summary: 'Take from the first sorted set that exists',
+    group: 'sorted-set',
+    code: 362,
+    since: 3,
+    flags: ['write'],
+    keys: [countedKeys(1, 'RW access delete')],
+    event: (args) => `zpop${wordAfterCountedKeys(args, 0).toLowerCase()}`,
+    returnsValues: true,
+    run: popFromFirst,
+  }),
+  command({
+    syntax: 'ZRANDMEMBER key [count [WITHSCORES]]',
+    summary: 'Return random members',
+    group: 'sorted-set',
+    code: 363,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: choose,
+  }),
+  command({
+    syntax: 'ZSCAN key cursor [MATCH pattern] [COUNT count]',
+    summary: 'List members in parts',
+    group: 'sorted-set',
+    code: 364,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: scan,
+  }),
 ];
 
 const NAN_SCORE = new ErrorReply('ERR resulting score is not a number (NaN)');
@@ -273,4 +397,9 @@ function scan(keyspace: Keyspace, args: readonly string[]): Reply {
   }
   keyspace.chargeWork(entries.length / 16 + workOf(options.glob));
   return refuseSteps(options.glob) ?? [String(cursor), found];
+}
+
+function addEvent(args: readonly string[]): string {
+  const afterConditions = args.slice(1).find((arg) => !/^(?:nx|xx|gt|lt|ch)$/i.test(arg));
+  return afterConditions?.toUpperCase() === 'INCR' ? 'zincr' : 'zadd';
 }

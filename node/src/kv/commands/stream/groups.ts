@@ -1,5 +1,4 @@
 /** Consumer groups of streams: the list of their commands, and `XGROUP`. */
-import { command } from '../../declaration/command.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { Stream } from '../../collections/stream/stream.ts';
 import type { StreamGroup } from '../../collections/stream/stream-group.ts';
@@ -15,16 +14,108 @@ import { readGroup, waiting } from './group-reads.ts';
 import { acknowledge, listPending } from './pending.ts';
 import { type Arities, noSuchGroup, parseSubcommand, wrongOptions } from './subcommands.ts';
 import { NOT_AN_ID } from './trim.ts';
-
-export const XGROUP_CODE = 544;
+import { command } from '../../declaration/declaration.ts';
+import { keyAt, streamKeys } from '../../declaration/key-specs.ts';
+import { noNotifications } from '../../declaration/notifications.ts';
+import { refuseBlockInScript } from './reads.ts';
 
 export const STREAM_GROUP_COMMANDS: readonly Command[] = [
-  command(XGROUP_CODE, 'XGROUP', -2, 'write', '2 2 1', manage),
-  { ...command(545, 'XREADGROUP', -7, 'write blocking movablekeys', '', readGroup), waiting },
-  command(546, 'XACK', -4, 'write fast', '1 1 1', acknowledge),
-  command(547, 'XPENDING', -3, 'readonly', '1 1 1', listPending),
-  command(548, 'XCLAIM', -6, 'write fast', '1 1 1', claim),
-  command(549, 'XAUTOCLAIM', -6, 'write fast', '1 1 1', claimIdle),
+  command({
+    syntax: 'XGROUP subcommand [arg ...]',
+    summary: 'Manage consumer groups',
+    group: 'stream',
+    code: 544,
+    since: 3,
+    flags: ['write'],
+    subcommands: [
+      {
+        syntax: 'CREATE key group (id|$) [MKSTREAM] [ENTRIESREAD count]',
+        summary: 'Create a group',
+        keys: [keyAt(2, 'RW insert')],
+      },
+      {
+        syntax: 'SETID key group (id|$) [ENTRIESREAD count]',
+        summary: 'Set where a group reads on',
+        keys: [keyAt(2, 'RW update')],
+      },
+      { syntax: 'DESTROY key group', summary: 'Delete a group', keys: [keyAt(2, 'RW delete')] },
+      {
+        syntax: 'CREATECONSUMER key group consumer',
+        summary: 'Create a consumer',
+        keys: [keyAt(2, 'RW insert')],
+      },
+      {
+        syntax: 'DELCONSUMER key group consumer',
+        summary: 'Delete a consumer',
+        keys: [keyAt(2, 'RW delete')],
+      },
+    ],
+    event: ([subcommand]) => `xgroup-${subcommand.toLowerCase()}`,
+    scriptStepFactor: 2,
+    growsWith: createsInGroup,
+    run: manage,
+  }),
+  command({
+    syntax:
+      'XREADGROUP GROUP group consumer [COUNT count] [BLOCK milliseconds] [NOACK] STREAMS key ... id ...',
+    summary: 'Deliver entries to a consumer, or wait',
+    group: 'stream',
+    code: 545,
+    since: 3,
+    flags: ['write', 'blocking'],
+    keys: [streamKeys(4, 'RO access')],
+    notifications: noNotifications,
+    scriptStepFactor: 2,
+    refuseInScript: (args) => refuseBlockInScript('xreadgroup', args),
+    waiting,
+    run: readGroup,
+  }),
+  command({
+    syntax: 'XACK key group id ...',
+    summary: 'Acknowledge entries',
+    group: 'stream',
+    code: 546,
+    since: 3,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    notifications: noNotifications,
+    run: acknowledge,
+  }),
+  command({
+    syntax: 'XPENDING key group [[IDLE milliseconds] start end count [consumer]]',
+    summary: 'List entries that are not acknowledged',
+    group: 'stream',
+    code: 547,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: listPending,
+  }),
+  command({
+    syntax:
+      'XCLAIM key group consumer min-idle-time id ... [IDLE milliseconds] [TIME unix-milliseconds] [RETRYCOUNT count] [FORCE] [JUSTID] [LASTID id]',
+    summary: 'Take over pending entries',
+    group: 'stream',
+    code: 548,
+    since: 3,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    notifications: noNotifications,
+    returnsValues: true,
+    run: claim,
+  }),
+  command({
+    syntax: 'XAUTOCLAIM key group consumer min-idle-time start [COUNT count] [JUSTID]',
+    summary: 'Find idle entries and take them over',
+    group: 'stream',
+    code: 549,
+    since: 3,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW delete')],
+    notifications: noNotifications,
+    returnsValues: true,
+    run: claimIdle,
+  }),
 ];
 
 const ARITIES: Arities = {
@@ -64,7 +155,7 @@ interface GroupOptions {
 }
 
 /** Whether an `XGROUP` makes the data larger. The others are allowed over the quota. */
-export function createsInGroup([subcommand = '']: readonly string[]): boolean {
+function createsInGroup([subcommand = '']: readonly string[]): boolean {
   return subcommand.toLowerCase().startsWith('create');
 }
 

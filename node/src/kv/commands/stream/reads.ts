@@ -228,3 +228,15 @@ function onlyForGroups(option: string): ErrorReply {
     `ERR The ${option} option is only supported by XREADGROUP. You called XREAD instead.`,
   );
 }
+
+/** A script cannot block. `name` is in lower case. */
+export function refuseBlockInScript(name: string, args: readonly string[]): ErrorReply | undefined {
+  for (let index = 0; index < args.length; index += 1) {
+    const option = args[index]?.toUpperCase();
+    if (option === 'STREAMS') break;
+    if (option === 'GROUP') index += 2;
+    if (option === 'BLOCK')
+      return new ErrorReply(`ERR ${name} command is not allowed with BLOCK option from scripts`);
+  }
+  return undefined;
+}

@@ -1,5 +1,5 @@
 /** Streams: entries that only come at the end, in the order of their ids. See also `stream-reads.ts` and `stream-info.ts`. */
-import { command, wrongArity } from '../../declaration/command.ts';
+import { wrongArity } from '../../declaration/command.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { withLength } from '../../collections/pages/entry-text.ts';
 import { Stream } from '../../collections/stream/stream.ts';
@@ -22,19 +22,119 @@ import { ErrorReply, limitError, OK } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { about } from './info.ts';
-import { range, read, watching } from './reads.ts';
+import { range, read, watching, refuseBlockInScript } from './reads.ts';
 import { NOT_AN_ID, parseTrim, refuseTrim, trim } from './trim.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt, streamKeys } from '../../declaration/key-specs.ts';
+import { noNotifications } from '../../declaration/notifications.ts';
 
 export const STREAM_COMMANDS: readonly Command[] = [
-  command(400, 'XADD', -5, 'write denyoom fast', '1 1 1', add),
-  command(401, 'XLEN', 2, 'readonly fast', '1 1 1', (keyspace, args) => streamOf(keyspace, args).length),
-  command(402, 'XRANGE', -4, 'readonly', '1 1 1', (keyspace, args) => range(keyspace, args, 1)),
-  command(403, 'XREVRANGE', -4, 'readonly', '1 1 1', (keyspace, args) => range(keyspace, args, -1)),
-  command(404, 'XDEL', -3, 'write fast', '1 1 1', remove),
-  command(405, 'XTRIM', -4, 'write', '1 1 1', shorten),
-  { ...command(406, 'XREAD', -4, 'readonly blocking movablekeys', '', read), watching },
-  command(407, 'XSETID', -3, 'write denyoom fast', '1 1 1', setLastId),
-  command(408, 'XINFO', -2, 'readonly', '2 2 1', about),
+  command({
+    syntax: 'XADD key [NOMKSTREAM] [(MAXLEN|MINID) [=|~] threshold [LIMIT count]] (*|id) (field value) ...',
+    summary: 'Add an entry',
+    group: 'stream',
+    code: 400,
+    since: 3,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    notifications: noNotifications,
+    run: add,
+  }),
+  command({
+    syntax: 'XLEN key',
+    summary: 'Count the entries',
+    group: 'stream',
+    code: 401,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO')],
+    run: (keyspace, args) => streamOf(keyspace, args).length,
+  }),
+  command({
+    syntax: 'XRANGE key start end [COUNT count]',
+    summary: 'Return a range',
+    group: 'stream',
+    code: 402,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => range(keyspace, args, 1),
+  }),
+  command({
+    syntax: 'XREVRANGE key end start [COUNT count]',
+    summary: 'Return a range, backwards',
+    group: 'stream',
+    code: 403,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: (keyspace, args) => range(keyspace, args, -1),
+  }),
+  command({
+    syntax: 'XDEL key id ...',
+    summary: 'Delete entries',
+    group: 'stream',
+    code: 404,
+    since: 3,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW delete')],
+    run: remove,
+  }),
+  command({
+    syntax: 'XTRIM key (MAXLEN|MINID) [=|~] threshold [LIMIT count]',
+    summary: 'Delete the oldest entries',
+    difference: 'Blocks for ~ are counted in entries, not in bytes',
+    group: 'stream',
+    code: 405,
+    since: 3,
+    flags: ['write'],
+    keys: [keyAt(1, 'RW delete')],
+    run: shorten,
+  }),
+  command({
+    syntax: 'XREAD [COUNT count] [BLOCK milliseconds] STREAMS key ... id ...',
+    summary: 'Return later entries, or wait',
+    group: 'stream',
+    code: 406,
+    since: 3,
+    flags: ['readonly', 'blocking'],
+    keys: [streamKeys(1, 'RO access')],
+    refuseInScript: (args) => refuseBlockInScript('xread', args),
+    watching,
+    run: read,
+  }),
+  command({
+    syntax: 'XSETID key id [ENTRIESADDED count] [MAXDELETEDID id]',
+    summary: 'Set the last id',
+    group: 'stream',
+    code: 407,
+    since: 3,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    run: setLastId,
+  }),
+  command({
+    syntax: 'XINFO subcommand [arg ...]',
+    summary: 'Inspect a stream',
+    group: 'stream',
+    code: 408,
+    since: 3,
+    flags: ['readonly'],
+    subcommands: [
+      {
+        syntax: 'STREAM key [FULL [COUNT count]]',
+        summary: 'Describe a stream',
+        keys: [keyAt(2, 'RO access')],
+      },
+      { syntax: 'GROUPS key', summary: 'Describe the groups of a stream', keys: [keyAt(2, 'RO access')] },
+      {
+        syntax: 'CONSUMERS key group',
+        summary: 'Describe the consumers of a group',
+        keys: [keyAt(2, 'RO access')],
+      },
+    ],
+    run: about,
+  }),
 ];
 
 const NOT_ABOVE_ZERO = new ErrorReply('ERR The ID specified in XADD must be greater than 0-0');

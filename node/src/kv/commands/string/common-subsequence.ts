@@ -1,14 +1,25 @@
 /** `LCS`: the longest common subsequence of two strings. */
-import { type Command, command } from '../../declaration/command.ts';
+import { type Command } from '../../declaration/command.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../error-replies.ts';
 import { parseInteger } from '../../../redis/integer.ts';
 import { COMPARED_PAIRS_MAX, STEP_COST } from '../../limits.ts';
 import { LongWork, type Steps } from '../../execution/long-work.ts';
 import { ErrorReply, MapReply, type Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keysFrom } from '../../declaration/key-specs.ts';
 
 export const SUBSEQUENCE_COMMANDS: readonly Command[] = [
-  command(483, 'LCS', -3, 'readonly', '1 2 1', compare),
+  command({
+    syntax: 'LCS key1 key2 [LEN] [IDX] [MINMATCHLEN length] [WITHMATCHLEN]',
+    summary: 'Find the longest common subsequence',
+    group: 'string',
+    code: 483,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keysFrom(1, 'RO access', { last: 1 })],
+    run: compare,
+  }),
 ];
 
 const NOT_STRINGS = new ErrorReply('ERR The specified keys must contain string values');

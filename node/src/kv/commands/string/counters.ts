@@ -1,5 +1,4 @@
 /** Values that count: `INCR`, `DECRBY`, `INCRBYFLOAT`. A key that is absent counts as 0; deadlines stay. */
-import { command } from '../../declaration/command.ts';
 import type { Command } from '../../declaration/command.ts';
 import { addExtended, extendedWork, formatExtended, parseExtended } from './extended-float.ts';
 import { addIntegers, negateInteger, parseInteger } from '../../../redis/integer.ts';
@@ -8,17 +7,63 @@ import { NOT_AN_INTEGER, NOT_A_FLOAT, OUT_OF_RANGE_SUM } from '../../error-repli
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
 
 export const COUNTER_COMMANDS: readonly Command[] = [
-  command(20, 'INCR', 2, 'write denyoom fast', '1 1 1', (keyspace, args) =>
-    add(keyspace, args[0] as string, 1),
-  ),
-  command(21, 'INCRBY', 3, 'write denyoom fast', '1 1 1', increaseBy),
-  command(22, 'DECR', 2, 'write denyoom fast', '1 1 1', (keyspace, args) =>
-    add(keyspace, args[0] as string, -1),
-  ),
-  command(23, 'DECRBY', 3, 'write denyoom fast', '1 1 1', decreaseBy),
-  command(24, 'INCRBYFLOAT', 3, 'write denyoom fast', '1 1 1', increaseByFloat),
+  command({
+    syntax: 'INCR key',
+    summary: 'Add 1',
+    group: 'string',
+    code: 20,
+    since: 1,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW access update')],
+    event: 'incrby',
+    run: (keyspace, args) => add(keyspace, args[0] as string, 1),
+  }),
+  command({
+    syntax: 'INCRBY key increment',
+    summary: 'Add an integer',
+    group: 'string',
+    code: 21,
+    since: 1,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW access update')],
+    run: increaseBy,
+  }),
+  command({
+    syntax: 'DECR key',
+    summary: 'Subtract 1',
+    group: 'string',
+    code: 22,
+    since: 1,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW access update')],
+    event: 'incrby',
+    run: (keyspace, args) => add(keyspace, args[0] as string, -1),
+  }),
+  command({
+    syntax: 'DECRBY key decrement',
+    summary: 'Subtract an integer',
+    group: 'string',
+    code: 23,
+    since: 1,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW access update')],
+    event: 'incrby',
+    run: decreaseBy,
+  }),
+  command({
+    syntax: 'INCRBYFLOAT key number',
+    summary: 'Add a number',
+    group: 'string',
+    code: 24,
+    since: 1,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW access update')],
+    run: increaseByFloat,
+  }),
 ];
 
 const DECREMENT_OVERFLOW = new ErrorReply('ERR decrement would overflow');

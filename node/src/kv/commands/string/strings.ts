@@ -1,5 +1,5 @@
 /** Reading and writing whole values: `GET`, `SET` and their family. */
-import { command, wrongArity } from '../../declaration/command.ts';
+import { wrongArity } from '../../declaration/command.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { COPIED_BYTES, KEYS_UNSORTED_MAX, STRING_BYTES_MAX } from '../../limits.ts';
 import { STRING_TOO_LONG, SYNTAX_ERROR } from '../../error-replies.ts';
@@ -10,24 +10,150 @@ import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { DEADLINE_KINDS, positiveDeadlineMs } from '../support/deadline.ts';
 import type { DeadlineKind } from '../support/deadline.ts';
 import { SINCE } from '../../../paxos/cluster-version.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
+import { setNotifications } from '../../declaration/notifications.ts';
+import { hasOption } from '../../declaration/command-keys.ts';
 
 export const STRING_COMMANDS: readonly Command[] = [
-  command(1, 'GET', 2, 'readonly fast', '1 1 1', get),
-  command(2, 'SET', -3, 'write denyoom', '1 1 1', set),
-  command(3, 'SETNX', 3, 'write denyoom fast', '1 1 1', setIfAbsent),
-  command(4, 'SETEX', 4, 'write denyoom', '1 1 1', (keyspace, args, context) =>
-    setWithDeadline(keyspace, args, context, DEADLINE_KINDS.EX, 'setex'),
-  ),
-  command(5, 'PSETEX', 4, 'write denyoom', '1 1 1', (keyspace, args, context) =>
-    setWithDeadline(keyspace, args, context, DEADLINE_KINDS.PX, 'psetex'),
-  ),
-  command(6, 'GETSET', 3, 'write denyoom fast', '1 1 1', getAndSet),
-  command(7, 'GETDEL', 2, 'write fast', '1 1 1', getAndDelete),
-  command(8, 'GETEX', -2, 'write fast', '1 1 1', getAndExpire),
-  command(9, 'MGET', -2, 'readonly fast', '1 -1 1', getMany),
-  command(10, 'MSET', -3, 'write denyoom', '1 -1 2', setMany),
-  command(11, 'MSETNX', -3, 'write denyoom', '1 -1 2', setManyIfAbsent),
-  command(486, 'DELIFEQ', 3, 'write fast', '1 1 1', deleteIfEqual),
+  command({
+    syntax: 'GET key',
+    summary: 'Return a value',
+    group: 'string',
+    code: 1,
+    since: 1,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: get,
+  }),
+  command({
+    syntax:
+      'SET key value [NX|XX] [GET] [EX seconds|PX milliseconds|EXAT unix-seconds|PXAT unix-milliseconds|KEEPTTL]',
+    summary: 'Set a value',
+    group: 'string',
+    code: 2,
+    since: 1,
+    flags: ['write', 'denyoom'],
+    keys: [
+      {
+        ...keyAt(1, 'RW access update'),
+        accessOf: (args) => (hasOption(args, 2, /^get$/i) ? 'RW access update' : 'OW update'),
+      },
+    ],
+    notifications: (args) => setNotifications(args[0], hasOption(args, 2, /^[ep]x(at)?$/i)),
+    run: set,
+  }),
+  command({
+    syntax: 'SETNX key value',
+    summary: 'Set a value if the key is absent',
+    group: 'string',
+    code: 3,
+    since: 1,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'OW insert')],
+    event: 'set',
+    run: setIfAbsent,
+  }),
+  command({
+    syntax: 'SETEX key seconds value',
+    summary: 'Set a value with a lifetime',
+    group: 'string',
+    code: 4,
+    since: 1,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'OW update')],
+    notifications: ([key]) => setNotifications(key, true),
+    run: (keyspace, args, context) => setWithDeadline(keyspace, args, context, DEADLINE_KINDS.EX, 'setex'),
+  }),
+  command({
+    syntax: 'PSETEX key milliseconds value',
+    summary: 'Set a value with a lifetime',
+    group: 'string',
+    code: 5,
+    since: 1,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'OW update')],
+    notifications: ([key]) => setNotifications(key, true),
+    run: (keyspace, args, context) => setWithDeadline(keyspace, args, context, DEADLINE_KINDS.PX, 'psetex'),
+  }),
+  command({
+    syntax: 'GETSET key value',
+    summary: 'Set a value and return the old one',
+    group: 'string',
+    code: 6,
+    since: 1,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW access update')],
+    event: 'set',
+    returnsValues: true,
+    run: getAndSet,
+  }),
+  command({
+    syntax: 'GETDEL key',
+    summary: 'Return a value and delete it',
+    group: 'string',
+    code: 7,
+    since: 1,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW access delete')],
+    returnsValues: true,
+    run: getAndDelete,
+  }),
+  command({
+    syntax: 'GETEX key [EX seconds|PX milliseconds|EXAT unix-seconds|PXAT unix-milliseconds|PERSIST]',
+    summary: 'Return a value and change its deadline',
+    group: 'string',
+    code: 8,
+    since: 1,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW access update')],
+    event: ([, option]) => (option?.toUpperCase() === 'PERSIST' ? 'persist' : 'expire'),
+    returnsValues: true,
+    run: getAndExpire,
+  }),
+  command({
+    syntax: 'MGET key ...',
+    summary: 'Return several values',
+    group: 'string',
+    code: 9,
+    since: 1,
+    flags: ['readonly', 'fast'],
+    keys: [keysFrom(1, 'RO access')],
+    run: getMany,
+  }),
+  command({
+    syntax: 'MSET (key value) ...',
+    summary: 'Set several values',
+    group: 'string',
+    code: 10,
+    since: 1,
+    flags: ['write', 'denyoom'],
+    keys: [keysFrom(1, 'OW update', { step: 2 })],
+    event: 'set',
+    run: setMany,
+  }),
+  command({
+    syntax: 'MSETNX (key value) ...',
+    summary: 'Set several values if all keys are absent',
+    group: 'string',
+    code: 11,
+    since: 1,
+    flags: ['write', 'denyoom'],
+    keys: [keysFrom(1, 'OW insert', { step: 2 })],
+    event: 'set',
+    run: setManyIfAbsent,
+  }),
+  command({
+    syntax: 'DELIFEQ key value',
+    summary: 'Delete a key if it has this value',
+    difference: 'From Valkey 9.0',
+    group: 'string',
+    code: 486,
+    since: 4,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RM access delete')],
+    run: deleteIfEqual,
+  }),
 ];
 
 function get(keyspace: Keyspace, args: readonly string[]): Reply {

@@ -1,21 +1,91 @@
 /** Parts of values: `APPEND`, `GETRANGE`, `SETRANGE`, `GETBIT`, `SETBIT`. */
-import { command } from '../../declaration/command.ts';
 import type { Command } from '../../declaration/command.ts';
 import { parseInteger } from '../../../redis/integer.ts';
-import { COPIED_BYTES, STRING_BYTES_MAX } from '../../limits.ts';
+import { COPIED_BYTES, STRING_BYTES_MAX, COPY_WORK_MAX } from '../../limits.ts';
 import { NOT_AN_INTEGER, STRING_TOO_LONG, VALUE_RULE } from '../../error-replies.ts';
 import { ErrorReply, limitError } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
+
+/** `APPEND` leaves the copying of a long value to the next reader, so only some calls cause a copy. */
+const APPEND_WORK = COPY_WORK_MAX / 32;
 
 export const SUBSTRING_COMMANDS: readonly Command[] = [
-  command(12, 'APPEND', 3, 'write denyoom fast', '1 1 1', append),
-  command(13, 'STRLEN', 2, 'readonly fast', '1 1 1', stringLength),
-  command(14, 'GETRANGE', 4, 'readonly', '1 1 1', getRange),
-  command(15, 'SUBSTR', 4, 'readonly', '1 1 1', getRange),
-  command(16, 'SETRANGE', 4, 'write denyoom', '1 1 1', setRange),
-  command(17, 'GETBIT', 3, 'readonly fast', '1 1 1', getBit),
-  command(18, 'SETBIT', 4, 'write denyoom', '1 1 1', setBit),
+  command({
+    syntax: 'APPEND key value',
+    summary: 'Add to the end of a value',
+    group: 'string',
+    code: 12,
+    since: 1,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: [keyAt(1, 'RW insert')],
+    expectedWork: APPEND_WORK,
+    run: append,
+  }),
+  command({
+    syntax: 'STRLEN key',
+    summary: 'Return the length of a value',
+    group: 'string',
+    code: 13,
+    since: 1,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO')],
+    run: stringLength,
+  }),
+  command({
+    syntax: 'GETRANGE key start end',
+    summary: 'Return a part of a value',
+    group: 'string',
+    code: 14,
+    since: 1,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: getRange,
+  }),
+  command({
+    syntax: 'SUBSTR key start end',
+    summary: 'Return a part of a value',
+    group: 'string',
+    code: 15,
+    since: 1,
+    flags: ['readonly'],
+    keys: [keyAt(1, 'RO access')],
+    run: getRange,
+  }),
+  command({
+    syntax: 'SETRANGE key offset value',
+    summary: 'Overwrite a part of a value',
+    group: 'string',
+    code: 16,
+    since: 1,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'RW update')],
+    expectedWork: COPY_WORK_MAX,
+    run: setRange,
+  }),
+  command({
+    syntax: 'GETBIT key offset',
+    summary: 'Return a bit',
+    group: 'bitmap',
+    code: 17,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run: getBit,
+  }),
+  command({
+    syntax: 'SETBIT key offset bit',
+    summary: 'Set a bit',
+    group: 'bitmap',
+    code: 18,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'RW access update')],
+    expectedWork: COPY_WORK_MAX,
+    run: setBit,
+  }),
 ];
 
 const OFFSET_OUT_OF_RANGE = new ErrorReply('ERR offset is out of range');

@@ -1,0 +1,64 @@
+/** The commands of the state machine that Redis clients can call. A new file of commands is listed here. */
+import type { Command } from '../declaration/command.ts';
+import { BITFIELD_COMMANDS } from './bitmap/bitfields.ts';
+import { BITMAP_COMMANDS } from './bitmap/bitmaps.ts';
+import { DUMP_COMMANDS } from './generic/dump.ts';
+import { EXPIRY_COMMANDS } from './generic/expiry.ts';
+import { KEY_COMMANDS } from './generic/keys.ts';
+import { OBJECT_COMMANDS } from './generic/object.ts';
+import { SCAN_COMMANDS } from './generic/scan.ts';
+import { SORT_COMMANDS } from './generic/sort.ts';
+import { GEO_SEARCH_COMMANDS } from './geo/geo-search.ts';
+import { GEO_COMMANDS } from './geo/geo.ts';
+import { FIELD_DEADLINE_COMMANDS } from './hash/field-deadlines.ts';
+import { HASH_COMMANDS } from './hash/hashes.ts';
+import { HYPERLOGLOG_COMMANDS } from './hyperloglog/hyperloglog.ts';
+import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from './internal/exec.ts';
+import { BLOCKING_LIST_COMMANDS } from './list/blocking-lists.ts';
+import { LIST_COMMANDS } from './list/lists.ts';
+import { PUBLISH_COMMANDS } from './pubsub/publish.ts';
+import { SCRIPT_COMMANDS } from './scripting/scripts.ts';
+import { SET_COMMANDS } from './set/sets.ts';
+import { SORTED_SET_AGGREGATE_COMMANDS } from './sorted-set/aggregates.ts';
+import { BLOCKING_SORTED_SET_COMMANDS } from './sorted-set/blocking-sorted-sets.ts';
+import { SORTED_SET_RANGE_COMMANDS } from './sorted-set/ranges.ts';
+import { SORTED_SET_COMMANDS } from './sorted-set/sorted-sets.ts';
+import { STREAM_GROUP_COMMANDS } from './stream/groups.ts';
+import { STREAM_COMMANDS } from './stream/streams.ts';
+import { SUBSEQUENCE_COMMANDS } from './string/common-subsequence.ts';
+import { COUNTER_COMMANDS } from './string/counters.ts';
+import { STRING_COMMANDS } from './string/strings.ts';
+import { SUBSTRING_COMMANDS } from './string/substrings.ts';
+
+export const COMMANDS: readonly Command[] = [
+  ...STRING_COMMANDS,
+  ...SUBSTRING_COMMANDS,
+  ...COUNTER_COMMANDS,
+  ...KEY_COMMANDS,
+  ...DUMP_COMMANDS,
+  ...SUBSEQUENCE_COMMANDS,
+  ...SCAN_COMMANDS,
+  ...OBJECT_COMMANDS,
+  ...EXPIRY_COMMANDS,
+  ...HASH_COMMANDS,
+  ...FIELD_DEADLINE_COMMANDS,
+  ...SET_COMMANDS,
+  ...BITMAP_COMMANDS,
+  ...BITFIELD_COMMANDS,
+  ...HYPERLOGLOG_COMMANDS,
+  ...LIST_COMMANDS,
+  ...BLOCKING_LIST_COMMANDS,
+  ...SORT_COMMANDS,
+  ...SORTED_SET_COMMANDS,
+  ...BLOCKING_SORTED_SET_COMMANDS,
+  ...SORTED_SET_RANGE_COMMANDS,
+  ...SORTED_SET_AGGREGATE_COMMANDS,
+  ...PUBLISH_COMMANDS,
+  ...SCRIPT_COMMANDS,
+  ...GEO_COMMANDS,
+  ...GEO_SEARCH_COMMANDS,
+  ...STREAM_COMMANDS,
+  ...STREAM_GROUP_COMMANDS,
+  STOP_ON_ERROR,
+  ROLLBACK_ON_ERROR,
+];

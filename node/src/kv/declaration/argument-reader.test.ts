@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ErrorReply } from '../../redis/reply.ts';
+import { ArgumentReader, flag, readInteger, readText } from './argument-reader.ts';
+
+const OPTIONS = { NX: flag, XX: flag, COUNT: readInteger, MATCH: readText };
+const SYNTAX = { message: 'ERR syntax error' };
+const NOT_AN_INTEGER = { message: 'ERR value is not an integer or out of range' };
+
+function readerOf(text: string): ArgumentReader {
+  return new ArgumentReader(text.split(' '));
+}
+
+test('arguments are read in order, and a missing or surplus one is a syntax error', () => {
+  const reader = readerOf('a 9007199254740993 left b c d');
+  assert.deepEqual(
+    [
+      reader.next(),
+      reader.integer(),
+      reader.keyword(['LEFT', 'RIGHT']),
+      reader.accept('X'),
+      reader.accept('B'),
+    ],
+    ['a', 9_007_199_254_740_993n, 'LEFT', false, true],
+  );
+  assert.throws(() => reader.end(), SYNTAX);
+  assert.throws(() => reader.take(3), SYNTAX);
+  assert.deepEqual(reader.rest(), ['c', 'd']);
+  assert.throws(() => reader.next(), SYNTAX);
+});
+
+test('options come in any order and case, and the last value counts', () => {
+  assert.deepEqual(readerOf('count 1 nx MATCH nx Count 2').options(OPTIONS), {
+    COUNT: 2,
+    NX: true,
+    MATCH: 'nx',
+  });
+});
+
+test('the first wrong option determines the error', () => {
+  assert.throws(() => readerOf('COUNT x other').options(OPTIONS), NOT_AN_INTEGER);
+  assert.throws(() => readerOf('other COUNT x').options(OPTIONS), SYNTAX);
+  assert.throws(() => readerOf('COUNT').options(OPTIONS), SYNTAX);
+  assert.throws(() => readerOf('constructor').options(OPTIONS), SYNTAX);
+  const unknown = (word: string) => new ErrorReply(`ERR Unsupported option ${word}`);
+  assert.throws(() => readerOf('NX abc').options(OPTIONS, { unknown }), {
+    message: 'ERR Unsupported option abc',
+  });
+});
+
+test('an exclusive option may be repeated, but not combined with its rivals', () => {
+  const rules = { exclusive: [['NX', 'XX']] } as const;
+  assert.deepEqual(readerOf('NX COUNT 1 NX').options(OPTIONS, rules), { NX: true, COUNT: 1 });
+  assert.throws(() => readerOf('NX COUNT 1 XX').options(OPTIONS, rules), SYNTAX);
+});
+
+test('leading options end at the first other argument', () => {
+  const reader = readerOf('XX 1 NX');
+  assert.deepEqual(reader.leadingOptions(OPTIONS), { XX: true });
+  assert.deepEqual(reader.rest(), ['1', 'NX']);
+});

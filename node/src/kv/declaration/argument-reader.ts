@@ -1,0 +1,148 @@
+/**
+ * Reads the arguments of a command from left to right. A missing or invalid argument ends the command with the
+ * given error, by default the one that Redis returns. So a command must read its arguments before it changes anything.
+ *
+ *     const reader = new ArgumentReader(args, 2);
+ *     const { COUNT: count = 10, NOVALUES: withoutValues } = reader.options({ COUNT: readInteger, NOVALUES: flag });
+ */
+import { type Integer, parseInteger } from '../../redis/integer.ts';
+import { ErrorReply } from '../../redis/reply.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
+import { RefusedCommand } from '../execution/refused-command.ts';
+
+/** Maps each keyword, in upper case, to the function that reads what follows it. */
+export type OptionReaders = Readonly<Record<string, (reader: ArgumentReader) => unknown>>;
+
+/** The value of each option that was given. If an option is repeated, the last value counts. */
+export type Options<Readers extends OptionReaders> = {
+  -readonly [Name in keyof Readers]?: ReturnType<Readers[Name]>;
+};
+
+export interface OptionRules<Readers extends OptionReaders> {
+  /** Of each list, a request may contain only one option. It may repeat that option. */
+  readonly exclusive?: readonly (readonly (keyof Readers)[])[];
+  /** The error for a word that is not an option. */
+  readonly unknown?: (word: string) => ErrorReply;
+}
+
+export class ArgumentReader {
+  readonly #args: readonly string[];
+  #position: number;
+
+  constructor(args: readonly string[], position = 0) {
+    this.#args = args;
+    this.#position = position;
+  }
+
+  /** The index of the next argument. */
+  get position(): number {
+    return this.#position;
+  }
+
+  get remaining(): number {
+    return this.#args.length - this.#position;
+  }
+
+  next(missing: ErrorReply = SYNTAX_ERROR): string {
+    const text = this.#args[this.#position] ?? refuse(missing);
+    this.#position += 1;
+    return text;
+  }
+
+  integer(invalid: ErrorReply = NOT_AN_INTEGER): Integer {
+    return integerArgument(this.next(), invalid);
+  }
+
+  /** Reads one of the keywords in any case, and returns it in upper case. */
+  keyword<const Keyword extends string>(keywords: readonly Keyword[], invalid = SYNTAX_ERROR): Keyword {
+    return keywordArgument(this.next(invalid), keywords, invalid);
+  }
+
+  /** Skips the next argument if it is this keyword in any case. */
+  accept(keyword: string): boolean {
+    const isNext = this.#args[this.#position]?.toUpperCase() === keyword;
+    if (isNext) this.#position += 1;
+    return isNext;
+  }
+
+  take(count: number, missing: ErrorReply = SYNTAX_ERROR): string[] {
+    if (count > this.remaining) refuse(missing);
+    this.#position += count;
+    return this.#args.slice(this.#position - count, this.#position);
+  }
+
+  rest(): string[] {
+    return this.take(this.remaining);
+  }
+
+  /** Refuses the request if any argument is left. */
+  end(excess: ErrorReply = SYNTAX_ERROR): void {
+    if (this.remaining > 0) refuse(excess);
+  }
+
+  /** Reads options in any order until the arguments end. */
+  options<Readers extends OptionReaders>(readers: Readers, rules?: OptionRules<Readers>): Options<Readers> {
+    const options = this.leadingOptions(readers, rules);
+    if (this.remaining > 0) refuse(rules?.unknown?.(this.next()) ?? SYNTAX_ERROR);
+    return options;
+  }
+
+  /** Reads options in any order, and stops before the first argument that is not one. */
+  leadingOptions<Readers extends OptionReaders>(
+    readers: Readers,
+    rules?: OptionRules<Readers>,
+  ): Options<Readers> {
+    const options: Record<string, unknown> = {};
+    for (;;) {
+      // No property of Object.prototype is in upper case.
+      const keyword = this.#args[this.#position]?.toUpperCase();
+      const read = keyword === undefined ? undefined : readers[keyword];
+      if (keyword === undefined || read === undefined) return options as Options<Readers>;
+      if (rules?.exclusive?.some((rivals) => conflicts(keyword, rivals, options)) === true)
+        refuse(SYNTAX_ERROR);
+      this.#position += 1;
+      options[keyword] = read(this);
+    }
+  }
+}
+
+function conflicts(keyword: string, rivals: readonly PropertyKey[], given: object): boolean {
+  return rivals.includes(keyword) && rivals.some((rival) => rival !== keyword && rival in given);
+}
+
+/** An option without a value. */
+export function flag(): true {
+  return true;
+}
+
+export function readText(reader: ArgumentReader): string {
+  return reader.next();
+}
+
+export function readInteger(reader: ArgumentReader): Integer {
+  return reader.integer();
+}
+
+export function integerArgument(text: string, invalid: ErrorReply = NOT_AN_INTEGER): Integer {
+  return parseInteger(text) ?? refuse(invalid);
+}
+
+/** Matches one of the keywords in any case, and returns it in upper case. */
+export function keywordArgument<const Keyword extends string>(
+  text: string,
+  keywords: readonly Keyword[],
+  invalid: ErrorReply = SYNTAX_ERROR,
+): Keyword {
+  const upper = text.toUpperCase();
+  return keywords.find((keyword) => keyword === upper) ?? refuse(invalid);
+}
+
+/** Ends the command with this error. It must not have changed anything yet. */
+export function refuse(error: ErrorReply): never {
+  throw new RefusedCommand(error);
+}
+
+/** Ends the command if the value is an error, and otherwise returns it. */
+export function orRefuse<Value>(value: Value | ErrorReply): Value {
+  return value instanceof ErrorReply ? refuse(value) : value;
+}

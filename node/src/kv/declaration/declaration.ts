@@ -1,0 +1,223 @@
+/**
+ * The declaration of a command: everything that PaxosKV knows about it, next to its implementation. Arity,
+ * `COMMAND`, ACL categories, keyspace notifications, the version gate and the reference are derived from it.
+ *
+ *     command({
+ *       syntax: 'GETDEL key',
+ *       summary: 'Return a value and delete it',
+ *       group: 'string',
+ *       code: 7,
+ *       since: 1,
+ *       flags: ['write', 'fast'],
+ *       keys: [keyAt(1, 'RW access delete')],
+ *       run(keyspace, [key]) { ... },
+ *     })
+ *
+ * Replicas must apply a log entry identically, so the declaration of a released command may change only in its
+ * texts. Any other change needs a new cluster version: see `paxos/cluster-version.ts`.
+ */
+import assert from 'node:assert/strict';
+import type { ErrorReply, Reply } from '../../redis/reply.ts';
+import type { LongWork } from '../execution/long-work.ts';
+import { RefusedCommand } from '../execution/refused-command.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
+import type { WaitPlan } from '../state/waits.ts';
+import type { Store } from '../store.ts';
+import { type Category, categoriesOfCommand, type CommandFlag, type CommandGroup } from './categories.ts';
+import type { Command, Context, Subcommand, Walk, WatchPlan } from './command.ts';
+import { type KeySpec, keyRangeOf } from './key-specs.ts';
+import type { Notification } from './notifications.ts';
+import { type ArgumentsOf, arityOf, splitSyntax } from './syntax.ts';
+
+/**
+ * Executes a command. `args` do not include its name, and their number has been checked against the syntax. Time
+ * and randomness must come from `context`. To fail, return an `ErrorReply`, or throw before the first change as
+ * `ArgumentReader` and `Keyspace.findOf` do.
+ */
+export type Run<Args extends readonly string[] = readonly string[], Target = Keyspace> = (
+  target: Target,
+  args: Args,
+  context: Context,
+) => Reply | LongWork;
+
+export interface CommandTexts<Syntax extends string = string> {
+  /** The name in upper case, followed by the arguments in the notation of `syntax.ts`. */
+  readonly syntax: Syntax;
+  /** What the command does, in the imperative and without a period. */
+  readonly summary: string;
+  /** How the command differs from Redis 7.2, if it does. */
+  readonly difference?: string;
+}
+
+interface Declaration<
+  Syntax extends string,
+  Args extends readonly string[],
+  Target,
+> extends CommandTexts<Syntax> {
+  /** The section of the reference. It also selects the ACL category of the data type. */
+  readonly group: CommandGroup;
+  /**
+   * Identifies the command in the log, for ever. A new command takes a code from 256 to 1023 that
+   * `docs/protocol.md` does not list. Reads need one too, because a read that follows an unanswered write of its
+   * connection goes through the log.
+   */
+  readonly code: number;
+  /** The first cluster version that has the command. For a new one, write the current number of `VERSION`. */
+  readonly since: number;
+  readonly flags: readonly CommandFlag[];
+  /** Where the keys are and what happens to them. ACL rules, redirections and client tracking depend on it. */
+  readonly keys?: readonly KeySpec[];
+  readonly run: Run<Args, Target>;
+
+  // Most commands need none of the remaining fields.
+
+  /** Sends the command through the log although it lacks the flag `write`. */
+  readonly isLogged?: true;
+  /** Replaces the ACL category of the group. Those that follow from the flags are still added. */
+  readonly categories?: readonly Category[];
+  /** `run` dispatches to the subcommands itself. `HELP` is implied. */
+  readonly subcommands?: readonly (CommandTexts & { readonly keys: readonly KeySpec[] })[];
+  /** The keyspace event of each changed key. By default it is the command's name in lower case. */
+  readonly event?: string | ((args: Args, reply: Reply) => string);
+  /** Replaces `event` where keys get different events, or several. Those of unchanged keys are dropped. */
+  readonly notifications?: (args: Args) => readonly Notification[];
+  /** The first key gets its event even if the command has stored the value that was already there. */
+  readonly notifiesWithoutChange?: true;
+  /** The reply of this write contains stored values, so a connection must expect it to be large. */
+  readonly returnsValues?: true;
+  /** Replaces the flag `denyoom` where it depends on the arguments whether the data may grow. */
+  readonly growsWith?: (args: Args) => boolean;
+  /** The work that the leader assumes when it fills a batch. By default it is one unit for each key. */
+  readonly expectedWork?: number;
+  /** Keeps a slow read out of the log, where it would delay other clients. `walk` implies it. */
+  readonly mayTakeLong?: true;
+  /** Starts a read that is executed in steps. `run` executes the same read at once, within limits. */
+  readonly walk?: (keyspace: Keyspace, args: Args) => Walk;
+  /** What a blocking write waits for when it finds nothing. `run` never blocks. */
+  readonly waiting?: (args: Args) => WaitPlan | ErrorReply | undefined;
+  /** What a blocking read waits for, or undefined if these arguments do not ask to block. */
+  readonly watching?: (args: Args) => WatchPlan | undefined;
+  /** The version that these arguments need, if the command has gained options since its first version. */
+  readonly versionOfArguments?: (args: Args) => number;
+  /** The pub/sub channels that ACL rules must allow. */
+  readonly channels?: (args: Args) => readonly string[];
+  /** The option by which the request reads keys that it does not name. It needs access to all keys. */
+  readonly optionWithKeyPattern?: (args: Args) => string | undefined;
+  /** The error if a script must not call the command with these arguments. */
+  readonly refuseInScript?: (args: Args) => ErrorReply | undefined;
+  /** Multiplies the steps that a script is charged, if a unit of this command's work is unusually slow. */
+  readonly scriptStepFactor?: number;
+  /** Memory that each call holds until its script ends, beyond what follows from its work. */
+  readonly scriptOverheadBytes?: number;
+}
+
+/** Declares a command that works on keys. */
+export function command<const Syntax extends string>(
+  declaration: Declaration<Syntax, ArgumentsOf<Syntax>, Keyspace>,
+): Command {
+  return compile(declaration as unknown as AnyDeclaration);
+}
+
+/** Declares a command that executes other commands or uses cluster-wide state, such as sessions or users. */
+export function storeCommand<const Syntax extends string>(
+  declaration: Declaration<Syntax, ArgumentsOf<Syntax>, Store>,
+): Command {
+  return compile(declaration as unknown as AnyDeclaration);
+}
+
+/** The types of the arguments are erased here. Callers check the arity instead. */
+type AnyDeclaration = Declaration<string, readonly string[], Store>;
+
+/** Every command gets the same fields in the same order, which keeps property accesses monomorphic. */
+function compile(declaration: AnyDeclaration): Command {
+  const { group, code, flags, keys: keySpecs = [], waiting } = declaration;
+  const { name, parameters } = splitSyntax(declaration.syntax);
+  const isWrite = flags.includes('write') || declaration.isLogged === true;
+  assert(
+    isWrite || keySpecs.every(({ access }) => /^RO|^RW access$/.test(access)),
+    `command-is-declared: ${name} changes keys, so it needs the flag write`,
+  );
+  const categories = categoriesOfCommand(group, flags, declaration.categories);
+  const subcommands = subcommandsOf(declaration, categories);
+  const hasMovableKeys =
+    declaration.optionWithKeyPattern !== undefined || keySpecs.some(({ place }) => place.kind !== 'range');
+  return {
+    code,
+    since: declaration.since,
+    name,
+    parameters: subcommands.length === 0 ? parameters : '',
+    summary: declaration.summary,
+    difference: declaration.difference ?? '',
+    group,
+    arity: arityOf(parameters),
+    access: isWrite ? 'write' : 'read',
+    flags: hasMovableKeys ? [...flags, 'movablekeys'] : flags,
+    // ACL rules apply to the subcommands, so their container has no category of its own.
+    categories: subcommands.length === 0 ? categories : ['slow'],
+    subcommands,
+    keySpecs,
+    keys: keyRangeOf(subcommands[0]?.keySpecs ?? keySpecs),
+    execute: declaration.run,
+    grows: flags.includes('denyoom'),
+    growsWith: declaration.growsWith,
+    notifications: notificationsOf(name, declaration),
+    notifiesWithoutChange: declaration.notifiesWithoutChange === true,
+    returnsValues: declaration.returnsValues === true,
+    expectedWork: declaration.expectedWork,
+    mayTakeLong: declaration.mayTakeLong === true || declaration.walk !== undefined,
+    walk: declaration.walk,
+    waiting: waiting && ((args) => planOrError(waiting, args)),
+    watching: declaration.watching,
+    versionOfArguments: declaration.versionOfArguments,
+    channels: declaration.channels,
+    optionWithKeyPattern: declaration.optionWithKeyPattern,
+    refuseInScript: declaration.refuseInScript,
+    scriptStepFactor: declaration.scriptStepFactor ?? 1,
+    scriptOverheadBytes: declaration.scriptOverheadBytes ?? 0,
+  };
+}
+
+function subcommandsOf(
+  { group, subcommands }: AnyDeclaration,
+  categories: readonly Category[],
+): Subcommand[] {
+  if (subcommands === undefined) return [];
+  const declared = subcommands.map(({ syntax, summary, difference = '', keys }): Subcommand => ({
+    ...splitSyntax(syntax),
+    summary,
+    difference,
+    categories,
+    keySpecs: keys,
+  }));
+  const help: Subcommand = {
+    name: 'HELP',
+    parameters: '',
+    summary: 'List the subcommands',
+    difference: '',
+    categories: categoriesOfCommand(group, []),
+    keySpecs: [],
+  };
+  return [...declared, help];
+}
+
+function notificationsOf(name: string, declaration: AnyDeclaration): Command['notifications'] {
+  const { notifications, event = name.toLowerCase() } = declaration;
+  if (notifications !== undefined) return notifications;
+  return (args, reply, changedKeys) => {
+    const eventName = typeof event === 'string' ? event : event(args, reply);
+    return changedKeys.map((key) => [eventName, key]);
+  };
+}
+
+/** A replica plans a wait outside of the executor, which would otherwise catch the refusal. */
+function planOrError<Plan>(
+  plan: (args: readonly string[]) => Plan,
+  args: readonly string[],
+): Plan | ErrorReply {
+  try {
+    return plan(args);
+  } catch (error) {
+    if (error instanceof RefusedCommand) return error.reply;
+    throw error;
+  }
+}
