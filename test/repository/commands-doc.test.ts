@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { COMMAND_TABLE } from '../../node/src/resp/dispatch/command-table.ts';
 import type { CommandGroup } from '../../node/src/kv/declaration/categories.ts';
 import { manualOf, type ManualPage } from '../../node/src/resp/manual/manual.ts';
+import { isCommandName } from '../../node/src/kv/acl/catalog.ts';
 
 const PAGE = path.join(import.meta.dirname, '../../docs/commands.md');
 const MARK = '<!-- generated: RECORD=1 npm test -- commands-doc -->\n';
@@ -20,26 +21,21 @@ const HEADINGS: Readonly<Record<Exclude<CommandGroup, 'internal'>, string>> = {
   stream: 'Streams',
   bitmap: 'Bitmaps',
   hyperloglog: 'HyperLogLog',
-  geo: 'Places',
+  geo: 'Geospatial indexes',
   scripting: 'Scripts and functions',
-  pubsub: 'Publish and subscribe',
+  pubsub: 'Pub/sub',
   transactions: 'Transactions and sessions',
   connection: 'Connection',
   server: 'Server',
   cluster: 'Cluster',
 };
 
-/** Of the commands that have no code in the log, which would tell their version. */
-const SINCE_VERSION_3 = new Set(
-  `acl function script lastsave module monitor pubsub subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe
-  client|unblock client|tracking client|caching command|getkeysandflags config|rewrite
-  latency|graph latency|doctor latency|histogram memory|usage memory|stats memory|purge`.split(/\s+/),
-);
-
 const manual = manualOf(COMMAND_TABLE);
 
-test('every command has a text in node/src/resp/manual/command-texts.ts', () => {
-  assert.deepEqual(manual.map(({ name }) => name).toSorted(), [...COMMAND_TABLE.keys()].toSorted());
+test('ACL rules know the name of every command', () => {
+  const names = manual.flatMap((page) => [page, ...page.subcommands]).map(({ name }) => name);
+  const unknown = names.filter((name) => !isCommandName(name));
+  assert.deepEqual(unknown, [], 'list these commands in node/src/kv/acl/other-commands.ts');
 });
 
 test('docs/commands.md lists every command with its arguments, its version and how it differs', () => {
@@ -59,15 +55,14 @@ function tableOf([group, heading]: readonly [string, string]): string {
   return `\n### ${heading}\n\n${head}\n${rows.join('')}`;
 }
 
-function rowOf({ name, syntax, summary, difference, entry }: ManualPage): string {
-  // The first release had versions 1 and 2.
-  const least = SINCE_VERSION_3.has(name) || SINCE_VERSION_3.has(entry.name) ? 3 : 2;
+function rowOf({ name, syntax, summary, difference, since, entry }: ManualPage): string {
   const usage = `${name.toUpperCase().replace('|', ' ')} ${syntax}`.trim();
   const cells = [
     `\`${usage}\``,
-    summary.replaceAll(/<([^>]+)>/g, '`$1`'),
+    summary,
     entry.flags.includes('pubsub') ? '' : (entry.data?.access ?? ''),
-    String(Math.max(least, entry.data?.since ?? 0)),
+    // The first release had versions 1 and 2.
+    String(Math.max(2, since)),
     difference,
   ];
   return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |\n`;

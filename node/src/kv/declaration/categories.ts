@@ -56,6 +56,7 @@ export type CommandFlag =
   | 'pubsub'
   /** A client may send the command before it has authenticated. */
   | 'no_auth'
+  | 'allow_busy'
   | 'loading'
   | 'stale'
   | 'skip_monitor'

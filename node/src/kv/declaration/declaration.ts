@@ -145,7 +145,7 @@ function compile(declaration: AnyDeclaration): Command {
     code,
     since: declaration.since,
     name,
-    parameters: subcommands.length === 0 ? parameters : '',
+    parameters,
     summary: declaration.summary,
     difference: declaration.difference ?? '',
     group,
@@ -166,7 +166,7 @@ function compile(declaration: AnyDeclaration): Command {
     expectedWork: declaration.expectedWork,
     mayTakeLong: declaration.mayTakeLong === true || declaration.walk !== undefined,
     walk: declaration.walk,
-    waiting: waiting && ((args) => planOrError(waiting, args)),
+    waiting: waiting && ((args) => catchRefusal(() => waiting(args))),
     watching: declaration.watching,
     versionOfArguments: declaration.versionOfArguments,
     channels: declaration.channels,
@@ -209,13 +209,10 @@ function notificationsOf(name: string, declaration: AnyDeclaration): Command['no
   };
 }
 
-/** A replica plans a wait outside of the executor, which would otherwise catch the refusal. */
-function planOrError<Plan>(
-  plan: (args: readonly string[]) => Plan,
-  args: readonly string[],
-): Plan | ErrorReply {
+/** For code that reads arguments outside of the executor, which would otherwise catch the refusal. */
+export function catchRefusal<Result>(action: () => Result): Result | ErrorReply {
   try {
-    return plan(args);
+    return action();
   } catch (error) {
     if (error instanceof RefusedCommand) return error.reply;
     throw error;

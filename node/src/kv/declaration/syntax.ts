@@ -1,6 +1,6 @@
 /**
  * The notation in which commands declare their arguments. `WORD` stands for itself and `word` for a value. `[…]`
- * is optional, `(…)` and `<…>` group, `|` separates choices, and `...` repeats what precedes it. The arity, the
+ * is optional, `(…)` groups, `|` separates choices, and `...` repeats what precedes it. The arity, the
  * type of the arguments, and the tree that `COMMAND DOCS` returns are derived from it.
  */
 
@@ -77,9 +77,7 @@ function sum(numbers: readonly number[]): number {
 }
 
 export function parseSyntax(syntax: string): readonly Argument[] {
-  // HELP writes a repetition as `x [x ...]`.
-  const short = syntax.replaceAll(/(<[^[\]]+>) \[\1 \.\.\.\]/g, '($1) ...');
-  const choices = readChoices(short.match(/[[\]()<>|]|[^\s[\]()<>|]+/g) ?? []);
+  const choices = readChoices(syntax.match(/[[\]()|]|[^\s[\]()|]+/g) ?? []);
   return choices.length === 1 ? choices.flat() : [oneOf(choices)];
 }
 
@@ -87,7 +85,7 @@ export function parseSyntax(syntax: string): readonly Argument[] {
 function readChoices(words: string[]): Argument[][] {
   let sequence: Argument[] = [];
   const choices = [sequence];
-  for (let word = words.shift(); word !== undefined && !'])>'.includes(word); word = words.shift()) {
+  for (let word = words.shift(); word !== undefined && !'])'.includes(word); word = words.shift()) {
     if (word === '|') {
       sequence = [];
       choices.push(sequence);
@@ -95,7 +93,7 @@ function readChoices(words: string[]): Argument[][] {
       const last = sequence.pop() as Argument;
       sequence.push({ ...last, multiple: true, multipleToken: last.token !== undefined });
     } else if (word === '[') sequence.push({ ...oneOf(readChoices(words)), optional: true });
-    else if (word === '(' || word === '<') sequence.push(oneOf(readChoices(words)));
+    else if (word === '(') sequence.push(oneOf(readChoices(words)));
     else if (word === word.toUpperCase())
       sequence.push({ name: word.toLowerCase(), type: 'pure-token', token: word });
     else sequence.push({ name: word, type: TYPES.find(([names]) => names.test(word))?.[1] ?? 'string' });

@@ -1,7 +1,8 @@
 /** ACL. Changes go through the log; the rest is answered from this replica's users, after `ClientAccess` has let it catch up. */
+import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { hashedRule, passwordHash } from '../../auth/passwords.ts';
-import { commandsIn, fullName } from '../../kv/acl/catalog.ts';
+import { commandsIn } from '../../kv/acl/catalog.ts';
 import { denialDetails } from '../../kv/acl/denial.ts';
 import {
   channelsText,
@@ -15,7 +16,7 @@ import {
   withRules,
 } from '../../kv/acl/rules.ts';
 import { DEFAULT_USER, usersOf } from '../../kv/acl/users.ts';
-import { type Command, wrongArity } from '../../kv/declaration/command.ts';
+import { wrongArity } from '../../kv/declaration/command.ts';
 import { knownCommand } from '../../kv/execution/registry.ts';
 import { refuseUserName } from '../../kv/commands/internal/users.ts';
 import { NOT_AN_INTEGER, quotable } from '../../kv/error-replies.ts';
@@ -29,9 +30,11 @@ import {
   type ConnectionCommand,
   containerCommand,
   fitsArity,
-  type Run,
+  subcommand,
+  type Subcommand,
 } from './connection-command.ts';
 import { CATEGORIES } from '../../kv/declaration/categories.ts';
+import { type Arguments } from '../../kv/declaration/syntax.ts';
 
 type Table = ReadonlyMap<string, CommandEntry>;
 
@@ -43,45 +46,73 @@ const NO_FILE = new ErrorReply(
 );
 
 export function aclCommand(table: Table): ConnectionCommand {
-  // `delegate` takes the valid requests of SETUSER and DELUSER.
-  const rows: [name: string, arity: number, usage: string, help: string, run: Run][] = [
-    [
-      'CAT',
-      -2,
-      '[<category>]',
-      'List the categories, or the commands of one.',
-      (_, args) => cat(table, args),
+  return containerCommand({
+    syntax: 'ACL subcommand [arg ...]',
+    summary: 'Manage users',
+    difference: 'Users belong to the whole cluster',
+    group: 'server',
+    since: 3,
+    flags: ['noscript', 'loading', 'stale'],
+    isGuarded: true,
+    subcommands: [
+      subcommand({
+        syntax: 'CAT [category]',
+        summary: 'List the categories, or the commands of one',
+        run: (_caller, args) => cat(table, args),
+      }),
+      subcommand({
+        syntax: 'DRYRUN user command [arg ...]',
+        summary: 'Check whether a user may execute a command',
+        run: (caller, args) => dryRun(table, caller, args),
+      }),
+      ...USER_SUBCOMMANDS,
     ],
-    ['DELUSER', -3, '<user> [<user> ...]', 'Delete users, and close their connections.', () => 0],
-    [
-      'DRYRUN',
-      -4,
-      '<user> <command> [<arg> ...]',
-      'Tell whether the user may do that.',
-      (caller, args) => dryRun(table, caller, args),
-    ],
-    ['GENPASS', -2, '[<bits>]', 'Return a random password, by default of 256 bits.', generatePassword],
-    ['GETUSER', 3, '<user>', 'Describe a user.', getUser],
-    ['LIST', 2, '', 'List all users with their rules.', list],
-    ['LOAD', 2, '', 'Refused: there is no ACL file.', () => NO_FILE],
-    ['LOG', -2, '[<count> | RESET]', 'Show or forget what this replica has denied.', aclLog],
-    ['SAVE', 2, '', 'Accepted: users are on disk as soon as they are set.', () => OK],
-    ['SETUSER', -3, '<user> [<rule> ...]', 'Create or change a user.', (_, args) => refuseRules(args) ?? OK],
-    ['USERS', 2, '', 'List the names of all users.', ({ server }) => usersOf(server.replica).names],
-    ['WHOAMI', 2, '', 'Return the user of this connection.', ({ client }) => client.login.user],
-  ];
-  const subcommands = rows.map(([name, arity, usage, help, run]) => ({ name, arity, usage, help, run }));
-  return { ...containerCommand('ACL', 'noscript loading stale', subcommands), delegate };
+  });
 }
 
-function delegate(_caller: Caller, args: readonly string[]): Command | undefined {
-  if (args.length < 2) return undefined;
-  const name = fullName('acl', args);
-  if (name === 'acl|deluser') return knownCommand(INTERNAL.deleteUsers);
-  return name === 'acl|setuser' && refuseRules(args) === undefined
-    ? knownCommand(INTERNAL.setUser)
-    : undefined;
-}
+const USER_SUBCOMMANDS: readonly Subcommand[] = [
+  subcommand({
+    syntax: 'DELUSER user ...',
+    summary: 'Delete users, and close their connections',
+    run: () => assert.fail('command-is-known: the state machine deletes users'),
+    delegate: () => knownCommand(INTERNAL.deleteUsers),
+  }),
+  subcommand({
+    syntax: 'GENPASS [bits]',
+    summary: 'Return a random password, by default of 256 bits',
+    run: generatePassword,
+  }),
+  subcommand({ syntax: 'GETUSER user', summary: 'Describe a user', run: getUser }),
+  subcommand({ syntax: 'LIST', summary: 'List all users with their rules', run: list }),
+  subcommand({ syntax: 'LOAD', summary: 'Refused: there is no ACL file', run: () => NO_FILE }),
+  subcommand({
+    syntax: 'LOG [count|RESET]',
+    summary: 'Show or clear what this replica has denied',
+    run: aclLog,
+  }),
+  subcommand({
+    syntax: 'SAVE',
+    summary: 'Accepted: users are on disk as soon as they are set',
+    run: () => OK,
+  }),
+  subcommand({
+    syntax: 'SETUSER user [rule ...]',
+    summary: 'Create or change a user',
+    run: (_caller, args) => refuseRules(args) ?? OK,
+    delegate: (_caller, args) =>
+      refuseRules(args) === undefined ? knownCommand(INTERNAL.setUser) : undefined,
+  }),
+  subcommand({
+    syntax: 'USERS',
+    summary: 'List the names of all users',
+    run: ({ server }) => usersOf(server.replica).names,
+  }),
+  subcommand({
+    syntax: 'WHOAMI',
+    summary: 'Return the user of this connection',
+    run: ({ client }) => client.login.user,
+  }),
+];
 
 /** The arguments of SETUSER as they enter the log. */
 export function withHashes(args: readonly string[]): string[] {
@@ -89,7 +120,7 @@ export function withHashes(args: readonly string[]): string[] {
 }
 
 /** What is wrong for any user stays out of the log: it may be a mistyped password. */
-function refuseRules([, name = '', ...given]: readonly string[]): ErrorReply | undefined {
+function refuseRules([, name, ...given]: Arguments<2>): ErrorReply | undefined {
   // Only the log knows whether a password is there to be removed.
   const rules = given
     .slice(0, RULES_MAX + 1)
@@ -111,7 +142,7 @@ function list(caller: Caller): Reply {
   return names.map((name) => `user ${name} ${rulesText(shownUser(caller, name) as UserRecord)}`);
 }
 
-function getUser(caller: Caller, [, name = '']: readonly string[]): Reply {
+function getUser(caller: Caller, [, name]: Arguments<2>): Reply {
   const user = shownUser(caller, name);
   if (user === undefined) return null;
   return new MapReply([
@@ -130,10 +161,10 @@ function fieldsOf(selector: SelectorRecord): [string, string][] {
   ];
 }
 
-function cat(table: Table, [subcommand, category, ...more]: readonly string[]): Reply {
+function cat(table: Table, [given, category, ...more]: readonly string[]): Reply {
   if (more.length > 0)
     return new ErrorReply(
-      `ERR unknown subcommand or wrong number of arguments for '${subcommand}'. Try ACL HELP.`,
+      `ERR unknown subcommand or wrong number of arguments for '${given}'. Try ACL HELP.`,
     );
   if (category === undefined) return CATEGORIES;
   if (!CATEGORIES.some((known) => known === category.toLowerCase()))
@@ -148,11 +179,7 @@ function cat(table: Table, [subcommand, category, ...more]: readonly string[]): 
   });
 }
 
-function dryRun(
-  table: Table,
-  { server }: Caller,
-  [, name = '', command = '', ...args]: readonly string[],
-): Reply {
+function dryRun(table: Table, { server }: Caller, [, name, command, ...args]: Arguments<3>): Reply {
   const user = usersOf(server.replica).get(name);
   if (user === undefined) return new ErrorReply(`ERR User '${quotable(name)}' not found`);
   const entry = table.get(command.toLowerCase());

@@ -6,102 +6,93 @@ import { ErrorReply, NULL_ARRAY, OK } from '../../redis/reply.ts';
 import { type ClientReply, NO_REPLY, Verbatim } from '../wire/client-reply.ts';
 import type { Client, ClientHandle } from '../client/client.ts';
 import type { Caller } from './connection-command.ts';
-import { containerCommand } from './connection-command.ts';
+import { containerCommand, subcommand } from './connection-command.ts';
 import { refuseName } from './client-name.ts';
 import { TRACKING_SUBCOMMANDS } from './tracking-subcommands.ts';
+import { type Arguments } from '../../kv/declaration/syntax.ts';
+import { ArgumentReader, keywordArgument, orRefuse, refuse } from '../../kv/declaration/argument-reader.ts';
 
-export const CLIENT_COMMAND = containerCommand('CLIENT', 'noscript loading stale', [
-  {
-    name: 'ID',
-    arity: 2,
-    usage: '',
-    help: 'Return the ID of the current connection.',
-    run: ({ client }) => client.id,
-  },
-  {
-    name: 'GETNAME',
-    arity: 2,
-    usage: '',
-    help: 'Return the name of the current connection.',
-    run: ({ client }) => (client.name === '' ? null : client.name),
-  },
-  {
-    name: 'SETNAME',
-    arity: 3,
-    usage: '<name>',
-    help: 'Assign the name <name> to the current connection.',
-    run: setName,
-  },
-  {
-    name: 'SETINFO',
-    arity: 4,
-    usage: '<LIB-NAME|LIB-VER> <value>',
-    help: 'Set the name or the version of the client library.',
-    run: setInfo,
-  },
-  {
-    name: 'INFO',
-    arity: 2,
-    usage: '',
-    help: 'Return information about the current connection.',
-    run: (caller) => list(caller, ['LIST', 'ID', String(caller.client.id)]),
-  },
-  {
-    name: 'LIST',
-    arity: -2,
-    usage: '[TYPE <NORMAL|MASTER|REPLICA|PUBSUB>] [ID <id> [<id> ...]]',
-    help: 'Return information about client connections of this port.',
-    run: list,
-  },
-  {
-    name: 'KILL',
-    arity: -3,
-    usage:
-      '<ip:port> | [ID <id>] [ADDR <ip:port>] [LADDR <ip:port>] [TYPE <type>] [USER <username>] [SKIPME <YES|NO>]',
-    help: 'Close connections of this port.',
-    run: kill,
-  },
-  {
-    name: 'UNBLOCK',
-    arity: -3,
-    usage: '<id> [TIMEOUT|ERROR]',
-    help: 'End the wait of a connection of this port for an element.',
-    run: unblock,
-  },
-  {
-    name: 'REPLY',
-    arity: 3,
-    usage: '<ON|OFF|SKIP>',
-    help: 'Control the replies sent to the current connection.',
-    run: reply,
-  },
-  {
-    name: 'NO-EVICT',
-    arity: 3,
-    usage: '<ON|OFF>',
-    help: 'Accepted, without effect: a client that uses too much memory is disconnected.',
-    run: onOrOff,
-  },
-  {
-    name: 'NO-TOUCH',
-    arity: 3,
-    usage: '<ON|OFF>',
-    help: 'Accepted, without effect: keys have no access time.',
-    run: onOrOff,
-  },
-  ...TRACKING_SUBCOMMANDS,
-]);
+const INVALID_ID = new ErrorReply('ERR Invalid client ID');
+const ID_NOT_POSITIVE = new ErrorReply('ERR client-id should be greater than 0');
 
-function setName({ client }: Caller, args: readonly string[]): ClientReply {
-  const name = args[1] as string;
+export const CLIENT_COMMAND = containerCommand({
+  syntax: 'CLIENT subcommand [arg ...]',
+  summary: 'Manage connections',
+  difference: 'Covers the connections of one port of one replica. There is no PAUSE',
+  group: 'connection',
+  since: 2,
+  flags: ['noscript', 'loading', 'stale'],
+  subcommands: [
+    subcommand({
+      syntax: 'ID',
+      summary: 'Return the ID of the current connection',
+      run: ({ client }) => client.id,
+    }),
+    subcommand({
+      syntax: 'GETNAME',
+      summary: 'Return the name of the current connection',
+      run: ({ client }) => (client.name === '' ? null : client.name),
+    }),
+    subcommand({
+      syntax: 'SETNAME name',
+      summary: 'Assign a name to the current connection',
+      run: setName,
+    }),
+    subcommand({
+      syntax: 'SETINFO (LIB-NAME|LIB-VER) value',
+      summary: 'Set the name or the version of the client library',
+      run: setInfo,
+    }),
+    subcommand({
+      syntax: 'INFO',
+      summary: 'Return information about the current connection',
+      run: (caller) => list(caller, ['LIST', 'ID', String(caller.client.id)]),
+    }),
+    subcommand({
+      syntax: 'LIST [TYPE (NORMAL|MASTER|REPLICA|PUBSUB)] [ID id ...]',
+      summary: 'Return information about client connections of this port',
+      run: list,
+    }),
+    subcommand({
+      syntax:
+        'KILL ip:port|[ID id] [ADDR ip:port] [LADDR ip:port] [TYPE type] [USER username] [SKIPME (YES|NO)]',
+      summary: 'Close connections of this port',
+      arity: -3,
+      run: kill,
+    }),
+    subcommand({
+      syntax: 'UNBLOCK id [TIMEOUT|ERROR]',
+      summary: 'End the wait of a connection of this port for an element',
+      since: 3,
+      run: unblock,
+    }),
+    subcommand({
+      syntax: 'REPLY (ON|OFF|SKIP)',
+      summary: 'Control the replies sent to the current connection',
+      run: reply,
+    }),
+    subcommand({
+      syntax: 'NO-EVICT (ON|OFF)',
+      summary: 'Accepted, without effect: a client that uses too much memory is disconnected',
+      run: onOrOff,
+    }),
+    subcommand({
+      syntax: 'NO-TOUCH (ON|OFF)',
+      summary: 'Accepted, without effect: keys have no access time',
+      run: onOrOff,
+    }),
+    ...TRACKING_SUBCOMMANDS,
+  ],
+});
+
+function setName({ client }: Caller, [, name]: Arguments<2>): ClientReply {
   const refused = refuseName('Client names', name);
   if (refused !== undefined) return refused;
   client.name = name;
   return OK;
 }
 
-function setInfo({ client }: Caller, args: readonly string[]): ClientReply {
-  const [, option, value] = args as [string, string, string];
+function setInfo({ client }: Caller, [, option, value]: Arguments<3>): ClientReply {
   const attribute = option.toUpperCase();
   if (attribute !== 'LIB-NAME' && attribute !== 'LIB-VER') {
     return new ErrorReply(`ERR Unrecognized option '${quotable(option)}'`);
@@ -115,30 +106,22 @@ function setInfo({ client }: Caller, args: readonly string[]): ClientReply {
 
 function list({ server }: Caller, args: readonly string[]): ClientReply {
   const nowMs = server.clock();
-  let handles: Iterable<ClientHandle> = server.clients.values();
-  if (args.length > 1) {
-    const filter = (args[1] as string).toUpperCase();
-    if (filter === 'TYPE' && args.length === 3) {
-      const type = (args[2] as string).toLowerCase();
-      const refusal = refuseType(type);
-      if (refusal !== undefined) return refusal;
-      handles = [...handles].filter(({ client }) => typeOf(client) === type);
-    } else if (filter === 'ID' && args.length > 2) {
-      const chosen: ClientHandle[] = [];
-      for (const text of args.slice(2)) {
-        const id = parseInteger(text);
-        if (typeof id !== 'number' || id < 1) return new ErrorReply('ERR Invalid client ID');
-        const handle = server.clients.get(id);
-        if (handle !== undefined) chosen.push(handle);
-      }
-      handles = chosen;
-    } else {
-      return SYNTAX_ERROR;
-    }
+  const reader = new ArgumentReader(args, 1);
+  let handles = [...server.clients.values()];
+  if (reader.remaining === 2 && reader.accept('TYPE')) {
+    const type = reader.next().toLowerCase();
+    orRefuse(refuseType(type));
+    handles = handles.filter(({ client }) => typeOf(client) === type);
+  } else if (reader.remaining > 1 && reader.accept('ID')) {
+    handles = reader.rest().flatMap((text) => server.clients.get(clientId(text, INVALID_ID)) ?? []);
   }
-  let text = '';
-  for (const handle of handles) text += `${clientLine(handle, nowMs)}\n`;
-  return new Verbatim(text);
+  reader.end();
+  return new Verbatim(handles.map((handle) => `${clientLine(handle, nowMs)}\n`).join(''));
+}
+
+function clientId(text: string, invalid: ErrorReply): number {
+  const id = parseInteger(text);
+  return typeof id === 'number' && id >= 1 ? id : refuse(invalid);
 }
 
 /** One line of CLIENT LIST, with all of Redis's fields, since clients insist on them. Buffers that do not exist here have size 0. */
@@ -184,10 +167,10 @@ function kill(caller: Caller, args: readonly string[]): ClientReply {
   if (args.length % 2 === 0) return SYNTAX_ERROR;
   const filters: ((client: Client) => boolean)[] = [];
   let skipMe = true;
-  for (let i = 1; i < args.length; i += 2) {
-    const value = args[i + 1] as string;
-    const filter = killFilter(caller, (args[i] as string).toUpperCase(), value);
-    if (filter instanceof ErrorReply) return filter;
+  for (const reader = new ArgumentReader(args, 1); reader.remaining > 0;) {
+    const name = reader.next().toUpperCase();
+    const value = reader.next();
+    const filter = orRefuse(killFilter(caller, name, value));
     if (filter === 'skipMe') skipMe = value.toLowerCase() === 'yes';
     else filters.push(filter);
   }
@@ -205,10 +188,7 @@ function killFilter(
 ): ((client: Client) => boolean) | 'skipMe' | ErrorReply {
   switch (name) {
     case 'ID': {
-      const id = parseInteger(value);
-      if (typeof id !== 'number' || id < 1) {
-        return new ErrorReply('ERR client-id should be greater than 0');
-      }
+      const id = clientId(value, ID_NOT_POSITIVE);
       return (client) => client.id === id;
     }
     case 'ADDR':
@@ -233,8 +213,8 @@ function refuseType(type: string): ErrorReply | undefined {
   return new ErrorReply(`ERR Unknown client type '${quotable(type)}'`);
 }
 
-function unblock({ server }: Caller, args: readonly string[]): ClientReply {
-  const [, text = '', how = 'TIMEOUT'] = args;
+function unblock({ server }: Caller, args: Arguments<2>): ClientReply {
+  const [, text, how = 'TIMEOUT'] = args;
   if (args.length > 3) return SYNTAX_ERROR;
   if (!/^(?:timeout|error)$/i.test(how))
     return new ErrorReply('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
@@ -252,8 +232,8 @@ function killOne(caller: Caller, handle: ClientHandle): void {
   else handle.kill();
 }
 
-function reply({ client }: Caller, args: readonly string[]): ClientReply {
-  switch ((args[1] as string).toUpperCase()) {
+function reply({ client }: Caller, [, mode]: Arguments<2>): ClientReply {
+  switch (keywordArgument(mode, ['ON', 'OFF', 'SKIP'])) {
     case 'ON':
       client.replyMode = 'on';
       return OK;
@@ -263,13 +243,11 @@ function reply({ client }: Caller, args: readonly string[]): ClientReply {
     case 'SKIP':
       if (client.replyMode === 'on') client.replyMode = 'skipNext';
       return NO_REPLY;
-    default:
-      return SYNTAX_ERROR;
   }
 }
 
-function onOrOff(_caller: Caller, args: readonly string[]): ClientReply {
-  return ['ON', 'OFF'].includes((args[1] as string).toUpperCase()) ? OK : SYNTAX_ERROR;
+function onOrOff(_caller: Caller, [, mode]: Arguments<2>): ClientReply {
+  return ['ON', 'OFF'].includes(mode.toUpperCase()) ? OK : SYNTAX_ERROR;
 }
 
 function typeOf({ subscriber }: Client): string {

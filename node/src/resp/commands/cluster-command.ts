@@ -7,7 +7,8 @@ import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
 import { keySlot, SLOT_COUNT } from '../../redis/key-slot.ts';
 import { isHealthy, leaderOf, nodeId } from '../topology.ts';
 import type { Caller, ConnectionCommand, Run } from './connection-command.ts';
-import { connectionCommand, containerCommand } from './connection-command.ts';
+import { connectionCommand, containerCommand, subcommand } from './connection-command.ts';
+import { type Arguments } from '../../kv/declaration/syntax.ts';
 
 const SLOT_LAST = SLOT_COUNT - 1;
 
@@ -27,71 +28,91 @@ function onlyOnClusterPort(command: ConnectionCommand): ConnectionCommand {
 }
 
 const CLUSTER = onlyOnClusterPort(
-  containerCommand('CLUSTER', 'stale', [
-    {
-      name: 'INFO',
-      arity: 2,
-      usage: '',
-      help: 'Return information about the cluster.',
-      run: ({ server }) => clusterInfo(server.topology.announced()),
-    },
-    {
-      name: 'SLOTS',
-      arity: 2,
-      usage: '',
-      help: 'Return the one range of slots, its leader first, then the other voters.',
-      run: ({ server }) => clusterSlots(server.topology.announced()),
-    },
-    {
-      name: 'SHARDS',
-      arity: 2,
-      usage: '',
-      help: 'Return the one shard and its nodes.',
-      run: ({ server }) => clusterShards(server.topology.announced()),
-    },
-    {
-      name: 'NODES',
-      arity: 2,
-      usage: '',
-      help: 'Return the members, one line each.',
-      run: ({ server }) => clusterNodes(server.topology.announced()),
-    },
-    {
-      name: 'MYID',
-      arity: 2,
-      usage: '',
-      help: 'Return the id of this node.',
-      run: ({ server }) => nodeId(server.topology.announced().id),
-    },
-    {
-      name: 'KEYSLOT',
-      arity: 3,
-      usage: '<key>',
-      help: 'Return the hash slot of <key>.',
-      run: (_caller, args) => keySlot(args[1] as string),
-    },
-    {
-      name: 'COUNTKEYSINSLOT',
-      arity: 3,
-      usage: '<slot>',
-      help: 'Not supported: see DBSIZE.',
-      run: countKeysInSlot,
-    },
-  ]),
+  containerCommand({
+    syntax: 'CLUSTER subcommand [arg ...]',
+    summary: 'Describe the cluster',
+    difference: 'On the cluster port only: one shard with all slots',
+    group: 'cluster',
+    since: 2,
+    flags: ['stale'],
+    subcommands: [
+      subcommand({
+        syntax: 'INFO',
+        summary: 'Return information about the cluster',
+        run: ({ server }) => clusterInfo(server.topology.announced()),
+      }),
+      subcommand({
+        syntax: 'SLOTS',
+        summary: 'Return the one range of slots, its leader first, then the other voters',
+        run: ({ server }) => clusterSlots(server.topology.announced()),
+      }),
+      subcommand({
+        syntax: 'SHARDS',
+        summary: 'Return the one shard and its nodes',
+        run: ({ server }) => clusterShards(server.topology.announced()),
+      }),
+      subcommand({
+        syntax: 'NODES',
+        summary: 'Return the members, one line each',
+        run: ({ server }) => clusterNodes(server.topology.announced()),
+      }),
+      subcommand({
+        syntax: 'MYID',
+        summary: 'Return the id of this node',
+        run: ({ server }) => nodeId(server.topology.announced().id),
+      }),
+      subcommand({
+        syntax: 'KEYSLOT key',
+        summary: 'Return the hash slot of the key',
+        run: (_caller, [, key]) => keySlot(key),
+      }),
+      subcommand({
+        syntax: 'COUNTKEYSINSLOT slot',
+        summary: 'Not supported: see DBSIZE',
+        run: countKeysInSlot,
+      }),
+    ],
+  }),
 );
 
 export const CLUSTER_COMMANDS: readonly ConnectionCommand[] = [
   CLUSTER,
-  connectionCommand('READONLY', 1, 'loading stale fast', ({ client }) => {
-    client.readOnly = true;
-    return OK;
+  connectionCommand({
+    syntax: 'READONLY',
+    summary: 'Accept stale reads',
+    difference: 'On both ports',
+    group: 'cluster',
+    since: 2,
+    flags: ['loading', 'stale', 'fast'],
+    run: ({ client }) => {
+      client.readOnly = true;
+      return OK;
+    },
   }),
-  connectionCommand('READWRITE', 1, 'loading stale fast', ({ client }) => {
-    client.readOnly = false;
-    return OK;
+  connectionCommand({
+    syntax: 'READWRITE',
+    summary: 'Return to linearizable reads',
+    difference: 'On both ports',
+    group: 'cluster',
+    since: 2,
+    flags: ['loading', 'stale', 'fast'],
+    run: ({ client }) => {
+      client.readOnly = false;
+      return OK;
+    },
   }),
   // Slots never migrate, so ASKING has no effect.
-  onlyOnClusterPort(connectionCommand('ASKING', 1, 'fast', () => OK)),
+  onlyOnClusterPort(
+    connectionCommand({
+      syntax: 'ASKING',
+      summary: 'Follow an ASK redirection',
+      difference: 'Without effect: slots never move',
+      group: 'cluster',
+      since: 2,
+      flags: ['fast'],
+      run: () => OK,
+    }),
+  ),
 ];
 
 /**
@@ -188,8 +209,8 @@ function clusterNodes(status: ReplicaStatus): Verbatim {
   return new Verbatim(text);
 }
 
-function countKeysInSlot(_caller: Caller, args: readonly string[]): ClientReply {
-  const slot = parseInteger(args[1] as string);
+function countKeysInSlot(_caller: Caller, [, text]: Arguments<2>): ClientReply {
+  const slot = parseInteger(text);
   if (typeof slot !== 'number' || slot < 0 || slot > SLOT_LAST) return new ErrorReply('ERR Invalid slot');
   return new ErrorReply(
     'ERR CLUSTER COUNTKEYSINSLOT is not supported: DBSIZE returns the number of all keys',

@@ -1,7 +1,6 @@
 /** COMMAND: describes the command table to clients, which find keys and complete names with it. */
 import { Glob } from '../../redis/glob.ts';
 import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';
-import { SYNTAX_ERROR } from '../../kv/error-replies.ts';
 import { ErrorReply, type Reply } from '../../redis/reply.ts';
 import { categoriesOf, keysOfCommand, keySpecsOf } from '../../kv/acl/catalog.ts';
 import { type KeyUse } from '../../kv/declaration/command-keys.ts';
@@ -10,7 +9,9 @@ import type { CommandEntry } from '../dispatch/command-entry.ts';
 import { docsReply, infoReply, statuses } from '../manual/command-replies.ts';
 import { manualOf, type ManualPage } from '../manual/manual.ts';
 import type { ConnectionCommand, Subcommand } from './connection-command.ts';
-import { containerCommand, fitsArity } from './connection-command.ts';
+import { containerCommand, fitsArity, subcommand } from './connection-command.ts';
+import { type Arguments } from '../../kv/declaration/syntax.ts';
+import { ArgumentReader } from '../../kv/declaration/argument-reader.ts';
 
 /** Commands and subcommands by name. */
 type Pages = ReadonlyMap<string, ManualPage>;
@@ -27,10 +28,16 @@ export function commandCommand(table: () => ReadonlyMap<string, CommandEntry>): 
         .flatMap((page) => [page, ...page.subcommands])
         .map((page) => [page.name, page]),
     ));
-  const container = containerCommand('COMMAND', 'loading stale', subcommandsOf(pages));
+  const container = containerCommand({
+    syntax: 'COMMAND [subcommand [arg ...]]',
+    summary: 'Describe all commands',
+    group: 'server',
+    since: 2,
+    flags: ['loading', 'stale'],
+    subcommands: subcommandsOf(pages),
+  });
   return {
     ...container,
-    arity: -1,
     refuse: (args) => (args.length === 0 ? undefined : container.refuse(args)),
     run: (caller, args) => container.run(caller, args.length === 0 ? ['INFO'] : args),
   };
@@ -38,52 +45,41 @@ export function commandCommand(table: () => ReadonlyMap<string, CommandEntry>): 
 
 function subcommandsOf(pages: () => Pages): Subcommand[] {
   return [
-    {
-      name: 'COUNT',
-      arity: 2,
-      usage: '',
-      help: 'Return the total number of commands in this server.',
+    subcommand({
+      syntax: 'COUNT',
+      summary: 'Return the total number of commands in this server',
       run: (_caller, args) => describe(pages(), args, (all) => all.length),
-    },
-    {
-      name: 'INFO',
-      arity: -2,
-      usage: '[<command-name> ...]',
-      help: 'Return details about the named commands, or about all.',
+    }),
+    subcommand({
+      syntax: 'INFO [command-name ...]',
+      summary: 'Return details about the named commands, or about all',
       run: (_caller, args) =>
         describe(pages(), args, (named) =>
           named.map((page) => (page === undefined ? null : infoReply(page))),
         ),
-    },
-    {
-      name: 'DOCS',
-      arity: -2,
-      usage: '[<command-name> ...]',
-      help: 'Return documentation about the named commands, or about all.',
+    }),
+    subcommand({
+      syntax: 'DOCS [command-name ...]',
+      summary: 'Return documentation about the named commands, or about all',
       run: (_caller, args) =>
         describe(pages(), args, (named) => docsReply(named.filter((page) => page !== undefined))),
-    },
-    {
-      name: 'LIST',
-      arity: -2,
-      usage: '[FILTERBY (MODULE <name>|ACLCAT <category>|PATTERN <pattern>)]',
-      help: 'Return the names of all commands, or of those that match.',
+    }),
+    subcommand({
+      syntax: 'LIST [FILTERBY (MODULE name|ACLCAT category|PATTERN pattern)]',
+      summary: 'Return the names of all commands, or of those that match',
       run: (_caller, args) => listNames([...pages().keys()], args),
-    },
-    {
-      name: 'GETKEYS',
-      arity: -3,
-      usage: '<command> [<arg> ...]',
-      help: 'Return the keys of a command.',
+    }),
+    subcommand({
+      syntax: 'GETKEYS command [arg ...]',
+      summary: 'Return the keys of a command',
       run: (_caller, args) => listKeys(pages(), args, ({ key }) => key),
-    },
-    {
-      name: 'GETKEYSANDFLAGS',
-      arity: -3,
-      usage: '<command> [<arg> ...]',
-      help: 'Return the keys of a command, and what it does to each.',
+    }),
+    subcommand({
+      syntax: 'GETKEYSANDFLAGS command [arg ...]',
+      summary: 'Return the keys of a command, and what it does to each',
+      since: 3,
       run: (_caller, args) => listKeys(pages(), args, ({ key, flags }) => [key, statuses(flags)]),
-    },
+    }),
   ];
 }
 
@@ -99,11 +95,7 @@ function describe(
   return reply([...pages.values()].filter(({ name, entry }) => name === entry.name));
 }
 
-function listKeys(
-  pages: Pages,
-  [, name = '', ...args]: readonly string[],
-  reply: (use: KeyUse) => Reply,
-): Reply {
+function listKeys(pages: Pages, [, name, ...args]: Arguments<2>, reply: (use: KeyUse) => Reply): Reply {
   const page = pages.get(`${name}|${args[0]}`.toLowerCase()) ?? pages.get(name.toLowerCase());
   if (page === undefined) return new ErrorReply('ERR Invalid command specified');
   if (keySpecsOf(page.name).length === 0) return new ErrorReply('ERR The command has no key arguments');
@@ -117,13 +109,13 @@ function listKeys(
 
 function listNames(names: readonly string[], args: readonly string[]): ClientReply {
   if (args.length === 1) return names;
-  if (args.length !== 4 || (args[1] as string).toUpperCase() !== 'FILTERBY') return SYNTAX_ERROR;
-  const filter = (args[2] as string).toUpperCase();
+  const reader = new ArgumentReader(args, 1);
+  reader.keyword(['FILTERBY']);
+  const filter = reader.keyword(['MODULE', 'ACLCAT', 'PATTERN']);
+  const pattern = reader.next();
+  reader.end();
   if (filter === 'MODULE') return [];
-  if (filter === 'ACLCAT')
-    return names.filter((name) => categoriesOf(name).includes((args[3] as string).toLowerCase()));
-  if (filter !== 'PATTERN') return SYNTAX_ERROR;
-  const pattern = args[3] as string;
+  if (filter === 'ACLCAT') return names.filter((name) => categoriesOf(name).includes(pattern.toLowerCase()));
   if (pattern.length > PATTERN_BYTES_MAX) {
     return new ErrorReply(`ERR pattern is longer than ${PATTERN_BYTES_MAX} bytes`);
   }

@@ -15,46 +15,47 @@ import type { ClientReply } from '../wire/client-reply.ts';
 import { BULK_BYTES_MAX, CLIENTS_BYTES_MAX } from '../limits.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { Caller, ConnectionCommand } from './connection-command.ts';
-import { containerCommand } from './connection-command.ts';
+import { containerCommand, subcommand } from './connection-command.ts';
+import { ArgumentReader } from '../../kv/declaration/argument-reader.ts';
 
-const CONTAINER = containerCommand('CONFIG', 'admin noscript loading stale', [
-  {
-    name: 'GET',
-    arity: -3,
-    usage: '<pattern> [<pattern> ...]',
-    help: 'Return the parameters whose names match a pattern, with their values.',
-    run: get,
-  },
-  {
-    name: 'SET',
-    arity: -4,
-    usage: '<directive> <value> [<directive> <value> ...]',
-    help: 'Change settings for the whole cluster. Other parameters accept only their present value.',
-    run: ({ server }, args) => refuseChanges(server, args) ?? OK,
-  },
-  {
-    name: 'RESETSTAT',
-    arity: 2,
-    usage: '',
-    help: 'Set the counters of INFO to zero.',
-    run: ({ server }) => {
-      server.statistics.connectionsReceived = 0;
-      server.statistics.connectionsRejected = 0;
-      server.statistics.commandsProcessed = 0;
-      server.diagnostics.resetStatistics();
-      return OK;
-    },
-  },
-  {
-    name: 'REWRITE',
-    arity: 2,
-    usage: '',
-    help: 'Accepted: settings are on disk as soon as they are set.',
-    run: () => OK,
-  },
-]);
-
-export const CONFIG_COMMAND: ConnectionCommand = { ...CONTAINER, delegate };
+export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
+  syntax: 'CONFIG subcommand [arg ...]',
+  summary: 'Read and change parameters',
+  difference: 'Few parameters can be changed, and a change applies to the whole cluster',
+  group: 'server',
+  since: 2,
+  flags: ['admin', 'noscript', 'loading', 'stale'],
+  subcommands: [
+    subcommand({
+      syntax: 'GET pattern ...',
+      summary: 'Return the parameters whose names match a pattern, with their values',
+      run: get,
+    }),
+    subcommand({
+      syntax: 'SET (directive value) ...',
+      summary: 'Change settings for the whole cluster. Other parameters accept only their present value',
+      run: ({ server }, args) => refuseChanges(server, args) ?? OK,
+      delegate,
+    }),
+    subcommand({
+      syntax: 'RESETSTAT',
+      summary: 'Set the counters of INFO to zero',
+      run: ({ server }) => {
+        server.statistics.connectionsReceived = 0;
+        server.statistics.connectionsRejected = 0;
+        server.statistics.commandsProcessed = 0;
+        server.diagnostics.resetStatistics();
+        return OK;
+      },
+    }),
+    subcommand({
+      syntax: 'REWRITE',
+      summary: 'Accepted: settings are on disk as soon as they are set',
+      since: 3,
+      run: () => OK,
+    }),
+  ],
+});
 
 function parameters(server: ServerContext): ReadonlyMap<string, string> {
   return new Map([
@@ -97,7 +98,7 @@ function get({ server }: Caller, args: readonly string[]): ClientReply {
 
 /** A valid CONFIG SET that names a setting goes through the log. */
 function delegate({ server }: Caller, args: readonly string[]): Command | undefined {
-  if (args[0]?.toUpperCase() !== 'SET' || refuseChanges(server, args) !== undefined) return undefined;
+  if (refuseChanges(server, args) !== undefined) return undefined;
   const { replica } = server;
   // In the middle of an upgrade no setting can have changed, and its initial value needs no write.
   const mayDiffer = isAgreedOn(CONFIGURE.code, args, replica.status().version ?? 0);
@@ -109,7 +110,8 @@ function delegate({ server }: Caller, args: readonly string[]): Command | undefi
 }
 
 function changesOf(args: readonly string[]): (readonly [name: string, value: string])[] {
-  return args.flatMap((name, at) => (at % 2 === 1 ? [[name, args[at + 1] as string] as const] : []));
+  const reader = new ArgumentReader(args, 1);
+  return Array.from({ length: reader.remaining / 2 }, () => [reader.next(), reader.next()]);
 }
 
 function refuseChanges(server: ServerContext, args: readonly string[]): ErrorReply | undefined {

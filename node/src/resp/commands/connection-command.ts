@@ -1,4 +1,7 @@
-/** What the commands in this folder have in common: the connection answers them itself, since they are not about keys. */
+/**
+ * Declares the commands that a connection answers itself, because they are not about keys. The declarations have the
+ * same shape as those of the state machine in `kv/declaration/declaration.ts`.
+ */
 import type { ClientLogin } from '../../auth/passwords.ts';
 import { type Command, wrongArity } from '../../kv/declaration/command.ts';
 import { quotable } from '../../kv/error-replies.ts';
@@ -7,6 +10,9 @@ import type { ClientReply } from '../wire/client-reply.ts';
 import type { Client, ClientHandle } from '../client/client.ts';
 import type { ServerContext } from '../server-context.ts';
 import { MISSING_COMMANDS } from '../dispatch/missing-commands.ts';
+import { type CommandFlag, type CommandGroup } from '../../kv/declaration/categories.ts';
+import { catchRefusal, type CommandTexts } from '../../kv/declaration/declaration.ts';
+import { type ArgumentsOf, arityOf, splitSyntax } from '../../kv/declaration/syntax.ts';
 
 /** The connection that has received the command, as far as a command may touch it. */
 export interface Caller {
@@ -21,70 +27,138 @@ export interface Caller {
   admit(login: ClientLogin): void;
 }
 
-/** `args` are without the command's name; their number fits the arity. */
-export type Run = (caller: Caller, args: readonly string[]) => ClientReply;
+/** `args` do not include the command's name, and their number fits the arity. */
+export type Run<Args extends readonly string[] = readonly string[]> = (
+  caller: Caller,
+  args: Args,
+) => ClientReply;
 
-export interface ConnectionCommand {
+/** Returns the command of the state machine that executes this request, or undefined if `run` answers it. */
+type Delegate<Args extends readonly string[] = readonly string[]> = (
+  caller: Caller,
+  args: Args,
+) => Command | undefined;
+
+interface Declaration<Syntax extends string> extends CommandTexts<Syntax> {
+  readonly group: CommandGroup;
+  /** The cluster version of the first release that had the command. It is used only in the reference. */
+  readonly since: number;
+  readonly flags: readonly CommandFlag[];
+  /** Only where the arity of Redis does not follow from the syntax. */
+  readonly arity?: number;
+  /** The command runs at once between MULTI and EXEC, too. */
+  readonly isUnqueued?: true;
+  /** `ClientAccess` checks the command even for a client that may do everything. */
+  readonly isGuarded?: true;
+  /** The earlier requests of the connection that must have been answered before the command runs. */
+  readonly waitsFor?: 'writes' | 'all';
+}
+
+interface SubcommandDeclaration<Syntax extends string> extends CommandTexts<Syntax> {
+  /** Only if the subcommand is newer than its container. */
+  readonly since?: number;
+  readonly arity?: number;
+  /** The arguments begin with the name of the subcommand. */
+  readonly run: Run<ArgumentsOf<`CONTAINER ${Syntax}`>>;
+  readonly delegate?: Delegate<ArgumentsOf<`CONTAINER ${Syntax}`>>;
+}
+
+/** What the reference and `COMMAND DOCS` say about a command or a subcommand. */
+export interface Description {
   /** Upper case. */
   readonly name: string;
-  /** Redis's convention: the name counts; −n means at least n. */
+  readonly parameters: string;
+  readonly summary: string;
+  readonly difference: string;
+  /** Redis's convention: the names count, and −n means at least n words. */
   readonly arity: number;
+  readonly since: number;
+}
+
+/** What is known about a command, however it is answered. */
+export interface CommandFacts extends Description {
+  readonly group: CommandGroup;
   readonly flags: readonly string[];
-  /** Lower case. */
-  readonly subcommands: readonly string[];
-  /** What HELP says about them. */
-  readonly help?: readonly Subcommand[];
-  /** The error for an unknown subcommand or a wrong number of arguments: MULTI asks before it queues the command. */
+  readonly subcommands: readonly Description[];
+  readonly isUnqueued?: true | undefined;
+  readonly isGuarded?: true | undefined;
+  readonly waitsFor?: 'writes' | 'all' | undefined;
+}
+
+export interface ConnectionCommand extends CommandFacts {
+  /** The error for an unknown subcommand or a wrong number of arguments. MULTI asks before it queues the command. */
   readonly refuse: (args: readonly string[]) => ErrorReply | undefined;
   readonly run: Run;
-  /** The command of the store that executes this request, with the same arguments; undefined if `run` answers it. */
-  readonly delegate?: (caller: Caller, args: readonly string[]) => Command | undefined;
+  readonly delegate?: Delegate | undefined;
 }
 
-export interface Subcommand {
-  /** Upper case. */
-  readonly name: string;
-  /** Redis's convention, command and subcommand counted. */
-  readonly arity: number;
-  /** Arguments as HELP shows them. */
-  readonly usage: string;
-  readonly help: string;
-  /** `args` start with the subcommand's name. */
+export interface Subcommand extends Description {
   readonly run: Run;
+  readonly delegate: Delegate | undefined;
 }
 
-export function connectionCommand(name: string, arity: number, flags: string, run: Run): ConnectionCommand {
-  return { name, arity, flags: flags.split(' '), subcommands: [], refuse: () => undefined, run };
+/** `nameWords` is 2 for a subcommand. */
+export function describe(
+  { syntax, summary, difference = '', arity, since = 0 }: CommandTexts & { arity?: number; since?: number },
+  nameWords: 1 | 2,
+): Description {
+  const { name, parameters } = splitSyntax(syntax);
+  return { name, parameters, summary, difference, arity: arity ?? arityOf(parameters, nameWords), since };
 }
 
-/** A command that has only subcommands; HELP is added to them. */
-export function containerCommand(
-  name: string,
-  flags: string,
-  subcommands: readonly Subcommand[],
+/** For commands that the dispatcher answers in a way of their own, such as EXEC. */
+export function commandFacts(
+  declaration: Declaration<string>,
+  subcommands: readonly Description[] = [],
+): CommandFacts {
+  const { group, flags, isUnqueued, isGuarded, waitsFor } = declaration;
+  return { ...describe(declaration, 1), group, flags, subcommands, isUnqueued, isGuarded, waitsFor };
+}
+
+export function connectionCommand<const Syntax extends string>(
+  declaration: Declaration<Syntax> & { readonly run: Run<ArgumentsOf<Syntax>> },
 ): ConnectionCommand {
-  const help: Subcommand = {
-    name: 'HELP',
-    arity: 2,
-    usage: '',
-    help: 'Print this help.',
-    run: () => helpLines(name, all),
+  return { ...commandFacts(declaration), refuse: () => undefined, run: withCheckedArity(declaration.run) };
+}
+
+export function subcommand<const Syntax extends string>(
+  declaration: SubcommandDeclaration<Syntax>,
+): Subcommand {
+  const { run, delegate } = declaration;
+  return {
+    ...describe(declaration, 2),
+    run: withCheckedArity(run),
+    delegate: delegate as Delegate | undefined,
   };
-  const all = [...subcommands, help];
-  const byName = new Map(all.map((subcommand) => [subcommand.name, subcommand]));
+}
+
+/** The dispatcher checks the arity, which makes the type of the arguments true. */
+function withCheckedArity<Args extends readonly string[]>(run: Run<Args>): Run {
+  return (caller, args) => catchRefusal(() => run(caller, args as Args));
+}
+
+/** Declares a command that consists of subcommands. HELP is added to them. */
+export function containerCommand(
+  declaration: Declaration<string> & { readonly subcommands: readonly Subcommand[] },
+): ConnectionCommand {
+  const help = subcommand({ ...HELP_TEXTS, run: () => helpLines(facts) });
+  const all = [...declaration.subcommands, help];
+  const facts: CommandFacts = commandFacts(declaration, all);
+  const byName = new Map(all.map((each) => [each.name, each]));
   const find = (args: readonly string[]): Subcommand | ErrorReply => {
-    const given = args[0] as string;
-    const subcommand = byName.get(given.toUpperCase());
-    if (subcommand === undefined) return unknownSubcommand(name, given);
-    if (fitsArity(subcommand.arity, args.length)) return subcommand;
-    return wrongArity(`${name}|${subcommand.name}`.toLowerCase());
+    const [given = ''] = args;
+    const found = byName.get(given.toUpperCase());
+    if (found === undefined) return unknownSubcommand(facts.name, given);
+    return fitsArity(found.arity, args.length)
+      ? found
+      : wrongArity(`${facts.name}|${found.name}`.toLowerCase());
+  };
+  const delegate: Delegate = (caller, args) => {
+    const found = find(args);
+    return found instanceof ErrorReply ? undefined : found.delegate?.(caller, args);
   };
   return {
-    name,
-    arity: -2,
-    flags: flags.split(' '),
-    subcommands: all.map((subcommand) => subcommand.name.toLowerCase()),
-    help: all,
+    ...facts,
     refuse: (args) => {
       const found = find(args);
       return found instanceof ErrorReply ? found : undefined;
@@ -93,8 +167,11 @@ export function containerCommand(
       const found = find(args);
       return found instanceof ErrorReply ? found : found.run(caller, args);
     },
+    delegate: all.some((each) => each.delegate !== undefined) ? delegate : undefined,
   };
 }
+
+export const HELP_TEXTS = { syntax: 'HELP', summary: 'List the subcommands' } as const;
 
 /** `argumentCount` is without the command's name. */
 export function fitsArity(arity: number, argumentCount: number): boolean {
@@ -108,20 +185,22 @@ export function unknownSubcommand(name: string, given: string): ErrorReply {
   return new ErrorReply(`ERR unknown subcommand '${quotable(given)}'. Try ${name} HELP.`);
 }
 
-function helpLines(name: string, subcommands: readonly Subcommand[]): Status[] {
-  const lines = [`${name} <subcommand> [<arg> [value] [opt] ...]. Subcommands are:`];
-  for (const subcommand of subcommands) {
-    lines.push(`${subcommand.name} ${subcommand.usage}`.trimEnd(), `    ${subcommand.help}`);
-  }
-  return lines.map((line) => new Status(line));
+export function helpLines({ name, subcommands }: CommandFacts): Status[] {
+  const lines = subcommands.flatMap((each) => [
+    `${each.name} ${each.parameters}`.trimEnd(),
+    `    ${each.summary}.`,
+  ]);
+  return [`${name} <subcommand> [<arg> [value] [opt] ...]. Subcommands are:`, ...lines].map(
+    (line) => new Status(line),
+  );
 }
 
 /** The name of a request in lists and statistics, such as `get` or `client|list`. */
 export function fullName(
-  { name, subcommands }: Pick<ConnectionCommand, 'name' | 'subcommands'>,
+  { name, subcommands }: { readonly name: string; readonly subcommands: readonly string[] },
   args: readonly string[],
 ): string {
   if (subcommands.length === 0) return name;
-  const subcommand = args[0]?.toLowerCase() ?? '';
-  return subcommands.includes(subcommand) ? `${name}|${subcommand}` : name;
+  const given = args[0]?.toLowerCase() ?? '';
+  return subcommands.includes(given) ? `${name}|${given}` : name;
 }

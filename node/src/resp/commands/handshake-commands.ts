@@ -3,7 +3,7 @@ import { authenticate } from '../../auth/passwords.ts';
 import { NOT_AUTHENTICATED } from '../../kv/acl/denial.ts';
 import { DEFAULT_USER, usersOf } from '../../kv/acl/users.ts';
 import { parseInteger } from '../../redis/integer.ts';
-import { NOT_AN_INTEGER, SYNTAX_ERROR, quotable } from '../../kv/error-replies.ts';
+import { SYNTAX_ERROR, quotable } from '../../kv/error-replies.ts';
 import { wrongArity } from '../../kv/declaration/command.ts';
 import { ErrorReply, MapReply, OK, Status } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
@@ -13,6 +13,8 @@ import { logDenial } from './acl-log.ts';
 import { refuseName } from './client-name.ts';
 import type { Caller, ConnectionCommand } from './connection-command.ts';
 import { connectionCommand } from './connection-command.ts';
+import { type Arguments } from '../../kv/declaration/syntax.ts';
+import { ArgumentReader, integerArgument } from '../../kv/declaration/argument-reader.ts';
 
 const MICROSECONDS_PER_MS = 1000;
 
@@ -28,14 +30,77 @@ const HELLO_FIRST = new ErrorReply(
 );
 
 export const HANDSHAKE_COMMANDS: readonly ConnectionCommand[] = [
-  connectionCommand('PING', -1, 'fast', ping),
-  connectionCommand('ECHO', 2, 'fast', (_caller, args) => args[0] as string),
-  connectionCommand('HELLO', -1, 'noscript loading stale fast no_auth allow_busy', hello),
-  connectionCommand('AUTH', -2, 'noscript loading stale fast no_auth allow_busy', auth),
-  connectionCommand('SELECT', 2, 'loading stale fast', select),
-  connectionCommand('TIME', 1, 'loading stale fast', time),
-  connectionCommand('QUIT', -1, 'noscript loading stale fast no_auth allow_busy', quit),
-  connectionCommand('RESET', 1, 'noscript loading stale fast no_auth allow_busy', reset),
+  connectionCommand({
+    syntax: 'PING [message]',
+    summary: 'Test the connection',
+    group: 'connection',
+    since: 2,
+    flags: ['fast'],
+    run: ping,
+  }),
+  connectionCommand({
+    syntax: 'ECHO message',
+    summary: 'Return the message',
+    group: 'connection',
+    since: 2,
+    flags: ['fast'],
+    run: (_caller, [message]) => message,
+  }),
+  connectionCommand({
+    syntax: 'HELLO [protover [AUTH username password] [SETNAME clientname]]',
+    summary: 'Choose the protocol, and describe the server',
+    group: 'connection',
+    since: 2,
+    flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
+    isGuarded: true,
+    run: hello,
+  }),
+  connectionCommand({
+    syntax: 'AUTH [username] password',
+    summary: 'Authenticate the connection',
+    group: 'connection',
+    since: 2,
+    flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
+    isGuarded: true,
+    run: auth,
+  }),
+  connectionCommand({
+    syntax: 'SELECT index',
+    summary: 'Choose a database',
+    difference: 'Database 0 only',
+    group: 'connection',
+    since: 2,
+    flags: ['loading', 'stale', 'fast'],
+    run: select,
+  }),
+  connectionCommand({
+    syntax: 'TIME',
+    summary: 'Return the time',
+    difference: 'That of the cluster, which deadlines follow',
+    group: 'server',
+    since: 2,
+    flags: ['loading', 'stale', 'fast'],
+    run: time,
+  }),
+  connectionCommand({
+    syntax: 'QUIT',
+    summary: 'Close the connection',
+    group: 'connection',
+    since: 2,
+    flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
+    isUnqueued: true,
+    arity: -1,
+    run: quit,
+  }),
+  connectionCommand({
+    syntax: 'RESET',
+    summary: 'Reset the state of the connection',
+    group: 'connection',
+    since: 2,
+    flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
+    isUnqueued: true,
+    run: reset,
+  }),
 ];
 
 function ping({ client }: Caller, args: readonly string[]): ClientReply {
@@ -56,20 +121,16 @@ function hello(caller: Caller, args: readonly string[]): ClientReply {
     if (version !== 2 && version !== 3) return new ErrorReply('NOPROTO unsupported protocol version');
     protocol = version;
   }
-  for (let i = 1; i < args.length;) {
-    const option = (args[i] as string).toUpperCase();
-    const left = args.length - i - 1;
-    if (option === 'AUTH' && left >= 2) {
+  for (const reader = new ArgumentReader(args, 1); reader.remaining > 0;) {
+    if (reader.remaining > 2 && reader.accept('AUTH')) {
       // As in Redis, the client is authenticated even if a later option is wrong.
-      if (!logIn(caller, args[i + 1] as string, args[i + 2] as string)) return WRONG_PASSWORD;
-      i += 3;
-    } else if (option === 'SETNAME' && left >= 1) {
-      name = args[i + 1] as string;
+      if (!logIn(caller, reader.next(), reader.next())) return WRONG_PASSWORD;
+    } else if (reader.remaining > 1 && reader.accept('SETNAME')) {
+      name = reader.next();
       const refused = refuseName('Client names', name);
       if (refused !== undefined) return refused;
-      i += 2;
     } else {
-      return new ErrorReply(`ERR Syntax error in HELLO option '${quotable(args[i] as string)}'`);
+      return new ErrorReply(`ERR Syntax error in HELLO option '${quotable(reader.next())}'`);
     }
   }
   if (!client.authenticated) return HELLO_FIRST;
@@ -118,10 +179,8 @@ function logIn(caller: Caller, user: string, password: string): boolean {
   return false;
 }
 
-function select(caller: Caller, args: readonly string[]): ClientReply {
-  const index = parseInteger(args[0] as string);
-  if (index === undefined) return NOT_AN_INTEGER;
-  if (index === 0) return OK;
+function select(caller: Caller, [index]: Arguments<1>): ClientReply {
+  if (integerArgument(index) === 0) return OK;
   if (caller.server.mode === 'cluster') return new ErrorReply('ERR SELECT is not allowed in cluster mode');
   return new ErrorReply('ERR DB index is out of range');
 }

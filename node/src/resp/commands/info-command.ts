@@ -34,7 +34,16 @@ const SECTIONS: Readonly<Record<string, Section>> = {
 /** Sections that `INFO` and `INFO default` leave out. */
 const LONG_SECTIONS = ['Commandstats', 'Latencystats'];
 
-export const INFO_COMMAND = connectionCommand('INFO', -1, 'loading stale', info);
+export const INFO_COMMAND = connectionCommand({
+  syntax: 'INFO [section ...]',
+  summary: 'Describe the replica',
+  difference: 'Has the fields that apply, and a section named paxoskv',
+  group: 'server',
+  since: 2,
+  flags: ['loading', 'stale'],
+  waitsFor: 'writes',
+  run: info,
+});
 
 function info({ server }: Caller, args: readonly string[]): ClientReply {
   const wanted = new Set(args.map((name) => name.toLowerCase()));

@@ -4,76 +4,92 @@ import { parseInteger } from '../../redis/integer.ts';
 import { ErrorReply, mapOf, MapReply, OK, type Reply } from '../../redis/reply.ts';
 import { settingOf } from '../../kv/state/settings.ts';
 import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
-import { type Caller, type ConnectionCommand, containerCommand } from './connection-command.ts';
+import { type Caller, type ConnectionCommand, containerCommand, subcommand } from './connection-command.ts';
+import { type Arguments } from '../../kv/declaration/syntax.ts';
 
 export const LATENCY_COMMANDS: readonly ConnectionCommand[] = [
-  containerCommand('SLOWLOG', 'admin loading stale', [
-    {
-      name: 'GET',
-      arity: -2,
-      usage: '[<count>]',
-      help: 'Return the last <count> slow commands of this replica: 10 by default, all for -1.',
-      run: slowCommands,
-    },
-    {
-      name: 'LEN',
-      arity: 2,
-      usage: '',
-      help: 'Return the number of entries.',
-      run: ({ server }) => server.diagnostics.slowLog.entries.length,
-    },
-    {
-      name: 'RESET',
-      arity: 2,
-      usage: '',
-      help: 'Remove all entries.',
-      run: ({ server }) => {
-        server.diagnostics.slowLog.clear();
-        return OK;
-      },
-    },
-  ]),
-  containerCommand('LATENCY', 'admin noscript loading stale', [
-    {
-      name: 'LATEST',
-      arity: 2,
-      usage: '',
-      help: 'Return the last and the worst spike of each event.',
-      run: ({ server }) =>
-        Array.from(server.diagnostics.spikes, ([event, { samples, worstMs }]) => [
-          event,
-          ...(samples.at(-1) ?? []),
-          worstMs,
-        ]),
-    },
-    {
-      name: 'HISTORY',
-      arity: 3,
-      usage: '<event>',
-      help: 'Return the spikes of <event>, each with its time and milliseconds.',
-      run: ({ server }, [, event = '']) => [...(server.diagnostics.spikes.get(event)?.samples ?? [])],
-    },
-    { name: 'GRAPH', arity: 3, usage: '<event>', help: 'Draw the spikes of <event>.', run: graph },
-    { name: 'DOCTOR', arity: 2, usage: '', help: 'Describe the spikes, and where to look.', run: doctor },
-    {
-      name: 'HISTOGRAM',
-      arity: -2,
-      usage: '[<command> ...]',
-      help: 'Return how long the named commands took, or all.',
-      run: histograms,
-    },
-    {
-      name: 'RESET',
-      arity: -2,
-      usage: '[<event> ...]',
-      help: 'Forget the spikes of the named events, or of all.',
-      run: ({ server }, [, ...events]) => {
-        const { spikes } = server.diagnostics;
-        return (events.length > 0 ? events : [...spikes.keys()]).filter((event) => spikes.delete(event))
-          .length;
-      },
-    },
-  ]),
+  containerCommand({
+    syntax: 'SLOWLOG subcommand [arg ...]',
+    summary: 'Inspect slow commands',
+    difference: 'Durations include the disk and the quorum',
+    group: 'server',
+    since: 2,
+    flags: ['admin', 'loading', 'stale'],
+    waitsFor: 'writes',
+    subcommands: [
+      subcommand({
+        syntax: 'GET [count]',
+        summary: 'Return the latest slow commands of this replica: 10 by default, all for -1',
+        run: slowCommands,
+      }),
+      subcommand({
+        syntax: 'LEN',
+        summary: 'Return the number of entries',
+        run: ({ server }) => server.diagnostics.slowLog.entries.length,
+      }),
+      subcommand({
+        syntax: 'RESET',
+        summary: 'Remove all entries',
+        run: ({ server }) => {
+          server.diagnostics.slowLog.clear();
+          return OK;
+        },
+      }),
+    ],
+  }),
+  containerCommand({
+    syntax: 'LATENCY subcommand [arg ...]',
+    summary: 'Inspect latency spikes',
+    difference: 'Durations include the disk and the quorum',
+    group: 'server',
+    since: 2,
+    flags: ['admin', 'noscript', 'loading', 'stale'],
+    waitsFor: 'writes',
+    subcommands: [
+      subcommand({
+        syntax: 'LATEST',
+        summary: 'Return the last and the worst spike of each event',
+        run: ({ server }) =>
+          Array.from(server.diagnostics.spikes, ([event, { samples, worstMs }]) => [
+            event,
+            ...(samples.at(-1) ?? []),
+            worstMs,
+          ]),
+      }),
+      subcommand({
+        syntax: 'HISTORY event',
+        summary: 'Return the spikes of the event, each with its time and milliseconds',
+        run: ({ server }, [, event]) => [...(server.diagnostics.spikes.get(event)?.samples ?? [])],
+      }),
+      subcommand({
+        syntax: 'GRAPH event',
+        summary: 'Draw the spikes of the event',
+        since: 3,
+        run: graph,
+      }),
+      subcommand({
+        syntax: 'DOCTOR',
+        summary: 'Describe the spikes, and where to look',
+        since: 3,
+        run: doctor,
+      }),
+      subcommand({
+        syntax: 'HISTOGRAM [command ...]',
+        summary: 'Return how long the named commands took, or all',
+        since: 3,
+        run: histograms,
+      }),
+      subcommand({
+        syntax: 'RESET [event ...]',
+        summary: 'Forget the spikes of the named events, or of all',
+        run: ({ server }, [, ...events]) => {
+          const { spikes } = server.diagnostics;
+          return (events.length > 0 ? events : [...spikes.keys()]).filter((event) => spikes.delete(event))
+            .length;
+        },
+      }),
+    ],
+  }),
 ];
 
 function slowCommands({ server }: Caller, [, text = '10']: readonly string[]): ClientReply {
@@ -97,7 +113,7 @@ function histograms({ server }: Caller, [, ...names]: readonly string[]): Client
 
 const BAR_COLUMNS = 40;
 
-function graph({ server }: Caller, [, event = '']: readonly string[]): ClientReply {
+function graph({ server }: Caller, [, event]: Arguments<2>): ClientReply {
   const history = server.diagnostics.spikes.get(event);
   if (history === undefined) return new ErrorReply(`ERR No samples available for event '${quotable(event)}'`);
   const bars = history.samples.map(([second, ms]) => {

@@ -13,64 +13,115 @@ import {
   connectionCommand,
   containerCommand,
   type Subcommand,
+  subcommand,
+  type Run,
 } from './connection-command.ts';
 
-const FLAGS = 'pubsub noscript loading stale';
+const FLAGS = ['pubsub', 'noscript', 'loading', 'stale'] as const;
 
 export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
-  subscribeCommand('SUBSCRIBE', 'channel'),
-  subscribeCommand('PSUBSCRIBE', 'pattern'),
-  subscribeCommand('SSUBSCRIBE', 'shard'),
-  unsubscribeCommand('UNSUBSCRIBE', 'channel'),
-  unsubscribeCommand('PUNSUBSCRIBE', 'pattern'),
-  unsubscribeCommand('SUNSUBSCRIBE', 'shard'),
-  containerCommand('PUBSUB', 'pubsub loading stale', [
-    ...questions('', 'channel', 'channels'),
-    {
-      name: 'NUMPAT',
-      arity: 2,
-      usage: '',
-      help: 'Return how many different patterns have subscribers in the cluster.',
-      run: ({ server }) => server.replica.broker.subscriptions.nameCount('pattern'),
-    },
-    ...questions('SHARD', 'shard', 'shard channels'),
-  ]),
+  connectionCommand({
+    syntax: 'SUBSCRIBE channel ...',
+    summary: 'Subscribe to channels',
+    group: 'pubsub',
+    since: 3,
+    flags: FLAGS,
+    isGuarded: true,
+    run: subscribe('subscribe', 'channel'),
+  }),
+  connectionCommand({
+    syntax: 'PSUBSCRIBE pattern ...',
+    summary: 'Subscribe to the channels that match patterns',
+    group: 'pubsub',
+    since: 3,
+    flags: FLAGS,
+    isGuarded: true,
+    run: subscribe('psubscribe', 'pattern'),
+  }),
+  connectionCommand({
+    syntax: 'SSUBSCRIBE shardchannel ...',
+    summary: 'Subscribe to shard channels',
+    group: 'pubsub',
+    since: 3,
+    flags: FLAGS,
+    isGuarded: true,
+    run: subscribe('ssubscribe', 'shard'),
+  }),
+  connectionCommand({
+    syntax: 'UNSUBSCRIBE [channel ...]',
+    summary: 'Unsubscribe from channels',
+    group: 'pubsub',
+    since: 3,
+    flags: FLAGS,
+    run: unsubscribe('unsubscribe', 'channel'),
+  }),
+  connectionCommand({
+    syntax: 'PUNSUBSCRIBE [pattern ...]',
+    summary: 'Unsubscribe from patterns',
+    group: 'pubsub',
+    since: 3,
+    flags: FLAGS,
+    run: unsubscribe('punsubscribe', 'pattern'),
+  }),
+  connectionCommand({
+    syntax: 'SUNSUBSCRIBE [shardchannel ...]',
+    summary: 'Unsubscribe from shard channels',
+    group: 'pubsub',
+    since: 3,
+    flags: FLAGS,
+    run: unsubscribe('sunsubscribe', 'shard'),
+  }),
+  containerCommand({
+    syntax: 'PUBSUB subcommand [arg ...]',
+    summary: 'Inspect subscriptions',
+    difference: 'Counts the subscribers of the whole cluster',
+    group: 'pubsub',
+    since: 3,
+    flags: ['pubsub', 'loading', 'stale'],
+    subcommands: [
+      ...channelQueries('', 'channel', 'channels'),
+      subcommand({
+        syntax: 'NUMPAT',
+        summary: 'Return how many different patterns have subscribers in the cluster',
+        run: ({ server }) => server.replica.broker.subscriptions.nameCount('pattern'),
+      }),
+      ...channelQueries('SHARD', 'shard', 'shard channels'),
+    ],
+  }),
 ];
 
-function subscribeCommand(command: string, kind: ChannelKind): ConnectionCommand {
-  return connectionCommand(command, -2, FLAGS, (caller, names) => {
+function subscribe(command: string, kind: ChannelKind): Run {
+  return (caller, names) => {
     if (kind === 'pattern' && names.some((name) => name.length > PATTERN_BYTES_MAX)) return PATTERN_TOO_LONG;
     const subscriber = subscriberOf(caller);
     return new Confirmations(
       names.map((name) => {
         subscriber.add(kind, name);
-        return [command.toLowerCase(), name, subscriber.count(kind)];
+        return [command, name, subscriber.count(kind)];
       }),
     );
-  });
+  };
 }
 
-function unsubscribeCommand(command: string, kind: ChannelKind): ConnectionCommand {
-  return connectionCommand(command, -1, FLAGS, (caller, args) => {
+function unsubscribe(command: string, kind: ChannelKind): Run {
+  return (caller, args) => {
     const subscriber = subscriberOf(caller);
     const names = args.length > 0 ? args : [...subscriber.names(kind)];
     return new Confirmations(
       (names.length > 0 ? names : [null]).map((name) => {
         if (name !== null) subscriber.remove(kind, name);
-        return [command.toLowerCase(), name, subscriber.count(kind)];
+        return [command, name, subscriber.count(kind)];
       }),
     );
-  });
+  };
 }
 
-function questions(prefix: string, kind: ChannelKind, what: string): Subcommand[] {
+function channelQueries(prefix: '' | 'SHARD', kind: ChannelKind, what: string): Subcommand[] {
   return [
-    {
-      name: `${prefix}CHANNELS`,
-      arity: -2,
-      usage: '[<pattern>]',
-      help: `Return the ${what} that have subscribers in the cluster.`,
-      run: ({ server }, [name = '', pattern = '*', ...rest]) => {
+    subcommand({
+      syntax: `${prefix}CHANNELS [pattern]`,
+      summary: `Return the ${what} that have subscribers in the cluster`,
+      run: ({ server }, [name, pattern = '*', ...rest]) => {
         if (rest.length > 0)
           return new ErrorReply(
             `ERR unknown subcommand or wrong number of arguments for '${quotable(name)}'. Try PUBSUB HELP.`,
@@ -79,14 +130,12 @@ function questions(prefix: string, kind: ChannelKind, what: string): Subcommand[
         const glob = new Glob(pattern);
         return server.replica.broker.subscriptions.names(kind).filter((channel) => matches(glob, channel));
       },
-    },
-    {
-      name: `${prefix}NUMSUB`,
-      arity: -2,
-      usage: '[<channel> ...]',
-      help: `Return how many subscribers these ${what} have in the cluster.`,
+    }),
+    subcommand({
+      syntax: `${prefix}NUMSUB [channel ...]`,
+      summary: `Return how many subscribers these ${what} have in the cluster`,
       run: ({ server }, args) =>
         args.slice(1).flatMap((name) => [name, server.replica.broker.subscriptions.count(kind, name)]),
-    },
+    }),
   ];
 }

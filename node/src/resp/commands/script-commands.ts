@@ -4,74 +4,60 @@ import type { Command } from '../../kv/declaration/command.ts';
 import { FUNCTION_SUBCOMMANDS as FUNCTION } from '../../kv/commands/scripting/functions.ts';
 import { SCRIPT_SUBCOMMANDS as SCRIPT } from '../../kv/commands/scripting/scripts.ts';
 import { ErrorReply, OK } from '../../redis/reply.ts';
-import { type ConnectionCommand, containerCommand, type Subcommand } from './connection-command.ts';
-
-interface ScriptSubcommand extends Subcommand {
-  readonly data?: Command;
-}
+import {
+  type ConnectionCommand,
+  containerCommand,
+  subcommand,
+  type Subcommand,
+} from './connection-command.ts';
 
 const NOT_BUSY = new ErrorReply('NOTBUSY No scripts in execution right now.');
 const NO_DEBUGGER = new ErrorReply(
   'ERR there is no debugger, since scripts run on all replicas: use redis.log',
 );
 
-const KILL: Subcommand = {
-  name: 'KILL',
-  arity: 2,
-  usage: '',
-  help: 'Answer NOTBUSY: a runaway script ends by itself, and its writes are undone.',
+const KILL = subcommand({
+  syntax: 'KILL',
+  summary: 'End the running script or function',
+  difference: 'Never finds one, because a budget ends scripts',
   run: () => NOT_BUSY,
-};
+});
 
 export const SCRIPT_CONTAINERS: readonly ConnectionCommand[] = [
-  container('SCRIPT', [
-    inStore('LOAD', SCRIPT.load, '<script>', 'Store a script in the cluster and return its SHA-1.'),
-    inStore('EXISTS', SCRIPT.exists, '<sha1> [<sha1> ...]', 'Return for each whether the script is stored.'),
-    inStore('FLUSH', SCRIPT.flush, '[ASYNC|SYNC]', 'Remove all scripts.'),
-    KILL,
-    {
-      name: 'DEBUG',
-      arity: 3,
-      usage: 'NO',
-      help: 'Accepted, without effect: there is no debugger.',
-      run: (_caller, args) => (args[1]?.toUpperCase() === 'NO' ? OK : NO_DEBUGGER),
-    },
-  ]),
-  container('FUNCTION', [
-    inStore('LOAD', FUNCTION.load, '[REPLACE] <code>', 'Store a library in the cluster and return its name.'),
-    inStore('DELETE', FUNCTION.delete, '<library>', 'Remove a library.'),
-    inStore('FLUSH', FUNCTION.flush, '[ASYNC|SYNC]', 'Remove all libraries.'),
-    inStore('LIST', FUNCTION.list, '[LIBRARYNAME <pattern>] [WITHCODE]', 'Describe the libraries.'),
-    inStore('STATS', FUNCTION.stats, '', 'Count the libraries and functions.'),
-    inStore('DUMP', FUNCTION.dump, '', 'Return all libraries as a payload for RESTORE.'),
-    inStore(
-      'RESTORE',
-      FUNCTION.restore,
-      '<payload> [FLUSH|APPEND|REPLACE]',
-      'Load the libraries of a payload.',
-    ),
-    KILL,
-  ]),
+  containerCommand({
+    syntax: 'SCRIPT subcommand [arg ...]',
+    summary: 'Manage scripts',
+    group: 'scripting',
+    since: 3,
+    flags: ['noscript'],
+    subcommands: [
+      ...Object.values(SCRIPT).map(delegated),
+      KILL,
+      subcommand({
+        syntax: 'DEBUG NO',
+        summary: 'Leave the debugger off',
+        difference: 'There is no debugger',
+        run: (_caller, [, mode]) => (mode.toUpperCase() === 'NO' ? OK : NO_DEBUGGER),
+      }),
+    ],
+  }),
+  containerCommand({
+    syntax: 'FUNCTION subcommand [arg ...]',
+    summary: 'Manage libraries of functions',
+    group: 'scripting',
+    since: 3,
+    flags: ['noscript'],
+    subcommands: [...Object.values(FUNCTION).map(delegated), KILL],
+  }),
 ];
 
-function inStore(name: string, data: Command, usage: string, help: string): ScriptSubcommand {
-  return {
-    name,
-    arity: data.arity,
-    usage,
-    help,
-    data,
-    run: () => assert.fail('command-is-known: the store executes this subcommand'),
-  };
-}
-
-function container(name: string, subcommands: readonly ScriptSubcommand[]): ConnectionCommand {
-  const own = containerCommand(name, 'noscript', subcommands);
-  return {
-    ...own,
-    delegate: (_caller, args) =>
-      own.refuse(args) === undefined
-        ? subcommands.find((each) => each.name === args[0]?.toUpperCase())?.data
-        : undefined,
-  };
+/** The parameters of the state machine's command begin with the name of the subcommand. */
+function delegated(command: Command): Subcommand {
+  return subcommand({
+    syntax: command.parameters,
+    summary: command.summary,
+    difference: command.difference,
+    run: () => assert.fail('command-is-known: the state machine executes this subcommand'),
+    delegate: () => command,
+  });
 }

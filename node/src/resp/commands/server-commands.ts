@@ -7,70 +7,131 @@ import type { Reply } from '../../redis/reply.ts';
 import type { ReplicaStatus } from '../../replica/replica-api.ts';
 import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
 import type { Caller, ConnectionCommand } from './connection-command.ts';
-import { connectionCommand, containerCommand } from './connection-command.ts';
+import { connectionCommand, containerCommand, subcommand } from './connection-command.ts';
+import { type Arguments } from '../../kv/declaration/syntax.ts';
+import { ArgumentReader } from '../../kv/declaration/argument-reader.ts';
 
 const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
 
 export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
-  connectionCommand('WAIT', 3, 'noscript', wait),
-  connectionCommand('WAITAOF', 4, 'noscript', waitForDisks),
-  connectionCommand('ROLE', 1, 'noscript loading stale fast', role),
-  connectionCommand(
-    'DEBUG',
-    -2,
-    'admin noscript loading stale',
-    () => new ErrorReply('ERR DEBUG command not allowed'),
-  ),
-  connectionCommand('MONITOR', 1, 'admin noscript loading stale', ({ server, connection }) => {
-    server.diagnostics.monitors.add(connection);
-    return OK;
+  connectionCommand({
+    syntax: 'WAIT numreplicas timeout',
+    summary: 'Count the other replicas that have the writes',
+    difference: 'Never waits, because a majority already has them',
+    group: 'generic',
+    since: 2,
+    flags: ['noscript'],
+    run: wait,
+  }),
+  connectionCommand({
+    syntax: 'WAITAOF numlocal numreplicas timeout',
+    summary: 'Count the disks that have the writes',
+    difference: 'Never waits, because a majority already has them',
+    group: 'generic',
+    since: 2,
+    flags: ['noscript'],
+    run: waitForDisks,
+  }),
+  connectionCommand({
+    syntax: 'ROLE',
+    summary: 'Return the role in replication',
+    difference: 'Every replica is a master, because all accept writes',
+    group: 'server',
+    since: 2,
+    flags: ['noscript', 'loading', 'stale', 'fast'],
+    run: role,
+  }),
+  connectionCommand({
+    syntax: 'DEBUG subcommand [arg ...]',
+    summary: 'Inspect the internals of the server',
+    difference: 'Always refused',
+    group: 'server',
+    since: 2,
+    flags: ['admin', 'noscript', 'loading', 'stale'],
+    run: () => new ErrorReply('ERR DEBUG command not allowed'),
+  }),
+  connectionCommand({
+    syntax: 'MONITOR',
+    summary: 'Show commands as they are executed',
+    difference: 'Shows the commands of the Redis clients of one replica',
+    group: 'server',
+    since: 3,
+    flags: ['admin', 'noscript', 'loading', 'stale'],
+    isGuarded: true,
+    waitsFor: 'all',
+    run: ({ server, connection }) => {
+      server.diagnostics.monitors.add(connection);
+      return OK;
+    },
   }),
   // Every write is on disk before its reply.
-  connectionCommand('LASTSAVE', 1, 'loading stale fast', ({ server }) => Math.floor(server.clock() / 1000)),
-  containerCommand('MODULE', 'admin noscript', [
-    { name: 'LIST', arity: 2, usage: '', help: 'Return an empty list: there are no modules.', run: () => [] },
-  ]),
-  containerCommand('MEMORY', 'readonly', [
-    {
-      name: 'USAGE',
-      arity: -3,
-      usage: '<key> [SAMPLES <count>]',
-      help: 'Return the bytes that <key> takes on this replica, as counted in used_memory_dataset of INFO.',
-      run: memoryUsage,
-    },
-    {
-      name: 'STATS',
-      arity: 2,
-      usage: '',
-      help: 'Return how this replica uses memory.',
-      run: memoryStats,
-    },
-    {
-      name: 'PURGE',
-      arity: 2,
-      usage: '',
-      help: 'Accepted, without effect: free memory returns to the system by itself.',
-      run: () => OK,
-    },
-    {
-      name: 'DOCTOR',
-      arity: 2,
-      usage: '',
-      help: 'Return where to find information about memory.',
-      run: () => new Verbatim('See the metrics of the process for its use of memory.'),
-    },
-  ]),
+  connectionCommand({
+    syntax: 'LASTSAVE',
+    summary: 'Return when the data was last saved',
+    difference: 'Always the current time',
+    group: 'server',
+    since: 3,
+    flags: ['loading', 'stale', 'fast'],
+    run: ({ server }) => Math.floor(server.clock() / 1000),
+  }),
+  containerCommand({
+    syntax: 'MODULE subcommand [arg ...]',
+    summary: 'Inspect modules',
+    difference: 'There are none',
+    group: 'server',
+    since: 3,
+    flags: ['admin', 'noscript'],
+    subcommands: [
+      subcommand({
+        syntax: 'LIST',
+        summary: 'Return an empty list: there are no modules',
+        run: () => [],
+      }),
+    ],
+  }),
+  containerCommand({
+    syntax: 'MEMORY subcommand [arg ...]',
+    summary: 'Inspect memory',
+    difference: 'USAGE returns what a key counts towards the data quota',
+    group: 'server',
+    since: 2,
+    flags: ['readonly'],
+    waitsFor: 'writes',
+    subcommands: [
+      subcommand({
+        syntax: 'USAGE key [SAMPLES count]',
+        summary:
+          'Return the bytes that the key takes on this replica, as counted in used_memory_dataset of INFO',
+        since: 3,
+        run: memoryUsage,
+      }),
+      subcommand({
+        syntax: 'STATS',
+        summary: 'Return how this replica uses memory',
+        since: 3,
+        run: memoryStats,
+      }),
+      subcommand({
+        syntax: 'PURGE',
+        summary: 'Accepted, without effect: free memory returns to the system by itself',
+        since: 3,
+        run: () => OK,
+      }),
+      subcommand({
+        syntax: 'DOCTOR',
+        summary: 'Return where to find information about memory',
+        run: () => new Verbatim('See the metrics of the process for its use of memory.'),
+      }),
+    ],
+  }),
 ];
 
 /** Reads this replica's own data, since it is about this process. `SAMPLES` has no effect: all elements are counted. */
-function memoryUsage({ server }: Caller, args: readonly string[]): ClientReply {
-  const [, key = '', option, count] = args;
-  if (option !== undefined) {
-    if (option.toUpperCase() !== 'SAMPLES' || count === undefined || args.length > 4) return SYNTAX_ERROR;
-    const samples = parseInteger(count);
-    if (samples === undefined) return NOT_AN_INTEGER;
-    if (samples < 0) return SYNTAX_ERROR;
-  }
+function memoryUsage({ server }: Caller, args: Arguments<2>): ClientReply {
+  const [, key] = args;
+  const reader = new ArgumentReader(args, 2);
+  if (args.length > 4 || (reader.accept('SAMPLES') && reader.integer() < 0)) return SYNTAX_ERROR;
+  reader.end();
   return server.replica.readStale(MEMORY_USAGE.code, [key]);
 }
 

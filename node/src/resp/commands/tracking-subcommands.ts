@@ -1,6 +1,5 @@
 /** The subcommands of CLIENT for client-side caching. */
-import { NOT_AN_INTEGER, quotable, SYNTAX_ERROR } from '../../kv/error-replies.ts';
-import { parseInteger } from '../../redis/integer.ts';
+import { quotable, SYNTAX_ERROR } from '../../kv/error-replies.ts';
 import { PATTERN_BYTES_MAX } from '../../kv/limits.ts';
 import { ErrorReply, MapReply, OK, SetReply } from '../../redis/reply.ts';
 import { PREFIXES_MAX } from '../../pubsub/limits.ts';
@@ -8,97 +7,100 @@ import type { ClientReply } from '../wire/client-reply.ts';
 import { ClientTracking } from '../client/client-tracking.ts';
 import type { TrackingMode, TrackingOptions } from '../client/push-modes.ts';
 import type { Caller, Subcommand } from './connection-command.ts';
+import { subcommand } from './connection-command.ts';
+import { ArgumentReader, flag, refuse, integerArgument } from '../../kv/declaration/argument-reader.ts';
 
 export const TRACKING_SUBCOMMANDS: readonly Subcommand[] = [
-  {
-    name: 'TRACKING',
-    arity: -3,
-    usage: '(ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> ...] [OPTIN] [OPTOUT] [NOLOOP]',
-    help: 'Get invalidations for the keys that this client may have cached.',
+  subcommand({
+    syntax: 'TRACKING (ON|OFF) [REDIRECT id] [BCAST] [PREFIX prefix ...] [OPTIN] [OPTOUT] [NOLOOP]',
+    summary: 'Get invalidations for the keys that this client may have cached',
+    since: 3,
     run: switchTracking,
-  },
-  {
-    name: 'CACHING',
-    arity: 3,
-    usage: '(YES|NO)',
-    help: 'With OPTIN or OPTOUT: track the keys of the next command, or do not.',
+  }),
+  subcommand({
+    syntax: 'CACHING (YES|NO)',
+    summary: 'With OPTIN or OPTOUT: track the keys of the next command, or do not',
+    since: 3,
     run: caching,
-  },
-  {
-    name: 'GETREDIR',
-    arity: 2,
-    usage: '',
-    help: 'Return the id of the client that gets the invalidations: 0 for this one, -1 without tracking.',
+  }),
+  subcommand({
+    syntax: 'GETREDIR',
+    summary: 'Return the id of the client that gets the invalidations: 0 for this one, -1 without tracking',
     run: ({ client }) => client.tracking?.options.redirect ?? -1,
-  },
-  {
-    name: 'TRACKINGINFO',
-    arity: 2,
-    usage: '',
-    help: 'Return how this client is tracked.',
+  }),
+  subcommand({
+    syntax: 'TRACKINGINFO',
+    summary: 'Return how this client is tracked',
     run: trackingInfo,
-  },
+  }),
 ];
 
-const FLAGS: ReadonlySet<string> = new Set(['bcast', 'optin', 'optout', 'noloop']);
 const SWITCH_OFF_FIRST =
   'before disabling tracking for this client, and then re-enabling it with a different mode.';
 
 interface Request {
-  readonly flags: Set<string>;
+  readonly isBroadcast: boolean;
+  readonly optsIn: boolean;
+  readonly optsOut: boolean;
+  readonly noLoop: boolean;
   readonly prefixes: string[];
-  redirect: number;
+  readonly redirect: number;
 }
 
 function switchTracking(caller: Caller, args: readonly string[]): ClientReply {
   const { client } = caller;
   const request = parseRequest(caller, args);
-  if (request instanceof ErrorReply) return request;
   const state = args[1]?.toLowerCase();
   if (state === 'off') client.tracking?.end();
   if (state !== 'on') return state === 'off' ? OK : SYNTAX_ERROR;
-  const { flags, prefixes, redirect } = request;
+  const { noLoop, prefixes, redirect } = request;
   const present = client.tracking?.prefixes ?? [];
   const refusal = refuseMode(request, client.tracking?.options.mode) ?? refusePrefixes(prefixes, present);
   if (refusal !== undefined) return new ErrorReply(`ERR ${refusal}`);
-  const mode = (['bcast', 'optin', 'optout'] as const).find((flag) => flags.has(flag)) ?? 'default';
+  const mode = modeOf(request);
   if (mode === 'bcast' && prefixes.length === 0 && !present.includes('')) prefixes.push('');
   client.tracking ??= new ClientTracking(caller);
-  client.tracking.configure({ mode, noLoop: flags.has('noloop'), redirect }, prefixes);
+  client.tracking.configure({ mode, noLoop, redirect }, prefixes);
   return OK;
 }
 
-function parseRequest({ server }: Caller, args: readonly string[]): Request | ErrorReply {
-  const request: Request = { flags: new Set(), prefixes: [], redirect: 0 };
-  for (let at = 2; at < args.length; at += 1) {
-    const option = (args[at] as string).toLowerCase();
-    if (FLAGS.has(option)) {
-      request.flags.add(option);
-      continue;
-    }
-    at += 1;
-    const value = args[at];
-    if (value === undefined || (option !== 'prefix' && option !== 'redirect')) return SYNTAX_ERROR;
-    if (option === 'prefix') {
-      request.prefixes.push(value);
-      continue;
-    }
-    if (request.redirect !== 0)
-      return new ErrorReply('ERR A client can only redirect to a single other client');
-    if (parseInteger(value) === undefined) return NOT_AN_INTEGER;
-    request.redirect = Number(value);
-    if (!server.clients.has(request.redirect) && !server.replica.broker.redirects.has(request.redirect)) {
-      return new ErrorReply('ERR The client ID you want redirect to does not exist');
-    }
-  }
-  return request;
+function parseRequest({ server }: Caller, args: readonly string[]): Request {
+  const prefixes: string[] = [];
+  let redirect = 0;
+  const { BCAST, OPTIN, OPTOUT, NOLOOP } = new ArgumentReader(args, 2).options({
+    BCAST: flag,
+    OPTIN: flag,
+    OPTOUT: flag,
+    NOLOOP: flag,
+    PREFIX: (reader) => prefixes.push(reader.next()),
+    REDIRECT: (reader) => {
+      const text = reader.next();
+      if (redirect !== 0) refuse(new ErrorReply('ERR A client can only redirect to a single other client'));
+      redirect = Number(integerArgument(text));
+      if (!server.clients.has(redirect) && !server.replica.broker.redirects.has(redirect))
+        refuse(new ErrorReply('ERR The client ID you want redirect to does not exist'));
+    },
+  });
+  return {
+    isBroadcast: BCAST ?? false,
+    optsIn: OPTIN ?? false,
+    optsOut: OPTOUT ?? false,
+    noLoop: NOLOOP ?? false,
+    prefixes,
+    redirect,
+  };
+}
+
+function modeOf({ isBroadcast, optsIn, optsOut }: Request): TrackingOptions['mode'] {
+  if (isBroadcast) return 'bcast';
+  if (optsIn) return 'optin';
+  return optsOut ? 'optout' : 'default';
 }
 
 function refuseMode(
-  { flags, prefixes }: Request,
+  { isBroadcast, optsIn, optsOut, prefixes }: Request,
   present: TrackingOptions['mode'] | undefined,
 ): string | undefined {
-  const [isBroadcast, optsIn, optsOut] = [flags.has('bcast'), flags.has('optin'), flags.has('optout')];
   if (!isBroadcast && prefixes.length > 0) return 'PREFIX option requires BCAST mode to be enabled';
   if (present !== undefined && (present === 'bcast') !== isBroadcast)
     return `You can't switch BCAST mode on/off ${SWITCH_OFF_FIRST}`;

@@ -2,7 +2,7 @@
 import type { Command } from '../../kv/declaration/command.ts';
 import type { ErrorReply, Status } from '../../redis/reply.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
-import type { Caller, ConnectionCommand, Run } from '../commands/connection-command.ts';
+import type { Caller, CommandFacts, ConnectionCommand, Run } from '../commands/connection-command.ts';
 import type { Transaction } from './transaction.ts';
 
 export type TransactionCommand = 'multi' | 'exec' | 'discard' | 'watch' | 'unwatch';
@@ -15,6 +15,7 @@ export interface CommandEntry {
   readonly arity: number;
   readonly flags: readonly string[];
   readonly keys: Command['keys'];
+  /** In lower case. Empty for a command of the state machine, whose statistics count it as one. */
   readonly subcommands: readonly string[];
   /** The replica executes it: a command about keys. */
   readonly data: Command | undefined;
@@ -28,8 +29,10 @@ export interface CommandEntry {
   readonly transaction: TransactionCommand | undefined;
   /** It belongs to a session: the connection turns it into a command of the log. */
   readonly submit: Submit | undefined;
-  /** Describes the subcommands that the connection answers. */
-  readonly help: NonNullable<ConnectionCommand['help']>;
+  /** What the reference and `COMMAND` say about it. */
+  readonly facts: CommandFacts;
+  /** See the declaration in `connection-command.ts`. */
+  readonly waitsFor: CommandFacts['waitsFor'];
   /** It runs at once between MULTI and EXEC, too. */
   readonly unqueued: boolean;
   /** It has the flag `pubsub`. */
@@ -39,6 +42,10 @@ export interface CommandEntry {
   /** `ClientAccess` judges it even for a client that may do everything. */
   readonly guarded: boolean;
 }
+
+/** The facts of a command, and the fields of `CommandEntry` that say how it is answered. */
+export type TableCommand = CommandFacts &
+  Partial<Pick<CommandEntry, 'keys' | 'data' | 'run' | 'delegate' | 'refuse' | 'transaction' | 'submit'>>;
 
 /** Lines are the reply, an error refuses the request, a submission goes to the log. */
 export type Submit = (args: readonly string[], context: SubmitContext) => Submission | ErrorReply | Status[];

@@ -1,10 +1,8 @@
 /**
- * Every command that a Redis client may send. To add one:
- *
- * - a command about keys: in `kv/commands`; this table finds it there, and `docs/architecture.md` lists the steps
- * - a command about the connection, the server or the cluster: in `resp/commands`, then in the list below
+ * Every command that a Redis client may send. Those about keys come from `kv/commands/client-commands.ts`. A new file
+ * of commands about the connection, the server or the cluster is listed below.
  */
-import type { CommandEntry } from './command-entry.ts';
+import type { CommandEntry, TableCommand } from './command-entry.ts';
 import { aclCommand } from '../commands/acl-command.ts';
 import { CLIENT_COMMAND } from '../commands/client-command.ts';
 import { CLUSTER_COMMANDS } from '../commands/cluster-command.ts';
@@ -16,8 +14,11 @@ import { LATENCY_COMMANDS } from '../commands/latency-commands.ts';
 import { PUBSUB_COMMANDS } from '../commands/pubsub-commands.ts';
 import { SCRIPT_CONTAINERS } from '../commands/script-commands.ts';
 import { SERVER_COMMANDS } from '../commands/server-commands.ts';
-import { SESSION_SUBCOMMANDS, submitOnce, submitSession } from './session-commands.ts';
+import { SESSION_COMMANDS } from './session-commands.ts';
 import { COMMANDS } from '../../kv/commands/client-commands.ts';
+import { TRANSACTION_COMMANDS } from './transaction-commands.ts';
+import { type Command } from '../../kv/declaration/command.ts';
+import { arityOf } from '../../kv/declaration/syntax.ts';
 
 const BY_LOWER_NAME = new Map<string, CommandEntry>();
 
@@ -32,10 +33,11 @@ export function commandEntry(name: string): CommandEntry | undefined {
   return BY_NAME.get(name) ?? BY_LOWER_NAME.get(name.toLowerCase());
 }
 
-const CONNECTION_COMMANDS = [
+const TABLE_COMMANDS: readonly TableCommand[] = [
+  ...COMMANDS.map(fromStateMachine),
   ...HANDSHAKE_COMMANDS,
-  aclCommand(BY_LOWER_NAME),
   CLIENT_COMMAND,
+  aclCommand(BY_LOWER_NAME),
   commandCommand(() => BY_LOWER_NAME),
   CONFIG_COMMAND,
   INFO_COMMAND,
@@ -44,87 +46,47 @@ const CONNECTION_COMMANDS = [
   ...SCRIPT_CONTAINERS,
   ...SERVER_COMMANDS,
   ...LATENCY_COMMANDS,
+  ...TRANSACTION_COMMANDS,
+  ...SESSION_COMMANDS,
 ];
 
-/** Commands of `CONNECTION_COMMANDS` that MULTI does not queue. */
-const UNQUEUED = new Set(['QUIT', 'RESET']);
-
-/** Commands about users, and those by which messages come and go. */
-const GUARDED = /^(?:auth|hello|acl|monitor|s?publish|[ps]?subscribe)$/;
-
-for (const command of COMMANDS) {
-  const { name, arity, flags, keys } = command;
-  add({ name: name.toLowerCase(), arity, flags, keys, data: command });
+// A later command replaces an earlier one with its name: a connection answers TIME without the state machine.
+for (const command of TABLE_COMMANDS) {
+  const entry = entryOf(command);
+  BY_LOWER_NAME.set(entry.name, entry);
+  BY_NAME.set(entry.name, entry).set(command.name, entry);
 }
 
-for (const { name, arity, flags, subcommands, help = [], refuse, run, delegate } of CONNECTION_COMMANDS) {
-  const open = flags.includes('no_auth');
-  add({
-    name: name.toLowerCase(),
-    arity,
-    flags,
-    subcommands,
-    help,
-    refuse,
-    run,
-    delegate,
-    unqueued: UNQUEUED.has(name),
-    open,
-  });
+function fromStateMachine(command: Command): TableCommand {
+  const { since } = command;
+  return {
+    ...command,
+    subcommands: command.subcommands.map((each) => ({ ...each, since, arity: arityOf(each.parameters, 2) })),
+    isGuarded: command.channels === undefined ? undefined : true,
+    data: command,
+  };
 }
 
-add({
-  name: 'pxkv.session',
-  arity: -2,
-  flags: ['write', 'noscript'],
-  subcommands: SESSION_SUBCOMMANDS,
-  submit: submitSession,
-  unqueued: true,
-});
-add({
-  name: 'pxkv.once',
-  arity: -4,
-  flags: ['write', 'noscript'],
-  submit: submitOnce,
-  unqueued: true,
-});
-
-const FAST = ['noscript', 'loading', 'stale', 'fast'];
-const SLOW = ['noscript', 'loading', 'stale', 'skip_slowlog'];
-add({ name: 'multi', arity: 1, flags: FAST, transaction: 'multi', unqueued: true });
-add({ name: 'exec', arity: 1, flags: SLOW, transaction: 'exec', unqueued: true });
-add({ name: 'discard', arity: 1, flags: FAST, transaction: 'discard', unqueued: true });
-add({
-  name: 'watch',
-  arity: -2,
-  flags: FAST,
-  keys: { first: 1, last: -1, step: 1 },
-  transaction: 'watch',
-  unqueued: true,
-});
-add({ name: 'unwatch', arity: 1, flags: FAST, transaction: 'unwatch' });
-
-function add(command: Partial<CommandEntry> & Pick<CommandEntry, 'name' | 'arity' | 'flags'>): void {
-  // All entries have the same fields in the same order, which keeps the look-up of each request fast.
-  const entry: CommandEntry = {
-    name: command.name,
+/** All entries have the same fields in the same order, which keeps the lookup of each request fast. */
+function entryOf(command: TableCommand): CommandEntry {
+  const { flags, data } = command;
+  return {
+    name: command.name.toLowerCase(),
     arity: command.arity,
-    flags: command.flags,
+    flags,
     keys: command.keys ?? { first: 0, last: 0, step: 0 },
-    subcommands: command.subcommands ?? [],
-    data: command.data,
+    subcommands: data === undefined ? command.subcommands.map(({ name }) => name.toLowerCase()) : [],
+    data,
     run: command.run,
     delegate: command.delegate,
     refuse: command.refuse,
     transaction: command.transaction,
     submit: command.submit,
-    help: command.help ?? [],
-    unqueued: command.unqueued ?? false,
-    isPubSub: command.flags.includes('pubsub'),
-    open: command.open ?? false,
-    guarded: GUARDED.test(command.name),
+    facts: command,
+    waitsFor: command.waitsFor,
+    unqueued: command.isUnqueued === true,
+    isPubSub: flags.includes('pubsub'),
+    open: flags.includes('no_auth'),
+    guarded: command.isGuarded === true,
   };
-  BY_LOWER_NAME.set(entry.name, entry);
-  BY_NAME.set(entry.name, entry);
-  BY_NAME.set(entry.name.toUpperCase(), entry);
 }

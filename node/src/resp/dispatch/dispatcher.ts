@@ -28,8 +28,8 @@ import { Transaction } from './transaction.ts';
 import { LongReply } from '../wire/long-reply.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
 import { keysOfCommand } from '../../kv/acl/catalog.ts';
+import { SUBSCRIBE_COMMANDS } from '../../kv/acl/other-commands.ts';
 
-const SUBSCRIBES = /^[ps]?subscribe$/;
 const QUEUED = new Status('QUEUED');
 
 export class Dispatcher implements ReplySink, Caller {
@@ -273,7 +273,7 @@ export class Dispatcher implements ReplySink, Caller {
   }
 
   #mustCatchUp({ name }: CommandEntry): boolean {
-    if (this.#transaction.open || !SUBSCRIBES.test(name)) return false;
+    if (this.#transaction.open || !SUBSCRIBE_COMMANDS.has(name)) return false;
     return !subscriberOf(this).hasCaughtUp(this.arrivedMs, () => this.#connection.replied());
   }
 

@@ -6,9 +6,6 @@ import type { CommandEntry } from './command-entry.ts';
 import type { ReplyQueue } from '../connection/reply-queue.ts';
 import type { Transaction } from './transaction.ts';
 
-/** Commands that tell of earlier writes. */
-const REPORTS: ReadonlySet<string> = new Set(['info', 'latency', 'memory', 'slowlog']);
-
 /** Whether a request must wait until the replica has answered earlier ones of its connection. */
 export function mustWaitForEarlier(
   entry: CommandEntry,
@@ -26,11 +23,9 @@ export function mustWaitForEarlier(
     // A long read would block the log. One at a time for each client, so that other clients are served in between.
     return entry.data.mayTakeLong && writes + reads > 0;
   }
-  // It may write, or read what an earlier one has written.
-  if (entry.delegate !== undefined) return reads + writes > 0;
-  // Its lines must not overtake a reply.
-  if (entry.name === 'monitor') return reads + writes > 0;
-  if (REPORTS.has(entry.name)) return writes > 0;
+  // A delegated command may write, or read what an earlier one has written.
+  if (entry.delegate !== undefined || entry.waitsFor === 'all') return reads + writes > 0;
+  if (entry.waitsFor === 'writes') return writes > 0;
   const isSubmitted = entry.submit !== undefined;
   // EXEC compares with what WATCH has seen.
   if (transaction.awaitsWatch && (isSubmitted || entry.transaction !== undefined || entry.name === 'reset')) {

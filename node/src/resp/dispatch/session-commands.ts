@@ -12,30 +12,58 @@ import {
   SESSION_PATTERN,
 } from '../../kv/wrappers/session-command.ts';
 import { quotable } from '../../kv/error-replies.ts';
-import { ErrorReply, OK, Status } from '../../redis/reply.ts';
+import { ErrorReply, OK } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { encodeTransaction } from '../../kv/wrappers/multi-exec.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
-import type { Submission, Submit, SubmitContext } from './command-entry.ts';
+import type { Submission, Submit, SubmitContext, TableCommand } from './command-entry.ts';
 import { refuseData } from './command-refusal.ts';
-import { fitsArity, unknownSubcommand } from '../commands/connection-command.ts';
+import {
+  fitsArity,
+  unknownSubcommand,
+  commandFacts,
+  describe,
+  HELP_TEXTS,
+  helpLines,
+} from '../commands/connection-command.ts';
 
 /** 64 random bits: ids do not repeat, and can't be guessed. */
 const SESSION_BYTES = 8;
 /** The beginning of a SHA-256 hash: enough for different requests to have different fingerprints. */
 const FINGERPRINT_BYTES = 16;
 
-export const SESSION_SUBCOMMANDS: readonly string[] = ['open', 'end', 'help'];
+const SESSION = commandFacts(
+  {
+    syntax: 'PXKV.SESSION subcommand [arg ...]',
+    summary: 'Manage sessions for PXKV.ONCE',
+    difference: 'Not in Redis',
+    group: 'transactions',
+    since: 2,
+    flags: ['write', 'noscript'],
+    isUnqueued: true,
+  },
+  [
+    describe({ syntax: 'OPEN', summary: 'Open a session and return its id' }, 2),
+    describe({ syntax: 'END session', summary: 'End a session' }, 2),
+    describe(HELP_TEXTS, 2),
+  ],
+);
 
-const HELP = [
-  'PXKV.SESSION <subcommand> [<arg> ...]. Subcommands are:',
-  'OPEN',
-  '    Open a session and return its id, for PXKV.ONCE.',
-  'END <session>',
-  '    End a session; return 1, or 0 when there is no such session.',
-  'HELP',
-  '    Print this help.',
-].map((line) => new Status(line));
+export const SESSION_COMMANDS: readonly TableCommand[] = [
+  { ...SESSION, submit: submitSession },
+  {
+    ...commandFacts({
+      syntax: 'PXKV.ONCE session sequence command [arg ...]',
+      summary: 'Execute a command or EXEC exactly once, however often it is sent',
+      difference: 'Not in Redis',
+      group: 'transactions',
+      since: 2,
+      flags: ['write', 'noscript'],
+      isUnqueued: true,
+    }),
+    submit: submitOnce,
+  },
+];
 
 const IN_MULTI = new ErrorReply(
   'ERR PXKV.SESSION and PXKV.ONCE are not allowed inside MULTI, except PXKV.ONCE <session> <sequence> EXEC',
@@ -44,24 +72,23 @@ const WATCHED = new ErrorReply(
   'ERR PXKV.ONCE can not execute a transaction with watched keys: use EXEC without PXKV.ONCE, or do not use WATCH',
 );
 
-/** `PXKV.SESSION OPEN`, `END`, `HELP`. */
-export const submitSession: Submit = (args, { transaction }) => {
+function submitSession(args: readonly string[], { transaction }: SubmitContext): ReturnType<Submit> {
   if (transaction.open) return IN_MULTI;
-  const [subcommand = '', id = ''] = args;
-  const name = subcommand.toLowerCase();
-  if (!SESSION_SUBCOMMANDS.includes(name)) return unknownSubcommand('PXKV.SESSION', subcommand);
-  if (args.length !== (name === 'end' ? 2 : 1)) return wrongArity(`pxkv.session|${name}`);
-  if (name === 'help') return HELP;
-  if (name === 'end') {
+  const [given = '', id = ''] = args;
+  const found = SESSION.subcommands.find(({ name }) => name === given.toUpperCase());
+  if (found === undefined) return unknownSubcommand(SESSION.name, given);
+  if (!fitsArity(found.arity, args.length)) return wrongArity(`pxkv.session|${found.name.toLowerCase()}`);
+  if (found.name === 'HELP') return helpLines(SESSION);
+  if (found.name === 'END') {
     return refuseSession(id) ?? { code: INTERNAL.endSession, args: [id], local: false, finish: unchanged };
   }
   const drawn = randomBytes(SESSION_BYTES).toString('hex');
   const finish = (outcome: ClientReply): ClientReply => (outcome === OK ? drawn : outcome);
   return { code: INTERNAL.openSession, args: [drawn], local: false, finish };
-};
+}
 
-/** `PXKV.ONCE session sequence command …`; the command is one about keys, or `EXEC`. */
-export const submitOnce: Submit = (args, context) => {
+/** The inner command is one about keys, or `EXEC`. */
+function submitOnce(args: readonly string[], context: SubmitContext): ReturnType<Submit> {
   const [session = '', number = '', name = '', ...own] = args;
   const refused = refuseSession(session);
   if (refused !== undefined) return refused;
@@ -84,7 +111,7 @@ export const submitOnce: Submit = (args, context) => {
   const refusal = refuseData(entry.data, own, context.caller.server.replica);
   if (refusal !== undefined) return refusal;
   return once(key, entry.data.code, own, false, unchanged);
-};
+}
 
 function submitExec(
   key: OnceKey,
