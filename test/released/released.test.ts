@@ -12,15 +12,12 @@ import { ReadOnlyFiles } from '../../node/ctl/offline/read-only-files.ts';
 import { ReplicaDirectory } from '../../node/ctl/offline/replica-directory.ts';
 import { ReplicaState } from '../../node/ctl/offline/replica-state.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
-import { commandByCode } from '../../node/src/kv/execution/registry.ts';
-import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
 import { addressesFor, paxosctl, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { type Release, RELEASES } from '../testing/releases.ts';
 import { type Answers, answersOf } from './testing/answers.ts';
-import { commandListOf, recordedCommands } from './testing/command-list.ts';
 import { type Content, contentOf, definitionsOf } from './testing/content.ts';
 import { MENDED } from './testing/mended.ts';
 import { type Names, namesOf } from './testing/names.ts';
@@ -76,18 +73,6 @@ test('the names that programs, charts and alerts of a release use still exist', 
       const missing = names.filter((name) => is[kind]?.includes(name) !== true);
       assert.deepEqual(missing, [], `${release}: ${kind}`);
     }
-  }
-});
-
-test('the version of a release has exactly its commands, with their codes, names and access', async () => {
-  assert.ok(RELEASES.length >= 2 && RELEASES.every(({ version }) => version < VERSION));
-  const today = Object.entries(await commandListOf(ROOT));
-  for (const release of RELEASES) {
-    assert.deepEqual(
-      today.filter(([code]) => (commandByCode(Number(code))?.since ?? 0) <= release.version),
-      recordedCommands(release.name).map(({ code, name, access }) => [String(code), `${name} ${access}`]),
-      release.name,
-    );
   }
 });
 

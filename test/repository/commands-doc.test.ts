@@ -1,4 +1,4 @@
-/** `docs/commands.md` lists every command that a Redis client may send, and none that it may not. */
+/** The tables of commands in the documents are generated from the declarations. `npm run docs` rewrites them. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -7,9 +7,11 @@ import { COMMAND_TABLE } from '../../node/src/resp/dispatch/command-table.ts';
 import type { CommandGroup } from '../../node/src/kv/declaration/categories.ts';
 import { manualOf, type ManualPage } from '../../node/src/resp/manual/manual.ts';
 import { isCommandName } from '../../node/src/kv/acl/catalog.ts';
+import { commandByCode } from '../../node/src/kv/execution/registry.ts';
 
-const PAGE = path.join(import.meta.dirname, '../../docs/commands.md');
-const MARK = '<!-- generated: RECORD=1 npm test -- commands-doc -->\n';
+const MARK = '<!-- generated: npm run docs -->\n';
+/** Two bytes hold a code. */
+const CODES_END = 2 ** 16;
 
 const HEADINGS: Readonly<Record<Exclude<CommandGroup, 'internal'>, string>> = {
   string: 'Strings',
@@ -39,12 +41,42 @@ test('ACL rules know the name of every command', () => {
 });
 
 test('docs/commands.md lists every command with its arguments, its version and how it differs', () => {
-  const document = readFileSync(PAGE, 'utf8');
-  const [before = ''] = document.split(MARK);
-  const fresh = `${before}${MARK}${Object.entries(HEADINGS).map(tableOf).join('')}`;
-  if (process.env['RECORD'] === '1') writeFileSync(PAGE, fresh);
-  else assert.equal(document, fresh, 'stale: RECORD=1 npm test -- commands-doc');
+  checkPage(
+    'commands.md',
+    (text) => `${text.split(MARK)[0]}${MARK}${Object.entries(HEADINGS).map(tableOf).join('')}`,
+  );
 });
+
+test('docs/protocol.md lists every command code, and no other', () => {
+  const table = `| codes | commands |\n| --- | --- |\n${codeRows().join('')}`;
+  checkPage('protocol.md', (text) => {
+    assert.ok(text.includes(MARK));
+    return text.replace(new RegExp(`(?<=${MARK})(?:\\|.*\\n)+`), table);
+  });
+});
+
+function checkPage(name: string, regenerate: (text: string) => string): void {
+  const file = path.join(import.meta.dirname, '../../docs', name);
+  const text = readFileSync(file, 'utf8');
+  if (process.env['RECORD'] === '1') writeFileSync(file, regenerate(text));
+  else assert.ok(text === regenerate(text), `docs/${name} is out of date: run "npm run docs"`);
+}
+
+/** One row for each run of consecutive codes. */
+function codeRows(): string[] {
+  const rows: string[] = [];
+  let names: string[] = [];
+  for (let code = 1; code <= CODES_END; code += 1) {
+    const command = commandByCode(code);
+    if (command !== undefined) names.push(`\`${command.name}\``);
+    else if (names.length > 0) {
+      const codes = names.length === 1 ? String(code - 1) : `${code - names.length} to ${code - 1}`;
+      rows.push(`| ${codes} | ${names.join(' ')} |\n`);
+      names = [];
+    }
+  }
+  return rows;
+}
 
 function tableOf([group, heading]: readonly [string, string]): string {
   const rows = manual

@@ -50,15 +50,17 @@ test('every link between documents leads somewhere', () => {
   assert.deepEqual(broken, []);
 });
 
+function readDesign(): string {
+  return ['architecture', 'adding-a-command'].map((name) => read(`docs/${name}.md`)).join('\n');
+}
+
 /** Files that a document names as code, such as `storage/write-ahead-log.ts` or `test/kill.test.ts`. */
-test('every file that docs/architecture.md names exists', () => {
-  const names = [...read('docs/architecture.md').matchAll(/`([\w./-]+\.ts)`/g)].map(
-    (match) => match[1] ?? '',
-  );
+test('every file that the pages about the design name exists', () => {
+  const names = [...readDesign().matchAll(/`([\w./-]+\.ts)`/g)].map((match) => match[1] ?? '');
   const files = filesOf('{node,operator,test}/**/*.ts');
   const missing = names.filter((name) => !files.some((file) => file === name || file.endsWith(`/${name}`)));
   assert.deepEqual(missing, []);
-  const scenarios = [...read('docs/architecture.md').matchAll(/scenarios? `([\w-]+)`(?:, `([\w-]+)`)*/gi)];
+  const scenarios = [...readDesign().matchAll(/scenarios? `([\w-]+)`(?:, `([\w-]+)`)*/gi)];
   const named = scenarios.flatMap(([text]) =>
     [...text.matchAll(/`([\w-]+)`/g)].map((match) => match[1] ?? ''),
   );

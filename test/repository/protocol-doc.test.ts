@@ -16,7 +16,7 @@ import {
 import { CHUNK_BODY_BYTES_MAX, CHUNK_FIELDS_BYTES } from '../../node/src/snapshot/format/chunk.ts';
 import { SNAPSHOT_VERSION } from '../../node/src/snapshot/format/header.ts';
 import { SnapshotWriter } from '../../node/src/snapshot/format/snapshot.ts';
-import { commandByCode, commandByName } from '../../node/src/kv/execution/registry.ts';
+import { commandByName } from '../../node/src/kv/execution/registry.ts';
 import { INTERNAL } from '../../node/src/kv/wrappers/internal-codes.ts';
 import { encodeOnce } from '../../node/src/kv/wrappers/session-command.ts';
 import { Store } from '../../node/src/kv/store.ts';
@@ -209,21 +209,6 @@ test('docs/protocol.md lists every kind of chunk with its number', () => {
     tableOf('chunks').map(([number]) => number),
     kinds,
   );
-});
-
-test('docs/protocol.md lists every command code, and no other', () => {
-  const expected: string[] = [];
-  for (let code = 0; code < 1024; code += 1) {
-    const command = commandByCode(code);
-    if (command !== undefined) expected.push(`${code} ${command.name}`);
-  }
-  const listed = tableOf('codes').flatMap(([codes = '', names = '']) => {
-    const [first = 0, last = first] = codes.split(' to ').map(Number);
-    const commands = names.split(' ').map((name, index) => `${first + index} ${name}`);
-    assert.equal(commands.length, last - first + 1, codes);
-    return commands;
-  });
-  assert.deepEqual(listed, expected);
 });
 
 test('docs/protocol.md shows a hello that is one, and tells every field of it', () => {

@@ -62,3 +62,8 @@ export const COMMANDS: readonly Command[] = [
   STOP_ON_ERROR,
   ROLLBACK_ON_ERROR,
 ];
+
+/** The names of the commands that run scripts, in lower case. */
+export const SCRIPT_NAMES: ReadonlySet<string> = new Set(
+  SCRIPT_COMMANDS.map(({ name }) => name.toLowerCase()),
+);

@@ -6,6 +6,7 @@ import { ArgumentReader, flag, readInteger, readText } from './argument-reader.t
 const OPTIONS = { NX: flag, XX: flag, COUNT: readInteger, MATCH: readText };
 const SYNTAX = { message: 'ERR syntax error' };
 const NOT_AN_INTEGER = { message: 'ERR value is not an integer or out of range' };
+const unknown = (word: string) => new ErrorReply(`ERR Unsupported option ${word}`);
 
 function readerOf(text: string): ArgumentReader {
   return new ArgumentReader(text.split(' '));
@@ -42,7 +43,6 @@ test('the first wrong option determines the error', () => {
   assert.throws(() => readerOf('other COUNT x').options(OPTIONS), SYNTAX);
   assert.throws(() => readerOf('COUNT').options(OPTIONS), SYNTAX);
   assert.throws(() => readerOf('constructor').options(OPTIONS), SYNTAX);
-  const unknown = (word: string) => new ErrorReply(`ERR Unsupported option ${word}`);
   assert.throws(() => readerOf('NX abc').options(OPTIONS, { unknown }), {
     message: 'ERR Unsupported option abc',
   });

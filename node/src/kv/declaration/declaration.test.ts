@@ -31,8 +31,9 @@ test('the arity follows from the syntax', () => {
     assert.equal(command({ ...BASE, syntax }).arity, arity, syntax);
 });
 
+const run = (_keyspace: unknown, [key, value]: Arguments<2>) => key.length + value.length;
+
 test('the compiler knows which arguments the syntax guarantees', () => {
-  const run = (_keyspace: unknown, [key, value]: Arguments<2>) => key.length + value.length;
   assert.equal(command({ ...BASE, syntax: 'X key (A|B) [more]', run }).arity, -3);
   // @ts-expect-error The second argument is optional.
   assert.equal(command({ ...BASE, syntax: 'X key [value]', run }).arity, -2);
@@ -86,9 +87,10 @@ test('a command that changes keys cannot be declared as a read', () => {
   );
 });
 
+const events = (declared: { event?: string }) =>
+  command({ ...BASE, syntax: 'HX key', ...declared }).notifications(['a'], 1, ['a']);
+
 test('each changed key gets the name of the command as its event, unless another is declared', () => {
-  const events = (declared: { event?: string }) =>
-    command({ ...BASE, syntax: 'HX key', ...declared }).notifications(['a'], 1, ['a']);
   assert.deepEqual(events({}), [['hx', 'a']]);
   assert.deepEqual(events({ event: 'hdel' }), [['hdel', 'a']]);
 });

@@ -192,7 +192,7 @@ function subcommandsOf(
   const help: Subcommand = {
     name: 'HELP',
     parameters: '',
-    summary: 'List the subcommands',
+    summary: 'Print this help',
     difference: '',
     categories: categoriesOfCommand(group, []),
     keySpecs: [],

@@ -12,9 +12,8 @@ import { encodePush } from '../wire/encoder.ts';
 import type { TrackingMode, TrackingOptions } from './push-modes.ts';
 import type { PendingReply } from '../connection/reply-queue.ts';
 import { keysOfCommand } from '../../kv/acl/catalog.ts';
-
-/** Commands that run others: what these have read is tracked. */
-const RUNS_COMMANDS = /^(exec|pxkv\.once|eval|fcall)/i;
+import { runsScript } from '../../kv/wrappers/internal-codes.ts';
+import { SCRIPT_NAMES } from '../../kv/commands/client-commands.ts';
 
 export class ClientTracking implements Cache, TrackingMode {
   options: TrackingOptions = { mode: 'default', noLoop: false, redirect: 0 };
@@ -106,8 +105,7 @@ export class ClientTracking implements Cache, TrackingMode {
   #remember(name: string, named: readonly string[], outcome: Outcome): void {
     if (outcome instanceof Failure) return;
     const { tracking, effects } = this.#broker;
-    const keys =
-      RUNS_COMMANDS.test(name) && !(outcome instanceof ErrorReply) ? keysReadWithin(effects) : named;
+    const keys = runsCommands(name) && !(outcome instanceof ErrorReply) ? keysReadWithin(effects) : named;
     if (tracking.isCutOff && keys.length > 0) this.invalidate(keys);
     else if (this.options.mode !== 'bcast') for (const key of keys) tracking.remember(this, key);
   }
@@ -117,7 +115,7 @@ export class ClientTracking implements Cache, TrackingMode {
 function keysReadWithin(effects: readonly Effect[]): string[] {
   const executed = effects.filter((effect) => effect.kind === 'command');
   const read = executed.flatMap(({ command, args }) => keysRead(command, args));
-  const scripts = read.length === 0 ? [] : executed.filter(({ command }) => RUNS_COMMANDS.test(command.name));
+  const scripts = read.length === 0 ? [] : executed.filter(({ command }) => runsScript(command.code));
   return [
     ...read,
     ...scripts.flatMap(({ command, args }) => keysOfCommand(command.name, args).map(({ key }) => key)),
@@ -125,6 +123,11 @@ function keysReadWithin(effects: readonly Effect[]): string[] {
 }
 
 function keysRead(command: Command | undefined, args: readonly string[]): string[] {
-  if (command?.access !== 'read' || RUNS_COMMANDS.test(command.name)) return [];
+  if (command?.access !== 'read' || runsScript(command.code)) return [];
   return keysOfCommand(command.name, args).map(({ key }) => key);
+}
+
+/** Whether the request executes other commands, whose reads are then tracked. `name` is in lower case. */
+function runsCommands(name: string): boolean {
+  return name === 'exec' || name === 'pxkv.once' || SCRIPT_NAMES.has(name);
 }

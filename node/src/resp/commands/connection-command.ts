@@ -171,7 +171,7 @@ export function containerCommand(
   };
 }
 
-export const HELP_TEXTS = { syntax: 'HELP', summary: 'List the subcommands' } as const;
+export const HELP_TEXTS = { syntax: 'HELP', summary: 'Print this help' } as const;
 
 /** `argumentCount` is without the command's name. */
 export function fitsArity(arity: number, argumentCount: number): boolean {

@@ -138,7 +138,7 @@ test('HELP of a container lists its subcommands', async (context) => {
   const { client } = await connected(context);
   client.send('client help\r\n');
   const text = await client.expectMatch(/Print this help\.\r\n$/);
-  for (const name of ['ID', 'GETNAME', 'SETNAME <name>', 'INFO'])
+  for (const name of ['ID', 'GETNAME', 'SETNAME name', 'INFO'])
     assert.ok(text.includes(`+${name}\r\n`), name);
 });
 

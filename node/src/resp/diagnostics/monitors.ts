@@ -3,6 +3,8 @@ import { categoriesOf } from '../../kv/acl/catalog.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 import type { Client, ClientHandle } from '../client/client.ts';
 import { type Call, shownWords } from './call.ts';
+import { runsScript } from '../../kv/wrappers/internal-codes.ts';
+import { SCRIPT_NAMES } from '../../kv/commands/client-commands.ts';
 
 /** Of a longer request only the beginning is shown: to escape megabytes would hold up all clients. */
 const SHOWN_BYTES_MAX = 64 * 1024;
@@ -18,8 +20,6 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '\u0007': '\\a',
   '\b': '\\b',
 };
-
-const RUNS_SCRIPT = /^(?:eval|fcall)/i;
 
 export class Monitors {
   readonly #connections = new Set<ClientHandle>();
@@ -62,13 +62,9 @@ export class Monitors {
 
   /** To be called while the replica answers a request. */
   showCallsOfScript({ command }: Call): void {
-    if (!RUNS_SCRIPT.test(command)) return;
+    if (!SCRIPT_NAMES.has(command)) return;
     for (const effect of this.#replica.broker.effects) {
-      if (
-        effect.kind !== 'command' ||
-        RUNS_SCRIPT.test(effect.command.name) ||
-        effect.command.name.includes('.')
-      )
+      if (effect.kind !== 'command' || runsScript(effect.command.code) || effect.command.name.includes('.'))
         continue;
       this.#send('lua', [effect.command.name.toLowerCase(), ...effect.args]);
     }
