@@ -11,7 +11,7 @@ import { Bootstrap } from './process/bootstrap/bootstrap.ts';
 import { optionsOrExit } from './cli/command-line.ts';
 import { CopyCheck } from './process/copy-check.ts';
 import { directoryFailure } from './process/directory-failure.ts';
-import { ConnectionPlaces } from './net/connection-limits.ts';
+import { ConnectionLimiter } from './net/connection-limits.ts';
 import { descriptorsMax, shareDescriptors } from './process/descriptors.ts';
 import { InvalidInput, NewerData } from './errors.ts';
 import { haltedEvent, interruptedEvent, readFailedEvent } from './process/halt-log.ts';
@@ -30,7 +30,7 @@ import { parseOptions } from './process/options/options.ts';
 import { ballotText, type ReplicaId, replicaText } from './paxos/ballot.ts';
 import { TIMING } from './paxos/timing.ts';
 import { VERSION } from './paxos/cluster-version.ts';
-import { isAnswered } from './net/port-trial.ts';
+import { acceptsConnections } from './net/port-trial.ts';
 import { PROCESS_DIED } from './admin-api/halt.ts';
 import type { ApplyFailure } from './replica/apply/apply-failure.ts';
 import { TICK_MS } from './replica/limits.ts';
@@ -333,7 +333,7 @@ function makeMemberAddresses({ replica: running, recovered }: Started, by: WebSo
     isUp: (peer) => by.isUp(peer),
     hello: () => by.myHello('probe', undefined),
     probe: (host, port, done) => by.probe(host, port, done),
-    isAnswered,
+    acceptsConnections,
     redirect: (peer, target) => by.redirect(peer, target),
     // The next review sees the result.
     move: (id, addresses) => running.admin.move(id, addresses, () => {}),
@@ -356,7 +356,7 @@ function makeAdminServer(started: Started): AdminServer {
     secrets: access.clusterSecrets,
     tls: access.tls,
     observer: observe,
-    places: placesFor(descriptors.admin),
+    limiter: limiterFor(descriptors.admin),
     metrics,
     log: started.log,
     digests,
@@ -441,8 +441,8 @@ function run(started: Started, copyCheck: CopyCheck): void {
 
 function makeClientServers(served: ReplicaApi): (RespServer | HttpApiServer)[] {
   const { listenHost, listenPorts } = options;
-  const places = placesFor(descriptors.clients);
-  const shared = { replica: served, listenHost, observer: observe, tls: access.tls, places };
+  const limiter = limiterFor(descriptors.clients);
+  const shared = { replica: served, listenHost, observer: observe, tls: access.tls, limiter };
   diagnostics = new Diagnostics(served, Date.now);
   const redis = {
     ...shared,
@@ -467,8 +467,8 @@ function makeClientServers(served: ReplicaApi): (RespServer | HttpApiServer)[] {
   ];
 }
 
-function placesFor(connections: number): ConnectionPlaces {
-  return new ConnectionPlaces(connections, (text) => notice('accept-failed', text));
+function limiterFor(connections: number): ConnectionLimiter {
+  return new ConnectionLimiter(connections, (text) => notice('accept-failed', text));
 }
 
 function logStart(own: string, cutBytes: number): void {

@@ -282,7 +282,7 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
   }
 }
 
-/** Safety rule 8, by what is really so. */
+/** Checks against the true state of the cluster that a quorum has caught up without the voter. */
 function faultOfDeletion(world: World, pod: WorldPod): string | undefined {
   const directory = pod.frozen ? undefined : world.directoryOf(pod);
   const cluster = directory?.cluster === undefined ? undefined : world.clusters.get(directory.cluster);

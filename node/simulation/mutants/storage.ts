@@ -27,7 +27,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     file: WRITER,
     replace: "if (error !== undefined) this.#end('a sync', error);",
     by: 'if (error !== undefined) this.#file?.sync(this.#onSynced);',
-    why: 'after a failed sync the kernel takes the pages for clean: the second one writes nothing (T3)',
+    why: 'after a failed sync the kernel takes the pages for clean: the second one writes nothing',
   },
   {
     name: 'batch without space synced again, and not written again',

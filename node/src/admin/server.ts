@@ -1,7 +1,7 @@
 /** The admin port: for the kubelet, Prometheus, the operator and `paxosctl`; not for clients. */
 import type { Express, Response } from 'express';
 import type { SecretFile } from '../auth/secret-file.ts';
-import type { ConnectionPlaces } from '../net/connection-limits.ts';
+import type { ConnectionLimiter } from '../net/connection-limits.ts';
 import { sendJson } from '../http/transport/responses.ts';
 import { guard } from '../http/transport/authorization.ts';
 import { refuseWhere } from '../http/transport/cross-origin.ts';
@@ -54,7 +54,7 @@ export interface AdminServerOptions {
   readonly tls: Tls | undefined;
   readonly observer: Observer | undefined;
   /** Separate from those of clients, so that clients can't block operators. No limit by default. */
-  readonly places?: ConnectionPlaces;
+  readonly limiter?: ConnectionLimiter;
   readonly console: ConsoleParts;
 }
 
@@ -90,7 +90,7 @@ export class AdminServer {
       }),
       {
         secure: tls === undefined ? undefined : { tls, callers: 'operators' },
-        places: options.places,
+        limiter: options.limiter,
         first: PROBES,
         server: 'admin',
         observer,

@@ -1,7 +1,7 @@
 /** The HTTP server for clients: keys as resources, listings, and the routes that GoPaxos had. */
 import type { Request } from 'express';
 import type { SecretFile } from '../auth/secret-file.ts';
-import type { ConnectionPlaces } from '../net/connection-limits.ts';
+import type { ConnectionLimiter } from '../net/connection-limits.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
@@ -40,7 +40,7 @@ export interface HttpApiServerOptions {
   /** Undefined: the port speaks no TLS. */
   readonly tls: Tls | undefined;
   /** Shared with the other ports for clients; without bounds of its own if it is not given. */
-  readonly places?: ConnectionPlaces;
+  readonly limiter?: ConnectionLimiter;
   /** The server asks its sinks where requests come from. */
   readonly traced?: boolean;
 }
@@ -82,7 +82,7 @@ export class HttpApiServer {
       }),
       {
         secure: tls === undefined ? undefined : { tls, callers: 'clients' },
-        places: options.places,
+        limiter: options.limiter,
         upgradePath: WATCH_PATH,
         server: 'http',
         observer,

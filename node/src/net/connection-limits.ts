@@ -1,41 +1,45 @@
 /** Limits the number of client connections, for each port and for the process. A connection beyond the limit gets an error and is closed. */
 import type { Server, Socket } from 'node:net';
 
-/** Refused connections that stay open until their clients have read the error. Further ones are closed at once. */
+/**
+ * How many refused connections stay open until their clients have read the error. Any more are closed at
+ * once.
+ */
 const REFUSALS_MAX = 16;
-/** For reading the error. */
+/** How long a refused client has to read the error. */
 const REFUSAL_MS = 1_000;
-/** Between two log messages about refused connections. */
+/** The minimum interval between two log messages about refused connections. */
 const REPORT_INTERVAL_MS = 60_000;
 
-export interface PortPlaces {
-  /** For the log: `Redis clients`. */
+export interface PortLimit {
+  /** How log messages name the clients of this port, for example `Redis clients`. */
   readonly callers: string;
   /** The limit of this port. */
   readonly max: number;
   /**
-   * The error for a refused client, or a function that makes it from the beginning of the request. Undefined: the connection is closed without one.
+   * The error to send to a refused client, or a function that builds it from the beginning of the request. If
+   * it is undefined, the connection is closed without an error.
    */
   readonly refusal: string | undefined | ((request: string) => string | undefined);
   /** Called for each refused connection. */
   readonly refused: () => void;
 }
 
-export class ConnectionPlaces {
+export class ConnectionLimiter {
   readonly max: number;
   readonly #report: (text: string) => void;
   #open = 0;
   #refusals = 0;
   #reportedAtMs = Number.NEGATIVE_INFINITY;
 
-  /** `report` gets a log message now and then while connections are refused. */
+  /** `report` receives a rate-limited log message while connections are being refused. */
   constructor(max = Number.POSITIVE_INFINITY, report: (text: string) => void = () => undefined) {
     this.max = max;
     this.#report = report;
   }
 
-  /** Runs before the present connection listeners of the server. */
-  guard(server: Server, port: PortPlaces): void {
+  /** Enforces the limits on `server`. Its existing connection listeners see only the admitted connections. */
+  guard(server: Server, port: PortLimit): void {
     const admitted = server.listeners('connection') as ((socket: Socket) => void)[];
     server.removeAllListeners('connection');
     let open = 0;
@@ -56,8 +60,8 @@ export class ConnectionPlaces {
     });
   }
 
-  #refuse(socket: Socket, refusal: PortPlaces['refusal']): void {
-    // The client may not wait for the error.
+  #refuse(socket: Socket, refusal: PortLimit['refusal']): void {
+    // The client may disconnect without waiting for the error.
     socket.on('error', () => undefined);
     const mayWait = this.#refusals < REFUSALS_MAX;
     if (typeof refusal === 'string' && !mayWait) {
@@ -86,7 +90,7 @@ export class ConnectionPlaces {
     });
   }
 
-  #reportRefusal({ callers, max }: PortPlaces, open: number): void {
+  #reportRefusal({ callers, max }: PortLimit, open: number): void {
     const nowMs = performance.now();
     if (nowMs - this.#reportedAtMs < REPORT_INTERVAL_MS) return;
     this.#reportedAtMs = nowMs;

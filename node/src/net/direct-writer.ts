@@ -1,16 +1,22 @@
 /**
- * Writes to a socket's descriptor while nothing waits in its stream. The stream makes a request object and a callback for each write, which
- * costs more than to execute a short command. Whatever the kernel does not take at once goes through the stream, and so does all of TLS.
+ * Writes directly to a socket's file descriptor while nothing is buffered in its stream. The stream allocates
+ * a request object and a callback for each write, which costs more than executing a short command. Whatever
+ * the kernel does not accept immediately goes through the stream, and so does all TLS traffic.
  */
 import { writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
-/** For a text, Node.js would allocate a copy. Longer ones are few, and go through the stream. */
+/**
+ * Strings are encoded here, which saves Node.js an allocation. Longer strings are rare and use the stream.
+ */
 const TEXT_BUFFER = Buffer.allocUnsafeSlow(256 * 1024);
 
 export class DirectWriter {
   readonly #socket: Socket;
-  /** Negative when there is none to write to. Node.js closes it only after the socket has stopped being writable. */
+  /**
+   * Negative if direct writes are not possible. Node.js closes the descriptor only after the socket has
+   * stopped being writable.
+   */
   readonly #descriptor: number;
 
   constructor(socket: Socket) {
@@ -21,17 +27,17 @@ export class DirectWriter {
 
   /** `text` has one character per byte. */
   write(text: string): void {
-    if (text.length > TEXT_BUFFER.length || !this.#isFree) this.#socket.write(text, 'latin1');
+    if (text.length > TEXT_BUFFER.length || !this.#isIdle) this.#socket.write(text, 'latin1');
     else this.writeBytes(TEXT_BUFFER, TEXT_BUFFER.latin1Write(text, 0));
   }
 
-  /** Writes the first `length` bytes. The buffer may be used again at once. */
+  /** Writes the first `length` bytes. The caller may reuse the buffer as soon as the call returns. */
   writeBytes(buffer: Buffer, length: number): void {
-    const written = this.#isFree ? this.#writeAtOnce(buffer, length) : 0;
+    const written = this.#isIdle ? this.#writeAtOnce(buffer, length) : 0;
     if (written < length) this.#socket.write(Buffer.from(buffer.subarray(written, length)));
   }
 
-  get #isFree(): boolean {
+  get #isIdle(): boolean {
     return this.#descriptor >= 0 && this.#socket.writable && this.#socket.writableLength === 0;
   }
 

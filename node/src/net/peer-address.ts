@@ -1,19 +1,19 @@
-/** The address of a peer port. Two different addresses may lead to the same replica; only a probe tells. */
+/** The address of a peer port. Two addresses may lead to the same replica, which only a probe can detect. */
 export interface PeerAddress {
   readonly host: string;
   readonly peerPort: number;
 }
 
 export function samePeer(one: PeerAddress, other: PeerAddress): boolean {
-  return one.peerPort === other.peerPort && plain(one.host) === plain(other.host);
+  return one.peerPort === other.peerPort && normalized(one.host) === normalized(other.host);
 }
 
-/** As in `--peers`. */
+/** Formats the address in the syntax of `--peers`. */
 export function peerText({ host, peerPort }: PeerAddress): string {
   return host.includes(':') ? `[${host}]:${peerPort}` : `${host}:${peerPort}`;
 }
 
 /** Host names are case-insensitive, and may end with a dot. */
-function plain(host: string): string {
+function normalized(host: string): string {
   return host.toLowerCase().replace(/\.$/, '');
 }

@@ -2,19 +2,19 @@
 import { connect } from 'node:net';
 import { resolveHost } from './resolve-host.ts';
 
-/** Longer than a connection to another continent takes. */
-const TRIAL_MS_MAX = 2_000;
+/** The timeout is long enough for an intercontinental connection. */
+const CONNECT_TIMEOUT_MS = 2_000;
 
-export function isAnswered(host: string, port: number, done: (isSo: boolean) => void): void {
+export function acceptsConnections(host: string, port: number, done: (isAccepted: boolean) => void): void {
   resolveHost(host, (_error, [address]) => {
     if (address === undefined) return done(false);
     const socket = connect({ host: address, port });
-    const end = (isSo: boolean): void => {
+    const end = (isAccepted: boolean): void => {
       socket.destroy();
       clearTimeout(timer);
-      done(isSo);
+      done(isAccepted);
     };
-    const timer = setTimeout(() => end(false), TRIAL_MS_MAX);
+    const timer = setTimeout(() => end(false), CONNECT_TIMEOUT_MS);
     socket.once('connect', () => end(true)).once('error', () => end(false));
   });
 }

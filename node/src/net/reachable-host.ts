@@ -7,17 +7,20 @@ const MULTICAST_FIRST = 224;
 /** A hosts file may have names such as `rack.12`, which URLs do not allow. */
 const NAME = /^(?=.*[a-z])[\w.-]+$/i;
 
-/** An address that no other machine can connect to, in any spelling: unspecified (`0.0.0.0`, `::`), multicast or invalid. */
+/**
+ * Whether no other machine can connect to the address, because it is unspecified (`0.0.0.0`, `::`), multicast
+ * or invalid. Every spelling of such an address is recognized.
+ */
 export function isUnreachableAddress(host: string): boolean {
-  const plain = plainHost(host);
+  const normalized = normalizedHost(host);
   // URLs do not allow addresses with a zone, such as `fe80::1%eth0`.
-  if (plain === undefined) return isIP(host) === 0 && !NAME.test(host);
-  if (/^\[(?:::|::ffff:0:0|ff[0-9a-f]{2}:.*)\]$/.test(plain)) return true;
-  const [, first] = /^(\d+)\.\d+\.\d+\.\d+$/.exec(plain) ?? [];
+  if (normalized === undefined) return isIP(host) === 0 && !NAME.test(host);
+  if (/^\[(?:::|::ffff:0:0|ff[0-9a-f]{2}:.*)\]$/.test(normalized)) return true;
+  const [, first] = /^(\d+)\.\d+\.\d+\.\d+$/.exec(normalized) ?? [];
   return first !== undefined && (Number(first) === 0 || Number(first) >= MULTICAST_FIRST);
 }
 
-/** Throws `InvalidInput`; `instead` suggests a value. */
+/** Returns `host`, or throws `InvalidInput` if it is unreachable. `instead` suggests a valid value. */
 export function requireReachable(field: string, host: string, instead: string): string {
   if (!isUnreachableAddress(host)) return host;
   throw new InvalidInput(
@@ -27,8 +30,8 @@ export function requireReachable(field: string, host: string, instead: string): 
   );
 }
 
-/** In the normalized spelling of URLs; undefined for an invalid host. */
-function plainHost(host: string): string | undefined {
+/** Normalizes the host the way URLs do. Returns undefined for an invalid host. */
+function normalizedHost(host: string): string | undefined {
   const url = `http://${host.includes(':') ? `[${host}]` : host}/`;
   return URL.canParse(url) ? new URL(url).hostname : undefined;
 }

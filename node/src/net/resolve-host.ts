@@ -1,41 +1,42 @@
 /**
- * Host names to addresses, without `dns.lookup`: that runs getaddrinfo on libuv's few threads, where one
- * slow name server would hold up every `fdatasync` of this process. In its order: literal addresses,
- * `localhost`, the hosts file, then the name servers (A before AAAA) through sockets of the event loop.
+ * Resolves host names without `dns.lookup`. That function runs getaddrinfo in libuv's small thread pool,
+ * where one slow name server would delay every `fdatasync` of this process. The lookup order is the same as
+ * that of getaddrinfo: literal addresses, `localhost`, the hosts file, then the name servers (A before AAAA),
+ * which are queried through sockets of the event loop.
  *
- * Nothing is cached: the address of a pod changes whenever the pod does, so every attempt asks again.
+ * Nothing is cached, because a pod gets a new address whenever it is recreated.
  */
 import { Resolver } from 'node:dns';
 import { readFile } from 'node:fs';
 import { isIP } from 'node:net';
 
-/** Where the system keeps its answers; tests have their own. */
+/** The system's resolver configuration. Tests supply their own. */
 export interface HostSources {
   readonly hostsPath: string;
   readonly resolvConfPath: string;
-  /** `address:port`; when not given, the name servers of the machine. */
+  /** Name servers as `address:port`. The default is the name servers of the machine. */
   readonly servers?: readonly string[];
 }
 
 export const HOST_SOURCES: HostSources = { hostsPath: '/etc/hosts', resolvConfPath: '/etc/resolv.conf' };
 
-/** Two tries of this length fit into one connection attempt, after which everything starts again. */
+/** Two queries with this timeout fit into one connection attempt. The next attempt starts a new lookup. */
 const QUERY_TIMEOUT_MS = 900;
 const QUERY_TRIES = 2;
 
-/** At least one address, best first; or the reason why there is none. */
+/** Receives either an error or at least one address, in order of preference. */
 export type Resolved = (error: Error | undefined, addresses: readonly string[]) => void;
 
-/** Calls `done` once, in a later turn, unless the function that it returns is called before. */
+/** Calls `done` once, asynchronously. The returned function cancels the lookup. */
 export function resolveHost(host: string, done: Resolved, sources: HostSources = HOST_SOURCES): () => void {
-  const search = new Search(host, done, sources);
-  search.start();
+  const lookup = new Lookup(host, done, sources);
+  lookup.start();
   return () => {
-    search.cancel();
+    lookup.cancel();
   };
 }
 
-class Search {
+class Lookup {
   readonly #host: string;
   readonly #done: Resolved;
   readonly #sources: HostSources;
@@ -54,7 +55,7 @@ class Search {
     if (this.#host === 'localhost') return this.#answerLater(['127.0.0.1', '::1']);
     readFile(this.#sources.hostsPath, 'utf8', (error, text) => {
       if (this.#cancelled) return;
-      // A machine without a hosts file is a machine whose names are all with the name servers.
+      // A missing hosts file is not an error. All names then go to the name servers.
       const addresses = error === null ? addressesInHosts(text, this.#host) : [];
       if (addresses.length > 0) this.#done(undefined, addresses);
       else this.#readSearchList();
@@ -75,11 +76,11 @@ class Search {
   #readSearchList(): void {
     readFile(this.#sources.resolvConfPath, 'utf8', (error, text) => {
       if (this.#cancelled) return;
-      this.#ask(candidateNames(this.#host, error === null ? text : ''), 0);
+      this.#query(candidateNames(this.#host, error === null ? text : ''), 0);
     });
   }
 
-  #ask(names: readonly string[], index: number): void {
+  #query(names: readonly string[], index: number): void {
     const name = names[index] ?? this.#host;
     this.#resolver.resolve4(name, (error, addresses) => {
       if (this.#cancelled) return;
@@ -87,14 +88,14 @@ class Search {
       this.#resolver.resolve6(name, (error6, addresses6) => {
         if (this.#cancelled) return;
         if (error6 === null && addresses6.length > 0) this.#done(undefined, addresses6);
-        else if (index + 1 < names.length) this.#ask(names, index + 1);
+        else if (index + 1 < names.length) this.#query(names, index + 1);
         else this.#done(error6 ?? error ?? new Error(`${this.#host} has no address`), []);
       });
     });
   }
 }
 
-/** The addresses that a hosts file gives to `host` (in lower case), in the order of its lines. */
+/** Returns the addresses that a hosts file lists for `host` (in lower case), in file order. */
 export function addressesInHosts(text: string, host: string): string[] {
   const addresses: string[] = [];
   for (const line of text.split('\n')) {
@@ -106,8 +107,8 @@ export function addressesInHosts(text: string, host: string): string[] {
 }
 
 /**
- * The full names to ask for, in the order of resolv.conf(5). Node's resolver asks only for full names, but
- * inside a Kubernetes cluster people write short ones (`pod.service.namespace.svc`).
+ * Returns the fully qualified names to query, in the order of resolv.conf(5). Node's resolver does not apply
+ * the search list, but short names such as `pod.service.namespace.svc` are common in Kubernetes.
  */
 export function candidateNames(host: string, resolvConf: string): string[] {
   if (host.endsWith('.')) return [host.slice(0, -1)];

@@ -1,13 +1,14 @@
 /**
- * Reads sockets into memory that many reads share. By default Node.js allocates memory outside of V8's heap for each read, which costs more
- * than to parse a short request.
+ * Reads sockets into shared buffers. By default Node.js allocates memory outside of V8's heap for each read,
+ * which costs more than parsing a short request.
  *
- * Node.js documents this for sockets that a program opens (`onread` of `net.Socket`), but has no such option for those that a server accepts.
- * So they get here the fields that the constructor sets for `onread`. With a Node.js that has other fields, they are read as by default.
+ * Node.js supports this for outgoing sockets (the `onread` option of `net.Socket`), but not for sockets that
+ * a server accepts. This module therefore sets the internal fields that the constructor sets for `onread`. If
+ * a version of Node.js lacks these fields, sockets are read in the default way.
  */
 import { Socket } from 'node:net';
 
-/** What Node.js reads at once by default. */
+/** The default read size of Node.js. */
 const BUFFER_BYTES = 64 * 1024;
 const BUFFER = Buffer.allocUnsafeSlow(BUFFER_BYTES);
 
@@ -16,7 +17,7 @@ const BUFFER_FIELD = FIELDS.find(({ description }) => description === 'kBuffer')
 const CALLBACK_FIELD = FIELDS.find(({ description }) => description === 'kBufferCb');
 const NEXT_BUFFER_FIELD = FIELDS.find(({ description }) => description === 'kBufferGen');
 
-/** So that no more than an eighth of one stays unused. */
+/** With this size, at most an eighth of a slab stays unused. */
 const SLAB_BYTES = 8 * BUFFER_BYTES;
 
 interface SocketInternals {
@@ -25,8 +26,9 @@ interface SocketInternals {
 }
 
 /**
- * `receive` gets all that the socket reads; the memory of a chunk is used again after the call. To be called before the event loop reads the
- * socket. Returns false when this Node.js allocates memory for each read all the same.
+ * Passes everything that the socket reads to `receive`. The memory of a chunk is reused after `receive`
+ * returns. Call this before the event loop first reads the socket. Returns false if this version of Node.js
+ * still allocates memory for each read.
  */
 export function readWithSharedBuffer(socket: Socket, receive: (chunk: Buffer) => void): boolean {
   // A TLS socket may have read something together with the end of its handshake.
@@ -45,8 +47,9 @@ export function readWithSharedBuffer(socket: Socket, receive: (chunk: Buffer) =>
 }
 
 /**
- * For a reader that keeps its chunks for a while: they come as 'data' events as usual, but lie one behind the other in larger buffers.
- * Returns false when this Node.js allocates memory for each read all the same.
+ * Serves readers that keep their chunks for a while. Chunks arrive as 'data' events as usual, but are
+ * consecutive slices of larger buffers. Returns false if this version of Node.js still allocates memory for
+ * each read.
  */
 export function readIntoSlabs(socket: Socket): boolean {
   const internals = socket as unknown as SocketInternals;

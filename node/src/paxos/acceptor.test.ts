@@ -50,7 +50,7 @@ test('what is accepted may be told only when the log says that it is durable, in
   assert.equal(acceptor.durableThrough, 1);
 });
 
-test('a chosen mark is believed only as far as the own mark of the same ballot (T16)', () => {
+test('a chosen mark is believed only as far as the own mark of the same ballot', () => {
   const acceptor = new Acceptor(restored({ promised: FIRST, entries: [entry(2, FIRST), entry(3, FIRST)] }));
   acceptor.promise(SECOND, new StepBuilder());
   acceptor.learnChosenMark(3, new StepBuilder());

@@ -85,7 +85,7 @@ export class Acceptor {
 
   /**
    * True if this replica may promise something to `candidate`: not while it is unjoined, and not if the
-   * candidate is known to be removed (T47). An unknown candidate may lead: a replica that is behind does not
+   * candidate is known to be removed. An unknown candidate may lead: a replica that is behind does not
    * know yet which members were promoted.
    */
   mayPromiseTo(candidate: ReplicaId): boolean {

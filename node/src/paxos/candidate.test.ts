@@ -92,14 +92,14 @@ test('recoveredValues() agrees with the oracle, in whatever order the parts come
   );
 });
 
-test('the highest ballot wins for each slot, not for the log as a whole (T6)', () => {
+test('the highest ballot wins for each slot, not for the log as a whole', () => {
   const role = preparing();
   addPromise(role, B, promise([entry(2, ballot(5, B), 'b2'), entry(3, ballot(1, A), 'b3')]));
   addPromise(role, C, promise([entry(2, ballot(4, C), 'c2'), entry(3, ballot(2, B), 'c3')]));
   assert.deepEqual(recoveredValues(role, 1).map(textOf), ['b2', 'c3']);
 });
 
-test('a slot that no promise reports, below one that a promise does, gets a no-op (T7)', () => {
+test('a slot that no promise reports, below one that a promise does, gets a no-op', () => {
   const role = preparing();
   addPromise(role, B, promise([entry(4, ballot(1, B), 'four')]));
   assert.deepEqual(recoveredValues(role, 1).map(textOf), ['noop', 'noop', 'four']);

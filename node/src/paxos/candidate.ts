@@ -181,7 +181,7 @@ export class Campaign {
     }
     const { chosen, holder } = highestChosen(preparing);
     if (chosen > this.#acceptor.chosen) {
-      // Slots below a promised mark are not in the promises: they are fetched first, as chosen (T5).
+      // Slots below a promised mark are not in the promises: they are fetched first, as chosen.
       this.#catchUp.fetch(holder, nowMs, this.#acceptor, out);
       return undefined;
     }

@@ -1,4 +1,4 @@
-/** When a replica without a leader becomes a candidate: a random time, so that few do at once (T28). */
+/** When a replica without a leader becomes a candidate: a random time, so that few do at once. */
 import type { Timing } from './timing.ts';
 
 export class ElectionTimer {

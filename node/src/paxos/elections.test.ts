@@ -16,12 +16,12 @@ import { TIMING } from './timing.ts';
 
 // --- Ballots and elections ----------------------------------------------------------------------
 
-test('a ballot is above everything that was promised before a restart (T11)', () => {
+test('a ballot is above everything that was promised before a restart', () => {
   const replica = new CoreUnderTest(A, restored({ promised: ballot(7, A) }));
   assert.deepEqual(prepare(replica, [B]), ballot(8, A));
 });
 
-test('a ballot is above every round that was heard of since (T11, T28)', () => {
+test('a ballot is above every round that was heard of since', () => {
   const replica = new CoreUnderTest(A, restored({ promised: ballot(1, A) }));
   const preVote = ofKind(replica.tick(700).messages, 'preVote')[0]?.message;
   assert.ok(preVote);
@@ -34,7 +34,7 @@ test('a ballot is above every round that was heard of since (T11, T28)', () => {
   assert.deepEqual(ofKind(replica.tick(700).messages, 'preVote')[0]?.message.ballot, ballot(42, A));
 });
 
-test('a candidate that is refused waits for a whole timeout before it asks again (T28)', () => {
+test('a candidate that is refused waits for a whole timeout before it asks again', () => {
   const replica = new CoreUnderTest(A, restored({ promised: ballot(1, C) }));
   const own = prepare(replica, [B]);
   replica.hear(B, { kind: 'refuse', refused: own, promised: ballot(9, C) });
@@ -62,7 +62,7 @@ test('in a new cluster a candidate goes on preparing while its disk is slow', ()
   assert.equal(replica.core.role, 'leader');
 });
 
-test('a replica that hears a leader grants no pre-vote, and neither does the leader (T32)', () => {
+test('a replica that hears a leader grants no pre-vote, and neither does the leader', () => {
   const follower = new CoreUnderTest(B, restored());
   follower.hear(A, heartbeat(1, A));
   follower.tick(TIMING.electionMinMs - 100);
@@ -77,7 +77,7 @@ test('a replica that hears a leader grants no pre-vote, and neither does the lea
   assert.equal(ofKind(leader.hear(C, high).messages, 'preVoteReply')[0]?.message.granted, false);
 });
 
-test('a replica that is heard and hears nothing never raises its ballot (T33)', () => {
+test('a replica that is heard and hears nothing never raises its ballot', () => {
   const replica = new CoreUnderTest(C, restored({ promised: ballot(3, A) }));
   const step = replica.tick(20_000);
   assert.ok(ofKind(step.messages, 'preVote').length > 10);
@@ -97,7 +97,7 @@ test('a learner asks for no pre-votes, and an unjoined replica promises nothing'
   );
 });
 
-test('only answers to this very ballot count, and each sender once (T13)', () => {
+test('only answers to this very ballot count, and each sender once', () => {
   const replica = new CoreUnderTest(
     A,
     restored({
@@ -116,7 +116,7 @@ test('only answers to this very ballot count, and each sender once (T13)', () =>
   assert.equal(replica.core.role, 'leader');
 });
 
-test('answers to an earlier preVote do not count for a later one (T13)', () => {
+test('answers to an earlier preVote do not count for a later one', () => {
   const replica = new CoreUnderTest(A, restored({ promised: ballot(1, A) }));
   const first = ofKind(replica.tick(650).messages, 'preVote')[0]?.message.ballot;
   assert.ok(first);
@@ -126,7 +126,7 @@ test('answers to an earlier preVote do not count for a later one (T13)', () => {
   assert.deepEqual(replica.hear(B, late).writes, []);
 });
 
-test('a candidate below a promised mark fetches what is chosen before it proposes anything (T5)', () => {
+test('a candidate below a promised mark fetches what is chosen before it proposes anything', () => {
   const replica = new CoreUnderTest(A, restored({ promised: ballot(1, B) }));
   const own = prepare(replica, [B]);
   const old = ballot(1, B);
@@ -153,7 +153,7 @@ test('a candidate below a promised mark fetches what is chosen before it propose
   );
 });
 
-test('what phase 1 finds is proposed again in the new ballot, with the value untouched (T8)', () => {
+test('what phase 1 finds is proposed again in the new ballot, with the value untouched', () => {
   const replica = new CoreUnderTest(A, restored({ promised: ballot(1, B) }));
   const own = prepare(replica, [B]);
   const found = entry(2, ballot(1, B));
@@ -190,7 +190,7 @@ test('a leader takes no notice of catch-up that comes too late', () => {
 
 // --- Stepping down ------------------------------------------------------------------------------
 
-test('a leader that hears of no quorum steps down (T32)', () => {
+test('a leader that hears of no quorum steps down', () => {
   const replica = new CoreUnderTest(A, restored());
   lead(replica);
   replica.tick(TIMING.electionMaxMs);
@@ -209,7 +209,7 @@ test('a leader that hears of a quorum stays, whatever the others do', () => {
   assert.equal(replica.core.role, 'leader');
 });
 
-test('a leader whose own disk stalls steps down, even while the others choose without it (T34)', () => {
+test('a leader whose own disk stalls steps down, even while the others choose without it', () => {
   const replica = new CoreUnderTest(A, restored());
   const own = lead(replica);
   replica.propose('opening');
@@ -246,7 +246,7 @@ test('a leader whose disk is done with everything stays, idle or not', () => {
   assert.equal(replica.core.role, 'leader');
 });
 
-test('a leader whose process stood still steps down before it does anything else (T35)', () => {
+test('a leader whose process stood still steps down before it does anything else', () => {
   const replica = new CoreUnderTest(A, restored());
   lead(replica);
   replica.read(1);
@@ -256,14 +256,14 @@ test('a leader whose process stood still steps down before it does anything else
   assert.deepEqual(step.reads, [{ id: 1, index: 0 }]);
 });
 
-test('a follower whose process stood still does not campaign at once (T35)', () => {
+test('a follower whose process stood still does not campaign at once', () => {
   const replica = new CoreUnderTest(B, restored({ promised: ballot(1, A) }));
   replica.hear(A, heartbeat(1, A));
   assert.deepEqual(replica.tick(5_000, 5_000).messages, []);
   assert.deepEqual(replica.tick(TIMING.electionMinMs - 50).messages, []);
 });
 
-test('a removed candidate gets no promise; an unknown one does, as it may have been promoted (T47)', () => {
+test('a removed candidate gets no promise; an unknown one does, as it may have been promoted', () => {
   const active = { from: 2, configuration: configuration([A, B], 4, [], [C]) };
   const voter = new CoreUnderTest(A, restored({ configurations: [active], chosen: 9 }));
   const preVote = { kind: 'preVote', ballot: ballot(2, C) } as const;

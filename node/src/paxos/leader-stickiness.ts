@@ -17,7 +17,7 @@ export class LeaderStickiness {
     this.#lease = new LeaseGrant(timing.leaseMs);
   }
 
-  /** The process has started, with a promise on its disk: what it had granted it does not know (T30). */
+  /** The process has started, with a promise on its disk: what it had granted it does not know. */
   start(nowMs: number, promised: Ballot): void {
     if (promised.round > 0) this.#lease.waitOnce(nowMs);
   }
@@ -46,7 +46,7 @@ export class LeaderStickiness {
     return this.#lease.untilMs;
   }
 
-  /** True while no other replica should campaign, because the leader was heard lately (T32) or has a lease. */
+  /** True while no other replica should campaign, because the leader was heard lately or has a lease. */
   discourages(nowMs: number): boolean {
     return nowMs - this.#heardAtMs < this.#timing.electionMinMs || this.#lease.holds(nowMs);
   }

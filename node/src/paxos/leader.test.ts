@@ -40,7 +40,7 @@ function leaderOfThree(): { replica: CoreUnderTest; own: Ballot } {
 
 // --- Votes --------------------------------------------------------------------------------------
 
-test("a leader's own vote counts only when its own disk has it (T4)", () => {
+test("a leader's own vote counts only when its own disk has it", () => {
   const { replica, own } = leaderOfThree();
   const step = replica.propose('x');
   assert.deepEqual(slotsTo(step, B), [2]);
@@ -58,7 +58,7 @@ test('a quorum of followers chooses without the leader', () => {
   assert.equal(replica.core.chosen, 2);
 });
 
-test('a repeated vote counts once, and one of another ballot or of an unknown replica does not count (T13)', () => {
+test('a repeated vote counts once, and one of another ballot or of an unknown replica does not count', () => {
   const replica = new CoreUnderTest(
     A,
     restored({ configurations: [{ from: 2, configuration: configuration([A, B, C, D, 5]) }] }),
@@ -231,7 +231,7 @@ test('an urgent choice is announced at once, another with the next accept or tic
 
 // --- Reads --------------------------------------------------------------------------------------
 
-test('a new leader reads nothing before a value of its own ballot is chosen (T9)', () => {
+test('a new leader reads nothing before a value of its own ballot is chosen', () => {
   const old = ballot(1, B);
   const replica = new CoreUnderTest(A, restored({ promised: old }));
   const own = prepare(replica, [B]);
@@ -248,7 +248,7 @@ test('a new leader reads nothing before a value of its own ballot is chosen (T9)
   assert.deepEqual(replica.hear(B, reply(own, 3, round)).reads, [{ id: 1, index: 3 }]);
 });
 
-test('an answer to a round that began before the read came is of no use to it (T31)', () => {
+test('an answer to a round that began before the read came is of no use to it', () => {
   const { replica, own } = leaderOfThree();
   replica.propose('opening');
   replica.persist();

@@ -50,7 +50,7 @@ export class Leader {
   #recovered: Value[];
   /** The last slot proposed. */
   #last: Slot;
-  /** The slot of the first value of this leadership's own: reads wait until it is chosen (T9). */
+  /** The slot of the first value of this leadership's own: reads wait until it is chosen. */
   #barrier: Slot = 0;
   #round = 0;
   #announced: Slot = 0;
@@ -131,8 +131,7 @@ export class Leader {
   }
 
   /**
-   * True when a change of members may begin: no other one is under way, and this leader has chosen a slot
-   * (T45).
+   * True when a change of members may begin: no other one is under way, and this leader has chosen a slot.
    */
   get mayConfigure(): boolean {
     return this.roomToPropose && this.barrierChosen && !this.changeUnderWay;
@@ -151,7 +150,7 @@ export class Leader {
     return this.#stream.progress.get(id);
   }
 
-  /** Re-proposes what phase 1 found, as far as the window allows, in this ballot (T8). */
+  /** Re-proposes what phase 1 found, as far as the window allows, in this ballot. */
   proposeRecovered(nowMs: number, out: StepBuilder): void {
     while (this.#recovered.length > 0 && this.#roomInWindow()) {
       const value = this.#recovered.shift();
@@ -239,7 +238,7 @@ export class Leader {
     out.send(from, { kind: 'readIndexReply', id, index: this.#acceptor.chosen });
   }
 
-  /** Starts a quorum round for the reads that have gathered, unless one is under way (T31). */
+  /** Starts a quorum round for the reads that have gathered, unless one is under way. */
   startReadRound(nowMs: number, out: StepBuilder): void {
     if (!this.barrierChosen || !this.reads.wantsRound) return;
     if (this.#leaseIsValid(nowMs)) {
@@ -296,7 +295,7 @@ export class Leader {
     return quorumHeardAtMs(configuration, this.#self, this.#stream.progress, nowMs);
   }
 
-  /** True while a quorum has answered lately, no newer ballot is known, and the own disk keeps up (T34). */
+  /** True while a quorum has answered lately, no newer ballot is known, and the own disk keeps up. */
   isHealthy(nowMs: number): boolean {
     const patienceMs = this.#timing.electionMaxMs;
     const heard = heardSince(this.#self, this.#stream.progress, nowMs - patienceMs);
@@ -412,7 +411,7 @@ export class Leader {
     out.send(transfer.to, { kind: 'campaignNow', ballot: this.ballot });
   }
 
-  /** A leader that is no voter any more transfers leadership (T50). */
+  /** A leader that is no voter any more transfers leadership. */
   #transferIfRemoved(nowMs: number, out: StepBuilder): void {
     const configuration = this.#acceptor.configurations.at(this.#acceptor.chosen + 1);
     if (this.#transfer !== undefined || !this.mayTransfer) return;
@@ -474,7 +473,7 @@ export class Leader {
 
 /**
  * A replica's message to itself. It leaves when everything written so far is on disk, and comes back as an event: so its own
- * vote counts no sooner than the votes of others, and no promise is sent before it is durable (T1, T4).
+ * vote counts no sooner than the votes of others, and no promise is sent before it is durable.
  */
 export function ownVote(ballot: Ballot, mark: Slot): Accepted {
   // The own clock needs no message.

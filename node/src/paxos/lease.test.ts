@@ -1,4 +1,4 @@
-/** Leases: who may promise what, and when a leader may read without asking (T29, T30). */
+/** Leases: who may promise what, and when a leader may read without asking. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Ballot, BALLOT_NONE } from './ballot.ts';
@@ -193,7 +193,7 @@ test('a lease does not bind against the transfer target of its own leader, but a
   assert.equal(promises(granting(), prepareOf(HIGHER, LEADER)), true);
 });
 
-test('a replica that has just started waits one lease: what it granted it does not know (T30)', () => {
+test('a replica that has just started waits one lease: what it granted it does not know', () => {
   const replica = new CoreUnderTest(B, restored({ promised: LEADER }));
   assert.equal(promises(replica, prepareOf(HIGHER)), false);
   replica.tick(TIMING.leaseMs);

@@ -1,5 +1,5 @@
 /**
- * The leader's lease, with which it answers reads without a round (T29, T30). It rests on promises of the
+ * The leader's lease, with which it answers reads without a round. It rests on promises of the
  * acceptors: one that answers a heartbeat with a lease promises nothing to other replicas, and grants no
  * pre-votes, for that time after it *received* the heartbeat. The leader counts from when it *sent* the
  * heartbeat, which is earlier, and uses only a part of the time, because clocks differ. While a quorum keeps
@@ -85,7 +85,7 @@ export class LeaseGrant {
     this.#durationMsMax = durationMsMax;
   }
 
-  /** What was granted before a restart is forgotten: it may have been a whole lease, a moment ago (T30). */
+  /** What was granted before a restart is forgotten: it may have been a whole lease, a moment ago. */
   waitOnce(nowMs: number): void {
     this.#untilMs = nowMs + this.#durationMsMax;
   }

@@ -93,7 +93,7 @@ test('one change at a time: the next one waits until the first needs its predece
   assert.equal(leadership.mayConfigure, true);
 });
 
-test('a leader changes nothing before its own ballot has chosen (T45)', () => {
+test('a leader changes nothing before its own ballot has chosen', () => {
   const replica = new CoreUnderTest(A, restored({ configurations: [{ from: 2, configuration: THREE }] }));
   lead(replica);
   assert.throws(() => replica.step({ kind: 'configure', configuration: THREE }), /OneChange/);

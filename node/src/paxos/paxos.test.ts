@@ -8,7 +8,7 @@ import { TIMING } from './timing.ts';
 
 // --- Promises ---------------------------------------------------------------------------------
 
-test('a promise is spoken only after it is durable (T1)', () => {
+test('a promise is spoken only after it is durable', () => {
   const replica = new CoreUnderTest(B, restored());
   const step = replica.hear(A, { kind: 'prepare', ballot: ballot(1, A), first: 2, handedOver: BALLOT_NONE });
   assert.deepEqual(step.messages, []);
@@ -19,7 +19,7 @@ test('a promise is spoken only after it is durable (T1)', () => {
   );
 });
 
-test('the answer to a heartbeat waits as long as the promise is not durable (T1)', () => {
+test('the answer to a heartbeat waits as long as the promise is not durable', () => {
   const replica = new CoreUnderTest(B, restored());
   const first = replica.hear(A, heartbeat(1, A));
   assert.deepEqual(first.messages, []);
@@ -31,7 +31,7 @@ test('the answer to a heartbeat waits as long as the promise is not durable (T1)
   assert.equal(ofKind(third.messages, 'heartbeatReply').length, 1);
 });
 
-test('the answer to a heartbeat, which waits for no disk, tells of no vote that is not on it (T1)', () => {
+test('the answer to a heartbeat, which waits for no disk, tells of no vote that is not on it', () => {
   const replica = new CoreUnderTest(B, restored({ promised: ballot(1, A) }));
   const entries = [entry(2, ballot(1, A))];
   replica.hear(A, { kind: 'accept', ballot: ballot(1, A), from: 2, chosen: 1, entries });
@@ -41,7 +41,7 @@ test('the answer to a heartbeat, which waits for no disk, tells of no vote that 
   assert.equal(markTold(), 2);
 });
 
-test("a candidate's own ballot is durable before its first prepare leaves (T11)", () => {
+test("a candidate's own ballot is durable before its first prepare leaves", () => {
   const replica = new CoreUnderTest(A, restored());
   const preVote = ofKind(replica.tick(100).messages, 'preVote')[0]?.message;
   assert.ok(preVote);
@@ -77,7 +77,7 @@ test('a lower ballot is refused with the one that is promised, and only once tha
   }
 });
 
-test('an accept of a ballot above the promised one raises the promise, on disk before the entry (T12)', () => {
+test('an accept of a ballot above the promised one raises the promise, on disk before the entry', () => {
   const replica = new CoreUnderTest(C, restored({ promised: ballot(1, A) }));
   const accepted = entry(2, ballot(2, B));
   const step = replica.hear(B, {
@@ -101,7 +101,7 @@ test('an accept of a ballot above the promised one raises the promise, on disk b
   );
 });
 
-test('what catch-up brings does not lower the promise (T10)', () => {
+test('what catch-up brings does not lower the promise', () => {
   const replica = new CoreUnderTest(C, restored({ promised: ballot(9, A) }));
   replica.hear(B, { kind: 'chosen', entries: [entry(2, ballot(3, B)), entry(3, ballot(3, B))] });
   assert.equal(replica.core.chosen, 3);
@@ -122,7 +122,7 @@ test('an entry on disk above the promise, left by a catch-up whose hint was lost
 
 // --- Following ----------------------------------------------------------------------------------
 
-test('a chosen mark says nothing about what was accepted in another ballot (T15, T16)', () => {
+test('a chosen mark says nothing about what was accepted in another ballot', () => {
   const old = ballot(1, A);
   const replica = new CoreUnderTest(C, restored({ promised: old, entries: [entry(2, old), entry(3, old)] }));
   assert.equal(replica.core.acceptedThrough, 3);
@@ -191,7 +191,7 @@ test('an unjoined replica asks its peers, and joins with the first configuration
 
 // --- Reads --------------------------------------------------------------------------------------
 
-test('a follower asks its leader for an index, and answers only to an id that it has asked with (T31)', () => {
+test('a follower asks its leader for an index, and answers only to an id that it has asked with', () => {
   const replica = new CoreUnderTest(B, restored());
   replica.hear(A, heartbeat(1, A));
   assert.deepEqual(replica.read(7).messages, [

@@ -62,7 +62,7 @@ export class Paxos {
   #clockMs = 0;
   #started = false;
   readonly #linked = new Set<ReplicaId>();
-  /** The highest round seen anywhere: the next ballot of this replica goes above it (T11). */
+  /** The highest round seen anywhere: the next ballot of this replica goes above it. */
   #roundSeen: number;
 
   constructor(options: PaxosOptions, restored: Restored) {
@@ -218,7 +218,7 @@ export class Paxos {
       this.#delayElection();
     }
     if (!stalled) return;
-    // Another replica may lead since the process was paused: it asks before it goes on (T35).
+    // Another replica may lead since the process was paused: it asks before it goes on.
     return this.#role.kind === 'leading' ? this.#follow(undefined, out) : this.#delayElection();
   }
 
@@ -333,7 +333,7 @@ export class Paxos {
     return { round: Math.max(this.#roundSeen, this.#acceptor.promised.round) + 1, replica: this.#self };
   }
 
-  /** Grants a pre-vote only if this replica, too, has lost the leader (T32). */
+  /** Grants a pre-vote only if this replica, too, has lost the leader. */
   #onPreVote(from: ReplicaId, ballot: Ballot, out: StepBuilder): void {
     const granted =
       this.#role.kind !== 'leading' &&
@@ -368,7 +368,7 @@ export class Paxos {
 
   #prepare(ballot: Ballot, handedOver: Ballot, out: StepBuilder): void {
     this.#roundSeen = ballot.round;
-    // The candidate's own promise makes the ballot durable before the first prepare leaves (T11).
+    // The candidate's own promise makes the ballot durable before the first prepare leaves.
     this.#promise(ballot, out);
     this.#delayElection();
     this.#role = this.#campaign.prepare(ballot, handedOver, this.#nowMs, out);
@@ -448,7 +448,7 @@ export class Paxos {
     else out.sendAfterSync(from, reply);
   }
 
-  /** True when `ballot` may speak to this replica as its leader's; raises the promise if it must (T12). */
+  /** True when `ballot` may speak to this replica as its leader's; raises the promise if it must. */
   #hear(from: ReplicaId, ballot: Ballot, out: StepBuilder): boolean {
     const order = compareBallots(ballot, this.#acceptor.promised);
     if (order < 0) {

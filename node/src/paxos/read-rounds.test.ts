@@ -6,7 +6,7 @@ import { ReadRounds } from './read-rounds.ts';
 import { StepBuilder } from './step.ts';
 import { B } from './testing/members.ts';
 
-test('a round answers the reads that came before it began, and no other (T31)', () => {
+test('a round answers the reads that came before it began, and no other', () => {
   const rounds = new ReadRounds();
   rounds.add(1, undefined);
   rounds.begin(5, 10);

@@ -4,7 +4,7 @@ export interface Timing {
   readonly heartbeatMs: number;
   /**
    * A follower that has heard no leader for a random time between these two becomes a candidate. The spread
-   * keeps two candidates from interrupting each other (T28). The lower bound is several heartbeats, so that one
+   * keeps two candidates from interrupting each other. The lower bound is several heartbeats, so that one
    * lost frame or one pause of the garbage collector causes no election.
    */
   readonly electionMinMs: number;

@@ -1,4 +1,7 @@
-/** What all connections of one port share. Types only: connections and commands import this file, and it imports neither. */
+/**
+ * The state that all connections of one port share. This file holds only types, so that connections and
+ * commands can import it without a cycle.
+ */
 import type { SecretFile } from '../auth/secret-file.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
@@ -16,7 +19,7 @@ export interface Statistics {
   connectionsReceived: number;
   connectionsRejected: number;
   commandsProcessed: number;
-  /** How many wait for an element now. */
+  /** The number of clients that are currently blocked. */
   blockedClients: number;
 }
 

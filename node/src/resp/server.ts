@@ -5,7 +5,7 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import { createServer as createSecureServer } from 'node:tls';
 import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
-import { ConnectionPlaces } from '../net/connection-limits.ts';
+import { ConnectionLimiter } from '../net/connection-limits.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { Tls } from '../tls/tls.ts';
@@ -30,8 +30,8 @@ const TLS_REQUIRED = '-ERR this port speaks TLS: connect with TLS, as redis-cli 
 const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 
 /**
- * The last id that a client of any port has got. Each process begins elsewhere: behind a load balancer, `REDIRECT` and `CLIENT KILL` may name a
- * client of another replica.
+ * The last client id assigned on any port. Each process starts at a random id, because behind a load balancer
+ * `REDIRECT` and `CLIENT KILL` may name a client of another replica.
  */
 let lastClientId = randomInt(2 ** 20, 2 ** 30);
 
@@ -44,10 +44,10 @@ export interface RespServerOptions {
   readonly observer: Observer | undefined;
   /** Shared by all Redis ports; by default this port has its own. */
   readonly memory?: ClientMemory;
-  /** Likewise. */
+  /** Shared by all Redis ports, like `memory`. */
   readonly diagnostics?: Diagnostics;
-  /** The connections that all ports for clients may have together; unlimited by default. */
-  readonly places?: ConnectionPlaces;
+  /** Limits the connections of all client ports together. By default there is no limit. */
+  readonly limiter?: ConnectionLimiter;
   readonly loadBalancer?: LoadBalancer | undefined;
   readonly listenHost: string;
   /** 0 lets the kernel choose. */
@@ -95,11 +95,11 @@ export class RespServer implements ServerContext {
     this.passwords = options.passwords;
     this.passwords?.onChange((current) => this.#closeRevokedClients(current));
     this.replica.definitions.onChange('user', () => this.#reviewAccess());
-    const { places = new ConnectionPlaces(), tls } = options;
-    this.clientsMax = Math.min(CLIENTS_MAX, places.max);
+    const { limiter = new ConnectionLimiter(), tls } = options;
+    this.clientsMax = Math.min(CLIENTS_MAX, limiter.max);
     this.unauthenticated = new UnauthenticatedClients(this.clientsMax);
     this.#server = this.#makeServer(tls);
-    places.guard(this.#server, {
+    limiter.guard(this.#server, {
       callers: 'Redis clients',
       max: CLIENTS_MAX,
       refusal: tls === undefined ? TOO_MANY_CLIENTS : undefined,
@@ -118,7 +118,8 @@ export class RespServer implements ServerContext {
     this.#server.listen({ host: listenHost, port: listenPort, backlog: BACKLOG }, () => {
       this.port = (this.#server.address() as AddressInfo).port;
       this.#server.off('error', failed);
-      // Later errors are about single connections, such as one for which no file descriptor is left: the others go on.
+      // Later errors concern single connections, for example when file descriptors run out. The server keeps
+      // running.
       this.#server.on('error', (error) => {
         this.observer?.({
           kind: 'notice',
@@ -131,8 +132,8 @@ export class RespServer implements ServerContext {
   }
 
   /**
-   * Accepts no more connections, and closes those that are open when their replies are sent (see `Linger`), at the latest after
-   * `CLOSE_TIMEOUT_MS`; then calls `done`. The replica refuses new requests by now.
+   * Stops accepting connections and closes the open ones once their replies are sent (see `Linger`), or after
+   * `CLOSE_TIMEOUT_MS` at the latest. Then calls `done`. The replica must already be refusing new requests.
    */
   close(done: () => void): void {
     const sweep = setInterval(() => {
@@ -151,7 +152,7 @@ export class RespServer implements ServerContext {
 
   #makeServer(tls: Tls | undefined): Server {
     const sockets = {
-      // A client may close its side right behind its last requests, and still wait for the replies.
+      // A client may half-close the connection after its last request and still wait for the replies.
       allowHalfOpen: true,
       noDelay: true,
       keepAlive: true,
@@ -164,7 +165,9 @@ export class RespServer implements ServerContext {
     return server;
   }
 
-  /** Closes the connections whose client has given a password that is no longer valid. Clients with a new one connect again. */
+  /**
+   * Closes the connections that authenticated with a revoked password. Clients that know a new one reconnect.
+   */
   #closeRevokedClients(current: readonly Secret[]): void {
     let closed = 0;
     for (const connection of this.clients.values()) {
@@ -219,7 +222,7 @@ export class RespServer implements ServerContext {
       (due[next] as Connection).work();
       next += 1;
     }
-    // Connections that were added meanwhile come after those that are left.
+    // Connections that were scheduled in the meantime run after the remaining ones.
     this.#due = due.slice(next);
     if (this.#due.length > 0) setImmediate(this.#workDue);
   };

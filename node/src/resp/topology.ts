@@ -15,7 +15,7 @@ const NO_LEADER = new ErrorReply(
   'CLUSTERDOWN The cluster is down: no leader is known; this request was not executed, try again',
 );
 
-/** Redis Cluster names nodes by forty hexadecimal digits: the replica's id with zeros before it. */
+/** Redis Cluster node ids have forty hexadecimal digits, so the replica's id is padded with zeros. */
 export function nodeId(replica: ReplicaId): string {
   return replicaText(replica).padStart(NODE_ID_DIGITS, '0');
 }
@@ -27,7 +27,7 @@ export function leaderOf(status: ReplicaStatus): PeerStatus | undefined {
     : status.members.find((member) => member.id === status.leader);
 }
 
-/** Whether clients may be sent to this member: nothing says that it is down. */
+/** Whether clients may be sent to this member, which is the case unless it is known to be down. */
 export function isHealthy(status: ReplicaStatus, member: PeerStatus): boolean {
   // Only a leader has links to all members, so only a leader knows which are down.
   return member.connected || member.id === status.id || status.role !== 'leader';
@@ -36,7 +36,7 @@ export function isHealthy(status: ReplicaStatus, member: PeerStatus): boolean {
 /** One address that leads to the cluster port of any replica. */
 export type LoadBalancer = Pick<PeerStatus['addresses'], 'host' | 'clusterPort'>;
 
-/** The same at all replicas: to clients, the node behind a load balancer never changes. */
+/** All replicas use this id, so that clients always see the same node behind a load balancer. */
 const BALANCED_ID = 1 as ReplicaId;
 
 export class Topology {
@@ -50,7 +50,7 @@ export class Topology {
     this.#replica = replica;
   }
 
-  /** The present status; making it costs more than a small command. */
+  /** Builds the current status, which costs more than a small command. */
   status(): ReplicaStatus {
     return this.#replica.status();
   }

@@ -2,7 +2,7 @@
 import { Corruption, NodeError } from '../errors.ts';
 
 /**
- * A write or sync failed. The pages' state is unknown from here on (T3): nothing is retried and
+ * A write or sync failed. The pages' state is unknown from here on: nothing is retried and
  * nothing is acknowledged any more, the process has to end.
  */
 export class DiskFailure extends NodeError {

@@ -5,7 +5,7 @@
  *
  * Before anything is believed, the last batch is written again, zeros over what is torn, and both are synced:
  * the last process may have ended between a write and its sync, or because a sync failed. Then the pages in
- * memory, which are what was read, are not known to be what is on disk, nor that they still will be (T3).
+ * memory, which are what was read, are not known to be what is on disk, nor that they still will be.
  */
 import { decodeRecord, type LogRecord, type Trimmed } from '../codec/wal-record.ts';
 import { NodeError } from '../errors.ts';

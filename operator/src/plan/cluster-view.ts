@@ -63,12 +63,12 @@ export function quorumOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
 
-/** Safety rule 8 for a restart: without this voter, a quorum has caught up. */
+/** A restart is safe only if a quorum has caught up without this voter. */
 export function mayRestart(view: ClusterView, id: string): boolean {
   return caughtUpWithout(view, id) >= quorumOf(view.voters.length);
 }
 
-/** Safety rule 8 for a removal: of the remaining voters, a quorum has caught up. */
+/** A removal is safe only if a quorum of the remaining voters has caught up. */
 export function mayRemove(view: ClusterView, id: string): boolean {
   const remaining = view.voters.filter((voter) => voter.id !== id).length;
   return remaining > 0 && caughtUpWithout(view, id) >= quorumOf(remaining);

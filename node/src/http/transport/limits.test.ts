@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { test } from 'node:test';
-import { ConnectionPlaces } from '../../net/connection-limits.ts';
+import { ConnectionLimiter } from '../../net/connection-limits.ts';
 import { BODY_BYTES_MAX } from './body.ts';
 import { KEY_BYTES_MAX } from '../keys/key.ts';
 import { httpServerFor, listening, runHttpServer } from '../testing/running-server.ts';
@@ -134,7 +134,7 @@ test('while too many responses are unread, requests get 503, but an EventSource 
 });
 
 test('a connection over the limit gets 503; an EventSource is disconnected, after which it retries', async (t) => {
-  const replica = httpServerFor(new StoreReplica('later'), { places: new ConnectionPlaces(0) });
+  const replica = httpServerFor(new StoreReplica('later'), { limiter: new ConnectionLimiter(0) });
   const port = await listening(replica);
   t.after(() => new Promise<void>((resolve) => replica.close(resolve)));
   const head = 'GET /v1/watch?key=k HTTP/1.1\r\nHost: x\r\n';

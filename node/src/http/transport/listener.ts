@@ -5,7 +5,7 @@
 import { createServer, type IncomingMessage, type Server, ServerResponse, STATUS_CODES } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
-import { ConnectionPlaces } from '../../net/connection-limits.ts';
+import { ConnectionLimiter } from '../../net/connection-limits.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { Callers, Tls } from '../../tls/tls.ts';
 import { problemBody } from './problem.ts';
@@ -68,7 +68,7 @@ export interface ListenerOptions {
   /** Undefined: no TLS. */
   readonly secure: SecurePort | undefined;
   /** Where its connections take their places: a process may have fewer than this port would take. */
-  readonly places?: ConnectionPlaces | undefined;
+  readonly limiter?: ConnectionLimiter | undefined;
   /** WebSockets may begin here only; elsewhere such a request is one like any other. */
   readonly upgradePath?: string;
   /** Targets of requests that are answered before others. */
@@ -114,8 +114,8 @@ export class HttpListener {
       turns.take(request, response);
     });
     this.#server.on('clientError', (error, socket) => this.#refuse(error, socket as Socket));
-    const { places = new ConnectionPlaces(), secure } = options;
-    places.guard(this.#server, {
+    const { limiter = new ConnectionLimiter(), secure } = options;
+    limiter.guard(this.#server, {
       callers: `${server} connections`,
       max: CONNECTIONS_MAX,
       refusal: secure === undefined ? refusalWhenFull : undefined,

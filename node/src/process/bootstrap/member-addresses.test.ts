@@ -45,7 +45,7 @@ function changes(
       if (process === undefined) done(new Error('nobody'), undefined);
       else done(undefined, { sender: OTHER as ReplicaId, process } as Hello);
     },
-    isAnswered: (host, port, done) => done(peerText({ host, peerPort: port }) in answering),
+    acceptsConnections: (host, port, done) => done(peerText({ host, peerPort: port }) in answering),
     redirect: () => {},
     move: (id, addresses) => moves.push(`${id} to ${peerText(addresses)} redis ${addresses.redisPort}`),
     observe: (event) => {

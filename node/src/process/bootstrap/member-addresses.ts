@@ -35,7 +35,7 @@ export interface MemberAddressesOptions {
     done: (error: Error | undefined, hello: Hello | undefined) => void,
   ) => void;
   /** Whether a connection can be opened. */
-  readonly isAnswered: (host: string, port: number, done: (isSo: boolean) => void) => void;
+  readonly acceptsConnections: (host: string, port: number, done: (isSo: boolean) => void) => void;
   readonly redirect: (peer: ReplicaId, target: PeerAddress) => void;
   readonly move: (id: ReplicaId, addresses: Addresses) => void;
   readonly observe: Observer;
@@ -136,7 +136,7 @@ export class MemberAddresses {
     let open = mapped.length;
     let isAlias = open > 0;
     for (const name of mapped) {
-      this.#options.isAnswered(host, known[name], (isSo) => {
+      this.#options.acceptsConnections(host, known[name], (isSo) => {
         isAlias &&= isSo;
         open -= 1;
         if (open === 0) done(isAlias);

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import type { TestContext } from 'node:test';
 import { Redis } from 'ioredis';
 import { secretsOf } from '../../auth/testing/secret-files.ts';
-import { ConnectionPlaces } from '../../net/connection-limits.ts';
+import { ConnectionLimiter } from '../../net/connection-limits.ts';
 import type { ReplicaEvent } from '../../events/replica-events.ts';
 import { UNAUTHENTICATED_MS_MAX } from '../limits.ts';
 import { RawClient, request } from '../testing/raw-client.ts';
@@ -137,8 +137,11 @@ test('a client that gives no password in time is disconnected, and RESET starts 
 });
 
 test('many clients without a password leave room for others: the oldest is disconnected', async (t) => {
-  const places = new ConnectionPlaces(100);
-  const server = await runServer(t, new StoreReplica(), { passwords: secretsOf(t, [PASSWORD]).file, places });
+  const limiter = new ConnectionLimiter(100);
+  const server = await runServer(t, new StoreReplica(), {
+    passwords: secretsOf(t, [PASSWORD]).file,
+    limiter,
+  });
   const client = await RawClient.open(server.port);
   await client.ask(request('AUTH', PASSWORD), '+OK\r\n');
   const crowd: RawClient[] = [];

@@ -1,6 +1,7 @@
 /**
- * What one connection may do. Requests are judged by the users that this replica has applied. Before it refuses one, or answers one
- * about users, it catches up with the cluster; what it lets pass is judged again where it takes effect (`ReplicaAsUser`).
+ * Access control for one connection. Requests are checked against the users that this replica has applied.
+ * Before the replica denies a request, or answers a request about users, it catches up with the cluster. A
+ * request that passes is checked again where it takes effect (see `ReplicaAsUser`).
  */
 import { authenticate, type ClientLogin } from '../../auth/passwords.ts';
 import { catchUp, ReplicaAsUser, type RequestTarget } from '../../auth/replica-as-user.ts';
@@ -23,18 +24,18 @@ import type { Transaction } from '../dispatch/transaction.ts';
 const SHOWS_USERS: ReadonlySet<string> = new Set(['acl|list', 'acl|users', 'acl|getuser', 'acl|dryrun']);
 
 export class ClientAccess {
-  /** False for `default` while it may do everything: then only `guarded` commands need `judge`. */
+  /** False for `default` while that user may do everything. Only `guarded` commands need `judge` then. */
   needsChecks = false;
   /** Where the requests of this client go. */
   replica: RequestTarget;
-  /** The present request waits for that. */
+  /** True while the current request waits for the replica to catch up with the cluster. */
   isCatchingUp = false;
   readonly #connection: DispatcherOwner;
   readonly #server: ServerContext;
   readonly #parser: RequestParser;
   readonly #replies: ReplyQueue;
   readonly #transaction: Transaction;
-  /** One round serves all requests that had arrived when it began. */
+  /** The last catch-up. It covers all requests that had arrived when it began. */
   #caughtUp: { readonly arrivedMs: number; readonly failure: Failure | undefined } | undefined;
   #changesOwnUser = false;
   #wasReady = false;
@@ -57,19 +58,19 @@ export class ClientAccess {
 
   logIn(login: ClientLogin): void {
     this.#server.unauthenticated.admit(this.#connection, this.#parser);
-    this.#become(login);
+    this.#setLogin(login);
   }
 
-  /** The client is as a new one. */
+  /** Returns the client to the authentication state of a new connection. */
   logOut(): void {
     const { replica, passwords, unauthenticated } = this.#server;
     if (authenticate(usersOf(replica), passwords, DEFAULT_USER, undefined) !== undefined)
       return this.logIn(ANONYMOUS);
-    this.#become(ANONYMOUS);
+    this.#setLogin(ANONYMOUS);
     unauthenticated.requirePassword(this.#connection, this.#parser);
   }
 
-  #become(login: ClientLogin): void {
+  #setLogin(login: ClientLogin): void {
     const { replica } = this.#server;
     this.#connection.client.login = login;
     this.needsChecks = usersOf(replica).needsChecks(login);
@@ -78,7 +79,10 @@ export class ClientAccess {
       : replica;
   }
 
-  /** Undefined if the request may go on; `later` if it must be judged again when `isCatchingUp` is over. */
+  /**
+   * Returns undefined if the request may proceed, and `later` if it must be checked again once `isCatchingUp`
+   * is false.
+   */
   judge(
     entry: CommandEntry,
     args: readonly string[],
@@ -105,7 +109,10 @@ export class ClientAccess {
     return usersOf(this.#server.replica).denialOf(this.#connection.client.login, requests);
   }
 
-  /** Whether the request needs the newest users. What is only `wanted` is answered without them when there is no quorum. */
+  /**
+   * Whether the request needs up-to-date users. If they are only `wanted`, the request is still answered when
+   * there is no quorum.
+   */
   #needOfUsers({ name, open }: CommandEntry, args: readonly string[]): 'required' | 'wanted' | false {
     const { replica, passwords } = this.#server;
     if (open) {
@@ -116,7 +123,7 @@ export class ClientAccess {
       return login.secret === undefined || usersOf(replica).needsChecks(login) ? 'wanted' : false;
     }
     if (name === 'acl') return SHOWS_USERS.has(fullName(name, args)) && 'required';
-    // Messages pass by the log, so that nothing else would stop a replica that does not know the users yet.
+    // Pub/sub messages bypass the log, so only this check stops a replica that does not know the users yet.
     this.#wasReady ||= replica.status().ready;
     return !this.#wasReady && 'required';
   }
@@ -138,8 +145,9 @@ export class ClientAccess {
   }
 
   /**
-   * The client changes a user, and has no other request under way. The result takes the outcome. Only that tells whether a change was this
-   * client's own, by which it is not locked out, or another's that came first.
+   * Called when the client changes a user while it has no other request in flight. The returned function
+   * takes the outcome of the change. Only the outcome shows whether a change was the client's own, which must
+   * not lock it out, or another client's that was applied first.
    */
   beginChange(name: string): (outcome: ClientReply) => ClientReply {
     const { login } = this.#connection.client;
@@ -147,24 +155,27 @@ export class ClientAccess {
     return (outcome) => {
       const user = usersOf(this.#server.replica).get(name);
       if (this.#changesOwnUser && outcome === OK && user?.accepts(login.proof) === false)
-        this.#become({ ...login, proof: user.proofOfAuthor });
+        this.#setLogin({ ...login, proof: user.proofOfAuthor });
       this.#changesOwnUser = false;
       this.review();
       return outcome;
     };
   }
 
-  /** The users have changed, in the middle of a command. True if the connection is closed for that. */
+  /**
+   * Checks the connection again after the users have changed, which happens in the middle of a command.
+   * Returns true if the connection is closed as a result.
+   */
   review(): boolean {
     const { authenticated, login } = this.#connection.client;
     if (!authenticated) return false;
     const user = usersOf(this.#server.replica).of(login);
     const hadChecks = this.needsChecks;
-    this.#become(login);
-    // Nobody would judge the reads that were sent while there was nothing to check.
-    const hasUnjudged =
+    this.#setLogin(login);
+    // Reads that were sent while the user needed no checks would otherwise never be checked.
+    const hasUncheckedReads =
       !hadChecks && this.needsChecks && !this.#changesOwnUser && this.#replies.unsettled > 0;
-    if (hasUnjudged || !this.#mayKeepListening(user)) this.#connection.kill();
+    if (hasUncheckedReads || !this.#mayKeepListening(user)) this.#connection.kill();
     else if (user === undefined && !this.#changesOwnUser) {
       this.#connection.endAfterReplies();
       this.#connection.replied();

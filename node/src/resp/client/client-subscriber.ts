@@ -1,4 +1,4 @@
-/** The subscriptions of one client, and its messages as the Redis protocol has them. */
+/** Tracks the subscriptions of one client and encodes its messages for the Redis protocol. */
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../redis/reply.ts';
@@ -11,12 +11,12 @@ import type { Caller } from '../commands/connection-command.ts';
 import { encodePush } from '../wire/encoder.ts';
 import type { ChannelKind, SubscriberMode } from './push-modes.ts';
 
-/** In RESP2 invalidations look like messages of this channel. */
+/** In RESP2, invalidations are sent as messages on this channel. */
 const INVALIDATIONS = '__redis__:invalidate';
-/** RESP2 can't tell a reply from a message, so a subscriber may send only these. */
+/** RESP2 cannot distinguish a reply from a message, so a subscriber may send only these commands. */
 const WHILE_SUBSCRIBED = /^([ps]?(un)?subscribe|ping|quit|reset)$/;
 
-/** The subscribers of a channel get a message one after the other, and share its text. */
+/** The subscribers of a channel receive a message one after another, so they share its encoded text. */
 let lastEncoded:
   | { message: ChannelMessage; pattern: string | undefined; protocol: Protocol; text: string }
   | undefined;
@@ -42,7 +42,10 @@ export function subscriberOf({ client, connection, server }: Caller): Subscriber
   return (client.subscriber ??= new ClientSubscriber(connection, server.replica));
 }
 
-/** As in Redis, a RESP2 client gets it only while it has a subscription. Null stands for every key. */
+/**
+ * Invalidates `keys`, or all keys if it is null. As in Redis, a RESP2 client receives the invalidation only
+ * while it has a subscription.
+ */
 export function pushInvalidation(target: ClientHandle, keys: readonly string[] | null): void {
   const { protocol, subscriber } = target.client;
   if (protocol === 3) target.push(encodePush(['invalidate', keys], protocol));
@@ -51,7 +54,7 @@ export function pushInvalidation(target: ClientHandle, keys: readonly string[] |
 }
 
 class ClientSubscriber implements Subscriber, SubscriberMode {
-  /** What the subscriptions take in memory, about. */
+  /** The approximate memory usage of the subscriptions. */
   bytes = 0;
   readonly #connection: ClientHandle;
   readonly #replica: ReplicaApi;
@@ -60,8 +63,8 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
     pattern: new Set(),
     shard: new Set(),
   };
-  #catchUp: 'none' | 'underWay' | 'done' = 'none';
-  /** The last catching up began after the requests that had arrived by then. */
+  #catchUp: 'none' | 'inFlight' | 'done' = 'none';
+  /** The last catch-up covers the requests that had arrived by this time. */
   #coveredMs = Number.NEGATIVE_INFINITY;
 
   constructor(connection: ClientHandle, replica: ReplicaApi) {
@@ -73,20 +76,20 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
     return this.bytes > 0;
   }
 
-  /** Whether the connection is for messages alone. */
+  /** Whether the connection is restricted to pub/sub commands. */
   get isRestricted(): boolean {
     return this.isSubscribed && this.#connection.client.protocol === 2;
   }
 
   get isCatchingUp(): boolean {
-    return this.#catchUp === 'underWay';
+    return this.#catchUp === 'inFlight';
   }
 
   names(kind: ChannelKind): ReadonlySet<string> {
     return this.#names[kind];
   }
 
-  /** As confirmations report it: shard channels count apart. */
+  /** Returns the subscription count that confirmations report. Shard channels are counted separately. */
   count(kind: ChannelKind): number {
     const { channel, pattern, shard } = this.#names;
     return kind === 'shard' ? shard.size : channel.size + pattern.size;
@@ -100,13 +103,14 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
   }
 
   /**
-   * A subscription begins behind a linearizable read: a replica that lags would deliver what was published before, which the client may have had
-   * from another one. If that read fails it begins all the same, since clients that reconnect do not repeat a refused `SUBSCRIBE`.
-   * False: ask again when `resume` has been called.
+   * A subscription starts after a linearizable read. Otherwise a lagging replica would deliver earlier
+   * messages, which the client may already have received from another replica. If the read fails, the
+   * subscription starts anyway, because reconnecting clients do not retry a refused `SUBSCRIBE`. If this
+   * returns false, call it again after `resume` has been called.
    */
   hasCaughtUp(arrivedMs: number, resume: () => void): boolean {
     if (this.#catchUp === 'none' && arrivedMs > this.#coveredMs) {
-      this.#catchUp = 'underWay';
+      this.#catchUp = 'inFlight';
       this.#coveredMs = arrivedMs;
       const settle = (): void => {
         this.#catchUp = 'done';
@@ -123,13 +127,13 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
     if (this.#names[kind].has(name)) return;
     this.#names[kind].add(name);
     this.bytes += ENTRY_BYTES + name.length;
-    this.#tellBroker('subscribe', kind, name);
+    this.#updateBroker('subscribe', kind, name);
   }
 
   remove(kind: ChannelKind, name: string): void {
     if (!this.#names[kind].delete(name)) return;
     this.bytes -= ENTRY_BYTES + name.length;
-    this.#tellBroker('unsubscribe', kind, name);
+    this.#updateBroker('unsubscribe', kind, name);
   }
 
   end(): void {
@@ -146,7 +150,9 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
     pushInvalidation(this.#connection, keys);
   }
 
-  /** Programs know of lost messages only by a lost connection. */
+  /**
+   * Closes the connection, because a disconnect is the only way for a client to learn that it lost messages.
+   */
   missedMessages(): void {
     this.end();
     this.#connection.cut(
@@ -155,7 +161,7 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
     );
   }
 
-  #tellBroker(change: 'subscribe' | 'unsubscribe', kind: ChannelKind, name: string): void {
+  #updateBroker(change: 'subscribe' | 'unsubscribe', kind: ChannelKind, name: string): void {
     const { broker } = this.#replica;
     broker[change](kind, name, this);
     if (kind === 'channel' && name === INVALIDATIONS)

@@ -22,12 +22,15 @@ export class ClientTracking implements Cache, TrackingMode {
   isRedirectBroken = false;
   readonly #caller: Caller;
   readonly #broker: Broker;
-  /** By token: the keys of tracked requests that the replica has not answered. */
+  /** The keys of tracked requests that are in flight, by request token. */
   readonly #reads = new Map<number, readonly string[]>();
   #isRedirectRemote = false;
-  /** Whether the client may cache the reply to the present request; undefined before the first. */
+  /** Whether the client may cache the reply to the current request. Undefined before the first request. */
   #isWanted: boolean | undefined;
-  /** The open transaction has a `CLIENT` command. It runs too late to choose among the reads, so all are tracked. */
+  /**
+   * True if the open transaction contains a `CLIENT` command. That command runs too late to select among the
+   * reads, so all of them are tracked.
+   */
   #isChangeQueued = false;
 
   constructor(caller: Caller) {
@@ -39,7 +42,7 @@ export class ClientTracking implements Cache, TrackingMode {
     return this.#broker.tracking.prefixesOf(this);
   }
 
-  /** `prefixes` are added to those of before. */
+  /** `prefixes` are added to the prefixes that are already tracked. */
   configure(options: TrackingOptions, prefixes: readonly string[]): void {
     this.options = options;
     this.isRedirectBroken = false;
@@ -53,7 +56,7 @@ export class ClientTracking implements Cache, TrackingMode {
     this.#caller.client.tracking = undefined;
   }
 
-  /** For each request of the connection, in order. */
+  /** Called for each request of the connection, in order. */
   opened({ token, name, route }: PendingReply, args: readonly string[], isInTransaction: boolean): void {
     this.#isWanted = this.#isChangeQueued || (this.options.mode === 'optin') === this.isException;
     this.#isChangeQueued = isInTransaction && (this.#isChangeQueued || name === 'client');
@@ -63,11 +66,11 @@ export class ClientTracking implements Cache, TrackingMode {
     this.#reads.set(token, keysRead(command, args));
   }
 
-  /** In the call in which the replica has executed the request, and after its reply is queued. */
+  /** Called synchronously after the replica has executed the request and its reply has been queued. */
   answered({ token, name }: PendingReply, outcome: Outcome): void {
     const { tracking, effects } = this.#broker;
     if (this.options.noLoop && effects.some((effect) => 'key' in effect)) tracking.author = this;
-    // A transaction has switched tracking on, after its reads.
+    // A transaction has enabled tracking, but its reads were not tracked.
     if (this.#isWanted === undefined) this.invalidate(null);
     const keys = this.#reads.get(token);
     if (keys === undefined) return;
@@ -75,7 +78,7 @@ export class ClientTracking implements Cache, TrackingMode {
     this.#remember(name, keys, outcome);
   }
 
-  /** The same for the present request, if it is a stale read. */
+  /** Like `answered`, for a stale read that was answered immediately. */
   answeredAtOnce(name: string, args: readonly string[], outcome: Outcome): void {
     if (this.#isWanted === true)
       this.#remember(name, keysRead(commandByName(name.toUpperCase()), args), outcome);
@@ -88,7 +91,7 @@ export class ClientTracking implements Cache, TrackingMode {
       if (client.protocol === 3) pushInvalidation(connection, keys);
     } else if (this.#isRedirectRemote) {
       if (this.isRedirectBroken || this.#broker.redirects.send(redirect, keys ?? [])) return;
-      // The target may still be connected to its replica, and would not know.
+      // The target may still be connected to its replica, and would not notice the lost invalidation.
       this.isRedirectBroken = true;
       connection.cut(
         'missed-messages',

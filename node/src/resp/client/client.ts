@@ -6,7 +6,7 @@ import type { Reply } from '../../redis/reply.ts';
 import type { Protocol } from '../wire/client-reply.ts';
 import type { SubscriberMode, TrackingMode } from './push-modes.ts';
 
-/** `skipNext` silences the command after `CLIENT REPLY SKIP`; that command itself has no reply anyway. */
+/** `skipNext` suppresses the reply to the command after `CLIENT REPLY SKIP`, which itself has no reply. */
 export type ReplyMode = 'on' | 'off' | 'skipNext';
 
 /** What CLIENT LIST shows of MULTI and WATCH. */
@@ -19,7 +19,7 @@ export interface TransactionCounts {
 const NO_TRANSACTION: TransactionCounts = { queuedCommands: -1, watchedKeys: 0 };
 
 export class Client {
-  /** Unique within the process, growing. */
+  /** Ids increase, and are unique within the process. */
   readonly id: number;
   readonly remoteAddress: string;
   readonly localAddress: string;
@@ -30,7 +30,7 @@ export class Client {
   libraryVersion = '';
   protocol: Protocol = 2;
   replyMode: ReplyMode = 'on';
-  /** After `READONLY` this replica answers reads from its own data, which may be old. */
+  /** After `READONLY`, this replica answers reads from its local data, which may be stale. */
   readOnly = false;
   /** False until the client has given a password, if the server requires one. */
   authenticated = true;
@@ -39,7 +39,7 @@ export class Client {
   /** Wall clock. */
   lastRequestAtMs: number;
   transaction = NO_TRANSACTION;
-  /** Undefined until the client's first command about subscriptions. */
+  /** Undefined until the client sends its first pub/sub subscription command. */
   subscriber: SubscriberMode | undefined;
   /** Undefined while `CLIENT TRACKING` is off. */
   tracking: TrackingMode | undefined;
@@ -54,7 +54,7 @@ export class Client {
     this.lastRequestAtMs = connectedAtMs;
   }
 
-  /** The client's part of RESET. */
+  /** Resets the state that RESET affects in this object. */
   reset(): void {
     this.name = '';
     this.protocol = 2;
@@ -63,7 +63,7 @@ export class Client {
     this.endPushes();
   }
 
-  /** The client gets nothing unasked any more. */
+  /** Ends subscriptions, tracking and MONITOR, so that the client receives no more pushes. */
   endPushes(): void {
     this.subscriber?.end();
     this.tracking?.end();
@@ -74,12 +74,12 @@ export class Client {
 /** What CLIENT LIST shows of a connection's buffers, in bytes. */
 export interface ConnectionUsage {
   readonly isWaiting: boolean;
-  /** Of the present or the last request. */
+  /** The size of the current or the last request. */
   readonly request: number;
   readonly input: number;
   readonly transaction: number;
   readonly output: number;
-  /** A count: those that are not sent yet. */
+  /** The number of unsent replies. This is a count, not a size. */
   readonly replies: number;
 }
 
@@ -87,20 +87,23 @@ export interface ConnectionUsage {
 export interface ClientHandle {
   readonly client: Client;
   usage(): ConnectionUsage;
-  /** Ends a wait for an element with this reply. False if the client does not wait, or an element may be on its way to it. */
+  /**
+   * Unblocks a blocked client with this reply. Returns false if the client is not blocked, or if an element
+   * may already be in flight to it.
+   */
   unblock(reply: Reply): boolean;
-  /** Sends encoded text that answers no request; a client that leaves too much of it unread is disconnected. */
+  /** Sends an encoded push. A client that leaves too many pushes unread is disconnected. */
   push(encoded: string): void;
   /** Closes the connection at once. */
   kill(): void;
-  /** Closes it at once for a limit of the server; `why` goes to the log. */
+  /** Closes the connection at once because it exceeded a limit of the server. `why` is logged. */
   cut(reason: CutReason, why?: string): void;
 }
 
-/** The connection, as far as its requests may touch it. */
+/** The operations that a request may perform on its connection. */
 export interface DispatcherOwner extends ClientHandle {
-  /** Takes no more requests, and closes when all replies are sent. */
+  /** Stops accepting requests, and closes the connection once all replies are sent. */
   endAfterReplies(): void;
-  /** The replica has answered a request. */
+  /** Called when the replica has answered a request. */
   replied(): void;
 }

@@ -1,4 +1,7 @@
-/** The modes in which a client gets pushes, as the rest of the server sees them. Types only: see `ClientSubscriber` and `ClientTracking`. */
+/**
+ * Interfaces for the modes in which a client receives pushes. `ClientSubscriber` and `ClientTracking`
+ * implement them.
+ */
 import type { SubscriptionKind } from '../../codec/pubsub-message.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
 import type { Outcome } from '../../replica/replica-api.ts';
@@ -23,7 +26,7 @@ export interface SubscriberMode {
 export interface TrackingOptions {
   readonly mode: 'default' | 'bcast' | 'optin' | 'optout';
   readonly noLoop: boolean;
-  /** The id of the client that gets the invalidations; 0 for this one. */
+  /** The id of the client that receives the invalidations, or 0 for this client. */
   readonly redirect: number;
 }
 

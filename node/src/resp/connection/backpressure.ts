@@ -1,5 +1,5 @@
 /**
- * Backpressure: whether a connection may take its next request. It may not while
+ * Decides whether a connection may take its next request. The connection must wait while
  *
  * - too many of its requests wait for a reply,
  * - its client does not read the replies,
@@ -7,7 +7,7 @@
  * - other clients have waited long enough for their turn, or
  * - its request is large, and other large requests are still arriving (see `ClientMemory`).
  *
- * Requests that wait stay in the socket, where TCP slows the client down.
+ * Waiting requests stay in the socket, so TCP flow control slows the client down.
  */
 import type { CutReason } from '../../events/replica-events.ts';
 import type { MemoryHolder } from './client-memory.ts';
@@ -25,9 +25,11 @@ import type { ServerContext } from '../server-context.ts';
 
 /** The connection that is slowed down. */
 export interface Throttled {
-  /** It may go on. */
+  /** Resumes the connection. */
   work(): void;
-  /** The same at the end of this turn: the replica is busy, and must not be called now. */
+  /**
+   * Resumes the connection at the end of this turn, because the replica is busy and must not be re-entered.
+   */
   workLater(): void;
   cut(reason: CutReason, why: string): void;
 }
@@ -38,18 +40,21 @@ export class Backpressure implements MemoryHolder {
   readonly #server: ServerContext;
   readonly #replies: ReplyQueue;
   readonly #output: OutputBuffer;
-  /** A large request is arriving, or has not been answered. */
+  /** True while a large request is arriving or in flight. */
   #hasLargeRequest = false;
   #awaitsMemory = false;
-  #othersTurn = false;
-  /** Bytes read since other clients had their turn. */
+  #isYielding = false;
+  /** Bytes read since the connection last yielded to other clients. */
   #turnBytes = 0;
-  /** 0 before the first reply of the server's own: most requests need no look at the clock. */
+  /**
+   * The deadline for local replies in this turn. It is 0 until the first local reply, so that most requests
+   * do not read the clock.
+   */
   #localRepliesEndMs = 0;
   #awaitsReplica = false;
-  /** The replica was full, and this connection has taken nothing since. */
-  #isHeldUp = false;
-  #heldUpAtMs = Number.POSITIVE_INFINITY;
+  /** True if the replica was congested and this connection has taken no request since. */
+  #isThrottled = false;
+  #throttledAtMs = Number.POSITIVE_INFINITY;
   #resumedAtMs = 0;
 
   constructor(connection: Throttled, server: ServerContext, replies: ReplyQueue, output: OutputBuffer) {
@@ -60,17 +65,20 @@ export class Backpressure implements MemoryHolder {
     server.memory.add(this);
   }
 
-  /** Whether the connection may take a request now. If not, it is called when it may, or when a reply or the client's reading makes room. */
+  /**
+   * Whether the connection may take a request now. If not, it is resumed later: by this class, by a reply, or
+   * when the client reads.
+   */
   mayTake(): boolean {
-    if (this.#awaitsMemory || this.#othersTurn || this.#output.isFull) return false;
+    if (this.#awaitsMemory || this.#isYielding || this.#output.isFull) return false;
     const { length, requestBytes } = this.#replies;
     if (length >= OUTSTANDING_REQUESTS_MAX || requestBytes >= OUTSTANDING_BYTES_MAX) return false;
     return this.#replicaHasRoom();
   }
 
-  /** Whether the rest of an unfinished request of so many bytes may arrive. */
+  /** Whether the rest of an incomplete request of this size may be read. */
   mayArrive(requestBytes: number): boolean {
-    // Nothing is kept of a request that is over a limit.
+    // The parser keeps nothing of a request that exceeds a limit.
     if (requestBytes === 0) this.replied();
     if (requestBytes <= LARGE_REQUEST_BYTES || this.#hasLargeRequest) return true;
     this.#hasLargeRequest = this.#server.memory.beginLargeRequest(this);
@@ -80,33 +88,36 @@ export class Backpressure implements MemoryHolder {
 
   received(bytes: number): void {
     this.#turnBytes += bytes;
-    if (this.#turnBytes > TURN_BYTES_MAX) this.#giveWay();
+    if (this.#turnBytes > TURN_BYTES_MAX) this.#yieldToOthers();
   }
 
   beginTaking(): void {
     this.#localRepliesEndMs = 0;
   }
 
-  /** The server has answered a request itself, which may have taken a while. */
+  /** Called when the server has answered a request without the replica, which may have taken a while. */
   repliedLocally(): void {
     const nowMs = performance.now();
     if (this.#localRepliesEndMs === 0) this.#localRepliesEndMs = nowMs + LOCAL_REPLIES_MS_MAX;
-    else if (nowMs > this.#localRepliesEndMs) this.#giveWay();
+    else if (nowMs > this.#localRepliesEndMs) this.#yieldToOthers();
   }
 
-  /** A command was queued for EXEC. */
+  /** Called when a command has been queued for EXEC. */
   queued(): void {
-    if (this.#server.memory.queueing.isOver()) this.#giveWay();
+    if (this.#server.memory.queueing.isOver()) this.#yieldToOthers();
   }
 
-  /** A request has been answered. Only then may the next large one arrive: sooner, it would wait for the disk behind this one. */
+  /**
+   * Called when a request has been answered. Only then is the next large request admitted. If it were
+   * admitted sooner, it would only wait for the disk behind this one.
+   */
   replied(): void {
     if (!this.#hasLargeRequest) return;
     this.#hasLargeRequest = false;
     this.#server.memory.endLargeRequest(this);
   }
 
-  /** The connection holds so much memory now. */
+  /** Records the connection's current memory usage. */
   account(bytes: number): void {
     const change = bytes - this.memoryBytes;
     if (change === 0) return;
@@ -129,28 +140,30 @@ export class Backpressure implements MemoryHolder {
   }
 
   /**
-   * Since when the requests that are taken now have waited for a full replica, which must answer them in time all the same; infinite if
-   * they have not waited.
+   * The time since which the requests now being taken have waited for a congested replica, or infinity if
+   * they have not waited. The wait counts toward the time in which the replica must answer them.
    */
   get waitingSinceMs(): number {
-    if (this.#heldUpAtMs === Number.POSITIVE_INFINITY || this.#isHeldUp) return this.#heldUpAtMs;
-    if (performance.now() - this.#resumedAtMs > RESUMED_MS_MAX) this.#heldUpAtMs = Number.POSITIVE_INFINITY;
-    return this.#heldUpAtMs;
+    if (this.#throttledAtMs === Number.POSITIVE_INFINITY || this.#isThrottled) return this.#throttledAtMs;
+    if (performance.now() - this.#resumedAtMs > RESUMED_MS_MAX)
+      this.#throttledAtMs = Number.POSITIVE_INFINITY;
+    return this.#throttledAtMs;
   }
 
   #replicaHasRoom(): boolean {
     if (!this.#server.replica.congested) {
-      if (this.#isHeldUp) {
-        // Counted from here: a busy replica comes to some connections long after it has room again.
-        this.#isHeldUp = false;
+      if (this.#isThrottled) {
+        // The interval starts here, because a busy replica resumes some connections long after the congestion
+        // has ended.
+        this.#isThrottled = false;
         this.#resumedAtMs = performance.now();
       }
       return true;
     }
     if (this.#awaitsReplica) return false;
     this.#awaitsReplica = true;
-    this.#heldUpAtMs = Math.min(this.waitingSinceMs, performance.now());
-    this.#isHeldUp = true;
+    this.#throttledAtMs = Math.min(this.waitingSinceMs, performance.now());
+    this.#isThrottled = true;
     this.#server.replica.whenRelieved(() => {
       this.#awaitsReplica = false;
       this.#connection.workLater();
@@ -158,12 +171,12 @@ export class Backpressure implements MemoryHolder {
     return false;
   }
 
-  #giveWay(): void {
+  #yieldToOthers(): void {
     this.#turnBytes = 0;
-    if (this.#othersTurn) return;
-    this.#othersTurn = true;
+    if (this.#isYielding) return;
+    this.#isYielding = true;
     setImmediate(() => {
-      this.#othersTurn = false;
+      this.#isYielding = false;
       this.#connection.work();
     });
   }

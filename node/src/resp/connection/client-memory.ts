@@ -1,18 +1,20 @@
 /**
- * What the clients of all Redis ports share: memory, and time for queueing the commands of transactions.
+ * The resources that the clients of all Redis ports share: memory, and time for queueing the commands of
+ * transactions.
  *
- * Over the memory limit the server disconnects the client that holds most, as Redis does with `maxmemory-clients`. So that this stays
- * rare, only a few large requests arrive or execute at a time. The others wait unread in the kernel's buffers: a thousand clients that
- * send their largest values at once are served one after the other, and none is disconnected.
+ * When the memory limit is exceeded, the server disconnects the client that uses the most, as Redis does with
+ * `maxmemory-clients`. To keep that rare, only a few large requests arrive or execute at a time, while the
+ * others wait unread in the kernel's buffers. A thousand clients that send their largest values at once are
+ * thus served one after another, and none is disconnected.
  */
 import type { CutReason } from '../../events/replica-events.ts';
 import { CLIENTS_BYTES_MAX, LARGE_REQUEST_MS_MAX, LARGE_REQUESTS_MAX, QUEUEING_MS_MAX } from '../limits.ts';
 
-/** A connection, as far as its memory goes. */
+/** The part of a connection that memory accounting needs. */
 export interface MemoryHolder {
-  /** What the holder has reported last. */
+  /** The memory usage that the holder last reported. */
   readonly memoryBytes: number;
-  /** The large request that had to wait may arrive now. */
+  /** Called when the holder's waiting large request may be read. */
   admitLargeRequest(): void;
   cut(reason: CutReason, why: string): void;
 }
@@ -20,9 +22,9 @@ export interface MemoryHolder {
 export class ClientMemory {
   readonly queueing = new QueueingTime();
   readonly #holders = new Set<MemoryHolder>();
-  /** Holders with a large request that has not been answered, and since when. */
+  /** The holders that have an unanswered large request, each with the time at which it was admitted. */
   readonly #large = new Map<MemoryHolder, number>();
-  /** Holders whose large request has to wait, the first to come first. */
+  /** The holders whose large request is waiting, in order of arrival. */
   readonly #waiting = new Set<MemoryHolder>();
   #bytes = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -31,7 +33,10 @@ export class ClientMemory {
     return this.#bytes;
   }
 
-  /** Half of it is in use: connections then keep less ready for clients that read late, so that none has to be disconnected. */
+  /**
+   * True when over half of the limit is in use. Connections then buffer less for slow readers, so that no
+   * client has to be disconnected.
+   */
   get isScarce(): boolean {
     return this.#bytes > CLIENTS_BYTES_MAX / 2;
   }
@@ -47,13 +52,15 @@ export class ClientMemory {
     this.endLargeRequest(holder);
   }
 
-  /** A holder's `memoryBytes` have changed by so many. */
+  /** Records that a holder's `memoryBytes` has changed by `bytes`. */
   changed(bytes: number): void {
     this.#bytes += bytes;
     while (this.#bytes > CLIENTS_BYTES_MAX && this.#cutLargest());
   }
 
-  /** True when the holder may take in a large request now; else `admitLargeRequest` is called when it may. */
+  /**
+   * Returns true if the holder may read a large request now. Otherwise `admitLargeRequest` is called later.
+   */
   beginLargeRequest(holder: MemoryHolder): boolean {
     if (this.#large.size < LARGE_REQUESTS_MAX) {
       this.#large.set(holder, performance.now());
@@ -88,7 +95,7 @@ export class ClientMemory {
     return true;
   }
 
-  /** While others wait, a client that takes too long with its large request is disconnected. */
+  /** Disconnects a client whose large request takes too long while other large requests are waiting. */
   #watchLargeRequests(): void {
     if (this.#timer !== undefined) return;
     const oldestMs = Math.min(...this.#large.values());
@@ -111,14 +118,15 @@ export class ClientMemory {
 }
 
 /**
- * The time that all clients together may spend on queueing commands for EXEC in one turn of the event loop. No reply of the replica
- * slows these commands down: without this limit a hundred clients that fill their queues would leave no time for the others.
+ * Limits the time that all clients together spend queueing commands for EXEC in one turn of the event loop.
+ * These commands never wait for the replica, so without the limit a hundred clients that fill their queues
+ * would starve the others.
  */
 class QueueingTime {
   #endMs = 0;
   #isRunning = false;
 
-  /** To be asked after each queued command. The next turn of the event loop has its own time. */
+  /** Call this after each queued command. The budget starts afresh in each turn of the event loop. */
   isOver(): boolean {
     if (this.#isRunning) return performance.now() > this.#endMs;
     this.#isRunning = true;

@@ -2,8 +2,8 @@
  * One client's connection: reads requests from the socket, and sends replies when they are known. A `SET` goes from top to bottom:
  *
  *     Connection     reads bytes; the parser makes a request of them; `Backpressure` says whether it may be taken now
- *     Dispatcher     finds the command, opens a place in the `ReplyQueue`, and hands the command to the replica
- *     (replica)      executes the command, and settles it with the dispatcher, which puts the reply in its place
+ *     Dispatcher     finds the command, opens a slot in the `ReplyQueue`, and hands the command to the replica
+ *     (replica)      executes the command, and settles it with the dispatcher, which fills the slot
  *     OutputBuffer   encodes the replies that are next, and writes them to the socket, once per turn for all of them
  */
 import type { Socket } from 'node:net';
@@ -20,7 +20,7 @@ import { RequestParser } from '../wire/parser.ts';
 import { ReplyQueue } from './reply-queue.ts';
 import type { ServerContext } from '../server-context.ts';
 
-/** So much of a client's further requests is read while it waits for an element. */
+/** How much further input is read from a client while it is blocked. */
 const WAITING_INPUT_BYTES_MAX = 64 * 1024;
 
 export class Connection implements DispatcherOwner {
@@ -37,12 +37,12 @@ export class Connection implements DispatcherOwner {
   readonly #linger = new Linger(() => this.work());
   /** The parser holds a request that must wait for earlier ones. */
   #hasWaitingRequest = false;
-  /** Requests are left that can't be taken now. The socket is not read meanwhile. */
+  /** True while requests are pending that cannot be taken yet. The socket is not read in the meantime. */
   #stalled = false;
   #working = false;
   #scheduled = false;
   #inputEnded = false;
-  /** No request is taken any more; the socket closes when the last reply is out. */
+  /** True once no more requests are taken. The socket closes after the last reply has been sent. */
   #ending = false;
   #closed = false;
 
@@ -65,7 +65,7 @@ export class Connection implements DispatcherOwner {
       this.#dispatcher.leave();
       this.work();
     });
-    // A client may vanish at any time. 'close' follows, and does all that is needed.
+    // A client may disconnect at any time. The 'close' event follows and does the cleanup.
     socket.on('error', () => undefined);
     socket.on('close', () => {
       this.#closed = true;
@@ -126,13 +126,13 @@ export class Connection implements DispatcherOwner {
     this.#ending = true;
   }
 
-  /** Takes no more requests, sends the replies that are due, then closes. */
+  /** Stops taking requests, sends the outstanding replies, and closes the connection. */
   drain(): void {
     this.#ending = true;
     this.work();
   }
 
-  /** The replica shuts down: see `Linger`. */
+  /** Called when the replica shuts down. See `Linger`. */
   beginLinger(): void {
     this.#linger.begin(this.#server.clock() - this.client.lastRequestAtMs);
     this.endIfIdle();
@@ -144,9 +144,10 @@ export class Connection implements DispatcherOwner {
   }
 
   replied(): void {
-    // An EXEC may have subscribed after its client had gone.
+    // An EXEC may have subscribed after its client disconnected.
     if (this.#closed) this.client.endPushes();
-    // While `work` runs it sends the reply itself. Otherwise the replica is in the middle of its own work, and must not be called back.
+    // If `work` is running, it sends the reply itself. Otherwise this call comes from within the replica,
+    // which must not be re-entered.
     if (!this.#working) this.workLater();
   }
 
@@ -164,14 +165,14 @@ export class Connection implements DispatcherOwner {
     do {
       this.#takeRequests();
       this.#sendReplies();
-    } while (this.#stalled && !this.#ending && this.#canGoOn());
+    } while (this.#stalled && !this.#ending && this.#canContinue());
     this.#working = false;
     this.#accountMemory();
     if ((!this.#stalled || this.#ending) && this.#socket.isPaused()) this.#socket.resume();
   }
 
   #receive(chunk: Buffer): void {
-    // After QUIT or a protocol error the rest is discarded, so that the client's end can arrive.
+    // Input after QUIT or a protocol error is read and discarded, so that the client's EOF can arrive.
     if (this.#ending) return;
     this.#dispatcher.arrivedMs = performance.now();
     this.client.lastRequestAtMs = this.#server.clock();
@@ -179,7 +180,7 @@ export class Connection implements DispatcherOwner {
     this.#parser.feed(chunk);
     this.#backpressure.received(chunk.length);
     if (this.#stalled) {
-      // The end of a client that waits must arrive.
+      // A blocked client's socket stays readable, so that a disconnect is noticed.
       if (!this.#dispatcher.isWaiting || this.#parser.heldBytes > WAITING_INPUT_BYTES_MAX)
         this.#socket.pause();
       this.#accountMemory();
@@ -221,14 +222,14 @@ export class Connection implements DispatcherOwner {
     return this.#dispatcher.mayDispatch() && this.#backpressure.mayTake();
   }
 
-  /** The parser has used up all bytes. */
+  /** Called when the parser has consumed all input. */
   #awaitInput(): void {
     if (this.#inputEnded) this.#ending = true;
     else this.#stalled = !this.#backpressure.mayArrive(this.#parser.requestBytes);
   }
 
   /** Whether sending replies has made room for the requests that are left. */
-  #canGoOn(): boolean {
+  #canContinue(): boolean {
     return this.#mayTake() && !(this.#hasWaitingRequest && this.#dispatcher.mustWait());
   }
 

@@ -1,8 +1,10 @@
 /**
- * How a connection ends when its replica shuts down. A client whose connection breaks behind a request does not know whether the request
- * was executed. So the connection stays open a little longer. A request that still comes is refused, as surely not executed, and the
- * connection closes behind that reply; without requests it closes after a moment. A client that waits for each reply and reconnects after
- * a refusal never has to guess. One that sends its next request on the same connection at once may still meet the end.
+ * Ends a connection gracefully when its replica shuts down. If a connection breaks after a request, the
+ * client cannot know whether the request was executed, so the connection stays open a little longer. A
+ * request that still arrives is refused as definitely not executed, and the connection closes after that
+ * reply. An idle connection closes after a short delay. A client that waits for each reply and reconnects
+ * after a refusal therefore always knows the outcome. A client that immediately sends another request on the
+ * same connection may still find it closed.
  */
 import type { Socket } from 'node:net';
 import { ACTIVE_LINGER_MS, DISCARDED_INPUT_MS_MAX, LAST_REPLIES_DELAY_MS, LINGER_MS } from '../limits.ts';
@@ -12,7 +14,7 @@ export class Linger {
   #lingersMs = 0;
   #idleMs = 0;
   #isDelaying = false;
-  /** The replies that go out now are the last. */
+  /** True if the connection closes after the replies that are being sent now. */
   isLast = false;
   readonly #resume: () => void;
 
@@ -21,18 +23,24 @@ export class Linger {
     this.#resume = resume;
   }
 
-  /** `quietMs`: how long ago the last request came. A busy client will soon send another, and gets more time. */
+  /**
+   * `quietMs` is the time since the last request. An active client will soon send another, so it gets more
+   * time.
+   */
   begin(quietMs: number): void {
     this.#stage = 'begun';
     this.#lingersMs = quietMs < ACTIVE_LINGER_MS ? ACTIVE_LINGER_MS : LINGER_MS;
   }
 
-  /** A request has come. */
+  /** Called when a request arrives. */
   received(): void {
     if (this.#stage !== 'none') this.#stage = 'lastReplies';
   }
 
-  /** True while the last replies wait for requests that were sent together with the first one: the connection closes behind them. */
+  /**
+   * Returns true while the last replies are delayed. The connection closes after them, so they wait for any
+   * requests that were pipelined with the first refused one.
+   */
   holdsBack(): boolean {
     if (this.#stage !== 'lastReplies' || this.isLast) return false;
     if (this.#isDelaying) return true;
@@ -44,7 +52,7 @@ export class Linger {
     return true;
   }
 
-  /** To be called every `LINGER_MS`: true when the connection has been idle for long enough. */
+  /** Call this every `LINGER_MS`. Returns true once the connection has been idle for long enough. */
   isOver(isIdle: boolean): boolean {
     this.#idleMs = isIdle ? this.#idleMs + LINGER_MS : 0;
     return this.#idleMs > this.#lingersMs;
@@ -52,8 +60,9 @@ export class Linger {
 }
 
 /**
- * Closes a connection behind its last reply. After a protocol error the client may be in the middle of a long request: if the connection
- * closed now, it would see a broken pipe instead of the error. So the server discards what the client sends, for a while.
+ * Closes a connection after its last reply. After a protocol error the client may be in the middle of a long
+ * request, and closing immediately would give it a broken pipe instead of the error. In that case the server
+ * discards the client's input for a while.
  */
 export function endSocket(socket: Socket, isSending: boolean): void {
   if (socket.writableEnded) return;

@@ -1,6 +1,7 @@
 /**
- * The requests of one connection whose replies have not been sent. Outcomes may come in any order; replies leave in the order of the
- * requests. A ring of reused records: it starts small, so that an idle connection is cheap.
+ * Holds the requests of one connection whose replies have not been sent. Outcomes may arrive in any order,
+ * but replies are sent in request order. The queue is a ring of reused records that starts small, so that an
+ * idle connection is cheap.
  */
 import assert from 'node:assert/strict';
 import { KeyedReply, MapReply, OK, PairsReply, SetReply } from '../../redis/reply.ts';
@@ -12,9 +13,9 @@ import { COMMANDS } from '../../kv/commands/client-commands.ts';
 
 const NO_ARGUMENTS: readonly string[] = [];
 const RING_START = 8;
-/** Pushes that follow each other are joined up to this size. */
+/** Consecutive pushes are concatenated up to this size. */
 const PUSHES_BYTES = 64 * 1024;
-/** A longer one stays as it is: all its subscribers share the bytes. */
+/** A longer push is not copied, so that all its subscribers share its bytes. */
 const SHORT_PUSH_BYTES = 1024;
 /** Tokens stay small integers, which V8 passes without allocating. */
 const TOKEN_MASK = 0x3fff_ffff;
@@ -37,17 +38,17 @@ function mayBeLong(name: string, route: Route): boolean {
 export class PendingReply {
   token = 0;
   name = '';
-  /** The request as a `Call`; its arguments only until it is settled. */
+  /** These three fields make the request a `Call`. The arguments are dropped when the request is settled. */
   command = '';
   spelling = '';
   args = NO_ARGUMENTS;
   route: Route = 'server';
-  /** The version in force when the request came: a later HELLO must not change it. */
+  /** The protocol version when the request arrived. A later HELLO must not change it. */
   protocol: Protocol = 2;
   /** The client has switched replies off. */
   silent = false;
   arrivedMs = 0;
-  /** What the request counts as: see `OUTSTANDING_ARGUMENT_BYTES`. */
+  /** The size that the request is charged. See `OUTSTANDING_ARGUMENT_BYTES`. */
   requestBytes = 0;
   /** The reply may hold long values. */
   mayBeLong = false;
@@ -55,9 +56,9 @@ export class PendingReply {
   value: ClientReply = NO_REPLY;
   /** Roughly what `value` holds in memory. */
   valueBytes = 0;
-  /** Elements of a long array that have been encoded; −1 before the first. */
+  /** The number of elements of a long array that have been encoded, or −1 if encoding has not begun. */
   encoded = -1;
-  /** Of a read in steps: it is sent instead of `value`. */
+  /** The reply of an incremental read. It is sent instead of `value`. */
   long: LongReply | undefined = undefined;
   /** Makes the reply from the replica's outcome; only transactions and sessions need it. */
   finish: ((outcome: ClientReply) => ClientReply) | undefined = undefined;
@@ -73,15 +74,15 @@ export class ReplyQueue {
   #reads = 0;
   #writes = 0;
   #messages = 0;
-  /** Each leaves before the reply with its token. */
+  /** Each push is sent before the reply that has the same token. */
   readonly #pushes: PendingReply[] = [];
   #pushBytes = 0;
-  /** The next push leaves behind all replies before this token. */
+  /** The next push is sent after all replies that precede this token. */
   #pushToken = 0;
   #requestBytes = 0;
   /** Unsettled requests whose replies may be long. */
   #long = 0;
-  /** The expected size of each of these, from the replies before them. */
+  /** The expected size of each such reply, estimated from earlier replies. */
   #longBytes = REPLIES_AHEAD_BYTES_MAX / FIRST_READS_MAX;
 
   /** Requests whose replies have not been sent. */
@@ -94,12 +95,12 @@ export class ReplyQueue {
     return this.#unsettled;
   }
 
-  /** Reads, and messages outside of the log, that the replica has not answered. */
+  /** The number of reads in flight, including messages that bypass the log. */
   get reads(): number {
     return this.#reads;
   }
 
-  /** Requests in the replica's log, reads among them, that it has not answered. */
+  /** The number of requests in flight through the log, including reads. */
   get writes(): number {
     return this.#writes;
   }
@@ -161,7 +162,7 @@ export class ReplyQueue {
     return reply;
   }
 
-  /** The unsettled request with this token. */
+  /** Returns the unsettled request with this token. */
   at(token: number): PendingReply {
     const reply = this.#ring[token & (this.#ring.length - 1)] as PendingReply;
     const isOpen = reply.token === token && ((token - this.#first) & TOKEN_MASK) < this.#length;
@@ -169,7 +170,7 @@ export class ReplyQueue {
     return reply;
   }
 
-  /** The reply to a request is known. */
+  /** Records the reply to a request. */
   settle(reply: PendingReply, value: ClientReply): void {
     reply.value = value;
     reply.valueBytes = reply.long?.expectedBytes ?? bytesOf(value);
@@ -183,13 +184,15 @@ export class ReplyQueue {
     this.#longBytes = Math.max(reply.valueBytes, this.#longBytes / 2);
   }
 
-  /** No later push overtakes this reply, though earlier ones may still be unknown. */
+  /** Keeps later pushes from overtaking this reply, even if earlier replies are still unknown. */
   keepAheadOfPushes({ token }: PendingReply): void {
     if (((token - this.#first) & TOKEN_MASK) >= this.#repliesAheadOfPushes)
       this.#pushToken = (token + 1) & TOKEN_MASK;
   }
 
-  /** Adds what the client gets unasked: behind the replies that could be sent now, and before those that the replica still has to give. */
+  /**
+   * Adds a push. It is sent after the replies that are ready now, and before those that are still in flight.
+   */
   push(encoded: string): void {
     let ahead = this.#repliesAheadOfPushes;
     while (ahead < this.#length && this.#ring[(this.#first + ahead) & (this.#ring.length - 1)]?.done === true)
@@ -205,7 +208,7 @@ export class ReplyQueue {
     (last.value as Pushes).encoded += encoded;
     last.valueBytes += encoded.length;
     this.#pushBytes += encoded.length;
-    // Joined pieces take several times their bytes until the text is flat.
+    // A concatenated string takes several times its length in memory until it is flattened.
     if (last.valueBytes >= PUSHES_BYTES && encoded.length < SHORT_PUSH_BYTES)
       (last.value as Pushes).flatten();
   }
@@ -219,16 +222,16 @@ export class ReplyQueue {
     return this.#pushBytes > 0 && this.#pushes[0]?.token === this.#first;
   }
 
-  /** What is to be sent next: pushes, or the oldest request if its reply is known. */
+  /** Returns what is sent next: pushes, or the oldest request if its reply is known. */
   ready(): PendingReply | undefined {
     if (this.#isPushNext) return this.#pushes[0];
     if (this.#length === 0) return undefined;
     const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingReply;
-    // A long reply is made only now, so a connection holds one at a time.
+    // A long reply is built only at this point, so a connection holds at most one at a time.
     return reply.done && (reply.long === undefined || reply.long.make()) ? reply : undefined;
   }
 
-  /** Removes what `ready` has given, which has been encoded. */
+  /** Removes the record that `ready` returned, after it has been encoded. */
   shift(): void {
     if (this.#isPushNext) {
       this.#pushBytes -= (this.#pushes.shift() as PendingReply).valueBytes;
@@ -244,14 +247,14 @@ export class ReplyQueue {
     this.#length -= 1;
   }
 
-  /** The reply of a read in steps is made. */
-  noteMade(reply: PendingReply): void {
+  /** Updates the memory accounting once the reply of an incremental read has been built. */
+  noteBuilt(reply: PendingReply): void {
     const bytes = reply.long?.bytes ?? 0;
     this.#heldBytes += bytes - reply.valueBytes;
     reply.valueBytes = bytes;
   }
 
-  /** The connection is closed: its reads in steps are given up. */
+  /** Called when the connection closes. Cancels its incremental reads. */
   close(): void {
     this.isClosed = true;
     for (const reply of this.#ring) reply.long?.close();
@@ -276,9 +279,9 @@ export class ReplyQueue {
   }
 }
 
-/** Each element of an array costs some bytes beside its own, in memory as on the wire. */
+/** The overhead of one array element, both in memory and on the wire. */
 const ELEMENT_BYTES = 16;
-/** The size of a longer array is estimated: to look at each of a million names takes 0.1 s. */
+/** The size of a longer array is estimated by sampling, because visiting a million elements takes 0.1 s. */
 const COUNTED_ELEMENTS_MAX = 10_000;
 
 function bytesOf(value: ClientReply): number {

@@ -9,7 +9,9 @@ import { encodeArrayHeader, encodeReply, REPLY_NOT_SENT } from '../wire/encoder.
 import { REPLY_BYTES_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
 import type { PendingReply, ReplyQueue } from './reply-queue.ts';
 
-/** Takes replies out of the queue until there are `room` bytes of text. Of a long array it may take only a part. */
+/**
+ * Encodes and removes replies until there are `room` bytes of text. A long array may be taken only in part.
+ */
 export function takeReplies(replies: ReplyQueue, room: number, observer: Observer | undefined): string {
   const nowMs = observer === undefined ? 0 : performance.now();
   let text = '';
@@ -41,11 +43,12 @@ export function takeReplies(replies: ReplyQueue, room: number, observer: Observe
   return text;
 }
 
-/** The next part of a long array; `reply.encoded` says where it begins. */
+/** Encodes the next part of a long array, starting at `reply.encoded`. */
 function encodePart(reply: PendingReply, elements: readonly Reply[], room: number): string {
   let text = '';
   if (reply.encoded < 0) {
-    // The first is an estimate, and the elements may have been popped.
+    // `valueBytes` is only an estimate. Check the exact size, since the elements may have been popped
+    // already.
     if (reply.valueBytes > REPLY_BYTES_MAX && textBytes(elements) > REPLY_BYTES_MAX) {
       reply.encoded = elements.length;
       return encodeReply(REPLY_NOT_SENT, reply.protocol);

@@ -1,25 +1,25 @@
 /**
- * The connections of one port whose clients must give a password and have not done so yet. Their number and time are limited, so that
- * they can't use up the connections that other clients need.
+ * Tracks the connections of one port that have yet to authenticate. Their number and lifetime are limited, so
+ * that they cannot use up the connections that other clients need.
  */
 import type { ClientHandle } from '../client/client.ts';
 import { UNAUTHENTICATED_MAX, UNAUTHENTICATED_MS_MAX } from '../limits.ts';
 import type { RequestParser } from '../wire/parser.ts';
 
-/** They may use one in so many of the port's connections. */
-const UNAUTHENTICATED_PART = 4;
+/** Unauthenticated clients may use the port's connection limit divided by this number. */
+const UNAUTHENTICATED_DIVISOR = 4;
 
 export class UnauthenticatedClients {
   readonly #max: number;
-  /** The oldest connection first. */
+  /** The authentication timers, oldest connection first. */
   readonly #timers = new Map<ClientHandle, NodeJS.Timeout>();
 
-  /** `clientsMax`: how many connections the port accepts. */
+  /** `clientsMax` is the number of connections that the port accepts. */
   constructor(clientsMax: number) {
-    this.#max = Math.min(UNAUTHENTICATED_MAX, Math.ceil(clientsMax / UNAUTHENTICATED_PART));
+    this.#max = Math.min(UNAUTHENTICATED_MAX, Math.ceil(clientsMax / UNAUTHENTICATED_DIVISOR));
   }
 
-  /** The client of this connection has to give a password, also if it has given one before. */
+  /** Requires the client to authenticate, even if it has authenticated before. */
   requirePassword(connection: ClientHandle, parser: RequestParser): void {
     if (this.#timers.has(connection)) return;
     if (this.#timers.size >= this.#max) this.#cutOldest();
@@ -31,14 +31,14 @@ export class UnauthenticatedClients {
     );
   }
 
-  /** The client has given a password, or needs none. */
+  /** Called when the client has authenticated, or does not need to. */
   admit(connection: ClientHandle, parser: RequestParser): void {
     connection.client.authenticated = true;
     parser.unauthenticated = false;
     this.forget(connection);
   }
 
-  /** The connection has closed, or its client has given a password. */
+  /** Called when the connection has closed or its client has authenticated. */
   forget(connection: ClientHandle): void {
     clearTimeout(this.#timers.get(connection));
     this.#timers.delete(connection);

@@ -1,7 +1,7 @@
 /** A request, as MONITOR and SLOWLOG show it: without passwords. */
 
 export interface Call {
-  /** In lower case, a subcommand behind a bar. */
+  /** The command's name in lower case. A subcommand follows after a vertical bar. */
   readonly command: string;
   /** The name as the client has written it. */
   readonly spelling: string;
@@ -13,7 +13,9 @@ export function shownWords({ command, spelling, args }: Call): string[] {
   return [spelling, ...args.map((arg, index) => (index < shown ? arg : '(redacted)'))];
 }
 
-/** A malformed request may hold a password anywhere, so all behind the first possible place is hidden. */
+/**
+ * A malformed request may hold a password anywhere, so everything from the first possible position is hidden.
+ */
 function shownArguments(command: string, args: readonly string[]): number {
   if (command === 'auth') return 0;
   if (command === 'hello') return /^\d$/.test(args[0] ?? '') ? (/^auth$/i.test(args[1] ?? '') ? 2 : 1) : 0;

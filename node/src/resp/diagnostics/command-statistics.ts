@@ -5,7 +5,7 @@ const BUCKETS = 33;
 
 export class CommandStatistics {
   calls = 0;
-  /** Refused before they were executed; not among `calls`. */
+  /** Requests that were refused before execution. They are not included in `calls`. */
   rejected = 0;
   failed = 0;
   microseconds = 0;
@@ -18,7 +18,7 @@ export class CommandStatistics {
     this.#buckets[bucket] = (this.#buckets[bucket] as number) + 1;
   }
 
-  /** Bounds in microseconds, each with the number of calls that took no longer. Empty buckets are left out. */
+  /** Returns upper bounds in microseconds, each with its cumulative call count. Empty buckets are omitted. */
   histogram(): [number, number][] {
     const bounds: [number, number][] = [];
     let calls = 0;

@@ -1,16 +1,19 @@
-/** What this replica has refused for want of a password or a permission, as `ACL LOG` shows it. */
+/** Records the authentication failures and permission denials of this replica, for `ACL LOG`. */
 import { Double, MapReply } from '../../redis/reply.ts';
 
-/** As in Redis: an event counts to an equal one among the newest entries, within a minute. */
+/**
+ * As in Redis, an event is merged into an equal one if that is among the newest entries and under a minute
+ * old.
+ */
 const GROUPED_ENTRIES = 10;
 const GROUPED_MS = 60_000;
-/** Of names and keys, which clients choose. */
+/** Names and keys come from clients, so they are truncated to this length. */
 const TEXT_BYTES_MAX = 256;
 
 export type DenialEvent = Readonly<Record<'reason' | 'context' | 'object' | 'username', string>>;
 
 interface Entry {
-  /** As JSON, which also keeps no longer text alive. */
+  /** The event as JSON. Unlike a slice, this copy does not keep a longer string alive. */
   readonly event: string;
   readonly id: number;
   readonly count: number;
@@ -20,7 +23,7 @@ interface Entry {
 }
 
 export class DenialLog {
-  /** Since the start, by reason. */
+  /** The number of denials since startup, by reason. */
   readonly counts = { auth: 0, command: 0, key: 0, channel: 0 };
   /** The newest first. */
   #entries: Entry[] = [];

@@ -1,4 +1,7 @@
-/** What a replica notes about the commands of its Redis clients, on all ports: for INFO, SLOWLOG, LATENCY and MONITOR. */
+/**
+ * Collects statistics about the commands of Redis clients on all ports, for INFO, SLOWLOG, LATENCY and
+ * MONITOR.
+ */
 import type { ReplicaEvent } from '../../events/replica-events.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { settingOf } from '../../kv/state/settings.ts';
@@ -13,27 +16,29 @@ import { Monitors } from './monitors.ts';
 import { SlowLog } from './slow-log.ts';
 import { Traffic } from './traffic.ts';
 
-/** Scripts can make up any number of them. */
+/** Scripts can produce arbitrary error codes, so the number of distinct codes is limited. */
 const ERROR_CODES_MAX = 128;
 
 export class Diagnostics {
   readonly commands = new Map<string, CommandStatistics>();
-  /** By the first word of the error. */
+  /** Error counts, by the first word of the error. */
   readonly errors = new Map<string, number>();
   readonly slowLog = new SlowLog();
   readonly monitors: Monitors;
   readonly denials = new DenialLog();
-  /** By the name of the event. */
+  /** Latency spikes, by event name. */
   readonly spikes = new Map<string, LatencyHistory>();
   errorReplies = 0;
-  /** Reads that returned something else than nil, and those that returned nil. */
+  /** `hits` counts the reads that returned a value, and `misses` those that returned nil. */
   hits = 0;
   misses = 0;
   input: Traffic;
   output: Traffic;
   /** Wall clock. */
   readonly #clock: () => number;
-  /** Infinite while nothing is to be noted. */
+  /**
+   * The thresholds of the slow log and the latency monitor. Each is infinite while its feature is disabled.
+   */
   #slowMicroseconds = 0;
   #spikeMs = 0;
   #secondEndMs = 0;
@@ -57,7 +62,7 @@ export class Diagnostics {
     replica.definitions.onChange('setting', configure);
   }
 
-  /** A command has its reply, so long after its request came. */
+  /** Records a command whose reply became known `durationMs` after its request arrived. */
   executed(client: Client, call: Call, reply: ClientReply, durationMs: number): void {
     const microseconds = Math.ceil(durationMs * 1000);
     this.#count(client, call, reply, microseconds);
@@ -72,7 +77,7 @@ export class Diagnostics {
     this.slowLog.add(second, microseconds, shownWords(call), client);
   }
 
-  /** Commands of the last whole second. */
+  /** The number of commands in the last full second. */
   get callsPerSecond(): number {
     this.#advanceTo(this.#clock());
     return this.#callsOfLastSecond;
@@ -83,7 +88,7 @@ export class Diagnostics {
     else this.hits += 1;
   }
 
-  /** The time of a command in a transaction counts for EXEC. */
+  /** Records a command of a transaction. Its duration is attributed to EXEC. */
   executedWithin(client: Client, call: Call, reply: ClientReply): void {
     this.#count(client, call, reply, 0);
     if (this.monitors.size > 0) this.monitors.show(client, call);
@@ -99,13 +104,13 @@ export class Diagnostics {
     this.#countError(reply);
   }
 
-  /** `command` is undefined if there is none of the request's name. */
+  /** `command` is undefined if the request names an unknown command. */
   rejected(command: string | undefined, error: ErrorReply): void {
     if (command !== undefined) this.#statisticsOf(command).rejected += 1;
     this.#countError(error);
   }
 
-  /** Takes the events of the replica that make commands slow. */
+  /** Records the replica events that can make commands slow. */
   observe(event: ReplicaEvent): void {
     if (this.#spikeMs === Number.POSITIVE_INFINITY) return;
     if (event.kind === 'logSynced') this.#noteSpike('aof-fsync-always', event.durationMs);

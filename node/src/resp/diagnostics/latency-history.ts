@@ -1,4 +1,4 @@
-/** The spikes of one kind of event, for LATENCY: the worst of each second. */
+/** The latency spikes of one kind of event, for LATENCY. Only the worst spike of each second is kept. */
 
 /** As in Redis. */
 const SAMPLES_MAX = 160;

@@ -6,9 +6,9 @@ import { type Call, shownWords } from './call.ts';
 import { runsScript } from '../../kv/wrappers/internal-codes.ts';
 import { SCRIPT_NAMES } from '../../kv/commands/client-commands.ts';
 
-/** Of a longer request only the beginning is shown: to escape megabytes would hold up all clients. */
+/** A longer request is truncated, because escaping megabytes would delay all clients. */
 const SHOWN_BYTES_MAX = 64 * 1024;
-/** A blank and two quotes. */
+/** Each word adds a space and two quotes. */
 const WORD_BYTES = 3;
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -23,7 +23,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 
 export class Monitors {
   readonly #connections = new Set<ClientHandle>();
-  /** The arguments of requests that were shown when they began to wait. */
+  /** The arguments of requests that were already shown when they blocked. */
   readonly #shown = new WeakSet<Call['args']>();
   readonly #replica: ReplicaApi;
   /** Wall clock. */
@@ -48,7 +48,7 @@ export class Monitors {
     };
   }
 
-  /** Commands of administration are left out, as in Redis. */
+  /** Administrative commands are omitted, as in Redis. */
   show(client: Client, call: Call): void {
     if (this.#shown.has(call.args)) return;
     if (!categoriesOf(call.command).includes('admin')) this.#send(client.remoteAddress, shownWords(call));
@@ -76,7 +76,7 @@ export class Monitors {
   }
 }
 
-/** Encoded for both protocols. */
+/** The encoding is the same in RESP2 and RESP3. */
 function monitorLine(nowMs: number, source: string, words: readonly string[]): string {
   let line = `+${(nowMs / 1000).toFixed(6)} [0 ${source}]`;
   let room = SHOWN_BYTES_MAX;

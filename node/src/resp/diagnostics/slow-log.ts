@@ -1,4 +1,4 @@
-/** The last commands that took long, for SLOWLOG. */
+/** The most recent slow commands, for SLOWLOG. */
 import type { Reply } from '../../redis/reply.ts';
 import type { Client } from '../client/client.ts';
 
@@ -6,7 +6,7 @@ import type { Client } from '../client/client.ts';
 const WORDS_MAX = 32;
 const WORD_BYTES_MAX = 128;
 
-/** Under overload every command is slow, and to log them all would add to the load. */
+/** Under overload every command is slow, and logging them all would add to the load. */
 const ENTRIES_PER_SECOND_MAX = 256;
 
 export class SlowLog {
@@ -28,7 +28,7 @@ export class SlowLog {
     this.#entriesInSecond = 0;
   }
 
-  /** Beyond the limit of a second, only a command that is much slower than all before it is of interest. */
+  /** Once a second's limit is reached, only a command that is much slower than the earlier ones is logged. */
   wants(second: number, microseconds: number): boolean {
     if (second !== this.#second || this.#entriesInSecond < ENTRIES_PER_SECOND_MAX) return true;
     return microseconds > 1.25 * this.#slowestInSecond;
@@ -57,7 +57,7 @@ export class SlowLog {
 
 function shorten(words: readonly string[]): string[] {
   const kept = words.slice(0, WORDS_MAX).map((word) => {
-    // A copy: a slice would keep the whole request in memory.
+    // The word is copied, because a slice would keep the whole request in memory.
     const head = Buffer.from(word.slice(0, WORD_BYTES_MAX), 'latin1').toString('latin1');
     return word.length > WORD_BYTES_MAX ? `${head}... (${word.length - WORD_BYTES_MAX} more bytes)` : head;
   });

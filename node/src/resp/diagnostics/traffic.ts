@@ -1,6 +1,8 @@
-/** Bytes from or to clients. The rate is computed when it is asked for, so that counting reads no clock. */
+/**
+ * Counts bytes from or to clients. The rate is computed on demand, so that counting never reads the clock.
+ */
 
-/** A rate over a shorter time would jump. */
+/** A rate over a shorter interval would be too noisy. */
 const INTERVAL_MS_MIN = 1_000;
 
 export class Traffic {
@@ -13,7 +15,7 @@ export class Traffic {
     this.#sample = { atMs: clock(), bytes: 0, rate: 0 };
   }
 
-  /** The mean since an earlier call. */
+  /** Returns the mean rate since the previous sample. */
   kibibytesPerSecond(): number {
     const atMs = this.#clock();
     // The clock may have been set back.

@@ -197,7 +197,7 @@ export class Dispatcher implements ReplySink, Caller {
   takeSteps(token: number, read: PausedRead): true {
     const reply = this.#replies.at(token);
     reply.long = new LongReply(read, reply.protocol, () => {
-      this.#replies.noteMade(reply);
+      this.#replies.noteBuilt(reply);
       this.#connection.replied();
     });
     if (this.#replies.isClosed) reply.long.close();

@@ -1,13 +1,15 @@
-/** What a client can get as a reply: what the replica answers, and what only the Redis protocol has. */
+/**
+ * The replies that a client can receive: outcomes from the replica, and types specific to the Redis protocol.
+ */
 import type { Reply } from '../../redis/reply.ts';
 import type { Outcome } from '../../replica/replica-api.ts';
 
-/** Nothing is sent: `CLIENT REPLY OFF`. */
+/** Sends nothing, as after `CLIENT REPLY OFF`. */
 export class NoReply {
   readonly kind = 'noReply';
 }
 
-/** Text for people. RESP3 has a type for it; RESP2 sends it as a bulk string, and so does EXEC. */
+/** Human-readable text. RESP3 has a type for it. RESP2 sends it as a bulk string, and so does EXEC. */
 export class Verbatim {
   readonly text: string;
   constructor(text: string) {
@@ -23,7 +25,7 @@ export class Confirmations {
   }
 }
 
-/** What a client gets unasked, encoded already. */
+/** Pushes that are already encoded. */
 export class Pushes {
   encoded = '';
 

@@ -2,8 +2,8 @@
  * Encodes replies as RESP2 or RESP3 text, one character per byte. Text is joined by concatenation: V8 keeps it as a tree, and copies it
  * once, when the socket takes it.
  *
- * The result is well-formed for every `Reply`. The encoder cannot rely on the commands for that: under a closed cluster version they
- * must return what they always did, and sessions keep such replies.
+ * The output is well-formed for every `Reply`. The encoder cannot rely on commands to ensure this: under a
+ * closed cluster version they must return what they always did, and sessions store such replies.
  */
 import { coordinateText, doubleText } from '../../redis/double.ts';
 import { clampedInteger, type Integer } from '../../redis/integer.ts';
@@ -25,7 +25,7 @@ import { Confirmations, NoReply, Pushes, Verbatim } from './client-reply.ts';
 import type { ClientReply, Protocol } from './client-reply.ts';
 import { REPLY_BYTES_MAX } from '../limits.ts';
 
-/** Unlike a refusal by the store, this comes when a write has taken effect. */
+/** Unlike the store's refusal of a large reply, this error is sent after a write has taken effect. */
 export const REPLY_NOT_SENT = new ErrorReply(
   `ERR the reply is too large: the limit is ${REPLY_BYTES_MAX} bytes; this request was executed, read its result in parts`,
 );
@@ -42,12 +42,12 @@ export function encodeElement(element: Reply, protocol: Protocol): string {
   return appendReply('', element, protocol);
 }
 
-/** What a client gets unasked: RESP3 has a type for it, RESP2 sends an array. */
+/** Encodes a push. RESP3 has a type for pushes, and RESP2 sends an array. */
 export function encodePush(elements: readonly Reply[], protocol: Protocol): string {
   return appendElements('', protocol === 3 ? '>' : '*', elements, protocol);
 }
 
-/** The text to send; an error that names the limit if the reply is over `REPLY_BYTES_MAX`. */
+/** Returns the text to send, or an error that names the limit if the reply exceeds `REPLY_BYTES_MAX`. */
 export function encodeReply(reply: ClientReply, protocol: Protocol): string {
   if (typeof reply === 'string') return encodeBulk(reply);
   if (reply instanceof Status) return encodeStatus(reply);
@@ -137,15 +137,15 @@ function encodeDouble({ value, isCoordinate }: Double, protocol: Protocol): stri
   return protocol === 3 ? `,${text}\r\n` : encodeBulk(text);
 }
 
-/** An error is one line, also if it quotes a client's text with line ends. */
+/** An error must be a single line, even if it quotes client input that contains line breaks. */
 function encodeError(message: string): string {
   return `-${message.replace(LINE_ENDS, ' ')}\r\n`;
 }
 
 /**
- * The first word tells clients what has happened. `CLUSTERDOWN` is Redis's own, and some clients send such a request again by themselves:
- * this is right because this request was not executed. Only this one: an earlier attempt, which the client gave up or lost with its
- * connection, may have been executed.
+ * The first word tells the client what happened. Some clients automatically retry after Redis's
+ * `CLUSTERDOWN`, which is safe because this request was not executed. The guarantee covers only this attempt:
+ * an earlier one, which the client abandoned or lost with its connection, may have been executed.
  */
 function encodeFailure({ kind, reason }: Failure): string {
   return encodeError(

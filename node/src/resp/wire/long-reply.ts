@@ -1,6 +1,7 @@
 /**
- * The reply of a read in steps. Each step encodes its elements, which then lie outside of V8's heap. Nothing is sent before the last step, since
- * the number of elements comes first, and an error may take the place of all.
+ * Builds the reply of an incremental read. Each step encodes its elements into buffers outside of V8's heap.
+ * Nothing is sent before the last step, because the element count comes first and an error may replace the
+ * whole reply.
  */
 import { elementsOf, type ReplyPart } from '../../kv/execution/long-work.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
@@ -10,45 +11,48 @@ import type { Protocol } from './client-reply.ts';
 import { encodeElement } from './encoder.ts';
 import { LONG_REPLIES_MADE_MAX, REPLIES_AHEAD_BYTES_MAX, REPLY_BYTES_MAX } from '../limits.ts';
 
-/** A guess at what an element takes on the wire. */
+/** The estimated size of an element on the wire. */
 const ELEMENT_BYTES = 16;
 
-/** Of all ports, since they share the event loop: one step in each of its turns. The first few take turns, the others wait. */
-const making: LongReply[] = [];
+/**
+ * The replies being built for all ports, which share the event loop. One step runs in each turn. The first
+ * few replies advance round-robin, and the others wait.
+ */
+const building: LongReply[] = [];
 
 function stepOne(): void {
-  const reply = making[0] as LongReply;
+  const reply = building[0] as LongReply;
   const isMore = reply.step();
-  making.shift();
-  if (isMore) making.splice(LONG_REPLIES_MADE_MAX - 1, 0, reply);
-  if (making.length > 0) setImmediate(stepOne);
+  building.shift();
+  if (isMore) building.splice(LONG_REPLIES_MADE_MAX - 1, 0, reply);
+  if (building.length > 0) setImmediate(stepOne);
 }
 
 export class LongReply {
-  /** Of what is encoded and not taken. */
+  /** The bytes that are encoded but not yet taken. */
   bytes = 0;
-  /** Until it is made. */
+  /** The estimated size, which is used until the reply has been built. */
   readonly expectedBytes: number;
   isError = false;
   readonly #protocol: Protocol;
-  readonly #onMade: () => void;
+  readonly #onBuilt: () => void;
   #read: PausedRead | undefined;
   #hasBegun = false;
   #pieces: Buffer[] = [];
-  /** What the first line will say; no sign until there is a part. */
+  /** The type marker and the count for the header line. The marker is empty until the first part arrives. */
   #sign = '';
   #count = 0;
 
-  constructor(read: PausedRead, protocol: Protocol, onMade: () => void) {
+  constructor(read: PausedRead, protocol: Protocol, onBuilt: () => void) {
     this.#read = read;
     this.expectedBytes = Math.min(REPLIES_AHEAD_BYTES_MAX, Math.ceil(read.cost) * ELEMENT_BYTES);
     this.#protocol = protocol;
-    this.#onMade = onMade;
+    this.#onBuilt = onBuilt;
   }
 
-  /** Begins to make it, unless that has begun; true when it is made. */
+  /** Starts building the reply unless that has already begun. Returns true once the reply is complete. */
   make(): boolean {
-    if (!this.#hasBegun && making.push(this) === 1) setImmediate(stepOne);
+    if (!this.#hasBegun && building.push(this) === 1) setImmediate(stepOne);
     this.#hasBegun = true;
     return this.#read === undefined;
   }
@@ -66,7 +70,7 @@ export class LongReply {
     return done === true ? this.#end(`${this.#sign}${this.#count}\r\n`) : true;
   }
 
-  /** The next text to send, of about so many bytes. */
+  /** Returns the next text to send, about `room` bytes of it. */
   take(room: number): string {
     let text = '';
     while (text.length < room && this.#pieces.length > 0)
@@ -75,7 +79,7 @@ export class LongReply {
     return text;
   }
 
-  /** Gives it up. */
+  /** Cancels the read and drops what has been encoded. */
   close(): void {
     this.#read?.close();
     this.#read = undefined;
@@ -83,7 +87,7 @@ export class LongReply {
     this.bytes = 0;
   }
 
-  /** A part is encoded as a reply of its own, whose first line is added up with those of the others. */
+  /** Encodes a part as a reply of its own, then strips its header line and adds its count to the total. */
   #add(part: ReplyPart): void {
     const text = encodeElement(part, this.#protocol);
     const lineEnd = text.indexOf('\r\n');
@@ -104,7 +108,7 @@ export class LongReply {
   #end(beginning: string): false {
     this.#pieces.unshift(Buffer.from(beginning, 'latin1'));
     this.bytes += beginning.length;
-    this.#onMade();
+    this.#onBuilt();
     return false;
   }
 }

@@ -1,10 +1,11 @@
 /**
  * Writes the replies of one connection to its socket, as fast as the client reads them, with one write per turn.
  *
- * While much is unsent, the server takes no more requests of this client: a client that reads while it writes is slowed down by that
- * and costs little memory. But some clients write a whole pipeline before they read its first reply, and would wait for ever. So when a
- * client has read nothing for a moment (`READING_PAUSE_MS`), its requests are served all the same, and replies are kept for it up to
- * `UNREAD_BYTES_MAX`. Beyond that a client that reads nothing for `UNREAD_MS_MAX` is disconnected.
+ * While much output is unsent, the server takes no more requests from this client. A client that reads while
+ * it writes is slowed down by this and uses little memory. However, some clients write a whole pipeline
+ * before they read the first reply, and would deadlock. So when a client has read nothing for
+ * `READING_PAUSE_MS`, its requests are served anyway, and its replies are buffered up to `UNREAD_BYTES_MAX`.
+ * At that limit, a client that reads nothing for `UNREAD_MS_MAX` is disconnected.
  */
 import type { Socket } from 'node:net';
 import type { CutReason } from '../../events/replica-events.ts';
@@ -22,9 +23,9 @@ import type { ReplyQueue } from '../connection/reply-queue.ts';
 import { takeReplies } from '../connection/reply-writer.ts';
 import type { ServerContext } from '../server-context.ts';
 
-/** The connection, as far as its output needs it. */
+/** The part of a connection that its output buffer needs. */
 export interface OutputOwner {
-  /** More requests may be taken, or more replies be sent. */
+  /** Called when more requests may be taken or more replies sent. */
   work(): void;
   cut(reason: CutReason, why: string): void;
 }
@@ -39,8 +40,8 @@ export class OutputBuffer {
   readonly #encoded = new EncodedReplies();
   /** The client has read nothing for `READING_PAUSE_MS`: it may write everything before it reads. */
   #readsLater = false;
-  /** How long the client may read nothing before `#onReadingPause`; 0 while nothing waits for it. */
-  #patienceMs = 0;
+  /** The timeout after which `#onReadingPause` runs if the client reads nothing, or 0 if no timer is set. */
+  #readTimeoutMs = 0;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(socket: Socket, replies: ReplyQueue, server: ServerContext, owner: OutputOwner) {
@@ -57,18 +58,18 @@ export class OutputBuffer {
     socket.on('close', () => this.#waitForReading(0));
   }
 
-  /** The socket has every reply. */
+  /** Whether every reply has been handed to the socket. */
   get isEmpty(): boolean {
     return this.#replies.length === 0 && this.#encoded.bytes === 0;
   }
 
-  /** What replies take in memory. The socket's own buffer counts only if it will report that it has drained. */
+  /** The memory usage of replies. The socket's own buffer counts only if a 'drain' event will follow. */
   get heldBytes(): number {
     const unsent = this.#socket.writableNeedDrain ? this.#socket.writableLength : 0;
     return this.#replies.heldBytes + this.#encoded.bytes + unsent;
   }
 
-  /** No more requests may be taken: the client has to read first, or long replies are on their way. */
+  /** Whether requests must wait, because the client has to read first or long replies are in flight. */
   get isFull(): boolean {
     if (this.#readsLater) {
       return this.#isOverLimit || this.heldBytes + this.#replies.expectedBytes > UNREAD_BYTES_MAX;
@@ -103,7 +104,8 @@ export class OutputBuffer {
       if (text !== '') this.#writer.write(text);
       return this.#replies.ready() !== undefined && this.#socket.writableLength < UNSENT_BYTES_MAX;
     }
-    // Replies stay in the queue as they are, which costs no copy, until the queue is full and keeps further requests out.
+    // Replies stay in the queue unencoded, which avoids a copy, until the queue is full and blocks new
+    // requests.
     if (!this.#readsLater || !this.#isQueueFull || this.#isOverLimit) return false;
     this.#encoded.add(this.#take(WHOLE_REPLY_BYTES_MAX));
     return this.#isQueueFull;
@@ -120,23 +122,23 @@ export class OutputBuffer {
   }
 
   #watchReading(): void {
-    let patienceMs = 0;
+    let timeoutMs = 0;
     if (this.#isUnread) {
-      if (!this.#readsLater) patienceMs = READING_PAUSE_MS;
-      else if (this.isFull) patienceMs = UNREAD_MS_MAX;
+      if (!this.#readsLater) timeoutMs = READING_PAUSE_MS;
+      else if (this.isFull) timeoutMs = UNREAD_MS_MAX;
     }
-    this.#waitForReading(patienceMs);
+    this.#waitForReading(timeoutMs);
   }
 
-  #waitForReading(patienceMs: number): void {
-    if (patienceMs === this.#patienceMs) return;
+  #waitForReading(timeoutMs: number): void {
+    if (timeoutMs === this.#readTimeoutMs) return;
     clearTimeout(this.#timer);
-    this.#patienceMs = patienceMs;
-    if (patienceMs > 0) this.#timer = setTimeout(() => this.#onReadingPause(), patienceMs);
+    this.#readTimeoutMs = timeoutMs;
+    if (timeoutMs > 0) this.#timer = setTimeout(() => this.#onReadingPause(), timeoutMs);
   }
 
   #onReadingPause(): void {
-    this.#patienceMs = 0;
+    this.#readTimeoutMs = 0;
     if (this.#readsLater && this.isFull) {
       this.#owner.cut(
         'unread-answers',
@@ -150,14 +152,16 @@ export class OutputBuffer {
   }
 }
 
-/** What a socket takes at once. */
+/** The size of one write to the socket. */
 const PIECE_BYTES = 64 * 1024;
 
-/** Encoded text outside of V8's heap, in pieces: a million short replies are a few thousand pieces. */
+/**
+ * Holds encoded text in buffers outside of V8's heap. A million short replies take a few thousand buffers.
+ */
 class EncodedReplies {
   #pieces: Buffer[] = [];
   /** The beginning of the next piece. */
-  #gathered = '';
+  #pending = '';
   #bytes = 0;
 
   get bytes(): number {
@@ -167,20 +171,20 @@ class EncodedReplies {
   /** `text` has one character per byte. */
   add(text: string): void {
     this.#bytes += text.length;
-    this.#gathered += text;
-    if (this.#gathered.length >= PIECE_BYTES) this.#seal();
+    this.#pending += text;
+    if (this.#pending.length >= PIECE_BYTES) this.#seal();
   }
 
   /** The oldest piece; undefined when nothing is left. */
   take(): Buffer | undefined {
-    if (this.#pieces.length === 0 && this.#gathered !== '') this.#seal();
+    if (this.#pieces.length === 0 && this.#pending !== '') this.#seal();
     const piece = this.#pieces.shift();
     if (piece !== undefined) this.#bytes -= piece.length;
     return piece;
   }
 
   #seal(): void {
-    this.#pieces.push(Buffer.from(this.#gathered, 'latin1'));
-    this.#gathered = '';
+    this.#pieces.push(Buffer.from(this.#pending, 'latin1'));
+    this.#pending = '';
   }
 }

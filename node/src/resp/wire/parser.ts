@@ -1,12 +1,13 @@
 /**
- * Makes requests from bytes: arrays of bulk strings, as clients send them, and inline commands, as people type them. The connection asks
- * for one request at a time, and can stop in the middle of a chunk.
+ * Parses requests: arrays of bulk strings, as client libraries send them, and inline commands, as people type
+ * them. The connection asks for one request at a time, and can stop in the middle of a chunk.
  *
  * No byte is parsed twice, however the stream is split: an unfinished request keeps its finished arguments, and an unfinished bulk string
  * collects its parts until it is complete.
  *
- * The parser skips a request that is over a limit, and keeps nothing of it. A client sends all of a request before it reads, so this way it
- * gets an error that names the limit, and its connection stays open.
+ * The parser skips a request that exceeds a limit and keeps nothing of it. Clients send a whole request
+ * before they read, so skipping lets them receive an error that names the limit, and keeps their connection
+ * open.
  */
 import { splitInlineCommand } from '../../redis/inline-command.ts';
 import {
@@ -32,7 +33,7 @@ const TLS_HANDSHAKE = 22;
 
 const EMPTY = Buffer.alloc(0);
 
-/** What V8 needs for a short string and its place in an array. */
+/** V8's memory overhead for a short string and its array slot. */
 const ARGUMENT_BYTES = 32;
 
 /** The error for a request that is over a limit names the command, if its name is no longer than this. */
@@ -45,20 +46,20 @@ const DIGITS_MAX = 15;
  * - `request`: `name`, `args` and `bytes` hold a request
  * - `more`: all bytes are used up
  * - `tooLarge`: the parser has skipped a request; `excess` says which limit it is over, `name` is its name or empty
- * - `error`: the stream makes no sense, and can't be continued; `error` says why
+ * - `error`: the stream is malformed and cannot be continued; `error` says why
  */
 export type Parsed = 'request' | 'tooLarge' | 'more' | 'error';
 
 export class RequestParser {
   /** The command's name as it was sent, in any case. */
   name = '';
-  /** The arguments behind the name, one character per byte; the array is the caller's to keep. */
+  /** The arguments after the name, one character per byte. The caller may keep the array. */
   args: string[] = [];
   /** The bytes of the request on the wire. */
   bytes = 0;
   /** What is wrong, in Redis's words, without `ERR Protocol error: `. */
   error = '';
-  /** Which limit the present request is over, as a clause; empty while it is within all limits. */
+  /** A clause that names the limit which the current request exceeds. Empty if it is within all limits. */
   excess = '';
   /** The client has not given its password yet: lower limits apply. */
   unauthenticated = false;
@@ -75,10 +76,13 @@ export class RequestParser {
   /** Length of the bulk string that comes next; -1 when its header comes first. */
   #bulkLength = -1;
   /** Bytes still to come of a bulk string that is skipped. */
-  #unwantedBytes = 0;
-  /** What has come of an unfinished bulk string. Strings, because buffers would cost V8 a full collection for each 64 MiB. */
+  #bytesToSkip = 0;
+  /**
+   * The received parts of an incomplete bulk string. They are strings, because buffers would trigger a full
+   * garbage collection for every 64 MiB.
+   */
   #parts: string[] = [];
-  /** Their bytes, and those that have come of the two behind it. */
+  /** The bytes of `#parts`, plus any bytes received of the trailing CRLF. */
   #partsBytes = 0;
   /** The last integer read; NaN when its digits are no integer. */
   #integer = 0;
@@ -90,12 +94,15 @@ export class RequestParser {
     this.#at = 0;
   }
 
-  /** Lets go of the chunk, whose memory is used again: copies what is left of it. */
+  /** Copies the unparsed rest of the chunk, so that the caller can reuse the chunk's memory. */
   release(): void {
     if (!this.#ownsChunk) this.#copyRest();
   }
 
-  /** The size of an unfinished request, as far as its headers tell; 0 between requests, and for one that is skipped. */
+  /**
+   * The size of an incomplete request according to the headers read so far. It is 0 between requests and for
+   * a request that is being skipped.
+   */
   get requestBytes(): number {
     return this.#missing === 0 || this.excess !== '' ? 0 : this.bytes;
   }
@@ -117,7 +124,7 @@ export class RequestParser {
     return this.excess === '' ? this.#readBulks() : this.#skipBulks();
   }
 
-  /** Reads `*<count>`; a count below one means nothing, as in Redis. */
+  /** Reads `*<count>`. A count below one is ignored, as in Redis. */
   #beginArray(): Parsed | 'nothing' {
     const from = this.#at;
     const end = this.#readInteger(from + 1);
@@ -150,11 +157,13 @@ export class RequestParser {
     return 'request';
   }
 
-  /** Reads the bulk string behind a header, as the name or as an argument. False when the chunk ends before it. */
+  /**
+   * Reads the bulk string after a header, as the name or an argument. Returns false if the chunk ends first.
+   */
   #readBulk(): boolean {
     const chunk = this.#chunk;
     const start = this.#at;
-    // Redis does not look at the two bytes behind a bulk either: its length is what counts.
+    // Like Redis, the parser trusts the length and does not check the two bytes after a bulk string.
     const end = start + this.#bulkLength - this.#partsBytes;
     if (end + 2 > chunk.length) {
       this.#addPart(start, Math.min(end, chunk.length));
@@ -173,7 +182,10 @@ export class RequestParser {
     return true;
   }
 
-  /** Clients repeat commands. The same string again costs no allocation, and the command table does not have to hash it. */
+  /**
+   * Clients repeat commands. Reusing the previous name avoids an allocation, and its hash is already
+   * computed.
+   */
   #nameAt(start: number, length: number): string {
     const last = this.#lastName;
     let same = 0;
@@ -196,11 +208,11 @@ export class RequestParser {
         continue;
       }
       this.#nameMissing = false;
-      if (this.#unwantedBytes === 0) this.#unwantedBytes = this.#bulkLength + 2;
-      const here = Math.min(this.#unwantedBytes, this.#chunk.length - this.#at);
+      if (this.#bytesToSkip === 0) this.#bytesToSkip = this.#bulkLength + 2;
+      const here = Math.min(this.#bytesToSkip, this.#chunk.length - this.#at);
       this.#at += here;
-      this.#unwantedBytes -= here;
-      if (this.#unwantedBytes > 0) return this.#more();
+      this.#bytesToSkip -= here;
+      if (this.#bytesToSkip > 0) return this.#more();
       this.#bulkLength = -1;
       this.#missing -= 1;
     }
@@ -239,7 +251,9 @@ export class RequestParser {
     if (this.excess !== '') this.args = [];
   }
 
-  /** Returns the offset behind the line that starts at `at`, with its integer in `#integer`; -1 if the line has not ended. */
+  /**
+   * Parses the line at `at` into `#integer` and returns the offset after it, or -1 if the line is incomplete.
+   */
   #readInteger(at: number): number {
     const chunk = this.#chunk;
     const length = chunk.length;
@@ -256,15 +270,15 @@ export class RequestParser {
     if (i < length && chunk[i] !== CR) end = chunk.indexOf(CR, i);
     if (end < 0 || end + 1 >= length) return -1;
     const leadingZero = chunk[first] === ZERO && (i > first + 1 || negative);
-    const sound = i > first && end === i && i - first <= DIGITS_MAX && !leadingZero;
-    this.#integer = sound ? (negative ? -value : value) : Number.NaN;
+    const isValid = i > first && end === i && i - first <= DIGITS_MAX && !leadingZero;
+    this.#integer = isValid ? (negative ? -value : value) : Number.NaN;
     return end + 2;
   }
 
   #readInline(): Parsed | 'nothing' {
     const chunk = this.#chunk;
     const start = this.#at;
-    // Without this error a client with wrong settings would wait for ever, and the server for the end of a line.
+    // Without this error a misconfigured client would hang, while the server waits for the end of a line.
     if (chunk[start] === TLS_HANDSHAKE) return this.#fail('this port does not use TLS: connect without it');
     const newline = chunk.indexOf(LF, start);
     if (newline < 0) return this.#lineIncomplete('too big inline request');
@@ -280,7 +294,7 @@ export class RequestParser {
     return 'request';
   }
 
-  /** All bytes are used up: drops the chunk, so that an idle connection holds none. */
+  /** Drops the fully consumed chunk, so that an idle connection holds no buffer. */
   #more(): Parsed {
     this.#chunk = EMPTY;
     this.#at = 0;
@@ -325,8 +339,8 @@ export class RequestParser {
 }
 
 /**
- * A copy in memory of its own. `Buffer.concat` and `Buffer.from` take short ones from a pool, where a client that does not finish its
- * request would keep 64 KiB alive with a few bytes.
+ * Concatenates into unpooled memory. `Buffer.concat` and `Buffer.from` allocate short buffers from a pool,
+ * where a few bytes of an incomplete request would keep 64 KiB alive.
  */
 function join(parts: readonly Buffer[]): Buffer {
   let bytes = 0;

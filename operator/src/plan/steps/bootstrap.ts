@@ -1,5 +1,5 @@
 /**
- * Rule 2: a cluster is bootstrapped only once, and never over existing data. No volume may have the annotation of a cluster, and
+ * A cluster is bootstrapped only once, and never over existing data. No volume may have the annotation of a cluster, and
  * every pod of the spec and of an existing volume must report an unjoined replica in the same observation. The status holds the
  * cluster id and the seed before the operator contacts the seed, and neither ever changes.
  */

@@ -1,5 +1,5 @@
 /**
- * Rule 1: the spec sets the number of pods, but a pod stays as long as it may run a member. In doubt it stays, since a StatefulSet
+ * The spec sets the number of pods, but a pod stays as long as it may run a member. In doubt it stays, since a StatefulSet
  * that scales down may delete the volume, too.
  */
 import { shouldHibernate } from '../hibernation.ts';

@@ -1,5 +1,5 @@
 /**
- * Rule 6: the operator recovers a lost quorum only on order, since this can lose acknowledged writes. A person names the cluster and
+ * The operator recovers a lost quorum only on order, since this can lose acknowledged writes. A person names the cluster and
  * the pods whose volumes are left: `paxoskv.dev/recover: demo=demo-0,demo-2`. The operator refuses the order while a quorum may
  * exist, and if a volume is missing in the list.
  *

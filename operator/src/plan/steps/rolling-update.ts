@@ -1,5 +1,5 @@
 /**
- * Rule 4: restarts outdated pods. Pods that do not serve go first, so that a bad image can be replaced. The others follow one at a
+ * Restarts outdated pods. Pods that do not serve go first, so that a bad image can be replaced. The others follow one at a
  * time, each after the previous one is ready and caught up. The leader is last, and transfers leadership before it stops.
  */
 import type { Action, DeletionReason, Step } from '../decision.ts';

@@ -1,5 +1,5 @@
 /**
- * Rule 3, scaling down: the member with the highest ordinal transfers leadership and is removed from the cluster; then its volume is
+ * Scales down: the member with the highest ordinal transfers leadership and is removed from the cluster; then its volume is
  * annotated, and the StatefulSet deletes its pod and, depending on its policy, the volume. Each step waits for the previous one.
  */
 import type { Step } from '../decision.ts';

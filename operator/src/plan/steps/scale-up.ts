@@ -1,4 +1,4 @@
-/** Rule 3, scaling up: adds one replica at a time as a learner, and promotes it to a voter after it has caught up. */
+/** Scales up: adds one replica at a time as a learner, and promotes it to a voter after it has caught up. */
 import type { Step } from '../decision.ts';
 import { type Observed, type ObservedPod, podName, type ReplicaReport } from '../observed.ts';
 import { type ClusterView, quorumOf } from '../cluster-view.ts';
