@@ -1,10 +1,11 @@
 /**
- * Reads files with secrets or certificates, and reloads them when they change. At the start, an invalid file is an error; later it is reported,
- * and the previous content stays valid.
+ * Reads files with secrets or certificates, and reloads them when they change. An invalid file is an error at
+ * startup. Later it is only reported, and the previous content stays in use.
  *
- * Changes are detected by polling the status of the files. Notifications miss some cases: an editor that renames, or Kubernetes, which
- * swaps a symbolic link two directories up. A change counts when the status stays the same for one more poll, so that two files that
- * belong together are seldom read while they are being copied.
+ * Changes are detected by polling the status of the files, because notifications miss some cases: an editor
+ * that saves by renaming, or Kubernetes, which swaps a symbolic link two directories up. A change takes
+ * effect once the status has been stable for one more poll, so that two related files are rarely read while
+ * they are being copied.
  */
 import { statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
@@ -16,14 +17,16 @@ const POLL_INTERVAL_MS = 1_000;
 /** An invalid file is reported at once, and then at this interval. */
 const REMINDER_MS = 60_000;
 
-/** Gets a log message; `isValid`: the new content is used, otherwise the previous one. */
+/**
+ * Receives a log message. `isValid` is true if the new content is in use, and false if the previous one is.
+ */
 export type Report = (text: string, isValid: boolean) => void;
 
 export interface FileReloaderOptions<Value> {
   readonly names: readonly string[];
   /** Reads the files; throws `InvalidInput` when they are invalid. */
   readonly read: (previous: Value | undefined) => Value;
-  /** For log messages; must not contain a secret. */
+  /** Describes the value in log messages. The text must not contain a secret. */
   readonly describe: (value: Value) => string;
   readonly report: Report;
   readonly pollIntervalMs?: number;
@@ -35,7 +38,7 @@ export class FileReloader<Value> {
   readonly #options: FileReloaderOptions<Value>;
   readonly #listeners: Change<Value>[] = [];
   #value: Value;
-  /** The status of the files at the last reading. */
+  /** The status of the files when they were last read. */
   #seen: string;
   /** A new status that only one poll has seen. */
   #changing: string | undefined;
@@ -49,7 +52,7 @@ export class FileReloader<Value> {
     // Taken before reading, so that a change right after it is detected.
     this.#seen = options.names.map(statusNow).join();
     this.#value = options.read(undefined);
-    this.#plan();
+    this.#schedulePoll();
   }
 
   get value(): Value {
@@ -66,7 +69,7 @@ export class FileReloader<Value> {
     clearTimeout(this.#timer);
   }
 
-  #plan(): void {
+  #schedulePoll(): void {
     const intervalMs = this.#options.pollIntervalMs ?? POLL_INTERVAL_MS;
     this.#timer = setTimeout(() => void this.#poll(), intervalMs).unref();
   }
@@ -83,7 +86,7 @@ export class FileReloader<Value> {
       const failedAtMs = this.#failedAtMs;
       if (failedAtMs !== undefined && performance.now() - failedAtMs >= REMINDER_MS) this.#reload();
     }
-    this.#plan();
+    this.#schedulePoll();
   }
 
   #reload(): void {

@@ -12,7 +12,9 @@ export const LINE_END = /\r\n|\r|\n/;
 
 const SAVE_AGAIN = 'save it again as UTF-8';
 
-/** Throws `InvalidInput` with the option's name unless it is a regular file of at most `bytesMax`. */
+/**
+ * Throws `InvalidInput` that names the option unless the file is a regular file of at most `bytesMax` bytes.
+ */
 export function readSmallFile(option: string, name: string, bytesMax: number): Buffer {
   try {
     const status = statSync(name);
@@ -31,7 +33,7 @@ export function unreadable(option: string, name: string, cause: unknown): Invali
   return new InvalidInput(option, name, `must be a readable file (${errorCode(cause)})`, { cause });
 }
 
-/** The text without a byte order mark. Throws `InvalidInput`, which never quotes the content. */
+/** Returns the text without a byte order mark. Throws `InvalidInput`, which never quotes the content. */
 export function readTextFile(option: string, name: string, bytesMax: number): string {
   const bytes = readSmallFile(option, name, bytesMax);
   requireUtf8(option, name, bytes);
@@ -53,7 +55,7 @@ export function requireUtf8(option: string, name: string, bytes: Buffer, remedy 
   );
 }
 
-/** Some editors call it Unicode. */
+/** Rejects UTF-16, which some editors call "Unicode". */
 export function refuseUtf16(option: string, name: string, bytes: Buffer): void {
   const isMarked = bytes.length >= 2 && [0xfffe, 0xfeff].includes(bytes.readUInt16BE(0));
   // In UTF-16, every other byte of ASCII text is zero.
@@ -63,7 +65,7 @@ export function refuseUtf16(option: string, name: string, bytes: Buffer): void {
   }
 }
 
-/** Such as `ENOENT`. */
+/** Returns the system's error code, such as `ENOENT`. */
 export function errorCode(error: unknown): string {
   return error instanceof Error && 'code' in error ? String(error.code) : String(error);
 }

@@ -1,4 +1,7 @@
-/** Which user a client is: `Basic` names one (RFC 7617); a `Bearer` password, or no header, stands for `default`. */
+/**
+ * Authenticates HTTP clients. `Basic` credentials name a user (RFC 7617). A `Bearer` password, or no header
+ * at all, selects the user `default`.
+ */
 import assert from 'node:assert/strict';
 import type { IncomingMessage } from 'node:http';
 import type { NextFunction, Request, Response } from 'express';
@@ -14,14 +17,16 @@ const BASIC = /^basic +([a-z0-9+/]+=*)$/i;
 
 const LOGINS = new WeakMap<IncomingMessage, ClientLogin>();
 
-/** Of a request that has passed the guard. */
+/** Returns the login of a request that has passed the guard. */
 export function loginOf(request: IncomingMessage): ClientLogin {
   const login = LOGINS.get(request);
   assert(login !== undefined, 'requests-have-a-user: a request for data has passed the guard');
   return login;
 }
 
-/** What a request for data passes first. `options.secrets` are passwords of `default`. */
+/**
+ * Builds the middleware that authenticates every data request. `options.secrets` are passwords of `default`.
+ */
 export function clientGuard(replica: ReplicaApi, options: Omit<GuardOptions, 'open'>) {
   return (request: Request, response: Response, next: NextFunction): void => {
     const [user, password] = credentialsOf(request);
@@ -50,7 +55,7 @@ export function clientGuard(replica: ReplicaApi, options: Omit<GuardOptions, 'op
   };
 }
 
-/** For routes that no rule describes: the problem unless the user may do everything. */
+/** Guards routes that no ACL rule covers. Returns a problem unless the user has all permissions. */
 export function refuseRestricted(replica: ReplicaApi, request: IncomingMessage): Problem | undefined {
   if (usersOf(replica).of(loginOf(request))?.mayDoAll === true) return undefined;
   return refused(new ErrorReply('NOPERM this route is for users with the rules ~* &* +@all'));

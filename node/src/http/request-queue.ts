@@ -1,6 +1,6 @@
 /**
- * The replica as the HTTP server calls it: each call has a function that gets its outcome. While the
- * replica's queues are full, calls wait here, in order.
+ * The HTTP server's interface to the replica. Each call has a callback for its outcome. While the replica is
+ * congested, calls wait here in order.
  */
 import assert from 'node:assert/strict';
 import { ReplicaAsUser } from '../auth/replica-as-user.ts';
@@ -18,10 +18,16 @@ import {
 
 export type Answered = (outcome: Outcome) => void;
 
-/** Calls that wait for room: about a second's worth at this server's speed. Over it: 503, `not-done`. */
+/**
+ * The limit for waiting calls, about one second of this server's throughput. Further calls get 503
+ * `not-done`.
+ */
 export const CALLS_WAITING_MAX = 4096;
 
-/** Bytes of their keys and values: eight of the longest, or thousands of usual ones. Over it: 503, `not-done`. */
+/**
+ * The limit for the keys and values of waiting calls: eight values of the maximum size, or thousands of
+ * typical ones. Further calls get 503 `not-done`.
+ */
 export const CALLS_WAITING_BYTES_MAX = 64 * 1024 * 1024;
 
 interface Call {
@@ -30,26 +36,26 @@ interface Call {
   readonly code: number;
   readonly args: readonly string[];
   readonly answered: Answered;
-  /** Of `performance.now`: when the request had been read. */
+  /** The `performance.now` time at which the request had been read. */
   readonly sinceMs: number;
   readonly origin: RequestOrigin | undefined;
 }
 
 /** Where a call comes from, for traces. */
 export interface RequestOrigin {
-  /** When the request's head had come. */
+  /** The time at which the request's headers arrived. */
   readonly arrivedMs: number;
   readonly traceparent: string | undefined;
 }
 
 export class RequestQueue implements ReplySink {
   readonly #replica: ReplicaApi;
-  readonly #underWay = new Map<number, Call>();
+  readonly #inFlight = new Map<number, Call>();
   readonly #waiting: Call[] = [];
   #waitingBytes = 0;
-  #reliefAsked = false;
+  #awaitsRelief = false;
   #lastToken = 0;
-  /** Of the present request; undefined when tracing is off. */
+  /** The origin of the current request. Undefined when tracing is off. */
   #origin: RequestOrigin | undefined;
 
   readonly #observer: Observer | undefined;
@@ -59,7 +65,7 @@ export class RequestQueue implements ReplySink {
     this.#observer = observer;
   }
 
-  /** Calls that `act` makes come from there. */
+  /** Runs `act`, and attributes the calls that it makes to `origin`. */
   from(origin: RequestOrigin | undefined, act: () => void): void {
     const before = this.#origin;
     this.#origin = origin;
@@ -73,16 +79,16 @@ export class RequestQueue implements ReplySink {
   readonly sinceMs = (token: number): number => this.#callOf(token).sinceMs;
 
   readonly originMs = (token: number): number => {
-    const call = this.#underWay.get(token);
+    const call = this.#inFlight.get(token);
     return call?.origin?.arrivedMs ?? call?.sinceMs ?? 0;
   };
 
   readonly traceparent = (token: number): string | undefined =>
-    this.#underWay.get(token)?.origin?.traceparent;
+    this.#inFlight.get(token)?.origin?.traceparent;
 
   /** Puts a command into the log. */
   write(login: Login, code: number, args: readonly string[], answered: Answered): void {
-    this.#make({
+    this.#submit({
       login,
       write: true,
       code,
@@ -95,7 +101,7 @@ export class RequestQueue implements ReplySink {
 
   /** A linearizable read. */
   read(login: Login, code: number, args: readonly string[], answered: Answered): void {
-    this.#make({
+    this.#submit({
       login,
       write: false,
       code,
@@ -106,7 +112,9 @@ export class RequestQueue implements ReplySink {
     });
   }
 
-  /** What this replica holds by now, and how old that may be; answered within the call. */
+  /**
+   * Reads this replica's local data, and calls `answered` synchronously with the outcome and its staleness.
+   */
   readStale(
     login: Login,
     code: number,
@@ -120,20 +128,20 @@ export class RequestQueue implements ReplySink {
   }
 
   #callOf(token: number): Call {
-    const call = this.#underWay.get(token);
+    const call = this.#inFlight.get(token);
     assert(call !== undefined, 'settled-once: the replica answers each call once');
     return call;
   }
 
   settle(token: number, outcome: Outcome): void {
     const call = this.#callOf(token);
-    this.#underWay.delete(token);
+    this.#inFlight.delete(token);
     this.#answer(call, outcome);
   }
 
-  #make(call: Call): void {
+  #submit(call: Call): void {
     if (this.#waiting.length === 0 && !this.#replica.congested) {
-      this.#pass(call);
+      this.#send(call);
       return;
     }
     const bytes = bytesOf(call);
@@ -144,7 +152,7 @@ export class RequestQueue implements ReplySink {
     } else {
       this.#waiting.push(call);
       this.#waitingBytes += bytes;
-      this.#askForRelief();
+      this.#awaitRelief();
     }
   }
 
@@ -153,9 +161,9 @@ export class RequestQueue implements ReplySink {
     this.#answer(call, new Failure('notDone', reason));
   }
 
-  #pass(call: Call): void {
+  #send(call: Call): void {
     this.#lastToken += 1;
-    this.#underWay.set(this.#lastToken, call);
+    this.#inFlight.set(this.#lastToken, call);
     const replica = new ReplicaAsUser(this.#replica, call.login);
     if (call.write) replica.write(call.code, call.args, this, this.#lastToken);
     else replica.read(call.code, call.args, this, this.#lastToken);
@@ -171,21 +179,21 @@ export class RequestQueue implements ReplySink {
     call.answered(outcome);
   }
 
-  #askForRelief(): void {
-    if (this.#reliefAsked) return;
-    this.#reliefAsked = true;
+  #awaitRelief(): void {
+    if (this.#awaitsRelief) return;
+    this.#awaitsRelief = true;
     this.#replica.whenRelieved(this.#relieved);
   }
 
   readonly #relieved = (): void => {
-    this.#reliefAsked = false;
+    this.#awaitsRelief = false;
     while (!this.#replica.congested) {
       const call = this.#waiting.shift();
       if (call === undefined) return;
       this.#waitingBytes -= bytesOf(call);
-      this.#pass(call);
+      this.#send(call);
     }
-    if (this.#waiting.length > 0) this.#askForRelief();
+    if (this.#waiting.length > 0) this.#awaitRelief();
   };
 }
 

@@ -25,27 +25,30 @@ import { addTxnRoute } from './keys/txn-route.ts';
 
 export interface HttpApiServerOptions {
   readonly replica: ReplicaApi;
-  /** Hears of what that replica's store changes. */
+  /** Receives the changes of the replica's store. */
   readonly hub: WatchHub;
   readonly listenHost: string;
-  /** 0: the system picks one, and `listen` says which. */
+  /** With 0 the system picks a port, and `listen` reports it. */
   readonly listenPort: number;
   /** Whether `GET /crash` may end this process, as by kill -9. */
   readonly crashEnabled: boolean;
   readonly printLog: LogPrinter;
-  /** Hears of each command that was answered. */
+  /** Receives an event for each answered command. */
   readonly observer?: Observer;
-  /** Undefined: no password is required. */
+  /** Undefined if no password is required. */
   readonly passwords: SecretFile | undefined;
-  /** Undefined: the port speaks no TLS. */
+  /** Undefined if the port does not use TLS. */
   readonly tls: Tls | undefined;
-  /** Shared with the other ports for clients; without bounds of its own if it is not given. */
+  /** Shared with the other client ports. Without it, only this port's own limit applies. */
   readonly limiter?: ConnectionLimiter;
-  /** The server asks its sinks where requests come from. */
+  /** Whether the origin of each request is recorded for tracing. */
   readonly traced?: boolean;
 }
 
-/** What is left of a path whose key was `.` or `..`: nothing is there, and 404 would say that the key is absent. */
+/**
+ * The paths that remain after a client has normalized away the key `.` or `..`. A 404 would wrongly claim
+ * that the key is absent.
+ */
 const SHORTENED = new Set(['/v1/', '/store/', '/store/get/', '/store/set/']);
 
 export class HttpApiServer {
@@ -63,7 +66,8 @@ export class HttpApiServer {
     this.#watch = new WatchRoute(options.hub, calls, options.replica, passwords);
     this.#listener = new HttpListener(
       application((routes) => {
-        // Who must show a password does that in a header, which no page adds to a request that its browser sends without asking.
+        // With passwords, cross-site requests fail anyway: a page cannot add the header without a CORS
+        // preflight.
         if (passwords === undefined) routes.use(refuseWhere(refusedPage));
         routes.use(clientGuard(options.replica, { secrets: passwords, server: 'http', observer }));
         if (origins !== undefined) routes.use(origins.handle);
@@ -90,19 +94,22 @@ export class HttpApiServer {
     );
   }
 
-  /** Completes with the port that it listens on, or with the system's error. */
+  /** Calls `done` with the bound port, or with the system's error. */
   listen(done: Listened): void {
     this.#listener.listen(this.#options.listenHost, this.#options.listenPort, done);
   }
 
-  /** Stops listening and tells watchers so; requests under way get some seconds to finish. */
+  /** Stops listening and notifies the watchers. Requests in flight get a few seconds to finish. */
   close(done: () => void): void {
     this.#watch.close();
     this.#listener.close(done);
   }
 }
 
-/** What a browser sends for any page without asking first, and that may change something: PUT and DELETE it asks about, and gets no leave. */
+/**
+ * Refuses the cross-site requests that can change state without a CORS preflight. PUT and DELETE need a
+ * preflight, which this server never grants.
+ */
 function refusedPage({ method, originalUrl, headers }: Request): Problem | undefined {
   const mayChange = method === 'POST' || GOPAXOS_ROUTES_CHANGING.test(originalUrl);
   return mayChange ? foreignPage(headers) : undefined;

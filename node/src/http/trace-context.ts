@@ -1,6 +1,7 @@
 /**
- * Remembers where the calls of an HTTP request come from, while requests are traced: when its head came, and the trace that its
- * client says it is part of. Routes make their calls while they are run, or when the content has been read: both are told.
+ * Records the origin of each HTTP request while tracing is on: when its headers arrived, and the trace that
+ * its client names. A route calls the replica either while it runs or after the body has been read, and the
+ * origin is set in both cases.
  */
 import type { IncomingMessage } from 'node:http';
 import type { NextFunction, Request, Response } from 'express';
@@ -16,7 +17,7 @@ export class TraceContexts {
     this.#calls = calls;
   }
 
-  /** Before all routes. */
+  /** This middleware must run before all routes. */
   readonly handle = (request: Request, _response: Response, next: NextFunction): void => {
     const { traceparent } = request.headers;
     const origin = {
@@ -27,13 +28,13 @@ export class TraceContexts {
     this.#calls.from(origin, next);
   };
 
-  /** Calls that `act` makes come from that request. */
+  /** Runs `act`, and attributes the calls that it makes to `request`. */
   during(request: IncomingMessage, act: () => void): void {
     this.#calls.from(this.#origins.get(request), act);
   }
 }
 
-/** Reads content as any reader; what is done with it is done for its request. */
+/** A body reader that attributes the calls made by its callback to the request. */
 export class TracedBodyReader extends BodyReader {
   readonly #origins: TraceContexts;
 

@@ -7,7 +7,7 @@
  *     1. Every 1,024th step is recorded.
  *     2. A start that finds such a record writes one for each of the next 1,024 steps.
  *     3. A start that finds an exact record names the command in the log, and tries it again.
- *     4. After the second death in the same command, the replica halts before it.
+ *     4. After the second crash in the same command, the replica halts before that command.
  */
 import { closeSync, constants, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { comparePlaces, type Place, PROCESS_DIED } from '../admin-api/halt.ts';
@@ -16,8 +16,8 @@ import { type ApplyGate, type ApplyStep, stepLabel } from '../replica/apply/appl
 
 export const TRAIL_NAME = 'applying';
 const STRIDE = 1_024;
-/** A single death may be a kill from outside. */
-const DEATHS_MAX = 2;
+/** A single crash may be a kill from outside. */
+const CRASHES_MAX = 2;
 /** Records are padded to this length, so that each replaces the previous one completely. */
 const RECORD_BYTES = 1_024;
 const LABEL_LENGTH_MAX = 800;
@@ -25,7 +25,10 @@ const FILE_MODE = 0o600;
 
 export interface TrailRecord extends Place {
   readonly command: string;
-  /** How many processes in a row have died in this step; 0 if the last one died in this step or one of the next `STRIDE`. */
+  /**
+   * How many processes in a row have died in this step. It is 0 if the last one died in this step or in one
+   * of the next `STRIDE` steps.
+   */
   readonly deaths: number;
 }
 
@@ -33,9 +36,9 @@ class ProcessDied extends Error {
   override readonly name = PROCESS_DIED;
 }
 
-/** Keeps the newest record beyond the death of the process. */
+/** Stores the newest record so that it survives a crash of the process. */
 export interface TrailStorage {
-  /** What the previous process left. */
+  /** The record that the previous process left. */
   readonly previous: TrailRecord | undefined;
   write(record: TrailRecord): void;
   remove(): void;
@@ -68,9 +71,9 @@ export class ApplyTrail implements ApplyGate {
     if (order >= 0 && this.#exactSteps <= STRIDE) {
       this.#exactSteps += 1;
       const deaths = order === 0 ? (previous?.deaths ?? 0) : 0;
-      if (deaths >= DEATHS_MAX) {
+      if (deaths >= CRASHES_MAX) {
         // The next start tries once more, perhaps with more memory or another release.
-        this.#write(step, stepLabel(step), DEATHS_MAX - 1);
+        this.#write(step, stepLabel(step), CRASHES_MAX - 1);
         throw new ProcessDied(
           `the process died here ${deaths} times in a row, probably because it ran out of memory`,
         );
@@ -86,7 +89,8 @@ export class ApplyTrail implements ApplyGate {
       this.remove();
       return false;
     }
-    // The next slot may not be chosen for a long time, and a death meanwhile is not the fault of the last command.
+    // The next slot may not be chosen for a long time. A crash in the meantime is not the last command's
+    // fault.
     if (this.#isExact) this.#write({ slot: slot + 1, position: 0 }, '', 0);
     return true;
   }

@@ -1,7 +1,7 @@
 /**
- * Throttles snapshots and catch-up while other programs need the processors: another replica on the same machine, or a client. After
- * each piece of work it asks the kernel how many threads want to run. If there are more than processors, it pauses. Otherwise the work
- * continues at full speed.
+ * Throttles snapshots and catch-up while other programs, such as another replica or a client on the same
+ * machine, need the processors. After each unit of work it asks the kernel how many threads are runnable, and
+ * pauses if there are more of them than processors. Otherwise the work continues at full speed.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -10,12 +10,12 @@ import { availableParallelism } from 'node:os';
 const PAUSE_PER_WORK = 2;
 
 /**
- * A piece of work takes a few milliseconds. If more processor time was used, it was for clients: without a limit, a busy replica would never
- * finish a snapshot.
+ * A unit of work takes a few milliseconds, so any further processor time was spent on clients. Without this
+ * limit, a busy replica would never finish a snapshot.
  */
 const PAUSE_MS_MAX = 20;
 
-/** Asking the kernel costs a tenth of a piece of work, so the answer is reused for this time. */
+/** Asking the kernel costs a tenth of a unit of work, so the answer is cached for this long. */
 const LOAD_MS_MAX = 20;
 
 export class BackgroundThrottle {
@@ -23,10 +23,10 @@ export class BackgroundThrottle {
   #wasOverloaded = false;
   #measuredAtMs = Number.NEGATIVE_INFINITY;
 
-  /** Calls `resume` when the next piece of work may begin: now, or after a pause. */
+  /** Calls `resume` when the next unit of work may begin, either immediately or after a pause. */
   readonly take = (resume: () => void): void => {
     if (!this.#isOverloaded()) return resume();
-    // Since the last pause.
+    // The processor time used since the last pause.
     const workedMs = usedMs() - this.#usedMs;
     setTimeout(
       () => {
@@ -53,15 +53,21 @@ function usedMs(): number {
   return (user + system) / 1000;
 }
 
-/** More threads want to run than there are processors. Of this process only the main thread counts, not parallel garbage collection. */
+/**
+ * Whether there are more runnable threads than processors. Only the main thread of this process counts, so
+ * that parallel garbage collection is ignored.
+ */
 function isOverloaded(): boolean {
   const processors = availableParallelism();
-  const running = threadsThatWantToRun();
+  const running = runnableThreads();
   return running > processors && running - ownThreadsBesideMain() > processors;
 }
 
-/** The fourth field of `/proc/loadavg`, `running/all`; 0 on systems without it, which disables the throttle. */
-function threadsThatWantToRun(): number {
+/**
+ * Reads the fourth field of `/proc/loadavg`, `running/all`. Returns 0 on systems without that file, which
+ * disables the throttle.
+ */
+function runnableThreads(): number {
   return Number(/ (\d+)\/\d+ /.exec(contentOf('/proc/loadavg'))?.[1] ?? 0);
 }
 
@@ -75,7 +81,7 @@ function ownThreadsBesideMain(): number {
   return count;
 }
 
-/** Empty when there is no such file. */
+/** Returns an empty string if the file cannot be read. */
 function contentOf(path: string): string {
   try {
     return readFileSync(path, 'latin1');

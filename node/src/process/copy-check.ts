@@ -1,4 +1,6 @@
-/** Checks at a start whether the data directory is a copy, and keeps its marks up to date. */
+/**
+ * Checks at startup whether the data directory is a copy, and keeps the marks that detect copies up to date.
+ */
 import type { NoticeName } from '../events/replica-events.ts';
 import type { CopiedDirectory } from '../replica/members/quarantine-monitor.ts';
 import { copyEvidence, markAsCopy, markAsOriginal, renewStamp } from '../storage/directory-mark.ts';
@@ -28,7 +30,7 @@ export class CopyCheck {
     this.#evidence = copyEvidence(options.directory, options.checksMarks);
   }
 
-  /** Undefined for the original. */
+  /** Undefined if the directory is the original. */
   get copied(): CopiedDirectory | undefined {
     return this.#evidence === undefined ? undefined : { trust: () => this.#trust() };
   }

@@ -5,7 +5,7 @@
 import { InvalidInput } from '../errors.ts';
 import { PENDING_CONNECTIONS_MAX } from '../link/peer-server.ts';
 
-/** For the runtime, the log, snapshots and ports: 45 were measured, plus a third. */
+/** Descriptors for the runtime, the log, snapshots and ports. This is the measured 45 plus a margin. */
 const OWN_MIN = 64;
 /** Two connections to each of sixteen members, twice, since a new connection may replace an old one. */
 const LINKS_MIN = 64;
@@ -26,7 +26,7 @@ export interface DescriptorShares {
   readonly admin: number;
   /** Connections of the peer port without a hello. */
   readonly unauthenticated: number;
-  /** For the log message at the start. */
+  /** The log message for startup. */
   readonly text: string;
 }
 

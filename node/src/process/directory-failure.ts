@@ -7,7 +7,7 @@ import { LockUnavailable } from '../storage/lock.ts';
 export interface DirectoryFailure {
   /** The data is not known to be damaged, so the next start may succeed. */
   readonly isTemporary: boolean;
-  /** For people: what failed, and what to do. */
+  /** A human-readable description of what failed and what to do. */
   readonly text: string;
 }
 
@@ -29,7 +29,7 @@ export function directoryFailure(directory: string, error: Error): DirectoryFail
     return { isTemporary, text: error.message + remedyOf(error.cause) };
   }
   const { code } = error as NodeJS.ErrnoException;
-  // Not a system error: a bug.
+  // Anything other than a system error is a bug.
   if (code === undefined || !/^E[A-Z0-9]+$/.test(code)) return { isTemporary: false, text: stackText(error) };
   const text = `data directory ${directory} can't be used: ${error.message}`;
   return { isTemporary: !BAD_PATH.includes(code), text: text + remedyOf(error) };

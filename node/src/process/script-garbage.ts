@@ -7,7 +7,7 @@ import { runInNewContext } from 'node:vm';
 
 /** The garbage of smaller scripts dies in the young generation. */
 const GARBAGE_BYTES_MIN = 1024 * 1024;
-/** With less of the memory in use, the next script fits without a collection. */
+/** While less than this share of the memory is in use, the next script fits without a collection. */
 const RESIDENT_SHARE_MAX = 0.6;
 
 export class ScriptGarbage {

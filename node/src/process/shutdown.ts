@@ -7,7 +7,10 @@
  * Each step has a time limit. A second signal skips the waiting.
  */
 
-/** Longer than an election takes: requests that are not done by then will not be done here. */
+/**
+ * This is longer than an election, so requests that have not finished by then will not finish on this
+ * replica.
+ */
 export const IN_FLIGHT_MS_MAX = 2_000;
 
 type Close = (done: () => void) => void;
@@ -37,7 +40,7 @@ export class Shutdown {
     this.#parts = parts;
   }
 
-  /** A signal has come, or the parent process has ended. */
+  /** Called when a signal arrives or the parent process has exited. */
   request(): void {
     if (this.#stage === 'running') return this.#isHalted ? this.#close() : this.#leave();
     if (this.#stage === 'stopped') return;
@@ -46,7 +49,7 @@ export class Shutdown {
     this.#stop();
   }
 
-  /** The replica has stopped for good, so there is no leadership to transfer. */
+  /** Called when the replica has stopped permanently, so that there is no leadership to transfer. */
   end(code: number): void {
     this.#code = code;
     if (this.#stage === 'running' || this.#stage === 'leaving') this.#close();

@@ -1,4 +1,4 @@
-/** Floating-point numbers as texts: those that clients send, and those that they get. */
+/** Parses and formats floating-point numbers as Redis does. */
 
 const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 const HEXADECIMAL = /^([+-]?)0x([\da-f]*)(?:\.([\da-f]*))?(?:p([+-]?\d+))?$/i;
@@ -8,12 +8,15 @@ const ZERO = /^[+-]?(?:0x[0.]*(?:p.*)?|[0.]*(?:e.*)?)$/i;
 /** Redis prints integers up to here digit by digit. */
 const INTEGER_MAX = 2 ** 62;
 
-/** So many digits are a safe integer whatever they are. */
+/** A number with at most this many digits is always a safe integer. */
 const DIGITS_SAFE = 15;
 const DIGIT_ZERO = 48;
 const POINT = 46;
 
-/** What C's `strtod` takes, less what Redis refuses: spaces in front, NaN, numbers that are too large or too small. Undefined otherwise. */
+/**
+ * Accepts what C's `strtod` accepts, except for what Redis refuses: leading spaces, NaN, and numbers that
+ * overflow or underflow. Returns undefined for anything else.
+ */
 export function parseDouble(text: string): number | undefined {
   const plain = parsePlainDecimal(text);
   if (plain !== undefined) return plain;
@@ -23,7 +26,7 @@ export function parseDouble(text: string): number | undefined {
   return Number.isFinite(value) || INFINITE.test(text) ? value : undefined;
 }
 
-/** The same, with infinity for what is too large and 0 for what is too small. */
+/** Like `parseDouble`, but returns infinity on overflow and 0 on underflow. */
 export function parseAnyDouble(text: string): number | undefined {
   if (DECIMAL.test(text)) return Number(text);
   const infinite = INFINITE.exec(text);
@@ -32,12 +35,15 @@ export function parseAnyDouble(text: string): number | undefined {
   return hexadecimal === null ? undefined : hexadecimalValue(hexadecimal);
 }
 
-/** Most scores are a few digits, perhaps with a point. They and their power of ten are exact, so the division rounds as `strtod` does. */
+/**
+ * The fast path. Most scores have a few digits and perhaps a decimal point. The digits and the power of ten
+ * are then both exact, so the division rounds as `strtod` does.
+ */
 function parsePlainDecimal(text: string): number | undefined {
   const start = text.startsWith('-') ? 1 : 0;
   if (text.length === start || text.length - start > DIGITS_SAFE) return undefined;
   let digits = 0;
-  // 0 until the point.
+  // The divisor is 0 until the decimal point has been read.
   let divisor = 0;
   for (let index = start; index < text.length; index += 1) {
     const code = text.charCodeAt(index);
@@ -51,7 +57,8 @@ function parsePlainDecimal(text: string): number | undefined {
 }
 
 /**
- * As Redis 7.2 prints a double: the shortest text that reads back, with an exponent where Redis has one. `17`, `0.1`, `1.5e-9`, `-inf`.
+ * Formats a double as Redis 7.2 does: the shortest text that round-trips, with an exponent where Redis uses
+ * one. Examples are `17`, `0.1`, `1.5e-9` and `-inf`.
  */
 export function doubleText(value: number): string {
   if (Number.isInteger(value) && Math.abs(value) <= INTEGER_MAX) {
@@ -60,24 +67,24 @@ export function doubleText(value: number): string {
   }
   if (!Number.isFinite(value)) return Number.isNaN(value) ? 'nan' : value > 0 ? 'inf' : '-inf';
   const magnitude = Math.abs(value);
-  // Here JavaScript prints the same.
+  // In this range JavaScript produces the same text as Redis.
   if (magnitude >= 0.001 && magnitude < 10_000) return String(value);
   const [mantissa = '', exponentText] = magnitude.toExponential().split('e');
   const text = digitsText(mantissa.replace('.', ''), Number(exponentText));
   return value < 0 ? `-${text}` : text;
 }
 
-/** With up to 17 decimals: how Redis prints coordinates. They are no large numbers. */
+/** Formats a coordinate as Redis does, with up to 17 decimals. Coordinates never need an exponent. */
 export function coordinateText(value: number): string {
   return value.toFixed(17).replace(/\.?0+$/, '');
 }
 
 /** `exponent` is that of the first digit. */
 function digitsText(digits: string, exponent: number): string {
-  const zerosBehind = exponent + 1 - digits.length;
+  const trailingZeros = exponent + 1 - digits.length;
   const power = Math.abs(exponent);
-  if (zerosBehind >= 0 && power < digits.length + 7) return digits + '0'.repeat(zerosBehind);
-  if (zerosBehind < 0 && (zerosBehind > -7 || power < 4)) {
+  if (trailingZeros >= 0 && power < digits.length + 7) return digits + '0'.repeat(trailingZeros);
+  if (trailingZeros < 0 && (trailingZeros > -7 || power < 4)) {
     return exponent < 0
       ? `0.${'0'.repeat(power - 1)}${digits}`
       : `${digits.slice(0, exponent + 1)}.${digits.slice(exponent + 1)}`;
@@ -92,7 +99,7 @@ function hexadecimalValue([, sign, whole = '', fraction = '', exponentText = '0'
   if (whole + fraction === '') return undefined;
   const mantissa = Number(BigInt(`0x${whole}${fraction}`));
   const exponent = Number(exponentText) - fraction.length * 4;
-  // In two steps, since a power alone may be out of range where the product is not.
+  // Scale in two steps, because the power alone may be out of range even though the product is not.
   const half = Math.trunc(exponent / 2);
   const value = mantissa === 0 ? 0 : mantissa * 2 ** half * 2 ** (exponent - half);
   return sign === '-' ? -value : value;

@@ -1,31 +1,33 @@
 /**
- * Redis's patterns for keys: `*`, `?`, `[abc]`, `[a-z]`, `[^x]` and `\` before a character that means itself.
- * Redis tries every way to fill each star, which is exponential in the stars. It is enough to
- * go back to the last star: if the part before it fits at all, it fits where it was first found. That still is up to
- * pattern times text, so steps are counted, the same on every machine, and bounded.
+ * Matches Redis's glob patterns: `*`, `?`, `[abc]`, `[a-z]`, `[^x]`, and `\` to escape a character. Redis
+ * tries every way to fill each star, which is exponential in the number of stars. It is enough to backtrack
+ * to the last star: if the part before it matches at all, its first match will do. The worst case is still
+ * pattern length times text length, so steps are counted deterministically and limited.
  */
 
-/** Tokens 0…255 are that byte; from `CLASS` on, an index into the classes. */
+/**
+ * Tokens 0 to 255 match that byte. A token from `CLASS` on is `CLASS` plus the index of a character class.
+ */
 const ANY_ONE = 256;
 const ANY_RUN = 257;
 const CLASS = 258;
 
-/** A class has a place for each byte. */
+/** A character class is a table with one entry for each byte. */
 const BYTES = 256;
 
 export class Glob {
   /** The bytes with which every match begins. */
   readonly prefix: string;
   readonly #tokens: readonly number[];
-  /** One after the other. */
+  /** The tables of all character classes, concatenated. */
   readonly #classes: Uint8Array;
   readonly patternBytes: number;
-  /** Characters looked at so far, by all matches together. */
+  /** The number of characters examined so far, by all matches together. */
   steps = 0;
-  /** With more steps than this no match goes on. */
+  /** Matching stops when `steps` exceeds this limit. */
   stepsMax = Number.POSITIVE_INFINITY;
 
-  /** Every text is a pattern: what is unfinished at its end is taken as it stands, as Redis does. */
+  /** Every text is a valid pattern. As in Redis, an unfinished class or escape at the end is accepted. */
   constructor(pattern: string) {
     const tokens: number[] = [];
     const classes = new Uint8Array((pattern.split('[').length - 1) * BYTES);
@@ -55,12 +57,12 @@ export class Glob {
     this.prefix = literalPrefix(tokens);
   }
 
-  /** Then it matches whatever begins with a text that it matches. */
+  /** If true, the pattern also matches every extension of a text that it matches. */
   get endsWithStar(): boolean {
     return this.#tokens.at(-1) === ANY_RUN;
   }
 
-  /** Whether it has looked at as much as it may: what `matches` says means nothing from then on. */
+  /** Whether the step limit has been exceeded. From then on the result of `matches` is meaningless. */
   get isSpent(): boolean {
     return this.steps > this.stepsMax;
   }
@@ -81,7 +83,10 @@ export class Glob {
         if (token === tokens.length) break;
         tokenAfterStar = token;
         starEnd = position;
-      } else if (token < tokens.length && this.#fits(tokens[token] as number, text.charCodeAt(position))) {
+      } else if (
+        token < tokens.length &&
+        this.#matchesToken(tokens[token] as number, text.charCodeAt(position))
+      ) {
         token += 1;
         position += 1;
       } else if (tokenAfterStar >= 0) {
@@ -99,14 +104,16 @@ export class Glob {
     return token === tokens.length;
   }
 
-  #fits(token: number, character: number): boolean {
+  #matchesToken(token: number, character: number): boolean {
     if (token < ANY_ONE) return token === character;
     if (token === ANY_ONE) return true;
     return this.#classes[(token - CLASS) * BYTES + character] === 1;
   }
 }
 
-/** Fills in the members, from `offset` on, of a class whose `[` ends before `start`; returns where the pattern goes on. */
+/**
+ * Parses the class whose `[` precedes `start` into `members` at `offset`. Returns the index after the class.
+ */
 function parseClass(pattern: string, start: number, members: Uint8Array, offset: number): number {
   let index = start;
   const negated = pattern.charAt(index) === '^';

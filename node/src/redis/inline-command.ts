@@ -29,7 +29,7 @@ export function splitInlineCommand(line: string): string[] | undefined {
   }
 }
 
-/** Returns the offset behind the closing quote, or -1 if there is none. */
+/** Returns the offset after the closing quote, or -1 if there is none. */
 function readDoubleQuoted(line: string, start: number, pieces: string[]): number {
   let at = start;
   while (at < line.length) {

@@ -1,17 +1,22 @@
-/** Redis's integers: 64 bits, signed, in strict decimal text. A number where it is exact, a bigint beyond 2^53. */
+/**
+ * Redis's integers are signed 64-bit values in strict decimal notation. They are represented as a number
+ * where that is exact, and as a bigint beyond 2^53.
+ */
 
 export type Integer = number | bigint;
 
 const INT64_MAX = 2n ** 63n - 1n;
 const INT64_MIN = -(2n ** 63n);
 
-/** So many digits are a safe integer whatever they are. */
+/** A number with at most this many digits is always a safe integer. */
 const DIGITS_SAFE = 15;
 
 const ZERO = 48;
 const MINUS = 45;
 
-/** No sign but `-`, no leading zero, no space, no `-0`; undefined for anything else and beyond 64 bits. */
+/**
+ * Returns undefined for a `+` sign, a leading zero, a space, `-0`, a non-digit, or a value beyond 64 bits.
+ */
 export function parseInteger(text: string): Integer | undefined {
   const length = text.length;
   if (length === 0 || length > 20) return undefined;
@@ -29,7 +34,7 @@ export function parseInteger(text: string): Integer | undefined {
   return narrow(BigInt(text));
 }
 
-/** Undefined when the sum leaves 64 bits. */
+/** Returns undefined if the sum overflows 64 bits. */
 export function addIntegers(left: Integer, right: Integer): Integer | undefined {
   if (typeof left === 'number' && typeof right === 'number') {
     const sum = left + right;
@@ -38,7 +43,7 @@ export function addIntegers(left: Integer, right: Integer): Integer | undefined 
   return narrow(BigInt(left) + BigInt(right));
 }
 
-/** Undefined when the product leaves 64 bits. */
+/** Returns undefined if the product overflows 64 bits. */
 export function multiplyIntegers(left: Integer, right: Integer): Integer | undefined {
   if (typeof left === 'number' && typeof right === 'number') {
     const product = left * right;
@@ -47,13 +52,13 @@ export function multiplyIntegers(left: Integer, right: Integer): Integer | undef
   return narrow(BigInt(left) * BigInt(right));
 }
 
-/** Undefined for the lowest of all, which has no positive. */
+/** Returns undefined for `INT64_MIN`, whose negation overflows. */
 export function negateInteger(value: Integer): Integer | undefined {
   if (typeof value === 'number') return value === 0 ? 0 : -value;
   return narrow(-value);
 }
 
-/** An integral number as a reply or a text: exact digits beyond 2^53 too. */
+/** Converts an integral number so that it prints with exact digits, even beyond 2^53. */
 export function integerOf(value: number): Integer {
   return Number.isSafeInteger(value) ? value : BigInt(value);
 }

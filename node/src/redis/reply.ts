@@ -1,6 +1,6 @@
 /**
- * What a command answers. Strings hold bytes, one per character (latin1), as keys and values do:
- * V8 stores them compactly and the garbage collector moves them cheaply, which buffers do not get.
+ * The reply of a command. Like keys and values, strings hold one byte per character (latin1). Unlike buffers,
+ * such strings are compact in V8 and cheap for the garbage collector to move.
  */
 export type Reply =
   /** A bulk string. */
@@ -64,7 +64,10 @@ export function isLimitError(reply: unknown): reply is ErrorReply & { readonly i
 /** A floating-point number: RESP3 has a type for it, RESP2 sends its text as a bulk string. */
 export class Double {
   readonly value: number;
-  /** Coordinates come with up to 17 decimals and never with an exponent, other numbers in the shortest text that reads back. */
+  /**
+   * Coordinates are printed with up to 17 decimals and no exponent. Other numbers use the shortest text that
+   * round-trips.
+   */
   readonly isCoordinate: boolean;
   constructor(value: number, isCoordinate = false) {
     this.value = value;
@@ -80,7 +83,7 @@ export class MapReply {
   }
 }
 
-/** Leaves out what is undefined. */
+/** Builds a map reply, omitting the fields that are undefined. */
 export function mapOf(fields: Readonly<Record<string, Reply | undefined>>): MapReply {
   return new MapReply(
     Object.entries(fields).filter((field): field is [string, Reply] => field[1] !== undefined),
@@ -103,7 +106,7 @@ export class PairsReply {
   }
 }
 
-/** What belongs to each of several keys, as `XREAD` answers: a map in RESP3, an array of pairs in RESP2. */
+/** A value for each of several keys, as `XREAD` returns: a map in RESP3, an array of pairs in RESP2. */
 export class KeyedReply {
   readonly entries: readonly (readonly [Reply, Reply])[];
   constructor(entries: readonly (readonly [Reply, Reply])[]) {
@@ -111,7 +114,10 @@ export class KeyedReply {
   }
 }
 
-/** What only scripts answer with, behind its sign in RESP3: a boolean `#t`, a big number `(12`, a verbatim string `=txt:…`. */
+/**
+ * A scalar that only scripts return, stored with its RESP3 type marker: a boolean `#t`, a big number `(12`,
+ * or a verbatim string `=txt:…`.
+ */
 export class Resp3Scalar {
   readonly signed: string;
   constructor(signed: string) {

@@ -1,6 +1,6 @@
 /**
- * The routes of GoPaxos, for those who come from there: they answer in JSON, take text for keys and
- * values, and do the same as `/v1/kv`, without conditions.
+ * The routes of GoPaxos, for users who migrate from it. They respond in JSON, take keys and values as text,
+ * and behave like `/v1/kv` without conditions.
  */
 import type { Express, Request, Response } from 'express';
 import { InvalidInput } from '../../errors.ts';
@@ -19,7 +19,7 @@ import { onlyMethods } from '../transport/routes.ts';
 
 const NO_CONTENT = Buffer.alloc(0);
 
-/** Targets of routes that change something although GET may ask them, as any image of a page may. */
+/** Matches the routes that change state on a GET, which any image on a web page can trigger. */
 export const GOPAXOS_ROUTES_CHANGING = /^\/(?:store\/(?:set|nop)|crash)/;
 
 export interface GoPaxosRoutesOptions {
@@ -29,7 +29,7 @@ export interface GoPaxosRoutesOptions {
   readonly crashEnabled: boolean;
 }
 
-/** Adds the routes. Those that change something refuse HEAD, which express would treat as GET. */
+/** Adds the routes. Those that change state refuse HEAD, which express would treat as GET. */
 export function addGoPaxosRoutes(routes: Express, options: GoPaxosRoutesOptions): void {
   const { calls, bodies } = options;
   routes
@@ -188,6 +188,6 @@ function crash(enabled: boolean, response: Response): void {
     });
     return;
   }
-  // As by kill -9: nothing gets to flush, answer or say goodbye.
+  // Like kill -9, this leaves no chance to flush, respond or close connections.
   process.kill(process.pid, 'SIGKILL');
 }

@@ -1,13 +1,13 @@
-/** `GET /log/print/{file}`: the replica's log in lines for people, as GoPaxos had it. */
+/** `GET /log/print/{file}` prints the replica's log as human-readable lines, as GoPaxos did. */
 import type { Express, Response } from 'express';
 import { sendJson } from '../transport/responses.ts';
 import { notFound, sendProblem } from '../transport/problem.ts';
 import { onlyMethods } from '../transport/routes.ts';
 
-/** Lines that one answer holds at most: a slow reader leaves them all in this process's memory. */
+/** The size limit of one response. With a slow reader, all of it stays in this process's memory. */
 const PRINT_BYTES_MAX = 32 * 1024 * 1024;
 
-/** Reads the log's files for people. */
+/** Prints the log files in human-readable form. */
 export interface LogPrinter {
   /** Names of the files that can be printed. */
   names(done: (error: Error | undefined, names: readonly string[]) => void): void;
@@ -31,7 +31,7 @@ export function addLogRoutes(routes: Express, printer: LogPrinter): void {
       const file = request.params.file;
       printer.names((error, names) => {
         if (error !== undefined) sendUnreadable(response, error);
-        // Only a name from the list is ever opened: `..` and the like are simply not on it.
+        // Only names from the list are ever opened, which rules out `..` and other path traversal.
         else if (names.includes(file)) print(printer, file, response);
         else sendProblem(response, notFound(`there is no log file of that name: /log/print lists them`));
       });

@@ -1,4 +1,6 @@
-/** Bytes in JSON: text where they are valid UTF-8, else base64 with a field beside it that says so. */
+/**
+ * Represents bytes in JSON: as text if they are valid UTF-8, and otherwise as base64 with an encoding field.
+ */
 import { isUtf8 } from 'node:buffer';
 
 /**
@@ -15,7 +17,7 @@ export function setBytes(record: Record<string, unknown>, name: string, latin1: 
   record[`${name}Encoding`] = 'base64';
 }
 
-/** An object with these members, each as `setBytes` sets it. */
+/** Builds an object from these members, encoding each one with `setBytes`. */
 export function bytesInJson(members: Readonly<Record<string, string>>): Record<string, unknown> {
   const record: Record<string, unknown> = {};
   for (const [name, latin1] of Object.entries(members)) setBytes(record, name, latin1);

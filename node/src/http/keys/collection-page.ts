@@ -21,12 +21,12 @@ export interface CollectionPage {
   readonly type: CollectionType;
   readonly revision: number;
   readonly expiresAtMs?: number;
-  /** Of the whole collection. */
+  /** The length of the whole collection. */
   readonly length: number;
   readonly elements: readonly Json[];
-  /** What a stream has besides its entries. */
+  /** The metadata of a stream. */
   readonly stream?: Json;
-  /** The address of the next page. */
+  /** The URL of the next page. */
   readonly next?: string;
 }
 
@@ -50,7 +50,7 @@ const ELEMENT: Readonly<Record<CollectionType, (row: ElementRow) => Json>> = {
   }),
 };
 
-/** Throws `InvalidInput` that names the parameter when the query is not good. */
+/** Throws `InvalidInput` that names the parameter if the query is invalid. */
 export function answerElements(
   calls: RequestQueue,
   key: string,

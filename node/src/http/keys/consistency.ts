@@ -1,9 +1,9 @@
-/** Reads, linearizable unless the client has asked for whatever this replica holds by now. */
+/** Reads are linearizable unless the client has asked for a stale read of this replica's local data. */
 import type { ServerResponse } from 'node:http';
 import { loginOf } from '../client-guard.ts';
 import type { Answered, RequestQueue } from '../request-queue.ts';
 
-/** A stale answer says in its headers how old it may be. */
+/** Runs a read. The headers of a stale response report how old the data may be. */
 export function read(
   calls: RequestQueue,
   stale: boolean,

@@ -1,6 +1,7 @@
 /**
- * A put with an absolute deadline. `kv.put` knows lifetimes alone, and must mean the same at all replicas, also at those of the last release: so a
- * command of Redis gives the key its deadline, behind the put and at the same moment.
+ * Implements a put with an absolute expiry time. `kv.put` takes only a TTL, and its meaning must be the same
+ * on all replicas, including those of the previous release. The expiry time is therefore set by a PEXPIREAT
+ * that follows the put in the same transaction.
  */
 import assert from 'node:assert/strict';
 import { InvalidInput } from '../../errors.ts';
@@ -11,14 +12,16 @@ import type { Reply } from '../../redis/reply.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import { encodeTxn } from '../../kv/wrappers/conditional-txn.ts';
 
-/** As Redis clients may set it. As a number it is exact to about a second there, and a JSON number has no other digits. */
+/**
+ * The largest expiry time that Redis clients can set. At this size a JSON number is exact to about a second.
+ */
 const DEADLINE_MAX = 2 ** 63;
 
 const PEXPIREAT = commandByName('PEXPIREAT');
 assert(PEXPIREAT !== undefined, 'a key can be given a deadline');
 const { code: EXPIRE } = PEXPIREAT;
 
-/** Whether it belongs to the put before it, and has no result of its own. */
+/** Whether the command sets the expiry time of the preceding put. Such a command has no result of its own. */
 export function isDeadline({ code }: QueuedCommand): boolean {
   return code === EXPIRE;
 }
@@ -31,7 +34,7 @@ export function putUntil(key: string, value: string, expiresAtMs: number): Queue
   ];
 }
 
-/** The same under a condition, as the arguments of `kv.txn`. */
+/** Wraps the commands from `putUntil` in a condition, and returns the arguments for `kv.txn`. */
 export function conditionalPutUntil(put: readonly QueuedCommand[], condition: Condition): string[] {
   const key = put[0]?.args[0] as string;
   return encodeTxn({
@@ -41,7 +44,7 @@ export function conditionalPutUntil(put: readonly QueuedCommand[], condition: Co
   });
 }
 
-/** What `kv.put` would have answered. */
+/** Converts the transaction's reply to the reply that `kv.put` would have given. */
 export function replyOfPutUntil(reply: Reply): Reply {
   const [succeeded, [first]] = reply as readonly [number, readonly [readonly number[]]];
   return succeeded === 1 ? first : [0, first[1] as number, 0];
@@ -54,7 +57,7 @@ export function checkDeadline(name: string, value: unknown): number {
   throw new InvalidInput(name, value, 'must be milliseconds since 1970, a whole number from 1 to 2^63');
 }
 
-/** The parameter `expiresAtMs`. */
+/** Parses the parameter `expiresAtMs`. */
 export function deadlineParameter(values: ReadonlyMap<string, string>): number | undefined {
   const text = values.get('expiresAtMs');
   if (text === undefined) return undefined;

@@ -1,9 +1,12 @@
-/** What `kv.get` answers about a key that is there, and the problems of reading one. */
+/** The reply of `kv.get` for an existing key, and the problems that reading a key can produce. */
 import type { Integer } from '../../redis/integer.ts';
 import type { ValueType } from '../../kv/heap/value-type.ts';
 import { notFound, type Problem } from '../transport/problem.ts';
 
-/** Value, creation and last revision, version, deadline or 0. The value of a collection is null, and its type stands behind. */
+/**
+ * The value, creation revision, modification revision, version, and expiry time or 0. For a collection, the
+ * value is null and the type follows.
+ */
 export type FoundKey = readonly [string | null, number, number, number, Integer, ValueType?];
 
 const NAMES: Readonly<Record<ValueType, string>> = {
@@ -15,7 +18,7 @@ const NAMES: Readonly<Record<ValueType, string>> = {
   stream: 'a stream',
 };
 
-/** A collection has no bytes that could be its content, and a string has no elements. */
+/** The problem for reading a collection as a plain value, or a string as elements. */
 export function wrongType(type: ValueType = 'string'): Problem {
   const how = type === 'string' ? 'without the parameter elements' : 'with GET /v1/kv/{key}?elements=true';
   return {

@@ -1,6 +1,6 @@
 /**
- * A request that changes something. With an `Idempotency-Key` it is done once however often it comes: the key names
- * a session and a number in it, the session remembers the reply, and the same reply makes the same response.
+ * A write request. With an `Idempotency-Key` it is executed once, however often it is sent. The key names a
+ * session and a sequence number, the session stores the reply, and the same reply yields the same response.
  */
 import { createHash } from 'node:crypto';
 import type { Request, Response } from 'express';
@@ -16,7 +16,7 @@ import type { Reply } from '../../redis/reply.ts';
 import { loginOf } from '../client-guard.ts';
 import type { Answered, RequestQueue } from '../request-queue.ts';
 
-/** Of a SHA-256: two different requests never have the same. */
+/** The length of the truncated SHA-256, which is enough to rule out collisions between requests. */
 const FINGERPRINT_BYTES = 16;
 
 export class IdempotentWrite {
@@ -25,7 +25,7 @@ export class IdempotentWrite {
   readonly #response: Response;
   readonly #key: OnceKey | undefined;
 
-  /** Throws `InvalidInput` when the request's key is not one. */
+  /** Throws `InvalidInput` if the `Idempotency-Key` is malformed. */
   constructor(calls: RequestQueue, request: Request, response: Response) {
     this.#calls = calls;
     this.#request = request;
@@ -33,7 +33,7 @@ export class IdempotentWrite {
     this.#key = parseKey(request.headers['idempotency-key']);
   }
 
-  /** Puts a command into the log; `body` is all of the request's content. */
+  /** Proposes a command for the log. `body` is the complete request body. */
   run(body: Buffer, code: number, args: readonly string[], answered: Answered): void {
     if (this.#key === undefined) {
       this.#calls.write(loginOf(this.#request), code, args, answered);
@@ -54,7 +54,7 @@ export class IdempotentWrite {
 
 function parseKey(text: string | string[] | undefined): OnceKey | undefined {
   if (text === undefined) return undefined;
-  // The header's draft has a string in quotes; bare is how it was here first. Both are the same key.
+  // The IETF draft specifies a quoted string, but PaxosKV first accepted a bare one. Both name the same key.
   const [session = '', number = '', ...more] = String(text)
     .replace(/^"(.*)"$/, '$1')
     .split('/');
@@ -67,7 +67,10 @@ function parseKey(text: string | string[] | undefined): OnceKey | undefined {
   return { session, sequence };
 }
 
-/** Of all that says what is asked for. Never changed: a client may send the same again after an upgrade. */
+/**
+ * Hashes everything that defines the request. This must never change, because a client may retry a request
+ * across an upgrade.
+ */
 function fingerprintOf(request: Request, body: Buffer): string {
   const { method, originalUrl, headers } = request;
   const conditions = [headers['if-match'] ?? null, headers['if-none-match'] ?? null];

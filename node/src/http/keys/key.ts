@@ -1,10 +1,13 @@
-/** Keys as clients may send them. Inside they are bytes, one per character (latin1). */
+/**
+ * Validates the keys that clients send. Internally a key is a byte string with one character per byte
+ * (latin1).
+ */
 import type { Problem } from '../transport/problem.ts';
 
 /** A key is copied into every index, listing and log entry; 64 KiB is far beyond any sensible path. */
 export const KEY_BYTES_MAX = 64 * 1024;
 
-/** The problem with a key, or undefined when it is a good one. */
+/** Returns the problem with a key, or undefined if the key is valid. */
 export function keyProblem(key: string): Problem | undefined {
   if (key.length <= KEY_BYTES_MAX) return undefined;
   return {
@@ -17,8 +20,8 @@ export function keyProblem(key: string): Problem | undefined {
 }
 
 /**
- * Clients rewrite a path before they send it, so that the keys `.` and `..` never arrive as a part of it: what arrives names no key,
- * and must not pass for a listing, or for a key that is absent.
+ * Clients normalize a path before sending it, so the keys `.` and `..` never arrive in one. The remaining
+ * path names no key, and must not be mistaken for a listing or for an absent key.
  */
 export function keyMissing(): Problem {
   return {
@@ -31,7 +34,7 @@ export function keyMissing(): Problem {
   };
 }
 
-/** The bytes of a text that came as UTF-8 (a JSON string, a decoded path). */
+/** Returns the UTF-8 bytes of a text, such as a JSON string or a decoded path. */
 export function bytesOf(text: string): string {
   return Buffer.from(text, 'utf8').toString('latin1');
 }

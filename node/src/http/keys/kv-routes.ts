@@ -1,6 +1,7 @@
 /**
- * `/v1/kv/{key}`: one key as a resource. Content goes in and comes out byte for byte; a key is the rest
- * of the path, percent-decoded to bytes, or the parameter `key`. The entity tag is the key's modification revision.
+ * `/v1/kv/{key}` exposes one key as a resource. Values are stored and returned byte for byte. The key is the
+ * rest of the path, percent-decoded to bytes, or the parameter `key`. The entity tag is the key's
+ * modification revision.
  */
 import type { Request, Response } from 'express';
 import { InvalidInput } from '../../errors.ts';
@@ -17,7 +18,13 @@ import { IdempotentWrite } from './idempotent-write.ts';
 import { keyMissing, keyProblem } from './key.ts';
 import { answerListing, isListing } from './listing.ts';
 import { percentDecode } from '../transport/percent-encoding.ts';
-import { conditionOf, entityTag, judge, parsePreconditions, type Preconditions } from './preconditions.ts';
+import {
+  conditionOf,
+  entityTag,
+  failedPrecondition,
+  parsePreconditions,
+  type Preconditions,
+} from './preconditions.ts';
 import { methodNotAllowed, preconditionFailed, sendProblem } from '../transport/problem.ts';
 import {
   booleanParameter,
@@ -28,7 +35,7 @@ import {
   ttlParameter,
 } from '../transport/query.ts';
 
-/** A write of one key: a command that takes a condition, and what to say when it was carried out. */
+/** A write of one key: a command that takes a condition, and how to respond when it succeeds. */
 interface Change {
   readonly write: IdempotentWrite;
   readonly preconditions: Preconditions;
@@ -36,7 +43,7 @@ interface Change {
   readonly code: number;
   readonly needsKey: boolean;
   args(condition: Condition): readonly string[];
-  /** `fresh`: the key was created or deleted by this, not found so. */
+  /** `fresh` is true if this write created or deleted the key. */
   done(revision: number, fresh: boolean): void;
 }
 
@@ -44,7 +51,7 @@ export const GET_PARAMETERS = ['consistency', 'elements', 'limit', 'cursor'] as 
 export const PUT_PARAMETERS = ['ttl', 'expiresAtMs'] as const;
 const READS = ['GET', 'HEAD'];
 
-/** What a DELETE may carry means nothing, and is not read. */
+/** The body of a DELETE has no meaning and is not read. */
 const NO_CONTENT = Buffer.alloc(0);
 
 export class KvRoutes {
@@ -56,7 +63,7 @@ export class KvRoutes {
     this.#bodies = bodies;
   }
 
-  /** Answers any request below `/v1/kv`, which express has taken off the URL. */
+  /** Handles any request under `/v1/kv`. express has stripped that prefix from the URL. */
   readonly handle = (request: Request, response: Response): void => {
     const target = splitTarget(request.url);
     const { key, query } = target.path === '/' ? splitKey(target.query) : keyInPath(target);
@@ -138,11 +145,11 @@ export class KvRoutes {
         args: ({ kind, expected }) => [key, value, kind, expected, lifetime],
         done: (revision, created) => answerChanged(response, created ? 201 : 204, revision),
       };
-      if (expiresAtMs === undefined) carryOut(change, body);
+      if (expiresAtMs === undefined) applyChange(change, body);
       else {
         const put = putUntil(key, value, expiresAtMs);
         const args = (condition: Condition): readonly string[] => conditionalPutUntil(put, condition);
-        carryOut({ ...change, code: INTERNAL.txn, args }, body);
+        applyChange({ ...change, code: INTERNAL.txn, args }, body);
       }
     });
   }
@@ -161,7 +168,7 @@ export class KvRoutes {
         else sendProblem(response, noSuchKey());
       },
     };
-    carryOut(change, NO_CONTENT);
+    applyChange(change, NO_CONTENT);
   }
 }
 
@@ -171,7 +178,7 @@ function keyInPath({ path, query }: ReturnType<typeof splitTarget>): { key: stri
   throw new InvalidInput('the key', path.slice(1, 100), 'must have two hexadecimal digits after each %');
 }
 
-function carryOut(change: Change, body: Buffer): void {
+function applyChange(change: Change, body: Buffer): void {
   const { write, code, preconditions, response } = change;
   write.run(body, code, change.args(conditionOf(preconditions)), (outcome) => {
     const reply = replyOf(outcome, response);
@@ -196,13 +203,13 @@ function answerFound(found: FoundKey, preconditions: Preconditions, response: Re
     sendProblem(response, wrongType(type));
     return;
   }
-  const failing = judge(preconditions, revision);
+  const failing = failedPrecondition(preconditions, revision);
   if (failing === 'If-Match') {
     sendProblem(response, preconditionFailed(failing, revision));
     return;
   }
   setRevision(response, revision);
-  // Caches may keep it, but must ask each time: reads are linearizable.
+  // Caches may store the response but must revalidate it each time, because reads are linearizable.
   response.setHeader('Cache-Control', 'no-cache');
   if (expiresAtMs !== 0) response.setHeader('PaxosKV-Expires-At', String(expiresAtMs));
   if (failing === 'If-None-Match') {
@@ -223,14 +230,14 @@ function answerChanged(response: Response, status: number, revision: number): vo
   response.writeHead(status).end();
 }
 
-/** A change that the store did not make, since the key was at `revision` (0: absent). */
+/** Responds to a change that the store rejected because the key was at `revision` (0 if it is absent). */
 function answerRejected(change: Change, revision: number): void {
   if (revision === 0 && change.needsKey) {
     sendProblem(change.response, noSuchKey());
     return;
   }
   const header = change.preconditions.ifMatch === undefined ? 'If-None-Match' : 'If-Match';
-  const failing = judge(change.preconditions, revision) ?? header;
+  const failing = failedPrecondition(change.preconditions, revision) ?? header;
   sendProblem(change.response, preconditionFailed(failing, revision));
 }
 

@@ -12,26 +12,30 @@ import { sendProblem } from '../transport/problem.ts';
 import { booleanParameter, integerParameter, parseQuery, staleParameter } from '../transport/query.ts';
 import { read } from './consistency.ts';
 
-/** Keys on one page, at most: a page is made and sent in one piece. */
+/** The maximum number of keys on a page, which is built and sent in one piece. */
 export const PAGE_KEYS_MAX = 1000;
 const PAGE_KEYS_DEFAULT = 100;
 export const LISTING_PARAMETERS = ['prefix', 'after', 'limit', 'values', 'deadlines', 'consistency'] as const;
 
-/** What `kv.list` answers: [key, value or null, modification revision, deadline or 0 if asked for, type of a collection] each, store's revision, more. */
+/**
+ * The reply of `kv.list`: the rows, the store's revision, and whether more keys follow. Each row holds the
+ * key, the value or null, the modification revision, the expiry time or 0 if requested, and a collection's
+ * type.
+ */
 type Page = readonly [
   readonly (readonly [string, string | null, number, (number | bigint)?, string?])[],
   number,
   number,
 ];
 
-/** Any of them says that keys are to be listed. */
+/** Any of these parameters marks the request as a listing. */
 const OWN_PARAMETER = /(?:^|&)(?:prefix|after|limit|values|deadlines)(?:=|&|$)/;
 
 export function isListing(query: string): boolean {
   return OWN_PARAMETER.test(query);
 }
 
-/** How many keys, or elements of a collection, a page is to have. */
+/** Parses the page size, in keys or in elements of a collection. */
 export function limitParameter(parameters: ReadonlyMap<string, string>): number {
   return integerParameter(parameters, 'limit', 1, PAGE_KEYS_MAX, PAGE_KEYS_DEFAULT);
 }
@@ -40,12 +44,12 @@ interface Listing {
   readonly prefix: string;
   readonly limit: number;
   readonly values: boolean;
-  /** With the deadlines of the keys that have one. */
+  /** Whether to include the expiry times of the keys that have one. */
   readonly deadlines: boolean;
   readonly stale: boolean;
 }
 
-/** Answers a listing; throws `InvalidInput` that names the parameter when the query is not good. */
+/** Responds with a listing. Throws `InvalidInput` that names the parameter if the query is invalid. */
 export function answerListing(calls: RequestQueue, query: string, response: ServerResponse): void {
   const parameters = parseQuery(query, LISTING_PARAMETERS);
   const listing: Listing = {
@@ -79,7 +83,7 @@ function pageBody(reply: Reply, listing: Listing): Record<string, unknown> {
     setBytes(item, 'key', key);
     item['revision'] = modifyRevision;
     if (listing.values) {
-      // Null: the key holds a list, hash or the like, which this listing does not spell out.
+      // The value is null if the key holds a collection, whose elements a listing does not include.
       if (value === null) item['value'] = null;
       else setBytes(item, 'value', value);
     }
@@ -95,7 +99,7 @@ function pageBody(reply: Reply, listing: Listing): Record<string, unknown> {
   };
 }
 
-/** The next page's address: clients follow it as it is, binary keys and all. */
+/** Builds the URL of the next page. Clients can follow it unchanged, even with binary keys. */
 function nextPage(listing: Listing, after: string): string {
   return (
     `/v1/kv?prefix=${percentEncode(listing.prefix)}&after=${percentEncode(after)}` +

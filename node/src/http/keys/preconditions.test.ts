@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { percentDecode, percentEncode } from '../transport/percent-encoding.ts';
 import { conditionHolds } from '../../kv/wrappers/condition.ts';
-import { conditionOf, judge, parsePreconditions } from './preconditions.ts';
+import { conditionOf, failedPrecondition, parsePreconditions } from './preconditions.ts';
 
 const header = fc.option(
   fc.oneof(
@@ -24,7 +24,10 @@ test('the store judges a condition as judge() does, in every state of a key', ()
       const preconditions = parsePreconditions(ifMatch, ifNoneMatch);
       const { kind, expected } = conditionOf(preconditions);
       const record = revision === 0 ? undefined : { modifyRevision: revision };
-      assert.equal(conditionHolds(record, kind, expected), judge(preconditions, revision) === undefined);
+      assert.equal(
+        conditionHolds(record, kind, expected),
+        failedPrecondition(preconditions, revision) === undefined,
+      );
     }),
   );
 });

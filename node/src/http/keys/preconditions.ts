@@ -1,14 +1,17 @@
 /**
- * Preconditions of a request (RFC 9110, section 13), in terms of revisions. A key's entity tag is its
- * modification revision in quotes, `"42"`; revisions never recur, so the tag names one state for ever.
+ * Maps the preconditions of a request (RFC 9110, section 13) to revisions. A key's entity tag is its
+ * modification revision in quotes, such as `"42"`. Revisions are never reused, so a tag always names the same
+ * state.
  */
 import { InvalidInput } from '../../errors.ts';
 import { type Condition, type Tags, tagsName, tagsText } from '../../kv/wrappers/condition.ts';
 
-/** Tags in one header, at most: a list is there to name the few states that a client has seen. */
+/**
+ * The maximum number of tags in one header. A list only needs to name the few states that a client has seen.
+ */
 const TAGS_MAX = 64;
 
-/** Of tags only those that are revisions are kept: foreign ones match nothing. */
+/** Only tags that are revisions are kept, because other tags match nothing. */
 export interface Preconditions {
   readonly ifMatch: Tags | undefined;
   readonly ifNoneMatch: Tags | undefined;
@@ -26,14 +29,17 @@ export function parsePreconditions(
   };
 }
 
-/** The same as arguments of `kv.put` and `kv.delete`: the store itself judges, when the change is applied. */
+/**
+ * Converts the preconditions to arguments of `kv.put` and `kv.delete`, which the store evaluates at apply
+ * time.
+ */
 export function conditionOf({ ifMatch, ifNoneMatch }: Preconditions): Condition {
   if (ifMatch === undefined && ifNoneMatch === undefined) return { kind: '', expected: '' };
   return { kind: 'tags', expected: tagsText(ifMatch, ifNoneMatch) };
 }
 
-/** Which precondition is false for a key at `revision` (0: no such key); undefined when all hold. */
-export function judge(
+/** Returns the precondition that fails for a key at `revision` (0 if absent), or undefined if all hold. */
+export function failedPrecondition(
   preconditions: Preconditions,
   revision: number,
 ): 'If-Match' | 'If-None-Match' | undefined {

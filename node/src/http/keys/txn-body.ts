@@ -1,4 +1,4 @@
-/** The content of `POST /v1/txn`, checked: conditions, and operations of two branches. */
+/** Parses and validates the body of `POST /v1/txn`: conditions, and the operations of two branches. */
 import { InvalidInput } from '../../errors.ts';
 import type { Condition } from '../../kv/wrappers/condition.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
@@ -8,7 +8,7 @@ import { bytesOf, KEY_BYTES_MAX } from './key.ts';
 import { checkDeadline, putUntil } from './dated-put.ts';
 import { parseTtl } from '../transport/query.ts';
 
-/** Conditions, and operations of one branch: applying them stops the replica for as long as they take. */
+/** The limit for the conditions and for the operations of each branch. Applying them blocks the replica. */
 export const TXN_ITEMS_MAX = 1024;
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -102,7 +102,7 @@ function keyOf(fields: Fields, where: string): string {
   return key;
 }
 
-/** Text as UTF-8, or base64 where the field beside it says so: as listings give them. */
+/** Decodes a field as listings encode it: as UTF-8 text, or as base64 if its encoding field says so. */
 function bytesIn(fields: Fields, field: 'key' | 'value', where: string): string {
   const name = `${where}.${field}`;
   const text = fields[field];
@@ -127,7 +127,7 @@ function listOf(fields: Fields, name: string): readonly unknown[] {
   return list;
 }
 
-/** A mistyped field must not pass for absent. */
+/** Rejects unknown fields, so that a misspelled field is not treated as absent. */
 function fieldsOf(value: unknown, name: string, known: readonly string[]): Fields {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     throw new InvalidInput(name, value ?? null, 'must be an object');

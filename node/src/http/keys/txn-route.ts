@@ -1,4 +1,4 @@
-/** `POST /v1/txn`: conditions on several keys, then one of two lists of operations, all at one moment. */
+/** `POST /v1/txn` atomically evaluates conditions on several keys and runs one of two lists of operations. */
 import type { Express, Response } from 'express';
 import { InvalidInput } from '../../errors.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
@@ -56,7 +56,7 @@ function execute(write: IdempotentWrite, body: Buffer, response: Response): void
   });
 }
 
-/** Named as the operation was, with its key as it would come in a listing. */
+/** Builds a result that is named after its operation. The key is encoded as in a listing. */
 function resultOf({ code, args }: QueuedCommand, reply: Reply): Record<string, unknown> {
   const result: Record<string, unknown> = {};
   setBytes(result, 'key', args[0] as string);
@@ -66,7 +66,7 @@ function resultOf({ code, args }: QueuedCommand, reply: Reply): Record<string, u
     result['revision'] = revision;
     if (value === null) Object.assign(result, { value, type });
     else setBytes(result, 'value', value);
-    // Beyond 2^53 it comes as a BigInt, which JSON does not know.
+    // Beyond 2^53 the expiry time is a BigInt, which JSON cannot represent.
     if (expiresAtMs !== 0) result['expiresAtMs'] = Number(expiresAtMs);
     return { get: result };
   }

@@ -1,4 +1,4 @@
-/** Who may ask: `Authorization: Bearer <secret>` (RFC 6750), with one of the secrets of a file. */
+/** Checks `Authorization: Bearer <secret>` (RFC 6750) against the secrets of a file. */
 import type { IncomingMessage } from 'node:http';
 import type { NextFunction, Request, Response } from 'express';
 import type { Secret } from '../../auth/secret.ts';
@@ -12,27 +12,27 @@ export function bearerOf(request: IncomingMessage): string | undefined {
   return BEARER.exec(request.headers.authorization ?? '')?.[1];
 }
 
-/** Whether a request has one of these secrets; undefined: none is required. */
+/** Whether the request presents one of the secrets. If `secrets` is undefined, none is required. */
 function isAuthorized(request: IncomingMessage, secrets: SecretFile | undefined): boolean {
   return secrets === undefined || secretOf(request, secrets) !== undefined;
 }
 
-/** The one of these secrets that a request brings; it is in force as long as it is among `secrets.current`. */
+/** Returns the secret that the request presents. It stays valid for as long as it is in `secrets.current`. */
 export function secretOf(request: IncomingMessage, secrets: SecretFile | undefined): Secret | undefined {
   const given = bearerOf(request);
   return given === undefined ? undefined : secrets?.match(given);
 }
 
 export interface GuardOptions {
-  /** Undefined: everybody may ask everything. */
+  /** If undefined, every request is allowed. */
   readonly secrets: SecretFile | undefined;
   readonly server: 'http' | 'admin';
-  /** What anybody may ask: targets as they stand in the request line. */
+  /** The request targets that need no secret, spelled as in the request line. */
   readonly open: ReadonlySet<string>;
   readonly observer: Observer | undefined;
 }
 
-/** What a request passes first: who may not ask gets 401, whatever the address. */
+/** Builds the middleware that runs first. An unauthorized request gets 401, whatever its path. */
 export function guard({ secrets, server, open, observer }: GuardOptions) {
   return (request: Request, response: Response, next: NextFunction): void => {
     if (open.has(request.originalUrl) || isAuthorized(request, secrets)) next();
@@ -50,7 +50,7 @@ export function refuseUnauthorized(
     door: server,
     from: request.socket.remoteAddress ?? 'an unknown address',
   });
-  // Its content is read and dropped, so that the client gets to see the answer.
+  // Drain the body, so that the client can read the response.
   request.resume();
   const tried = request.headers.authorization !== undefined;
   sendProblem(response, {

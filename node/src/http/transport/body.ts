@@ -1,17 +1,19 @@
-/** Reads a request's content, decompressed where it came compressed; bounded for one request and for all of them together. */
+/**
+ * Reads and decompresses request bodies, with one size limit for each body and one for all of them together.
+ */
 import type { IncomingMessage } from 'node:http';
 import { STRING_BYTES_MAX } from '../../kv/limits.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { codingOf, ContentDecoder } from './content-coding.ts';
 import { busy, type Problem, tooLarge } from './problem.ts';
 
-/** Content is a value, as it is. */
+/** A body is stored as a value unchanged, so it has the same limit. */
 export const BODY_BYTES_MAX = STRING_BYTES_MAX;
 
-/** Content that all requests together may hold while it arrives: 32 of the longest values. */
+/** The limit for all incomplete bodies together, enough for 32 values of the maximum size. */
 export const BODIES_BYTES_MAX = 32 * BODY_BYTES_MAX;
 
-/** The content, or the problem to answer with. Never called when the client goes away first. */
+/** Receives the body, or the problem to respond with. It is never called if the client disconnects first. */
 export type BodyRead = (problem: Problem | undefined, body: Buffer) => void;
 
 const EMPTY = Buffer.alloc(0);
@@ -25,14 +27,14 @@ export class BodyReader {
     this.#observer = observer;
   }
 
-  /** Bytes of content that requests hold at present. */
+  /** The bytes of request bodies that are currently held. */
   get heldBytes(): number {
     return this.#heldBytes;
   }
 
   /**
-   * After a problem the rest of the content is read and dropped, so that the client gets to see the
-   * answer instead of a broken connection; the server's request timeout ends that.
+   * After a problem, the rest of the body is read and discarded, so that the client sees the response instead
+   * of a broken connection. The server's request timeout limits how long that takes.
    */
   read(request: IncomingMessage, done: BodyRead): void {
     const coding = codingOf(request.headers['content-encoding']);
@@ -79,12 +81,12 @@ export class BodyReader {
       if (coding === undefined) done(undefined, body);
       else this.#decode(coding, body, done);
     });
-    // An aborted request ends without 'end': its client is gone, and so is what it had sent.
+    // An aborted request emits no 'end', so its partial body is released here.
     request.on('close', release);
     request.on('error', release);
   }
 
-  /** What waits for its turn is held, too. */
+  /** A body that waits for decompression still counts as held. */
   #decode(coding: string, content: Buffer, done: BodyRead): void {
     this.#heldBytes += content.length;
     this.#decoder.decode(coding, content, (problem, body) => {

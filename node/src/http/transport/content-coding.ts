@@ -1,6 +1,7 @@
 /**
- * Content that a client has compressed (RFC 9110, section 8.4.1): what is meant is what was compressed. One is decompressed at a
- * time, since a few KiB may become 8 MiB: a hundred of them at once would take the memory and the threads that write to the disk.
+ * Decompresses request bodies (RFC 9110, section 8.4.1). Only one body is decompressed at a time, because a
+ * few KiB may expand to 8 MiB. A hundred at once would exhaust the memory and occupy the threads that write
+ * to the disk.
  */
 import { brotliDecompress, gunzip, inflate } from 'node:zlib';
 import type { Problem } from './problem.ts';
@@ -15,7 +16,7 @@ const CODINGS: ReadonlyMap<string, Decompress> = new Map<string, Decompress>([
   ['br', brotliDecompress],
 ]);
 
-/** What `Accept-Encoding` of a refusal names. */
+/** The value of `Accept-Encoding` in a refusal. */
 const ACCEPTED = 'gzip, deflate, br, identity';
 
 export type Decoded = (problem: Problem | undefined, body: Buffer) => void;
@@ -28,7 +29,10 @@ interface Job {
 
 const EMPTY = Buffer.alloc(0);
 
-/** The coding that the header names; undefined for plain content, a problem for one that is not known here. */
+/**
+ * Returns the coding that the header names, undefined for an uncompressed body, or a problem if it is
+ * unknown.
+ */
 export function codingOf(header: string | undefined): string | Problem | undefined {
   const coding = (header ?? '').trim().toLowerCase();
   if (coding === '' || coding === 'identity') return undefined;
@@ -47,7 +51,7 @@ export class ContentDecoder {
   readonly #waiting: Job[] = [];
   #isBusy = false;
 
-  /** `bytesMax`: of what comes out. */
+  /** `bytesMax` limits the decompressed size. */
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
   }

@@ -1,6 +1,7 @@
 /**
- * Pages of other sites. A browser sends their requests to whatever its person can reach: those that a form could send, it sends
- * without asking first. It says so itself, in headers that no page can set; programs that are no browsers send none of them.
+ * Protects against cross-site request forgery. A browser sends a page's requests to any host that its user
+ * can reach, and sends those that a form could make without a preflight. It marks such requests with headers
+ * that a page cannot set. Clients other than browsers do not send these headers.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { NextFunction, Request, Response } from 'express';
@@ -9,7 +10,10 @@ import { type Problem, sendProblem } from './problem.ts';
 /** Values of Sec-Fetch-Site for pages of this port, and for an address that the user has typed. */
 const OWN_SITES: readonly unknown[] = [undefined, 'same-origin', 'none'];
 
-/** Why a request that may change something is refused; undefined: it comes from no page, or from one of this port. */
+/**
+ * Returns the problem for a cross-site request. Returns undefined if the request comes from a page of this
+ * port or from no page at all.
+ */
 export function foreignPage(headers: IncomingHttpHeaders): Problem | undefined {
   const { origin, host } = headers;
   const site = headers['sec-fetch-site'];
@@ -30,12 +34,12 @@ export function isOfHost(origin: string, host: string | undefined): boolean {
   return URL.parse(`${page.protocol}//${host}`)?.host === page.host;
 }
 
-/** Refuses what `decide` has a problem with, and lets the rest pass. */
+/** Builds middleware that refuses a request if `decide` returns a problem for it. */
 export function refuseWhere(decide: (request: Request) => Problem | undefined) {
   return (request: Request, response: Response, next: NextFunction): void => {
     const problem = decide(request);
     if (problem === undefined) return next();
-    // Its content is read and dropped, so that the client gets to see the answer.
+    // Drain the body, so that the client can read the response.
     request.resume();
     sendProblem(response, problem);
   };

@@ -1,6 +1,6 @@
 /**
- * A listening HTTP server with its limits, around a function that answers requests. What never becomes a
- * request (bad syntax, oversized headers, a client that is too slow) is answered here.
+ * Wraps a request handler in a listening HTTP server with limits. Input that never becomes a request (invalid
+ * syntax, oversized headers, a client that is too slow) is answered here.
  */
 import { createServer, type IncomingMessage, type Server, ServerResponse, STATUS_CODES } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
@@ -16,27 +16,32 @@ import { ResponseMemory } from './response-memory.ts';
 /** A key of 64 KiB, with each byte written as `%XX`, and 16 KiB for the rest, which is Node.js's default. */
 export const HEADER_BYTES_MAX = 3 * 64 * 1024 + 16 * 1024;
 
-/** A client that has not sent its headers by then is not going to. */
+/** The time that a client has to send its headers. */
 const HEADERS_TIMEOUT_MS = 10_000;
 
-/** How often those two times are looked at: Node.js does it every 30 s, longer than the first of them. */
+/** How often the header and request timeouts are checked. The default of 30 s exceeds the header timeout. */
 const TIMEOUT_CHECK_MS = 1_000;
 
-/** 8 MiB in this time is 140 KiB/s: slower clients are cut off, so that they can't hold memory for ever. */
+/**
+ * Sending 8 MiB in this time takes 140 KiB/s. Slower clients are disconnected, so that they cannot hold
+ * memory indefinitely.
+ */
 export const REQUEST_TIMEOUT_MS = 60_000;
 
 /** Longer than the 60 s after which common load balancers drop an idle connection themselves. */
 const KEEP_ALIVE_TIMEOUT_MS = 65_000;
 
-/** Each costs about 20 KiB here; more than this and the replica's own work would suffer. */
+/** Each connection costs about 20 KiB. More connections than this would slow down the replica's own work. */
 export const CONNECTIONS_MAX = 10_000;
 
-/** How long a client may take to read why it was refused, while what it still sends is dropped. */
+/** How long a refused client has to read the error. Any further input is discarded in the meantime. */
 const REFUSED_GRACE_MS = 1_000;
 
 /** When the port closes, idle connections stay open for this time, so that requests in flight can arrive. */
 const LINGER_MS = 100;
-/** And so long if anything has come within this time: clients are about to ask again. */
+/**
+ * They stay open this long instead if a request arrived within this time, because more are likely to follow.
+ */
 const ACTIVE_MS = 1_000;
 const FULL = 'this replica has reached its limit of connections: close some, or use another replica';
 const LINGER_STEP_MS = 20;
@@ -52,26 +57,26 @@ const SERVER_OPTIONS = {
   noDelay: true,
 };
 
-/** Over which channel requests come, and from whom. */
+/** The TLS settings of a port, and the kind of peer that connects to it. */
 export interface SecurePort {
   readonly tls: Tls;
   readonly callers: Callers;
 }
 
-/** The port that is listened on, or the system's error. */
+/** Receives the bound port, or the system's error. */
 export type Listened = (error: Error | undefined, port: number) => void;
 
 export interface ListenerOptions {
-  /** Under which name `observer` hears of the connections. */
+  /** The name under which connections are reported to `observer`. */
   readonly server: 'http' | 'admin';
   readonly observer: Observer | undefined;
-  /** Undefined: no TLS. */
+  /** Undefined if the port does not use TLS. */
   readonly secure: SecurePort | undefined;
-  /** Where its connections take their places: a process may have fewer than this port would take. */
+  /** Enforces the connection limit of the process, which may be lower than that of this port. */
   readonly limiter?: ConnectionLimiter | undefined;
-  /** WebSockets may begin here only; elsewhere such a request is one like any other. */
+  /** The only path that accepts WebSocket upgrades. Elsewhere an upgrade request is an ordinary request. */
   readonly upgradePath?: string;
-  /** Targets of requests that are answered before others. */
+  /** The request targets that are handled with priority. */
   readonly first?: ReadonlySet<string>;
   readonly headersTimeoutMs?: number;
 }
@@ -79,20 +84,20 @@ export interface ListenerOptions {
 export class HttpListener {
   readonly #options: ListenerOptions;
   readonly #server: Server;
-  /** Connections on which an answer is under way. */
+  /** The connections that have a response in progress. */
   readonly #answering = new WeakSet<Socket>();
   readonly #refused = new WeakSet<Socket>();
   readonly #unread: ResponseMemory;
   #closing = false;
   #requestAtMs = Number.NEGATIVE_INFINITY;
-  /** The port is closed, and so are idle connections. */
-  #isDeaf = false;
+  /** True once the port has been closed. From then on, connections are closed as soon as they are idle. */
+  #isPortClosed = false;
 
   constructor(handle: RequestHandler, options: ListenerOptions) {
     const { server, first = new Set(), observer } = options;
     this.#options = options;
-    const turns = new RequestScheduler((request, response) => {
-      // What a watch may leave unread is bounded by itself, whether it is a stream or a WebSocket.
+    const scheduler = new RequestScheduler((request, response) => {
+      // A watch limits its own unread output, whether it is a stream or a WebSocket.
       const isWatch = splitTarget(request.url ?? '').path === options.upgradePath;
       if (isWatch || this.#unread.admit(response)) handle(request, response);
     }, first);
@@ -108,10 +113,10 @@ export class HttpListener {
       this.#answering.add(request.socket);
       response.once('close', () => {
         this.#answering.delete(request.socket);
-        if (this.#isDeaf) this.#server.closeIdleConnections();
+        if (this.#isPortClosed) this.#server.closeIdleConnections();
       });
       if (this.#closing) response.shouldKeepAlive = false;
-      turns.take(request, response);
+      scheduler.take(request, response);
     });
     this.#server.on('clientError', (error, socket) => this.#refuse(error, socket as Socket));
     const { limiter = new ConnectionLimiter(), secure } = options;
@@ -127,12 +132,12 @@ export class HttpListener {
   }
 
   #refuse(error: NodeJS.ErrnoException, socket: Socket): void {
-    // What else arrives on a connection that was refused is no request either.
+    // Further input on a refused connection raises more errors, which are ignored.
     if (this.#refused.has(socket)) return;
     this.#refused.add(socket);
-    // The client is gone, or an answer is under way that this one would break into, or no words can get through.
-    const mute = !socket.writable || /^(?:ECONNRESET|ERR_SSL_|ERR_TLS_)/.test(error.code ?? '');
-    if (mute || this.#answering.has(socket)) {
+    // No error can be sent if the client is gone, TLS has failed, or another response is in progress.
+    const cannotRespond = !socket.writable || /^(?:ECONNRESET|ERR_SSL_|ERR_TLS_)/.test(error.code ?? '');
+    if (cannotRespond || this.#answering.has(socket)) {
       socket.destroy();
       return;
     }
@@ -142,13 +147,13 @@ export class HttpListener {
     socket.once('close', () => clearTimeout(cut));
   }
 
-  /** Listens; completes with the port (the one that the system picked when asked for 0) or the error. */
+  /** Calls `done` with the bound port, which the system picks if `port` is 0, or with the error. */
   listen(host: string, port: number, done: Listened): void {
     const failed = (error: Error) => done(error, 0);
     this.#server.once('error', failed);
     this.#server.listen(port, host, () => {
       this.#server.off('error', failed);
-      // From now on it is single connections that can't be accepted, for want of descriptors: the others live on.
+      // Later errors concern single connections, as when file descriptors run out. The server keeps running.
       this.#server.on('error', (error) => {
         const text = `can't accept a connection to the ${this.#options.server} port: ${error.message}`;
         this.#options.observer?.({ kind: 'notice', name: 'accept-failed', text });
@@ -157,12 +162,15 @@ export class HttpListener {
     });
   }
 
-  /** Lets requests finish for a while, those that come at once too, then cuts what is left; no connection is used again. */
+  /**
+   * Disables keep-alive and gives requests some time to finish, including those that are about to arrive.
+   * Then closes the remaining connections.
+   */
   close(done: () => void): void {
     this.#closing = true;
     const cut = setTimeout(() => this.#server.closeAllConnections(), CLOSE_GRACE_MS);
     this.#linger(performance.now() - this.#requestAtMs < ACTIVE_MS ? ACTIVE_MS : LINGER_MS, () => {
-      this.#isDeaf = true;
+      this.#isPortClosed = true;
       this.#server.close(() => {
         clearTimeout(cut);
         done();
@@ -170,7 +178,10 @@ export class HttpListener {
     });
   }
 
-  /** A client whose connection closes after it has sent a request does not know the outcome. */
+  /**
+   * Delays closing, because a client whose connection closes after it sent a request does not know the
+   * outcome.
+   */
   #linger(leftMs: number, then: () => void): void {
     this.#server.getConnections((_error, count) => {
       if (count === 0 || leftMs <= 0) return then();
@@ -179,15 +190,18 @@ export class HttpListener {
   }
 }
 
-/** Whether a request wants to become a WebSocket. */
+/** Whether the request asks for an upgrade to a WebSocket. */
 export function isWebSocketUpgrade(request: IncomingMessage): boolean {
   return request.method === 'GET' && request.headers.upgrade?.toLowerCase() === 'websocket';
 }
 
-/** Such a request goes the way of all requests, so that the same rules hold for it. A response means that it was refused. */
+/**
+ * Passes an upgrade request through the normal handler, so that the same rules apply to it. If the handler
+ * sends a response, the upgrade was refused.
+ */
 function answerUpgrade(handle: RequestHandler, request: IncomingMessage, socket: Socket, head: Buffer): void {
   request.url = originForm(request.url ?? '/');
-  // The server has let go of this socket, and an error without a listener ends the process.
+  // The server no longer manages this socket, and an error without a listener would end the process.
   socket.on('error', () => socket.destroy());
   if (head.length > 0) socket.unshift(head);
   const response = new ServerResponse(request);

@@ -3,7 +3,7 @@
  * hands URLs over in the same way; `decodeURIComponent` would insist on UTF-8.
  */
 
-/** The bytes that `text` stands for; undefined when a `%` is not followed by two hexadecimal digits. */
+/** Decodes `text` to bytes. Returns undefined if a `%` is not followed by two hexadecimal digits. */
 export function percentDecode(text: string): string | undefined {
   let percent = text.indexOf('%');
   if (percent < 0) return text;
@@ -19,12 +19,12 @@ export function percentDecode(text: string): string | undefined {
   return decoded + text.slice(start);
 }
 
-/** The same for one part of a query or of a form, where `+` stands for a space. */
+/** Like `percentDecode`, for one part of a query or a form, where `+` stands for a space. */
 export function formDecode(text: string): string | undefined {
   return percentDecode(text.includes('+') ? text.replaceAll('+', ' ') : text);
 }
 
-/** Writes bytes so that they pass through every URL parser unchanged: only unreserved characters stay. */
+/** Escapes all but the unreserved characters, so that the bytes survive every URL parser. */
 export function percentEncode(bytes: string): string {
   let encoded = '';
   for (let index = 0; index < bytes.length; index += 1) {

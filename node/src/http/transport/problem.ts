@@ -1,4 +1,4 @@
-/** Errors as machines and people can read them: `application/problem+json` (RFC 9457). */
+/** Error responses in the format `application/problem+json` (RFC 9457). */
 import type { ServerResponse } from 'node:http';
 import type { InvalidInput } from '../../errors.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
@@ -6,7 +6,7 @@ import type { Failure } from '../../replica/replica-api.ts';
 
 const TYPE_BASE = 'https://paxoskv.dev/problems/';
 
-/** When a client may ask again after "not done": an election takes about as long. */
+/** When a client may retry after `not-done`. An election takes about this long. */
 const RETRY_AFTER_SECONDS = 1;
 
 export interface Problem {
@@ -16,12 +16,12 @@ export interface Problem {
   readonly title: string;
   /** What happened this time, and what would be right. */
   readonly detail: string;
-  /** Members beyond RFC 9457's. */
+  /** Extension members, beyond those that RFC 9457 defines. */
   readonly more?: Readonly<Record<string, unknown>>;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** Ends the response with the problem; does nothing when the response has begun already. */
+/** Ends the response with the problem. If the response has already begun, destroys the connection instead. */
 export function sendProblem(response: ServerResponse, problem: Problem): void {
   if (response.headersSent) {
     response.destroy();
@@ -37,7 +37,7 @@ export function sendProblem(response: ServerResponse, problem: Problem): void {
   response.end(body);
 }
 
-/** The JSON text of a problem, with a line's end for people at a terminal. */
+/** Returns the JSON text of a problem, with a trailing newline for terminals. */
 export function problemBody(problem: Problem): string {
   const { name, title, status, detail, more } = problem;
   return `${JSON.stringify({ type: TYPE_BASE + name, title, status, detail, ...more })}\n`;
@@ -83,12 +83,12 @@ export function preconditionFailed(header: string, revision: number): Problem {
   };
 }
 
-/** Over one of this server's own limits, before anything was asked of the replica. */
+/** The problem for a request that exceeds a limit of this server and never reached the replica. */
 export function busy(detail: string): Problem {
   return notDone(detail);
 }
 
-/** The replica's failures: `outcome` says what became of this request, and nothing of an earlier attempt. */
+/** Converts a failure of the replica. `outcome` describes this request only, not any earlier attempt. */
 export function failed(failure: Failure): Problem {
   if (failure.kind === 'notDone') {
     return notDone(`${failure.reason}; this request was not carried out, an earlier attempt may have been`);
@@ -102,7 +102,7 @@ export function failed(failure: Failure): Problem {
   };
 }
 
-/** What the store answered with an error of its own, in Redis's words: surely not done now. */
+/** Converts a Redis-style error reply of the store. This attempt was definitely not executed. */
 export function refused(reply: ErrorReply): Problem {
   const word = reply.message.slice(0, reply.message.indexOf(' '));
   const refusal = REFUSALS.get(word) ?? { status: 400, name: 'refused', title: 'Refused by the store' };
@@ -111,7 +111,10 @@ export function refused(reply: ErrorReply): Problem {
 }
 
 interface Refusal extends Pick<Problem, 'status' | 'name' | 'title'> {
-  /** Whether what the client wants is done: an earlier request with the same key may have done it. */
+  /**
+   * Whether the write has taken effect. An earlier request with the same idempotency key may have executed
+   * it.
+   */
   readonly outcome?: 'unknown' | 'done';
 }
 

@@ -1,8 +1,8 @@
-/** The query of a request: each parameter at most once, and only those that the route knows. */
+/** Parses query strings. Each parameter may appear only once, and must be known to the route. */
 import { InvalidInput } from '../../errors.ts';
 import { formDecode } from './percent-encoding.ts';
 
-/** A request's path as it came (still percent-encoded) and what follows its question mark. */
+/** Splits a request target into its path, which stays percent-encoded, and its query. */
 export function splitTarget(target: string): { readonly path: string; readonly query: string } {
   const mark = target.indexOf('?');
   return mark < 0
@@ -11,8 +11,8 @@ export function splitTarget(target: string): { readonly path: string; readonly q
 }
 
 /**
- * Values by parameter, as bytes (latin1). Throws `InvalidInput` for a parameter that is not among
- * `known`, that comes twice or that is badly encoded: a mistyped parameter must not pass for absent.
+ * Returns the values by parameter name, as bytes (latin1). Throws `InvalidInput` for a parameter that is
+ * repeated, badly encoded or not in `known`, so that a misspelled parameter is not treated as absent.
  */
 export function parseQuery(query: string, known: readonly string[]): ReadonlyMap<string, string> {
   const values = new Map<string, string>();
@@ -35,7 +35,10 @@ export function parseQuery(query: string, known: readonly string[]): ReadonlyMap
 
 const KEY_PAIR = /^key(?:=|$)/;
 
-/** The parameter `key`, as bytes, if there is one, and the query without it. Throws `InvalidInput` when it comes twice. */
+/**
+ * Extracts the parameter `key` as bytes, and returns the query without it. Throws `InvalidInput` if it
+ * repeats.
+ */
 export function splitKey(query: string): { readonly key: string | undefined; readonly query: string } {
   const pairs = query.split('&');
   const key = parseQuery(pairs.filter((pair) => KEY_PAIR.test(pair)).join('&'), ['key']).get('key');
@@ -59,14 +62,14 @@ export function integerParameter(
   return value;
 }
 
-/** `true` or `false`, the latter where the parameter is absent. */
+/** Parses `true` or `false`. An absent parameter is false. */
 export function booleanParameter(values: ReadonlyMap<string, string>, name: string): boolean {
   const text = values.get(name) ?? 'false';
   if (text !== 'true' && text !== 'false') throw new InvalidInput(name, text, 'must be true or false');
   return text === 'true';
 }
 
-/** `consistency`: whether the client asks for whatever this replica holds by now. */
+/** Parses `consistency`. Returns true if the client accepts a stale read. */
 export function staleParameter(values: ReadonlyMap<string, string>): boolean {
   const text = values.get('consistency') ?? 'linearizable';
   if (text !== 'linearizable' && text !== 'stale') {
@@ -75,16 +78,16 @@ export function staleParameter(values: ReadonlyMap<string, string>): boolean {
   return text === 'stale';
 }
 
-/** Ten years: beyond that a time to live is a mistake of units. */
+/** A TTL of more than ten years is almost certainly given in the wrong unit. */
 const TTL_MS_MAX = 10 * 365 * 24 * 3600 * 1000;
 
-/** A time to live such as `30`, `30s` or `1500ms`, in milliseconds; undefined where it is absent. */
+/** Parses the parameter `ttl` into milliseconds. Returns undefined if it is absent. */
 export function ttlParameter(values: ReadonlyMap<string, string>): number | undefined {
   const text = values.get('ttl');
   return text === undefined ? undefined : parseTtl('ttl', text);
 }
 
-/** The same of a field of that name. */
+/** Parses a TTL such as `30`, `30s` or `1500ms` into milliseconds. `name` is used in errors. */
 export function parseTtl(name: string, text: string): number {
   const match = /^(\d{1,15})(s|ms)?$/.exec(text);
   const ttlMs = match === null ? 0 : Number(match[1]) * (match[2] === 'ms' ? 1 : 1000);

@@ -1,18 +1,24 @@
 /**
- * When requests are handled. A client may send thousands in one packet, and thousands of clients may send at once: all of
- * them in one turn of the event loop would stop this replica. So each turn handles some milliseconds of requests, and connections take
- * turns with one request each; a connection with many unanswered requests is not read.
+ * Schedules the handling of requests. One client may send thousands of requests in a packet, and thousands of
+ * clients may send at once. Handling them all in one turn of the event loop would stall the replica. Each
+ * turn therefore handles requests for a few milliseconds, round-robin across connections, and a connection
+ * with many unanswered requests is not read.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 
-/** Unanswered requests of one connection, over which it is not read: as many as browsers have connections, and more. */
+/**
+ * A connection with this many unanswered requests is not read. This exceeds a browser's connections per host.
+ */
 export const UNANSWERED_MAX = 16;
 
-/** Requests that wait, all connections together: each takes some KiB. Node.js parses what came in one packet. Over it: the connection is cut. */
+/**
+ * The limit for the waiting requests of all connections, each of which takes a few KiB. Pausing is not
+ * enough, because Node.js parses a whole packet. A connection that exceeds the limit is closed.
+ */
 export const WAITING_MAX = 65_536;
 
-/** Handling of requests in one turn of the event loop; then others have theirs. */
+/** The time per turn of the event loop for handling requests. */
 export const HANDLING_MS_MAX = 5;
 
 export type RequestHandler = (request: IncomingMessage, response: ServerResponse) => void;
@@ -22,16 +28,16 @@ interface Exchange {
   readonly response: ServerResponse;
 }
 
-/** One connection. */
-class Line {
+/** The requests of one connection. */
+class ConnectionQueue {
   readonly socket: Socket;
-  /** Handled, and not answered yet. */
-  underWay = 0;
-  /** Not handled yet, from `next` on. */
+  /** The number of requests that have been handled but not yet answered. */
+  inFlight = 0;
+  /** The requests that have not been handled yet start at index `next`. */
   waiting: Exchange[] = [];
   next = 0;
-  isListed = false;
-  /** Not read, or soon not to be. */
+  isReady = false;
+  /** True if the socket is paused or about to be. */
   isPaused = false;
 
   constructor(socket: Socket) {
@@ -43,7 +49,7 @@ class Line {
   }
 
   get isFull(): boolean {
-    return this.waitingCount > 0 && this.underWay + this.waitingCount >= UNANSWERED_MAX;
+    return this.waitingCount > 0 && this.inFlight + this.waitingCount >= UNANSWERED_MAX;
   }
 
   shift(): Exchange | undefined {
@@ -58,84 +64,84 @@ class Line {
 
 export class RequestScheduler {
   readonly #handle: RequestHandler;
-  /** What is answered before others: so cheap, and so urgent. */
+  /** The targets that are handled with priority, because they are cheap and urgent. */
   readonly #first: ReadonlySet<string>;
-  readonly #lines = new Map<Socket, Line>();
-  /** Those with requests that could be handled. */
-  #listed: Line[] = [];
+  readonly #queues = new Map<Socket, ConnectionQueue>();
+  /** The connections that have a request ready to be handled. */
+  #ready: ConnectionQueue[] = [];
   #waiting = 0;
   #isTurnPending = false;
   #turnEndMs = 0;
 
-  /** `first`: targets of requests that do not wait for their turn. */
+  /** Requests for the targets in `first` do not wait for their turn. */
   constructor(handle: RequestHandler, first: ReadonlySet<string>) {
     this.#handle = handle;
     this.#first = first;
   }
 
-  /** A request has arrived. */
+  /** Called when a request arrives. */
   take(request: IncomingMessage, response: ServerResponse): void {
-    const line = this.#lineOf(request.socket);
-    const mayGoOn = line.waitingCount === 0 && line.underWay < UNANSWERED_MAX;
-    if (mayGoOn && (this.#first.has(request.url ?? '') || this.#hasTime())) {
-      this.#begin(line, { request, response });
+    const queue = this.#queueOf(request.socket);
+    const mayStart = queue.waitingCount === 0 && queue.inFlight < UNANSWERED_MAX;
+    if (mayStart && (this.#first.has(request.url ?? '') || this.#hasTime())) {
+      this.#begin(queue, { request, response });
       return;
     }
     if (this.#waiting >= WAITING_MAX) {
-      line.socket.destroy();
+      queue.socket.destroy();
       return;
     }
-    line.waiting.push({ request, response });
+    queue.waiting.push({ request, response });
     this.#waiting += 1;
-    // At the end of a request Node.js reads on by itself: so not before it is at its end.
-    if (line.isFull) process.nextTick(() => this.#pause(line));
-    this.#list(line);
+    // Node.js resumes the socket at the end of each request, so the pause must come after that.
+    if (queue.isFull) process.nextTick(() => this.#pause(queue));
+    this.#markReady(queue);
   }
 
-  #pause(line: Line): void {
-    if (!line.isFull) return;
-    line.isPaused = true;
-    line.socket.pause();
+  #pause(queue: ConnectionQueue): void {
+    if (!queue.isFull) return;
+    queue.isPaused = true;
+    queue.socket.pause();
   }
 
-  #lineOf(socket: Socket): Line {
-    const known = this.#lines.get(socket);
+  #queueOf(socket: Socket): ConnectionQueue {
+    const known = this.#queues.get(socket);
     if (known !== undefined) return known;
-    const line = new Line(socket);
-    this.#lines.set(socket, line);
+    const queue = new ConnectionQueue(socket);
+    this.#queues.set(socket, queue);
     socket.once('close', () => {
-      this.#lines.delete(socket);
-      this.#waiting -= line.waitingCount;
-      line.waiting = [];
-      line.next = 0;
+      this.#queues.delete(socket);
+      this.#waiting -= queue.waitingCount;
+      queue.waiting = [];
+      queue.next = 0;
     });
-    return line;
+    return queue;
   }
 
-  #begin(line: Line, { request, response }: Exchange): void {
-    line.underWay += 1;
+  #begin(queue: ConnectionQueue, { request, response }: Exchange): void {
+    queue.inFlight += 1;
     response.once('close', () => {
-      line.underWay -= 1;
-      if (line.waitingCount > 0) {
-        this.#list(line);
-        // Node.js reads on after each answer, too.
-        if (line.isPaused) line.socket.pause();
-      } else if (line.isPaused) {
-        line.isPaused = false;
-        line.socket.resume();
+      queue.inFlight -= 1;
+      if (queue.waitingCount > 0) {
+        this.#markReady(queue);
+        // Node.js also resumes the socket after each response.
+        if (queue.isPaused) queue.socket.pause();
+      } else if (queue.isPaused) {
+        queue.isPaused = false;
+        queue.socket.resume();
       }
     });
     this.#handle(request, response);
   }
 
-  #list(line: Line): void {
-    if (line.isListed || line.underWay >= UNANSWERED_MAX) return;
-    line.isListed = true;
-    this.#listed.push(line);
+  #markReady(queue: ConnectionQueue): void {
+    if (queue.isReady || queue.inFlight >= UNANSWERED_MAX) return;
+    queue.isReady = true;
+    this.#ready.push(queue);
     this.#openTurn();
   }
 
-  /** Whether something may still be handled in this turn. */
+  /** Whether time is left for handling requests in this turn. */
   #hasTime(): boolean {
     this.#openTurn();
     return performance.now() < this.#turnEndMs;
@@ -151,21 +157,21 @@ export class RequestScheduler {
   /** Serves one request of each connection in turn. */
   readonly #turn = (): void => {
     this.#isTurnPending = false;
-    if (this.#listed.length === 0) return;
+    if (this.#ready.length === 0) return;
     this.#openTurn();
-    const listed = this.#listed;
-    this.#listed = [];
+    const ready = this.#ready;
+    this.#ready = [];
     let next = 0;
-    while (next < listed.length && performance.now() < this.#turnEndMs) {
-      const line = listed[next] as Line;
+    while (next < ready.length && performance.now() < this.#turnEndMs) {
+      const queue = ready[next] as ConnectionQueue;
       next += 1;
-      line.isListed = false;
-      const exchange = line.shift();
+      queue.isReady = false;
+      const exchange = queue.shift();
       if (exchange === undefined) continue;
       this.#waiting -= 1;
-      this.#begin(line, exchange);
-      if (line.waitingCount > 0) this.#list(line);
+      this.#begin(queue, exchange);
+      if (queue.waitingCount > 0) this.#markReady(queue);
     }
-    if (next < listed.length) this.#listed = [...listed.slice(next), ...this.#listed];
+    if (next < ready.length) this.#ready = [...ready.slice(next), ...this.#ready];
   };
 }

@@ -1,18 +1,21 @@
 /**
- * Answers that clients have not read yet. A client may ask for megabytes and read nothing; ten thousand such clients
- * would take all memory. Over the limit, requests get no responses with content until clients have read some.
+ * Limits the memory of responses that clients have not read yet. A client may request megabytes and read
+ * nothing, and ten thousand such clients would exhaust the memory. Over the limit, requests are refused until
+ * clients have read some of their responses.
  */
 import type { ServerResponse } from 'node:http';
 import type { Observer } from '../../events/replica-events.ts';
 import { busy, sendProblem } from './problem.ts';
 
-/** Bytes of answers that wait for their clients, over all connections of a port. Over it: 503, `not-done`. */
+/**
+ * The limit for unread response bytes on all connections of a port. Beyond it, requests get 503 `not-done`.
+ */
 export const UNREAD_BYTES_MAX = 256 * 1024 * 1024;
 
-/** How long a client may take to read one answer: a page of 4 MiB at 70 KiB/s. Then its connection is cut. */
+/** How long a client may take to read one response before it is disconnected: a 4 MiB page at 70 KiB/s. */
 export const UNREAD_MS_MAX = 60_000;
 
-/** An answer that the socket takes at once is not worth a word. */
+/** A response with no more unsent bytes than this is not tracked. */
 const SMALL_BYTES = 64 * 1024;
 
 export class ResponseMemory {
@@ -27,7 +30,9 @@ export class ResponseMemory {
     return this.#bytes;
   }
 
-  /** True when the request may be handled; else it has been answered. Counts what its answer leaves unread. */
+  /**
+   * Returns true if the request may be handled, and then tracks its unread response. Otherwise refuses it.
+   */
   admit(response: ServerResponse): boolean {
     if (this.#bytes > UNREAD_BYTES_MAX) {
       this.#observer?.({ kind: 'refusedForLimit', limit: 'unread-answers' });
@@ -43,7 +48,7 @@ export class ResponseMemory {
     return true;
   }
 
-  /** The answer has been handed to the connection as a whole. */
+  /** Called when the whole response has been handed to the connection. */
   #ended(response: ServerResponse): void {
     const bytes = response.writableLength;
     if (bytes <= SMALL_BYTES || response.destroyed) return;

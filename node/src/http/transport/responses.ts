@@ -4,7 +4,10 @@ import { ErrorReply, type Reply } from '../../redis/reply.ts';
 import { Failure, type Outcome } from '../../replica/replica-api.ts';
 import { failed, refused, sendProblem } from './problem.ts';
 
-/** The reply inside a good outcome; undefined when it was a failure, which has then been answered. */
+/**
+ * Returns the reply of a successful outcome. For a failure or an error, sends a problem and returns
+ * undefined.
+ */
 export function replyOf(outcome: Outcome, response: ServerResponse): Reply | undefined {
   if (outcome instanceof Failure) {
     sendProblem(response, failed(outcome));
@@ -17,7 +20,7 @@ export function replyOf(outcome: Outcome, response: ServerResponse): Reply | und
   return outcome;
 }
 
-/** Ends the response with JSON and a line's end, for people at a terminal. */
+/** Ends the response with JSON and a trailing newline for terminals. */
 export function sendJson(response: ServerResponse, status: number, value: unknown): void {
   const body = Buffer.from(`${JSON.stringify(value)}\n`, 'utf8');
   response.writeHead(status, {

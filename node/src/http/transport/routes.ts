@@ -1,9 +1,9 @@
-/** What the HTTP servers have in common: an express application whose errors are problems. */
+/** Builds the express application that each HTTP server uses. It reports errors as problem responses. */
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
 import { InvalidInput } from '../../errors.ts';
 import { invalidInput, methodNotAllowed, notFound, sendProblem } from './problem.ts';
 
-/** An express application with `addRoutes`'s routes; whatever they don't answer is a problem. */
+/** Creates an application with the routes that `addRoutes` adds. Any other request gets a 404 problem. */
 export function application(addRoutes: (routes: Express) => void): Express {
   const routes = express();
   routes.disable('x-powered-by');
@@ -17,12 +17,12 @@ export function application(addRoutes: (routes: Express) => void): Express {
   return routes;
 }
 
-/** For the end of a route: any other method is a problem that names the right ones. */
+/** Builds the last handler of a route, which refuses other methods and names the allowed ones. */
 export function onlyMethods(...allowed: readonly string[]): (request: Request, response: Response) => void {
   return (request, response) => sendProblem(response, methodNotAllowed(request.method, allowed));
 }
 
-/** Bad input is the client's; anything else is a bug of ours, and a bug must not be answered politely. */
+/** Invalid input is the client's error. Any other error is a bug, which is rethrown to end the process. */
 function answerError(error: unknown, _request: Request, response: Response, _next: NextFunction): void {
   if (error instanceof InvalidInput) {
     sendProblem(response, invalidInput(error));

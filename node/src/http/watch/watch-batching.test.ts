@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually } from '../../testing/eventually.ts';
-import { PIECES_AT_ONCE_MAX } from './watch-limits.ts';
-import { type Paced, WatchBatching } from './watch-batching.ts';
+import { IMMEDIATE_WRITES_MAX } from './watch-limits.ts';
+import { type BatchedWriter, WatchBatching } from './watch-batching.ts';
 
-class Connection implements Paced {
+class Connection implements BatchedWriter {
   writes = 0;
   write(): void {
     this.writes += 1;
@@ -12,23 +12,23 @@ class Connection implements Paced {
 }
 
 test('few connections write at once; when many have something, each writes once after a moment', async () => {
-  const pace = new WatchBatching();
+  const batching = new WatchBatching();
   const few = new Connection();
-  pace.take(few);
-  pace.take(few);
+  batching.take(few);
+  batching.take(few);
   assert.equal(few.writes, 2);
-  const connections = Array.from({ length: 2 * PIECES_AT_ONCE_MAX }, () => new Connection());
-  for (const connection of connections) pace.take(connection);
+  const connections = Array.from({ length: 2 * IMMEDIATE_WRITES_MAX }, () => new Connection());
+  for (const connection of connections) batching.take(connection);
   const written = () => connections.reduce((sum, { writes }) => sum + writes, 0);
   const atOnce = written();
-  assert.ok(atOnce <= PIECES_AT_ONCE_MAX + 1 && atOnce > 0, `${atOnce} wrote at once`);
-  for (const connection of connections.slice(atOnce)) pace.take(connection);
+  assert.ok(atOnce <= IMMEDIATE_WRITES_MAX + 1 && atOnce > 0, `${atOnce} wrote at once`);
+  for (const connection of connections.slice(atOnce)) batching.take(connection);
   assert.equal(written(), atOnce);
   await eventually('every connection was written to', () => written() === connections.length);
   await eventually('a connection with news writes at once again', () => {
     // Once few have something again, they write at once again.
     const before = few.writes;
-    pace.take(few);
+    batching.take(few);
     return few.writes === before + 1;
   });
 });

@@ -1,54 +1,55 @@
 /**
- * How often connections write. A change goes out at once while few do. Each write costs more than all else that is done for a
- * change (measured: 12 µs a piece, two thirds of what a replica spends on a put), and a replica's first duty is to those who
- * write: so when very many connections have something, what comes is gathered for a moment, and goes out in fewer pieces.
+ * Decides when watch connections write. While few connections have output, a change is sent immediately. A
+ * write costs more than all other work for a change (measured at 12 µs, two thirds of the cost of a put), and
+ * writers have priority over watchers. So when many connections have output, it is batched briefly and sent
+ * in fewer writes.
  */
-import { GATHER_MS, PIECES_AT_ONCE_MAX, PIECES_PER_TURN } from './watch-limits.ts';
+import { BATCH_MS, IMMEDIATE_WRITES_MAX, WRITES_PER_TURN } from './watch-limits.ts';
 
-export interface Paced {
-  /** Writes what has gathered. */
+export interface BatchedWriter {
+  /** Writes the buffered output. */
   write(): void;
 }
 
 export class WatchBatching {
-  /** Undefined while everybody writes at once. */
-  #gathered: Set<Paced> | undefined;
-  #pieces = 0;
+  /** The connections in the current batch. Undefined while connections write immediately. */
+  #batch: Set<BatchedWriter> | undefined;
+  #writes = 0;
   #windowEndMs = 0;
 
   /** Lets a connection write, now or soon. */
-  take(connection: Paced): void {
-    if (this.#gathered !== undefined) {
-      this.#gathered.add(connection);
+  take(connection: BatchedWriter): void {
+    if (this.#batch !== undefined) {
+      this.#batch.add(connection);
       return;
     }
     const nowMs = performance.now();
     if (nowMs >= this.#windowEndMs) {
-      this.#windowEndMs = nowMs + GATHER_MS;
-      this.#pieces = 0;
+      this.#windowEndMs = nowMs + BATCH_MS;
+      this.#writes = 0;
     }
-    this.#pieces += 1;
-    if (this.#pieces > PIECES_AT_ONCE_MAX) this.#gather();
+    this.#writes += 1;
+    if (this.#writes > IMMEDIATE_WRITES_MAX) this.#startBatch();
     connection.write();
   }
 
-  #gather(): void {
-    this.#gathered = new Set();
-    setTimeout(() => this.#release(), GATHER_MS).unref();
+  #startBatch(): void {
+    this.#batch = new Set();
+    setTimeout(() => this.#release(), BATCH_MS).unref();
   }
 
   #release(): void {
-    const connections = [...(this.#gathered ?? [])];
-    if (connections.length > PIECES_AT_ONCE_MAX) this.#gather();
-    else this.#gathered = undefined;
+    const connections = [...(this.#batch ?? [])];
+    if (connections.length > IMMEDIATE_WRITES_MAX) this.#startBatch();
+    else this.#batch = undefined;
     writeInTurns(connections);
   }
 }
 
-/** A thousand writes in a row would keep everybody else waiting. */
-function writeInTurns(connections: readonly Paced[]): void {
-  for (const connection of connections.slice(0, PIECES_PER_TURN)) connection.write();
-  if (connections.length > PIECES_PER_TURN) {
-    setImmediate(() => writeInTurns(connections.slice(PIECES_PER_TURN)));
+/** Spreads the writes over several turns, because a thousand in a row would delay all other clients. */
+function writeInTurns(connections: readonly BatchedWriter[]): void {
+  for (const connection of connections.slice(0, WRITES_PER_TURN)) connection.write();
+  if (connections.length > WRITES_PER_TURN) {
+    setImmediate(() => writeInTurns(connections.slice(WRITES_PER_TURN)));
   }
 }

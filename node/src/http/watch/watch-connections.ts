@@ -1,22 +1,22 @@
-/** The connections that watch, and what they hold together: unsent bytes are bounded for all of them, not only for each. */
+/** Tracks the watch connections, and limits their unsent bytes in total. */
 import type { ClientLogin } from '../../auth/passwords.ts';
 import type { Watch } from '../../watch/watch.ts';
 import { UNSENT_BYTES_ALL_MAX } from './watch-limits.ts';
 
-/** A connection as the others see it. */
+/** The operations that `WatchConnections` needs from a connection. */
 export interface WatchConnection {
   readonly watches: readonly Watch[];
   readonly login: ClientLogin;
-  /** There is room again: it may take more if it wants. */
+  /** Called when there is room again, so that the connection can take more changes. */
   wake(): void;
-  /** Ends it soon, whatever its client does. */
+  /** Closes the connection soon, whether or not its client cooperates. */
   close(): void;
-  /** Ends it as well, because its client may no longer watch: it hears of no further change. */
+  /** Closes the connection because its client may no longer watch. It receives no further changes. */
   revoke(): void;
 }
 
 export class WatchConnections {
-  /** With what is unsent, where its socket has said that it is full. */
+  /** The unsent bytes of each connection. They count only while its socket reports backpressure. */
   readonly #unsent = new Map<WatchConnection, number>();
   #unsentBytes = 0;
 

@@ -1,4 +1,4 @@
-/** What all connections that watch share. */
+/** The state that all watch connections share. */
 import type { WatchHub } from '../../watch/watch-hub.ts';
 import type { WatchConnections } from './watch-connections.ts';
 import type { WatchBatching } from './watch-batching.ts';
@@ -8,5 +8,5 @@ export interface WatchContext {
   readonly hub: WatchHub;
   readonly connections: WatchConnections;
   readonly texts: WatchJson;
-  readonly pace: WatchBatching;
+  readonly batching: WatchBatching;
 }

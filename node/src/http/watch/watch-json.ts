@@ -1,22 +1,22 @@
 /**
- * Changes as JSON, written by hand: they are the bulk of what a watched replica sends, and most keys and values are plain text
- * that needs no escaping. An event that several live watches get is made into text once.
+ * Encodes changes as JSON by hand. They are most of what a watched replica sends, and most keys and values
+ * are plain text that needs no escaping. An event that goes to several live watches is encoded only once.
  */
 import type { ChangeEvent } from '../../watch/change-event.ts';
 import { setBytes } from '../keys/bytes-in-json.ts';
 
-/** Texts kept for the next watch that gets the same event; more than a turn hands over, as a rule. */
-const KEPT_CHARS_MAX = 1024 * 1024;
+/** The size of the cache of encoded events. It typically holds more than one turn delivers. */
+const CACHED_CHARS_MAX = 1024 * 1024;
 
-/** What JSON and UTF-8 leave as it is. */
+/** Matches text that needs no JSON escaping and is the same in UTF-8. */
 const PLAIN = /^[ !#-[\]-~]*$/;
 
 export class WatchJson {
   readonly #plain = new Map<ChangeEvent, string>();
   readonly #withPrevious = new Map<ChangeEvent, string>();
-  #keptChars = 0;
+  #cachedChars = 0;
 
-  /** `"revision":7,"events":[…]`: the members of a change. */
+  /** Encodes the members of a change: `"revision":7,"events":[…]`. */
   change(revision: number, events: readonly ChangeEvent[], previous: boolean): string {
     const texts = events.map((event) => this.#event(event, previous));
     return `"revision":${revision},"events":[${texts.join(',')}]`;
@@ -28,11 +28,11 @@ export class WatchJson {
     const known = kept.get(event);
     if (known !== undefined) return known;
     const text = eventText(event, previous);
-    this.#keptChars += text.length;
-    if (this.#keptChars > KEPT_CHARS_MAX) {
+    this.#cachedChars += text.length;
+    if (this.#cachedChars > CACHED_CHARS_MAX) {
       this.#plain.clear();
       this.#withPrevious.clear();
-      this.#keptChars = text.length;
+      this.#cachedChars = text.length;
     }
     kept.set(event, text);
     return text;
@@ -55,7 +55,9 @@ function eventText(event: ChangeEvent, previous: boolean): string {
   return `${text}}`;
 }
 
-/** As `setBytes` does: text where the bytes are valid UTF-8, else base64 with a member beside it that says so. */
+/**
+ * Encodes like `setBytes`: as text if the bytes are valid UTF-8, otherwise as base64 with an encoding member.
+ */
 function bytesText(name: string, latin1: string): string {
   if (PLAIN.test(latin1)) return `"${name}":"${latin1}"`;
   const record: Record<string, unknown> = {};

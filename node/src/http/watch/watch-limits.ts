@@ -1,37 +1,44 @@
 /** Every bound of the watch server, with its reason. */
 
-/** Unsent bytes of one connection, beyond which changes wait in the hub: a fast link takes as much in a millisecond. */
+/**
+ * The unsent bytes of one connection, beyond which changes wait in the hub. A fast link sends this much in a
+ * millisecond.
+ */
 export const UNSENT_BYTES_MAX = 256 * 1024;
 
-/** The same for all connections together: one large value to many watchers must not take all memory. */
+/**
+ * The unsent bytes of all connections together. One large value for many watchers must not exhaust the
+ * memory.
+ */
 export const UNSENT_BYTES_ALL_MAX = 128 * 1024 * 1024;
 
 /**
- * Pieces that go out at once within `GATHER_MS`, all connections together: a thousand a second, a hundredth of a processor. What is
- * more is gathered for that long: many changes of one watch then share a piece.
+ * How many writes all connections together may make immediately within `BATCH_MS`. That is a thousand per
+ * second, or about 1% of a processor. Beyond this, output is batched for `BATCH_MS`, so that many changes of
+ * a watch share one write.
  */
-export const PIECES_AT_ONCE_MAX = 200;
-export const GATHER_MS = 200;
+export const IMMEDIATE_WRITES_MAX = 200;
+export const BATCH_MS = 200;
 
-/** Pieces written in one turn of the event loop: about a millisecond. */
-export const PIECES_PER_TURN = 100;
+/** The writes in one turn of the event loop, which take about a millisecond. */
+export const WRITES_PER_TURN = 100;
 
 /** How long a connection may be silent: shorter than the 30 s after which some proxies drop one. */
-export const BEAT_MS = 10_000;
+export const HEARTBEAT_MS = 10_000;
 
-/** A connection that takes nothing in so many beats, though something waits, is cut. */
-export const STALLED_BEATS_MAX = 3;
+/** A connection is closed if it makes no progress for this many heartbeats. */
+export const STALLED_HEARTBEATS_MAX = 3;
 
-/** How long a connection gets to take what is left, and its farewell, before it is cut. */
-export const FAREWELL_MS = 2_000;
+/** How long a closing connection has to read its remaining output before it is destroyed. */
+export const CLOSE_TIMEOUT_MS = 2_000;
 
-/** What a browser waits before it comes back; well within what a history remembers. */
+/** How long a browser waits before it reconnects. This is well within what the history retains. */
 export const RETRY_MS = 500;
 
-/** The same when this replica had nothing for it: an election takes about as long. */
+/** The reconnection delay after this replica has refused the watch. An election takes about this long. */
 export const NOT_READY_RETRY_MS = 1_000;
 
-/** Messages of one client in one turn of the event loop, then it is not read until the next: a millisecond or two. */
+/** The messages read from one client in one turn of the event loop. They take a millisecond or two. */
 export const MESSAGES_PER_TURN_MAX = 100;
 
 /** The longest message of a client: a key of 64 KiB with each byte escaped as `\u00XX`, and the rest. */

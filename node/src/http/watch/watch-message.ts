@@ -1,10 +1,10 @@
-/** What a client may say on a WebSocket of watches: one JSON object in each text message. */
+/** Parses the messages that a client sends on a watch WebSocket. Each text message holds one JSON object. */
 import { InvalidInput } from '../../errors.ts';
 import { bytesOf, KEY_BYTES_MAX } from '../keys/key.ts';
 
 export interface CreateMessage {
   readonly type: 'create';
-  /** The client's own number for it, unused so far on this connection. */
+  /** The number that the client assigns to the watch. It must not be in use on this connection. */
   readonly watch: number;
   readonly key: string;
   readonly isPrefix: boolean;
@@ -50,7 +50,7 @@ export function parseClientMessage(text: string): ClientMessage {
   return type === 'cancel' ? { type, watch } : create(record, watch);
 }
 
-/** The number of the watch that a message is about, if it says one at all: for the answer to a bad one. */
+/** Extracts the watch number from a message that may be invalid, so that the error can name the watch. */
 export function watchNumberIn(text: string): number | undefined {
   const match = /"watch"\s*:\s*(\d{1,15})\s*[,}]/.exec(text.slice(0, 1000));
   return match === null ? undefined : Number(match[1]);

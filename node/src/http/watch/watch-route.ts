@@ -1,6 +1,6 @@
 /**
- * `GET /v1/watch`: one watch as a stream of server-sent events, or, asked with `Upgrade: websocket`, a WebSocket for many. What is
- * wrong with a request is a problem like any other, as long as nothing has been sent.
+ * `GET /v1/watch` serves one watch as a stream of server-sent events, or many watches on a WebSocket if the
+ * request has `Upgrade: websocket`. Until output has begun, errors are ordinary problem responses.
  */
 import type { Express, Request, Response } from 'express';
 import { WebSocketServer } from 'ws';
@@ -36,7 +36,7 @@ import { WatchJson } from './watch-json.ts';
 export const WATCH_PATH = '/v1/watch';
 export const WATCH_PARAMETERS = ['key', 'prefix', 'from', 'prev'] as const;
 
-/** As many digits as a parameter has at most: far above any revision. */
+/** The largest value that an integer parameter can have, which is far above any revision. */
 const REVISION_MAX = 10 ** 15 - 1;
 
 const NO_BYTES = Buffer.alloc(0);
@@ -46,7 +46,7 @@ export class WatchRoute {
   readonly #calls: RequestQueue;
   readonly #replica: ReplicaApi;
   readonly #passwords: SecretFile | undefined;
-  readonly #means: WatchContext;
+  readonly #context: WatchContext;
   readonly #webSockets = new WebSocketServer({
     noServer: true,
     // Changes are small and go out in many messages: deflate would cost more CPU than all the rest.
@@ -54,24 +54,24 @@ export class WatchRoute {
     maxPayload: CLIENT_MESSAGE_BYTES_MAX,
   });
 
-  /** `passwords`: the guard before this route has asked for one of them. */
+  /** `passwords` are those that the guard in front of this route accepts. */
   constructor(hub: WatchHub, calls: RequestQueue, replica: ReplicaApi, passwords: SecretFile | undefined) {
     this.#hub = hub;
     this.#calls = calls;
     this.#replica = replica;
     this.#passwords = passwords;
-    // A watch lives for long: what opened it must still be good.
+    // Watches are long-lived, so their credentials are checked again when passwords or users change.
     const review = (): void =>
-      this.#means.connections.revokeWhere(
+      this.#context.connections.revokeWhere(
         ({ login, watches }) => this.#refusalOf(login, watches) !== undefined,
       );
     passwords?.onChange(review);
     replica.definitions.onChange('user', review);
-    this.#means = {
+    this.#context = {
       hub,
       connections: new WatchConnections(),
       texts: new WatchJson(),
-      pace: new WatchBatching(),
+      batching: new WatchBatching(),
     };
   }
 
@@ -88,10 +88,10 @@ export class WatchRoute {
       .all(onlyGet);
   }
 
-  /** Tells every watcher that this replica goes away, and ends their connections. */
+  /** Notifies every watcher that this replica is shutting down, and closes their connections. */
   close(): void {
     this.#hub.close();
-    this.#means.connections.closeAll();
+    this.#context.connections.closeAll();
   }
 
   #refusalOf(
@@ -114,7 +114,7 @@ export class WatchRoute {
       return;
     }
     const isEventSource = wantsOnlyEvents(request.headers.accept);
-    const stream = new WatchStream(this.#means, response, loginOf(request), isEventSource);
+    const stream = new WatchStream(this.#context, response, loginOf(request), isEventSource);
     this.#begin(loginOf(request), watchRequest, stream, (outcome) => {
       if (!(outcome instanceof Watch)) {
         const refusal = isEventSource ? refusalOf(outcome) : undefined;
@@ -128,7 +128,7 @@ export class WatchRoute {
   #upgrade(query: string, request: Request, response: Response): void {
     parseQuery(query, []);
     const { origin, host } = request.headers;
-    // Pages of other sites may open a WebSocket to wherever their visitor's browser reaches, unlike a request by fetch().
+    // The same-origin policy does not cover WebSockets, so the server must check the origin itself.
     if (origin !== undefined && !isOfHost(origin, host)) {
       const detail = `a page of ${origin} may not watch ${host ?? 'this replica'}`;
       sendProblem(response, { status: 403, name: 'forbidden', title: 'Forbidden', detail });
@@ -137,9 +137,9 @@ export class WatchRoute {
     const { socket } = request;
     response.detachSocket(socket);
     this.#webSockets.handleUpgrade(request, socket, NO_BYTES, (webSocket) => {
-      // It lives for as long as the connection does, which holds it.
+      // The connection's listeners keep this object alive.
       void new WatchSocket(webSocket, socket, {
-        ...this.#means,
+        ...this.#context,
         login: loginOf(request),
         begin: (watchRequest, subscriber, done) =>
           this.#begin(loginOf(request), watchRequest, subscriber, (outcome) => {
@@ -151,9 +151,10 @@ export class WatchRoute {
   }
 
   /**
-   * A watch from now on begins by a linearizable read, which says what "now" is: behind every change acknowledged before the
-   * request came. A watch from a revision that this replica has applied needs nobody else. One of a later revision begins by that read,
-   * too: either this replica lags, or nobody in this cluster has ever heard of that revision.
+   * Starts a watch. A watch from "now" starts with a linearizable read, so that it begins after every change
+   * that was acknowledged before the request arrived. A watch from a revision that this replica has applied
+   * starts locally. A watch from a later revision also needs the read, because either this replica lags or
+   * the cluster has never reached that revision.
    */
   #begin(
     login: ClientLogin,
@@ -171,7 +172,7 @@ export class WatchRoute {
       const outcome = this.#refusalOf(login, [request]) ?? read;
       if (outcome instanceof Failure) done(failed(outcome));
       else if (outcome instanceof ErrorReply) done(refused(outcome));
-      // In the turn in which the read has run on this replica's store, all of which the hub has heard of.
+      // This runs in the same turn as the read, so the hub has seen every change in the store.
       else if (from !== undefined && from > hub.revision + 1) done(neverMade(from, hub.revision));
       else done(hub.create(request, subscriber));
     });
@@ -190,7 +191,7 @@ function parseWatchQuery(query: string, lastEventId: string | string[] | undefin
   return {
     key: key ?? prefix ?? '',
     isPrefix: prefix !== undefined,
-    // A browser comes back with the address that it began with, and with this header, which is newer.
+    // A browser reconnects with its original URL and this header, so the header is more recent than `from`.
     from: lastEventId === undefined ? from : afterLastEvent(String(lastEventId)),
     previous: booleanParameter(parameters, 'prev'),
     tag: 0,
@@ -205,14 +206,14 @@ function afterLastEvent(id: string): number {
 }
 
 /**
- * A browser's `EventSource` accepts events and nothing else. To it any status but 200 is final, so that what passes by itself, or says
- * where to go on, must come as an event.
+ * Detects a browser's `EventSource`, which accepts only events. It treats any status but 200 as final, so
+ * temporary errors and errors that say where to resume must be sent as events.
  */
 function wantsOnlyEvents(accept: string | undefined): boolean {
   return /^\s*text\/event-stream\s*(?:;[^,]*)?$/i.test(accept ?? '');
 }
 
-/** Undefined for what will be so again the next time. */
+/** Returns undefined for an error that a retry would only repeat. */
 function refusalOf(outcome: WatchEnd | Problem): StreamRefusal | undefined {
   if ('resumeFrom' in outcome) return outcome;
   const { name, detail, status } = outcome;

@@ -1,4 +1,7 @@
-/** Many watches on one WebSocket. The client creates and cancels them; what changes comes in JSON messages. */
+/**
+ * Serves many watches on one WebSocket. The client creates and cancels them, and gets changes as JSON
+ * messages.
+ */
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import type { ClientLogin } from '../../auth/passwords.ts';
@@ -10,10 +13,10 @@ import type { Subscriber } from '../../watch/subscriber.ts';
 import { Watch, type WatchEnd, type WatchRequest } from '../../watch/watch.ts';
 import type { WatchConnection } from './watch-connections.ts';
 import {
-  BEAT_MS,
-  FAREWELL_MS,
+  HEARTBEAT_MS,
+  CLOSE_TIMEOUT_MS,
   MESSAGES_PER_TURN_MAX,
-  STALLED_BEATS_MAX,
+  STALLED_HEARTBEATS_MAX,
   UNSENT_BYTES_MAX,
 } from './watch-limits.ts';
 import {
@@ -23,20 +26,19 @@ import {
   watchNumberIn,
 } from './watch-message.ts';
 import type { WatchContext } from './watch-context.ts';
-import type { Paced } from './watch-batching.ts';
+import type { BatchedWriter } from './watch-batching.ts';
 
-/** A message of changes is sent when it is as long as this; the rest goes into the next one. */
+/** A message of changes is sent once it reaches this length. Further changes go into the next message. */
 const MESSAGE_CHARS = 64 * 1024;
 
-/** Of RFC 6455: "going away". */
+/** The close codes of RFC 6455 for "going away" and "policy violation". */
 const CLOSE_GOING_AWAY = 1001;
-/** "Policy violation". */
 const CLOSE_POLICY = 1008;
 
 export interface WatchSocketOptions extends WatchContext {
   /** See `WatchConnection`. */
   readonly login: ClientLogin;
-  /** Begins a watch, now or when it is known from which revision on; see `WatchRoute`. */
+  /** Starts a watch, either immediately or once its start revision is known. See `WatchRoute`. */
   readonly begin: (
     request: WatchRequest,
     subscriber: Subscriber,
@@ -44,24 +46,24 @@ export interface WatchSocketOptions extends WatchContext {
   ) => void;
 }
 
-/** Why a request was not carried out, with the same words as a problem of the HTTP server. */
+/** The reason why a request was refused, in the same terms as an HTTP problem. */
 export interface Refusal {
   readonly code: string;
   readonly detail: string;
 }
 
-export class WatchSocket implements Subscriber, WatchConnection, Paced {
+export class WatchSocket implements Subscriber, WatchConnection, BatchedWriter {
   readonly login: ClientLogin;
   readonly #options: WatchSocketOptions;
   readonly #webSocket: WebSocket;
   readonly #socket: Socket;
-  /** By the client's numbers; `beginning` while it is not known from which revision on. */
+  /** The watches by the client's numbers. An entry is `beginning` until its start revision is known. */
   readonly #watches = new Map<number, Watch | 'beginning'>();
-  /** Changes that wait until they may be written, as the inside of a JSON array. */
+  /** The buffered changes, as the contents of a JSON array. */
   #changes = '';
   #notedBytes = 0;
   #unanswered = 0;
-  /** Of this turn. */
+  /** The number of messages received in this turn. */
   #messages = 0;
   #wantsBookmarks = false;
   #isTurnPending = false;
@@ -77,14 +79,14 @@ export class WatchSocket implements Subscriber, WatchConnection, Paced {
     webSocket.on('pong', () => {
       this.#unanswered = 0;
     });
-    webSocket.once('close', () => this.#gone());
-    // What the client did wrong on the wire; ws then closes the connection, which is all there is to do.
+    webSocket.once('close', () => this.#onClosed());
+    // The client has violated the WebSocket protocol, so the connection can only be closed.
     webSocket.on('error', () => webSocket.terminate());
     socket.on('drain', () => {
       this.#note(0);
       this.wake();
     });
-    this.#heartbeat = setInterval(() => this.#beat(), BEAT_MS).unref();
+    this.#heartbeat = setInterval(() => this.#onHeartbeat(), HEARTBEAT_MS).unref();
   }
 
   // --- What the hub calls -----------------------------------------------------------------------
@@ -104,11 +106,11 @@ export class WatchSocket implements Subscriber, WatchConnection, Paced {
 
   ended(watch: Watch, end: WatchEnd): void {
     this.#watches.delete(watch.tag);
-    this.#say({ type: 'ended', watch: watch.tag, ...end });
+    this.#sendMessage({ type: 'ended', watch: watch.tag, ...end });
   }
 
   flush(): void {
-    if (this.#changes !== '') this.#options.pace.take(this);
+    if (this.#changes !== '') this.#options.batching.take(this);
   }
 
   write(): void {
@@ -142,19 +144,19 @@ export class WatchSocket implements Subscriber, WatchConnection, Paced {
 
   #close(code: number, reason: string): void {
     this.#webSocket.close(code, reason);
-    const cut = setTimeout(() => this.#webSocket.terminate(), FAREWELL_MS);
+    const cut = setTimeout(() => this.#webSocket.terminate(), CLOSE_TIMEOUT_MS);
     this.#webSocket.once('close', () => clearTimeout(cut));
   }
 
-  // --- What the client says ---------------------------------------------------------------------
+  // --- Messages from the client -----------------------------------------------------------------
 
   #take(data: Buffer, isBinary: boolean): void {
-    // Whom we have said farewell to may still be talking.
+    // The client may keep sending after the close frame.
     if (this.#webSocket.readyState !== this.#webSocket.OPEN) return;
     const text = isBinary ? '' : data.toString('utf8');
     try {
       if (isBinary) throw new InvalidInput('the message', 'binary', 'must be text');
-      this.#obey(parseClientMessage(text));
+      this.#handle(parseClientMessage(text));
     } catch (error) {
       if (!(error instanceof InvalidInput)) throw error;
       this.#refuse(watchNumberIn(text), { code: 'invalid-input', detail: error.message });
@@ -165,20 +167,20 @@ export class WatchSocket implements Subscriber, WatchConnection, Paced {
     if (!this.isReady || this.#messages >= MESSAGES_PER_TURN_MAX) this.#webSocket.pause();
   }
 
-  /** What was asked several times in a turn is answered once. */
+  /** Schedules the end-of-turn work, so that several progress requests in one turn are answered once. */
   #endTurn(): void {
     if (this.#isTurnPending) return;
     this.#isTurnPending = true;
     setImmediate(() => {
       this.#isTurnPending = false;
       this.#messages = 0;
-      if (this.#wantsBookmarks) this.#sayBookmarks();
+      if (this.#wantsBookmarks) this.#sendBookmarks();
       this.#wantsBookmarks = false;
       if (this.isReady && this.#webSocket.isPaused) this.#webSocket.resume();
     });
   }
 
-  #obey(message: ClientMessage): void {
+  #handle(message: ClientMessage): void {
     switch (message.type) {
       case 'create':
         this.#create(message);
@@ -205,12 +207,17 @@ export class WatchSocket implements Subscriber, WatchConnection, Paced {
     this.#options.begin({ key, isPrefix, from, previous, tag }, this, (outcome) => {
       if (outcome instanceof Watch) {
         if (this.#watches.get(tag) !== 'beginning') {
-          // Cancelled meanwhile, or the client is gone.
+          // The watch was cancelled in the meantime, or the client has disconnected.
           this.#options.hub.cancel(outcome);
           return;
         }
         this.#watches.set(tag, outcome);
-        this.#say({ type: 'created', watch: tag, from: outcome.from, revision: this.#options.hub.revision });
+        this.#sendMessage({
+          type: 'created',
+          watch: tag,
+          from: outcome.from,
+          revision: this.#options.hub.revision,
+        });
       } else if (this.#watches.delete(tag)) this.#refuse(tag, outcome);
     });
   }
@@ -222,17 +229,17 @@ export class WatchSocket implements Subscriber, WatchConnection, Paced {
     }
     this.#watches.delete(tag);
     if (watch !== 'beginning') this.#options.hub.cancel(watch);
-    this.#say({ type: 'cancelled', watch: tag });
+    this.#sendMessage({ type: 'cancelled', watch: tag });
   }
 
-  // --- What it says -----------------------------------------------------------------------------
+  // --- Messages to the client -------------------------------------------------------------------
 
   #refuse(watch: number | undefined, refusal: Refusal | WatchEnd): void {
-    this.#say({ type: 'refused', ...(watch === undefined ? {} : { watch }), ...refusal });
+    this.#sendMessage({ type: 'refused', ...(watch === undefined ? {} : { watch }), ...refusal });
   }
 
-  /** One message for all watches that are as far as each other: as a rule, all of them. */
-  #sayBookmarks(): void {
+  /** Sends one bookmark for each group of watches at the same revision. Typically there is only one group. */
+  #sendBookmarks(): void {
     const byRevision = new Map<number, number[]>();
     for (const watch of this.#watches.values()) {
       const through = watch === 'beginning' ? undefined : this.#options.hub.sentThrough(watch);
@@ -241,11 +248,11 @@ export class WatchSocket implements Subscriber, WatchConnection, Paced {
       if (level === undefined) byRevision.set(through, [watch.tag]);
       else level.push(watch.tag);
     }
-    for (const [revision, watches] of byRevision) this.#say({ type: 'bookmark', revision, watches });
+    for (const [revision, watches] of byRevision) this.#sendMessage({ type: 'bookmark', revision, watches });
   }
 
-  /** Behind the changes that were handed over before. */
-  #say(message: Readonly<Record<string, unknown>>): void {
+  /** Sends a message after the changes that are already buffered. */
+  #sendMessage(message: Readonly<Record<string, unknown>>): void {
     this.write();
     this.#send(JSON.stringify(message));
   }
@@ -262,17 +269,17 @@ export class WatchSocket implements Subscriber, WatchConnection, Paced {
     this.#options.connections.note(this, unsentBytes);
   }
 
-  #beat(): void {
-    if (this.#unanswered >= STALLED_BEATS_MAX) {
+  #onHeartbeat(): void {
+    if (this.#unanswered >= STALLED_HEARTBEATS_MAX) {
       this.#webSocket.terminate();
       return;
     }
     this.#unanswered += 1;
     this.#webSocket.ping();
-    if (this.isReady) this.#sayBookmarks();
+    if (this.isReady) this.#sendBookmarks();
   }
 
-  #gone(): void {
+  #onClosed(): void {
     clearInterval(this.#heartbeat);
     this.#options.connections.remove(this);
     this.#cancelAll();

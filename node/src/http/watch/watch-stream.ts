@@ -1,4 +1,4 @@
-/** One watch as server-sent events: what `curl` and a browser's EventSource understand. */
+/** Serves one watch as server-sent events, which `curl` and a browser's EventSource understand. */
 import type { ServerResponse } from 'node:http';
 import type { ClientLogin } from '../../auth/passwords.ts';
 import type { ChangeEvent } from '../../watch/change-event.ts';
@@ -9,46 +9,49 @@ import type { Watch, WatchEnd } from '../../watch/watch.ts';
 import type { WatchConnection, WatchConnections } from './watch-connections.ts';
 import type { WatchContext } from './watch-context.ts';
 import {
-  BEAT_MS,
-  FAREWELL_MS,
+  HEARTBEAT_MS,
+  CLOSE_TIMEOUT_MS,
   NOT_READY_RETRY_MS,
   RETRY_MS,
-  STALLED_BEATS_MAX,
+  STALLED_HEARTBEATS_MAX,
   UNSENT_BYTES_MAX,
 } from './watch-limits.ts';
-import type { Paced, WatchBatching } from './watch-batching.ts';
+import type { BatchedWriter, WatchBatching } from './watch-batching.ts';
 import type { WatchJson } from './watch-json.ts';
 
-/** Why there is no stream now, or not from where it was asked for. */
+/** The reason why a stream cannot start now, or cannot start at the requested revision. */
 export interface StreamRefusal {
   readonly code: string;
   readonly detail: string;
-  /** From where it goes on; undefined: from where it was asked for. */
+  /** The revision at which to resume. If undefined, it is the requested revision. */
   readonly resumeFrom?: number;
 }
 
-export class WatchStream implements Subscriber, WatchConnection, Paced {
+export class WatchStream implements Subscriber, WatchConnection, BatchedWriter {
   readonly login: ClientLogin;
   readonly #hub: WatchHub;
   readonly #connections: WatchConnections;
   readonly #texts: WatchJson;
-  readonly #pace: WatchBatching;
+  readonly #batching: WatchBatching;
   readonly #response: ServerResponse;
   readonly #isEventSource: boolean;
   #watch: Watch | undefined;
-  /** Waits until it may be written. */
+  /** The buffered output. */
   #text = '';
   #heartbeat: NodeJS.Timeout | undefined;
   #wasSilent = true;
   /** The revision in the newest `id`. */
-  #marked = 0;
+  #lastEventId = 0;
   #notedBytes = 0;
   #takenBytes = 0;
   #stalledBeats = 0;
 
-  /** `isEventSource`: it comes back by itself, behind the last `id`, as long as it hears nothing but status 200. */
+  /**
+   * `isEventSource` marks a client that reconnects by itself after the last `id`, provided that the status is
+   * 200.
+   */
   constructor(
-    { hub, connections, texts, pace }: WatchContext,
+    { hub, connections, texts, batching }: WatchContext,
     response: ServerResponse,
     login: ClientLogin,
     isEventSource: boolean,
@@ -57,12 +60,12 @@ export class WatchStream implements Subscriber, WatchConnection, Paced {
     this.#hub = hub;
     this.#connections = connections;
     this.#texts = texts;
-    this.#pace = pace;
+    this.#batching = batching;
     this.#response = response;
     this.#isEventSource = isEventSource;
   }
 
-  /** The response begins: nothing has been sent yet, and no change has come. */
+  /** Starts the response. Nothing has been sent yet, and no change has arrived. */
   begin(watch: Watch): void {
     const response = this.#response;
     this.#watch = watch;
@@ -72,15 +75,18 @@ export class WatchStream implements Subscriber, WatchConnection, Paced {
       this.#note(0);
       this.wake();
     });
-    response.once('close', () => this.#gone());
-    this.#heartbeat = setInterval(() => this.#beat(), BEAT_MS).unref();
-    this.#marked = watch.from - 1;
+    response.once('close', () => this.#onClosed());
+    this.#heartbeat = setInterval(() => this.#onHeartbeat(), HEARTBEAT_MS).unref();
+    this.#lastEventId = watch.from - 1;
     const data = JSON.stringify({ from: watch.from, revision: this.#hub.revision });
-    this.#text = `retry: ${RETRY_MS}\nid: ${this.#marked}\nevent: created\ndata: ${data}\n\n`;
+    this.#text = `retry: ${RETRY_MS}\nid: ${this.#lastEventId}\nevent: created\ndata: ${data}\n\n`;
     this.write();
   }
 
-  /** For an `EventSource`: any other status would be its end. `from`: the first revision that it wanted. */
+  /**
+   * Refuses an `EventSource` with an event, because it would not reconnect after an error status. `from` is
+   * the first revision that it requested.
+   */
   refuse(refusal: StreamRefusal, from: number | undefined): void {
     this.#writeHead();
     this.#text = `retry: ${NOT_READY_RETRY_MS}\n${this.#ending(refusal, from)}`;
@@ -89,7 +95,7 @@ export class WatchStream implements Subscriber, WatchConnection, Paced {
   }
 
   #writeHead(): void {
-    // The stream ends when the connection does; chunks around each piece would cost more than the pieces.
+    // The stream ends with the connection. Chunked framing would cost more than the events themselves.
     this.#response.useChunkedEncodingByDefault = false;
     this.#response.writeHead(200, {
       'Content-Type': 'text/event-stream',
@@ -99,7 +105,9 @@ export class WatchStream implements Subscriber, WatchConnection, Paced {
     });
   }
 
-  /** An `EventSource` is told which revisions it misses, and its next request begins behind them. */
+  /**
+   * After compaction, an `EventSource` is told which revisions it misses, and its next request skips them.
+   */
   #ending({ code, detail, resumeFrom }: StreamRefusal, from: number | undefined): string {
     if (!this.#isEventSource || code !== 'compacted' || resumeFrom === undefined) {
       return `event: ended\ndata: ${JSON.stringify({ code, detail, resumeFrom: resumeFrom ?? from })}\n\n`;
@@ -116,21 +124,21 @@ export class WatchStream implements Subscriber, WatchConnection, Paced {
   }
 
   change(watch: Watch, revision: number, events: readonly ChangeEvent[]): void {
-    this.#marked = revision;
+    this.#lastEventId = revision;
     this.#text += `id: ${revision}\nevent: change\ndata: {${this.#texts.change(revision, events, watch.previous)}}\n\n`;
-    // Before the turn ends others look whether there is room for as much again.
+    // Report a large buffer now, because other connections check the shared limit before the turn ends.
     if (this.#text.length >= UNSENT_BYTES_MAX) this.#note(this.#response.writableLength + this.#text.length);
   }
 
   ended(_watch: Watch, end: WatchEnd | Revoked): void {
-    this.#text += this.#ending(end, this.#marked + 1);
+    this.#text += this.#ending(end, this.#lastEventId + 1);
     this.#watch = undefined;
     this.write();
     this.close();
   }
 
   flush(): void {
-    if (this.#text !== '') this.#pace.take(this);
+    if (this.#text !== '') this.#batching.take(this);
   }
 
   write(): void {
@@ -149,7 +157,7 @@ export class WatchStream implements Subscriber, WatchConnection, Paced {
   close(): void {
     if (this.#response.writableEnded) return;
     this.#response.end();
-    const cut = setTimeout(() => this.#response.destroy(), FAREWELL_MS);
+    const cut = setTimeout(() => this.#response.destroy(), CLOSE_TIMEOUT_MS);
     this.#response.once('close', () => clearTimeout(cut));
   }
 
@@ -161,7 +169,7 @@ export class WatchStream implements Subscriber, WatchConnection, Paced {
     const watch = this.#watch;
     if (watch === undefined) return;
     this.#hub.cancel(watch);
-    this.ended(watch, revoked(this.#marked + 1));
+    this.ended(watch, revoked(this.#lastEventId + 1));
   }
 
   #note(unsentBytes: number): void {
@@ -170,22 +178,25 @@ export class WatchStream implements Subscriber, WatchConnection, Paced {
     this.#connections.note(this, unsentBytes);
   }
 
-  /** A stream that was silent gets a bookmark, or a comment when there is nothing new to mark: proxies see that it lives. */
-  #beat(): void {
+  /**
+   * Keeps an idle stream alive for proxies by sending a bookmark, or a comment if the revision has not
+   * advanced.
+   */
+  #onHeartbeat(): void {
     const response = this.#response;
     const taken = (response.socket?.bytesWritten ?? 0) - response.writableLength;
     this.#stalledBeats =
       response.writableLength > 0 && taken === this.#takenBytes ? this.#stalledBeats + 1 : 0;
     this.#takenBytes = taken;
-    if (this.#stalledBeats >= STALLED_BEATS_MAX) {
+    if (this.#stalledBeats >= STALLED_HEARTBEATS_MAX) {
       response.destroy();
       return;
     }
     if (this.#wasSilent && this.#watch !== undefined && response.writableLength === 0) {
       const through = this.#hub.sentThrough(this.#watch);
-      if (through === undefined || through <= this.#marked) this.#text += ': alive\n\n';
+      if (through === undefined || through <= this.#lastEventId) this.#text += ': alive\n\n';
       else {
-        this.#marked = through;
+        this.#lastEventId = through;
         this.#text += `id: ${through}\nevent: bookmark\ndata: {"revision":${through}}\n\n`;
       }
       this.write();
@@ -193,7 +204,7 @@ export class WatchStream implements Subscriber, WatchConnection, Paced {
     this.#wasSilent = true;
   }
 
-  #gone(): void {
+  #onClosed(): void {
     clearInterval(this.#heartbeat);
     this.#connections.remove(this);
     if (this.#watch !== undefined) this.#hub.cancel(this.#watch);

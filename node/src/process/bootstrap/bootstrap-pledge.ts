@@ -1,12 +1,13 @@
 /**
- * The initial members that this replica agrees to. It names only one set at a time, and keeps to it for as long as another replica may still
- * rely on it. So no two clusters are bootstrapped with a common member.
+ * The set of initial members that this replica has agreed to. It names only one set at a time, and keeps to
+ * that set for as long as another replica may still rely on it. This ensures that no two clusters are
+ * bootstrapped with a common member.
  */
 import type { ReplicaId } from '../../paxos/ballot.ts';
 
-/** An answer is used within this time from the beginning of its round. Longer than a handshake may take. */
+/** An answer is valid for this long after its round began. This is longer than a handshake may take. */
 export const ROUND_MS_MAX = 2_500;
-/** How long an answer binds this replica: longer than it is used, even if clocks run at different speeds. */
+/** How long an answer binds this replica. This exceeds the answer's validity even if clocks drift. */
 const BINDING_MS = 4_000;
 
 export class Pledge {
@@ -14,13 +15,16 @@ export class Pledge {
   #named: readonly ReplicaId[] = [];
   #givenAtMs = Number.NEGATIVE_INFINITY;
 
-  /** The answer to a probe. */
-  tell(nowMs: number): readonly ReplicaId[] {
+  /** Returns the answer to a probe, which binds this replica for `BINDING_MS`. */
+  answer(nowMs: number): readonly ReplicaId[] {
     if (this.#named.length > 0) this.#givenAtMs = nowMs;
     return this.#named;
   }
 
-  /** Tries to agree to the replicas that have answered at the addresses of the list. False while another answer binds this replica. */
+  /**
+   * Tries to agree to `members`, the replicas found at the listed addresses. Returns false while an earlier
+   * answer still binds this replica.
+   */
   settleOn(members: readonly ReplicaId[], nowMs: number): boolean {
     if (sameMembers(members, this.#named)) return true;
     const isFree = nowMs - this.#givenAtMs >= BINDING_MS;

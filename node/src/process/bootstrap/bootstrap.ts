@@ -1,7 +1,8 @@
 /**
- * Bootstraps a cluster from `--peers`, without an operator. Each replica probes the addresses of its list until it knows the ids of all
- * initial members, and tells them to every replica that probes it. When all of them name the same members and none belongs to a cluster,
- * the replica with the lowest id writes the first configuration. So the order and spelling of the lists do not matter, and lists that mean
+ * Bootstraps a cluster from `--peers`, without an operator. Each replica probes the addresses in its list
+ * until it knows the ids of all initial members, and reports them to every replica that probes it. When all
+ * of them name the same members and none belongs to a cluster, the replica with the lowest id writes the
+ * first configuration. The order and spelling of the lists therefore do not matter, and lists that name
  * different replicas bootstrap no cluster.
  *
  * If a cluster exists, a replica with an empty directory waits until it is added: it may be a voter that has lost its disk, and must not vote
@@ -17,7 +18,7 @@ import { VERSION } from '../../paxos/cluster-version.ts';
 import { ALPHA } from '../../replica/limits.ts';
 import { type PeerAddress, peerText, samePeer } from '../../net/peer-address.ts';
 
-/** Between two rounds of probes: a twentieth of the time since the start, within these limits. */
+/** The pause between two rounds of probes is a twentieth of the time since startup, within these limits. */
 const PAUSE_MS_MIN = 100;
 const PAUSE_MS_MAX = 1_000;
 const PAUSE_SHARE = 20;
@@ -25,7 +26,7 @@ const PAUSE_SHARE = 20;
 export interface BootstrapOptions {
   readonly self: ReplicaId;
   readonly addresses: Addresses;
-  /** Empty: the replica waits for `paxosctl member add` or `paxosctl bootstrap`. */
+  /** If empty, the replica waits for `paxosctl member add` or `paxosctl bootstrap`. */
   readonly peers: readonly PeerAddress[];
   /** False as soon as this replica belongs to a cluster. */
   readonly isEmpty: () => boolean;
@@ -67,18 +68,18 @@ export class Bootstrap {
     this.#startedAtMs = options.clock.nowMs();
   }
 
-  /** For the hello of a replica without a cluster. */
+  /** The intent that a replica without a cluster sends in its hello. */
   get intent(): Intent {
     if (!this.#options.isEmpty()) return { initialMembers: [], joins: false };
     if (this.#joins) return { initialMembers: this.#pledge.named, joins: true };
-    return { initialMembers: this.#pledge.tell(this.#options.clock.nowMs()), joins: false };
+    return { initialMembers: this.#pledge.answer(this.#options.clock.nowMs()), joins: false };
   }
 
   get #joins(): boolean {
     return this.#options.peers.length === 0;
   }
 
-  /** Another replica has probed this one. */
+  /** Called when another replica has probed this one. */
   hear({ intent }: Hello): void {
     if (!this.#joins || intent?.joins !== false || !intent.initialMembers.includes(this.#options.self))
       return;
@@ -102,11 +103,11 @@ export class Bootstrap {
     } else if (others > 0) {
       this.#notify('fresh', 'empty data directory; bootstrapping a cluster with the replicas in --peers');
     }
-    if (peers.length > 0) this.#ask();
+    if (peers.length > 0) this.#probeRound();
   }
 
-  /** One round of probes. All replicas must agree in the same round, since a peer may change. */
-  #ask(): void {
+  /** Runs one round of probes. All replicas must agree within the same round, because a peer may change. */
+  #probeRound(): void {
     const { peers, addresses, clock, isEmpty, probe } = this.#options;
     if (!isEmpty()) return;
     const listed = peers
@@ -114,7 +115,7 @@ export class Bootstrap {
       .map((peer) => ({ ...peer, claimedBy: undefined }));
     const targets: readonly Target[] = [...listed, ...this.#claimed];
     const beganAtMs = clock.nowMs();
-    if (targets.length === 0) return this.#judge([], beganAtMs);
+    if (targets.length === 0) return this.#evaluateRound([], beganAtMs);
     const answers: Answer[] = [];
     let open = targets.length;
     for (const [index, target] of targets.entries()) {
@@ -122,12 +123,12 @@ export class Bootstrap {
         this.#noteReached(target, error);
         answers[index] = { target, hello };
         open -= 1;
-        if (open === 0) this.#judge(answers, beganAtMs);
+        if (open === 0) this.#evaluateRound(answers, beganAtMs);
       });
     }
   }
 
-  #judge(answers: readonly Answer[], beganAtMs: number): void {
+  #evaluateRound(answers: readonly Answer[], beganAtMs: number): void {
     const { clock, after, isEmpty } = this.#options;
     if (!isEmpty()) return;
     const asked = this.#claimed;
@@ -140,19 +141,19 @@ export class Bootstrap {
     if (obstacle === undefined && isChecked && nowMs - beganAtMs <= ROUND_MS_MAX)
       return this.#bootstrap(answers);
     const pauseMs = Math.min(Math.max((nowMs - this.#startedAtMs) / PAUSE_SHARE, PAUSE_MS_MIN), PAUSE_MS_MAX);
-    after(pauseMs, () => this.#ask());
+    after(pauseMs, () => this.#probeRound());
   }
 
-  /** Why this replica does not bootstrap the cluster now; undefined when it does. */
+  /** Returns the reason why this replica must not bootstrap the cluster now, or undefined if it should. */
   #obstacleIn(answers: readonly Answer[], nowMs: number): string | undefined {
     const hellos = answers.map(({ hello }) => hello).filter((hello) => hello !== undefined);
     const member = hellos.find((hello) => hello.cluster !== undefined);
-    if (member !== undefined) return this.#complain('stranger', this.#isLeftOut(member));
+    if (member !== undefined) return this.#reportFault('stranger', this.#isLeftOut(member));
     this.#faults.over('stranger', () => {});
     const silent = answers.filter(({ hello }) => hello === undefined).map(({ target }) => peerText(target));
     if (silent.length > 0) return `waiting for ${silent.join(', ')}, which can't be reached`;
     const fault = this.#disagreementIn(answers, nowMs);
-    if (fault !== undefined) return this.#complain('bootstrap-waits', fault);
+    if (fault !== undefined) return this.#reportFault('bootstrap-waits', fault);
     this.#faults.over('bootstrap-waits', () => {});
     const candidates = hellos.filter(({ intent }) => intent?.joins === false);
     const first = Math.min(this.#options.self, ...candidates.map(({ sender }) => sender));
@@ -207,8 +208,8 @@ export class Bootstrap {
       version = Math.min(version, hello.supports);
       members.set(hello.sender, { id: hello.sender, voter: true, addresses: hello.addresses });
     }
-    const place = peers.findIndex((peer) => samePeer(peer, addresses));
-    const inOrder = [...members.values()].toSpliced(Math.max(place, 0), 0, {
+    const position = peers.findIndex((peer) => samePeer(peer, addresses));
+    const inOrder = [...members.values()].toSpliced(Math.max(position, 0), 0, {
       id: self,
       voter: true,
       addresses,
@@ -236,7 +237,7 @@ export class Bootstrap {
   }
 
   /** Logs the text if the fault lasts, and returns it. */
-  #complain(name: 'stranger' | 'bootstrap-waits', text: string): string {
+  #reportFault(name: 'stranger' | 'bootstrap-waits', text: string): string {
     this.#faults.note(name, text, () => this.#notify(name, text));
     return text;
   }

@@ -14,7 +14,9 @@ import type { Addresses, Configuration, Member } from '../../paxos/configuration
 import { type PeerAddress, peerText, samePeer } from '../../net/peer-address.ts';
 import { isUnreachableAddress } from '../../net/reachable-host.ts';
 
-/** A running replica has a link within a second: a member without one in two reviews is missing. */
+/**
+ * A running replica has a link within a second, so a member without one in two reviews is considered missing.
+ */
 export const REVIEW_INTERVAL_MS = 2_000;
 /** Two processes with one id, or a name with two addresses, must not fill the log with configurations. */
 const MOVE_PAUSE_MS = 10_000;
@@ -25,29 +27,29 @@ export interface MemberAddressesOptions {
   readonly peers: readonly PeerAddress[];
   readonly cluster: () => string | undefined;
   readonly configuration: () => Configuration | undefined;
-  /** This replica leads, and may propose other members now. */
+  /** Whether this replica is the leader and may propose a new configuration now. */
   readonly mayConfigure: () => boolean;
   readonly isUp: (peer: ReplicaId) => boolean;
-  readonly hello: () => Heard;
+  readonly hello: () => Announcement;
   readonly probe: (
     host: string,
     port: number,
     done: (error: Error | undefined, hello: Hello | undefined) => void,
   ) => void;
   /** Whether a connection can be opened. */
-  readonly acceptsConnections: (host: string, port: number, done: (isSo: boolean) => void) => void;
+  readonly acceptsConnections: (host: string, port: number, done: (result: boolean) => void) => void;
   readonly redirect: (peer: ReplicaId, target: PeerAddress) => void;
   readonly move: (id: ReplicaId, addresses: Addresses) => void;
   readonly observe: Observer;
   readonly clock: FaultClock;
 }
 
-type Heard = Pick<Hello, 'process' | 'addresses' | 'announces'>;
+type Announcement = Pick<Hello, 'process' | 'addresses' | 'announces'>;
 
 export class MemberAddresses {
   readonly #options: MemberAddressesOptions;
-  /** From the last link to each peer. */
-  readonly #heard = new Map<ReplicaId, Heard>();
+  /** What each peer announced on its most recent link. */
+  readonly #announcements = new Map<ReplicaId, Announcement>();
   /** When a correction was last tried, by member. */
   readonly #triedAtMs = new Map<ReplicaId, number>();
   #missing: ReadonlySet<ReplicaId> = new Set();
@@ -58,9 +60,9 @@ export class MemberAddresses {
     this.#faults = new LastingFaults(options.clock);
   }
 
-  /** A link to a peer is up. */
-  note(peer: ReplicaId, heard: Heard): void {
-    this.#heard.set(peer, heard);
+  /** Called when a link to a peer has come up. */
+  note(peer: ReplicaId, announced: Announcement): void {
+    this.#announcements.set(peer, announced);
   }
 
   /** To be called every `REVIEW_INTERVAL_MS`. */
@@ -75,16 +77,16 @@ export class MemberAddresses {
     if (moved !== undefined) this.#check(moved);
   }
 
-  #heardOf(id: ReplicaId): Heard | undefined {
+  #announcementOf(id: ReplicaId): Announcement | undefined {
     const { self, hello, isUp } = this.#options;
     if (id === self) return hello();
-    return isUp(id) ? this.#heard.get(id) : undefined;
+    return isUp(id) ? this.#announcements.get(id) : undefined;
   }
 
   #hasMoved({ id, addresses }: Member): boolean {
-    const heard = this.#heardOf(id);
-    if (heard === undefined) return false;
-    if (sameAddresses(heard.addresses, addresses)) {
+    const announced = this.#announcementOf(id);
+    if (announced === undefined) return false;
+    if (sameAddresses(announced.addresses, addresses)) {
       this.#faults.over(replicaText(id), () => {});
       return false;
     }
@@ -95,24 +97,24 @@ export class MemberAddresses {
 
   #check({ id, addresses }: Member): void {
     const { clock, mayConfigure, move, observe } = this.#options;
-    const heard = this.#heardOf(id);
-    if (heard === undefined) return;
+    const announced = this.#announcementOf(id);
+    if (announced === undefined) return;
     this.#triedAtMs.set(id, clock.nowMs());
     const decide = (isThere: boolean): void =>
-      this.#isAlias(addresses, id, heard, (isAlias) => {
-        if (isAlias || !mayConfigure() || this.#heardOf(id)?.process !== heard.process) return;
-        const [before = '', now = ''] = [addresses, heard.addresses].map(placesText);
+      this.#isAlias(addresses, id, announced, (isAlias) => {
+        if (isAlias || !mayConfigure() || this.#announcementOf(id)?.process !== announced.process) return;
+        const [before = '', now = ''] = [addresses, announced.addresses].map(addressesText);
         if (!isThere) return this.#warn(replicaText(id), before, now);
         const text = `replica ${replicaText(id)} has moved: updating its address in the configuration from ${before} to ${now}`;
         observe({ kind: 'notice', name: 'peer-reached', text });
-        move(id, heard.addresses);
+        move(id, announced.addresses);
       });
     // Other machines can't connect to a loopback address.
-    if (isLoopback(heard.addresses.host) && !isLoopback(addresses.host)) decide(false);
-    else this.#leadsTo(heard.addresses, id, heard, decide);
+    if (isLoopback(announced.addresses.host) && !isLoopback(addresses.host)) decide(false);
+    else this.#leadsTo(announced.addresses, id, announced, decide);
   }
 
-  /** The replica has links, but clients can't find it. */
+  /** Warns about a replica that has links to its peers but that clients cannot reach. */
   #warn(id: string, before: string, now: string): void {
     this.#faults.note(id, now, (since) => {
       const text =
@@ -123,21 +125,21 @@ export class MemberAddresses {
   }
 
   /** Whether the configured address is another way to the same replica. */
-  #isAlias(known: Addresses, id: ReplicaId, heard: Heard, done: (isSo: boolean) => void): void {
+  #isAlias(known: Addresses, id: ReplicaId, announced: Announcement, done: (result: boolean) => void): void {
     const { host } = known;
     if (
-      heard.announces === true ||
+      announced.announces === true ||
       isUnreachableAddress(host) ||
-      (isLoopback(host) && !isLoopback(heard.addresses.host))
+      (isLoopback(host) && !isLoopback(announced.addresses.host))
     )
       return done(false);
-    if (!samePeer(known, heard.addresses)) return this.#leadsTo(known, id, heard, done);
-    const mapped = CLIENT_PORTS.filter((name) => known[name] !== heard.addresses[name]);
+    if (!samePeer(known, announced.addresses)) return this.#leadsTo(known, id, announced, done);
+    const mapped = CLIENT_PORTS.filter((name) => known[name] !== announced.addresses[name]);
     let open = mapped.length;
     let isAlias = open > 0;
     for (const name of mapped) {
-      this.#options.acceptsConnections(host, known[name], (isSo) => {
-        isAlias &&= isSo;
+      this.#options.acceptsConnections(host, known[name], (result) => {
+        isAlias &&= result;
         open -= 1;
         if (open === 0) done(isAlias);
       });
@@ -147,11 +149,11 @@ export class MemberAddresses {
   #leadsTo(
     { host, peerPort }: PeerAddress,
     id: ReplicaId,
-    heard: Heard,
-    done: (isSo: boolean) => void,
+    announced: Announcement,
+    done: (result: boolean) => void,
   ): void {
     this.#options.probe(host, peerPort, (_error, hello) => {
-      done(hello?.sender === id && hello.process === heard.process);
+      done(hello?.sender === id && hello.process === announced.process);
     });
   }
 
@@ -167,14 +169,14 @@ export class MemberAddresses {
 }
 
 function sameAddresses(one: Addresses, other: Addresses): boolean {
-  return samePeer(one, other) && placesText(one) === placesText({ ...other, host: one.host });
+  return samePeer(one, other) && addressesText(one) === addressesText({ ...other, host: one.host });
 }
 
 function isLoopback(host: string): boolean {
   return /^(?:127\.|::1$|localhost\.?$)/i.test(host);
 }
 
-function placesText(addresses: Addresses): string {
+function addressesText(addresses: Addresses): string {
   const { redisPort, clusterPort, httpPort, adminPort } = addresses;
   return `${peerText(addresses)} (redis ${redisPort}, cluster ${clusterPort}, http ${httpPort}, admin ${adminPort})`;
 }

@@ -3,7 +3,7 @@ import type { CommandLine, OptionSpec } from '../../cli/command-line.ts';
 import { InvalidInput } from '../../errors.ts';
 import type { TlsFileNames } from '../../tls/tls-files.ts';
 
-/** Names of files; undefined: not required. */
+/** The names of the credential files. A credential whose file is undefined is not required. */
 export interface CredentialFiles {
   /** The passwords of clients. */
   readonly password: string | undefined;
@@ -17,7 +17,7 @@ export const NO_CREDENTIALS: CredentialFiles = Object.freeze({
   tls: undefined,
 });
 
-/** Needed together or not at all. */
+/** These options must be given together or not at all. */
 const TLS_OPTIONS = ['tls-cert-file', 'tls-key-file', 'tls-ca-file'] as const;
 
 export const CREDENTIAL_SPECS: readonly OptionSpec[] = [
@@ -54,7 +54,7 @@ export function parseCredentialFiles(line: CommandLine): CredentialFiles {
   });
 }
 
-/** As options for the command line of a replica. */
+/** Converts the file names to command-line options for a replica. */
 export function credentialArguments({ password, clusterSecret, tls }: CredentialFiles): string[] {
   const values = {
     'password-file': password,

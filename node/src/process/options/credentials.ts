@@ -4,11 +4,11 @@ import type { Report } from '../../config-files/file-reloader.ts';
 import type { CredentialFiles } from './credential-options.ts';
 import { Tls } from '../../tls/tls.ts';
 
-/** Undefined: not required. */
+/** A credential that is undefined is not required. */
 export interface Credentials {
-  /** Of clients. */
+  /** The passwords of clients. */
   readonly passwords: SecretFile | undefined;
-  /** Of replicas and operators. */
+  /** The secrets of replicas and operators. */
   readonly clusterSecrets: SecretFile | undefined;
   readonly tls: Tls | undefined;
 }

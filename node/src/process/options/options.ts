@@ -17,11 +17,11 @@ import { parseTraces, TRACES_SPECS, type TracesSettings } from './traces-options
 type Ports = Omit<Addresses, 'host'>;
 
 export interface Options extends TracesSettings {
-  /** For the log and the snapshots. */
+  /** The directory for the log and the snapshots. */
   readonly directory: string;
   /** The addresses that clients and peers use. */
   readonly addresses: Addresses;
-  /** An `--announce-…` option is given. */
+  /** Whether an `--announce-…` option is given. */
   readonly announces: boolean;
   /** The one address at which Redis Cluster clients reach all replicas. */
   readonly loadBalancer: Pick<Addresses, 'host' | 'clusterPort'> | undefined;
@@ -32,11 +32,11 @@ export interface Options extends TracesSettings {
   readonly peers: readonly PeerAddress[];
   /** An unjoined replica waits until it is added to a cluster or told to bootstrap one. */
   readonly join: boolean;
-  /** How long it serves clients after SIGTERM. */
+  /** How long the replica keeps serving clients after SIGTERM. */
   readonly drainMs: number;
-  /** The leader answers reads by a lease. */
+  /** Whether the leader answers reads under a lease. */
   readonly lease: boolean;
-  /** Applies while this replica leads. 0: no quota; undefined: the quota stays as it is. */
+  /** The quota applies while this replica leads. 0 removes the quota, and undefined leaves it unchanged. */
   readonly dataQuotaBytes: number | undefined;
   /** Inode numbers and birth times are used to detect a copy of the directory. */
   readonly checksMarks: boolean;
@@ -54,14 +54,14 @@ export interface Options extends TracesSettings {
   readonly access: CredentialFiles;
 }
 
-/** The maximum of a configuration. */
+/** The maximum number of members in a configuration. */
 const PEERS_MAX = 64;
 const PEERS_FILE_BYTES_MAX = 64 * 1024;
 /** More than any machine has, and still an exact integer. */
 const DATA_QUOTA_BYTES_MAX = 2 ** 50;
-/** Longer than any load balancer needs to notice. */
+/** This is longer than any load balancer needs to notice that a replica is unready. */
 const DRAIN_MS_MAX = 600_000;
-/** The maximum of DNS. */
+/** The maximum length of a DNS name. */
 const HOST_CHARACTERS_MAX = 253;
 /** An IPv6 address is in brackets, to separate it from the port. */
 const HOST_AND_PORT = /^(?:\[([^\]\s]+)\]|([^:[\]\s]+))(?::(.*))?$/;
@@ -152,7 +152,9 @@ const SPECS: readonly OptionSpec[] = [
   ...ANSWER_SPECS,
 ];
 
-/** Throws `InvalidInput`; answers with the help text when it is asked for. */
+/**
+ * Throws `InvalidInput`. Returns the text to print instead of the options if, for example, help is requested.
+ */
 export function parseOptions(argv: readonly string[], surroundings: Surroundings): Options | string {
   const line = new CommandLine(SPECS, argv);
   const answer = line.answer('paxoskv', 'Runs one replica of PaxosKV.');
@@ -163,7 +165,7 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
   const host = requireHost('--host', line.text('host'));
   const listenPorts = parsePorts((name) => [name, line.integer(name, 1, 65_535)]);
   const addresses = Object.freeze({ host: announcedHost(line, host), ...announcedPorts(line, listenPorts) });
-  // Before `parsePeers`, for the error when both are given.
+  // This runs before `parsePeers`, so that giving both options reports the conflict.
   const join = parseJoin(line);
   return Object.freeze({
     directory,

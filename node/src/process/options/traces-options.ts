@@ -35,10 +35,12 @@ export interface TracesSettings {
   readonly tracesNotice: string | undefined;
 }
 
-/** The default share: a database has too many requests to trace all. */
+/** The default sampling ratio. A database has too many requests to trace them all. */
 const RATIO = 0.01;
 
-/** By the names of `OTEL_TRACES_SAMPLER`; undefined: the share is its argument. */
+/**
+ * The samplers by their names in `OTEL_TRACES_SAMPLER`. An undefined ratio comes from the sampler's argument.
+ */
 const SAMPLERS: ReadonlyMap<string, { readonly ratio: number | undefined; readonly followsParent: boolean }> =
   new Map([
     ['always_on', { ratio: 1, followsParent: false }],
@@ -102,7 +104,7 @@ export function parseTraces(line: CommandLine, { env }: Surroundings): TracesSet
 
 type Lenient = <T>(parse: () => T, otherwise: T, consequence: string) => T;
 
-/** By the rules of OpenTelemetry. */
+/** Whether the environment disables tracing, according to the OpenTelemetry specification. */
 function isSwitchedOff({ OTEL_SDK_DISABLED, OTEL_TRACES_EXPORTER }: Surroundings['env']): boolean {
   if (OTEL_SDK_DISABLED?.trim().toLowerCase() === 'true') return true;
   if (isUnset(OTEL_TRACES_EXPORTER)) return false;
@@ -120,12 +122,12 @@ function endpointIn(env: Surroundings['env']): string | undefined {
   return endpointOf(`$${name}`, text, path);
 }
 
-function requireProtocol(env: Surroundings['env'], spoken: readonly string[]): void {
+function requireProtocol(env: Surroundings['env'], supported: readonly string[]): void {
   const name = isUnset(env['OTEL_EXPORTER_OTLP_TRACES_PROTOCOL'])
     ? 'OTEL_EXPORTER_OTLP_PROTOCOL'
     : 'OTEL_EXPORTER_OTLP_TRACES_PROTOCOL';
   const text = env[name];
-  if (isUnset(text) || spoken.includes(text.trim().toLowerCase())) return;
+  if (isUnset(text) || supported.includes(text.trim().toLowerCase())) return;
   const rule = `must be ${PROTOCOL}, with the HTTP endpoint of the collector (port 4318 by default)`;
   throw new InvalidInput(`$${name}`, text, rule);
 }
@@ -134,8 +136,8 @@ function samplingIn(env: Surroundings['env'], lenient: Lenient): Sampling {
   const name = env['OTEL_TRACES_SAMPLER'];
   const argument = (otherwise: number): number =>
     lenient(() => ratioIn(env) ?? otherwise, RATIO, `using ${RATIO} instead`);
-  const usual = (): Sampling => ({ ratio: argument(RATIO), followsParent: true });
-  if (isUnset(name)) return usual();
+  const byDefault = (): Sampling => ({ ratio: argument(RATIO), followsParent: true });
+  if (isUnset(name)) return byDefault();
   const sampler = SAMPLERS.get(name.trim().toLowerCase());
   if (sampler !== undefined) return { ...sampler, ratio: sampler.ratio ?? argument(1) };
   return lenient(
@@ -152,7 +154,7 @@ function ratioIn({ OTEL_TRACES_SAMPLER_ARG: text }: Surroundings['env']): number
   return isUnset(text) ? undefined : ratioOf('$OTEL_TRACES_SAMPLER_ARG', text);
 }
 
-/** `name=value,...`, percent-encoded. */
+/** Parses `name=value,...`, where names and values are percent-encoded. */
 function attributesIn({ OTEL_RESOURCE_ATTRIBUTES: text }: Surroundings['env']): Record<string, string> {
   const field = '$OTEL_RESOURCE_ATTRIBUTES';
   const attributes = (text ?? '')
@@ -175,7 +177,7 @@ function percentDecoded(field: string, text: string): string {
   }
 }
 
-/** To OpenTelemetry, an empty variable is unset. */
+/** OpenTelemetry treats an empty variable as unset. */
 function isUnset(text: string | undefined): text is undefined | '' {
   return text === undefined || text.trim() === '';
 }
