@@ -188,7 +188,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     name: 'read without a round begun after it',
     file: READ_ROUNDS,
     replace: 'this.#waiting.push({ id, follower });',
-    by: '(this.#round === undefined ? this.#waiting : this.#underWay).push({ id, follower });',
+    by: '(this.#round === undefined ? this.#waiting : this.#inFlight).push({ id, follower });',
     why: 'the round may have begun before a write that was acknowledged before the read came',
   },
   {

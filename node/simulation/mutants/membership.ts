@@ -158,8 +158,8 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     // It costs clients time and nothing else: phase 1 finds what the target lacks.
     name: 'transfer target told to campaign too early',
     file: LEADER,
-    replace: 'if (transfer.told || mark < this.#last || this.#acceptor.chosen < this.#last) return;',
-    by: 'if (transfer.told) return;',
+    replace: 'if (transfer.isNotified || mark < this.#last || this.#acceptor.chosen < this.#last) return;',
+    by: 'if (transfer.isNotified) return;',
     why: 'the target must first fetch missing entries, and the cluster has no leader meanwhile',
     seenBy: {
       file: 'src/paxos/transfer.test.ts',

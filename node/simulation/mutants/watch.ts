@@ -56,7 +56,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
   {
     name: 'too large revision delivered in part',
     file: HUB,
-    replace: 'else this.#giveUp(watch, revision);',
+    replace: 'else this.#endAsCompacted(watch, revision);',
     by: '',
     why: 'a watcher misses changes, and does not learn it',
   },

@@ -1,9 +1,10 @@
 /**
- * The memory of one replica: what it has promised, accepted, and knows to be chosen.
+ * The acceptor state of one replica: what it has promised, what it has accepted, and what it knows to be
+ * chosen.
  *
  * `acceptedThrough` is cumulative within the promised ballot: every slot up to it has been accepted here in
- * this ballot, or was known chosen before. A new ballot puts it back to the chosen mark, whatever
- * older acceptances the disk holds: those may have lost (invariant MarkPerBallot).
+ * this ballot, or was already known to be chosen. A new ballot resets it to the chosen mark, even if the disk
+ * holds older acceptances, because those values may not have been chosen (invariant MarkPerBallot).
  */
 import assert from 'node:assert/strict';
 import { type Ballot, ballotText, compareBallots, type ReplicaId, sameBallot, type Slot } from './ballot.ts';
@@ -14,10 +15,10 @@ import { ConfigurationHistory } from './configuration-history.ts';
 import type { StepBuilder } from './step.ts';
 import { Window } from './window.ts';
 
-/** Bytes of values in one part of a promise: a frame that leaves room for heartbeats between parts. */
+/** The value bytes in one part of a promise. Parts of this size leave room for heartbeats between them. */
 const PROMISE_PART_BYTES = 1024 * 1024;
 
-/** What the log on disk remembers. `entries` are those above `chosen`, ascending, one per slot. */
+/** The state recovered from the log. `entries` are those above `chosen`, in ascending order, one per slot. */
 export interface Restored {
   readonly promised: Ballot;
   readonly chosen: Slot;
@@ -28,13 +29,16 @@ export interface Restored {
 export class Acceptor {
   readonly window: Window;
   readonly configurations: ConfigurationHistory;
-  /** What the disk held at the start: the promise that was given, and every slot up to which it had an entry, in some ballot. */
+  /**
+   * What the disk held at startup: the promised ballot, and the slot up to which it had an entry for every
+   * slot, in any ballot.
+   */
   readonly diskAtStart: { readonly promised: Ballot; readonly held: Slot };
   #promised: Ballot;
   #chosen: Slot;
   #acceptedThrough: Slot;
   #durableThrough: Slot;
-  /** The promised ballot is on disk: others may hear of it. */
+  /** True once the promised ballot is on disk, so that it may be reported to other replicas. */
   #isPromiseDurable: boolean;
 
   /** `retainedBytes`: see `Window`. */
@@ -76,17 +80,17 @@ export class Acceptor {
   }
 
   /**
-   * As `acceptedThrough`, but counts an entry of this ballot only when it is on disk: what may be reported to
-   * others.
+   * Like `acceptedThrough`, but counts an entry of this ballot only once it is on disk. Only this mark may be
+   * reported to other replicas.
    */
   get durableThrough(): Slot {
     return this.#durableThrough;
   }
 
   /**
-   * True if this replica may promise something to `candidate`: not while it is unjoined, and not if the
-   * candidate is known to be removed. An unknown candidate may lead: a replica that is behind does not
-   * know yet which members were promoted.
+   * Whether this replica may make a promise to `candidate`. It may not while it is unjoined, or if the
+   * candidate is known to be removed. An unknown candidate may lead, because a lagging replica does not know
+   * yet which members have been promoted.
    */
   mayPromiseTo(candidate: ReplicaId): boolean {
     return this.configurations.known && !this.isRemovalComplete(candidate);
@@ -102,7 +106,7 @@ export class Acceptor {
     return Math.max(0, this.#chosen - this.configurations.alpha);
   }
 
-  /** The removal of `replica` is complete: the cluster does not need it any more. */
+  /** Whether the removal of `replica` is complete, so that the cluster no longer needs it. */
   isRemovalComplete(replica: ReplicaId): boolean {
     return this.configurations.removedAt(this.settled + 1).includes(replica);
   }
@@ -118,8 +122,8 @@ export class Acceptor {
   }
 
   /**
-   * At a start: writes the promise that an entry implies, because the entry no longer counts once its slot is
-   * known to be chosen. False when there is nothing to write.
+   * Called at startup to write the promise that an entry implies, because the entry no longer counts once its
+   * slot is known to be chosen. Returns false if there is nothing to write.
    */
   confirmPromise(out: StepBuilder): boolean {
     if (this.#isPromiseDurable) return false;
@@ -127,7 +131,7 @@ export class Acceptor {
     return true;
   }
 
-  /** Accepts in the promised ballot and in slot order; anything else changes nothing. */
+  /** Accepts an entry of the promised ballot. An entry that is not for the next slot changes nothing. */
   accept(entry: Entry, out: StepBuilder): 'accepted' | 'known' | 'gap' {
     if (!sameBallot(entry.ballot, this.#promised)) {
       assert.fail(
@@ -147,7 +151,7 @@ export class Acceptor {
     return 'accepted';
   }
 
-  /** The promise of `ballot`, and everything accepted in it up to `slot`, is on disk. */
+  /** Records that the promise of `ballot`, and everything accepted in it up to `slot`, is on disk. */
   noteDurable(ballot: Ballot, slot: Slot): void {
     if (!sameBallot(ballot, this.#promised)) return;
     this.#isPromiseDurable = true;
@@ -155,14 +159,17 @@ export class Acceptor {
   }
 
   /**
-   * The leader of the promised ballot says that slots up to `through` are chosen. That is known here
-   * only as far as this replica's own mark in the same ballot (invariant ChosenWithinMark).
+   * Called when the leader of the promised ballot reports that slots up to `through` are chosen. This replica
+   * knows the chosen values only up to its own mark in the same ballot (invariant ChosenWithinMark).
    */
   learnChosenMark(through: Slot, out: StepBuilder): void {
     this.#advanceChosen(Math.min(through, this.#acceptedThrough), out);
   }
 
-  /** Catch-up: a peer says that this entry, in this very form, is chosen. Skips what is not next. */
+  /**
+   * Stores an entry that a peer has sent as chosen during catch-up. Ignores it unless it is for the next
+   * slot.
+   */
   learnChosenEntry(entry: Entry, out: StepBuilder): void {
     if (entry.slot !== this.#chosen + 1) return;
     this.window.put(entry);
@@ -172,9 +179,9 @@ export class Acceptor {
   }
 
   /**
-   * A snapshot on disk holds everything up to `slot`, which is above the chosen mark. The promise and the votes
-   * above the snapshot stay (invariant InstallKeepsVotes): a snapshot says what is chosen, not what this
-   * replica has promised.
+   * Installs a durable snapshot through `slot`, which is above the chosen mark. The promise and the votes
+   * above the snapshot are kept (invariant InstallKeepsVotes), because a snapshot records what is chosen, not
+   * what this replica has promised.
    */
   install(slot: Slot, configurations: readonly ActiveConfiguration[], out: StepBuilder): void {
     assert(slot > this.#chosen, 'InstallGoesForward: a snapshot is installed only above the chosen mark');
@@ -186,7 +193,7 @@ export class Acceptor {
     out.writes.push({ kind: 'chosen', slot });
   }
 
-  /** The answer to a prepare: everything accepted above the chosen mark, from `first` on, in parts. */
+  /** Builds the reply to a prepare, in parts: everything accepted above the chosen mark, from `first` on. */
   promiseParts(first: Slot): PromiseMessage[] {
     const groups: Entry[][] = [[]];
     let bytes = 0;
@@ -236,8 +243,9 @@ export function provenChosen(chosen: Slot, entries: readonly Entry[], alpha: num
 }
 
 /**
- * Catch-up stores entries in the ballots in which their senders held them, and a crash may lose the mark that
- * says that they are chosen. Then the disk holds an entry above the promise, which counts as a promise.
+ * Returns the highest ballot on disk. Catch-up stores entries with the ballots in which their senders held
+ * them, and a crash may lose the mark that says that they are chosen. The disk then holds an entry above the
+ * promise, and that entry counts as a promise.
  */
 function highestBallot(restored: Restored): Ballot {
   let highest = restored.promised;

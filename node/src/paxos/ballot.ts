@@ -3,7 +3,7 @@
  * replicas differ, so that no two leaders ever share one (Lamport, "Paxos Made Simple").
  */
 
-/** The identity of a disk: 48 random bits, drawn when a data directory is formatted, never reused. */
+/** The identity of a disk: 48 random bits, generated when a data directory is formatted and never reused. */
 export type ReplicaId = number;
 
 /** One position of the replicated log. The first slot is 1; 0 means "none yet". */
@@ -15,7 +15,7 @@ export interface Ballot {
   readonly replica: ReplicaId;
 }
 
-/** Below every real ballot: what an acceptor that has promised nothing has promised. */
+/** Lower than every real ballot. It is the promised ballot of an acceptor that has not promised anything. */
 export const BALLOT_NONE: Ballot = { round: 0, replica: 0 };
 
 /** Negative when `a` is the lower one, positive when it is the higher one, 0 when they are equal. */
@@ -27,12 +27,12 @@ export function sameBallot(a: Ballot, b: Ballot): boolean {
   return a.round === b.round && a.replica === b.replica;
 }
 
-/** As people read it: `7.3f9a00c1d2e4`. */
+/** Formats a ballot for display, for example `7.3f9a00c1d2e4`. */
 export function ballotText(ballot: Ballot): string {
   return `${ballot.round}.${replicaText(ballot.replica)}`;
 }
 
-/** A replica id as people read it: twelve hexadecimal digits. */
+/** Formats a replica id for display, as twelve hexadecimal digits. */
 export function replicaText(replica: ReplicaId): string {
   return replica.toString(16).padStart(12, '0');
 }

@@ -1,6 +1,6 @@
 /**
- * Phase 1, from the preVote to the quorum of promises. Votes are counted by the set of their
- * senders (a repeated answer counts once), and only answers to this very ballot count.
+ * Runs phase 1, from the pre-vote to the quorum of promises. Votes are kept as a set of senders, so a
+ * repeated reply counts once. Only replies to this exact ballot count.
  */
 import type { Acceptor } from './acceptor.ts';
 import { type Ballot, compareBallots, type ReplicaId, type Slot } from './ballot.ts';
@@ -12,7 +12,7 @@ import { isUnanimous } from './quarantine.ts';
 import type { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';
 
-/** Before phase 1: would a quorum promise `ballot`? Nothing is promised yet. */
+/** The pre-vote, which checks whether a quorum would promise `ballot`. Nothing is promised yet. */
 export interface PreVoting {
   readonly kind: 'preVoting';
   readonly ballot: Ballot;
@@ -46,7 +46,7 @@ export function beginPreparing(ballot: Ballot, first: Slot, handedOver: Ballot):
   };
 }
 
-/** The promise of one acceptor, as far as its parts have come. */
+/** The parts of one acceptor's promise that have arrived so far. */
 interface Promised {
   readonly chosen: Slot;
   readonly parts: number;
@@ -54,9 +54,10 @@ interface Promised {
 }
 
 /**
- * The configurations whose quorums must promise: those that apply to a slot above `chosen`, and those that will
- * when the reported values are proposed again. An acceptor of such a configuration may have accepted, from a
- * leader that knew it to be chosen, what no quorum of the older ones reports (invariant ExtendedToRecovered).
+ * Returns the configurations whose quorums must promise: those that apply to a slot above `chosen`, and those
+ * that will apply once the reported values are proposed again. An acceptor of such a configuration may have
+ * accepted a value that no quorum of the older configurations reports, from a leader that knew the
+ * configuration to be chosen (invariant ExtendedToRecovered).
  */
 export function configurationsAhead(
   preparing: Preparing,
@@ -92,8 +93,8 @@ export function highestChosen(preparing: Preparing): { readonly chosen: Slot; re
 }
 
 /**
- * What must be proposed again: for each slot above `chosen` the value of the highest ballot that any
- * complete promise reports, and a no-op where none does (invariants HighestBallotWins, HolesFilled).
+ * Returns the values to propose again. Each slot above `chosen` gets the value of the highest ballot that any
+ * complete promise reports, or a no-op if none reports one (invariants HighestBallotWins, HolesFilled).
  */
 export function recoveredValues(preparing: Preparing, chosen: Slot): Value[] {
   const best = new Map<Slot, Entry>();
@@ -114,7 +115,7 @@ export function recoveredValues(preparing: Preparing, chosen: Slot): Value[] {
   return values;
 }
 
-/** Sends what a candidate has to say, and decides what its answers mean. */
+/** Sends the messages of a candidate, and evaluates the replies. */
 export class Campaign {
   readonly #self: ReplicaId;
   readonly #acceptor: Acceptor;
@@ -137,7 +138,7 @@ export class Campaign {
     this.#timing = timing;
   }
 
-  /** Asks everybody else whether they would promise `ballot`. */
+  /** Asks all other voters whether they would promise `ballot`. */
   preVote(ballot: Ballot, out: StepBuilder): PreVoting {
     for (const id of this.#others(this.#acceptor.configurations)) out.send(id, { kind: 'preVote', ballot });
     return { kind: 'preVoting', ballot, granted: new Set([this.#self]) };
@@ -148,7 +149,7 @@ export class Campaign {
     return this.#acceptor.configurations.isQuorumFrom(this.#acceptor.chosen + 1, preVoting.granted);
   }
 
-  /** Phase 1 begins, with this replica's own promise, which the caller has given already. */
+  /** Begins phase 1 with this replica's own promise, which the caller has already made. */
   prepare(ballot: Ballot, handedOver: Ballot, nowMs: number, out: StepBuilder): Preparing {
     const preparing = beginPreparing(ballot, this.#acceptor.chosen + 1, handedOver);
     for (const part of this.#acceptor.promiseParts(preparing.first)) out.sendAfterSync(this.#self, part);
@@ -156,7 +157,7 @@ export class Campaign {
     return preparing;
   }
 
-  /** Asks once more all that have not answered. */
+  /** Resends the prepare to every voter that has not replied. */
   repeat(preparing: Preparing, nowMs: number, out: StepBuilder): void {
     preparing.repeatAtMs = nowMs + this.#timing.repeatMs;
     preparing.asked.clear();
@@ -166,8 +167,9 @@ export class Campaign {
   }
 
   /**
-   * The values to propose again, for the slots behind the chosen mark. Undefined while promises are missing,
-   * perhaps of a configuration that a promise has just revealed, or while this replica lacks chosen slots.
+   * Returns the values to propose again for the slots after the chosen mark. Returns undefined while this
+   * replica lacks chosen slots, or while promises are missing, possibly from a configuration that a promise
+   * has just revealed.
    */
   outcome(preparing: Preparing, nowMs: number, out: StepBuilder): readonly Value[] | undefined {
     const configurations = this.#configurationsAhead(preparing);
@@ -181,14 +183,15 @@ export class Campaign {
     }
     const { chosen, holder } = highestChosen(preparing);
     if (chosen > this.#acceptor.chosen) {
-      // Slots below a promised mark are not in the promises: they are fetched first, as chosen.
+      // A promise omits the slots up to its chosen mark. They must be fetched before anything is proposed, or
+      // this leader could overwrite a chosen value.
       this.#catchUp.fetch(holder, nowMs, this.#acceptor, out);
       return undefined;
     }
     return recoveredValues(preparing, this.#acceptor.chosen);
   }
 
-  /** To every voter that has not answered and was not asked before. */
+  /** Sends a prepare to every voter that has neither replied nor been asked. */
   #sendPrepares(preparing: Preparing, configurations: ConfigurationHistory, out: StepBuilder): void {
     const { ballot, first, handedOver, complete, asked } = preparing;
     const message: Prepare = { kind: 'prepare', ballot, first, handedOver };

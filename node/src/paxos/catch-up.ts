@@ -1,7 +1,7 @@
 /**
- * Fetches what a replica has missed. One that is further behind than its leader's window asks for chosen
- * entries, chunk by chunk. It asks for the next chunk when the last one is on disk, so the slower of disk and
- * link sets the pace.
+ * Fetches the entries that a replica has missed. A replica that has fallen behind its leader's window
+ * requests chosen entries in chunks. It requests the next chunk once the previous one is on disk, so the
+ * slower of the disk and the link sets the pace.
  */
 import type { Acceptor } from './acceptor.ts';
 import type { ReplicaId, Slot } from './ballot.ts';
@@ -27,7 +27,7 @@ export class CatchUp {
     return this.#leaderChosen;
   }
 
-  /** A leader reports that its stream begins at `from`: earlier slots have to be fetched. */
+  /** Called when a leader reports that its stream begins at `from`. Earlier slots have to be fetched. */
   onLeader(
     leader: ReplicaId,
     from: Slot,
@@ -40,17 +40,17 @@ export class CatchUp {
     if (acceptor.acceptedThrough + 1 >= from) return;
     this.#through = from - 1;
     const asked = this.#source === leader && nowMs - this.#askedAtMs < this.#timing.repeatMs;
-    if (!asked) this.#ask(leader, nowMs, acceptor, out, 'now');
+    if (!asked) this.#request(leader, nowMs, acceptor, out, 'now');
   }
 
-  /** Asks `source` for what follows the chosen mark, unless an answer of it is still awaited. */
+  /** Asks `source` for the entries after the chosen mark, unless a request to it is still in flight. */
   fetch(source: ReplicaId, nowMs: number, acceptor: Acceptor, out: StepBuilder): void {
     this.#through = Math.max(this.#through, acceptor.chosen + 1);
     if (this.#source === source && nowMs - this.#askedAtMs < this.#timing.repeatMs) return;
-    this.#ask(source, nowMs, acceptor, out, 'now');
+    this.#request(source, nowMs, acceptor, out, 'now');
   }
 
-  /** A replica that does not know the present configuration asks every peer that links to it. */
+  /** Asks every linked peer. A replica does this when it does not know the current configuration. */
   askAll(peers: ReadonlySet<ReplicaId>, nowMs: number, acceptor: Acceptor, out: StepBuilder): void {
     if (nowMs - this.#askedAllAtMs < this.#timing.repeatMs) return;
     this.#askedAllAtMs = nowMs;
@@ -61,24 +61,24 @@ export class CatchUp {
     const before = acceptor.chosen;
     for (const entry of entries) acceptor.learnChosenEntry(entry, out);
     if (acceptor.chosen === before || this.#source === undefined) return;
-    if (acceptor.chosen < this.#through) this.#ask(this.#source, nowMs, acceptor, out, 'afterSync');
+    if (acceptor.chosen < this.#through) this.#request(this.#source, nowMs, acceptor, out, 'afterSync');
     else this.#source = undefined;
   }
 
-  /** A snapshot has replaced what was to be fetched, or a part of it. Fetching goes on behind it. */
+  /** Called when a snapshot has replaced some or all of the missing entries. Fetching resumes after it. */
   onInstalled(nowMs: number, acceptor: Acceptor, out: StepBuilder): void {
     if (this.#source === undefined) return;
-    if (acceptor.chosen < this.#through) this.#ask(this.#source, nowMs, acceptor, out, 'now');
+    if (acceptor.chosen < this.#through) this.#request(this.#source, nowMs, acceptor, out, 'now');
     else this.#source = undefined;
   }
 
   onTick(nowMs: number, acceptor: Acceptor, out: StepBuilder): void {
     if (this.#source === undefined || nowMs - this.#askedAtMs < this.#timing.repeatMs) return;
     if (acceptor.chosen >= this.#through) this.#source = undefined;
-    else this.#ask(this.#source, nowMs, acceptor, out, 'now');
+    else this.#request(this.#source, nowMs, acceptor, out, 'now');
   }
 
-  #ask(
+  #request(
     source: ReplicaId,
     nowMs: number,
     acceptor: Acceptor,

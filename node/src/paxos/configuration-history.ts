@@ -1,11 +1,11 @@
-/** Which configuration applies to which slot, as the chosen entries say. */
+/** Tracks which configuration applies to which slot, according to the chosen entries. */
 import assert from 'node:assert/strict';
 import type { ReplicaId, Slot } from './ballot.ts';
 import { type Configuration, isQuorum, type Member, type ActiveConfiguration } from './configuration.ts';
 import type { Value } from './entry.ts';
 import { VERSION_OLDEST } from './cluster-version.ts';
 
-const NOBODY: readonly ReplicaId[] = [];
+const NO_REPLICAS: readonly ReplicaId[] = [];
 
 export class ConfigurationHistory {
   #configurations: ActiveConfiguration[];
@@ -14,7 +14,7 @@ export class ConfigurationHistory {
     this.#configurations = [...configurations];
   }
 
-  /** False until the first configuration is known: this replica is unjoined. */
+  /** False until the first configuration is known, that is, while this replica is unjoined. */
   get known(): boolean {
     return this.#configurations.length > 0;
   }
@@ -23,7 +23,7 @@ export class ConfigurationHistory {
     return this.#configurations;
   }
 
-  /** The newest one that is known, whether it applies already or not. */
+  /** The newest known configuration, whether or not it applies yet. */
   get latest(): Configuration | undefined {
     return this.#configurations.at(-1)?.configuration;
   }
@@ -33,14 +33,14 @@ export class ConfigurationHistory {
     return this.latest?.version ?? VERSION_OLDEST;
   }
 
-  /** Slots in flight at most; 0 while no configuration is known. */
+  /** The maximum number of slots in flight, or 0 while no configuration is known. */
   get alpha(): number {
     return this.#configurations[0]?.configuration.alpha ?? 0;
   }
 
   /**
-   * A configuration was chosen at `slot`: it applies from slot + alpha on. The first one is not agreed on but
-   * written by the bootstrap, and applies from the next slot.
+   * Records a configuration that was chosen at `slot`. It applies from slot + alpha on. The first
+   * configuration is written by the bootstrap rather than chosen, and applies from the next slot.
    */
   learn(slot: Slot, configuration: Configuration): void {
     const last = this.#configurations.at(-1);
@@ -61,7 +61,9 @@ export class ConfigurationHistory {
     return active.configuration;
   }
 
-  /** The last slot at which the configuration is active that is active at `slot`; Infinity for the newest. */
+  /**
+   * Returns the last slot of the configuration that applies to `slot`, or Infinity if that is the newest one.
+   */
   lastSlotWith(slot: Slot): Slot {
     const next = this.#configurations[this.#indexAt(slot) + 1];
     return next === undefined ? Number.POSITIVE_INFINITY : next.from - 1;
@@ -76,7 +78,7 @@ export class ConfigurationHistory {
     );
   }
 
-  /** Members of every configuration that applies to a slot from `slot` on: each once, in its newest form. */
+  /** Returns the members of every configuration that applies from `slot` on, each in its newest form. */
   membersFrom(slot: Slot): readonly Member[] {
     if (!this.known) return [];
     const members = new Map<ReplicaId, Member>();
@@ -100,7 +102,7 @@ export class ConfigurationHistory {
   /** The removed ids in the configuration that applies to `slot`. */
   removedAt(slot: Slot): readonly ReplicaId[] {
     const active = this.#configurations[this.#indexAt(slot)];
-    return active === undefined || active.from > slot ? NOBODY : active.configuration.removed;
+    return active === undefined || active.from > slot ? NO_REPLICAS : active.configuration.removed;
   }
 
   /** The first slot that the newest configuration applies to; 0 while none is known. */
@@ -109,8 +111,8 @@ export class ConfigurationHistory {
   }
 
   /**
-   * The history if `values` are chosen in the slots behind `chosen`. They may not be, but a candidate that has
-   * found them can propose nothing else there.
+   * Returns the history that results if `values` are chosen in the slots after `chosen`. They may never be
+   * chosen, but a candidate that has found them can propose nothing else in those slots.
    */
   withValues(chosen: Slot, values: readonly Value[]): ConfigurationHistory {
     if (values.every((value) => value.kind !== 'configuration')) return this;
@@ -122,16 +124,16 @@ export class ConfigurationHistory {
   }
 
   /**
-   * What a snapshot at `slot` must contain: every configuration that applies above it, as far as entries up to
-   * `slot` tell, which is up to slot + alpha, and those that are needed until `slot` is settled. Nothing from
-   * later entries.
+   * Returns the configurations that a snapshot at `slot` must contain: those that entries up to `slot` define
+   * for the slots up to slot + alpha, and those that are needed until `slot` is settled. Configurations from
+   * later entries are excluded.
    */
   through(slot: Slot): readonly ActiveConfiguration[] {
     const first = this.#indexAt(slot + 1 - this.alpha);
     return this.#configurations.slice(first).filter((active) => active.from <= slot + this.alpha);
   }
 
-  /** Takes the configurations of a snapshot that goes further than what is known here. */
+  /** Adopts the configurations of a snapshot that is ahead of this replica. */
   replace(configurations: readonly ActiveConfiguration[]): void {
     this.#configurations = [...configurations];
   }

@@ -5,7 +5,7 @@
  */
 import type { ReplicaId, Slot } from './ballot.ts';
 
-/** Where a member can be reached. Paxos carries it and never looks inside. */
+/** The addresses at which a member can be reached. They are opaque to Paxos. */
 export interface Addresses {
   /** Host name or address that peers and clients can resolve. */
   readonly host: string;
@@ -23,23 +23,26 @@ export interface Member {
   readonly addresses: Addresses;
 }
 
-/** Voters and learners of one cluster: more voters than nine only make it slower, the rest is room for learners. */
+/**
+ * The limit for voters and learners together. More than nine voters only slow a cluster down, so the rest is
+ * room for learners.
+ */
 export const MEMBERS_MAX = 64;
 
 /**
- * Removed ids that are remembered: 16 KiB in each configuration. Beyond it the oldest are forgotten, because
- * otherwise a cluster could replace no more disks. Ids are 48 random bits, so a forgotten one comes back only
- * if an operator adds its old disk again after 1,024 removals.
+ * How many removed ids are remembered, which takes 16 KiB in each configuration. Beyond this the oldest are
+ * forgotten, because a cluster could otherwise replace no more disks. Ids are 48 random bits, so a forgotten
+ * id returns only if an operator adds its old disk again after 1,024 removals.
  */
 export const REMOVED_MAX = 1_024;
 
 export interface Configuration {
-  /** What the replicas have agreed on being able to do: see `release.ts`. It never falls. */
+  /** The cluster version, which never decreases. See `cluster-version.ts`. */
   readonly version: number;
-  /** Slots in flight, at most; fixed by the first configuration of a cluster. */
+  /** The maximum number of slots in flight. The first configuration of a cluster fixes it. */
   readonly alpha: number;
   readonly members: readonly Member[];
-  /** Ids that were members once and never are again, oldest first. */
+  /** The ids of former members, oldest first. They can never be members again. */
   readonly removed: readonly ReplicaId[];
 }
 
@@ -61,7 +64,9 @@ export function isQuorum(configuration: Configuration, granted: ReadonlySet<Repl
   return votes > voters / 2;
 }
 
-/** The highest mark that a majority of the voters has reached; `markOf` answers 0 for the silent. */
+/**
+ * Returns the highest mark that a majority of the voters has reached. `markOf` returns 0 for a silent voter.
+ */
 export function quorumMark(configuration: Configuration, markOf: (id: ReplicaId) => Slot): Slot {
   const marks: number[] = [];
   for (const { id, voter } of configuration.members) if (voter) marks.push(markOf(id));

@@ -1,4 +1,7 @@
-/** When a replica without a leader becomes a candidate: a random time, so that few do at once. */
+/**
+ * Decides when a replica without a leader becomes a candidate. The timeout is random, so that candidates
+ * rarely compete.
+ */
 import type { Timing } from './timing.ts';
 
 export class ElectionTimer {
@@ -16,8 +19,9 @@ export class ElectionTimer {
   }
 
   /**
-   * A leader was heard, or another replica has a good chance to become one. In a new cluster the wait is short:
-   * there is no leader to disturb, and clients wait for the first one.
+   * Restarts the timeout, because a leader was heard or another replica is likely to become one. In a new
+   * cluster the timeout is short, since there is no leader to disturb and clients are waiting for the first
+   * one.
    */
   delay(nowMs: number, isNewCluster: boolean): void {
     const { electionMinMs, electionMaxMs, heartbeatMs } = this.#timing;
@@ -26,7 +30,10 @@ export class ElectionTimer {
       : nowMs + electionMinMs + this.#random() * (electionMaxMs - electionMinMs);
   }
 
-  /** The link to the leader broke. That is a strong hint, and replicas that still hear the leader refuse. */
+  /**
+   * Shortens the timeout after the link to the leader has broken, which strongly suggests that it has failed.
+   * If it has not, the replicas that still hear the leader refuse the pre-vote.
+   */
   hasten(nowMs: number): void {
     this.#atMs = nowMs + this.#timing.heartbeatMs * (0.2 + this.#random());
   }

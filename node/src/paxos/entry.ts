@@ -1,10 +1,10 @@
-/** What the log is made of: one value per slot, accepted in a ballot. */
+/** The entries of the log. Each holds the value of one slot, accepted in a ballot. */
 import type { Ballot, Slot } from './ballot.ts';
 import type { Configuration } from './configuration.ts';
 
 /**
- * What a slot agrees on. `commands` is opaque to Paxos: the state machine's batch of commands.
- * A `noop` fills a hole that a new leader found.
+ * The value of a slot. `commands` is a batch for the state machine, and is opaque to Paxos. A `noop` fills a
+ * hole that a new leader has found.
  */
 export type Value =
   | { readonly kind: 'noop' }
@@ -14,7 +14,10 @@ export type Value =
 export interface CommandsValue {
   readonly kind: 'commands';
   readonly bytes: Uint8Array;
-  /** Memory around `bytes` in which the codec makes the record of the first entry with this value, without a copy. */
+  /**
+   * Spare memory around `bytes`, in which the codec builds the record of this value's first entry without a
+   * copy.
+   */
   room?: Uint8Array | undefined;
 }
 
@@ -22,7 +25,10 @@ export interface Entry {
   readonly slot: Slot;
   /** The ballot in which this replica accepted the value; a re-proposal is a new entry. */
   readonly ballot: Ballot;
-  /** The codec replaces it by an equal one that lies in `record`, so that the bytes are held once. */
+  /**
+   * The codec replaces the value with an equal one that points into `record`, so that the bytes are held
+   * once.
+   */
   value: Value;
   /**
    * The entry as a log record, made once by the codec: the same bytes go to the leader's log, to
@@ -33,14 +39,16 @@ export interface Entry {
 
 export const NOOP: Value = { kind: 'noop' };
 
-/** A record without a value, and what an entry costs in memory. */
+/** The size of a record without a value, which is also the memory overhead of an entry. */
 const NOOP_BYTES = 64;
-/** As JSON: a host name of 253 characters, five ports, an id and the names of all these. */
+/** The JSON size of a member: a host name of 253 characters, five ports, an id, and the field names. */
 const MEMBER_BYTES_MAX = 512;
 /** Fifteen digits and a comma. */
 const REMOVED_BYTES_MAX = 16;
 
-/** Bytes that a value is charged with against limits on windows and frames: about what it has as a record. */
+/**
+ * Returns the size that a value is charged against window and frame limits, roughly the size of its record.
+ */
 export function valueBytes(value: Value): number {
   if (value.kind === 'commands') return value.bytes.length;
   if (value.kind === 'noop') return NOOP_BYTES;

@@ -1,6 +1,6 @@
 /**
- * Keeps a replica loyal to a leader that it hears: it encourages no other candidate while it has heard the
- * leader lately, and promises nothing to others during a lease that it has granted.
+ * Keeps a replica from helping to depose a live leader. The replica grants no pre-votes while it has heard
+ * the leader recently, and promises nothing to other replicas during a lease that it has granted.
  */
 import { type Ballot, sameBallot } from './ballot.ts';
 import { LeaseGrant } from './lease.ts';
@@ -9,7 +9,7 @@ import type { Timing } from './timing.ts';
 export class LeaderStickiness {
   readonly #timing: Timing;
   readonly #lease: LeaseGrant;
-  /** When the present leader was last heard of. */
+  /** When the current leader was last heard. */
   #heardAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(timing: Timing) {
@@ -17,7 +17,9 @@ export class LeaderStickiness {
     this.#lease = new LeaseGrant(timing.leaseMs);
   }
 
-  /** The process has started, with a promise on its disk: what it had granted it does not know. */
+  /**
+   * Called at startup. A replica with a promise on disk may have granted a lease that it no longer remembers.
+   */
   start(nowMs: number, promised: Ballot): void {
     if (promised.round > 0) this.#lease.waitOnce(nowMs);
   }
@@ -26,35 +28,35 @@ export class LeaderStickiness {
     this.#heardAtMs = nowMs;
   }
 
-  /** The link to the leader broke. Its lease holds all the same. */
+  /** Called when the link to the leader breaks. The leader's lease still holds. */
   lost(): void {
     this.#heardAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** False when no lease was asked for. */
+  /** Returns false if no lease was requested, or if it is too long to grant. */
   grant(leaseMs: number, nowMs: number): boolean {
     return this.#lease.grant(leaseMs, nowMs);
   }
 
-  /** A higher ballot than the lease's is promised. */
+  /** Called when this replica promises a ballot above the one that holds the lease. */
   end(): void {
     this.#lease.end();
   }
 
-  /** When this replica may campaign again itself; in the past when it may. */
+  /** The time from which this replica may campaign again. */
   get boundUntilMs(): number {
     return this.#lease.untilMs;
   }
 
-  /** True while no other replica should campaign, because the leader was heard lately or has a lease. */
+  /** True while no other replica should campaign, because the leader was heard recently or holds a lease. */
   discourages(nowMs: number): boolean {
     return nowMs - this.#heardAtMs < this.#timing.electionMinMs || this.#lease.holds(nowMs);
   }
 
   /**
-   * True while the lease forbids to promise a higher ballot (invariant LeaseIsKept). The lease belongs to the
-   * promised ballot. Only the replica that its leader told to campaign is exempt. Refusing pre-votes is not
-   * enough: a candidate may have been granted its pre-vote before the lease.
+   * True while the lease forbids promising a higher ballot (invariant LeaseIsKept). The lease belongs to the
+   * promised ballot. Only the target of that leader's transfer is exempt. Refusing pre-votes is not enough,
+   * because a candidate may have won its pre-vote before the lease was granted.
    */
   forbids(nowMs: number, promised: Ballot, handedOver: Ballot): boolean {
     return this.#lease.holds(nowMs) && !sameBallot(handedOver, promised);

@@ -20,20 +20,20 @@ import { SINCE } from './cluster-version.ts';
 /** The first slot that the first configuration applies to: its entry is slot 1. */
 const FIRST_CONFIGURED: Slot = 2;
 
-/** Clients wait meanwhile, and a voter that needs longer to catch up is a bad target. */
+/** Clients wait during a transfer, and a voter that needs longer than this to catch up is a poor target. */
 export const TRANSFER_MS_MAX = 1_000;
 
 interface Transfer {
   readonly to: ReplicaId;
   readonly untilMs: number;
-  /** True once the target was told to campaign. */
-  told: boolean;
+  /** True once `campaignNow` has been sent to the target. */
+  isNotified: boolean;
 }
 
 export interface LeaderOptions {
   readonly self: ReplicaId;
   readonly timing: Timing;
-  /** It asks for a lease, and answers reads without a round while that holds. */
+  /** Whether the leader requests a lease, and answers reads without a quorum round while the lease holds. */
   readonly lease: boolean;
 }
 
@@ -50,7 +50,10 @@ export class Leader {
   #recovered: Value[];
   /** The last slot proposed. */
   #last: Slot;
-  /** The slot of the first value of this leadership's own: reads wait until it is chosen. */
+  /**
+   * The slot of the first new value of this leadership. Reads wait until it is chosen, because only then is
+   * every write of earlier leaders known to be chosen.
+   */
   #barrier: Slot = 0;
   #round = 0;
   #announced: Slot = 0;
@@ -59,20 +62,20 @@ export class Leader {
   /** The newest round that went to every member. */
   #roundToAll = 0;
   /** The members whose answers completed the last round for reads. */
-  #quickest: readonly ReplicaId[] = [];
+  #lastReadQuorum: readonly ReplicaId[] = [];
   /**
    * Slots up to here get no-ops unless other values need them. The first alpha of them bring the newest
-   * configuration into force. The next alpha prove to a quorum of its members that everything before is chosen,
-   * so that the old members are no longer needed (QuorumTakesOver).
+   * configuration into force. The next alpha prove to a quorum of its members that all earlier slots are
+   * chosen, so that the old members are no longer needed (QuorumTakesOver).
    */
   #fillThrough: Slot;
   #transfer: Transfer | undefined;
-  /** This replica has lost its vote, and has tried to transfer leadership. */
+  /** True once this replica has lost its vote and has tried to transfer leadership. */
   #hasOfferedLeadership = false;
-  /** That transfer has failed: this leadership ends. */
+  /** True if that transfer has failed, which ends this leadership. */
   #isOver = false;
   readonly #lease: LeaseTerm;
-  /** When the own disk last made progress, or had nothing left to write. */
+  /** When the local disk last made progress, or had nothing left to write. */
   #ownMarkAtMs: number;
   #superseded = false;
 
@@ -115,12 +118,14 @@ export class Leader {
     return this.#barrier > 0 && this.#acceptor.chosen >= this.#barrier;
   }
 
-  /** True when a proposal of the leadership's own may be made now. */
+  /** True if a new value may be proposed now. */
   get roomToPropose(): boolean {
     return this.#recovered.length === 0 && this.#transfer === undefined && this.#roomInWindow();
   }
 
-  /** True while a configuration was proposed, or found in phase 1, whose predecessor is still needed. */
+  /**
+   * True while a configuration has been proposed, or found in phase 1, and its predecessor is still needed.
+   */
   get changeUnderWay(): boolean {
     return this.#fillThrough > this.#acceptor.chosen;
   }
@@ -131,7 +136,8 @@ export class Leader {
   }
 
   /**
-   * True when a change of members may begin: no other one is under way, and this leader has chosen a slot.
+   * True if a membership change may begin. No other change may be in progress, and this leader must have
+   * chosen a slot in its own ballot, which rules out an unfinished change of an earlier leader.
    */
   get mayConfigure(): boolean {
     return this.roomToPropose && this.barrierChosen && !this.changeUnderWay;
@@ -169,7 +175,7 @@ export class Leader {
     return slot;
   }
 
-  /** Proposes other members, who vote from the returned slot + alpha on. */
+  /** Proposes a new configuration, which applies from the returned slot + alpha on. */
   configure(configuration: Configuration, nowMs: number, out: StepBuilder): Slot {
     const { alpha } = this.#acceptor.configurations;
     assert(
@@ -189,15 +195,15 @@ export class Leader {
       this.mayTransfer && this.#stream.progress.has(to),
       'OneTransfer: a leader transfers leadership to one member at a time',
     );
-    this.#transfer = { to, untilMs: nowMs + TRANSFER_MS_MAX, told: false };
+    this.#transfer = { to, untilMs: nowMs + TRANSFER_MS_MAX, isNotified: false };
     this.#stream.stopDeferring(this.#last, out);
     this.#reviewTransfer(nowMs, out);
   }
 
-  /** A member's vote, this replica's own among them. */
+  /** Counts the vote of a member, which may be this replica itself. */
   onAccepted(from: ReplicaId, message: Accepted, nowMs: number, out: StepBuilder): void {
     assert(sameBallot(message.ballot, this.ballot));
-    const progress = this.#heard(from, message, nowMs);
+    const progress = this.#noteReply(from, message, nowMs);
     if (progress === undefined) return;
     this.#noteMark(progress, message.mark, nowMs);
     if (message.gap && nowMs - progress.advancedAtMs >= this.#timing.heartbeatMs)
@@ -208,7 +214,7 @@ export class Leader {
   }
 
   onHeartbeatReply(from: ReplicaId, message: HeartbeatReply, nowMs: number, out: StepBuilder): void {
-    const progress = this.#heard(from, message, nowMs);
+    const progress = this.#noteReply(from, message, nowMs);
     if (progress === undefined) return;
     progress.round = Math.max(progress.round, message.round);
     if (message.leaseGranted) this.#lease.noteGranted(progress, message.round);
@@ -220,8 +226,9 @@ export class Leader {
   }
 
   /**
-   * A request that names this ballot says what the answer to a heartbeat would, and was sent after the follower's reads came. Where the two
-   * replicas are a quorum, it stands for the round (ReadAfterRound).
+   * A request that names this ballot proves as much as a heartbeat reply would, and was sent after the
+   * follower's reads arrived. If the two replicas form a quorum, the request therefore replaces the round
+   * (ReadAfterRound).
    */
   onReadIndexRequest(
     from: ReplicaId,
@@ -234,20 +241,23 @@ export class Leader {
       this.reads.add(id, from);
       return this.startReadRound(nowMs, out);
     }
-    if (this.#hasNews) this.#sendHeartbeats(nowMs, out);
+    if (this.#hasUnannounced) this.#sendHeartbeats(nowMs, out);
     out.send(from, { kind: 'readIndexReply', id, index: this.#acceptor.chosen });
   }
 
-  /** Starts a quorum round for the reads that have gathered, unless one is under way. */
+  /**
+   * Starts a quorum round for the waiting reads, unless one is in flight. A round that began before a read
+   * arrived cannot confirm that read.
+   */
   startReadRound(nowMs: number, out: StepBuilder): void {
     if (!this.barrierChosen || !this.reads.wantsRound) return;
     if (this.#leaseIsValid(nowMs)) {
       this.reads.answerAll(this.#acceptor.chosen, out);
       return;
     }
-    // No more members are asked than a quorum needs. If one of them is slow, the next tick asks all.
-    if (this.#hasNews || !this.#isQuorumWith(this.#quickest)) this.#sendHeartbeats(nowMs, out);
-    else this.#sendRound(this.#quickest, nowMs, out);
+    // Only as many members are asked as a quorum needs. If one of them is slow, the next tick asks all.
+    if (this.#hasUnannounced || !this.#isQuorumWith(this.#lastReadQuorum)) this.#sendHeartbeats(nowMs, out);
+    else this.#sendRound(this.#lastReadQuorum, nowMs, out);
     this.reads.begin(this.#round, this.#acceptor.chosen);
     this.#finishReads(nowMs, out);
   }
@@ -256,8 +266,8 @@ export class Leader {
     this.#reviewTransfer(nowMs, out);
     this.#transferIfRemoved(nowMs, out);
     this.#stream.onTick(this.#last, nowMs, out);
-    const readsWaitForFew = (this.reads.roundUnderWay ?? 0) > this.#roundToAll;
-    if (nowMs - this.#heartbeatAtMs >= this.#timing.heartbeatMs || this.#hasNews || readsWaitForFew) {
+    const readsWaitForFew = (this.reads.roundInFlight ?? 0) > this.#roundToAll;
+    if (nowMs - this.#heartbeatAtMs >= this.#timing.heartbeatMs || this.#hasUnannounced || readsWaitForFew) {
       this.#sendHeartbeats(nowMs, out);
     }
   }
@@ -276,30 +286,34 @@ export class Leader {
 
   onLinkDown(peer: ReplicaId): void {
     this.#stream.onLinkDown(peer);
-    // Requests would wait in vain. The target may still become the leader if it was told already.
+    // Abort the transfer, so that requests do not wait in vain. The target may still become the leader if it
+    // has received `campaignNow`.
     if (this.#transfer?.to === peer) this.#transfer = undefined;
   }
 
   /**
-   * The time that the clocks of a quorum have reached, this replica's `clockMs` among them. One clock that runs
-   * ahead does not change it. 0 while no quorum has replied.
+   * Returns the time that the clocks of a quorum have reached, including this replica's `clockMs`. A single
+   * clock that runs ahead does not affect it. Returns 0 until a quorum has replied.
    */
   clocksMs(nowMs: number, clockMs: number): number {
     const configuration = this.#acceptor.configurations.at(this.#last + 1);
     return quorumClockMs(configuration, { id: this.#self, clockMs }, this.#stream.progress, nowMs);
   }
 
-  /** When a quorum last answered: until then no other replica can have become the leader. */
+  /** Returns when a quorum last replied. No other replica can have become the leader before that time. */
   quorumHeardAtMs(nowMs: number): number {
     const configuration = this.#acceptor.configurations.at(this.#acceptor.chosen + 1);
     return quorumHeardAtMs(configuration, this.#self, this.#stream.progress, nowMs);
   }
 
-  /** True while a quorum has answered lately, no newer ballot is known, and the own disk keeps up. */
+  /**
+   * True while a quorum has replied recently, no newer ballot is known, and the local disk keeps up. A leader
+   * with a stalled disk still sends heartbeats, so it has to step down by itself.
+   */
   isHealthy(nowMs: number): boolean {
-    const patienceMs = this.#timing.electionMaxMs;
-    const heard = heardSince(this.#self, this.#stream.progress, nowMs - patienceMs);
-    const diskStalls = this.#own.mark < this.#last && nowMs - this.#ownMarkAtMs > 2 * patienceMs;
+    const timeoutMs = this.#timing.electionMaxMs;
+    const heard = heardSince(this.#self, this.#stream.progress, nowMs - timeoutMs);
+    const diskStalls = this.#own.mark < this.#last && nowMs - this.#ownMarkAtMs > 2 * timeoutMs;
     return (
       !diskStalls &&
       !this.#superseded &&
@@ -312,17 +326,20 @@ export class Leader {
     return this.#last < this.#acceptor.chosen + this.#acceptor.configurations.alpha;
   }
 
-  /** Proposes no-ops as far as the window allows, with one write and few frames to each member. */
+  /**
+   * Proposes no-ops as far as the window allows, with one write and as few frames as possible for each
+   * member.
+   */
   #fill(nowMs: number, out: StepBuilder): void {
     const through = Math.min(this.#fillThrough, this.#acceptor.chosen + this.#acceptor.configurations.alpha);
-    // The first batch of a leadership goes first: all replicas wait for it.
+    // The first batch of a leadership takes precedence, because all replicas wait for it.
     if (this.#last >= through || this.#barrier === 0 || this.#recovered.length > 0) return;
     while (this.#last < through) this.#accept(NOOP, nowMs, out);
     out.sendAfterSync(this.#self, ownVote(this.ballot, this.#last));
     this.#stream.pushAll(this.#last, nowMs, out);
   }
 
-  /** The next slot gets `value`, in this replica's own log. */
+  /** Accepts `value` for the next slot in this replica's own log. */
   #accept(value: Value, nowMs: number, out: StepBuilder): Entry {
     if (this.#own.mark >= this.#last) this.#ownMarkAtMs = nowMs;
     const entry: Entry = { slot: this.#last + 1, ballot: this.ballot, value };
@@ -340,7 +357,7 @@ export class Leader {
     return entry.slot;
   }
 
-  #heard(from: ReplicaId, message: Accepted | HeartbeatReply, nowMs: number): Progress | undefined {
+  #noteReply(from: ReplicaId, message: Accepted | HeartbeatReply, nowMs: number): Progress | undefined {
     if (from === this.#self) {
       this.#acceptor.noteDurable(message.ballot, message.mark);
       this.#ownMarkAtMs = nowMs;
@@ -356,7 +373,7 @@ export class Leader {
 
   #noteMark(progress: Progress, mark: Slot, nowMs: number): void {
     if (mark > this.#last + this.#recovered.length) {
-      // The member knows chosen slots that this ballot has never proposed: there is a newer leader.
+      // The member knows chosen slots that this ballot has never proposed, so a newer leader exists.
       this.#superseded = true;
       return;
     }
@@ -382,7 +399,7 @@ export class Leader {
     if (this.#announced < this.#announceAt && this.#announceAt <= this.#acceptor.chosen) {
       this.#sendHeartbeats(nowMs, out);
     }
-    // Fewer answers may be needed now: removed members give none.
+    // Fewer replies may be needed now, and removed members send none.
     this.#finishReads(nowMs, out);
     this.startReadRound(nowMs, out);
   }
@@ -403,15 +420,15 @@ export class Leader {
       return;
     }
     const mark = this.#stream.progress.get(transfer.to)?.mark ?? 0;
-    if (transfer.told || mark < this.#last || this.#acceptor.chosen < this.#last) return;
-    transfer.told = true;
+    if (transfer.isNotified || mark < this.#last || this.#acceptor.chosen < this.#last) return;
+    transfer.isNotified = true;
     this.#lease.end();
-    // The heartbeat goes first: it says that everything is chosen, which the target would have to fetch otherwise.
+    // The heartbeat goes first. It reports that everything is chosen, which saves the target a fetch.
     this.#sendHeartbeats(nowMs, out);
     out.send(transfer.to, { kind: 'campaignNow', ballot: this.ballot });
   }
 
-  /** A leader that is no voter any more transfers leadership. */
+  /** A leader that is no longer a voter transfers its leadership. */
   #transferIfRemoved(nowMs: number, out: StepBuilder): void {
     const configuration = this.#acceptor.configurations.at(this.#acceptor.chosen + 1);
     if (this.#transfer !== undefined || !this.mayTransfer) return;
@@ -422,8 +439,8 @@ export class Leader {
     else this.startTransfer(transferTarget, nowMs, out);
   }
 
-  /** Something is chosen that the members have not been told. */
-  get #hasNews(): boolean {
+  /** True if slots have been chosen that the members have not been notified of. */
+  get #hasUnannounced(): boolean {
     return this.#announced < this.#acceptor.chosen;
   }
 
@@ -458,24 +475,24 @@ export class Leader {
   }
 
   #finishReads(nowMs: number, out: StepBuilder): void {
-    const round = this.reads.roundUnderWay;
+    const round = this.reads.roundInFlight;
     if (round === undefined) return;
     const answered: ReplicaId[] = [];
     for (const progress of this.#stream.progress.values()) {
       if (progress.round >= round) answered.push(progress.id);
     }
     if (!this.#isQuorumWith(answered)) return;
-    this.#quickest = answered;
+    this.#lastReadQuorum = answered;
     this.reads.finish(out);
     this.startReadRound(nowMs, out);
   }
 }
 
 /**
- * A replica's message to itself. It leaves when everything written so far is on disk, and comes back as an event: so its own
- * vote counts no sooner than the votes of others, and no promise is sent before it is durable.
+ * Builds the vote that a replica sends to itself. It is sent once everything written so far is on disk, and
+ * comes back as an event. The replica's own vote, like any other, thus counts only when it is durable.
  */
 export function ownVote(ballot: Ballot, mark: Slot): Accepted {
-  // The own clock needs no message.
+  // The replica reads its own clock directly, so `clockMs` is unused.
   return { kind: 'accepted', ballot, mark, gap: false, clockMs: 0 };
 }

@@ -1,17 +1,17 @@
 /**
- * The leader's lease, with which it answers reads without a round. It rests on promises of the
- * acceptors: one that answers a heartbeat with a lease promises nothing to other replicas, and grants no
- * pre-votes, for that time after it *received* the heartbeat. The leader counts from when it *sent* the
- * heartbeat, which is earlier, and uses only a part of the time, because clocks differ. While a quorum keeps
- * such promises, no other leader can be elected.
+ * The leader's lease lets it answer reads without a quorum round. An acceptor that grants a lease in reply to
+ * a heartbeat makes no promises to other replicas, and grants no pre-votes, for the lease time after it
+ * *received* the heartbeat. The leader counts from when it *sent* the heartbeat, which is earlier, and uses
+ * only a part of the time to allow for clock drift. While a quorum honors the lease, no other leader can be
+ * elected.
  */
 import type { ReplicaId, Slot } from './ballot.ts';
 import type { Progress } from './progress.ts';
 import type { ConfigurationHistory } from './configuration-history.ts';
 
 /**
- * The part of a lease that its holder does not use. Safe while the rates of two clocks differ by less than a fifth; those
- * of real machines differ by some 0.01 %, of badly throttled virtual ones by a few per cent.
+ * The share of a lease that its holder leaves unused. This is safe while clock rates differ by less than a
+ * fifth. Physical machines differ by about 0.01%, and heavily throttled virtual ones by a few percent.
  */
 export const LEASE_DRIFT_SHARE = 0.2;
 
@@ -19,23 +19,26 @@ export const LEASE_DRIFT_SHARE = 0.2;
 export class LeaseTerm {
   readonly #durationMs: number;
   readonly #usableMs: number;
-  /** When the heartbeats that asked for it were sent, by round, the oldest first; those of one lease length. */
+  /**
+   * The send times of the heartbeats that requested the lease, by round and oldest first. Only those within
+   * the last lease duration are kept.
+   */
   readonly #sentAtMs = new Map<number, number>();
   #ended = false;
 
-  /** `durationMs` 0: this leader asks for none. */
+  /** A `durationMs` of 0 disables the lease. */
   constructor(durationMs: number) {
     this.#durationMs = durationMs;
     this.#usableMs = durationMs * (1 - LEASE_DRIFT_SHARE);
   }
 
-  /** What heartbeats ask for. */
+  /** The lease duration that heartbeats request. */
   get askedMs(): number {
     return this.#ended ? 0 : this.#durationMs;
   }
 
   /**
-   * Ends the lease for good: the target of a transfer may campaign at any later time, and no lease of this
+   * Ends the lease permanently. The target of a transfer may campaign at any later time, and no lease of this
    * ballot stops it.
    */
   end(): void {
@@ -56,9 +59,7 @@ export class LeaseTerm {
     if (sentAtMs > progress.leaseSentAtMs) progress.leaseSentAtMs = sentAtMs;
   }
 
-  /**
-   * True while a quorum of every configuration in force has promised nothing to another replica (LeaseIsKept).
-   */
+  /** True while a quorum of every configuration in force is bound by the lease (LeaseIsKept). */
   isValid(
     nowMs: number,
     self: ReplicaId,
@@ -67,7 +68,7 @@ export class LeaseTerm {
     chosen: Slot,
   ): boolean {
     if (this.askedMs === 0) return false;
-    // This replica itself promises nothing to others without ending its leadership.
+    // This replica always counts, because it ends its leadership before it makes a promise to another.
     const granted = new Set<ReplicaId>([self]);
     for (const each of progress) {
       if (nowMs - each.leaseSentAtMs < this.#usableMs) granted.add(each.id);
@@ -85,12 +86,12 @@ export class LeaseGrant {
     this.#durationMsMax = durationMsMax;
   }
 
-  /** What was granted before a restart is forgotten: it may have been a whole lease, a moment ago. */
+  /** Waits for one full lease after a restart, because a lease granted just before it has been forgotten. */
   waitOnce(nowMs: number): void {
     this.#untilMs = nowMs + this.#durationMsMax;
   }
 
-  /** False for one that is longer than what a restart waits for. */
+  /** Refuses a lease that is longer than the wait after a restart. */
   grant(durationMs: number, nowMs: number): boolean {
     if (durationMs === 0 || durationMs > this.#durationMsMax) return false;
     this.#untilMs = Math.max(this.#untilMs, nowMs + durationMs);
@@ -105,7 +106,7 @@ export class LeaseGrant {
     return this.#untilMs;
   }
 
-  /** A higher ballot is promised, or spoke: the lease of the lower one is over. */
+  /** Ends the lease, because this replica has promised a higher ballot. */
   end(): void {
     this.#untilMs = Number.NEGATIVE_INFINITY;
   }

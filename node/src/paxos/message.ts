@@ -1,20 +1,18 @@
 /**
- * The vocabulary of consensus, in the paper's words: what goes into `Paxos.step` (events), what
- * comes out of it (a step: writes, messages, reads) and what replicas say to each other.
+ * The types of consensus, named as in Lamport's papers: the events that `Paxos.step` takes, the step that it
+ * returns (writes, messages and reads), and the messages that replicas exchange.
  */
 import type { Ballot, ReplicaId, Slot } from './ballot.ts';
 import type { Configuration, ActiveConfiguration } from './configuration.ts';
 import type { Entry, Value } from './entry.ts';
 
-/**
- * Sent by a replica that wants to become a candidate, before it raises any ballot: would you promise this one?
- */
+/** Asks whether the receiver would promise a ballot. A replica sends it before it raises its own ballot. */
 export interface PreVote {
   readonly kind: 'preVote';
   readonly ballot: Ballot;
 }
 
-/** Answer to `preVote`. Promises nothing. `promised` lets a candidate that is behind catch up in rounds. */
+/** The reply to `preVote`. It promises nothing. `promised` lets a lagging candidate catch up in rounds. */
 export interface PreVoteReply {
   readonly kind: 'preVoteReply';
   readonly ballot: Ballot;
@@ -22,7 +20,10 @@ export interface PreVoteReply {
   readonly promised: Ballot;
 }
 
-/** Phase 1a, once per leadership, for every slot from `first` (the candidate's first not known chosen) on. */
+/**
+ * Phase 1a, sent once per leadership. It covers every slot from `first` on, which is the first slot that the
+ * candidate does not know to be chosen.
+ */
 export interface Prepare {
   readonly kind: 'prepare';
   readonly ballot: Ballot;
@@ -38,9 +39,9 @@ export interface Prepare {
 }
 
 /**
- * Phase 1b. The acceptor accepts nothing below `ballot` any more, every slot up to `chosen` is known
- * chosen to it, and `entries` are what it has accepted above that mark and from the prepare's first
- * slot on. Long promises come in `parts`; a part with another mark or number of parts begins anew.
+ * Phase 1b. The acceptor no longer accepts anything below `ballot`, and knows every slot up to `chosen` to be
+ * chosen. `entries` are what it has accepted above that mark, from the prepare's first slot on. A long
+ * promise is sent in `parts`. A part with a different mark or part count starts the promise over.
  */
 export interface PromiseMessage {
   readonly kind: 'promise';
@@ -59,8 +60,8 @@ export interface Refuse {
 }
 
 /**
- * Phase 2a, streamed in slot order. Every entry is of `ballot`. `chosen` is the leader's chosen
- * mark; slots below `from` come by catch-up, as chosen, and not on this stream.
+ * Phase 2a, streamed in slot order. Every entry has `ballot`. `chosen` is the leader's chosen mark. Slots
+ * below `from` are not on this stream, and must be fetched as chosen entries.
  */
 export interface Accept {
   readonly kind: 'accept';
@@ -79,18 +80,25 @@ export interface Accepted {
   readonly ballot: Ballot;
   readonly mark: Slot;
   readonly gap: boolean;
-  /** The acceptor's wall clock, ms since 1970: a leader stamps no later than a quorum's clocks. */
+  /**
+   * The acceptor's wall clock, in ms since 1970. A leader's timestamps never run ahead of a quorum's clocks.
+   */
   readonly clockMs: number;
 }
 
-/** The leader is alive, and asks whether it still leads. `round` numbers the question, for reads. */
+/**
+ * Shows that the leader is alive, and asks whether it still leads. `round` matches replies to waiting reads.
+ */
 export interface Heartbeat {
   readonly kind: 'heartbeat';
   readonly ballot: Ballot;
   readonly from: Slot;
   readonly chosen: Slot;
   readonly round: number;
-  /** For so long after receiving this, promise nothing to other replicas; 0 when no lease is requested. */
+  /**
+   * The receiver makes no promise to other replicas for this long after receipt. It is 0 if no lease is
+   * requested.
+   */
   readonly leaseMs: number;
 }
 
@@ -107,17 +115,23 @@ export interface HeartbeatReply {
   readonly leaseGranted: boolean;
 }
 
-/** The leader of `ballot` has stopped proposing, and the receiver has caught up with it: campaign at once. */
+/**
+ * Tells the receiver to campaign at once. The leader of `ballot` has stopped proposing, and the receiver has
+ * caught up with it.
+ */
 export interface CampaignNow {
   readonly kind: 'campaignNow';
   readonly ballot: Ballot;
 }
 
-/** A follower's reads wait: up to where must I apply before I may answer them? */
+/** Asks the leader up to which slot a follower must apply before it may answer its waiting reads. */
 export interface ReadIndexRequest {
   readonly kind: 'readIndexRequest';
   readonly id: number;
-  /** What the follower had promised after its reads came; `BALLOT_NONE` where the leader may not know this field. */
+  /**
+   * The follower's promised ballot after its reads arrived, or `BALLOT_NONE` if the leader may not know this
+   * field.
+   */
   readonly promised: Ballot;
 }
 
@@ -125,17 +139,17 @@ export interface ReadIndexRequest {
 export interface ReadIndexReply {
   readonly kind: 'readIndexReply';
   readonly id: number;
-  /** 0 when this replica can't say (it does not lead): ask again elsewhere. */
+  /** 0 if the sender does not lead. The follower must then ask again elsewhere. */
   readonly index: Slot;
 }
 
-/** Catch-up: send me what was chosen, from this slot on. Answered by the driver, from the log. */
+/** Requests the chosen entries from this slot on, for catch-up. The driver answers it from the log. */
 export interface Fetch {
   readonly kind: 'fetch';
   readonly from: Slot;
 }
 
-/** Answer to `fetch`: consecutive entries, each known chosen to the sender. Bulk link. */
+/** The reply to `fetch`: consecutive entries that the sender knows to be chosen. It uses the bulk link. */
 export interface Chosen {
   readonly kind: 'chosen';
   readonly entries: readonly Entry[];
@@ -167,38 +181,41 @@ export type LogWrite =
   | { readonly kind: 'joined'; readonly cluster: string }
   | { readonly kind: 'promise'; readonly ballot: Ballot }
   | { readonly kind: 'entry'; readonly entry: Entry }
-  /** A hint that saves work after a restart: it rides along with the next write and forces none. */
+  /** A hint that saves work after a restart. It is included in the next write, and does not force one. */
   | { readonly kind: 'chosen'; readonly slot: Slot };
 
 export type Event =
-  /** Time passes: monotonic milliseconds, and the wall clock's. */
+  /** A timer tick, with the monotonic time and the wall-clock time in milliseconds. */
   | { readonly kind: 'tick'; readonly nowMs: number; readonly clockMs: number }
   /**
-   * The present time, given before the messages that have arrived: leases must be judged and granted by it, not
-   * by the time of the last tick, because the process may have been paused since.
+   * The current time, given before the messages that have arrived. Leases must be checked and granted at this
+   * time rather than that of the last tick, because the process may have been paused since.
    */
   | { readonly kind: 'time'; readonly nowMs: number }
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: Message }
-  /** Only while `leading` and `roomToPropose`; `urgent` announces the choice at once to followers. */
+  /**
+   * Allowed only while `leading` and `roomToPropose`. With `urgent`, followers are notified as soon as the
+   * value is chosen.
+   */
   | { readonly kind: 'propose'; readonly value: Value; readonly urgent: boolean }
   /**
-   * A snapshot of everything up to `slot` is on disk here for good, and the driver has taken it over: it stands for
-   * the entries. Only above the chosen mark, and not while leading: a leader proposes again what it lacks.
+   * A snapshot through `slot` is durable here, and the driver has loaded it in place of the entries. Allowed
+   * only above the chosen mark, and not while leading, because a leader proposes again what it lacks.
    */
   | {
       readonly kind: 'installed';
       readonly slot: Slot;
       readonly configurations: readonly ActiveConfiguration[];
     }
-  /** Only while `leading` and `mayConfigure`: the members are changed. */
+  /** Changes the members. Allowed only while `leading` and `mayConfigure`. */
   | { readonly kind: 'configure'; readonly configuration: Configuration }
   /**
    * Only while `leading` and `mayTransfer`: transfers leadership to a voter, if it catches up within a second.
    */
   | { readonly kind: 'transfer'; readonly to: ReplicaId }
-  /** A batch of reads, all of which had come by `nowMs`, waits to be safe; `id` comes back in `Step.reads`. */
+  /** Registers a batch of reads that had all arrived by `nowMs`. `id` comes back in `Step.reads`. */
   | { readonly kind: 'read'; readonly id: number; readonly nowMs: number }
-  /** Followers shall hear now what is chosen, not with the next tick. */
+  /** Notifies the followers of the chosen mark now, instead of with the next tick. */
   | { readonly kind: 'announce' }
   /** This replica has applied a slot that was proposed after its start: see `Quarantine`. */
   | { readonly kind: 'newSlotApplied' }
@@ -207,7 +224,9 @@ export type Event =
   | { readonly kind: 'linkUp'; readonly peer: ReplicaId }
   | { readonly kind: 'linkDown'; readonly peer: ReplicaId };
 
-/** Reads registered as `id` are safe once everything up to `index` is applied; index 0: ask again. */
+/**
+ * The reads registered as `id` are safe once everything up to `index` is applied. Index 0 means "ask again".
+ */
 export interface ReadReady {
   readonly id: number;
   readonly index: Slot;
@@ -217,8 +236,8 @@ export interface ReadReady {
  * What the driver must do, in this order:
  * 1. send `messages` at once: they promise nothing;
  * 2. make `writes` durable, after all earlier writes;
- * 3. send `messagesAfterSync`, which speak for these writes (a message to this replica itself comes back
- *    as an event: the leader's own vote is one);
+ * 3. send `messagesAfterSync`, which vouch for these writes (a message to this replica itself, such as the
+ *    leader's own vote, comes back as an event);
  * 4. apply what is chosen (`Paxos.chosen`), in slot order; then let `reads` run.
  */
 export interface Step {

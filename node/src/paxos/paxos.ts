@@ -1,8 +1,8 @@
 /**
- * One replica's part in Multi-Paxos: a function of its inputs. `step` takes one event and answers
- * with what must be done; it does nothing itself, knows no clock and draws chances only from the
- * generator it was given. Lamport, "The Part-Time Parliament" and "Paxos Made Simple"; phase 1 once
- * for all open slots and cumulative votes as in Chandra, Griesemer, Redstone, "Paxos Made Live".
+ * One replica's part in Multi-Paxos, as a deterministic state machine. `step` takes one event and returns
+ * what must be done. It performs no I/O, reads no clock, and takes random numbers only from the given
+ * generator. See Lamport, "The Part-Time Parliament" and "Paxos Made Simple". Running phase 1 once for all
+ * open slots and using cumulative votes follow Chandra, Griesemer and Redstone, "Paxos Made Live".
  */
 import { Acceptor, type Restored } from './acceptor.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, type ReplicaId, sameBallot, type Slot } from './ballot.ts';
@@ -27,15 +27,15 @@ import type { Timing } from './timing.ts';
 import type { ReadonlyWindow } from './window.ts';
 
 export interface PaxosOptions extends LeaderOptions {
-  /** Seeded; in [0, 1). */
+  /** A seeded generator of numbers in [0, 1). */
   readonly random: () => number;
-  /** Of the log in memory: see `Window`. */
+  /** The size limit of the in-memory log. See `Window`. */
   readonly windowBytes?: number;
   /** The directory is a copy: see `Quarantine`. */
   readonly isCopy?: boolean;
 }
 
-/** Waits for a leader to be heard, or for its own time to campaign. */
+/** The role of a replica that follows a leader, or waits for one until its election timeout. */
 interface Following {
   readonly kind: 'following';
   readonly leader: ReplicaId | undefined;
@@ -62,7 +62,10 @@ export class Paxos {
   #clockMs = 0;
   #started = false;
   readonly #linked = new Set<ReplicaId>();
-  /** The highest round seen anywhere: the next ballot of this replica goes above it. */
+  /**
+   * The highest round seen from any replica. The next ballot of this replica is above it, so that no ballot
+   * is used twice.
+   */
   #roundSeen: number;
 
   constructor(options: PaxosOptions, restored: Restored) {
@@ -96,7 +99,7 @@ export class Paxos {
     return this.#acceptor.acceptedThrough;
   }
 
-  /** The part of it that is on disk. */
+  /** Like `acceptedThrough`, but counts only what is on disk. */
   get durableThrough(): Slot {
     return this.#acceptor.durableThrough;
   }
@@ -137,13 +140,13 @@ export class Paxos {
     return this.#role.kind !== 'leading' && this.#acceptor.isRemovalComplete(this.#self);
   }
 
-  /** The leader as far as this replica knows: itself, or the one that it has heard lately. */
+  /** The leader as far as this replica knows: itself, or the one that it has heard recently. */
   get leader(): ReplicaId | undefined {
     if (this.#role.kind === 'leading') return this.#self;
     return this.#role.kind === 'following' ? this.#role.leader : undefined;
   }
 
-  /** The leadership under way at this replica, if any. */
+  /** This replica's leadership, if it currently leads. */
   get leadership(): Leader | undefined {
     return this.#role.kind === 'leading' ? this.#role : undefined;
   }
@@ -203,7 +206,10 @@ export class Paxos {
     return out;
   }
 
-  /** Everything up to `slot` is applied: the window may forget it. Members that lack slots up to `withheldThrough` have to fetch them. */
+  /**
+   * Reports that everything up to `slot` is applied, so that the window may drop it. Members that lack slots
+   * up to `withheldThrough` have to fetch them.
+   */
   applied(slot: Slot, withheldThrough: Slot = 0): void {
     this.#acceptor.window.trim(slot, Math.max(withheldThrough, this.leadership?.streamedThrough ?? slot));
   }
@@ -218,7 +224,8 @@ export class Paxos {
       this.#delayElection();
     }
     if (!stalled) return;
-    // Another replica may lead since the process was paused: it asks before it goes on.
+    // The process was paused, and another replica may have become the leader in the meantime. A leader steps
+    // down, and a follower gives its leader time to be heard.
     return this.#role.kind === 'leading' ? this.#follow(undefined, out) : this.#delayElection();
   }
 
@@ -241,7 +248,7 @@ export class Paxos {
     if (this.#role.kind === 'preparing' && this.#nowMs >= this.#role.repeatAtMs)
       this.#campaign.repeat(this.#role, this.#nowMs, out);
     if (!this.#election.isDue(this.#nowMs)) return;
-    // Its own promise is bound by the lease like any other.
+    // The lease binds this replica's promise to itself like any other promise.
     if (this.#leaderStickiness.boundUntilMs > this.#nowMs)
       return this.#election.hasten(this.#leaderStickiness.boundUntilMs);
     this.#delayElection();
@@ -286,7 +293,8 @@ export class Paxos {
       case 'readIndexReply':
         return this.#remoteReads.finish(message.id, message.index, out);
       case 'chosen':
-        // Asked for before the election: a leader proposes again what it lacks, in its own ballot.
+        // This answers a fetch from before the election. A leader proposes what it lacks again, in its own
+        // ballot.
         if (this.#role.kind === 'leading') return;
         this.#catchUp.onChosen(message.entries, this.#nowMs, this.#acceptor, out);
         if (this.#role.kind === 'preparing') this.#leadIfPromised(this.#role, out);
@@ -294,7 +302,7 @@ export class Paxos {
       case 'campaignNow':
         return this.#onCampaignNow(from, message.ballot, out);
       case 'fetch':
-        // Answered by the driver, from the log on disk.
+        // The driver answers this from the log on disk.
         return;
     }
   }
@@ -308,7 +316,10 @@ export class Paxos {
     return this.#quarantine?.mayAnswerLeader ?? true;
   }
 
-  /** A quarantined replica may have promised that ballot, too, so it promises it again. */
+  /**
+   * A quarantined replica may have promised the peer's ballot and forgotten it, so it promises that ballot
+   * again.
+   */
   #notePromiseOf(peer: ReplicaId, promised: Ballot, out: StepBuilder): void {
     if (this.#quarantine?.awaits(peer) !== true) return;
     if (compareBallots(promised, this.#acceptor.promised) > 0) {
@@ -333,7 +344,10 @@ export class Paxos {
     return { round: Math.max(this.#roundSeen, this.#acceptor.promised.round) + 1, replica: this.#self };
   }
 
-  /** Grants a pre-vote only if this replica, too, has lost the leader. */
+  /**
+   * Grants a pre-vote only if this replica has lost the leader too, so that a replica with a broken link
+   * cannot depose a working leader.
+   */
   #onPreVote(from: ReplicaId, ballot: Ballot, out: StepBuilder): void {
     const granted =
       this.#role.kind !== 'leading' &&
@@ -368,7 +382,8 @@ export class Paxos {
 
   #prepare(ballot: Ballot, handedOver: Ballot, out: StepBuilder): void {
     this.#roundSeen = ballot.round;
-    // The candidate's own promise makes the ballot durable before the first prepare leaves.
+    // The candidate's own promise makes the ballot durable before the first prepare is sent, so that the
+    // ballot is not used again after a restart.
     this.#promise(ballot, out);
     this.#delayElection();
     this.#role = this.#campaign.prepare(ballot, handedOver, this.#nowMs, out);
@@ -411,12 +426,12 @@ export class Paxos {
   }
 
   #refuse(from: ReplicaId, refused: Ballot, out: StepBuilder): void {
-    // It reports the promise, so it waits until the promise is on disk.
+    // The refusal reports the promise, so it must wait until the promise is on disk.
     out.sendAfterSync(from, { kind: 'refuse', refused, promised: this.#acceptor.promised });
   }
 
   #onAccept(from: ReplicaId, message: Accept, out: StepBuilder): void {
-    if (!this.#hear(from, message.ballot, out)) return;
+    if (!this.#admitLeader(from, message.ballot, out)) return;
     this.#quarantine?.noteLeader(message.ballot, message.chosen);
     if (!this.#mayAnswerLeader) return this.#learnWithoutVoting(from, message, out);
     let gap = false;
@@ -432,7 +447,7 @@ export class Paxos {
   }
 
   #onHeartbeat(from: ReplicaId, message: Heartbeat, out: StepBuilder): void {
-    if (!this.#hear(from, message.ballot, out)) return;
+    if (!this.#admitLeader(from, message.ballot, out)) return;
     this.#quarantine?.noteLeader(message.ballot, message.chosen);
     if (!this.#mayAnswerLeader) return this.#learnWithoutVoting(from, message, out);
     this.#learnFromLeader(from, message, out);
@@ -448,8 +463,11 @@ export class Paxos {
     else out.sendAfterSync(from, reply);
   }
 
-  /** True when `ballot` may speak to this replica as its leader's; raises the promise if it must. */
-  #hear(from: ReplicaId, ballot: Ballot, out: StepBuilder): boolean {
+  /**
+   * Accepts the sender as the leader unless its ballot is below the promise. A higher ballot raises the
+   * promise, as its prepare would have done. Returns false if the message must be ignored.
+   */
+  #admitLeader(from: ReplicaId, ballot: Ballot, out: StepBuilder): boolean {
     const order = compareBallots(ballot, this.#acceptor.promised);
     if (order < 0) {
       this.#refuse(from, ballot, out);
@@ -491,7 +509,7 @@ export class Paxos {
     this.#election.hasten(this.#nowMs);
   }
 
-  /** Raises the promise, and hears from itself when it is on disk. */
+  /** Raises the promise, and sends itself a message that arrives once the promise is on disk. */
   #promise(ballot: Ballot, out: StepBuilder): void {
     this.#acceptor.promise(ballot, out);
     this.#leaderStickiness.end();
@@ -502,7 +520,7 @@ export class Paxos {
     out.sendAfterSync(this.#self, ownVote(this.#acceptor.promised, this.#acceptor.acceptedThrough));
   }
 
-  /** Becomes a follower of `leader`, or waits for one. Reads that waited are sent back. */
+  /** Becomes a follower of `leader`, or waits for one. Waiting reads are returned to the driver. */
   #follow(leader: ReplicaId | undefined, out: StepBuilder): void {
     if (this.#role.kind === 'leading') {
       this.#role.reads.abandon(out);

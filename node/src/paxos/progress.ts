@@ -19,9 +19,11 @@ export interface Progress {
   deferredBytes: number;
   /** When the member last answered at all. */
   heardAtMs: number;
-  /** When `reported` last grew, or the stream was last rewound. */
+  /** When `reported` last increased, or the stream was last rewound. */
   advancedAtMs: number;
-  /** How long the stream's last entry may go unanswered before it is sent again, and when that was last done. */
+  /**
+   * How long the stream's last entry may go unacknowledged before it is resent, and when that last happened.
+   */
   repeatMs: number;
   repeatedAtMs: number;
   /** The newest heartbeat round that the member has answered. */
@@ -29,7 +31,7 @@ export interface Progress {
   /** The member's wall clock, and the monotonic time when it was reported. */
   clockMs: number;
   clockAtMs: number;
-  /** When the newest heartbeat was sent by which it granted the leader a lease. */
+  /** The send time of the newest heartbeat for which the member granted a lease. */
   leaseSentAtMs: number;
 }
 

@@ -1,6 +1,5 @@
 /**
- * What a leader derives from the times in its members' replies: always a time that a majority of the voters
- * confirms.
+ * Derives times from the members' replies to a leader. A majority of the voters confirms each of these times.
  */
 import type { ReplicaId } from './ballot.ts';
 import { type Configuration, quorumMark } from './configuration.ts';
@@ -9,8 +8,8 @@ import type { Progress } from './progress.ts';
 type Answers = ReadonlyMap<ReplicaId, Progress>;
 
 /**
- * The latest time that the clocks of a quorum have reached, continued from their last replies; 0 while no
- * quorum has replied.
+ * Returns the latest time that the clocks of a quorum have reached, extrapolated from their last replies.
+ * Returns 0 until a quorum has replied.
  */
 export function quorumClockMs(
   configuration: Configuration,
@@ -26,7 +25,7 @@ export function quorumClockMs(
   });
 }
 
-/** When a quorum had answered last; a replica hears itself at any time. */
+/** Returns when a quorum last replied. This replica counts as having replied just now. */
 export function quorumHeardAtMs(
   configuration: Configuration,
   self: ReplicaId,
@@ -36,7 +35,7 @@ export function quorumHeardAtMs(
   return quorumMark(configuration, (id) => (id === self ? nowMs : (answers.get(id)?.heardAtMs ?? 0)));
 }
 
-/** Who has answered at `sinceMs` or later; a replica hears itself at any time. */
+/** Returns the replicas that have replied at `sinceMs` or later. This replica always counts. */
 export function heardSince(self: ReplicaId, answers: Answers, sinceMs: number): ReadonlySet<ReplicaId> {
   const heard = new Set([self]);
   for (const { id, heardAtMs } of answers.values()) if (heardAtMs >= sinceMs) heard.add(id);

@@ -1,12 +1,15 @@
-/** A follower's reads: the leader is asked for an index, and this replica waits until it has applied it. */
+/**
+ * Tracks a follower's linearizable reads. The follower asks the leader for an index, and waits until it has
+ * applied that index.
+ */
 import type { Ballot, ReplicaId, Slot } from './ballot.ts';
 import type { StepBuilder } from './step.ts';
 
 export class ReadIndex {
-  /** When each question was asked. An id is never used twice, so a late answer matches no question. */
+  /** When each request was sent. Ids are never reused, so a late reply matches no request. */
   readonly #askedAtMs = new Map<number, number>();
 
-  /** Without a leader the driver has to ask again, and learns it at once. */
+  /** Sends a request to the leader. Without a leader, the driver is told at once to ask again. */
   ask(id: number, leader: ReplicaId | undefined, promised: Ballot, nowMs: number, out: StepBuilder): void {
     if (leader === undefined) {
       out.reads.push({ id, index: 0 });
@@ -20,7 +23,7 @@ export class ReadIndex {
     if (this.#askedAtMs.delete(id)) out.reads.push({ id, index });
   }
 
-  /** Questions older than `beforeMs` were lost on the way: the driver asks anew. */
+  /** Treats requests from before `beforeMs` as lost, so that the driver asks again. */
   expire(beforeMs: number, out: StepBuilder): void {
     for (const [id, askedAtMs] of this.#askedAtMs) {
       if (askedAtMs > beforeMs) return;

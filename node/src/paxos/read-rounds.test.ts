@@ -41,7 +41,7 @@ test('no round is wanted while one is under way, nor while no read waits', () =>
   rounds.begin(1, 1);
   rounds.add(2, undefined);
   assert.equal(rounds.wantsRound, false);
-  assert.equal(rounds.roundUnderWay, 1);
+  assert.equal(rounds.roundInFlight, 1);
 });
 
 test('when the leadership ends, every read is sent back, under way or not', () => {
@@ -54,7 +54,7 @@ test('when the leadership ends, every read is sent back, under way or not', () =
   rounds.abandon(out);
   assert.deepEqual(out.reads, [{ id: 1, index: 0 }]);
   assert.deepEqual(out.messages, [{ to: B, message: { kind: 'readIndexReply', id: 2, index: 0 } }]);
-  assert.equal(rounds.roundUnderWay, undefined);
+  assert.equal(rounds.roundInFlight, undefined);
 });
 
 test('every read is answered once, with a mark that was chosen after it came', () => {
@@ -68,7 +68,7 @@ test('every read is answered once, with a mark that was chosen after it came', (
         if (act === 'read') rounds.add(chosenAtArrival.push(chosen) - 1, undefined);
         if (act === 'choose') chosen += 1;
         if (act === 'begin' && rounds.wantsRound) rounds.begin(chosen, chosen);
-        if (act === 'finish' && rounds.roundUnderWay !== undefined) rounds.finish(out);
+        if (act === 'finish' && rounds.roundInFlight !== undefined) rounds.finish(out);
       }
       rounds.abandon(out);
       assert.equal(new Set(out.reads.map(({ id }) => id)).size, chosenAtArrival.length);

@@ -14,7 +14,7 @@ interface WaitingRead {
 
 export class ReadRounds {
   #waiting: WaitingRead[] = [];
-  #underWay: WaitingRead[] = [];
+  #inFlight: WaitingRead[] = [];
   #round: number | undefined;
   #index: Slot = 0;
 
@@ -22,7 +22,7 @@ export class ReadRounds {
     return this.#round === undefined && this.#waiting.length > 0;
   }
 
-  get roundUnderWay(): number | undefined {
+  get roundInFlight(): number | undefined {
     return this.#round;
   }
 
@@ -30,32 +30,34 @@ export class ReadRounds {
     this.#waiting.push({ id, follower });
   }
 
-  /** All that wait go with this round; `chosen` covers every write acknowledged before now. */
+  /**
+   * Assigns all waiting reads to this round. `chosen` covers every write that has been acknowledged so far.
+   */
   begin(round: number, chosen: Slot): void {
     this.#round = round;
     this.#index = chosen;
-    this.#underWay = this.#waiting;
+    this.#inFlight = this.#waiting;
     this.#waiting = [];
   }
 
-  /** The lease holds just now: no round is needed for those that wait. */
+  /** Answers the waiting reads without a round. The lease must be valid at this moment. */
   answerAll(chosen: Slot, out: StepBuilder): void {
     for (const read of this.#waiting) answer(read, chosen, out);
     this.#waiting = [];
   }
 
-  /** A quorum has answered the round: this replica led when it began. */
+  /** Called when a quorum has answered the round, which proves that this replica led when the round began. */
   finish(out: StepBuilder): void {
     const index = this.#index;
-    for (const read of this.#underWay) answer(read, index, out);
-    this.#underWay = [];
+    for (const read of this.#inFlight) answer(read, index, out);
+    this.#inFlight = [];
     this.#round = undefined;
   }
 
-  /** The leadership has ended: index 0 says "ask again". */
+  /** Called when the leadership ends. Index 0 tells each reader to ask again. */
   abandon(out: StepBuilder): void {
-    for (const read of [...this.#underWay, ...this.#waiting]) answer(read, 0, out);
-    this.#underWay = [];
+    for (const read of [...this.#inFlight, ...this.#waiting]) answer(read, 0, out);
+    this.#inFlight = [];
     this.#waiting = [];
     this.#round = undefined;
   }

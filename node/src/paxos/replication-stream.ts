@@ -1,6 +1,6 @@
 /**
- * Phase 2a: sends the entries of one leadership to each member, in slot order and at the member's own pace.
- * After a new link or a gap the stream begins again behind the last mark that the member has reported.
+ * Phase 2a. Sends the entries of one leadership to each member, in slot order and at the member's own pace.
+ * After a new link or a gap, the stream restarts after the last mark that the member has reported.
  *
  * While rounds follow each other quickly, only the members that formed the last quorum get each proposal at once. The others get
  * several in one message, with the next tick at the latest, and sync them with one write (docs/decisions/0042).
@@ -16,21 +16,21 @@ import type { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';
 
 /**
- * Slots sent to one member and not yet answered, at most. It keeps a slow member's queue short; the
- * stream goes on as answers come. Enough to hide a round trip of 50 ms at a thousand slots a second.
+ * The maximum number of unacknowledged slots for one member. It keeps a slow member's queue short, and is
+ * enough to hide a 50 ms round trip at a thousand slots per second.
  */
 const UNANSWERED_SLOTS_MAX = 64;
 
-/** What is sent again goes in few frames, so that it arrives together or not at all. */
+/** Retransmitted entries are packed into large frames, so that they arrive together or not at all. */
 const ACCEPT_BYTES_MAX = 1024 * 1024;
 
-/** The stream to a member that does not advance is repeated less and less often, down to this. */
+/** The maximum interval of the exponential backoff for retransmissions to a member that does not advance. */
 const REPEAT_MS_MAX = 5_000;
 
-/** Half a tick: of slower rounds hardly two would go in one message. */
+/** This is half a tick. With slower rounds, two proposals would rarely share a message. */
 export const QUICK_ROUND_MS = 5;
 
-/** More in one message would save little. */
+/** Larger batches would save little more. */
 export const DEFERRED_SLOTS_MAX = UNANSWERED_SLOTS_MAX / 4;
 export const DEFERRED_BYTES_MAX = 60 * 1024;
 
@@ -42,7 +42,7 @@ export class ReplicationStream {
   readonly #progress = new Map<ReplicaId, Progress>();
   /** The first slot of this ballot: older entries in the window are of other ballots. */
   readonly #first: Slot;
-  /** The other members whose votes were there when the last slot was chosen. */
+  /** The other members that had voted when the last slot was chosen. */
   #quorum: readonly Progress[] = [];
   #proposedAtMs = 0;
   #quickRounds = 0;
@@ -56,12 +56,15 @@ export class ReplicationStream {
     this.syncMembers(nowMs);
   }
 
-  /** Slots below this one are not on the stream: they come by catch-up, as chosen. */
+  /** Slots below this one are not on the stream, and must be fetched as chosen entries. */
   get from(): Slot {
     return Math.max(this.#first, this.#acceptor.window.first);
   }
 
-  /** No member needs the slots up to here again. A reply to a heartbeat may tell an older mark than the vote before it, hence the margin. */
+  /**
+   * No member needs the slots up to here again. The margin is needed because a heartbeat reply may report an
+   * older mark than the vote before it.
+   */
   get doneThrough(): Slot {
     let lowest = this.#acceptor.chosen;
     for (const { reported } of this.#progress.values()) lowest = Math.min(lowest, reported);
@@ -72,7 +75,7 @@ export class ReplicationStream {
     return this.#progress;
   }
 
-  /** A member that is new gets the stream as soon as its configuration is chosen. */
+  /** Adds new members to the stream as soon as their configuration is chosen. */
   syncMembers(nowMs: number): void {
     for (const { id } of this.#members()) {
       if (id !== this.#self && !this.#progress.has(id)) {
@@ -102,7 +105,7 @@ export class ReplicationStream {
     }
   }
 
-  /** The chosen mark has advanced. */
+  /** Called when the chosen mark has advanced. */
   noteChosen(): void {
     const quorum: Progress[] = [];
     for (const progress of this.#progress.values()) {
@@ -117,7 +120,10 @@ export class ReplicationStream {
     }
   }
 
-  /** Somebody waits at another member: all get what was deferred, and the next proposals at once. */
+  /**
+   * Sends all deferred proposals, and the next ones without delay, because a client is waiting at another
+   * member.
+   */
   stopDeferring(last: Slot, out: StepBuilder): void {
     this.#quickRounds = 0;
     this.sendDeferred(last, out);
@@ -131,7 +137,7 @@ export class ReplicationStream {
     }
   }
 
-  /** Sends a member what it lacks up to `last`, from the window, until enough is unanswered. */
+  /** Sends a member the entries that it lacks up to `last`, until `UNANSWERED_SLOTS_MAX` is reached. */
   send(progress: Progress, last: Slot, out: StepBuilder): void {
     if (!progress.streaming || progress.deferredSlots > 0) return;
     if (progress.next < this.from) {
@@ -152,7 +158,7 @@ export class ReplicationStream {
     }
   }
 
-  /** Begins the stream again behind the last mark that the member has reported, if the window reaches there. */
+  /** Restarts the stream after the member's last reported mark, if the window still reaches that far. */
   rewind(progress: Progress, nowMs: number): void {
     progress.next = progress.reported + 1;
     progress.deferredSlots = 0;
@@ -161,7 +167,7 @@ export class ReplicationStream {
     progress.advancedAtMs = nowMs;
   }
 
-  /** A member has reported its mark in this ballot. */
+  /** Records the mark that a member has reported in this ballot. */
   noteMark(progress: Progress, mark: Slot, nowMs: number): void {
     if (mark > progress.reported) {
       progress.advancedAtMs = nowMs;
@@ -181,8 +187,8 @@ export class ReplicationStream {
   }
 
   /**
-   * A slow member looks like a lost frame, and to send it everything again would multiply its load. If it lacks more than the last entry,
-   * it reports a gap.
+   * Resends only the last entry. A slow member looks the same as a lost frame, and resending everything would
+   * multiply its load. If the member lacks more than the last entry, it reports a gap.
    */
   #repeatLast(progress: Progress, nowMs: number, out: StepBuilder): void {
     progress.repeatedAtMs = nowMs;
@@ -197,7 +203,7 @@ export class ReplicationStream {
     return entry;
   }
 
-  /** The voter that has most of what was sent. */
+  /** Returns the voter with the highest mark. */
   mostCaughtUp(configuration: Configuration): ReplicaId | undefined {
     let best: Progress | undefined;
     for (const { id, voter } of configuration.members) {
@@ -208,7 +214,7 @@ export class ReplicationStream {
     return best?.id;
   }
 
-  /** Waits for the member's mark before the stream goes on. False when the peer is no member. */
+  /** Pauses the stream until the member reports its mark. Returns false if the peer is not a member. */
   onLinkUp(peer: ReplicaId): boolean {
     const progress = this.#progress.get(peer);
     if (progress === undefined) return false;

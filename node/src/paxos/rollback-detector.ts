@@ -2,32 +2,32 @@
  * Detects a disk that has lost promises or votes (a restored volume, a copied directory), and two processes
  * with one id. Such a replica must never vote again.
  *
- * A replica remembers in memory what each peer has reported from its disk: its promises, and up to which slot
- * it holds everything. So a rollback stays undetected if all replicas that heard the peer have restarted since,
- * if only a leader heard it that is gone, or if the disk was copied after its last report. Storing the reports
- * would cost a sync for each answer of a peer.
+ * A replica remembers what each peer has reported about its disk: its promises, and the slot up to which it
+ * holds everything. The reports are kept only in memory, because storing them would cost a sync for each
+ * reply. A rollback therefore goes undetected if all replicas that heard the peer have restarted since, if
+ * the only replica that heard it was a leader that is gone, or if the disk was copied after its last report.
  */
 import { type Ballot, ballotText, compareBallots, type ReplicaId, replicaText, type Slot } from './ballot.ts';
 import type { Message } from './message.ts';
 
 /** What a replica's disk held when its process started. Every hello of the process contains it. */
 export interface DiskState {
-  /** Drawn when the process started. */
+  /** A random id, generated when the process started. */
   readonly process: string;
-  /** Counts the starts of this replica, on its disk. */
+  /** The number of times that this replica has started, as stored on its disk. */
   readonly start: number;
   readonly promised: Ballot;
   /** Every slot up to here was on the disk, in some ballot, or known to be chosen. */
   readonly held: Slot;
 }
 
-/** Why the process that sent a hello must end, as a sentence for people. */
+/** The reason why the process that sent a hello must exit. `reason` is a human-readable sentence. */
 export interface Objection {
   readonly kind: 'forgot' | 'superseded';
   readonly reason: string;
 }
 
-interface Remembered {
+interface PeerState {
   process: string;
   start: number;
   promised: Ballot;
@@ -35,7 +35,7 @@ interface Remembered {
 }
 
 export class RollbackDetector {
-  readonly #peers = new Map<ReplicaId, Remembered>();
+  readonly #peers = new Map<ReplicaId, PeerState>();
 
   /** Checks a hello, and remembers it if there is no objection. */
   judge(peer: ReplicaId, diskState: DiskState): Objection | undefined {
@@ -50,7 +50,7 @@ export class RollbackDetector {
       const reason = `${name} reports its start ${diskState.start}, but start ${known.start} is known: another process uses its id, or its disk is an older copy`;
       return { kind: 'superseded', reason };
     }
-    const lost = whatIsLost(diskState, known);
+    const lost = describeLoss(diskState, known);
     if (lost !== undefined) {
       return { kind: 'forgot', reason: `the disk of ${name} is an older copy: ${lost}` };
     }
@@ -58,7 +58,7 @@ export class RollbackDetector {
     return undefined;
   }
 
-  /** A message of the peer's present process. */
+  /** Records what a message from the peer's current process reveals about its disk. */
   hear(peer: ReplicaId, message: Message): void {
     const known = this.#peers.get(peer);
     if (known === undefined) return;
@@ -84,24 +84,24 @@ export class RollbackDetector {
   /** True when a disk in this state holds less than it has reported. */
   contradicts(peer: ReplicaId, diskState: Pick<DiskState, 'promised' | 'held'>): boolean {
     const known = this.#peers.get(peer);
-    return known !== undefined && whatIsLost(diskState, known) !== undefined;
+    return known !== undefined && describeLoss(diskState, known) !== undefined;
   }
 
-  /** Removed ids are never used again, so they need no memory. */
+  /** Removed ids are never used again, so they need not be remembered. */
   forget(peers: readonly ReplicaId[]): void {
     for (const peer of peers) this.#peers.delete(peer);
   }
 }
 
 /**
- * Two starts with the same number belong to two copies of one disk. The random number decides, everywhere
- * alike.
+ * Two starts with the same number come from two copies of one disk. The random process id breaks the tie, so
+ * that all replicas decide alike.
  */
-function isNewer(diskState: DiskState, known: Remembered): boolean {
+function isNewer(diskState: DiskState, known: PeerState): boolean {
   return diskState.start === known.start ? diskState.process > known.process : diskState.start > known.start;
 }
 
-function whatIsLost(diskState: Pick<DiskState, 'promised' | 'held'>, known: Remembered): string | undefined {
+function describeLoss(diskState: Pick<DiskState, 'promised' | 'held'>, known: PeerState): string | undefined {
   if (compareBallots(diskState.promised, known.promised) < 0) {
     return `it had promised ballot ${ballotText(known.promised)}, and now has ${ballotText(diskState.promised)}`;
   }
@@ -110,10 +110,10 @@ function whatIsLost(diskState: Pick<DiskState, 'promised' | 'held'>, known: Reme
     : undefined;
 }
 
-function notePromise(known: Remembered, ballot: Ballot): void {
+function notePromise(known: PeerState, ballot: Ballot): void {
   if (compareBallots(ballot, known.promised) > 0) known.promised = ballot;
 }
 
-function noteHeld(known: Remembered, slot: Slot): void {
+function noteHeld(known: PeerState, slot: Slot): void {
   if (slot > known.held) known.held = slot;
 }

@@ -1,4 +1,4 @@
-/** Collects what one event leads to, in the order in which a step's parts are performed. */
+/** Collects the effects of one event, in the order in which the driver performs them. */
 import type { ReplicaId } from './ballot.ts';
 import type { Envelope, LogWrite, Message, ReadReady, Step } from './message.ts';
 
@@ -8,12 +8,12 @@ export class StepBuilder implements Step {
   readonly messagesAfterSync: Envelope[] = [];
   readonly reads: ReadReady[] = [];
 
-  /** Leaves at once: the message promises nothing. */
+  /** Sends a message at once. The message must not vouch for any write. */
   send(to: ReplicaId, message: Message): void {
     this.messages.push({ to, message });
   }
 
-  /** Leaves when every write so far is durable. */
+  /** Sends a message once every write so far is durable. */
   sendAfterSync(to: ReplicaId, message: Message): void {
     this.messagesAfterSync.push({ to, message });
   }

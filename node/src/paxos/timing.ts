@@ -1,6 +1,6 @@
-/** The times that consensus runs by, in milliseconds of the monotonic clock that ticks bring. */
+/** The timeouts of consensus, in milliseconds of the monotonic clock that ticks carry. */
 export interface Timing {
-  /** A leader is heard of at least this often. */
+  /** The maximum interval between two heartbeats of a leader. */
   readonly heartbeatMs: number;
   /**
    * A follower that has heard no leader for a random time between these two becomes a candidate. The spread
@@ -12,9 +12,9 @@ export interface Timing {
   /** Unanswered requests (prepare, fetch, the stream's tail) are repeated after this time. */
   readonly repeatMs: number;
   /**
-   * A leader's lease, if it asks for one, and what a replica waits after each start before it promises anything, since it
-   * does not know what it had granted. Below `electionMinMs`, so that this wait delays no election; several
-   * heartbeats, so that a lost one costs nothing.
+   * The duration of a leader's lease. A replica also waits this long after each start before it makes a
+   * promise, because it has forgotten what it granted. The value is below `electionMinMs`, so that this wait
+   * delays no election, and spans several heartbeats, so that losing one does not end the lease.
    */
   readonly leaseMs: number;
   /** After so many quick rounds in a row a leader defers proposals to members outside of the quorum: see `ReplicationStream`. */

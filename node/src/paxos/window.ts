@@ -1,7 +1,8 @@
 /**
- * The part of the log that is held in memory: every accepted entry above the applied mark, and below
- * it those that a follower still lacks, as far as a budget allows: one that lags a little is served without the disk. Entries that
- * stay longer than they must outlive the young generation of V8's heap, and then each few megabytes of log cost a full collection.
+ * The in-memory part of the log. It holds every accepted entry above the applied mark. Within a budget, it
+ * also holds applied entries that a follower still lacks, so that a follower that lags slightly is served
+ * without the disk. Entries are dropped as early as possible: if they outlived the young generation of V8's
+ * heap, every few megabytes of log would cost a full collection.
  */
 import assert from 'node:assert/strict';
 import type { Slot } from './ballot.ts';
@@ -9,7 +10,7 @@ import { type Entry, valueBytes } from './entry.ts';
 
 /** A follower that falls further behind than this many bytes of values catches up from the log on disk. */
 export const RETAINED_BYTES_MAX = 16 * 1024 * 1024;
-/** The same for a log of tiny batches: what an entry costs beyond its value. */
+/** The same limit as a count. It matters for tiny batches, where the overhead of an entry dominates. */
 const RETAINED_ENTRIES_MAX = 16_384;
 
 export type ReadonlyWindow = Pick<Window, 'first' | 'last' | 'bytes' | 'get' | 'from'>;
@@ -21,14 +22,14 @@ export class Window {
   #first: Slot;
   #last: Slot;
 
-  /** Begins empty, above `chosen`; keeps up to `retainedBytes` of what is applied. */
+  /** Creates an empty window above `chosen` that retains up to `retainedBytes` of applied entries. */
   constructor(chosen: Slot, retainedBytes = RETAINED_BYTES_MAX) {
     this.#retainedBytes = retainedBytes;
     this.#first = chosen + 1;
     this.#last = chosen;
   }
 
-  /** Every slot from here to the last accepted one that is not a hole is held. */
+  /** The first slot of the window. Every accepted entry from this slot on is held. */
   get first(): Slot {
     return this.#first;
   }
@@ -46,7 +47,7 @@ export class Window {
     return this.#entries.get(slot);
   }
 
-  /** Takes the place of what the slot held. */
+  /** Stores an entry, replacing any earlier entry of its slot. */
   put(entry: Entry): void {
     assert(entry.slot >= this.#first, 'WindowOrder: no entry is put below the window');
     const before = this.#entries.get(entry.slot);
@@ -64,14 +65,16 @@ export class Window {
     }
   }
 
-  /** Everything up to `slot` is known without its entry: the window begins behind it. */
+  /** Moves the start of the window past `slot`, because a snapshot covers everything up to it. */
   skipTo(slot: Slot): void {
     while (this.#first <= slot && this.#entries.size > 0) this.#dropFirst();
     this.#first = Math.max(this.#first, slot + 1);
     this.#last = Math.max(this.#last, slot);
   }
 
-  /** Forgets the entries up to `unneeded` and the oldest over the budget, never one above `applied`. */
+  /**
+   * Drops the entries up to `unneeded`, and the oldest ones over the budget, but never one above `applied`.
+   */
   trim(applied: Slot, unneeded: Slot = 0): void {
     while (
       this.#first <= applied &&

@@ -1,4 +1,7 @@
-/** What a replica tells its clients unasked: messages, keyspace notifications and invalidations. All Redis ports share it. */
+/**
+ * Delivers everything that a replica pushes to its clients: pub/sub messages, keyspace notifications and
+ * invalidations. All Redis ports share one broker.
+ */
 import { SUBSCRIPTION_KINDS, type SubscriptionKind } from '../codec/pubsub-message.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Effect } from '../kv/keyspace/effects.ts';
@@ -15,9 +18,12 @@ import { TrackingTable } from './tracking-table.ts';
 
 /** The log, as a source of messages. */
 export interface MessageLog {
-  /** The replica has not caught up since its start: an earlier process may have delivered what is applied now. */
+  /**
+   * True until the replica has caught up after startup. An earlier process may already have delivered the
+   * messages of the slots that are being applied.
+   */
   isReplaying(): boolean;
-  /** A subscriber has got a message of the present slot. */
+  /** Called when a subscriber has received a message from the current slot. */
   delivered(): void;
 }
 
@@ -26,7 +32,7 @@ export class Broker {
   readonly exchange: SubscriptionExchange;
   readonly redirects: Redirects;
   readonly tracking = new TrackingTable(() => this.#review());
-  /** Since the start; `observe/message-metrics.ts` says what they mean. */
+  /** Totals since startup. `observe/message-metrics.ts` describes them. */
   readonly counts = { messages: 0, deliveries: 0, unconfirmed: 0 };
   readonly #log: MessageLog;
   #store: Store;
@@ -41,7 +47,7 @@ export class Broker {
     store.effects.listener = this.#takeEffects;
   }
 
-  /** A snapshot has replaced the store: the slots before it are never applied here. */
+  /** Called when a snapshot has replaced the store. The slots that it covers are never applied here. */
   attach(store: Store): void {
     this.#store = store;
     store.effects.listener = this.#takeEffects;
@@ -50,12 +56,12 @@ export class Broker {
     this.missedMessages();
   }
 
-  /** Of the command that is being answered. */
+  /** The effects of the command that is being answered. */
   get effects(): readonly Effect[] {
     return this.#store.effects.gathered;
   }
 
-  /** While it is, `effects` holds the commands that a script has called. */
+  /** While a client runs MONITOR, `effects` includes the commands that a script has called. */
   setMonitored(isMonitored: boolean): void {
     this.#isMonitored = isMonitored;
     this.#review();
@@ -73,7 +79,7 @@ export class Broker {
     this.#review();
   }
 
-  /** True if a client of this replica has got it. */
+  /** Returns true if a client of this replica has received the message. */
   deliver(message: ChannelMessage): boolean {
     const deliveries = this.subscriptions.deliver(message);
     this.counts.messages += 1;
@@ -90,7 +96,9 @@ export class Broker {
     this.redirects.linkDown();
   }
 
-  /** Of keyspace notifications; none while no client of this replica could get one. */
+  /**
+   * The enabled classes of keyspace notifications. Empty while no client of this replica could receive one.
+   */
   get #eventClasses(): string {
     const { channel, pattern } = this.subscriptions.localCounts;
     return channel + pattern === 0 ? '' : eventClassesOf(this.#store.definitions);

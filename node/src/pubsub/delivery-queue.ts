@@ -1,14 +1,15 @@
 /**
- * Batches of messages wait here until the log is applied up to their place: behind their slot, or behind the first batch of a later leadership
- * if that comes sooner. This place is the same on all replicas. A batch that can't have it any more is dropped (MessagesInOneOrder), as is one
- * that comes twice (MessagesAtMostOnce).
+ * Holds batches of messages until the log is applied up to their position: after their slot, or after the
+ * first batch of a later leadership if that comes sooner. This position is the same on all replicas. A batch
+ * that arrives too late for its position is dropped (MessagesInOneOrder), and so is a duplicate
+ * (MessagesAtMostOnce).
  */
 import { listBytes, type Published } from '../codec/pubsub-message.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, type Slot } from '../paxos/ballot.ts';
 import { FRAME_LIST_BYTES, WAITING_MESSAGES_BYTES_MAX } from './limits.ts';
 import type { Peers } from './peers.ts';
 
-/** How far the log is applied, and the newest leadership that has opened in it. */
+/** The applied slot, and the ballot of the newest leadership that has begun in the log. */
 export interface LogPosition {
   readonly applied: Slot;
   readonly epoch: Ballot;
@@ -16,7 +17,7 @@ export interface LogPosition {
 
 export interface Recipient {
   deliver(batch: Published): void;
-  /** Some messages will never be delivered here. */
+  /** Called when some messages will never be delivered on this replica. */
   missed(): void;
 }
 
@@ -61,7 +62,7 @@ export class DeliveryQueue {
     return true;
   }
 
-  /** The slot that is being applied has given a subscriber a message. */
+  /** Called when the slot that is being applied has delivered a message to a subscriber. */
   noteMessageFromLog(): void {
     this.#lastFromLog = { applied: this.#log.applied, epoch: this.#log.epoch };
   }

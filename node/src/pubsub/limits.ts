@@ -1,24 +1,33 @@
-/** The limits of messages between clients and of client-side caching. */
+/** The limits of pub/sub and of client-side caching. */
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
-/** A frame takes no further element beyond this size: heartbeats of the leader share its connection. */
+/** A frame takes no more elements beyond this size, because the leader's heartbeats share its connection. */
 export const FRAME_LIST_BYTES = 256 * KIB;
-/** A frame without an answer is sent again after this time, as those of consensus are. */
+/** An unacknowledged frame is resent after this time, like the frames of consensus. */
 export const REPEAT_MS = 300;
-/** A peer that confirms nothing for so long holds up neither `SUBSCRIBE` nor `PUBLISH` any longer. */
+/** A peer that acknowledges nothing for this long no longer delays `SUBSCRIBE` or `PUBLISH`. */
 export const SLOW_PEER_MS = 1_000;
-/** The leader sends a peer so much ahead of its confirmations; then publishers wait. */
+/** The unacknowledged bytes that the leader may have in flight to a peer. Beyond this, publishers wait. */
 export const UNCONFIRMED_BYTES_MAX = 4 * MIB;
-/** Messages that wait in a replica for the leader, and those that wait for their slot. */
+/**
+ * The limit for the messages that wait in a replica for the leader, and for those that wait for their slot.
+ */
 export const WAITING_MESSAGES_BYTES_MAX = 64 * MIB;
-/** Pushes that a client has not read: Redis's hard limit for subscribers. Twice the largest message. */
+/**
+ * The limit for a client's unread pushes. It is Redis's hard limit for subscribers, and twice the largest
+ * message.
+ */
 export const UNREAD_PUSHES_BYTES_MAX = 32 * MIB;
-/** What a subscription or a tracked key takes in memory beside its name, about. */
+/** The approximate memory overhead of a subscription or a tracked key, excluding its name. */
 export const ENTRY_BYTES = 256;
-/** The keys that a replica tracks for all its clients; beyond it the oldest are invalidated. */
+/**
+ * The memory for the keys that a replica tracks for all its clients. Beyond it, the oldest are invalidated.
+ */
 export const TRACKED_BYTES_MAX = 64 * MIB;
-/** Prefixes of one client with `BCAST`: each is compared with all others. */
+/** The number of `BCAST` prefixes of one client. Each prefix is compared with all the others. */
 export const PREFIXES_MAX = 1_024;
-/** A replica that has not been up to date for so long empties its clients' caches. Longer than most elections. */
+/**
+ * A replica that has been stale for this long invalidates its clients' caches. Most elections take less time.
+ */
 export const CUT_OFF_MS = 1_500;

@@ -1,11 +1,14 @@
-/** The other replicas, as far as messages between clients need them. */
+/** The interface through which pub/sub reaches the other replicas. */
 import type { PubSubMessage } from '../codec/pubsub-message.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 
 export interface Peers {
-  /** False when the frame has certainly not left: the link is down or full, or a member runs an older release. */
+  /**
+   * Returns false if the frame was definitely not sent, because the link is down or full, or a member runs an
+   * older release.
+   */
   send(peer: ReplicaId, message: PubSubMessage): boolean;
-  /** Monotonic. */
+  /** Returns the monotonic time. */
   nowMs(): number;
   /** Asks for a turn of the replica's loop. */
   wake(): void;

@@ -1,6 +1,7 @@
 /**
- * `CLIENT TRACKING … REDIRECT` to a client of another replica: behind a load balancer the two connections of a program seldom reach the same one.
- * Whenever an invalidation may have been lost between replicas, the client is told that every key has changed.
+ * Implements `CLIENT TRACKING … REDIRECT` to a client of another replica. Behind a load balancer, the two
+ * connections of a program rarely reach the same replica. Whenever an invalidation may have been lost between
+ * replicas, all of the client's keys are invalidated.
  */
 import { ELEMENT_BYTES } from '../codec/pubsub-message.ts';
 import { FRAME_LIST_BYTES } from './limits.ts';
@@ -24,7 +25,7 @@ export class Redirects {
     return this.#subscriptions.count('redirect', String(client)) > 0;
   }
 
-  /** No keys stand for every key. False if the client can't be reached. */
+  /** An empty `keys` invalidates every key. Returns false if the client cannot be reached. */
   send(client: number, keys: readonly string[]): boolean {
     const peer = this.#exchange.peerWith('redirect', String(client));
     if (peer === undefined) {

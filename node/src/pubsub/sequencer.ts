@@ -1,13 +1,14 @@
 /**
- * The leader gives each batch of messages its place, behind the last slot that it has proposed, and sends it to all replicas. The batch travels
- * ahead of the next slot on each link, so a replica has it before it can apply that slot. One sequencer serves one ballot.
+ * Orders pub/sub messages at the leader. Each batch is positioned after the last proposed slot and sent to
+ * all replicas. The batch precedes the next slot on each link, so a replica has it before it can apply that
+ * slot. One sequencer serves one ballot.
  */
 import { listBytes, type MessageBatch, type Published } from '../codec/pubsub-message.ts';
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import { SLOW_PEER_MS, UNCONFIRMED_BYTES_MAX } from './limits.ts';
 import type { Peers } from './peers.ts';
 
-/** Offsets: how far a replica has been sent messages, and has confirmed them. */
+/** The offsets up to which a replica has been sent messages and has acknowledged them. */
 interface Progress {
   sent: number;
   sentAtMs: number;
@@ -17,9 +18,9 @@ interface Progress {
 export class Sequencer {
   readonly ballot: Ballot;
   readonly #peers: Peers;
-  /** This replica is among them. */
+  /** This map includes the leader itself. */
   readonly #replicas = new Map<ReplicaId, Progress>();
-  /** By process: the last batch that was passed on. A batch may come twice. */
+  /** The number of the last batch that was broadcast, by process. It filters out duplicates. */
   readonly #numbers = new Map<number, number>();
   readonly #waiting = new Map<ReplicaId, MessageBatch>();
   #offset = 0;
@@ -61,8 +62,8 @@ export class Sequencer {
     if (progress.sent < this.#offset && hasRoom(progress)) this.linkUp(id);
   }
 
-  /** `slot` is the last one proposed. */
-  passOn(slot: Slot): void {
+  /** Broadcasts the waiting batches. `slot` is the last proposed slot. */
+  broadcast(slot: Slot): void {
     if (this.#waiting.size === 0) return;
     const nowMs = this.#peers.nowMs();
     for (const [from, batch] of this.#waiting) {
@@ -76,13 +77,13 @@ export class Sequencer {
         if (!hasRoom(progress)) continue;
         progress.sent = this.#offset;
         progress.sentAtMs = nowMs;
-        // What has not left is never confirmed.
+        // A frame that was not sent will never be acknowledged, so it must not count as in flight.
         if (!this.#peers.send(id, published)) progress.confirmed = this.#offset;
       }
     }
   }
 
-  /** The leadership has ended: what waits may go to the next leader. */
+  /** Declines the waiting batches when the leadership ends, so that they can be sent to the next leader. */
   decline(): void {
     if (this.#waiting.size === 0) return;
     for (const [from, { process, number }] of this.#waiting)

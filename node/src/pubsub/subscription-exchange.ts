@@ -1,6 +1,7 @@
 /**
- * Each replica tells every peer how many of its clients have which subscription, so that any replica can count for the whole cluster. One frame
- * at a time is under way to a peer, with what has changed. What a peer has reported ends with its link, and a new link begins with everything.
+ * Exchanges subscriber counts between replicas, so that any replica can count for the whole cluster. One
+ * frame at a time is in flight to a peer, and it carries only the counts that have changed. A peer's counts
+ * are dropped when its link goes down, and a new link starts with a full report.
  */
 import {
   ELEMENT_BYTES,
@@ -16,18 +17,18 @@ import type { Subscriptions } from './subscriptions.ts';
 interface Report {
   readonly number: number;
   readonly counts: readonly SubscriberCount[];
-  /** With it the peer knows of all changes up to this one. */
+  /** Once the peer has this report, it knows of all changes up to this number. */
   readonly through: number;
   readonly madeAtMs: number;
   sentAtMs: number;
 }
 
 class Peer {
-  /** Both by `idOf`. */
+  /** Both maps are keyed by `idOf`. */
   readonly unreported = new Map<string, SubscriberCount>();
-  readonly heard = new Map<string, SubscriberCount>();
-  heardNumber = 0;
-  underWay: Report | undefined;
+  readonly received = new Map<string, SubscriberCount>();
+  receivedNumber = 0;
+  inFlight: Report | undefined;
   confirmed = 0;
 }
 
@@ -57,13 +58,13 @@ export class SubscriptionExchange {
   }
 
   linkDown(id: ReplicaId): void {
-    for (const { kind, name, count } of this.#peers.get(id)?.heard.values() ?? []) {
+    for (const { kind, name, count } of this.#peers.get(id)?.received.values() ?? []) {
       this.#subscriptions.changeRemote(kind, name, -count);
     }
     this.#peers.delete(id);
   }
 
-  /** A client of this replica has subscribed or unsubscribed. */
+  /** Called when a client of this replica has subscribed or unsubscribed. */
   changed(kind: SubscriptionKind, name: string): void {
     this.#changes += 1;
     for (const peer of this.#peers.values()) this.#note(peer, kind, name);
@@ -79,7 +80,7 @@ export class SubscriptionExchange {
 
   /** A peer that has a client with this subscription. */
   peerWith(kind: SubscriptionKind, name: string): ReplicaId | undefined {
-    for (const [id, { heard }] of this.#peers) if (heard.has(idOf(kind, name))) return id;
+    for (const [id, { received }] of this.#peers) if (received.has(idOf(kind, name))) return id;
     return undefined;
   }
 
@@ -87,31 +88,35 @@ export class SubscriptionExchange {
     const peer = this.#peers.get(id);
     if (peer === undefined) return;
     this.#links.send(id, { kind: 'subscriptionsAck', number });
-    if (number <= peer.heardNumber) return;
-    peer.heardNumber = number;
+    if (number <= peer.receivedNumber) return;
+    peer.receivedNumber = number;
     for (const each of counts) {
       const key = idOf(each.kind, each.name);
-      this.#subscriptions.changeRemote(each.kind, each.name, each.count - (peer.heard.get(key)?.count ?? 0));
-      if (each.count === 0) peer.heard.delete(key);
-      else peer.heard.set(key, each);
+      this.#subscriptions.changeRemote(
+        each.kind,
+        each.name,
+        each.count - (peer.received.get(key)?.count ?? 0),
+      );
+      if (each.count === 0) peer.received.delete(key);
+      else peer.received.set(key, each);
     }
   }
 
   confirm(id: ReplicaId, number: number): void {
     const peer = this.#peers.get(id);
-    if (peer?.underWay?.number !== number) return;
-    peer.confirmed = peer.underWay.through;
-    peer.underWay = undefined;
+    if (peer?.inFlight?.number !== number) return;
+    peer.confirmed = peer.inFlight.through;
+    peer.inFlight = undefined;
   }
 
-  /** In each turn. */
+  /** Call this in each turn of the replica's loop. */
   work(): void {
     if (!this.#isDue) return;
     const nowMs = this.#links.nowMs();
     this.#isDue = false;
     for (const [id, peer] of this.#peers) {
-      if (peer.unreported.size > 0) peer.underWay ??= this.#nextReport(peer, nowMs);
-      const report = peer.underWay;
+      if (peer.unreported.size > 0) peer.inFlight ??= this.#nextReport(peer, nowMs);
+      const report = peer.inFlight;
       if (report === undefined) continue;
       this.#isDue = true;
       if (nowMs - report.sentAtMs < REPEAT_MS) continue;
@@ -130,9 +135,9 @@ export class SubscriptionExchange {
   }
 
   #isKnown(change: number, nowMs: number): boolean {
-    return this.#peers.values().every(({ confirmed, underWay, unreported }) => {
+    return this.#peers.values().every(({ confirmed, inFlight, unreported }) => {
       if (confirmed >= change) return true;
-      return underWay === undefined ? unreported.size === 0 : nowMs - underWay.madeAtMs >= SLOW_PEER_MS;
+      return inFlight === undefined ? unreported.size === 0 : nowMs - inFlight.madeAtMs >= SLOW_PEER_MS;
     });
   }
 

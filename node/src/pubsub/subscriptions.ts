@@ -1,16 +1,16 @@
-/** Who has subscribed to what: the clients of this replica, and how many clients of each peer. */
+/** Tracks the subscriptions of this replica's clients, and the subscriber counts of its peers. */
 import type { SubscriptionKind } from '../codec/pubsub-message.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import { Glob } from '../redis/glob.ts';
 import { MATCH_STEPS_MAX } from '../kv/limits.ts';
 
-/** Called in the middle of the replica's work: it must not call the replica. */
+/** These methods are called from within the replica, and must not re-enter it. */
 export interface Subscriber {
   /** `pattern` is the one that has matched, if any. */
   receive(message: ChannelMessage, pattern: string | undefined): void;
-  /** Client-side caching: these keys have changed; null stands for every key. */
+  /** Invalidates keys for client-side caching. Null means all keys. */
   invalidate(keys: readonly string[] | null): void;
-  /** This replica has missed messages. */
+  /** Called when this replica has missed messages. */
   missedMessages(): void;
 }
 
@@ -33,13 +33,13 @@ export class Subscriptions {
     redirect: new Map(),
   };
 
-  /** The subscriber does not have this subscription yet. */
+  /** The subscriber must not have this subscription yet. */
   add(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
     (this.#topic(kind, name).local ??= new Set()).add(subscriber);
     this.localCounts[kind] += 1;
   }
 
-  /** The subscriber has this subscription. */
+  /** The subscriber must have this subscription. */
   remove(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
     this.#topic(kind, name).local?.delete(subscriber);
     this.localCounts[kind] -= 1;
@@ -61,7 +61,7 @@ export class Subscriptions {
     return new Set(topics.flatMap(({ local }) => Array.from(local ?? NONE)));
   }
 
-  /** Those with a subscriber anywhere in the cluster. */
+  /** Returns the names that have a subscriber anywhere in the cluster. */
   names(kind: SubscriptionKind): string[] {
     return [...this.#topics[kind].keys()];
   }
@@ -75,7 +75,7 @@ export class Subscriptions {
     return countOf(this.#topics[kind].get(name));
   }
 
-  /** What `PUBLISH` replies: subscriptions in the whole cluster that the message matches. */
+  /** Returns the reply of `PUBLISH`, which is the number of matching subscriptions in the whole cluster. */
   receivers({ isSharded, channel }: ChannelMessage): number {
     if (isSharded) return this.count('shard', channel);
     let count = this.count('channel', channel);
@@ -85,7 +85,7 @@ export class Subscriptions {
     return count;
   }
 
-  /** Gives a message to this replica's subscribers; returns to how many. */
+  /** Delivers a message to this replica's subscribers, and returns the number of deliveries. */
   deliver(message: ChannelMessage): number {
     const direct = this.local(message.isSharded ? 'shard' : 'channel', message.channel);
     let count = direct.size;
@@ -117,7 +117,7 @@ function countOf(topic: Topic | undefined): number {
   return topic === undefined ? 0 : topic.remote + (topic.local?.size ?? 0);
 }
 
-/** A comparison that takes too many steps is no match. */
+/** A comparison that exceeds the step limit counts as a mismatch. */
 export function matches(glob: Glob, channel: string): boolean {
   glob.stepsMax = glob.steps + MATCH_STEPS_MAX;
   return glob.matches(channel) && !glob.isSpent;

@@ -1,12 +1,13 @@
 /**
- * Which client of this replica may have which key in its cache. A key enters in the same call that answers its read, and leaves with an
- * invalidation: when it changes, when the table is full, or when this replica can't tell any more whether it has changed.
+ * Tracks which keys each client of this replica may have cached. A key is added in the same call that answers
+ * its read. It is removed with an invalidation when it changes, when the table is full, or when this replica
+ * can no longer tell whether it has changed.
  */
 import type { Effect } from '../kv/keyspace/effects.ts';
 import { CUT_OFF_MS, ENTRY_BYTES, TRACKED_BYTES_MAX } from './limits.ts';
 
 export interface Cache {
-  /** Null stands for every key. */
+  /** Null means all keys. */
   invalidate(keys: readonly string[] | null): void;
 }
 
@@ -16,11 +17,14 @@ interface Interest {
 }
 
 export class TrackingTable {
-  /** `NOLOOP`: this client is not told of the changes of the present command, which is its own. */
+  /**
+   * The client that sent the current command, if it uses `NOLOOP`. It is not notified of that command's
+   * changes.
+   */
   author: Cache | undefined;
-  /** Since the start, counted for each client. */
+  /** The number of invalidations since startup, counted once for each client. */
   invalidations = 0;
-  /** A lower one takes effect at the end of the command that has set it. */
+  /** A lower limit takes effect at the end of the command that sets it. */
   keysMax = Number.POSITIVE_INFINITY;
   readonly #interests = new Map<Cache, Interest>();
   /** The oldest first. */
@@ -52,12 +56,15 @@ export class TrackingTable {
     return this.#byPrefix.size;
   }
 
-  /** Whatever a client reads now may be out of date, and no invalidation would come. */
+  /** True while anything that a client reads may be stale without an invalidation following. */
   get isCutOff(): boolean {
     return this.#isCutOff;
   }
 
-  /** Begins to track for a client, or adds prefixes: it is told of every key with one of them. */
+  /**
+   * Starts tracking for a client, or adds prefixes. The client is notified of every key with one of its
+   * prefixes.
+   */
   open(cache: Cache, prefixes: readonly string[]): void {
     const interest = this.#interests.get(cache) ?? { keys: new Set<string>(), prefixes: [] };
     this.#interests.set(cache, interest);
@@ -77,7 +84,7 @@ export class TrackingTable {
     return this.#interests.get(cache)?.prefixes ?? [];
   }
 
-  /** The client has got the present value of the key. */
+  /** Records that the client has read the current value of the key. */
   remember(cache: Cache, key: string): void {
     const keys = this.#interests.get(cache)?.keys;
     if (keys === undefined || keys.has(key)) return;
@@ -90,7 +97,8 @@ export class TrackingTable {
 
   #evict(): void {
     if (this.#fits(1)) return;
-    // Many at once: finding the first entry of a map takes as long as there are deleted ones before it.
+    // Evict many keys at once, because finding the first entry of a map has to skip all deleted entries
+    // before it.
     for (const oldest of this.#byKey.keys()) {
       if (this.#fits(0.99)) break;
       this.#invalidateKey(oldest, undefined);
@@ -101,7 +109,7 @@ export class TrackingTable {
     return this.#bytes <= TRACKED_BYTES_MAX * share && this.keys <= Math.ceil(this.keysMax * share);
   }
 
-  /** Of one command of the log. */
+  /** Invalidates the keys that one command of the log has changed. */
   takeEffects(effects: readonly Effect[]): void {
     const { author } = this;
     this.author = undefined;
@@ -117,7 +125,7 @@ export class TrackingTable {
     for (const [prefix, caches] of this.#byPrefix) {
       const keys = [...changed].filter((key) => key.startsWith(prefix));
       if (keys.length === 0) continue;
-      for (const cache of caches) if (cache !== author) this.#tell(cache, keys);
+      for (const cache of caches) if (cache !== author) this.#notify(cache, keys);
     }
   }
 
@@ -127,11 +135,11 @@ export class TrackingTable {
     this.#items = 0;
     for (const [cache, { keys }] of this.#interests) {
       keys.clear();
-      this.#tell(cache, null);
+      this.#notify(cache, null);
     }
   }
 
-  /** With each tick: how long ago this replica was last known to be up to date. */
+  /** Called on each tick with the time since this replica was last known to be up to date. */
   noteStaleness(ageMs: number): void {
     const wasCutOff = this.#isCutOff;
     this.#isCutOff = ageMs > CUT_OFF_MS;
@@ -143,7 +151,7 @@ export class TrackingTable {
     for (const cache of this.#byKey.get(key) ?? []) {
       if (cache === author) continue;
       this.#forget(cache, key);
-      this.#tell(cache, [key]);
+      this.#notify(cache, [key]);
     }
   }
 
@@ -154,7 +162,7 @@ export class TrackingTable {
     this.#items -= 1;
   }
 
-  #tell(cache: Cache, keys: readonly string[] | null): void {
+  #notify(cache: Cache, keys: readonly string[] | null): void {
     this.invalidations += 1;
     cache.invalidate(keys);
   }

@@ -1,32 +1,37 @@
-/** One change of one key, as the history keeps it. It is shared by all who get it, and does not change once the hub has made it. */
+/**
+ * One change of one key. All watches that receive it share the object, which is immutable once the hub has
+ * built it.
+ */
 
 import type { ValueType } from '../kv/heap/value-type.ts';
 
-/** `clear`: every key was deleted at once. It has no key, and concerns every watch. */
+/** `clear` means that all keys were deleted at once. It has no key, and matches every watch. */
 export type ChangeKind = 'put' | 'delete' | 'expire' | 'clear';
 
-/** The object, its place in the history, the headers of its strings. */
+/** The memory overhead of an event: the object, its slot in the history, and the headers of its strings. */
 const EVENT_BYTES = 160;
 
 export class ChangeEvent {
   readonly kind: ChangeKind;
   /** Latin1, one byte per character, as in the store. */
   readonly key: string;
-  /** After a put; empty otherwise, and for a collection. */
+  /** The new value after a put. It is empty for other changes and for collections. */
   readonly value: string;
   /** What the key held before; undefined when it was absent or held a collection, and for a clear. */
   readonly previous: string | undefined;
   /** Shared by all changes of one transaction. */
   readonly revision: number;
-  /** Of the key. After a put; 0 otherwise. */
+  /** The revision at which the key was created. It is 0 unless the change is a put. */
   readonly createRevision: number;
-  /** Changes of the key since its creation, which counts as the first. After a put; 0 otherwise. */
+  /**
+   * The number of changes to the key, counting its creation as the first. It is 0 unless the change is a put.
+   */
   readonly version: number;
   /** Milliseconds since 1970, 0 for none. */
   readonly expiresAtMs: number;
-  /** Of the value: after a put what it is now, else what it was. */
+  /** The type of the new value after a put, and of the old value otherwise. */
   readonly valueType: ValueType;
-  /** Several watches get it: a server may keep what it has made of it for the next one. */
+  /** True if several watches receive the event, so that a server may cache its encoding. */
   isShared = false;
 
   constructor(
@@ -51,7 +56,7 @@ export class ChangeEvent {
     this.valueType = valueType;
   }
 
-  /** About how much memory it keeps from being freed. */
+  /** The approximate memory that the event retains. */
   get bytes(): number {
     return EVENT_BYTES + this.key.length + this.value.length + (this.previous?.length ?? 0);
   }

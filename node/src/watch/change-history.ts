@@ -1,36 +1,40 @@
 /**
- * The last changes, so that a watch can begin in the past. It is not part of the replicated state: it begins where this replica
- * began to listen, and the oldest changes go when it grows over its limits.
+ * Keeps the most recent changes, so that a watch can start in the past. The history is not part of the
+ * replicated state. It begins where this replica began to listen, and drops its oldest changes when it
+ * exceeds its limits.
  *
- *     … compacted │ first ……………………………………………… end       positions count up for ever
- *       ┌─ chunk ─┬─ chunk ─┬─ chunk ─┬─ chunk ─┐   each: texts and numbers of its events
+ *     … compacted │ first ……………………………………………… end       positions only increase
+ *       ┌─ chunk ─┬─ chunk ─┬─ chunk ─┬─ chunk ─┐   each holds the fields of its events
  *
- * The oldest chunk goes as a whole, and what is left of a revision that began in it is not shown any more: the changes of a
- * transaction go together.
+ * The oldest chunk is dropped as a whole. The rest of a revision that began in it is hidden as well, so that
+ * the changes of a transaction disappear together.
  */
 import assert from 'node:assert/strict';
 import type { ValueType } from '../kv/heap/value-type.ts';
 import type { ChangeEvent, ChangeKind } from './change-event.ts';
 import { EVENT_BYTES, HistoryChunk } from './history-chunk.ts';
 
-/** A chunk is full at this share of the limits, so that no more than this goes at a time. */
+/** Each chunk holds this fraction of the limits, which bounds how much is dropped at a time. */
 const CHUNKS = 64;
 
 export class ChangeHistory {
   readonly #eventsMax: number;
   readonly #bytesMax: number;
   readonly #revisionBytesMax: number;
-  /** Oldest first; each has events. */
+  /** The chunks, oldest first. None is empty. */
   #chunks: HistoryChunk[] = [];
   #first = 0;
   #end = 0;
   #bytes = 0;
   #compactedThrough = 0;
-  /** The newest revision, and what its events take. */
+  /** The newest revision, and the size of its events. */
   #revision = 0;
   #revisionBytes = 0;
 
-  /** The newest revision is kept as a whole even where it passes `bytesMax`, but only while it takes no more than `revisionBytesMax`. */
+  /**
+   * The newest revision is kept whole even if it exceeds `bytesMax`, provided that it fits in
+   * `revisionBytesMax`.
+   */
   constructor(eventsMax: number, bytesMax: number, revisionBytesMax: number) {
     this.#eventsMax = eventsMax;
     this.#bytesMax = bytesMax;
@@ -51,28 +55,28 @@ export class ChangeHistory {
     return this.#end - this.#first;
   }
 
-  /** Of its events, texts and all. */
+  /** The size of all events, including their keys and values. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Of this revision and those before it nothing is known here, or not everything. */
+  /** The history is missing or incomplete for this revision and all earlier ones. */
   get compactedThrough(): number {
     return this.#compactedThrough;
   }
 
-  /** Nothing up to that revision is known from now on: the state was not made here, change by change. */
+  /** Discards the history through `revision`, because its individual changes are not known here. */
   reset(revision: number): void {
     this.#bytes = 0;
-    // Positions go on: one that was kept must not come to mean another event.
+    // Positions keep increasing, so that a saved position never refers to a different event.
     this.#first = this.#end;
     this.#chunks = [];
     this.#compactedThrough = revision;
   }
 
   /**
-   * The arguments are those of a `ChangeEvent`. Of a revision that takes too much nothing is kept, and nothing of those before it:
-   * `compactedThrough` tells.
+   * The arguments are those of a `ChangeEvent`. If a revision is too large, it is discarded together with all
+   * earlier ones, and `compactedThrough` advances.
    */
   add(
     kind: ChangeKind,
@@ -93,7 +97,7 @@ export class ChangeHistory {
     this.#end += 1;
   }
 
-  /** The event at a position from `first` to `end`, without the latter. */
+  /** Returns the event at a position from `first` inclusive to `end` exclusive. */
   at(position: number): ChangeEvent {
     return this.#chunkOf(position).at(position);
   }
@@ -102,7 +106,7 @@ export class ChangeHistory {
     return this.#chunkOf(position).revisionAt(position);
   }
 
-  /** Without the rest of the event. Undefined for a clear, which has none. */
+  /** Returns only the key of an event, or undefined for a clear. */
   keyAt(position: number): string | undefined {
     return this.#chunkOf(position).keyAt(position);
   }
@@ -134,7 +138,7 @@ export class ChangeHistory {
     return this.#chunks[low] as HistoryChunk;
   }
 
-  /** False when this revision takes too much; then everything up to it is forgotten. */
+  /** Returns false if this revision is too large. The history is then discarded up to and including it. */
   #mayKeep(revision: number, textBytes: number): boolean {
     if (revision <= this.#compactedThrough) return false;
     if (revision !== this.#revision) {
@@ -147,7 +151,7 @@ export class ChangeHistory {
     return false;
   }
 
-  /** Where the next event goes. */
+  /** Returns the chunk for the next event. */
   #chunkFor(revision: number): HistoryChunk {
     const last = this.#chunks.at(-1);
     if (last !== undefined && !last.isFull) return last;
@@ -159,14 +163,17 @@ export class ChangeHistory {
     return chunk;
   }
 
-  /** Drops what is over the limits once another event is there. Returns a chunk that is free now, if any. */
+  /**
+   * Drops chunks until one more event fits within the limits. Returns a freed chunk for reuse, if there is
+   * one.
+   */
   #dropOldest(revision: number): HistoryChunk | undefined {
     let free: HistoryChunk | undefined;
     while (this.size + 1 > this.#eventsMax || this.#bytes >= this.#bytesMax) {
       const oldest = this.#chunks[0];
       if (oldest === undefined) break;
       const dropped = oldest.revisionAt(oldest.first + oldest.count - 1);
-      // The newest revision stays whole: its watchers have yet to get it.
+      // The newest revision is kept whole, because its watchers have not received it yet.
       if (dropped >= revision) break;
       free = this.#chunks.shift();
       this.#bytes -= oldest.bytes;

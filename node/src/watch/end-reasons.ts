@@ -1,4 +1,4 @@
-/** Why a watch ends, in words that say what to do next. */
+/** The reasons why a watch ends, each with a message that says what to do next. */
 import type { WatchEnd } from './watch.ts';
 
 export function compacted(resumeFrom: number): WatchEnd {
@@ -8,8 +8,8 @@ export function compacted(resumeFrom: number): WatchEnd {
   return { code: 'compacted', detail, resumeFrom };
 }
 
-/** `revision`: everything that was ever chosen is at it or below. */
-export function neverMade(from: number, revision: number): WatchEnd {
+/** `revision` is the cluster's current revision, which covers everything that has been chosen. */
+export function futureRevision(from: number, revision: number): WatchEnd {
   const detail =
     `this cluster is at revision ${revision}, and ${from} is beyond the next: it was given by another cluster, or before a restore. ` +
     `Read what you need, and watch from the revision after that of the reading`;
@@ -26,7 +26,10 @@ export function closing(resumeFrom: number): WatchEnd {
   return { code: 'closing', detail, resumeFrom };
 }
 
-/** Of a connection, with all that it watches: the hub itself knows no passwords. */
+/**
+ * The reason for ending all watches of a connection. It is not a `WatchEnd`, since the hub knows no
+ * passwords.
+ */
 export interface Revoked {
   readonly code: 'unauthorized';
   readonly detail: string;

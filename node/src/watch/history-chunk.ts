@@ -1,19 +1,23 @@
 /**
- * Consecutive events of the history, in memory outside of the JavaScript heap that is used again and again. As strings they would all live
- * for seconds and then die, so the garbage collector would copy each of them twice, and keep several times their size.
+ * Stores consecutive events of the history in reusable memory outside of the JavaScript heap. As strings they
+ * would each live for seconds, so the garbage collector would copy them twice and retain several times their
+ * size.
  */
 import { VALUE_TYPES, type ValueType } from '../kv/heap/value-type.ts';
 import { ChangeEvent, type ChangeKind } from './change-event.ts';
 
 const KINDS: readonly ChangeKind[] = ['put', 'delete', 'expire', 'clear'];
 
-/** The numbers of an event. */
+/** The indexes of an event's numeric fields. */
 const REVISION = 0;
 const CREATE_REVISION = 1;
 const VERSION = 2;
 const EXPIRES_AT = 3;
 const KIND_AND_TYPE = 4;
-/** Where its key, its value and the previous value begin, and where that ends: `ABSENT` when there was none. */
+/**
+ * The offsets at which the key, the value and the previous value begin, and at which the previous value ends.
+ * The end is `ABSENT` if there was no previous value.
+ */
 const KEY_START = 5;
 const VALUE_START = 6;
 const PREVIOUS_START = 7;
@@ -21,19 +25,19 @@ const PREVIOUS_END = 8;
 const NUMBERS = 9;
 const ABSENT = -1;
 
-/** What an event takes besides its texts. */
+/** The size of an event without its key and values. */
 export const EVENT_BYTES = NUMBERS * Float64Array.BYTES_PER_ELEMENT;
 
 export class HistoryChunk {
   /** Position of its first event. */
   first = 0;
   count = 0;
-  /** Of its events, texts and all. */
+  /** The size of the chunk's events, including their keys and values. */
   bytes = 0;
   readonly #numbers: Float64Array;
   readonly #texts: Buffer;
   #textsEnd = 0;
-  /** The last event, when its texts had no room. So the longest values are never copied. */
+  /** The last event, if its strings did not fit. This way the largest values are never copied. */
   #overflow: ChangeEvent | undefined;
 
   constructor(eventsMax: number, bytesMax: number) {
@@ -45,7 +49,7 @@ export class HistoryChunk {
     return this.count * NUMBERS === this.#numbers.length || this.bytes >= this.#texts.length;
   }
 
-  /** Forgets its events. */
+  /** Empties the chunk for reuse at `position`. */
   beginAt(position: number): void {
     this.first = position;
     this.count = 0;
@@ -117,7 +121,7 @@ export class HistoryChunk {
     return this.#number(position, REVISION);
   }
 
-  /** Undefined for a clear, which has none. */
+  /** Returns undefined for a clear, which has no key. */
   keyAt(position: number): string | undefined {
     const overflow = this.#overflowAt(position);
     if (overflow !== undefined) return overflow.key;

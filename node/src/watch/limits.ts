@@ -1,4 +1,4 @@
-/** Every bound of watching, with its reason. Sizes in bytes. */
+/** The limits of watches, each with its reason. Sizes are in bytes. */
 
 export interface WatchLimits {
   readonly historyEventsMax: number;
@@ -12,32 +12,47 @@ export interface WatchLimits {
 
 export const WATCH_LIMITS: WatchLimits = {
   /**
-   * Changes that one can resume from: about four seconds of the fastest writing, and any time of slow writing. A client that loses
-   * its replica finds another one within a second or two.
+   * The number of changes from which a watch can resume, which is about four seconds at the highest write
+   * rate. A client that loses its replica finds another one within a second or two.
    */
   historyEventsMax: 131_072,
-  /** The same for large values: a share of memory that a replica has to spare beside its data. */
+  /** The same limit in bytes, for large values. A replica can spare this much memory beside its data. */
   historyBytesMax: 64 * 1024 * 1024,
   /**
-   * Keys and values of one revision, before and after: 16 MiB that came in one request, and as much that was there before, fit twice.
-   * A revision that takes more is not told: its watches end as compacted.
+   * The keys and the old and new values of one revision. A 16 MiB request that overwrites 16 MiB fits twice.
+   * A larger revision is not delivered, and its watches end as compacted.
    */
   revisionBytesMax: 64 * 1024 * 1024,
-  /** Changes that wait for one slow watcher: a second of all that one replica can write, at a third of its speed. */
+  /**
+   * The changes that may wait for one slow watcher, which is one second at a third of the highest write rate.
+   */
   queueEventsMax: 10_000,
-  /** One of the longest values, so that one that is sent while another one comes does not end a watch. */
+  /**
+   * This holds one value of the maximum size, so that a watch survives one that arrives while another is
+   * being sent.
+   */
   queueBytesMax: 8 * 1024 * 1024,
-  /** For all slow watchers together, each counted by itself: most of it is held in the history anyway. */
+  /**
+   * The limit for all slow watchers together. An event counts once for each of them, although they share it.
+   */
   queuesBytesMax: 128 * 1024 * 1024,
-  /** Watches at one replica: each takes about a kilobyte, and an event of all of them a tenth of a second in pieces. */
+  /**
+   * The watches of one replica. Each takes about a kilobyte, and an event that matches all of them takes a
+   * tenth of a second, spread over several turns.
+   */
   watchesMax: 20_000,
 };
 
-/** Watches of one connection: enough for a cache of many parts, and a few milliseconds to set up again elsewhere. */
+/**
+ * The watches of one connection. This is enough for a cache with many parts, and takes only a few
+ * milliseconds to set up again on another replica.
+ */
 export const WATCHES_PER_CONNECTION_MAX = 1_024;
 
-/** Changes handed over in one turn of the event loop: a few milliseconds. The rest goes in the next turn. */
+/** The changes delivered in one turn of the event loop, which take a few milliseconds. */
 export const CHANGES_PER_TURN_MAX = 500;
 
-/** Events of the history looked at in one turn, for watches that catch up: about a millisecond. */
+/**
+ * The history events scanned in one turn for watches that are catching up, which take about a millisecond.
+ */
 export const SCANNED_PER_TURN_MAX = 20_000;

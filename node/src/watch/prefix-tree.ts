@@ -1,15 +1,16 @@
 /**
- * Finds who asked for a prefix of a key. A radix tree: each edge carries a piece of a prefix, so the cost of a look-up is the
- * length of what matches, however many prefixes there are and however different their lengths.
+ * A radix tree that finds the items registered for any prefix of a key. Each edge carries a part of a prefix,
+ * so the cost of a lookup depends only on the length of the match, not on the number or lengths of the
+ * prefixes.
  *
  *     '' ─ "user" ─┬─ "s/" {a}
  *                  └─ "-log/" {b, c}
  *
- * Its shape depends only on what is in it: what was added and removed again leaves nothing behind.
+ * The shape of the tree depends only on its contents, so adding and removing an item leaves nothing behind.
  */
 
 interface Node<Item> {
-  /** The piece that leads here from its parent. */
+  /** The label of the edge from the parent. */
   label: string;
   readonly items: Set<Item>;
   /** By the first character of their labels. */
@@ -37,7 +38,7 @@ export class PrefixTree<Item> {
     node.items.add(item);
   }
 
-  /** What was added with that prefix; does nothing when it is not there. */
+  /** Removes an item that was added with this prefix. Does nothing if it is absent. */
   remove(prefix: string, item: Item): void {
     let parent: Node<Item> | undefined;
     let node = this.#root;
@@ -51,7 +52,7 @@ export class PrefixTree<Item> {
     if (parent === undefined || node.items.size > 0) return;
     if (node.children.size === 0) parent.children.delete(node.label.charCodeAt(0));
     else joinOnlyChild(parent, node);
-    // It may have been a fork that has one branch left now. The root stays.
+    // The parent may have only one child left now, and is then merged with it. The root is never merged.
     if (parent !== this.#root && parent.items.size === 0 && parent.children.size === 1) {
       this.#joinAbove(prefix, parent);
     }
@@ -70,7 +71,7 @@ export class PrefixTree<Item> {
     }
   }
 
-  /** The number of nodes, the root among them; for tests of what is left behind. */
+  /** The number of nodes, including the root. Tests use it to check that removals leave nothing behind. */
   get nodes(): number {
     let count = 0;
     const open = [this.#root];
@@ -113,7 +114,7 @@ function split<Item>(parent: Node<Item>, child: Node<Item>, length: number): Nod
   return middle;
 }
 
-/** A node without items and with one child gives its place to that child. */
+/** Replaces a node that has no items and exactly one child with that child. */
 function joinOnlyChild<Item>(parent: Node<Item>, node: Node<Item>): void {
   if (node.children.size !== 1) return;
   const [child] = node.children.values();

@@ -1,20 +1,22 @@
-/** Who gets what watches report: one connection of a server, or a checker. */
+/** The receiver of a watch's events, such as a server connection or a checker. */
 import type { ChangeEvent } from './change-event.ts';
 import type { Watch, WatchEnd } from './watch.ts';
 
 export interface Subscriber {
   /**
-   * Whether it takes more. While it does not, changes wait in the hub, up to a limit; when it does again, it calls `hub.wake` for
-   * each of its watches.
+   * Whether the subscriber accepts more changes. While it does not, changes wait in the hub, up to a limit.
+   * When it becomes ready again, it calls `hub.wake` for each of its watches.
    */
   readonly isReady: boolean;
   /**
-   * All that one revision did to what this watch asked for, in order. Revisions of a watch only rise. Both arrays and events are
-   * the subscriber's to keep, and not to change.
+   * Delivers all events of one revision that match the watch, in order. The revisions of a watch only
+   * increase. The subscriber may keep the array and the events, but must not modify them.
    */
   change(watch: Watch, revision: number, events: readonly ChangeEvent[]): void;
-  /** Nothing more comes of this watch. */
+  /** Called when the watch has ended. No more events follow. */
   ended(watch: Watch, end: WatchEnd): void;
-  /** The end of a turn in which there was something: what was handed over may go out in one piece. */
+  /**
+   * Called at the end of a turn that delivered something, so that the subscriber can send it in one write.
+   */
   flush(): void;
 }

@@ -1,13 +1,18 @@
 /**
- * Tells watchers what changes. The store calls it with each change as it is applied; what is handed over to subscribers
- * goes in turns of its own, later, so that a transaction is always complete by then and watchers never delay a client's answer.
+ * Notifies watchers of changes. The store calls the hub with each change as it is applied. Delivery to
+ * subscribers happens in later turns, so that a transaction is always complete by then, and watchers never
+ * delay a client's reply.
  *
  *     store ──► history ─────────────────► watches that catch up ──► subscribers
  *          └──► index ──► queues ────────► live watches ───────────┘
  *
- * What it promises, in etcd's words. Ordered: revisions of a watch only rise. Unique: none comes twice. Reliable: none is left
- * out, or the watch ends and says so. Atomic: all that one revision did comes in one piece. Resumable: from any revision that
- * the history still has, here or at another replica. Bookmarkable: `sentThrough` says up to which revision all has been handed over.
+ * The guarantees, in etcd's terms:
+ * - Ordered: the revisions of a watch only increase.
+ * - Unique: no revision is delivered twice.
+ * - Reliable: no revision is skipped. Otherwise the watch ends with a reason.
+ * - Atomic: all events of one revision are delivered together.
+ * - Resumable: a watch can start at any revision that the history still has, here or on another replica.
+ * - Bookmarkable: `sentThrough` reports the revision up to which everything has been delivered.
  */
 import type { ChangeListener, StoreListener } from '../kv/keyspace/change-listener.ts';
 import type { ValueType } from '../kv/heap/value-type.ts';
@@ -21,7 +26,7 @@ import { Watch, type WatchEnd, type WatchRequest } from './watch.ts';
 import { WatchIndex } from './watch-index.ts';
 
 export interface WatchHubOptions {
-  /** Runs a turn soon, when what is going on now is done: `setImmediate`. */
+  /** Runs a turn after the current work has finished, like `setImmediate`. */
   readonly defer: (turn: () => void) => void;
   readonly limits: WatchLimits;
 }
@@ -43,8 +48,8 @@ export class WatchHub implements ChangeListener, StoreListener {
   readonly #index = new WatchIndex();
   readonly #watches = new Set<Watch>();
   /** Watches to serve in the next turn. */
-  #listed: Watch[] = [];
-  /** Who got something in this turn. */
+  #scheduled: Watch[] = [];
+  /** The subscribers that received something in this turn. */
   readonly #touched = new Set<Subscriber>();
   readonly #matched: Watch[] = [];
   #revision = 0;
@@ -76,17 +81,17 @@ export class WatchHub implements ChangeListener, StoreListener {
     };
   }
 
-  // --- What the store tells ---------------------------------------------------------------------
+  // --- Calls from the store ---------------------------------------------------------------------
 
-  /** Follows a store from now on: at the start, and whenever another one, from a snapshot, takes the place of the first. */
+  /** Starts following a store, at startup and whenever a snapshot replaces the store. */
   attach(store: Store): void {
     this.reset(store.revision);
     store.tell(this);
   }
 
   /**
-   * The state jumped to that revision: what lies before is not known here. Watches that have not been sent everything up to it end
-   * as compacted; nothing is skipped silently.
+   * Called when the state has jumped to `revision`, so that the earlier changes are unknown here. Watches
+   * that have not received everything up to it end as compacted. Nothing is skipped silently.
    */
   reset(revision: number): void {
     const isJump = revision !== this.#revision;
@@ -132,7 +137,7 @@ export class WatchHub implements ChangeListener, StoreListener {
       this.#note(key === undefined ? 'clear' : 'put', key ?? '', '', undefined, revision, 0, 0, 0, 'string');
   }
 
-  /** The arguments are those of a `ChangeEvent`: no object is made of them unless a watch needs it. */
+  /** The arguments are those of a `ChangeEvent`. The object is allocated only if a watch needs it. */
   #note(
     kind: ChangeKind,
     key: string,
@@ -166,17 +171,20 @@ export class WatchHub implements ChangeListener, StoreListener {
     for (let index = 0; index < matched.length; index += 1) {
       const watch = matched[index] as Watch;
       if (isKept) this.#queue(watch, event);
-      else this.#giveUp(watch, revision);
+      else this.#endAsCompacted(watch, revision);
     }
     matched.length = 0;
   }
 
-  /** The revision is too large to be told: who wants more of it than has been queued hears nothing of it. */
-  #giveUp(watch: Watch, revision: number): void {
+  /**
+   * Ends a watch because a matching revision is too large to deliver. The watch receives no part of that
+   * revision.
+   */
+  #endAsCompacted(watch: Watch, revision: number): void {
     if (revision < watch.from) return;
     this.#end(watch, compacted(revision + 1));
-    // So that what its connection is told goes out.
-    this.#ask();
+    // Schedule a turn, so that the subscriber is flushed.
+    this.#scheduleTurn();
   }
 
   #queue(watch: Watch, event: ChangeEvent): void {
@@ -187,7 +195,8 @@ export class WatchHub implements ChangeListener, StoreListener {
       watch.queue.length >= queueEventsMax ||
       watch.queuedBytes + bytes > queueBytesMax ||
       this.#queuedBytes + bytes > queuesBytesMax;
-    // One revision always has room, as large as the history takes them: else a watch of it could never get past it.
+    // One revision always fits, up to the size that the history allows. Otherwise a watch could never get
+    // past it.
     if (isFull && watch.queue.length > 0 && watch.queue[0]?.revision !== event.revision) {
       watch.state = 'overflowed';
     } else {
@@ -195,14 +204,15 @@ export class WatchHub implements ChangeListener, StoreListener {
       watch.queuedBytes += bytes;
       this.#queuedBytes += bytes;
     }
-    this.#list(watch);
+    this.#schedule(watch);
   }
 
-  // --- What subscribers ask ---------------------------------------------------------------------
+  // --- Calls from subscribers -------------------------------------------------------------------
 
   /**
-   * Begins a watch, or says why not. From `watch.from` on everything is reported, and the first of it not before this returns. A
-   * watch of a later revision than this replica has applied waits for it.
+   * Creates a watch, or returns the reason for refusing it. Every change from `watch.from` on is delivered,
+   * but none before this call returns. A watch from a revision that this replica has not applied waits for
+   * it.
    */
   create(request: WatchRequest, subscriber: Subscriber): Watch | WatchEnd {
     const from = request.from ?? this.#revision + 1;
@@ -217,7 +227,7 @@ export class WatchHub implements ChangeListener, StoreListener {
     if (watch.position < this.#history.end) {
       watch.state = 'catching';
       watch.passed = from - 1;
-      this.#list(watch);
+      this.#schedule(watch);
     } else this.#index.add(watch);
     return watch;
   }
@@ -232,7 +242,7 @@ export class WatchHub implements ChangeListener, StoreListener {
     return from <= compactedThrough ? compacted(compactedThrough + 1) : undefined;
   }
 
-  /** Nothing comes of it any more, not even a word of farewell. */
+  /** Ends a watch without notifying its subscriber. */
   cancel(watch: Watch): void {
     if (watch.state === 'ended') return;
     watch.state = 'ended';
@@ -241,21 +251,21 @@ export class WatchHub implements ChangeListener, StoreListener {
     this.#dropQueue(watch);
   }
 
-  /** Its subscriber takes more again. */
+  /** Called when the watch's subscriber is ready for more changes. */
   wake(watch: Watch): void {
-    if (watch.state === 'catching' || watch.queue.length > 0) this.#list(watch);
+    if (watch.state === 'catching' || watch.queue.length > 0) this.#schedule(watch);
   }
 
   /**
-   * A bookmark: every change that this watch wants, from its first revision to this one, has been handed over; undefined while that is
-   * not true of any revision that this replica has applied.
+   * Returns a bookmark: the revision up to which every matching change has been delivered. Returns undefined
+   * while this replica has not reached the start of the watch.
    */
   sentThrough(watch: Watch): number | undefined {
     const through = this.#through(watch);
     return through === undefined || through < watch.from - 1 ? undefined : through;
   }
 
-  /** Ends every watch, and begins none. */
+  /** Ends every watch, and refuses new ones. */
   close(): void {
     this.#isClosed = true;
     for (const watch of this.#watches) this.#end(watch, closing(this.#resumeFrom(watch)));
@@ -264,48 +274,51 @@ export class WatchHub implements ChangeListener, StoreListener {
 
   // --- The turn ---------------------------------------------------------------------------------
 
-  #list(watch: Watch): void {
-    if (watch.isListed) return;
-    watch.isListed = true;
-    this.#listed.push(watch);
-    this.#ask();
+  #schedule(watch: Watch): void {
+    if (watch.isScheduled) return;
+    watch.isScheduled = true;
+    this.#scheduled.push(watch);
+    this.#scheduleTurn();
   }
 
-  #ask(): void {
+  #scheduleTurn(): void {
     if (this.#isTurnPending) return;
     this.#isTurnPending = true;
     this.#options.defer(this.#turn);
   }
 
-  /** Serves those on the list, a bounded share of the work; a watch with more to get goes to the end of the list. */
+  /**
+   * Serves the scheduled watches, with a limit on the work. A watch with more to deliver goes to the end of
+   * the list.
+   */
   readonly #turn = (): void => {
     this.#isTurnPending = false;
     let changes = CHANGES_PER_TURN_MAX;
     let scanned = SCANNED_PER_TURN_MAX;
-    const listed = this.#listed;
+    const scheduled = this.#scheduled;
     let served = 0;
-    this.#listed = [];
-    while (served < listed.length && changes > 0 && scanned > 0) {
-      const watch = listed[served] as Watch;
+    this.#scheduled = [];
+    while (served < scheduled.length && changes > 0 && scanned > 0) {
+      const watch = scheduled[served] as Watch;
       served += 1;
-      watch.isListed = false;
+      watch.isScheduled = false;
       if (watch.state === 'catching') {
         const before = watch.position;
         changes -= this.#catchUp(watch, changes, scanned);
         scanned -= watch.position - before;
       } else changes -= this.#deliver(watch, changes);
     }
-    if (served < listed.length) this.#listed = [...listed.slice(served), ...this.#listed];
+    if (served < scheduled.length) this.#scheduled = [...scheduled.slice(served), ...this.#scheduled];
     this.#flushTouched();
-    if (this.#listed.length > 0) this.#ask();
+    if (this.#scheduled.length > 0) this.#scheduleTurn();
   };
 
-  /** Returns how many changes it handed over. */
+  /** Delivers the queued changes of a watch, and returns their number. */
   #deliver(watch: Watch, changesMax: number): number {
     if (watch.state === 'overflowed') {
       const from = this.#resumeFrom(watch);
       const { compactedThrough } = this.#history;
-      // No advice that would be refused.
+      // Do not advise resuming at a revision that has been compacted.
       this.#end(watch, from <= compactedThrough ? compacted(compactedThrough + 1) : slow(from));
       return 1;
     }
@@ -317,17 +330,20 @@ export class WatchHub implements ChangeListener, StoreListener {
       const { revision } = queue[start] as ChangeEvent;
       while (end < queue.length && queue[end]?.revision === revision) end += 1;
       this.#send(watch, revision, queue.slice(start, end));
-      // The subscriber may have cancelled it.
+      // The subscriber may have cancelled the watch.
       if (watch.queue !== queue) return changes + 1;
       changes += 1;
       start = end;
     }
     this.#dropQueue(watch, start);
-    if (watch.queue.length > 0 && watch.subscriber.isReady) this.#list(watch);
+    if (watch.queue.length > 0 && watch.subscriber.isReady) this.#schedule(watch);
     return changes;
   }
 
-  /** Reads on in the history, and makes the watch live at its end. Returns how many changes it handed over. */
+  /**
+   * Delivers changes from the history, and returns their number. At the end of the history the watch becomes
+   * live.
+   */
   #catchUp(watch: Watch, changesMax: number, scannedMax: number): number {
     const history = this.#history;
     if (watch.position < history.first) {
@@ -339,7 +355,7 @@ export class WatchHub implements ChangeListener, StoreListener {
     while (watch.position < history.end) {
       if (!watch.subscriber.isReady) return changes;
       if (changes >= changesMax || watch.position >= stop) {
-        this.#list(watch);
+        this.#schedule(watch);
         return changes;
       }
       const revision = history.revisionAt(watch.position);
@@ -352,7 +368,7 @@ export class WatchHub implements ChangeListener, StoreListener {
       if (events.length === 0) continue;
       this.#send(watch, revision, events);
       changes += 1;
-      // The subscriber may have cancelled it.
+      // The subscriber may have cancelled the watch.
       if (watch.state !== 'catching') return changes;
     }
     watch.state = 'live';

@@ -1,4 +1,7 @@
-/** Which live watches want an event: those of its key by a map, those of a prefix by a tree, and all of them for a clear. */
+/**
+ * Finds the live watches that match an event: key watches in a map, and prefix watches in a tree. A clear
+ * matches all watches.
+ */
 import { PrefixTree } from './prefix-tree.ts';
 import type { Watch } from './watch.ts';
 
@@ -22,7 +25,7 @@ export class WatchIndex {
     else watches.add(watch);
   }
 
-  /** Does nothing when it is not there. */
+  /** Does nothing if the watch is absent. */
   remove(watch: Watch): void {
     if (!this.#all.delete(watch)) return;
     if (watch.isPrefix) {
@@ -34,7 +37,7 @@ export class WatchIndex {
     if (watches?.size === 0) this.#byKey.delete(watch.key);
   }
 
-  /** Appends the watches that want a key, each once; all when it is undefined, which stands for all keys. */
+  /** Appends each watch that matches the key once. An undefined key matches all watches. */
   match(key: string | undefined, into: Watch[]): void {
     if (key === undefined) {
       for (const watch of this.#all) into.push(watch);

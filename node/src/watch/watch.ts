@@ -1,16 +1,19 @@
-/** One watch: what it asked for, how far it is, and what waits for its subscriber. Only the hub changes it. */
+/** The state of one watch: its request, its progress, and its queued events. Only the hub modifies it. */
 import type { ChangeEvent } from './change-event.ts';
 import type { Subscriber } from './subscriber.ts';
 
 export interface WatchRequest {
-  /** A key, or a prefix of keys (the empty one is of all); latin1, one byte per character. */
+  /** A key or a key prefix, with one byte per character (latin1). The empty prefix matches all keys. */
   readonly key: string;
   readonly isPrefix: boolean;
-  /** The first revision that is wanted; undefined for the first one after what is applied here now. */
+  /**
+   * The first revision to deliver. If undefined, the watch starts after the revision that is applied here
+   * now.
+   */
   readonly from: number | undefined;
   /** Whether the subscriber wants to see what keys held before. */
   readonly previous: boolean;
-  /** The subscriber's own number for it. */
+  /** The number that the subscriber has assigned to the watch. */
   readonly tag: number;
 }
 
@@ -19,18 +22,22 @@ export type EndCode = 'compacted' | 'slow' | 'closing' | 'too-many';
 
 export interface WatchEnd {
   readonly code: EndCode;
-  /** What happened, and what would be right. */
+  /** A description of what happened and what to do. */
   readonly detail: string;
   /**
-   * The revision to ask for next. After `slow` and `closing` nothing is missed by it. After `compacted` it is the first one that
-   * this replica still knows: what was between has to be read, not watched.
+   * The revision at which to resume. After `slow` and `closing`, resuming there misses nothing. After
+   * `compacted` it is the first revision that this replica still has, and the client must read the keys to
+   * cover the gap.
    */
   readonly resumeFrom: number;
 }
 
 /**
- * `catching`: the events from `position` on are read from the history. `live`: found by the index, they queue. `overflowed`: its
- * queue grew too long, and it is about to be ended. `ended`: nothing comes any more.
+ * The states of a watch:
+ * - `catching`: events are read from the history, starting at `position`.
+ * - `live`: the index finds the watch, and its events are queued.
+ * - `overflowed`: the queue grew too long, and the watch is about to end.
+ * - `ended`: no more events are delivered.
  */
 export type WatchState = 'catching' | 'live' | 'overflowed' | 'ended';
 
@@ -43,15 +50,18 @@ export class Watch {
   /** Everything from this revision on is reported, nothing before it. */
   readonly from: number;
   state: WatchState = 'live';
-  /** In the history; while it is catching up. */
+  /** The position in the history while the watch is catching up. */
   position = 0;
-  /** Every event up to this revision has been looked at; while it is catching up. */
+  /** While the watch is catching up, every event up to this revision has been scanned. */
   passed = 0;
-  /** While it is live: whole revisions, except while the newest one is being applied. */
+  /**
+   * The events of a live watch. The queue holds whole revisions, except while the newest one is being
+   * applied.
+   */
   queue: ChangeEvent[] = [];
   queuedBytes = 0;
-  /** It is on the hub's list of those to serve in its next turn. */
-  isListed = false;
+  /** True if the watch is scheduled for the hub's next turn. */
+  isScheduled = false;
 
   constructor(request: WatchRequest, from: number, subscriber: Subscriber) {
     this.key = request.key;
@@ -62,7 +72,7 @@ export class Watch {
     this.subscriber = subscriber;
   }
 
-  /** Undefined stands for all keys at once. */
+  /** An undefined key means all keys. */
   wants(key: string | undefined): boolean {
     if (key === undefined) return true;
     return this.isPrefix ? key.startsWith(this.key) : key === this.key;

@@ -13,7 +13,7 @@ import { usersOf } from '../../kv/acl/users.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { Failure, type ReplicaApi } from '../../replica/replica-api.ts';
-import { neverMade } from '../../watch/end-reasons.ts';
+import { futureRevision } from '../../watch/end-reasons.ts';
 import type { WatchHub } from '../../watch/watch-hub.ts';
 import type { Subscriber } from '../../watch/subscriber.ts';
 import { Watch, type WatchEnd, type WatchRequest } from '../../watch/watch.ts';
@@ -173,7 +173,7 @@ export class WatchRoute {
       if (outcome instanceof Failure) done(failed(outcome));
       else if (outcome instanceof ErrorReply) done(refused(outcome));
       // This runs in the same turn as the read, so the hub has seen every change in the store.
-      else if (from !== undefined && from > hub.revision + 1) done(neverMade(from, hub.revision));
+      else if (from !== undefined && from > hub.revision + 1) done(futureRevision(from, hub.revision));
       else done(hub.create(request, subscriber));
     });
   }

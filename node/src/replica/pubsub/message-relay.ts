@@ -119,7 +119,7 @@ export class MessageRelay {
     const isOpen = leader !== undefined && sameBallot(applier.epoch, promised);
     this.#pending.work(isOpen ? promised : undefined);
     // Not during a transfer: the batch could reach a replica after those of the next leader.
-    if (isOpen && leadership?.roomToPropose === true) this.#sequencer?.passOn(leadership.last);
+    if (isOpen && leadership?.roomToPropose === true) this.#sequencer?.broadcast(leadership.last);
     this.deliveries.deliverDue();
     this.broker.exchange.work();
   }
