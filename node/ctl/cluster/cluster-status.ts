@@ -1,4 +1,4 @@
-/** Collects the status of a whole cluster: from the endpoints that were given, and from all members that those name. */
+/** Collects the status of a whole cluster from the given endpoints, and from all members that they name. */
 import { MalformedAnswer } from '../../src/admin-api/answer-fields.ts';
 import {
   compareBallotTexts,
@@ -22,18 +22,18 @@ export interface Unreached {
   /** Undefined for a given endpoint that belongs to no member. */
   readonly member: MemberStatus | undefined;
   readonly failure: CommandFailure;
-  /** Another replica answers at its address: the disk with this member's id is lost. */
+  /** True if another replica answers at the member's address, which means that the member's disk is lost. */
   readonly isLost: boolean;
 }
 
 export interface Survey {
   readonly reached: readonly Reached[];
-  /** By endpoint: a replica may have several. */
+  /** The statuses by endpoint. A replica may have several endpoints. */
   readonly answers: ReadonlyMap<Endpoint, ReplicaStatus>;
   readonly unreached: readonly Unreached[];
-  /** The leader in the highest ballot: a deposed leader may not know yet that it is deposed. */
+  /** The leader with the highest ballot. A deposed leader may not know yet that it has been deposed. */
   readonly leader: Reached | undefined;
-  /** According to the replica with the highest chosen slot. */
+  /** The members according to the replica with the highest chosen slot. */
   readonly members: readonly MemberStatus[];
 }
 
@@ -168,7 +168,7 @@ function noReplicaAnswers(failures: ReadonlyMap<Endpoint, CommandFailure>): Comm
   const [first] = all;
   if (all.length === 1 && first !== undefined) return first;
   const lines = all.map((failure) => failure.message);
-  // A refusal says more than a replica that does not answer.
+  // A refusal is more informative than a replica that does not answer.
   const telling = all.find((failure) => failure.exitCode !== EXIT.unreachable) ?? first;
   return new CommandFailure(
     telling?.exitCode ?? EXIT.unreachable,

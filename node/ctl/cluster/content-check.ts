@@ -16,7 +16,7 @@ export interface ContentAnswer {
   readonly digest: string | undefined;
   /** Why there is no digest; otherwise empty. */
   readonly reason: string;
-  /** The replica has passed the slot without a check. It would take part in a new one. */
+  /** True if the replica passed the slot without a check. It would take part in a new check. */
   readonly wasSkipped?: boolean;
 }
 
@@ -24,7 +24,7 @@ export interface ContentWait {
   /** How long a replica may take to apply the slot. A check that is running is awaited for as long as it takes. */
   readonly waitMs: number;
   readonly signal: AbortSignal;
-  /** Gets the share of the data that the replica has hashed. */
+  /** Receives the share of the data that the replica has hashed. */
   readonly progress?: (share: number) => void;
 }
 

@@ -9,7 +9,7 @@ export interface ContentVerdict {
   readonly reason: string;
 }
 
-/** `answers` and the result are by replica id. `isAlone`: the cluster has only one member. */
+/** `answers` and the result are keyed by replica id. `isAlone` is true if the cluster has only one member. */
 export function compareContents(
   answers: ReadonlyMap<string, ContentAnswer>,
   isAlone: boolean,
@@ -28,7 +28,7 @@ export function compareContents(
   return new Map([...answers].map(([id, answer]) => [id, verdictOf(answer)]));
 }
 
-/** The replicas that differ from a digest which more than half of the digests share. */
+/** Returns the replicas whose digest differs from the majority's, or none if no digest has a majority. */
 export function outvoted(verdicts: ReadonlyMap<string, ContentVerdict>): string[] {
   const known = [...verdicts].filter(([, { digest }]) => digest !== undefined);
   const majority = known.find(
@@ -38,7 +38,9 @@ export function outvoted(verdicts: ReadonlyMap<string, ContentVerdict>): string[
   return known.filter(([, { digest }]) => digest !== majority[1].digest).map(([id]) => id);
 }
 
-/** The verdict on both digests of a replica. A difference counts most, and then a comparison that was not possible. */
+/**
+ * Combines the verdicts on both digests of a replica. A difference takes precedence over a failed comparison.
+ */
 export function combined(
   history: DigestVerdict,
   contents: ContentVerdict,

@@ -1,4 +1,7 @@
-/** Compares the data of replicas by the digests of their latest slots: two replicas are compared at their highest common slot. */
+/**
+ * Compares the data of replicas by the digests of their latest slots. Each pair is compared at its highest
+ * common slot.
+ */
 
 export interface SlotDigest {
   readonly slot: number;
@@ -7,7 +10,10 @@ export interface SlotDigest {
 
 export interface DigestVerdict {
   readonly id: string;
-  /** `different`: from at least one other; `unknown`: no common slot; `alone`: the only member. */
+  /**
+   * `different` means different from at least one other replica, `unknown` that there is no common slot, and
+   * `alone` that the replica is the only member.
+   */
   readonly state: 'same' | 'different' | 'unknown' | 'alone';
   /** The slot of the comparison. */
   readonly slot: number | undefined;
@@ -39,7 +45,7 @@ export class DigestCollection {
   }
 }
 
-/** `isAlone`: the cluster has only one member. */
+/** `isAlone` is true if the cluster has only one member. */
 export function compareDigests(
   collection: DigestCollection,
   ids: readonly string[],

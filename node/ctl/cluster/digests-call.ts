@@ -1,4 +1,4 @@
-/** `GET /v1/digests` of a replica: its digest at each of the slots that it applied last. */
+/** Calls `GET /v1/digests`, which returns a replica's digest at each of its most recently applied slots. */
 import type { Connections } from '../client/connections.ts';
 import type { SlotDigest } from './digest-comparison.ts';
 import type { Endpoint } from '../client/endpoint.ts';

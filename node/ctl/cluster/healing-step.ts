@@ -1,4 +1,7 @@
-/** What `paxosctl heal` does next. It follows from the cluster's status alone, so healing can be interrupted, and can run in several places. */
+/**
+ * Decides the next step of `paxosctl heal`. The step depends only on the cluster's status, so healing can be
+ * interrupted, and can run on several machines at once.
+ */
 import { haltText } from '../../src/admin-api/halt.ts';
 import type { MemberAddresses, MemberStatus, ReplicaStatus } from '../../src/admin-api/replica-status.ts';
 
@@ -12,13 +15,14 @@ export type HealingStep =
 export interface Seat extends Pick<MemberStatus, 'id' | 'voter' | 'connected' | 'addresses'> {
   /** The replica that answers at the member's address. */
   readonly occupant: Pick<ReplicaStatus, 'id' | 'cluster' | 'ready' | 'halt'> | undefined;
-  /** The occupant is one of the replicas in `--endpoints`. */
+  /** True if the occupant is one of the replicas in `--endpoints`. */
   readonly isNamed: boolean;
 }
 
 export function healingStep(seats: readonly Seat[]): HealingStep {
   const steps = seats.map((seat) => stepFor(seat, seats));
-  // A lost voter leaves before the new one votes: with both, all others would have to answer.
+  // A lost voter is removed before its replacement is promoted. With both as voters, a quorum would need all
+  // others.
   for (const kind of ['add', 'remove', 'promote', 'wait']) {
     const step = steps.find((each) => each.kind === kind);
     if (step !== undefined) return step;
@@ -60,7 +64,7 @@ function stepFor(
       : wait(`stays until ${occupant.id} has caught up`);
   if (occupant.cluster !== undefined)
     return wait(`is not replaced by replica ${occupant.id}, which is not empty`);
-  // A stale name can lead from a stopped member to the empty replica of another.
+  // A stale host name can lead from a stopped member to the empty replica of another member.
   if (seats.some((seat) => seat.id !== id && !rivals.includes(seat) && seat.occupant?.id === occupant.id))
     return wait(`is not replaced by replica ${occupant.id}, which also answers at another member's address`);
   return { kind: 'add', id: occupant.id, addresses };

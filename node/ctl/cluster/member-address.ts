@@ -1,6 +1,6 @@
 /**
- * The address of a member, as users write it: `HOST[:PEERPORT][,redis=N][,cluster=N][,http=N][,admin=N]`. Ports that
- * are not named keep the distance from the peer port that they have by default.
+ * Parses the address of a member: `HOST[:PEERPORT][,redis=N][,cluster=N][,http=N][,admin=N]`. A port that is
+ * not given keeps its default offset from the peer port.
  */
 import { isIPv6 } from 'node:net';
 import { parseInteger } from '../../src/cli/command-line.ts';
@@ -14,7 +14,7 @@ export const ADDRESS_HELP =
   'PEERPORT defaults to 7379, the others to PEERPORT −1000, −2000, +1000 and +2000.';
 
 const PEER_PORT = 7_379;
-/** From the peer port. */
+/** The default offsets from the peer port. */
 const DISTANCES = { redis: -1_000, cluster: -2_000, http: 1_000, admin: 2_000 } as const;
 const HOST_CHARACTERS_MAX = 253;
 const REACHED_AS = 'the --host or --announce-host of that replica';

@@ -15,7 +15,7 @@ export interface SlotValue {
 }
 
 export interface SlotSource {
-  /** For the heading of the table. */
+  /** The name for the heading of the table. */
   readonly name: string;
   /** Every slot up to here is known chosen, and can be read from `firstSlot` on. */
   readonly chosen: number;
@@ -25,10 +25,10 @@ export interface SlotSource {
   read(from: number, through: number): Promise<readonly SlotValue[]>;
 }
 
-/** The maximum of one answer. */
+/** The maximum number of slots in one response. */
 const PAGE_SLOTS = 1_000;
 
-/** The log of a replica that runs. Throws `CommandFailure`. */
+/** Reads the log of a running replica. Throws `CommandFailure`. */
 export async function runningSource(
   connections: Connections,
   endpoint: Endpoint,

@@ -1,6 +1,7 @@
 /**
- * After expiry has failed, a new cluster must not inherit anything that is due, or it would halt on the same key. Expired keys are left out of
- * its snapshot, which runs none of the code that deletes them and loses nothing that a client could read.
+ * After expiry has failed, a new cluster must not inherit any expired key, or it would halt on the same key.
+ * Expired keys are left out of its snapshot. This runs none of the code that deletes them, and loses nothing
+ * that a client could read.
  */
 import { openHash } from '../../src/kv/collections/hash.ts';
 import { hashDeadlines } from '../../src/kv/collections/named/hash-deadlines.ts';

@@ -1,6 +1,6 @@
 /**
- * Whose a damaged directory is. Each segment of a log begins with that, so one of them that can be read is enough; nothing else in it
- * is believed here.
+ * Identifies the replica and the cluster of a damaged directory. Every segment of a log begins with both, so
+ * one readable segment is enough. Nothing else in the directory is trusted here.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,9 +10,9 @@ import { segmentNumber } from '../../src/storage/segment.ts';
 import { scanSegment } from '../../src/storage/segment-scan.ts';
 
 export interface DirectoryNames {
-  /** Undefined when nothing tells, or segments contradict each other. */
+  /** Undefined if no segment names the replica, or if segments contradict each other. */
   readonly replica: string | undefined;
-  /** Undefined likewise, and for a replica that belongs to none. */
+  /** Undefined in the same cases, and for a replica that belongs to no cluster. */
   readonly cluster: string | undefined;
 }
 
@@ -29,7 +29,7 @@ export function namesIn(directory: string): DirectoryNames {
         if (record.kind === 'joined') clusters.add(record.cluster);
       });
     } catch (error) {
-      // What was intact before the damage has been seen; of a sector that can't be read there is nothing to see.
+      // The records before the damage have been visited. An unreadable file has nothing to contribute.
       if (!(error instanceof NodeError) && (error as NodeJS.ErrnoException).code !== 'EIO') throw error;
     }
   }

@@ -1,6 +1,7 @@
 /**
- * A directory that lies still, read by another pod: `GET /v1/directory` names its files, `GET /v1/directory/NAME` is one of them. On the
- * admin port, with the admin port's secret and certificate, since that is what the pods of a cluster may ask each other.
+ * Serves the directory of a stopped replica to another pod. `GET /v1/directory` lists its files, and
+ * `GET /v1/directory/NAME` returns one of them. It uses the admin port with its secret and certificate,
+ * because the pods of a cluster are allowed to reach each other there.
  */
 import { timingSafeEqual } from 'node:crypto';
 import { createReadStream, createWriteStream, mkdirSync, readdirSync, statSync } from 'node:fs';
@@ -13,7 +14,7 @@ import type { Endpoint } from '../client/endpoint.ts';
 import { unreachable } from '../../src/cli/failure.ts';
 
 const PATH = '/v1/directory';
-/** Of a log and its snapshots: no path leads out of the directory. */
+/** Matches the names of log and snapshot files. No such name can lead out of the directory. */
 const FILE_NAME = /^[a-z0-9][a-z0-9.-]*$/;
 
 export class DirectoryServer {
@@ -55,7 +56,7 @@ export class DirectoryServer {
     if (!FILE_NAME.test(name) || !isFile(this.#directory, name)) return end(response, 404);
     const file = path.join(this.#directory, name);
     response.writeHead(200, { 'Content-Length': statSync(file).size });
-    // Who asked sees that it is incomplete by its length.
+    // The client detects an incomplete file by its length.
     pipeline(createReadStream(file), response).catch(() => response.destroy());
   }
 
@@ -73,7 +74,10 @@ export class DirectoryServer {
   }
 }
 
-/** Copies a directory that such a server serves. Throws `CommandFailure` while the other one does not answer, or breaks off. */
+/**
+ * Copies a directory from a `DirectoryServer`. Throws `CommandFailure` if the server does not answer or the
+ * transfer breaks off.
+ */
 export async function copyDirectory(
   connections: Connections,
   endpoint: Endpoint,

@@ -1,4 +1,6 @@
-/** A directory for a new replica: there is nothing in it, so nothing can be overwritten. */
+/**
+ * Checks and creates the directory of a new replica. It must be empty, so that nothing can be overwritten.
+ */
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { DIRECTORY_MODE } from '../../src/storage/disk-files.ts';
 import { refused } from '../../src/cli/failure.ts';
@@ -6,7 +8,7 @@ import { refused } from '../../src/cli/failure.ts';
 /** Created by file systems, not by replicas. */
 const HARMLESS = new Set(['lost+found']);
 
-/** It may be there or not. Throws `CommandFailure` when it holds anything. */
+/** Throws `CommandFailure` if the directory contains anything. It need not exist. */
 export function requireEmptyDirectory(directory: string): void {
   if (!existsSync(directory)) return;
   const names = readdirSync(directory).filter((name) => !HARMLESS.has(name));
@@ -17,7 +19,10 @@ export function requireEmptyDirectory(directory: string): void {
   );
 }
 
-/** Makes it if it isn't there: when everything else is known to be right, so that a refusal leaves nothing behind. */
+/**
+ * Creates the directory if it does not exist. Call this after all checks, so that a refusal leaves nothing
+ * behind.
+ */
 export function makeDirectory(directory: string): void {
   mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE });
 }

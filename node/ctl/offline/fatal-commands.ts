@@ -17,7 +17,7 @@ import type { SkipRules } from './skip-rules.ts';
 
 /** An installed package has `.js` files. */
 const TRIAL_PROGRAM = path.join(import.meta.dirname, `trial-replay${path.extname(import.meta.filename)}`);
-/** The first death narrows the search, and the second should name a command. */
+/** The first crash narrows the search, and the second should identify a command. */
 const UNEXPLAINED_DEATHS_MAX = 3;
 
 /** What the child reads from its standard input. */

@@ -1,4 +1,7 @@
-/** The records of a directory's log in the order in which they were written, up to the end or to the first damage. */
+/**
+ * Reads the records of a directory's log in the order in which they were written, up to the end or the first
+ * damage.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { LogRecord } from '../../src/codec/wal-record.ts';
@@ -9,7 +12,7 @@ import { refused } from '../../src/cli/failure.ts';
 
 export type FoundRecord =
   | { readonly kind: 'record'; readonly file: string; readonly offset: number; readonly record: LogRecord }
-  /** Nothing comes after it: what lies behind cannot be trusted. */
+  /** This is always the last item, because nothing after the damage can be trusted. */
   | { readonly kind: 'damage'; readonly text: string };
 
 /** Holds one segment in memory at a time. Throws `CommandFailure` when there is no log. */

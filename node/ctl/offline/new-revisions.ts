@@ -1,30 +1,39 @@
 /**
- * Revisions of a cluster that is made from what another one has left. Clients remember revisions: as tags of values, and as
- * places to watch on from. The old cluster has given revisions that its remains know nothing of. If the new one gave the same numbers
- * again, a compare-and-set could overwrite what its client never saw, and a watch could go on in the midst of another history. So the
- * new one begins above everything that any cluster before it can have reached, and knows no change before that.
+ * Chooses the revisions of a cluster that is recovered from the remains of another. Clients remember
+ * revisions, as entity tags and as positions from which to resume a watch. The old cluster has issued
+ * revisions that its remains do not contain. If the new cluster issued the same numbers again, a
+ * compare-and-set could overwrite a value that its client never saw, and a watch could resume in the middle
+ * of a different history. The new cluster therefore starts above any revision that an earlier cluster can
+ * have reached, and has no history before that.
  *
- *     1 … certain │ guessed … lost │       gap       │ revision: nothing below is told to watches │ new changes …
+ *     1 … certain │ guessed … lost │ gap │ revision: the history starts here │ new changes …
  */
 import { InvalidInput } from '../../src/errors.ts';
 import type { RecordImage } from '../../src/kv/heap/key-record.ts';
 import type { ViewContent } from '../../src/kv/keyspace/store-view.ts';
 
-/** What counts if a clock is wrong: more changes than a cluster makes in half a day of nothing else. */
+/**
+ * The minimum gap, which matters if a clock is wrong. It is more changes than a cluster can make in half a
+ * day.
+ */
 const GAP_MIN = 1_000_000_000;
 /**
- * A cluster begins at 0 or at the time of its making, and makes fewer changes than this, all its life long taken together. So what is
- * made later is above it, also when one backup is restored twice. 48 bits last until the year 2108.
+ * A cluster starts at revision 0 or at one derived from its creation time, and averages fewer changes per
+ * millisecond than this over its life. A cluster that is created later therefore starts above it, even if one
+ * backup is restored twice. At this rate 48 bits last until the year 2108.
  */
 const PER_MILLISECOND = 64;
-/** Snapshots hold revisions in 48 bits; a million million must be left to count on. */
+/** Snapshots store revisions in 48 bits, and about 10^12 of them must remain for the new cluster. */
 const REVISION_MAX = 2 ** 48 - 2 ** 40;
 
-/** Where a cluster goes on that is made at that time from a state with that revision. Throws `InvalidInput` when there are no more. */
+/**
+ * Returns the first revision of a cluster that is created at `nowMs` from a state at `revision`. Throws
+ * `InvalidInput` if the revisions are exhausted.
+ */
 export function revisionBehind(revision: number, nowMs: number): number {
   const least = revision + GAP_MIN;
   const byTime = nowMs * PER_MILLISECOND;
-  // A clock that is far ahead must not use up what is left for all who come later.
+  // A clock that is far ahead must not use up the revisions of all later clusters.
   const next = byTime > REVISION_MAX ? least : Math.max(least, byTime);
   if (next > REVISION_MAX) {
     throw new InvalidInput(
@@ -39,11 +48,14 @@ export function revisionBehind(revision: number, nowMs: number): number {
 export interface Revisions {
   /** Up to here the new cluster and the old one agree on what each revision was. */
   readonly certain: number;
-  /** The new cluster's first changes are above it. */
+  /** The new cluster's first changes are above this revision. */
   readonly next: number;
 }
 
-/** The view's content at the revision `next`; keys that were changed above `certain` were changed by it. */
+/**
+ * Returns the view's content at the revision `next`. Keys that changed after `certain` appear as changed at
+ * `next`.
+ */
 export function withRevisions(view: ViewContent, { certain, next }: Revisions): ViewContent {
   const moved = (revision: number): number => (revision > certain ? next : revision);
   return {
@@ -51,7 +63,7 @@ export function withRevisions(view: ViewContent, { certain, next }: Revisions): 
     deletions: view.deletions,
     sessions: view.sessions,
     definitions: view.definitions,
-    // Whose clients waited is gone with the old cluster.
+    // The blocked clients belonged to the old cluster, so their waits are dropped.
     waits: [],
     next(): RecordImage | undefined {
       const image = view.next();

@@ -21,7 +21,7 @@ import { isAllocationFailure, memoryFailure } from './memory-failure.ts';
 import { ReplayFailure, type ReplicaState } from './replica-state.ts';
 import type { Skip, SkipRules } from './skip-rules.ts';
 
-/** The text lists so many; the JSON output has all. */
+/** The text report lists at most this many commands. The JSON output lists all. */
 const LISTED_MAX = 50;
 
 export interface Dropped extends Place {

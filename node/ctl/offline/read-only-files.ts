@@ -1,7 +1,7 @@
 /**
- * A directory that is only looked at. The code that recovers a log also mends it: it writes the last batch again and
- * cuts what is torn, neither of which changes what it finds. Here those writes complete and do nothing; nothing on the disk is ever
- * changed.
+ * A read-only view of a directory. Recovery also repairs a log: it rewrites the last batch and truncates a
+ * torn tail, neither of which changes its result. Here those writes succeed without doing anything, so
+ * nothing on the disk is ever changed.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -46,7 +46,7 @@ export class ReadOnlyFiles implements Files {
     queueMicrotask(() => done(readOnly(from)));
   }
 
-  /** What an interrupted preparation has left stays there. */
+  /** The leftovers of an interrupted segment preparation stay in place. */
   unlink(_name: string, done: Done): void {
     queueMicrotask(() => done(undefined));
   }

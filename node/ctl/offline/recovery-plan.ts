@@ -1,7 +1,8 @@
 /**
- * What can be saved when a quorum is lost for good. It is phase 1 without a quorum: up to the highest chosen mark that a survivor
- * knows, everything is certain; above it, the value of the highest ballot that a survivor has accepted is the best guess there is, for
- * whoever is lost may have known of a higher one. A slot that no survivor holds becomes a no-op.
+ * Plans what can be saved when a quorum is permanently lost. This is phase 1 without a quorum. Everything up
+ * to the highest chosen mark of any survivor is certain. Above it, the value with the highest ballot that a
+ * survivor has accepted is only a best guess, because a lost replica may have had a higher one. A slot that
+ * no survivor holds becomes a no-op.
  */
 import {
   type Ballot,
@@ -19,26 +20,26 @@ export interface Survivor {
   readonly replica: ReplicaId;
   /** Every slot up to here is known chosen. */
   readonly chosen: Slot;
-  /** Those above it, by slot; the one written last for each. */
+  /** The last entry written for each slot above `chosen`, in slot order. */
   readonly accepted: readonly Entry[];
-  /** What of its directory can't be read, in words; empty as a rule. */
+  /** Descriptions of the unreadable parts of its directory. Normally empty. */
   readonly damage: readonly string[];
 }
 
 export interface RecoveryPlan<Source extends Survivor> {
-  /** Who knows most to be chosen: its state is the base. */
+  /** The survivor with the highest chosen mark. The recovery starts from its state. */
   readonly base: Source;
   /** Slots up to here are certain. */
   readonly certain: Slot;
   /** Slots up to here are kept. */
   readonly through: Slot;
-  /** Those of the slots above the certain ones, one for each, in order. */
+  /** One entry for each slot above `certain`, in order. */
   readonly entries: readonly Entry[];
   /** Slots that no survivor has. */
   readonly holes: readonly Slot[];
 }
 
-/** `survivors`: all that are left, at least one, each once. */
+/** `survivors` lists every remaining replica exactly once. */
 export function planRecovery<Source extends Survivor>(
   survivors: readonly [Source, ...Source[]],
 ): RecoveryPlan<Source> {
@@ -66,7 +67,10 @@ export function planRecovery<Source extends Survivor>(
 const NEW_CLUSTER =
   'The result is a new cluster with one replica and a new id. The old replicas cannot join it: do not start them again.';
 
-/** What one has to know before one agrees, a paragraph each. `omissions` describes the commands that the recovery drops. */
+/**
+ * Returns the paragraphs that the user must read before confirming. `omissions` describes the commands that
+ * the recovery drops.
+ */
 export function consequencesOf(
   plan: RecoveryPlan<Survivor>,
   survivors: readonly Survivor[],

@@ -1,4 +1,4 @@
-/** What a replica's directory holds, found by the code that a replica starts with, and without changing a byte. */
+/** Reads a replica's directory with the same code that a replica starts with, but without modifying it. */
 import { type Ballot, compareBallots, type ReplicaId, type Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
@@ -8,22 +8,22 @@ import { type Recovery, recover } from '../../src/storage/recovery.ts';
 import { snapshotSlot } from '../../src/snapshot/file-name.ts';
 import { refused } from '../../src/cli/failure.ts';
 
-/** Read at a time. */
+/** The size of one read. */
 const READ_BYTES = 4 * 1024 * 1024;
 
 export class ReplicaDirectory {
-  /** As the user named it. */
+  /** The path as the user gave it. */
   readonly name: string;
   readonly files: Files;
   readonly replica: ReplicaId;
   readonly cluster: string | undefined;
-  /** The highest ballot that is promised, or that something was accepted in. */
+  /** The highest ballot that the replica has promised or accepted an entry in. */
   readonly highestBallot: Ballot;
   /** Every slot up to here is known chosen. */
   readonly chosen: Slot;
-  /** Those above it, by slot; the one written last for each. */
+  /** The last entry written for each slot above `chosen`, in slot order. */
   readonly accepted: readonly Entry[];
-  /** The newest whole snapshot holds everything up to this slot; 0 when there is none. */
+  /** The slot of the newest complete snapshot, or 0 if there is none. */
   readonly covered: Slot;
   /** The lowest slot that the log holds; 0 when it holds none. */
   readonly firstSlot: Slot;
@@ -64,7 +64,7 @@ export class ReplicaDirectory {
     );
   }
 
-  /** The entries of consecutive slots from `from` on, at least one, none behind `through`. */
+  /** Reads the entries of consecutive slots from `from` on: at least one, and none after `through`. */
   async read(from: Slot, through: Slot): Promise<readonly Entry[]> {
     return await toPromise<Entry[]>((done) => this.#reader.read(from, through, READ_BYTES, done));
   }

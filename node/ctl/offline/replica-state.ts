@@ -1,4 +1,7 @@
-/** The state that a replica would have: a snapshot, and the entries of the log behind it, applied by the code that replicas apply with. */
+/**
+ * Rebuilds a replica's state from a snapshot and the log entries after it, with the same code that replicas
+ * use.
+ */
 import { type Halt, haltText } from '../../src/admin-api/halt.ts';
 import type { ApplyGate } from '../../src/replica/apply/apply-failure.ts';
 import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
@@ -15,10 +18,10 @@ import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
 import type { ReplicaDirectory } from './replica-directory.ts';
 
-/** No request of ours is in any log. */
+/** paxosctl has no requests in any log, so it needs no process id. */
 const NO_PROCESS = 0;
 
-/** A command of the log cannot be applied. The state that met it is half changed, and must be discarded. */
+/** A command of the log cannot be applied. The state has been partly modified, and must be discarded. */
 export class ReplayFailure extends CommandFailure {
   readonly halt: Halt;
 
@@ -42,18 +45,22 @@ export class ReplicaState {
   readonly applier: Applier;
   #configurations = new ConfigurationHistory([]);
 
-  /** `limits`: those of the replicas that wrote the log, which are the usual ones outside of the simulator. */
+  /**
+   * The limits must be those of the replicas that wrote the log. Only the simulator overrides the defaults.
+   */
   constructor({ sessionLimits, expireKeysMax, gate }: ReplayOptions = {}) {
     this.applier = new Applier(NO_PROCESS, () => undefined, { sessionLimits, expireKeysMax });
     this.applier.gate = gate;
   }
 
-  /** From a snapshot; throws `Corruption` unless it is whole. To be called first, if at all. */
+  /**
+   * Loads a snapshot, and throws `Corruption` unless it is complete. If it is used, it must be called first.
+   */
   async takeSnapshot(files: Files, name: string): Promise<SnapshotHeader> {
     return await this.takeSnapshotFrom(await toPromise<File>((done) => files.open(name, done)));
   }
 
-  /** The same from what is read once, from its beginning on; closes it. */
+  /** Like `takeSnapshot`, for a file that is read once from its beginning. Closes the file. */
   async takeSnapshotFrom(file: Pick<File, 'readInto' | 'close'>): Promise<SnapshotHeader> {
     try {
       const { header, store } = await toPromise<RestoredSnapshot>((done) =>
@@ -85,7 +92,9 @@ export class ReplicaState {
     if (value.kind === 'configuration') this.#configurations.learn(slot, value.configuration);
   }
 
-  /** Everything that the directory knows to be chosen. `progress` hears of each slot reached. */
+  /**
+   * Applies everything that the directory knows to be chosen. `progress` receives the slots that are reached.
+   */
   static async of(
     directory: ReplicaDirectory,
     progress: (slot: Slot) => void,
@@ -101,7 +110,7 @@ export class ReplicaState {
     return state;
   }
 
-  /** The newest configuration, in force or about to be; undefined when there never was one. */
+  /** The newest configuration, whether or not it is in force yet. Undefined if there has never been one. */
   get active(): ActiveConfiguration | undefined {
     return this.#configurations.all.at(-1);
   }

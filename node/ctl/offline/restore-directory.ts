@@ -1,4 +1,7 @@
-/** A directory that `paxosctl restore` fills. A marker lies in it until all directories are whole, so an interrupted run can be repeated. */
+/**
+ * A directory that `paxosctl restore` fills. It contains a marker file until all directories are complete, so
+ * that an interrupted run can be repeated.
+ */
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { LOCK_NAME } from '../../src/storage/lock.ts';
@@ -8,7 +11,9 @@ import { makeDirectory, requireEmptyDirectory } from './empty-directory.ts';
 const MARKER = 'restore.unfinished';
 const DATA_FILE = /^(?:log|snapshot)-\d/;
 
-/** Never once a replica has been started on it: then it may hold acknowledged writes. */
+/**
+ * A directory is never unfinished once a replica has run in it, because it may then hold acknowledged writes.
+ */
 function isUnfinished(directory: string): boolean {
   return existsSync(path.join(directory, MARKER)) && !existsSync(path.join(directory, LOCK_NAME));
 }

@@ -1,8 +1,9 @@
 /**
- * Opens the directory of a survivor that is damaged, as far as it can be read. A replica refuses such a directory, because it may have
- * forgotten what it promised; here nobody votes any more, and what is intact may be the last copy there is. So the log is taken to end
- * in front of the damage, and a damaged snapshot not to be there. What lies behind is left alone and not believed: of what was
- * synced later nobody can say whether it belongs to what is missing.
+ * Opens the damaged directory of a survivor, as far as it can be read. A replica refuses such a directory,
+ * because it may have forgotten its promises. In a recovery nothing votes any more, and the intact part may
+ * be the last copy of the data. The log is therefore treated as ending before the damage, and a damaged
+ * snapshot as absent. Anything after the damage is left untouched and unused, because it may depend on what
+ * is missing.
  */
 import { Corruption } from '../../src/errors.ts';
 import { LogCorruption } from '../../src/storage/failures.ts';
@@ -17,11 +18,11 @@ import { checkSnapshot } from './snapshot-check.ts';
 export interface Salvaged {
   /** Undefined when nothing of it can be used. */
   readonly directory: ReplicaDirectory | undefined;
-  /** What is damaged, in the order in which it was found; empty when all is right. */
+  /** Descriptions of the damage, in the order in which it was found. Empty if there is none. */
   readonly damage: readonly string[];
 }
 
-/** Changes nothing on the disk. Throws `CommandFailure` when it is no directory of a replica at all. */
+/** Changes nothing on the disk. Throws `CommandFailure` if it is not the directory of a replica at all. */
 export async function salvage(name: string, source: Files = new ReadOnlyFiles(name)): Promise<Salvaged> {
   const files = new IntactFiles(source);
   const damage: string[] = [];
@@ -36,7 +37,7 @@ export async function salvage(name: string, source: Files = new ReadOnlyFiles(na
       damage.push(`${snapshot}: ${finding}`);
       files.hide(snapshot);
     } catch (error) {
-      // Nothing is left of the log: that is damage, too, unless there never was one.
+      // Nothing is left of the log. That counts as damage too, unless there never was a log.
       if (error instanceof CommandFailure && damage.length > 0) return { directory: undefined, damage };
       if (!(error instanceof Corruption)) throw error;
       damage.push(error instanceof LogCorruption ? error.finding : error.message);
@@ -56,7 +57,7 @@ async function snapshotDamage(files: Files, name: string, slot: number): Promise
   }
 }
 
-/** A directory without what is damaged in it. */
+/** A view of a directory that hides its damaged parts. */
 class IntactFiles implements Files {
   readonly #files: Files;
   readonly #hidden = new Set<string>();
@@ -71,7 +72,7 @@ class IntactFiles implements Files {
     this.#hidden.add(name);
   }
 
-  /** The log is to end in front of that damage; false when that helps nothing. */
+  /** Makes the log end before the damage. Returns false if that would not help. */
   endAt({ file, intactBytes }: LogCorruption): boolean {
     const segment = segmentNumber(file);
     if (segment === undefined || intactBytes === undefined) return false;
@@ -132,7 +133,7 @@ class IntactFiles implements Files {
   }
 }
 
-/** The file as if nothing had been written behind that byte. */
+/** Returns a view of the file in which everything from `end` on reads as zeros. */
 function zerosFrom(file: File, end: number): File {
   return {
     name: file.name,

@@ -1,7 +1,8 @@
 /**
- * Makes the directory of a replica that begins with a given state, in a cluster of its own. The log comes first and says that
- * everything up to the snapshot's slot is chosen: a replica that finds no snapshot with it refuses to start. The snapshot, which appears
- * in one piece, comes last; so a directory that was half made when somebody pulled the plug is never taken for a whole one.
+ * Creates the directory of a replica that starts a new cluster from a given state. The log is written first.
+ * It says that everything up to the snapshot's slot is chosen, so a replica that finds it without a snapshot
+ * refuses to start. The snapshot is published last and atomically, so a directory that a crash left
+ * incomplete is never mistaken for a complete one.
  */
 import { type SnapshotHeader } from '../../src/snapshot/format/header.ts';
 import { SnapshotWriter } from '../../src/snapshot/format/snapshot.ts';
@@ -17,7 +18,7 @@ import { Snapshots } from '../../src/snapshot/snapshots.ts';
 import { withoutKeys } from './clear-expired.ts';
 import { type Revisions, withRevisions } from './new-revisions.ts';
 
-/** The replica makes its next segments as long as it likes. */
+/** The size of the first segment. The replica uses its own size for later ones. */
 const SEGMENT_BYTES = 1024 * 1024;
 
 export interface Seed {
@@ -25,14 +26,14 @@ export interface Seed {
   /** 32 hexadecimal digits. */
   readonly cluster: string;
   readonly configuration: Configuration;
-  /** Its ballots begin above this round, so that they are above every ballot in the state. */
+  /** The replica's ballots begin above this round, so that they are above every ballot in the state. */
   readonly round: number;
   readonly revisions: Revisions;
   /** Keys of the state that the new cluster does not get. */
   readonly omittedKeys?: ReadonlySet<string> | undefined;
 }
 
-/** `files` is an empty directory. `progress` hears how many bytes of the snapshot are written. */
+/** `files` is an empty directory. `progress` receives the number of snapshot bytes written so far. */
 export async function writeSeed(
   files: Files,
   seed: Seed,
@@ -84,7 +85,7 @@ async function writeLog(files: Files, { replica, cluster, round }: Seed, slot: n
   log.append({ kind: 'joined', cluster });
   log.append({ kind: 'promise', ballot: { round: Math.max(1, round), replica } });
   log.append({ kind: 'chosen', slot });
-  // Writes what was appended, the hint about chosen slots included.
+  // Closing writes everything that was appended, including the chosen mark.
   await toPromise<void>((done) => log.close(done));
   if (failure !== undefined) throw failure;
 }

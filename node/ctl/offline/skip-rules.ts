@@ -25,12 +25,12 @@ export interface Skip {
   /** The option that named it. `stop-at` also drops everything after it. */
   readonly option: 'skip' | 'stop-at';
   readonly slot: number;
-  /** Undefined: all commands of the slot. */
+  /** If undefined, all commands of the slot are meant. */
   readonly position?: number;
 }
 
 export interface SkipRules {
-  /** What an exception leads to. Undefined: it ends the replay with an error. */
+  /** What to do when a command throws. If undefined, the replay ends with an error. */
   readonly onFailure?: 'stop' | 'skip' | undefined;
   readonly skips: readonly Skip[];
 }

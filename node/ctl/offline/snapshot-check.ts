@@ -1,4 +1,4 @@
-/** Checks a whole snapshot, every byte of it, as a replica does before it takes it over. */
+/** Verifies every byte of a snapshot, as a replica does before it installs one. */
 import { type SnapshotSummary, SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
 import { Corruption } from '../../src/errors.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
@@ -6,7 +6,7 @@ import type { File, Files } from '../../src/storage/files.ts';
 
 const READ_BYTES = 1024 * 1024;
 
-/** Throws `Corruption` when it is not whole, or when it is not the snapshot of `slot`. */
+/** Throws `Corruption` if the snapshot is damaged or incomplete, or is not the snapshot of `slot`. */
 export async function checkSnapshot(
   files: Files,
   name: string,

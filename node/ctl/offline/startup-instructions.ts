@@ -1,6 +1,7 @@
 /**
- * What the operator has written down for the pods of a cluster, and what follows from it for one directory. An order names
- * replicas and clusters by their ids, which never come back: it may be read at any time, by any pod, and again.
+ * Reads the operator's instructions for the pods of a cluster, and decides what they mean for one directory.
+ * An instruction names replicas and clusters by ids that are never reused, so any pod may read it at any
+ * time, and more than once.
  */
 import { InvalidInput } from '../../src/errors.ts';
 import { readTextFile } from '../../src/config-files/small-files.ts';
@@ -21,19 +22,21 @@ export interface RecoveryOrder {
   readonly survivors: readonly string[];
 }
 
-/** What a directory is known by. */
+/** The ids that identify a directory. */
 export interface DirectoryIdentity extends DirectoryNames {
-  /** A replica refuses its log. */
+  /** True if a replica would refuse its log. */
   readonly isDamaged: boolean;
 }
 
 export type StartupAction =
   | { readonly kind: 'goOn' }
-  /** It belongs to the past: a fresh one takes its place. */
+  /** The directory is obsolete, and a fresh one replaces it. */
   | { readonly kind: 'setAside'; readonly why: 'removed' | 'retired' }
-  /** It becomes the first of a new cluster, with what the survivors hold. */
+  /** The directory becomes the first replica of a new cluster, with the survivors' data. */
   | { readonly kind: 'recover'; readonly order: RecoveryOrder }
-  /** Its cluster is being recovered elsewhere: nothing may run on it meanwhile, but it may be read. */
+  /**
+   * Its cluster is being recovered on another pod. No replica may run in the directory, but it may be read.
+   */
   | { readonly kind: 'holdStill'; readonly order: RecoveryOrder };
 
 export function startupActionOf(identity: DirectoryIdentity, orders: Orders, pod: string): StartupAction {
@@ -48,8 +51,9 @@ export function startupActionOf(identity: DirectoryIdentity, orders: Orders, pod
 }
 
 /**
- * What is damaged may not tell any more whose it is; whoever named its pod as a survivor knew, and to be read does it no harm. It is
- * not enough to recover into: it may be the new cluster's, which is on that pod as soon as it was made.
+ * Whether the recovery applies to this directory. A damaged directory may no longer reveal its cluster. It is
+ * included if its pod was named as a survivor, since reading it does no harm. That is not enough on the seed
+ * pod, where the directory may already belong to the new cluster.
  */
 function isMeant(
   { cluster, isDamaged }: DirectoryIdentity,
@@ -64,7 +68,7 @@ export function saysNothing({ removedReplicas, retiredClusters, recovery }: Orde
   return removedReplicas.length === 0 && retiredClusters.length === 0 && recovery === undefined;
 }
 
-/** What a ConfigMap can hold. */
+/** The size limit of a ConfigMap. */
 const ORDERS_BYTES_MAX = 1024 * 1024;
 
 /** Throws `InvalidInput`: a replica must not start with unreadable instructions. */

@@ -1,4 +1,7 @@
-/** A stream as a file that is read once, from its beginning on: for a backup that comes out of another program or an archive. */
+/**
+ * Presents a stream as a file that is read once from its beginning, for a backup that comes from another
+ * program or from an archive.
+ */
 import type { Done, File } from '../../src/storage/files.ts';
 
 export class StreamedFile implements Pick<File, 'readInto' | 'close'> {

@@ -16,7 +16,7 @@ const POLL_MS = 250;
 
 export interface ClaimCheck {
   readonly directory: string;
-  /** Contains the operator's instructions. */
+  /** The file with the operator's instructions. */
   readonly file: string;
   readonly pod: string;
   readonly note: (text: string) => void;

@@ -19,21 +19,23 @@ import type { LinkTiming } from './link-timing.ts';
 import { FRAME_BYTES_MAX } from './web-socket-options.ts';
 
 /**
- * Bytes that may wait for the other side, on each connection: two of the largest frames. A peer that is
+ * The bytes that may be queued on each connection, enough for two frames of the maximum size. A peer that is
  * further behind catches up from the log, which costs no memory here.
  */
 export const QUEUE_BYTES_MAX = 2 * FRAME_BYTES_MAX;
 
 const PING_BYTES = 8;
-/** RFC 6455: data of a kind that this end can't accept. */
+/** The close code of RFC 6455 for data of a type that this end cannot accept. */
 const CLOSE_UNSUPPORTED = 1003;
 
-/** One owner for all connections, so that they need no closures. */
+/**
+ * Receives the events of a connection. One owner serves several connections, so that they need no closures.
+ */
 export interface ConnectionOwner {
-  /** The bytes belong to the receiver of the call. */
+  /** The callee takes ownership of the bytes. */
   frame(connection: Connection, bytes: Uint8Array): void;
   roundTrip(connection: Connection, durationMs: number): void;
-  /** The peer has refused this replica after the handshake; `ended` follows. */
+  /** Called when the peer has refused this replica after the handshake. `ended` follows. */
   refused(connection: Connection, refusal: Refusal): void;
   /** Called once, as the last call for a connection. */
   ended(connection: Connection, reason: string): void;
@@ -42,12 +44,12 @@ export interface ConnectionOwner {
 export interface ConnectionFacts {
   readonly peer: ReplicaId;
   readonly purpose: Purpose;
-  /** The other side's process, from its hello. */
+  /** The peer's process id, from its hello. */
   readonly process: string;
   /** True when the end with the lower replica id opened it. */
   readonly dialledByLower: boolean;
   readonly dialledHere: boolean;
-  /** Those that both ends know; empty when none are in use. */
+  /** The cluster secrets that both ends know. Empty if none are in use. */
   readonly secrets: readonly Secret[];
 }
 
@@ -102,7 +104,10 @@ export class Connection {
     return !this.#ended && this.#webSocket.readyState === WebSocket.OPEN;
   }
 
-  /** False when it is closed or its queue is full; the frame is then dropped. `sent`: see `Links.sendBulk`. */
+  /**
+   * Returns false and drops the frame if the connection is closed or its queue is full. For `sent`, see
+   * `Links.sendBulk`.
+   */
   send(parts: readonly Uint8Array[], sent?: () => void): boolean {
     assert.ok(bytesOf(parts) <= FRAME_BYTES_MAX, 'a frame fits FRAME_BYTES_MAX');
     if (!this.open || this.#webSocket.bufferedAmount > QUEUE_BYTES_MAX) return false;
@@ -115,8 +120,9 @@ export class Connection {
   }
 
   /**
-   * To be called every `pingIntervalMs`. Silence is measured in calls, not by the clock: after a stall of this process, data that arrived
-   * in the meantime is read before the next call, so no peer is disconnected for our own stall. Any byte counts.
+   * Sends a ping and checks for silence. Call this every `pingIntervalMs`. Silence is measured in calls
+   * rather than by the clock. After a stall of this process, the data that arrived in the meantime is read
+   * before the next call, so a local stall disconnects no peer. Any received byte counts as activity.
    */
   beat(): void {
     if (!this.open) return;
@@ -142,7 +148,7 @@ export class Connection {
 
   #received(data: RawData, isBinary: boolean): void {
     if (this.#ended) return;
-    // `ws` gives a Buffer, our binaryType being its default.
+    // With the default `binaryType`, `ws` always passes a Buffer.
     const bytes = data as Buffer;
     if (isBinary) this.#owner.frame(this, bytes);
     else this.#receivedText(bytes.toString('utf8'));
@@ -163,7 +169,7 @@ export class Connection {
   #ponged(data: Buffer): void {
     if (this.#ended || data.length !== PING_BYTES) return;
     const durationMs = performance.now() - data.readDoubleLE(0);
-    // The payload came over the network: an invalid one is ignored.
+    // The payload comes from the network, so an implausible value is ignored.
     if (durationMs >= 0 && durationMs < Number.MAX_SAFE_INTEGER) this.#owner.roundTrip(this, durationMs);
   }
 }

@@ -1,4 +1,7 @@
-/** One attempt to open a connection to a peer: name, TCP, TLS, upgrade, hello, proofs, within one time limit. */
+/**
+ * One attempt to connect to a peer. Name resolution, TCP, TLS, the upgrade, the hello and the proofs share
+ * one timeout.
+ */
 import assert from 'node:assert/strict';
 import { isIPv6 } from 'node:net';
 import type { Socket } from 'node:net';
@@ -19,25 +22,28 @@ import { PEER_PATH, WEB_SOCKET_OPTIONS, discard, zeroMask } from './web-socket-o
 export interface DialTarget {
   readonly host: string;
   readonly port: number;
-  /** Counts attempts: a name with several addresses is tried at another one each time. */
+  /** The number of the attempt. If the name has several addresses, each attempt uses the next one. */
   readonly attempt: number;
   readonly timeoutMs: number;
-  /** Undefined: no TLS. */
+  /** Undefined if the link does not use TLS. */
   readonly tls: ConnectionOptions | undefined;
-  /** One of them must be proven by both ends; empty: nothing is proven. */
+  /** Both ends must prove that they know one of these secrets. If it is empty, no proof is exchanged. */
   readonly secrets: readonly Secret[];
 }
 
 export type Dialled =
-  /** No answer, or none in time. */
+  /** The peer did not answer, or not in time. */
   | { readonly kind: 'failed'; readonly reason: string }
-  /** The other side's first frame. The connection is open and without listeners: the receiver owns it. */
+  /**
+   * The peer's first frame. The connection is open and has no listeners, and the callee takes ownership of
+   * it.
+   */
   | {
       readonly kind: 'answered';
       readonly answer: Answer;
       readonly webSocket: WebSocket;
       readonly socket: Socket;
-      /** Those that the other side has proven to know. */
+      /** The secrets that the peer has proven it knows. */
       readonly secrets: readonly Secret[];
     };
 
@@ -49,7 +55,8 @@ export const WRONG_SECRET = {
 export type Answer = Exclude<FirstFrameOutcome, { readonly kind: 'failed' }>;
 
 /**
- * Calls `done` once, in a later turn. The function that it returns cancels the attempt. `hello` is called when the connection is open.
+ * Calls `done` once, asynchronously. The returned function cancels the attempt. `hello` is called when the
+ * connection is open.
  */
 export function dial(target: DialTarget, hello: () => Hello, done: (dialled: Dialled) => void): () => void {
   const attempt = new Attempt(target, hello, done);
@@ -126,7 +133,7 @@ class Attempt {
     });
   }
 
-  /** The other side proves itself first, so that an unknown program at that address gets no proof to analyse. */
+  /** The peer sends its proof first, so that an unknown program at that address gets no proof to analyse. */
   #prove(webSocket: WebSocket, answer: Extract<Answer, { readonly kind: 'hello' }>, sent: string): void {
     const { secrets } = this.#target;
     receiveProofs(webSocket, (outcome) => {

@@ -1,6 +1,7 @@
 /**
- * Sends the binary frames of one WebSocket. Short ones gather in a buffer, and those of one turn of the event loop leave in one system call:
- * their way through `ws` and a stream would cost as much as the call itself. Long ones go to the stream in their parts, without a copy.
+ * Sends the binary frames of one WebSocket. Short frames are buffered, and all those of one turn of the event
+ * loop are sent in one system call. Passing them through `ws` and a stream would cost as much as the call
+ * itself. The parts of a long frame are written to the stream without a copy.
  */
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
@@ -16,7 +17,7 @@ const LONG_LENGTH_FOLLOWS = 127;
 const MASK_BYTES = 4;
 const HEADER_BYTES_MAX = 10 + MASK_BYTES;
 
-/** To copy more would cost as much as a system call of its own. */
+/** Copying more than this would cost as much as a separate system call. */
 const BUFFER_BYTES = 64 * 1024;
 
 export class FrameSender {
@@ -35,7 +36,7 @@ export class FrameSender {
     this.#isClient = isClient;
   }
 
-  /** The frame consists of `parts`. `sent`: see `Links.sendBulk`. */
+  /** Sends one frame that consists of `parts`. For `sent`, see `Links.sendBulk`. */
   send(parts: readonly Uint8Array[], sent?: () => void): void {
     const bytes = bytesOf(parts);
     const isShort = sent === undefined && HEADER_BYTES_MAX + bytes <= BUFFER_BYTES;

@@ -1,4 +1,4 @@
-/** Waits for the text frames that open a connection, whichever end this is. */
+/** Receives the text frames of the handshake, at either end of a connection. */
 import type { RawData, WebSocket } from 'ws';
 
 import { InvalidInput, NodeError } from '../errors.ts';
@@ -9,13 +9,13 @@ import { parseProofs } from './secret-challenge.ts';
 type NoFrame =
   /** The frame is invalid; the reason is sent to the other side, too. */
   | { readonly kind: 'garbled'; readonly reason: string }
-  /** The connection failed first. */
+  /** The connection failed before the frame arrived. */
   | { readonly kind: 'failed'; readonly reason: string };
 
 type Refused = Extract<FirstFrame, { readonly kind: 'refused' }>;
 
 export type FirstFrameOutcome =
-  /** With its text, which the proofs cover. */
+  /** The text of the hello is kept, because the proofs cover it. */
   { readonly kind: 'hello'; readonly hello: Hello; readonly text: string } | Refused | NoFrame;
 
 export type ProofsOutcome =
@@ -24,14 +24,14 @@ export type ProofsOutcome =
   | NoFrame;
 
 /**
- * Calls `done` once, in the turn of the frame, after removing its own listeners: further frames go to the next listener. Without one for
- * errors, an error ends the process.
+ * Calls `done` once, in the turn in which the frame arrives. Its own listeners are removed first, so the
+ * caller must add listeners for further frames and for errors. An error without a listener ends the process.
  */
 export function receiveFirstFrame(webSocket: WebSocket, done: (outcome: FirstFrameOutcome) => void): void {
   receiveText(webSocket, 'hello', firstFrame, done);
 }
 
-/** The same for the frame behind a hello that promises proofs. */
+/** Like `receiveFirstFrame`, for the frame after a hello that announces proofs. */
 export function receiveProofs(webSocket: WebSocket, done: (outcome: ProofsOutcome) => void): void {
   receiveText(webSocket, 'proofs', proofsFrame, done);
 }
@@ -92,7 +92,7 @@ function proofsFrame(text: string): Exclude<ProofsOutcome, NoFrame> {
   return { kind: 'proofs', proofs: parseProofs(value) };
 }
 
-/** OpenSSL's messages are about its own source files; the reason in them is what tells something. */
+/** OpenSSL's messages mostly name its own source files, so only their `reason` is useful. */
 function textOf(error: Error): string {
   return 'reason' in error && typeof error.reason === 'string' ? `TLS: ${error.reason}` : error.message;
 }

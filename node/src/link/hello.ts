@@ -14,10 +14,14 @@ export const VERSION = 1;
 
 /** A hello is about 500 bytes, of which a host name may fill 253 more; the rest is room for later fields. */
 export const HELLO_BYTES_MAX = 4_096;
-/** Enough for all reasons below. A longer text of another program is cut before it reaches the log. */
+/**
+ * All reasons below fit in this length. A longer text from another program is truncated before it is logged.
+ */
 const REASON_CHARACTERS_MAX = 300;
 
-/** How the sender proves that it belongs to the cluster: not at all, or as `secret-challenge.ts` says. */
+/**
+ * How the sender proves that it belongs to the cluster: not at all, or as described in `secret-challenge.ts`.
+ */
 const UNPROVEN = 'none';
 const BY_SECRET = 'hmac-sha256';
 
@@ -27,14 +31,17 @@ const TWO_CLUSTERS =
 /** A `probe` only asks which replica answers at an address: it carries no frames after the hello. */
 export type Purpose = 'consensus' | 'bulk' | 'probe';
 
-/** More than a configuration may have members. */
+/** This is at least as many members as a configuration may have. */
 const INITIAL_MEMBERS_MAX = 64;
 
 /** The cluster that a replica without one would bootstrap: see `bootstrap.ts`. */
 export interface Intent {
-  /** Its members, in the order of their ids; empty while the replica does not know all of them. */
+  /** The initial members, sorted by id. Empty until the replica knows all of them. */
   readonly initialMembers: readonly ReplicaId[];
-  /** It has no `--peers`, agrees to the members that others name, and never bootstraps by itself. */
+  /**
+   * True if the replica has no `--peers`. It then agrees to the members that others name, and never
+   * bootstraps.
+   */
   readonly joins: boolean;
 }
 
@@ -43,26 +50,28 @@ export interface Hello {
   /** Hexadecimal; undefined while the sender belongs to no cluster. */
   readonly cluster: string | undefined;
   readonly sender: ReplicaId;
-  /** Drawn when the sender's process started: 16 hexadecimal digits. */
+  /** A random id of 16 hexadecimal digits, generated when the sender's process started. */
   readonly process: string;
   /** The replica that the sender connects to; undefined in a probe. */
   readonly receiver: ReplicaId | undefined;
   readonly bootstrapped: boolean;
   /** Undefined when the sender belongs to a cluster or runs an older release. */
   readonly intent: Intent | undefined;
-  /** What the sender's disk held when its process started: see `DiskState`. Start 0: the sender runs an older release. */
+  /** What the sender's disk held when its process started (see `DiskState`). Older releases send start 0. */
   readonly start: number;
   readonly promised: Ballot;
   readonly held: Slot;
   /** Where the sender can be reached. */
   readonly addresses: Addresses;
-  /** The address was set by `--announce-…`: it replaces the one in the configuration. */
+  /**
+   * True if the address was set by `--announce-…`, in which case it replaces the one in the configuration.
+   */
   readonly announces?: true | undefined;
-  /** The newest version of agreement that the sender's program knows: see `paxos/cluster-version.ts`. */
+  /** The newest cluster version that the sender supports. See `paxos/cluster-version.ts`. */
   readonly supports: number;
   /** The largest memory budget of scripts that the sender can afford, in bytes. Releases before 0.3.0 leave it out. */
   readonly scriptMemory?: number | undefined;
-  /** Drawn for this hello: 64 hexadecimal digits; undefined when the sender has no cluster secret. */
+  /** 64 random hexadecimal digits, new for each hello. Undefined if the sender has no cluster secret. */
   readonly nonce: string | undefined;
 }
 
@@ -145,7 +154,7 @@ function parseDiskState(fields: Record<string, unknown>): Pick<Hello, 'start' | 
   };
 }
 
-/** The reason when only one of the two replicas has a cluster secret. */
+/** Returns the reason for a refusal if only one of the two replicas has a cluster secret. */
 export function mismatchOf(mine: Hello, theirs: Hello): string | undefined {
   if ((mine.nonce === undefined) === (theirs.nonce === undefined)) return undefined;
   const [having, lacking] = mine.nonce === undefined ? [theirs, mine] : [mine, theirs];
@@ -153,8 +162,8 @@ export function mismatchOf(mine: Hello, theirs: Hello): string | undefined {
 }
 
 /**
- * Why the two replicas must not be linked; undefined when they may. Both sides log the reason. A probe carries nothing but the two
- * hellos, so only their form is checked.
+ * Returns the reason why the two replicas must not be linked, or undefined if they may be. Both sides log the
+ * reason. A probe carries nothing but the two hellos, so only their format is checked.
  */
 export function refusalOf(mine: Hello, theirs: Hello): string | undefined {
   if (theirs.purpose === 'probe') return undefined;
@@ -179,7 +188,7 @@ export function wrongReplica(wanted: ReplicaId, answering: ReplicaId): string {
 /** Why a connection is not accepted. */
 export interface Refusal {
   readonly reason: string;
-  /** Set when the other replica must stop for good, not only this connection. */
+  /** Set when the other replica must stop permanently, rather than just lose this connection. */
   readonly ends?: Ends | undefined;
 }
 
@@ -211,7 +220,7 @@ export function parseJson(text: string): unknown {
   }
 }
 
-/** Undefined when the value is no refusal. */
+/** Returns undefined if the value is not a refusal. */
 export function refusalIn(value: unknown): Refusal | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const { refused, ends } = value as Record<string, unknown>;
@@ -225,7 +234,7 @@ function only(fields: Record<string, unknown>, name: string, expected: string | 
   throw new InvalidInput(`hello.${name}`, fields[name], `must be ${JSON.stringify(expected)}`);
 }
 
-/** A hello has a nonce exactly if it promises a proof. */
+/** A hello has a nonce if and only if it announces a proof. */
 function parseNonce(fields: Record<string, unknown>): string | undefined {
   const { authentication, nonce } = fields;
   if (authentication === BY_SECRET) return digits(nonce, 'nonce', /^[0-9a-f]{64}$/, '64 hexadecimal digits');

@@ -1,10 +1,13 @@
 /** The time limits of links. */
 export interface LinkTiming {
-  /** Between two pings on one connection. */
+  /** The interval between two pings on one connection. */
   readonly pingIntervalMs: number;
-  /** A connection on which nothing at all arrives for so long is cut. */
+  /** A connection on which nothing arrives for this long is closed. */
   readonly silenceMsMax: number;
-  /** From the start of a connection attempt, name resolution included, to the other side's hello and proofs. */
+  /**
+   * The timeout from the start of a connection attempt, including name resolution, to the peer's hello and
+   * proofs.
+   */
   readonly handshakeMsMax: number;
   /** The first back-off is below this; each failure doubles it. */
   readonly backoffMsMin: number;
@@ -16,19 +19,21 @@ export interface LinkTiming {
 }
 
 export const LINK_TIMING: LinkTiming = {
-  // Six pings fit into the longest silence, so a few late turns of an event loop cut nothing.
+  // Six pings fit into the silence timeout, so a few late turns of an event loop close no connection.
   pingIntervalMs: 500,
-  // Consensus notices a dead leader by its missing heartbeats, much sooner; this only frees the socket,
-  // and must outlast a stall that consensus survives (a long garbage collection, a slow disk).
+  // Consensus detects a dead leader much sooner, by its missing heartbeats. This timeout only frees the
+  // socket, and must outlast any stall that consensus survives, such as a long garbage collection or a slow
+  // disk.
   silenceMsMax: 3_000,
-  // Name, TCP, TLS, upgrade, hello and proofs are six or seven round trips: 0.3 s each, between continents too.
+  // Name resolution, TCP, TLS, the upgrade, the hello and the proofs take six or seven round trips. This
+  // allows 0.3 s for each, which is enough between continents.
   handshakeMsMax: 2_000,
   // A peer that was restarted on the same machine is back within some 100 ms.
   backoffMsMin: 50,
-  // A peer that is down for long is dialled every second on average.
+  // A peer that stays down is dialled once per second on average.
   backoffMsMax: 2_000,
-  // Longer than a handshake on one network, short beside an election.
+  // This is longer than a handshake on a local network, and short compared with an election.
   yieldMs: 150,
-  // Many heartbeats. A removed member that was down learns of its removal by a refusal.
+  // This spans many heartbeats. A removed member that was down learns of its removal from a refusal.
   farewellMs: 2_000,
 };

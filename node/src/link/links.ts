@@ -1,30 +1,35 @@
 /**
- * The seam between a replica and its peers. Frames are opaque bytes here.
+ * The interface between a replica and its peers. Frames are opaque bytes at this level.
  *
- * Obligations: a frame arrives whole or not at all, at most once, and those of one connection in the
- * order in which they were sent. A link may go down at any time; frames in flight are then lost without
- * notice. Bulk frames travel on a connection of their own, unordered with the others.
+ * Every implementation guarantees that a frame arrives whole or not at all, and at most once. The frames of
+ * one connection arrive in the order in which they were sent. A link may go down at any time, and frames in
+ * flight are then lost without notice. Bulk frames use a separate connection, so they are not ordered with
+ * the others.
  */
 import type { ReplicaId } from '../paxos/ballot.ts';
 
 export interface Links {
   /**
-   * Queues one frame that consists of `parts`; false when there is no link to that peer or its queue is full (the
-   * frame is then dropped: consensus repeats what matters). The bytes must not change from here on.
+   * Queues one frame that consists of `parts`. Returns false and drops the frame if there is no link to the
+   * peer or its queue is full. Consensus retransmits whatever it needs. The caller must not modify the bytes
+   * afterwards.
    */
   send(peer: ReplicaId, ...parts: readonly Uint8Array[]): boolean;
-  /** As `send`; with `sent` given the bytes stay the caller's, to be changed when it is called, after true only. */
+  /**
+   * Like `send`, on the bulk connection. If `sent` is given, the caller may reuse the bytes once it is
+   * called. It is called only if this method returned true.
+   */
   sendBulk(peer: ReplicaId, frame: Uint8Array, sent?: () => void): boolean;
-  /** Sends now what `send` has queued; otherwise it leaves when the caller has returned to the event loop. */
+  /** Sends the queued frames now. Otherwise they are sent when the caller returns to the event loop. */
   flush(): void;
-  /** The last round trip that was measured, in milliseconds; undefined while none was. */
+  /** Returns the last measured round-trip time in milliseconds, or undefined if there is none yet. */
   roundTripMs(peer: ReplicaId): number | undefined;
 }
 
 export interface LinkListener {
-  /** Both directions work and the handshake is done. */
+  /** Called when the handshake is complete and both directions work. */
   up(peer: ReplicaId): void;
   down(peer: ReplicaId): void;
-  /** The bytes belong to the listener. */
+  /** The listener takes ownership of the bytes. */
   frame(peer: ReplicaId, bytes: Uint8Array): void;
 }

@@ -4,7 +4,7 @@
  * The replica with the lower id dials. The other one dials, too, but only after it has been without a link for a while: an unjoined replica
  * knows no peers and can't dial. If both connect, both keep the connection that the lower id opened.
  *
- * The bulk connection lives within the life of the consensus connection, and is dialled by the same end.
+ * The bulk connection exists only while the consensus connection does, and is dialled by the same end.
  */
 import type { Socket } from 'node:net';
 
@@ -30,11 +30,11 @@ import { discard, refuse } from './web-socket-options.ts';
 export interface PeerListener extends LinkListener {
   /** Called before `up`: an unjoined replica learns here which cluster it is added to. */
   hello?(peer: ReplicaId, hello: Hello): void;
-  /** A replica has probed this one, and has proven the cluster secret if there is one. */
+  /** Called when a replica has probed this one, and has proven the cluster secret if there is one. */
   probed?(hello: Hello): void;
-  /** Why a peer with this disk must not be linked, and whether it must stop. */
+  /** Returns the reason why a peer with this disk must not be linked, and whether it must stop. */
   judge?(peer: ReplicaId, diskState: DiskState): Refusal | undefined;
-  /** A peer requires that this replica stops for good. */
+  /** Called when a peer requires this replica to stop permanently. */
   mustEnd?(ends: Ends, reason: string): void;
 }
 
@@ -49,14 +49,14 @@ export interface PeerLinkOwner {
   readonly observer: Observer;
   readonly timing: LinkTiming;
   readonly random: () => number;
-  /** Undefined: links are not encrypted. */
+  /** Undefined if links are not encrypted. */
   readonly tls: Tls | undefined;
   /** The valid secrets; empty when none is required. */
   readonly secrets: readonly Secret[];
   myHello(purpose: Purpose, receiver: ReplicaId | undefined): Hello;
-  /** Undefined when `theirs` is accepted. */
+  /** Returns undefined if `theirs` is accepted. */
   refusalOf(mine: Hello, theirs: Hello): Refusal | undefined;
-  /** A peer has refused this replica. */
+  /** Called when a peer has refused this replica. */
   refusedBy(peer: string, refusal: Refusal): void;
   reportRefusal(peer: string, reason: string): void;
   reportUnreachable(peer: string, where: string, reason: string): void;
@@ -82,7 +82,7 @@ export class PeerLink implements ConnectionOwner {
     this.#bulkRedial = new Redial((failures) => this.#attempt('bulk', failures), owner.timing, owner.random);
   }
 
-  /** There is neither an address to dial nor a connection. */
+  /** True if there is neither an address to dial nor a connection. */
   get isUnused(): boolean {
     return this.#target === undefined && this.#consensus === undefined;
   }
@@ -91,7 +91,7 @@ export class PeerLink implements ConnectionOwner {
     return this.#consensus !== undefined;
   }
 
-  /** The last one measured; undefined while there is no link. */
+  /** The last measured round-trip time. Undefined while there is no link. */
   get roundTripMs(): number | undefined {
     return this.#roundTripMs;
   }
@@ -137,7 +137,7 @@ export class PeerLink implements ConnectionOwner {
     return hello.purpose === 'bulk' ? !this.#takesBulk(hello) : this.#keepsInstead(hello, false);
   }
 
-  /** Takes an incoming connection whose hello was accepted and answered. `secrets`: those that the peer has proven. */
+  /** Takes an incoming connection whose hello was accepted and answered. The peer has proven `secrets`. */
   accept(
     hello: Hello,
     webSocket: WebSocket,
@@ -226,7 +226,7 @@ export class PeerLink implements ConnectionOwner {
     );
   }
 
-  /** Whether the attempt led to a connection that we use. */
+  /** Handles the result of an attempt. Returns true if it produced a connection that is now in use. */
   #opened(purpose: Purpose, target: PeerTarget, dialled: Dialled): boolean {
     const where = `${target.host}:${target.peerPort}`;
     const peer = `replica ${replicaText(this.id)} at ${where} (${purpose})`;
@@ -285,7 +285,7 @@ export class PeerLink implements ConnectionOwner {
       present?.open === true &&
       present.facts.dialledByLower &&
       !this.#byLower(dialledHere) &&
-      // Another process number: the peer has restarted, so the present connection is dead.
+      // A different process id means that the peer has restarted, so the current connection is dead.
       present.facts.process === hello.process
     );
   }

@@ -16,29 +16,35 @@ import type { Hello } from './hello.ts';
 import type { LinkTiming } from './link-timing.ts';
 import { PEER_PATH, WEB_SOCKET_OPTIONS, discard, refuse } from './web-socket-options.ts';
 
-/** For clients without TLS at a port with TLS. */
+/** The response to a client without TLS on a port with TLS. */
 const PLAIN_ANSWER =
   'HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\nThis port speaks TLS.\n';
 
-/** Connections without a hello. Three per peer of the largest cluster, and a few hundred sockets at most. */
+/** The limit for connections without a hello. It allows three for each peer of the largest cluster. */
 export const PENDING_CONNECTIONS_MAX = 256;
 
 /** An upgrade request is about 200 bytes. */
 const HEADER_BYTES_MAX = 4_096;
 const HTTP_OPTIONS = { maxHeaderSize: HEADER_BYTES_MAX, noDelay: true, keepAlive: false } as const;
-/** All of what may come before a peer is admitted: a hello, and one again, so that one too long is refused by name. */
+/**
+ * The bytes that may arrive before a peer is admitted. There is room for two hellos, so that an oversized
+ * hello is refused with a reason.
+ */
 const UNGREETED_BYTES_MAX = HEADER_BYTES_MAX + 2 * HELLO_BYTES_MAX;
 
 export interface Greeting {
   readonly hello: Hello;
-  /** As it came. */
+  /** The hello exactly as it was received. */
   readonly text: string;
 }
 
 export interface PeerServerOwner {
-  /** A valid hello. `admit` lifts the limits of time and bytes; without it the connection is closed soon. */
+  /**
+   * Called with a valid hello. `admit` lifts the time and byte limits. Without it the connection is closed
+   * soon.
+   */
   greeted(greeting: Greeting, webSocket: WebSocket, socket: Socket, admit: () => void): void;
-  /** `from` is an address, for a log line. */
+  /** `from` is the remote address, for the log. */
   refused(from: string, reason: string): void;
   failed(error: Error): void;
 }
@@ -55,7 +61,10 @@ export class PeerServer {
   readonly #server: Server;
   readonly #webSocketServer: WebSocketServer;
   readonly #sockets = new Set<Socket>();
-  /** In the order of their arrival, by the name that a TLS socket shares with the plain one below it. */
+  /**
+   * The pending connections in order of arrival. The key is a name that a TLS socket shares with its TCP
+   * socket.
+   */
   readonly #pending = new Map<string, Pending>();
 
   constructor(
@@ -89,7 +98,7 @@ export class PeerServer {
     });
   }
 
-  /** Tells the port that it listens on, which differs from `port` when that is 0. */
+  /** Calls `done` with the bound port, which differs from `port` if that is 0. */
   listen(host: string, port: number, done: (error: Error | undefined, port: number) => void): void {
     const failed = (error: Error) => {
       done(error, port);
@@ -105,9 +114,9 @@ export class PeerServer {
     });
   }
 
-  /** Cuts every connection that came in here; `done` when the port is free. */
+  /** Closes every incoming connection, and calls `done` when the port is free. */
   close(done: () => void): void {
-    // An error here says that it was not listening, which is what the caller wants.
+    // An error here only means that the server was not listening, which is the desired state.
     this.#server.close(() => {
       done();
     });
@@ -157,7 +166,8 @@ export class PeerServer {
     const name = nameOf(socket);
     const from = socket.remoteAddress ?? UNKNOWN_ADDRESS;
     let admitted = false;
-    // Behind the listener of `ws`, so that an admission in this very chunk counts: more may come right behind a proof.
+    // This listener runs after that of `ws`, so that an admission within the same chunk counts. More data may
+    // follow directly after a proof.
     const limitBytes = () => {
       if (!admitted && socket.bytesRead > UNGREETED_BYTES_MAX) socket.destroy();
     };
@@ -181,7 +191,7 @@ export class PeerServer {
 
 const UNKNOWN_ADDRESS = 'an unknown address';
 
-/** No two open connections to one port have the same. */
+/** Returns a name that is unique among the open connections of one port. */
 function nameOf(socket: Socket): string {
   return `${socket.remoteAddress} ${socket.remotePort}`;
 }

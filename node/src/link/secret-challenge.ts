@@ -1,11 +1,13 @@
 /**
- * How two replicas prove to each other that they know the cluster secret, without sending it. Each hello contains a new
- * nonce. Each end then sends an HMAC over its role, both hellos as they were sent and, under TLS, the channel itself. So a
- * proof is good for one connection, in one direction, between these two ids of this cluster in this version: it
- * can't be replayed, reflected or carried to another connection, and no field of a hello can be changed on its way.
+ * Lets two replicas prove to each other that they know the cluster secret, without sending it. Each hello
+ * contains a new nonce. Each end then sends an HMAC over its role, both hellos as they were sent and, under
+ * TLS, the channel itself. A proof is therefore valid for only one connection and one direction, between
+ * these two ids of this cluster in this version. It cannot be replayed, reflected or moved to another
+ * connection, and no field of a hello can be changed in transit.
  *
- * The dialling end proves itself after it has seen the other's proof. With two valid secrets, an end sends a proof
- * for each, and one that both ends know is enough: so the secret can be replaced on one replica after the other.
+ * The dialling end sends its proof after it has checked the other end's. An end with two valid secrets sends
+ * a proof for each, and one shared secret is enough. This allows the secret to be rotated one replica at a
+ * time.
  */
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
@@ -16,10 +18,10 @@ import { PROTOCOL, VERSION } from './hello.ts';
 
 /** Random, so that no nonce repeats, and no proof is valid twice. */
 const NONCE_BYTES = 32;
-/** As many as a side may have secrets. */
+/** One proof for each secret that a replica may have. */
 const PROOFS_MAX = 2;
 const PROOF = /^[0-9a-f]{64}$/;
-/** Of RFC 9266's kind, but for this protocol alone. */
+/** A channel binding in the style of RFC 9266, with a label specific to this protocol. */
 const CHANNEL_LABEL = 'EXPORTER-paxoskv-peer';
 const CHANNEL_BYTES = 32;
 
@@ -27,7 +29,7 @@ const CHANNEL_BYTES = 32;
 export interface Transcript {
   /** The dialling end's hello as it was sent. */
   readonly dialler: string;
-  /** The answer to it as it was sent. */
+  /** The accepting end's hello as it was sent. */
   readonly acceptor: string;
   /** What only the two ends of this TLS connection know; empty without TLS. */
   readonly channel: Uint8Array;
@@ -35,7 +37,7 @@ export interface Transcript {
 
 export type Role = 'dialler' | 'acceptor';
 
-/** Hexadecimal, for a hello. */
+/** Returns a random nonce in hexadecimal, for a hello. */
 export function drawNonce(): string {
   return randomBytes(NONCE_BYTES).toString('hex');
 }
@@ -72,14 +74,14 @@ export function secretsProven(
   });
 }
 
-/** Only the two ends of a TLS connection can derive it; empty without TLS. */
+/** Derives a value that only the two ends of a TLS connection know. It is empty without TLS. */
 export function channelOf(socket: Socket): Uint8Array {
   return socket instanceof TLSSocket
     ? socket.exportKeyingMaterial(CHANNEL_BYTES, CHANNEL_LABEL, Buffer.alloc(0))
     : new Uint8Array(0);
 }
 
-/** Each part with its length before it, so that no two transcripts have the same bytes. */
+/** Each part is prefixed with its length, so that no two transcripts have the same bytes. */
 function messageOf(role: Role, { dialler, acceptor, channel }: Transcript): Buffer {
   const parts = [`${PROTOCOL} ${VERSION} ${role}`, dialler, acceptor, channel].map((part) =>
     Buffer.from(part),

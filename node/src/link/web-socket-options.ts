@@ -1,12 +1,12 @@
-/** What both ends of a peer link ask of `ws`. */
+/** The `ws` options that both ends of a peer link use. */
 import type { WebSocket } from 'ws';
 
 import { encodeRefusal } from './hello.ts';
 import type { Refusal } from './hello.ts';
 
 /**
- * The largest frame: a batch of commands or a chunk of a snapshot, with a wide margin. A frame is held
- * in memory whole at both ends, so this also bounds what one connection can make us hold.
+ * The size limit of a frame. It holds a batch of commands or a chunk of a snapshot with a wide margin. Both
+ * ends hold a whole frame in memory, so this also limits the memory that one connection can take.
  */
 export const FRAME_BYTES_MAX = 32 * 1024 * 1024;
 
@@ -22,14 +22,14 @@ export const WEB_SOCKET_OPTIONS = {
   maxPayload: FRAME_BYTES_MAX,
   // The one text frame of a connection is JSON that is validated field by field.
   skipUTF8Validation: true,
-  // We never fragment a message. `ws` takes 0 for "no limit", so 1.
+  // Messages are never fragmented. The value is 1 because `ws` treats 0 as "no limit".
   maxFragments: 1,
 } as const;
 
 /**
- * RFC 6455 makes clients mask their frames so that a script in a browser can't choose the bytes that a
- * proxy sees. There is no script here, and both ends are ours. With the mask 0 `ws` neither copies nor
- * touches the payload: at 40 KiB frames masking costs more than everything else together.
+ * RFC 6455 requires clients to mask their frames, so that a script in a browser cannot choose the bytes that
+ * a proxy sees. That threat does not apply between replicas. With a mask of 0, `ws` neither copies nor
+ * modifies the payload. For 40 KiB frames, masking would cost more than everything else together.
  */
 export function zeroMask(mask: Buffer): void {
   mask.fill(0);
@@ -45,7 +45,8 @@ export function refuse(webSocket: WebSocket, refusal: Refusal): void {
   });
   webSocket.on('error', ignore);
   webSocket.send(encodeRefusal(refusal));
-  // 1008 is RFC 6455's "policy violation"; its own reason is limited to 123 bytes, hence the frame.
+  // 1008 is "policy violation" in RFC 6455. A close reason is limited to 123 bytes, so a text frame carries
+  // it.
   webSocket.close(1008);
 }
 
@@ -55,5 +56,5 @@ export function discard(webSocket: WebSocket): void {
   webSocket.terminate();
 }
 
-/** For a connection that has been given up: `ws` throws an error that has no listener. */
+/** The error listener of an abandoned connection. Without a listener, `ws` would throw the error. */
 function ignore(): void {}

@@ -42,10 +42,10 @@ export interface Identity {
   readonly cluster: string | undefined;
   readonly replica: ReplicaId;
   readonly bootstrapped: boolean;
-  /** The cluster that it would bootstrap; undefined when it belongs to one. */
+  /** The cluster that this replica would bootstrap. Undefined if it already belongs to one. */
   readonly intent?: Intent | undefined;
   readonly diskState: DiskState;
-  /** The newest version of agreement that this program knows. */
+  /** The newest cluster version that this program supports. */
   readonly supports: number;
   /** See `Hello`. */
   readonly scriptMemory?: number;
@@ -56,29 +56,33 @@ export interface Peer extends PeerTarget {
 }
 
 export interface WebSocketLinksOptions {
-  /** Asked for every hello, since a replica joins its cluster while it runs. The replica id never changes. */
+  /**
+   * Called for every hello, because a replica joins its cluster while it runs. The replica id never changes.
+   */
   readonly identity: () => Identity;
   /** An address of this machine, not a name. */
   readonly listenHost: string;
-  /** 0: the system chooses one. */
+  /** With 0 the system picks a port. */
   readonly listenPort: number;
   /** The addresses that other replicas use. */
   readonly addresses: Addresses;
   /** See `Hello.announces`. */
   readonly announces?: boolean | undefined;
   readonly observer: Observer;
-  /** Draws from [0, 1). */
+  /** Returns a random number in [0, 1). */
   readonly random: () => number;
   readonly timing?: LinkTiming;
-  /** The cluster secret; undefined: any program that reaches the peer port may connect. */
+  /** The cluster secrets. If undefined, any program that reaches the peer port may connect. */
   readonly secrets: SecretFile | undefined;
-  /** Undefined: links are not encrypted. */
+  /** Undefined if links are not encrypted. */
   readonly tls: Tls | undefined;
-  /** The limit of connections that have not sent a hello, where the limit of open files is low. */
+  /**
+   * Overrides the limit for connections that have not sent a hello, for when the limit of open files is low.
+   */
   readonly pendingMax?: number | undefined;
 }
 
-/** An error unless a replica of this protocol version answers. */
+/** Receives an error unless a replica of this protocol version answers. */
 export type Probed = (error: Error | undefined, hello: Hello | undefined) => void;
 
 export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
@@ -91,7 +95,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   readonly #acceptor: PeerServer;
   readonly #links = new Map<ReplicaId, PeerLink>();
   readonly #members = new Set<ReplicaId>();
-  /** Members that were removed, and since when this replica knows it. */
+  /** The removed members, each with the time at which this replica learned of the removal. */
   readonly #leaving = new Map<ReplicaId, number>();
   readonly #probes = new Set<() => void>();
   readonly #reports = new ReportThrottle();
@@ -116,7 +120,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     return this.#options.secrets?.linking ?? [];
   }
 
-  /** Opens the peer port and tells which one it is; to be done before anything else. */
+  /** Opens the peer port and calls `done` with its number. Call this before any other method. */
   listen(done: (error: Error | undefined, port: number) => void): void {
     const { listenHost, listenPort } = this.#options;
     this.#acceptor.listen(listenHost, listenPort, (error, port) => {
@@ -174,7 +178,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     return this.#links.get(peer)?.isUp === true;
   }
 
-  /** The last round trip that was measured, in milliseconds; undefined while there is no link. */
+  /** Returns the last measured round-trip time in milliseconds, or undefined while there is no link. */
   roundTripMs(peer: ReplicaId): number | undefined {
     return this.#links.get(peer)?.roundTripMs;
   }
@@ -204,8 +208,8 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   }
 
   /**
-   * Cuts every link and frees the port. `down` comes for every link that was up, before `done`. Probes under
-   * way are forgotten.
+   * Closes every link and frees the port. `down` is called for every link that was up, before `done`. Probes
+   * in flight are cancelled.
    */
   close(done: () => void): void {
     this.#closed = true;
@@ -218,7 +222,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     });
   }
 
-  // For the peer server and the peer links.
+  // Builds this replica's hello, for the peer server and the peer links.
 
   myHello(purpose: Purpose, receiver: ReplicaId | undefined): Hello {
     const { cluster, replica, bootstrapped, intent, diskState, supports, scriptMemory } =
@@ -243,7 +247,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     const mismatch = mismatchOf(mine, hello);
     const refusal = mismatch === undefined ? this.#refusalUnproven(mine, hello) : { reason: mismatch };
     if (refusal !== undefined) return this.#refuse(hello, refusal, webSocket);
-    // Checked before the answer: a link that ends at once looks like a failure to the peer.
+    // Check this before answering, because a link that ends at once looks like a failure to the peer.
     if (hello.purpose !== 'probe' && this.#declines(hello)) return discard(webSocket);
     const answer = encodeHello(mine);
     webSocket.send(answer);
@@ -252,7 +256,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     else this.#linkTo(hello.sender).accept(hello, webSocket, socket, [], admit);
   }
 
-  /** Nothing in the hello counts until its sender has proven the secret. */
+  /** Nothing in the hello is trusted until its sender has proven the secret. */
   #prove(
     { hello, text }: Greeting,
     answer: string,
@@ -273,7 +277,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
       const proven = secretsProven(this.secrets, 'dialler', transcript, outcome.proofs);
       if (proven.length === 0) return this.#refuse(hello, WRONG_SECRET, webSocket);
       if (hello.purpose === 'probe') return this.#probed(hello, webSocket);
-      // The state of this replica may have changed since the hello came.
+      // The state of this replica may have changed since the hello arrived.
       const mine = this.myHello(hello.purpose, hello.sender);
       const refusal = this.refusalOf(mine, hello) ?? this.#refusalOfMany(hello);
       if (refusal !== undefined) return this.#refuse(hello, refusal, webSocket);
@@ -288,13 +292,14 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
 
   #declines(hello: Hello): boolean {
     const link = this.#links.get(hello.sender);
-    // No link is made yet: the sender has not proven the cluster secret.
+    // No link is created yet, because the sender has not proven the cluster secret.
     return link === undefined ? hello.purpose === 'bulk' : link.declines(hello);
   }
 
   /**
-   * With a cluster secret, a hello is judged only when its sender has proven the secret. The exception is a hello with this replica's own id:
-   * it must not get a proof, since an attacker could pass that on to the peers.
+   * With a cluster secret, a hello is checked only after its sender has proven the secret. The exception is a
+   * hello with this replica's own id. It must not get a proof, because an attacker could relay that to the
+   * peers.
    */
   #refusalUnproven(mine: Hello, hello: Hello): Refusal | undefined {
     const counts = mine.nonce === undefined || hello.sender === mine.sender;
@@ -392,7 +397,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   }
 }
 
-/** The probing replica closes the connection; if it does not, the time limit of the handshake does. */
+/** The probing replica closes the connection. If it does not, the handshake timeout closes it. */
 function awaitEnd(webSocket: WebSocket): void {
   webSocket.on('error', () => {
     webSocket.terminate();

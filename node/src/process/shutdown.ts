@@ -1,8 +1,12 @@
 /**
  * Shuts down a replica in steps, so that no request is lost:
  *
- *     become unready and transfer the leadership ─► serve until the drain time is over ─► refuse new requests, end watches, finish
- *     requests in flight ─► close the servers for clients ─► stop the replica ─► close admin port, links and log
+ * 1. Become unready and transfer the leadership.
+ * 2. Keep serving until the drain time is over.
+ * 3. Refuse new requests, end watches, and finish the requests in flight.
+ * 4. Close the servers for clients.
+ * 5. Stop the replica.
+ * 6. Close the admin port, the links and the log.
  *
  * Each step has a time limit. A second signal skips the waiting.
  */

@@ -1,17 +1,18 @@
 /**
  * Appends to a file with direct I/O (O_DIRECT and O_DSYNC), which takes half the processor time of a short write through the page cache.
  *
- * Direct I/O takes whole blocks from aligned memory. So a write begins with what its first block holds already, and ends with zeros: the
- * disk gets the same blocks as from the page cache. Reads still use that cache, whose pages the kernel drops before and after a direct write.
+ * Direct I/O writes whole blocks from aligned memory. A write therefore begins with the existing content of
+ * its first block and is padded with zeros, so the disk gets the same blocks as it would from the page cache.
+ * Reads still use that cache, whose pages the kernel drops before and after a direct write.
  */
 import fs from 'node:fs';
 import { bytesOf } from '../codec/bytes.ts';
 import { hasDirectIo } from './file-system.ts';
 import type { Done } from './files.ts';
 
-/** A multiple of the sector size of usual disks. Others refuse it with EINVAL. */
+/** A multiple of the sector size of typical disks. Other disks refuse the write with EINVAL. */
 const BLOCK_BYTES = 4096;
-/** Longer writes are quicker through the page cache, and their copy would hold up the event loop. */
+/** Longer writes are faster through the page cache, and copying them would block the event loop. */
 export const DIRECT_WRITE_BYTES_MAX = 256 * 1024;
 
 export class DirectAppender {
@@ -20,7 +21,7 @@ export class DirectAppender {
   /** V8 maps whole pages for a buffer that can be resized, so it is aligned. */
   readonly #memory = new ArrayBuffer(DIRECT_WRITE_BYTES_MAX, { maxByteLength: DIRECT_WRITE_BYTES_MAX });
   readonly #blocks = new Uint8Array(this.#memory, 0, DIRECT_WRITE_BYTES_MAX);
-  /** Where the block lies in the file that `#blocks` begins with; undefined when its content is not known. */
+  /** The file offset of the block at the start of `#blocks`. Undefined if that block's content is unknown. */
   #blockOffset: number | undefined;
 
   private constructor(descriptor: number, fileBytes: number) {
@@ -28,7 +29,10 @@ export class DirectAppender {
     this.#fileBytes = fileBytes;
   }
 
-  /** Opens the file of `descriptor` once more. Undefined where that fails, for whatever reason: the page cache does the same job. */
+  /**
+   * Reopens the file of `descriptor` for direct I/O. Yields undefined on any failure, because the caller can
+   * fall back to the page cache.
+   */
   static open(descriptor: number, done: (appender: DirectAppender | undefined) => void): void {
     const path = `/proc/self/fd/${descriptor}`;
     const { O_RDWR, O_DIRECT, O_DSYNC } = fs.constants;
@@ -43,7 +47,10 @@ export class DirectAppender {
     });
   }
 
-  /** See `File.append`. Completes with false when direct I/O can't do it: the caller writes all of it through the page cache. */
+  /**
+   * See `File.append`. Completes with false if direct I/O is not possible. The caller then writes everything
+   * through the page cache.
+   */
   append(offset: number, chunks: readonly Uint8Array[], done: Done<boolean>): void {
     const end = offset + bytesOf(chunks);
     if (end === offset || roundUp(end) > this.#fileBytes) return done(undefined, false);
@@ -59,7 +66,7 @@ export class DirectAppender {
     });
   }
 
-  /** The file was written in another way. */
+  /** Invalidates the cached block, because the file was written by other means. */
   forget(): void {
     this.#blockOffset = undefined;
   }
@@ -92,7 +99,7 @@ function roundUp(bytes: number): number {
   return Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES;
 }
 
-/** EINVAL says that the disk wants another alignment, and that nothing was done. */
+/** EINVAL is not a failure. It means that the disk needs another alignment and that nothing was written. */
 function failureOf(error: NodeJS.ErrnoException | null): Error | undefined {
   return error === null || error.code === 'EINVAL' ? undefined : error;
 }

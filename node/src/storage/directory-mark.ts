@@ -1,7 +1,8 @@
 /**
- * Tells a copy of a data directory from the original. At each start, a replica creates an empty file whose name
- * contains that file's own inode number and birth time. A copy has the name, but is another file. The marks
- * hold no data, so they need no free blocks and cannot be torn. Earlier releases ignore them.
+ * Distinguishes a copy of a data directory from the original. At each start, a replica creates an empty file
+ * whose name contains that file's own inode number and birth time. A copy has the same name, but is a
+ * different file. The marks hold no data, so they need no free blocks and cannot be torn. Earlier releases
+ * ignore them.
  *
  * A copy that is written over the original keeps the original's files, and so its mark. To recognize that, a
  * running replica keeps replacing a second file, the stamp, which contains its own inode number and birth time.
@@ -91,7 +92,10 @@ export async function renewStamp(directory: string): Promise<void> {
   await rename(unfinished, join(directory, STAMP_NAME));
 }
 
-/** Without birth times, Node.js may report the time of the last change instead. The directory, which has just changed, shows that. */
+/**
+ * Without birth times, Node.js may report the change time instead. The directory has just changed, so equal
+ * birth and change times reveal that case.
+ */
 function markOf(file: BigIntStats, directory: BigIntStats): string {
   const hasBirthTime = directory.birthtimeNs !== directory.ctimeNs && file.birthtimeNs > 0n;
   return `mark-${BigInt.asUintN(64, file.ino)}-${hasBirthTime ? file.birthtimeNs : 0n}`;

@@ -1,26 +1,26 @@
 /**
  * `Files` on a real directory.
  *
- * A file that is opened (not one that is created) is opened with O_DSYNC: a write returns from the
- * kernel when it is on disk, so that the pair "write, then sync" costs one trip through the thread
- * pool instead of two. On an idle event loop that gains nothing; with turns of 0.2 ms it doubles the
- * batches per second, because each completion waits for the turn that runs to end. A created file, such as
- * a snapshot, has one sync for many writes. Appends bypass the page cache where they can: see `direct-appender.ts`.
+ * An existing file is opened with O_DSYNC, so a write returns from the kernel only when it is on disk. A
+ * write followed by a sync then costs one trip through the thread pool instead of two. That gains nothing on
+ * an idle event loop, but with turns of 0.2 ms it doubles the batches per second, because each completion
+ * waits for the current turn to end. A newly created file, such as a snapshot, has one sync for many writes
+ * instead. Appends bypass the page cache where they can (see `direct-appender.ts`).
  */
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { DirectAppender } from './direct-appender.ts';
 import type { Done, File, Files } from './files.ts';
 
-/** Chunks per system call: the kernel takes 1,024 (IOV_MAX), and fewer keep short writes a prefix. */
+/** The chunks per system call. This is below IOV_MAX (1,024), so that a short write is always a prefix. */
 const CHUNKS_MAX = 1_000;
 
 /** A log or a snapshot contains all data, whatever passwords protect the ports: only the owner may read it. */
 const FILE_MODE = 0o600;
-/** Of a directory of a replica, where one is made. */
+/** The mode with which a replica's directory is created. */
 export const DIRECTORY_MODE = 0o700;
 
-/** How often is tried to open a file while the system has no descriptor for it. */
+/** The retry interval for opening a file while no file descriptor is available. */
 const DESCRIPTOR_RETRY_MS = 100;
 
 export class DiskFiles implements Files {
@@ -28,8 +28,9 @@ export class DiskFiles implements Files {
   readonly #starved: ((error: Error) => void) | undefined;
 
   /**
-   * `directory` must exist. When the process or the machine has as many files open as it may have, `starved` hears of it, and
-   * the operation waits for its turn: nothing was opened, made or changed, and the disk has not failed. Without `starved` it fails.
+   * `directory` must exist. If the process or the machine runs out of file descriptors, `starved` is called
+   * and the operation is retried. Nothing has been changed at that point, and the disk has not failed.
+   * Without `starved`, the operation fails.
    */
   constructor(directory: string, starved?: (error: Error) => void) {
     this.#directory = directory;
@@ -87,7 +88,7 @@ export class DiskFiles implements Files {
     });
   }
 
-  /** Whether it is only a descriptor that is missing; `again` is then called after a while. */
+  /** Returns true if the only problem is a lack of file descriptors, and then calls `again` after a delay. */
   #waits(error: NodeJS.ErrnoException | null, again: () => void): boolean {
     if (this.#starved === undefined || (error?.code !== 'EMFILE' && error?.code !== 'ENFILE')) return false;
     this.#starved(error);
@@ -102,7 +103,7 @@ class DiskFile implements File {
   readonly #writesAreDurable: boolean;
   /** False while the content may not be on disk: after the file was opened, and after a write that failed. */
   #synced = false;
-  /** Operations that wait for the one under way: they complete in the order of the calls. */
+  /** The operations that wait for the one in flight, so that all complete in call order. */
   readonly #waiting: (() => void)[] = [];
   #busy = false;
   /** Opened by the first append. */
@@ -222,7 +223,9 @@ class DiskFile implements File {
     operation();
   }
 
-  /** Reports a completion; the next operation begins first, so that the disk does not wait for us. */
+  /**
+   * Reports a completion. The next operation starts first, so that the disk does not wait for the callback.
+   */
   #finish<T>(done: Done<T>, error: Error | null, value: T | undefined): void {
     const next = this.#waiting.shift();
     if (next === undefined) this.#busy = false;
@@ -231,7 +234,7 @@ class DiskFile implements File {
   }
 }
 
-/** What is left of `chunks` after their first `bytes` bytes: nothing, nearly always. */
+/** Returns what is left of `chunks` after their first `bytes` bytes, which is almost always nothing. */
 function chunksAfter(chunks: readonly Uint8Array[], bytes: number): Uint8Array[] {
   const rest: Uint8Array[] = [];
   let skip = bytes;

@@ -1,23 +1,23 @@
 /**
- * Brings one batch at a time to disk. Where the file system writes each block to a new place (btrfs, ZFS), or the volume has
- * promised more than it has, there may be no space even for what overwrites a prepared segment. Nothing has failed then: the batch waits, and
- * `retry` writes it again, all of it, in the same place.
+ * Writes one batch at a time to disk. On a copy-on-write file system (btrfs, ZFS) or a thinly provisioned
+ * volume, there may be no space even for overwriting a prepared segment. That is not a disk failure. The
+ * batch waits, and `retry` writes all of it again at the same offset.
  *
- * That is sound after a partial write and after a failed sync alike. What the pages in memory and the blocks on disk hold of the batch is
- * not known, but only of the batch: a start would find what a crash during its write leaves. Pages that are written again are
- * dirty again, so the sync that succeeds in the end stands for all of them. A sync alone would not: the kernel takes
- * pages that it failed to write for clean.
+ * This is safe after both a partial write and a failed sync. The state of the pages and blocks is unknown
+ * only within the batch, so a restart would find the same as after a crash during the write. Rewriting the
+ * pages makes them dirty again, so the sync that finally succeeds covers all of them. A sync alone would not,
+ * because the kernel marks pages as clean even when it has failed to write them.
  */
 import type { WriteBatch } from './write-batch.ts';
 import { isOutOfSpace } from './failures.ts';
 import type { File } from './files.ts';
 
 export interface DiskWriterEvents {
-  /** The batch is on disk for good. */
+  /** Called when the batch is durable. */
   readonly written: () => void;
-  /** There was no space for it: it waits for `retry`. */
+  /** Called when there was no space for the batch, which now waits for `retry`. */
   readonly short: () => void;
-  /** `what` has failed, and nothing may be written any more. */
+  /** Called when `what` has failed. Nothing may be written after that. */
   readonly failed: (what: string, error: Error) => void;
 }
 
@@ -31,7 +31,7 @@ export class DiskWriter {
     this.#events = events;
   }
 
-  /** Why the batch waits; undefined while none does. */
+  /** The error that makes the batch wait. Undefined while no batch waits. */
   get shortage(): Error | undefined {
     return this.#shortage;
   }
@@ -42,7 +42,7 @@ export class DiskWriter {
     file.append(batch.writeStart, batch.chunks, this.#onWritten);
   }
 
-  /** Looks whether there is space by now. */
+  /** Writes the waiting batch again, in case there is space now. */
   retry(): void {
     if (this.#shortage === undefined || this.#file === undefined || this.#batch === undefined) return;
     this.#shortage = undefined;

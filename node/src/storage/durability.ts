@@ -9,29 +9,32 @@ interface Waiter {
 }
 
 export class Durability {
-  /** Writes given, and writes on disk, since the log was opened. */
+  /** The numbers of writes that have been appended, and that are on disk, since the log was opened. */
   #given = 0;
   #written = 0;
   #waiters: Waiter[] = [];
-  /** Those before it were called. To take each from the front would move all the others, and behind a disk that hung there are many. */
+  /**
+   * The index of the first waiter that has not been called. Shifting the array instead would move all the
+   * others, and after a disk stall there are many.
+   */
   #next = 0;
 
-  /** One more write is to be written. */
+  /** Records that one more write has been appended. */
   given(): void {
     this.#given += 1;
   }
 
-  /** So many more, in their order, are on disk. */
+  /** Records that the next `writes` writes are on disk. */
   written(writes: number): void {
     this.#written += writes;
   }
 
-  /** `done` waits for everything given so far, behind those that wait already. */
+  /** Queues `done` behind the earlier waiters, to be called once everything appended so far is on disk. */
   wait(done: () => void): void {
     this.#waiters.push({ upTo: this.#given, done });
   }
 
-  /** Calls, in their order, those that have nothing to wait for any more. */
+  /** Calls the waiters whose writes are on disk, in order. */
   call(): void {
     for (;;) {
       const waiter = this.#waiters[this.#next];

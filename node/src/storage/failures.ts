@@ -1,26 +1,28 @@
-/** What the log can fail with, besides `Corruption`. */
+/** The errors of the log, in addition to `Corruption`. */
 import { Corruption, NodeError } from '../errors.ts';
 
 /**
- * A write or sync failed. The pages' state is unknown from here on: nothing is retried and
- * nothing is acknowledged any more, the process has to end.
+ * A write or sync failed. The state of the pages is now unknown, and a repeated sync could succeed without
+ * writing them. Nothing is retried or acknowledged any more, and the process must exit.
  */
 export class DiskFailure extends NodeError {
   readonly code = 'DISK_FAILURE';
 }
 
-/** There is no space: nothing has failed, and there may be some later. */
+/** Whether the error only means a lack of space, which may be temporary and is not a disk failure. */
 export function isOutOfSpace(error: Error): boolean {
   const { code } = error as NodeJS.ErrnoException;
   return code === 'ENOSPC' || code === 'EDQUOT';
 }
 
-/** The log holds no entry for a slot (any more): a snapshot covers it. */
+/** The log does not hold the entry of a slot, because a snapshot covers it. */
 export class NotHeld extends NodeError {
   readonly code = 'NOT_HELD';
 }
 
-/** The log is not as it was written. The message says what a replica has to do about it: others may know better. */
+/**
+ * The log differs from what was written. The message says what to do, since other replicas may have the data.
+ */
 export class LogCorruption extends Corruption {
   /** The message without that advice. */
   readonly finding: string;
@@ -43,7 +45,7 @@ export class LogCorruption extends Corruption {
   }
 }
 
-/** `what` was found in `file` at byte `offset`. */
+/** Builds the error for `what` found in `file` at byte `offset`. */
 export function logCorruption(
   file: string,
   offset: number,

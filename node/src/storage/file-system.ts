@@ -1,9 +1,10 @@
-/** Which file system a directory is on, as far as that matters to a log. */
+/** Detects the properties of a directory's file system that matter to the log. */
 import { statfsSync } from 'node:fs';
 
 /**
- * By the number that the kernel gives them (`linux/magic.h`, OpenZFS): they write what overwrites a block to another place, and free the
- * first one later. So a segment that was prepared holds no space for what will be written into it.
+ * The copy-on-write file systems, by their magic numbers (`linux/magic.h`, OpenZFS). They write an
+ * overwritten block to a new location and free the old one later, so a prepared segment reserves no space for
+ * its records.
  */
 const COPYING: ReadonlyMap<number, string> = new Map([
   [0x91_23_68_3e, 'btrfs'],
@@ -11,7 +12,7 @@ const COPYING: ReadonlyMap<number, string> = new Map([
   [0xca_45_1a_4e, 'bcachefs'],
 ]);
 
-/** ext4 and XFS: they keep the page cache coherent with direct writes. */
+/** ext4 and XFS, which keep the page cache coherent with direct writes. */
 const DIRECT_IO: ReadonlySet<number> = new Set([0xef_53, 0x58_46_53_42]);
 
 /** `type` is that of `statfs`. */
@@ -19,9 +20,9 @@ export function hasDirectIo(type: number): boolean {
   return DIRECT_IO.has(type);
 }
 
-/** The name of a file system that copies on write; undefined for every other. An overlay does not tell what is below it. */
+/** Returns the file system's name if it is copy-on-write. An overlay does not reveal what lies below it. */
 export function copyingFileSystem(directory: string): string | undefined {
-  // A signed number on some machines.
+  // The type is a signed number on some machines.
   return COPYING.get(statfsSync(directory).type >>> 0);
 }
 

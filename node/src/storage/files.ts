@@ -1,16 +1,17 @@
 /**
- * The seam between the log and the world: one directory of files. Everything above it is the same
- * code in production and in the simulator.
+ * The interface between the log and the operating system: one directory of files. All code above it is the
+ * same in production and in the simulator.
  *
- * Obligations of every implementation (`files.contract.ts` proves them):
- * - Completions are calls, never promises, and never come before the method has returned.
- * - What `write` wrote is on disk for good only after a later `sync` of that file has completed; what
- *   `create`, `rename` and `unlink` changed, only after a later `syncDirectory`.
- * - Operations on one file complete in the order in which they were asked for.
- * - The caller leaves the bytes that it hands over unchanged until the completion.
- * - An error in a completion is the operating system's, with its `code`. After a failed write or sync the state of
- *   the pages is unknown (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020): the caller
- *   never syncs again what it has not written again, and gives up the disk unless there was only no space.
+ * Every implementation must meet this contract, which `files.contract.ts` tests:
+ * - Completions are callbacks, not promises, and never run before the method has returned.
+ * - A `write` is durable only after a later `sync` of that file has completed. A `create`, `rename` or
+ *   `unlink` is durable only after a later `syncDirectory`.
+ * - Operations on one file complete in the order in which they were requested.
+ * - The caller does not modify the bytes that it passes until the operation completes.
+ * - An error in a completion is the operating system's, with its `code`. After a failed write or sync, the
+ *   state of the pages is unknown (Rebello et al., "Can Applications Recover from fsync Failures?", ATC
+ *   2020). The caller never repeats a sync without repeating the write, and gives up the disk unless it was
+ *   only out of space.
  */
 export type Done<T = void> = (error: Error | undefined, value: T) => void;
 
@@ -21,10 +22,10 @@ export interface Files {
   create(name: string, done: Done<File>): void;
   /** Opens a file that exists; fails with ENOENT when there is none. */
   open(name: string, done: Done<File>): void;
-  /** Renames, replacing what has the new name. */
+  /** Renames a file, replacing any file that has the new name. */
   rename(from: string, to: string, done: Done): void;
   unlink(name: string, done: Done): void;
-  /** Bytes that may still be written on the disk that the directory is on. Others may take them first. */
+  /** Reports the free space on the directory's disk. Other programs may use it up first. */
   freeBytes(done: Done<number>): void;
   syncDirectory(done: Done): void;
 }
@@ -42,7 +43,10 @@ export interface File {
   readInto(offset: number, target: Uint8Array, done: Done<number>): void;
   /** Writes the chunks one after the other, from `offset` on; the file grows as needed. */
   write(offset: number, chunks: readonly Uint8Array[], done: Done): void;
-  /** A `write` behind whose end the file holds nothing but zeros, or ends. That may be quicker, if a `sync` follows each. */
+  /**
+   * Like `write`, where the file holds only zeros after the written range, or ends there. It may be faster
+   * than `write` if each call is followed by a `sync`.
+   */
   append(offset: number, chunks: readonly Uint8Array[], done: Done): void;
   /** fdatasync: every completed write to this file survives a loss of power. */
   sync(done: Done): void;

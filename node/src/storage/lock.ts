@@ -1,8 +1,8 @@
 /**
- * One process per data directory. `flock` from util-linux is run once on a descriptor that the child
- * inherits: the lock belongs to the open file, which parent and child share, so that it outlives the
- * child and ends with the last holder of the descriptor, which is us, however we end. Node.js opens
- * files close-on-exec: no later child keeps it alive.
+ * Ensures that only one process uses a data directory. `flock` from util-linux is run once on a descriptor
+ * that the child inherits. The lock belongs to the open file description, which parent and child share, so it
+ * outlives the child and is released when this process exits for any reason. Node.js opens files
+ * close-on-exec, so no later child keeps the lock alive.
  */
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { NodeError } from '../errors.ts';
 
 export const LOCK_NAME = 'lock';
-/** Exit status of flock when another process holds the lock; its own failures have others. */
+/** The exit status of flock when another process holds the lock. Its own failures use other statuses. */
 const STATUS_HELD = 11;
 
 /** The directory is in use, or can't be locked at all. */
@@ -18,7 +18,7 @@ export class DirectoryNotLocked extends NodeError {
   readonly code = 'DIRECTORY_NOT_LOCKED';
 }
 
-/** The directory may be free: the program `flock`, or a file system that supports it, is missing. */
+/** The directory may be unused, but `flock` is not installed or the file system does not support it. */
 export class LockUnavailable extends DirectoryNotLocked {}
 
 export interface DirectoryLock {
@@ -32,8 +32,8 @@ export function lockDirectory(directory: string): DirectoryLock {
 }
 
 /**
- * The same for a program that only reads and must leave no trace: a directory in which no process has ever run
- * has no lock, and gets none.
+ * Like `lockDirectory`, for a read-only program that must leave no trace. If no process has ever run in the
+ * directory, it has no lock file, and none is created.
  */
 export function lockForReading(directory: string): DirectoryLock {
   let descriptor;

@@ -1,4 +1,6 @@
-/** The log's files as lines for people: what `GET /log/print/{file}` shows. Reads only what is on disk. */
+/**
+ * Prints the log files as human-readable lines, for `GET /log/print/{file}`. It reads only what is on disk.
+ */
 import {
   BATCH_RECORD_BYTES,
   bodyLength,
@@ -14,7 +16,7 @@ import type { File, Files } from './files.ts';
 import { sectorEnd } from './sectors.ts';
 import { segmentName } from './segment.ts';
 
-/** Read at a time; a longer record gets as much as it needs. */
+/** The size of one read. A longer record is read whole. */
 const PIECE_BYTES = 1024 * 1024;
 
 export class LogPrinter {
@@ -36,7 +38,7 @@ export class LogPrinter {
     });
   }
 
-  /** One line for each record; stops early when `write` answers false. */
+  /** Prints one line for each record, and stops early when `write` returns false. */
   print(name: string, write: (line: string) => boolean, done: (error: Error | undefined) => void): void {
     this.#files.open(name, (error, file) => {
       if (error !== undefined) return done(error);
@@ -62,21 +64,21 @@ function printFrom(
       offset += recordBytes(bodyLength(piece, offset));
     }
     if (offset > 0) return printFrom(file, position + offset, PIECE_BYTES, write, done);
-    // Nothing whole at the start: the end of the log, or a record longer than the piece.
+    // No complete record is at the start, so either the log ends here or the record is longer than the piece.
     const needed = piece.length < 8 ? 0 : recordBytes(bodyLength(piece, 0));
     if (needed > length && piece.length === length) return printFrom(file, position, needed, write, done);
     done(undefined);
   });
 }
 
-/** A batch record never crosses a sector's border: zeros before the border are no end of the log. */
+/** A batch record never crosses a sector boundary, so zeros before a boundary may be padding. */
 function skipPadding(piece: Uint8Array, position: number, offset: number): number {
   const border = sectorEnd(position + offset) - position;
   const isPadding = border - offset < BATCH_RECORD_BYTES && bodyLength(piece, offset) === 0;
   return isPadding && isBatchRecord(piece, border) ? border : offset;
 }
 
-/** A record in one line for people. */
+/** Formats a record as one human-readable line. */
 export function recordText(record: LogRecord): string {
   switch (record.kind) {
     case 'header':

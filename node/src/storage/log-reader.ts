@@ -1,8 +1,8 @@
 /**
- * Reads entries back: for peers that catch up, and for the replay at a start. One request at a time,
- * stretch by stretch of the slot index, through a file handle of its own: operations on one handle
- * wait for each other, and no write shall wait for a read. Each read waits for a pass of the event loop,
- * so it takes all the following stretches of its segment that the request has room for.
+ * Reads entries back, for peers that catch up and for the replay at startup. It serves one request at a time,
+ * following the stretches of the slot index. It has its own file handle, because operations on one handle are
+ * serialized and no write should wait for a read. Each read costs a turn of the event loop, so it includes as
+ * many of the segment's following stretches as the request has room for.
  */
 import {
   BATCH_RECORD_BYTES,
@@ -21,7 +21,9 @@ import { sectorEnd } from './sectors.ts';
 import { segmentName } from './segment.ts';
 import type { SlotIndex, Stretch } from './slot-index.ts';
 
-/** Stretches held while a request is served: neighbours alternate where slots were written again. */
+/**
+ * How many decoded stretches a request caches. Where slots were rewritten, it alternates between neighbours.
+ */
 const HELD_MAX = 4;
 
 interface Request {
@@ -31,18 +33,18 @@ interface Request {
   readonly entries: Entry[];
   bytes: number;
   next: Slot;
-  /** Only stretches older than this one are left to look for `next` in. */
+  /** The search for `next` continues only in stretches older than this one. */
   before: number | undefined;
   /** Stretches read for this request, by position. */
   readonly held: Map<number, HeldStretch>;
-  /** What was read last for it. */
+  /** The part of a segment that was last read for this request. */
   part: SegmentPart | undefined;
 }
 
 interface SegmentPart {
   readonly segment: number;
   readonly offset: number;
-  /** As it was asked for: the image of a file that was cut is shorter. */
+  /** The requested end of the read. `image` is shorter if the file was truncated. */
   readonly end: number;
   readonly image: Uint8Array;
 }
@@ -78,14 +80,16 @@ export class LogReader {
     if (this.#requests.length === 1 && this.#forgetting === undefined) this.#serveNext();
   }
 
-  /** Forgets the segments up to `segment`: between two requests, and `done` is called when no file of them is open. */
+  /**
+   * Forgets the segments up to `segment` between two requests. Calls `done` once none of their files is open.
+   */
   forgetThrough(segment: number, done: Done): void {
     const isIdle = this.#requests.length === 0;
     this.#forgetting = { segment, done };
     if (isIdle) this.#serveNext();
   }
 
-  /** Closes the file that is open. No request may be under way. */
+  /** Closes the open file. No request may be in progress. */
   close(done: Done): void {
     if (this.#open === undefined) return done(undefined);
     const { file } = this.#open;
@@ -189,7 +193,7 @@ export class LogReader {
   }
 }
 
-/** Decodes a stretch that lies in `part`. Answers with the damage that it has found. */
+/** Decodes and caches a stretch that lies in `part`. Returns the error if the stretch is damaged. */
 function hold(
   request: Request,
   position: number,
@@ -216,7 +220,7 @@ function decodeStretch(image: Uint8Array, segment: number, offset: number, end: 
   while (at < end - offset) {
     const sector = sectorEnd(offset + at) - offset;
     if (sector - at < BATCH_RECORD_BYTES && bodyLength(image, at) === 0 && isBatchRecord(image, sector)) {
-      // No room for a batch record in the rest of its sector: see `batchStart`.
+      // The rest of the sector is padding, because a batch record did not fit. See `batchStart`.
       at = sector;
     }
     if (!isIntact(image, at)) {

@@ -1,11 +1,11 @@
 /**
- * Removes the oldest segments when a snapshot covers them. A segment goes only if it holds nothing above the
- * snapshot's slot (invariant TrimmedIsCovered), because an accepted entry there may be a vote. Its other
- * records, the promise and the cluster, are repeated at the beginning of every later segment.
+ * Removes the oldest segments when a snapshot covers them. A segment is removed only if it holds nothing
+ * above the snapshot's slot (invariant TrimmedIsCovered), because an accepted entry there may be a vote. Its
+ * other records, the promise and the cluster, are repeated at the beginning of every later segment.
  *
- * First the log itself records on disk what will be missing. Then the files go, oldest first, each for good
- * before the next. So after a crash the remaining segments follow each other, and a segment that is missing
- * without a record is detected.
+ * The log first writes a record of what will be removed. The files are then deleted oldest first, and each
+ * deletion is synced before the next. After a crash the remaining segments are therefore consecutive, and a
+ * segment that is missing without such a record is detected.
  */
 import assert from 'node:assert/strict';
 import type { Trimmed } from '../codec/wal-record.ts';
@@ -16,7 +16,7 @@ import type { LogReader } from './log-reader.ts';
 import { segmentName } from './segment.ts';
 import type { SlotIndex } from './slot-index.ts';
 
-/** A segment that nothing is written into any more. */
+/** A segment that is no longer written to. */
 export interface FullSegment {
   readonly number: number;
   readonly bytes: number;
@@ -26,9 +26,9 @@ export interface LogTrimmerOptions {
   readonly files: Files;
   readonly index: SlotIndex;
   readonly reader: LogReader;
-  /** A file of so many bytes is gone. */
+  /** Called when a file of this size has been deleted. */
   readonly removed: (bytes: number) => void;
-  /** All that was to be removed is, or the disk has failed. */
+  /** Called when all planned segments have been removed, or the disk has failed. */
   readonly done: Done;
 }
 
@@ -36,7 +36,7 @@ export class LogTrimmer {
   readonly #options: LogTrimmerOptions;
   /** Oldest first. */
   readonly #full: FullSegment[];
-  /** What the log has announced last. */
+  /** The last trim record that the log has written or is about to write. */
   #trimmed: Trimmed;
   #phase: 'idle' | 'announcing' | 'removing' = 'idle';
 
@@ -56,9 +56,9 @@ export class LogTrimmer {
   }
 
   /**
-   * What to announce so that the segments with nothing above `slot` can go, as many of the oldest as leave at
-   * least `bytesKept` (`currentBytes` of them in the segment in use). Undefined when there is none, or when others are
-   * on their way out.
+   * Plans the removal of the oldest segments that hold nothing above `slot`, keeping at least `bytesKept`
+   * bytes including the `currentBytes` of the current segment. Returns the record to write, or undefined if
+   * no segment can be removed or another removal is in progress.
    */
   plan(slot: Slot, bytesKept: number, currentBytes: number): Trimmed | undefined {
     if (this.#phase !== 'idle') return undefined;
@@ -78,7 +78,10 @@ export class LogTrimmer {
     return planned;
   }
 
-  /** Removes what was announced; at a start, what a crash has left of it. */
+  /**
+   * Removes the segments that the trim record names. At startup, this finishes a removal that a crash
+   * interrupted.
+   */
   remove(): void {
     const { segment } = this.#trimmed;
     const oldest = this.#full[0];
@@ -95,7 +98,7 @@ export class LogTrimmer {
     const oldest = this.#full[0];
     if (oldest === undefined || oldest.number > this.#trimmed.segment) return this.#end(undefined);
     files.unlink(segmentName(oldest.number), (unlinkError) => {
-      // Even a removal may take space, on ZFS: the next one that is planned begins with this file.
+      // On ZFS even a deletion may need space. The next planned removal then starts with this file.
       if (unlinkError !== undefined) return this.#end(isOutOfSpace(unlinkError) ? undefined : unlinkError);
       files.syncDirectory((syncError) => {
         if (syncError !== undefined) return this.#end(syncError);

@@ -1,4 +1,4 @@
-/** A log as tests drive it: small segments, and promises instead of completions. */
+/** Helpers for testing the log, with small segments and promises instead of callbacks. */
 import assert from 'node:assert/strict';
 import type { Ballot, Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';

@@ -1,4 +1,4 @@
-/** `Files` in memory, for tests of what stands on the seam: no faults, nothing survives the process. */
+/** An in-memory `Files` for tests. It injects no faults, and nothing survives the process. */
 import { bytesOf } from '../codec/bytes.ts';
 import type { Done, File, Files } from './files.ts';
 

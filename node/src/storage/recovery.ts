@@ -1,11 +1,11 @@
 /**
- * Reads the log after a start: one segment at a time, in order, so that memory holds one segment and
- * the entries above the highest chosen mark seen so far, never the log. `segment-scan.ts` tells what is
- * torn and what is corrupt.
+ * Reads the log at startup, one segment at a time and in order. Memory therefore holds only one segment and
+ * the entries above the highest chosen mark seen so far. `segment-scan.ts` distinguishes torn writes from
+ * corruption.
  *
- * Before anything is believed, the last batch is written again, zeros over what is torn, and both are synced:
- * the last process may have ended between a write and its sync, or because a sync failed. Then the pages in
- * memory, which are what was read, are not known to be what is on disk, nor that they still will be.
+ * Before the result is used, the last batch is rewritten, any torn tail is zeroed, and both are synced. The
+ * previous process may have exited between a write and its sync, or because a sync failed. In that case the
+ * data was read from cached pages that may not be on disk, and may never get there.
  */
 import { decodeRecord, type LogRecord, type Trimmed } from '../codec/wal-record.ts';
 import { NodeError } from '../errors.ts';
@@ -27,30 +27,30 @@ export interface Recovery {
   readonly chosen: Slot;
   /** How often the replica has been started so far. */
   readonly starts: number;
-  /** Those above `chosen`, by slot; the one written last for each. */
+  /** The last entry written for each slot above `chosen`, in slot order. */
   readonly entries: readonly Entry[];
   /** The number of the next batch. */
   readonly sequence: number;
-  /** The segment to go on in, and where in it. */
+  /** The segment in which writing continues, and the offset in it. */
   readonly current: Segment | undefined;
   readonly end: number;
   /** Segments before it, oldest first. */
   readonly full: readonly FullSegment[];
-  /** Segments behind it that are all zeros. */
+  /** The segments after the current one, which hold only zeros. */
   readonly spares: Segment[];
   readonly bytes: number;
   readonly segments: number;
   readonly lastNumber: number;
-  /** What the log says it has lost on purpose; it may not have lost all of it yet. */
+  /** The segments that the log records as removed. Some of their files may still exist. */
   readonly trimmed: Trimmed;
-  /** How far the remains of a torn batch reached behind `end`; 0 when there were none. */
+  /** How far the remains of a torn batch extended past `end`, or 0 if there were none. */
   readonly cutBytes: number;
   readonly index: SlotIndex;
-  /** The snapshot goes further than what the log knows to be chosen: it may have come from a peer. */
+  /** True if the snapshot is ahead of the log's chosen mark, as when it came from a peer. */
   readonly skips: boolean;
 }
 
-/** `covered`: a complete snapshot holds everything up to this slot; 0 when there is none. */
+/** `covered` is the slot through which a complete snapshot exists, or 0 if there is none. */
 export function recover(files: Files, covered: Slot, done: Done<Recovery>): void {
   new Recoverer(files, covered, done).begin();
 }
@@ -65,25 +65,28 @@ class Recoverer {
   #promised = BALLOT_NONE;
   readonly #covered: Slot;
   #chosen: Slot;
-  /** As the log says, which may be less than what the snapshot holds. */
+  /** The chosen mark according to the log alone, which may be below the snapshot's slot. */
   #chosenHere: Slot = 0;
-  /** Entries of all slots from the one to the other were read, one after the other. */
+  /** The latest run of consecutive slots whose entries have been read. */
   #heldFirst: Slot = 1;
   #heldLast: Slot = 0;
   #trimmed: Trimmed = { kind: 'trimmed', segment: 0, slot: 0 };
   #starts = 0;
-  /** Of the next batch; undefined while the first segment's is not known, for it may be any. */
+  /**
+   * The number of the next batch. After trimming, it is undefined until the first remaining batch has been
+   * read.
+   */
   #sequence: number | undefined;
   #current: Segment | undefined;
   #end = 0;
-  /** Holds one segment after the other. */
+  /** The buffer that is reused for each segment. */
   #image: Uint8Array = new Uint8Array(0);
   /** The bytes of the last intact batch, and where they were read. */
   #lastBatch: Uint8Array = new Uint8Array(0);
   #lastBatchStart = 0;
   readonly #full: FullSegment[] = [];
   readonly #spares: Segment[] = [];
-  /** The segment in which the log ends although it has room: nothing may be written in later ones. */
+  /** The segment in which the log ends even though it has room. Later segments must be unwritten. */
   #last: string | undefined;
   #torn: { readonly file: File; readonly from: number; readonly to: number } | undefined;
   #bytes = 0;
@@ -105,7 +108,8 @@ class Recoverer {
       const first = numbers[0] ?? 1;
       this.#firstNumber = first;
       this.#lastNumber = numbers.at(-1) ?? 0;
-      // Batches are counted from 1; where the oldest segments are gone, the oldest one left says how far.
+      // Batches are numbered from 1. If the oldest segments were removed, the first remaining one sets the
+      // number.
       if (first === 1) this.#sequence = 1;
       for (const [position, number] of numbers.entries()) {
         if (number === first + position) continue;
@@ -181,7 +185,7 @@ class Recoverer {
         intactBytes: 0,
       });
     }
-    // A segment may be left with room in it, but not with a torn batch, and not unwritten.
+    // The log may continue after a segment that has room left, but not after a torn or unwritten one.
     if (scan.end === 0 || scan.remainsEnd > 0) this.#last ??= name;
     return scan;
   }
@@ -226,7 +230,9 @@ class Recoverer {
     }
   }
 
-  /** Slots follow each other; a new ballot goes back to one that was not chosen, a snapshot skips some. */
+  /**
+   * Slots are normally consecutive. A new ballot goes back to an unchosen slot, and a snapshot skips slots.
+   */
   #noteHeld(slot: Slot): void {
     if (slot < this.#heldFirst || slot > this.#heldLast + 1) {
       this.#heldFirst = slot;
@@ -242,7 +248,7 @@ class Recoverer {
     }
   }
 
-  /** Gives the entries that are left bytes of their own, since the image is used again. */
+  /** Copies the remaining entries out of the image, which is reused for the next segment. */
   #detachEntries(image: Uint8Array): void {
     for (const [slot, entry] of this.#entries) {
       if (entry.record?.buffer !== image.buffer) continue;
@@ -251,7 +257,10 @@ class Recoverer {
     }
   }
 
-  /** Every chosen slot is in the snapshot or in the log, and no file is missing that was not removed on purpose. */
+  /**
+   * Checks that every chosen slot is in the snapshot or the log, and that no file is missing unless it was
+   * trimmed.
+   */
   #checkWhole(): void {
     const first = segmentName(this.#firstNumber);
     const covered = this.#covered;

@@ -1,4 +1,6 @@
-/** Arithmetic on sectors, the unit in which a disk writes: after a crash each is as before or as written. */
+/**
+ * Arithmetic on sectors. A disk writes a sector atomically, so after a crash each one is either old or new.
+ */
 import { BATCH_RECORD_BYTES } from '../codec/wal-record.ts';
 import { isZero } from './zeros.ts';
 
@@ -13,13 +15,18 @@ export function roundUpToSector(bytes: number): number {
   return Math.ceil(bytes / SECTOR_BYTES) * SECTOR_BYTES;
 }
 
-/** Where the batch after `end` begins: at once, or with the next sector, so that no batch record lies in two. */
+/**
+ * Returns where the batch after `end` begins. It moves to the next sector if its batch record would span two.
+ */
 export function batchStart(end: number): number {
   const next = sectorEnd(end);
   return next - end < BATCH_RECORD_BYTES ? next : end;
 }
 
-/** How many of the sectors hold nothing but zeros of `bytes[from … to − 1]`, those cut by the ends included. */
+/**
+ * Counts the sectors whose part of `bytes[from … to − 1]` is all zeros, including partial sectors at the
+ * ends.
+ */
 export function zeroSectors(bytes: Uint8Array, from: number, to: number): number {
   let count = 0;
   for (let start = from; start < to; start = sectorEnd(start)) {

@@ -1,15 +1,17 @@
 /**
- * Keeps a spare segment ready, so that a write that needs a new one does not wait for megabytes of
- * zeros. Running out of space is no failure here: the supply is short until `retry` has found some.
+ * Keeps a spare segment ready, so that a write that needs a new one does not wait for megabytes of zeros.
+ * Running out of space is not a failure here. It is reported as `shortage` until `retry` succeeds.
  */
 import { isOutOfSpace } from './failures.ts';
 import type { Done, Files } from './files.ts';
 import { roundUpToSector } from './sectors.ts';
 import { extendSegment, prepareSegment, type Segment } from './segment.ts';
 
-/** The one that is written into, and its spare. */
+/** The current segment and its spare. */
 const PREPARED_SEGMENTS = 2;
-/** A spare grows so many times as fast as the log, at least: to give it its name takes a while, too. */
+/**
+ * A spare is filled at least this many times as fast as the log grows, because renaming it takes time too.
+ */
 const LEAD = 2;
 
 export class SegmentPool {
@@ -22,15 +24,15 @@ export class SegmentPool {
   #segments: number;
   #bytes: number;
   #busy = false;
-  /** Length of the segment that is being made, or that there was no space for. */
+  /** The size of the segment that is being prepared, or for which there was no space. */
   #wantedBytes = 0;
   #shortage: Error | undefined;
 
   /**
-   * `spares` are what a recovery has found, of `segments` segments with `bytes` bytes in all, the last of
-   * which has the number `lastNumber`. `usedBytes` tells how much of the present segment is written or spoken
-   * for. `ready` is called whenever a preparation has ended: `take` may give more now. Its error is a failure of
-   * the disk.
+   * `found` describes what recovery has found: the spares, the number and total size of all segments, and the
+   * number of the last one. `usedBytes` returns how much of the current segment is written or reserved.
+   * `ready` is called whenever a preparation ends, so that the caller can try `take` again. Its error is a
+   * disk failure.
    */
   constructor(
     files: Files,
@@ -54,12 +56,13 @@ export class SegmentPool {
     this.#ready = ready;
   }
 
-  /** Left free on the disk when a segment is made. */
+  /** The disk space that must stay free when a segment is created. */
   #heldBackBytes = 0;
 
   /**
-   * Leaves so much of the disk free when a segment is made: room for one snapshot, without which no segment could ever go. Where overwriting
-   * takes space, what can be written into prepared segments needs some, too.
+   * Sets the disk space that must stay free when a segment is created. It is the room for one snapshot,
+   * without which no segment could ever be removed. If overwriting takes space, the prepared segments need
+   * room too.
    */
   holdBack(bytes: number, overwritesTakeSpace: boolean): void {
     this.#heldBackBytes = bytes + (overwritesTakeSpace ? PREPARED_SEGMENTS * this.#segmentBytes : 0);
@@ -78,12 +81,12 @@ export class SegmentPool {
     return this.#busy;
   }
 
-  /** Why there is no space for a further segment; undefined while there is. */
+  /** The error that prevents another segment. Undefined while there is space. */
   get shortage(): Error | undefined {
     return this.#shortage;
   }
 
-  /** At the end: closes the files of all spares, and before them that of the segment under way. */
+  /** Closes the file of the current segment, and then those of all spares. */
   close(current: Segment | undefined, done: Done): void {
     const files = this.#spares.map((segment) => segment.file);
     if (current !== undefined) files.push(current.file);
@@ -95,7 +98,9 @@ export class SegmentPool {
     closeNext(undefined);
   }
 
-  /** A segment of at least `bytesNeeded`; when there is none yet, it is made, if there is space. */
+  /**
+   * Returns a spare of at least `bytesNeeded`. If there is none, starts to prepare one and returns undefined.
+   */
   take(bytesNeeded: number): Segment | undefined {
     if (this.#busy || this.#shortage !== undefined) return undefined;
     const spare = this.#spares[0];
@@ -104,24 +109,24 @@ export class SegmentPool {
     return undefined;
   }
 
-  /** Begins to make a spare if there is none. */
+  /** Starts to prepare a spare if there is none. */
   refill(): void {
     if (this.#busy || this.#shortage !== undefined || this.#spares.length > 0) return;
     this.#make(this.#segmentBytes);
   }
 
-  /** A segment of so many bytes is gone. */
+  /** Called when a segment of this size has been deleted. */
   readonly removed = (bytes: number): void => {
     this.#segments -= 1;
     this.#bytes -= bytes;
   };
 
-  /** Looks for space again, after a shortage. */
+  /** Tries again to prepare a segment after a shortage. */
   retry(): void {
     if (this.#shortage !== undefined && !this.#busy) this.#make(this.#wantedBytes);
   }
 
-  /** Makes a spare, or makes the one there is as long as is needed. */
+  /** Prepares a spare, or extends the existing one to the required size. */
   #make(bytes: number): void {
     this.#busy = true;
     this.#wantedBytes = bytes;

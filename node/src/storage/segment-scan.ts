@@ -1,42 +1,43 @@
 /**
- * Reads the image of one segment after a start, and decides where the log ends, what is a torn tail
- * (to be cut) and what is corruption (to be refused, because writes may be lost that others count on).
+ * Scans the image of one segment at startup and decides where the log ends. It distinguishes a torn tail,
+ * which is truncated, from corruption, which is refused because writes that other replicas rely on may be
+ * lost.
  *
  *     segment   header · batch · batch · … · zeros to the end
  *     batch     batch record · records, as many as were written with one write and one sync
  *
- * What may be relied on:
+ * The scan relies on these facts:
  *
- * A. A segment is zeroed and synced before its first use, and remains are zeroed and synced before
- *    anything is written after a crash. So the place of a batch holds zeros before the batch.
- * B. Batch n + 1 is written, be it in the same segment or in the next, only after batch n was synced.
- *    So at most the last batch is not wholly on disk, and behind it there are zeros.
- * C. The disk writes whole sectors. Of a batch that was not synced any subset of its sectors may be
- *    there, in no order; the rest of them hold zeros (by A). A sector that it shares with the batch
- *    before it is as it was before or as it is after: what was synced in it is there in both.
- * D. No batch record lies in two sectors (`batchStart`), and the first one of a segment shares its sector
- *    with the header.
+ * A. A segment is zeroed and synced before its first use. After a crash, the remains of a torn batch are
+ *    zeroed and synced before anything is written. So a batch is always written over zeros.
+ * B. Batch n + 1 is written, in the same segment or the next, only after batch n was synced. So at most the
+ *    last batch is incomplete on disk, and only zeros follow it.
+ * C. The disk writes whole sectors. Any subset of the sectors of an unsynced batch may be present, and the
+ *    others hold zeros (by A). A sector shared with the previous batch holds either its old or its new
+ *    content, and both include what was synced.
+ * D. No batch record spans two sectors (`batchStart`), and the first one of a segment shares its sector with
+ *    the header.
  *
- * What follows, at the place where batch n must begin:
+ * At the offset where batch n must begin, there are three cases:
  *
- * 1. The rest of the sector is zero. Batch n isn't there, or its first sector is missing. Then nothing
- *    in it was synced, and whatever lies behind is a part of it, of unknown length: remains to be cut.
- *    But if a batch record that belongs where it stands lies behind, B says that batch n was synced:
- *    it was lost since. Corruption.
- * 2. It isn't zero, and there is no intact batch record with the right place and number: by C and D this
- *    sector was written as a whole and has changed since. Corruption.
- * 3. There is one. If every record up to the end of the batch is intact, the batch is. Else it is torn if
- *    a sector of it is missing, which shows as a zero sector more than the batch record says were
- *    written as zeros, and if only zeros follow (B). Otherwise it has changed since. Corruption, even if
- *    it is the last batch: it may have been synced, and acknowledged.
+ * 1. The rest of the sector is zero. Either batch n was never written, or its first sector is missing.
+ *    Nothing in it was synced, so whatever follows is a remainder of it, of unknown length, and is truncated.
+ *    But if a batch record follows at its own recorded offset, then by B batch n was synced and has since
+ *    been lost. That is corruption.
+ * 2. The sector is not zero, and holds no intact batch record with the right offset and number. By C and D it
+ *    was written as a whole and has since changed. That is corruption.
+ * 3. The batch record is intact. If every record of the batch is intact, so is the batch. Otherwise the batch
+ *    is torn if a sector of it is missing and only zeros follow it (B). A missing sector shows as more zero
+ *    sectors than the batch record says were written. Any other damage is corruption, even in the last batch,
+ *    which may have been synced and acknowledged.
  *
- * A torn batch is dropped as a whole: nothing in it was acknowledged, since it was not synced. The same
- * rules hold between segments: behind the segment with the last or the torn batch, all must be zero, and
- * batch numbers run on from one segment to the next, so that a lost end of a full segment is seen.
+ * A torn batch is dropped as a whole. It was not synced, so nothing in it was acknowledged. The same rules
+ * hold across segments: everything after the segment with the last or the torn batch must be zero, and batch
+ * numbers continue from one segment to the next, so that the loss of a full segment's end is detected.
  *
- * What can't be told: a synced last batch of which the disk loses a whole sector, giving zeros for it without an
- * error, looks like a torn one. And stray bytes in the zeros behind the log, beyond the sector in which
- * the next batch would begin, look like remains: they are cut, which loses nothing (case 1).
+ * Two cases cannot be detected. If the disk loses a whole sector of a synced last batch and returns zeros
+ * without an error, the batch looks torn. Stray bytes in the zeros after the log, beyond the sector in which
+ * the next batch would begin, look like remains and are truncated, which loses nothing (case 1).
  */
 import {
   BATCH_RECORD_BYTES,
@@ -60,18 +61,18 @@ export interface SegmentScan {
   readonly end: number;
   /** Where the write of the last intact batch began. */
   readonly lastBatchStart: number;
-  /** Where the remains of a torn batch end, which lie somewhere behind `end`; 0 when there are none. */
+  /** Where the remains of a torn batch end, somewhere after `end`. It is 0 if there are none. */
   readonly remainsEnd: number;
   /** The number of the next batch; undefined when none was read and none is known. */
   readonly sequence: number | undefined;
 }
 
-/** Gets every record of the intact batches, in order; batch records are left out. */
+/** Receives every record of the intact batches in order, except for the batch records. */
 export type Visit = (record: LogRecord, offset: number, bytes: number) => void;
 
 /**
- * Scans the image of segment `number`, whose first batch must have the number `sequence`; any, when that is
- * undefined, because what lay before it was removed. Throws `Corruption` or `NewerData`.
+ * Scans the image of segment `number`, whose first batch must have the number `sequence`. If earlier segments
+ * were removed, `sequence` is undefined and any number is accepted. Throws `Corruption` or `NewerData`.
  */
 export function scanSegment(
   image: Uint8Array,
@@ -117,7 +118,9 @@ class Scan {
     }
   }
 
-  /** Checks the header; answers where it ends. It is visited with the first intact batch. */
+  /**
+   * Checks the header and returns where it ends. The header is visited together with the first intact batch.
+   */
   #header(): number {
     const header = this.#intactEnd(0) > 0 ? this.#decode(0) : undefined;
     if (header?.kind !== 'header') throw this.#corruption(0, 'the header of the file is damaged');
@@ -133,7 +136,7 @@ class Scan {
     return recordBytes(bodyLength(this.#image, 0));
   }
 
-  /** Visits the batch at `start` and answers where it ends; 0 when it is torn. */
+  /** Visits the batch at `start` and returns where it ends, or 0 if it is torn. */
   #batch(start: number, header: number): number {
     const image = this.#image;
     const record = this.#intactEnd(start) > 0 ? this.#decode(start) : undefined;
@@ -192,7 +195,7 @@ class Scan {
     }
   }
 
-  /** Case 1: the batch that would begin at `start` isn't there, or its first sector isn't. */
+  /** Handles case 1, in which the batch at `start` or its first sector is missing. */
   #unwritten(start: number): SegmentScan {
     const remainsEnd = endOfNonzero(this.#image, start);
     if (remainsEnd === start) return this.#stop(0);
@@ -209,7 +212,7 @@ class Scan {
     return this.#stop(remainsEnd);
   }
 
-  /** There is no room for a further batch. */
+  /** Ends the scan of a segment that has no room for another batch. */
   #full(): SegmentScan {
     if (!isZero(this.#image, this.#end, this.#image.length)) {
       throw this.#corruption(this.#end, 'bytes that belong to no record');

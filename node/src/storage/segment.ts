@@ -1,7 +1,7 @@
 /**
- * A segment: one file of the log, filled with zeros and synced before its first use, so that a write
- * into it changes neither the file's size nor its place on disk, and so that whatever isn't zero in it
- * was written as a record.
+ * A segment is one file of the log. It is filled with zeros and synced before its first use, so that a write
+ * changes neither the file's size nor its block allocation, and so that every nonzero byte belongs to a
+ * record.
  */
 import type { Done, File, Files } from './files.ts';
 import { ZEROS } from './zeros.ts';
@@ -14,7 +14,7 @@ export interface Segment {
   readonly number: number;
   /** Open for writing. */
   readonly file: File;
-  /** The file's size: whole sectors. */
+  /** The file's size, which is a multiple of the sector size. */
   bytes: number;
 }
 
@@ -28,14 +28,14 @@ export function segmentNumber(name: string): number | undefined {
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** True for what a crash while a segment was prepared has left. */
+/** Whether the file is left over from a crash during the preparation of a segment. */
 export function isUnfinishedSegment(name: string): boolean {
   return UNFINISHED_NAME.test(name);
 }
 
 /**
- * Makes a segment of `bytes` zeros. It gets its name only when it is on disk as a whole; on an error
- * what there is of it is removed. `dueBytes`: see `fillWithZeros`.
+ * Creates a segment of `bytes` zeros. It gets its final name only when all of it is on disk, and the partial
+ * file is removed on an error. For `dueBytes`, see `fillWithZeros`.
  */
 export function prepareSegment(
   files: Files,
@@ -61,7 +61,7 @@ export function prepareSegment(
   });
 }
 
-/** Makes an unused segment longer, for a record that is longer than segments are. */
+/** Extends an unused segment, for a record that is longer than the normal segment size. */
 export function extendSegment(segment: Segment, bytes: number, done: Done): void {
   fillWithZeros(
     segment.file,
@@ -76,9 +76,9 @@ export function extendSegment(segment: Segment, bytes: number, done: Done): void
 }
 
 /**
- * Writes zeros from `from` to `to`. Each piece is synced by itself: one sync of a whole segment would
- * hold up the syncs of the segment that is being written meanwhile. But each piece waits twice for
- * the event loop, so it reaches at least as far as `dueBytes` says.
+ * Writes zeros from `from` to `to`. Each piece is synced separately, because one sync of a whole segment
+ * would delay the syncs of the current segment. Each piece costs two turns of the event loop, however, so it
+ * extends at least to the offset that `dueBytes` returns.
  */
 export function fillWithZeros(
   file: File,
@@ -104,7 +104,9 @@ export function fillWithZeros(
   });
 }
 
-/** An attempt that failed may have left a file of this name, if there was no space to remove it properly. */
+/**
+ * Creates a file, replacing one that a failed attempt may have left because there was no space to remove it.
+ */
 function createAnew(files: Files, name: string, done: Done<File>): void {
   files.create(name, (error, file) => {
     if (error === undefined || (error as NodeJS.ErrnoException).code !== 'EEXIST') return done(error, file);

@@ -1,27 +1,29 @@
 /**
- * Where in the log the entry of a slot is. The log is cut into stretches of about 64 KiB; of each one
- * only its place and the lowest and highest slot in it are kept, so that memory grows with one small
- * record per 64 KiB of log and not per slot. A slot is found by scanning the newest stretch that may
- * hold it, then older ones: the entry written last for a slot is the one that counts.
+ * Maps a slot to the location of its entry in the log. The log is divided into stretches of about 64 KiB. For
+ * each stretch only its location and its lowest and highest slot are kept, so memory grows with the size of
+ * the log rather than the number of slots. A slot is found by scanning the newest stretch that may hold it
+ * and then older ones, because the last entry written for a slot is the valid one.
  *
- * Slots nearly always grow along the log, and then the first stretch looked at is the right one. Two
- * ordered lists find it without a walk: the highest slot of each stretch *and all before it* (no older
- * stretch than the first one that reaches the slot can hold it), and a stack of the stretches whose
- * lowest slot is below those of all that come after (none newer than the last of these can hold it).
+ * Slots almost always increase along the log, so the first stretch examined is usually the right one. Two
+ * ordered lists bound the search. One holds the highest slot of each stretch *and all before it*, which rules
+ * out older stretches. The other is a stack of the stretches whose lowest slot is below that of every later
+ * stretch, which rules out newer ones.
  *
- * Stretches are known by their position among all that were ever noted, so that a reader's position stays
- * right when the oldest are forgotten.
+ * A stretch is identified by its position among all stretches ever added, so that a reader's position stays
+ * valid when the oldest are forgotten.
  */
 import type { Slot } from '../paxos/ballot.ts';
 import type { BufferedWrites } from './write-buffer.ts';
 
-/** A stretch ends with the entry that makes it this long: one read of 64 KiB costs about as much as one of 4. */
+/**
+ * A stretch ends with the entry that makes it this long. Reading 64 KiB costs about as much as reading 4 KiB.
+ */
 const STRETCH_BYTES = 64 * 1024;
 
 export interface Stretch {
   readonly segment: number;
   readonly offset: number;
-  /** Behind the last entry's record. */
+  /** The offset after the last entry's record. */
   end: number;
   lowest: Slot;
   highest: Slot;
@@ -31,14 +33,14 @@ export interface Stretch {
 
 export class SlotIndex {
   readonly #stretches: Stretch[] = [];
-  /** The position of the first one. */
+  /** The position of the first stretch. */
   #start = 0;
-  /** Positions, ascending, of those whose lowest slot is below all later ones'. */
+  /** The ascending positions of the stretches whose lowest slot is below that of every later stretch. */
   readonly #floors: number[] = [];
-  /** What is noted for slots up to here counts no more. */
+  /** Entries for slots up to here are ignored. */
   #skipped: Slot = 0;
 
-  /** Notes the entry for `slot`, whose record of `bytes` bytes lies behind everything noted before. */
+  /** Adds the entry for `slot`, whose record of `bytes` bytes follows all records added earlier. */
   add(slot: Slot, segment: number, offset: number, bytes: number): void {
     const last = this.#stretches.at(-1);
     if (last === undefined || last.segment !== segment || offset - last.offset >= STRETCH_BYTES) {
@@ -56,8 +58,8 @@ export class SlotIndex {
   }
 
   /**
-   * The newest stretch that may hold `slot`, by its position in the log; with `before`, the newest one
-   * older than that. −1 when there is none.
+   * Returns the position of the newest stretch that may hold `slot`, or −1 if there is none. With `before`,
+   * only stretches older than that position are considered.
    */
   newest(slot: Slot, before?: number): number {
     if (slot <= this.#skipped) return -1;
@@ -71,23 +73,23 @@ export class SlotIndex {
     return -1;
   }
 
-  /** The lowest slot that is noted, 0 when none is. */
+  /** The lowest slot in the index, or 0 if it is empty. */
   get lowest(): Slot {
     if ((this.#stretches.at(-1)?.highestSoFar ?? 0) <= this.#skipped) return 0;
     return Math.max(this.#skipped + 1, this.stretch(this.#floors[0] ?? -1)?.lowest ?? 0);
   }
 
-  /** Entries for slots up to `slot`, noted before or on their way, are no longer found. */
+  /** Hides the entries for slots up to `slot`, including those that are still being written. */
   skipThrough(slot: Slot): void {
     this.#skipped = Math.max(this.#skipped, slot);
   }
 
-  /** Undefined when it was forgotten. */
+  /** Returns undefined if the stretch has been forgotten. */
   stretch(position: number): Stretch | undefined {
     return this.#stretches[position - this.#start];
   }
 
-  /** Notes the entries among writes whose records stand one behind the other, from `offset` on. */
+  /** Adds the entries among `writes`, whose records are consecutive from `offset` on. */
   addAll({ writes, records }: BufferedWrites, segment: number, offset: number): void {
     let at = offset;
     for (let position = 0; position < writes.length; position += 1) {
@@ -98,7 +100,7 @@ export class SlotIndex {
     }
   }
 
-  /** The highest slot noted in the segments up to `segment`, forgotten ones left out; 0 when there is none. */
+  /** Returns the highest slot in the remaining segments up to `segment`, or 0 if there is none. */
   highestThrough(segment: number): Slot {
     let highest = 0;
     for (const stretch of this.#stretches) {
@@ -130,7 +132,10 @@ export class SlotIndex {
     this.#setFloor(slot);
   }
 
-  /** The newest stretch's lowest slot is now `slot`: older ones whose lowest isn't below are hidden by it. */
+  /**
+   * Pushes the newest stretch, whose lowest slot is now `slot`, after popping those whose lowest slot is not
+   * lower.
+   */
   #setFloor(slot: Slot): void {
     for (;;) {
       const top = this.#floors.at(-1);

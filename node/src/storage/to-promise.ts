@@ -1,6 +1,9 @@
 import type { Done } from './files.ts';
 
-/** A promise of one completion, for callers that have nothing else to do meanwhile: a start, a test. */
+/**
+ * Turns a callback into a promise, for callers that have nothing else to do meanwhile, such as startup and
+ * tests.
+ */
 export function toPromise<T>(begin: (done: Done<T>) => void): Promise<T> {
   return new Promise((resolve, reject) => {
     begin((error, value) => {

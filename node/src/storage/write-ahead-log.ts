@@ -8,8 +8,8 @@
  *                  ▲                      │
  *                  └──── the next one ◄───┘
  *
- * A spare segment is always ready, made in the background, so no write waits for one. Without disk space the log is
- * `full`: what fits is still written, the rest waits until `retrySpace` finds space.
+ * A spare segment is prepared in the background, so that no write waits for one. When disk space runs out,
+ * the log is `full`. Whatever fits is still written, and the rest waits until `retrySpace` finds space.
  */
 import assert from 'node:assert/strict';
 import { BATCH_RECORD_BYTES, encodeRecord, FORMAT_VERSION, START_RECORD_BYTES } from '../codec/wal-record.ts';
@@ -32,47 +32,50 @@ import type { Segment } from './segment.ts';
 import type { SlotIndex } from './slot-index.ts';
 
 export interface WalOptions {
-  /** Length of a segment, in whole sectors; only a longer record gets a longer one. */
+  /** The size of a segment, a multiple of the sector size. Only a longer record gets a longer segment. */
   readonly segmentBytes: number;
   /** A complete snapshot on the same disk holds everything up to this slot; 0 when there is none. */
   readonly coveredThrough: Slot;
-  /** The file system writes to a new place what overwrites a file: see `file-system.ts`. */
+  /** True on a copy-on-write file system. See `file-system.ts`. */
   readonly overwritesTakeSpace?: boolean;
   /** Called once, when an empty directory is formatted. */
   readonly drawReplicaId: () => ReplicaId;
-  /** The disk has failed: the process has to end. Nothing is written or completed any more. */
+  /** Called when the disk has failed. Nothing is written or completed any more, and the process must exit. */
   readonly fatal: (error: Error) => void;
-  /** A write begins. `onSynced` reports its end, with its bytes and the number of records in it. */
+  /** Called when a write begins. `onSynced` reports its end, with its size and its number of records. */
   readonly onWrite?: () => void;
   readonly onSynced?: (bytes: number, records: number) => void;
 }
 
-/** What a replica knew when it ended. */
+/** The state that a replica had when it last stopped. */
 export interface Recovered {
   readonly replica: ReplicaId;
   /** The cluster that it has joined, if any. */
   readonly cluster: string | undefined;
-  /** The highest ballot promised by a `promise` write: an entry above may be of a higher one. */
+  /** The highest ballot of a `promise` record. An entry may have a higher ballot. */
   readonly promised: Ballot;
   /** Every slot up to here is known chosen. */
   readonly chosen: Slot;
   /**
-   * How often the replica has been started, this time included. It is on disk before anybody hears of it. 0 where an older release
-   * has begun the log, which can't read such a count: see `countStarts`.
+   * How often the replica has been started, including this time. The count is on disk before any peer learns
+   * it. It is 0 if the log was begun by an older release, which cannot read such a count (see `countStarts`).
    */
   readonly start: number;
-  /** Those above `chosen`, by slot; the one written last for each. */
+  /** The last entry written for each slot above `chosen`, in slot order. */
   readonly entries: readonly Entry[];
-  /** Bytes that a write reached which was never synced, and that were cut from the log's end. */
+  /** The bytes of an unsynced write that were truncated from the end of the log. */
   readonly cutBytes: number;
 }
 
 /** Room for what a new segment begins with: header, batch record, joined, promise, chosen and start. */
 const PREAMBLE_BYTES_MAX = 256;
 
-/** Share of a segment that no proposal of a leader takes while the disk is full. */
+/** The share of a segment that a leader's proposals must leave unused while the disk is full. */
 const RESERVED_SHARE = 1 / 16;
-/** Memory that a record takes besides its bytes: the decoded entry, and its waiters. Measured with values of 60 to 1,000 bytes. */
+/**
+ * The memory overhead of a record: the decoded entry and its waiters. Measured with values of 60 to 1,000
+ * bytes.
+ */
 const RECORD_MEMORY_BYTES = 600;
 
 interface Writing {
@@ -103,7 +106,9 @@ export class WriteAheadLog {
   });
   #writing: Writing | undefined;
   #writtenBytes = 0;
-  /** A write is due although no record waits for it: the first header, the last chosen mark. */
+  /**
+   * True if a write is due even though no record is waiting, as for the first header or the last chosen mark.
+   */
   #due = false;
   #startDue = true;
   readonly #durability = new Durability();
@@ -144,8 +149,8 @@ export class WriteAheadLog {
   }
 
   /**
-   * Reads what the directory holds; an empty one is formatted, as a replica that never was. Fails with
-   * `Corruption`, with `NewerData`, or as the system does.
+   * Recovers the log from the directory, or formats an empty directory for a new replica. Fails with
+   * `Corruption`, `NewerData` or a system error.
    */
   static open(
     files: Files,
@@ -159,7 +164,7 @@ export class WriteAheadLog {
       const start = recovery.replica !== undefined && starts === 0 ? 0 : starts + 1;
       const recovered = { replica, cluster, promised, chosen, start, entries, cutBytes };
       const log = new WriteAheadLog(files, options, recovered, recovery);
-      // The process may have ended before the log heard of a snapshot that it took over.
+      // The process may have exited after installing a snapshot, but before recording that in the log.
       if (recovery.skips) log.skipThrough(options.coveredThrough);
       log.#firstWrite((writeError) => done(writeError, { log, recovered }));
       if (recovery.replica === undefined) return;
@@ -169,14 +174,16 @@ export class WriteAheadLog {
   }
 
   /**
-   * There is no space for a further segment: the replica shall propose only what makes the data smaller, and call
-   * `retrySpace`. What is left of the present segment is held back for that.
+   * True if there is no space for another segment. The replica should then propose only writes that shrink
+   * the data, and call `retrySpace`. The rest of the current segment is reserved for those writes.
    */
   get full(): boolean {
     return this.#pool.shortage !== undefined || this.#writer.shortage !== undefined;
   }
 
-  /** It is full, and the present segment nearly so: what is left is for promises. Or not even that one can be written into. */
+  /**
+   * True if the log is full and the current segment has room only for promises, or cannot be written at all.
+   */
   get exhausted(): boolean {
     if (this.#writer.shortage !== undefined) return true;
     if (!this.full) return false;
@@ -184,12 +191,12 @@ export class WriteAheadLog {
     return left < this.#options.segmentBytes * RESERVED_SHARE;
   }
 
-  /** Where the present segment would be written to if it took all that waits. */
+  /** The offset that the current segment would reach if all pending records were written to it. */
   get #spokenForBytes(): number {
     return (this.#writing?.batch.end ?? this.#end) + this.#buffer.bytes;
   }
 
-  /** Memory that records take which are not on disk yet. */
+  /** The memory used by records that are not on disk yet. */
   get unwrittenBytes(): number {
     const { batch, buffered } = this.#writing ?? {};
     const records = this.#buffer.bytes + (batch === undefined ? 0 : batch.end - batch.writeStart);
@@ -215,36 +222,36 @@ export class WriteAheadLog {
     return this.#index.lowest;
   }
 
-  /** Takes a record for the next write. */
+  /** Buffers a record for the next write. */
   append(write: LogWrite): void {
     assert.ok(this.#phase !== 'closing' && this.#phase !== 'closed', 'nothing is appended to a closed log');
     if (this.#buffer.add(write)) this.#durability.given();
   }
 
   /**
-   * Calls `done` when everything appended so far is on disk, after those that asked earlier: from within a
-   * later `flush` when there is nothing to wait for. A chosen mark is not waited for.
+   * Calls `done` when everything appended so far is on disk, after any earlier waiters. If there is nothing
+   * to wait for, `done` is called from a later `flush`. A chosen mark is not waited for.
    */
   whenDurable(done: () => void): void {
     this.#durability.wait(done);
   }
 
-  /** Ends a turn of the driver: what has buffered is written now, or after the write under way. */
+  /** Ends a turn of the driver. The buffered records are written now, or after the write in flight. */
   flush(): void {
     this.#write();
     this.#callWaiters();
   }
 
   /**
-   * The entries of consecutive slots from `from` on, the one written last for each: at least one, then as
-   * many as have room in `bytesMax` bytes of records, none behind `through`. Only for slots that are
-   * durable here. Fails with `Corruption` when a record has changed on disk, with `NotHeld` when the log holds no
-   * entry for `from`.
+   * Reads the last entry written for each consecutive slot from `from` on. It returns at least one entry,
+   * then as many as fit in `bytesMax` bytes of records, and none after `through`. The slots must be durable
+   * here. Fails with `Corruption` if a record has changed on disk, and with `NotHeld` if the log has no entry
+   * for `from`.
    */
   read(from: Slot, through: Slot, bytesMax: number, done: Done<Entry[]>): void {
     assert.ok(this.#phase !== 'closing' && this.#phase !== 'closed', 'nothing is read from a closed log');
     this.#reader.read(from, through, bytesMax, (error, entries) => {
-      // What was synced has changed on the disk, so nothing on it can be trusted any more.
+      // Synced data has changed on the disk, so nothing on that disk can be trusted any more.
       if (error instanceof Corruption) this.#options.fatal(error);
       done(error, entries);
       this.#closeIfIdle();
@@ -266,20 +273,20 @@ export class WriteAheadLog {
   }
 
   /**
-   * A snapshot of everything up to `slot` replaces entries that this log never had. What the log holds for
-   * these slots may have lost, and is not read again (invariant SkippedIsUnread).
+   * Records that a snapshot through `slot` replaces entries that this log never had. The values that the log
+   * holds for these slots may not have been chosen, and are never read again (invariant SkippedIsUnread).
    */
   skipThrough(slot: Slot): void {
     this.#index.skipThrough(slot);
     if (this.#buffer.add({ kind: 'skipped', slot })) this.#durability.given();
   }
 
-  /** From now on no older release will read this log: this start is the first that it counts. */
+  /** Begins to count starts, with this one as the first. No older release can read the log after that. */
   countStarts(): void {
     if (this.#buffer.add({ kind: 'start', number: 1 })) this.#durability.given();
   }
 
-  /** The log leaves so much of the disk free: see `SegmentPool.holdBack`. */
+  /** Sets the disk space that the log leaves free. See `SegmentPool.holdBack`. */
   holdBack(bytes: number): void {
     this.#pool.holdBack(bytes, this.#options.overwritesTakeSpace === true);
   }
@@ -290,7 +297,7 @@ export class WriteAheadLog {
     if (this.#phase === 'open') this.#writer.retry();
   }
 
-  /** Writes what has buffered, if there is space, and lets go of the files. */
+  /** Writes the buffered records if there is space, and closes the files. */
   close(done: Done): void {
     assert.ok(this.#phase === 'open' || this.#phase === 'failed', 'a log is closed once');
     this.#closed = done;
@@ -300,7 +307,7 @@ export class WriteAheadLog {
     this.#closeIfIdle();
   }
 
-  /** The header of an empty directory, and in any case which start this is. */
+  /** Writes the number of this start, and the header if the directory was empty. */
   #firstWrite(done: Done): void {
     if (this.#preamble.startRecord() === undefined && this.#buffer.isEmpty) return done(undefined);
     this.#begun = done;
@@ -323,7 +330,7 @@ export class WriteAheadLog {
     else if (current !== undefined && this.full) this.#writeWhatFits(current);
   }
 
-  /** There will be no other segment for a while: the first of what has buffered does not wait for the last. */
+  /** No new segment is available for now, so the buffered records that fit are written without the rest. */
   #writeWhatFits(current: Segment): void {
     const room = current.bytes - batchStart(this.#end) - BATCH_RECORD_BYTES;
     const { firstBytes } = this.#buffer;
@@ -332,7 +339,10 @@ export class WriteAheadLog {
     }
   }
 
-  /** Goes on in the next segment. It begins with all that its predecessors say besides their entries. */
+  /**
+   * Continues in the next segment, which begins by repeating all state of its predecessors except their
+   * entries.
+   */
   #begin(segment: Segment): void {
     const { number } = segment;
     if (this.#current !== undefined) {
@@ -355,8 +365,8 @@ export class WriteAheadLog {
     const buffered = this.#buffer.take(segment.bytes - batch.end);
     for (const record of buffered.records) batch.add(record);
     for (const write of buffered.writes) this.#preamble.note(write);
-    // Only behind all records that were appended before it: a mark must never be on disk without the entries
-    // below it.
+    // The mark is written only after all earlier records, because it must never be on disk without its
+    // entries.
     const { hint } = this.#buffer;
     if (this.#buffer.isEmpty && hint > this.#preamble.chosen) {
       const record = encodeRecord({ kind: 'chosen', slot: hint });
@@ -386,13 +396,16 @@ export class WriteAheadLog {
     const begun = this.#begun;
     this.#begun = undefined;
     begun?.(undefined);
-    // First the disk gets its work, then those that waited.
+    // Start the next write before calling the waiters, so that the disk stays busy.
     this.#write();
     this.#callWaiters();
     this.#closeIfIdle();
   }
 
-  /** A replica that can't even write that it has started does not start: its log is not merely full. */
+  /**
+   * A lack of space is fatal during the first write, because a replica must not run without recording its
+   * start.
+   */
   #onShortage(what: string, shortage: Error | undefined): void {
     if (shortage !== undefined && this.#begun !== undefined) this.#fail(what, shortage);
     else this.#closeIfIdle();
@@ -414,7 +427,7 @@ export class WriteAheadLog {
     this.#closeIfIdle();
   };
 
-  /** The segment is full, and all in it is synced. */
+  /** Closes a segment that is full and completely synced. */
   #retire(segment: Segment): void {
     this.#retiring += 1;
     segment.file.close((error) => {
@@ -451,8 +464,8 @@ export class WriteAheadLog {
 }
 
 /**
- * What the log holds besides entries, as far as it is written or being written. Every segment begins with it, so that earlier
- * segments can go once a snapshot holds their entries.
+ * The state that the log holds besides entries, including what is being written. Every segment begins with
+ * it, so that earlier segments can be removed once a snapshot covers their entries.
  */
 class SegmentPreamble {
   /** The highest slot that the log says is chosen. */
@@ -462,7 +475,7 @@ class SegmentPreamble {
   #promised: Ballot;
   #start: number;
 
-  /** `start`: which one of the replica this is, 0 where starts are not counted. */
+  /** `start` is the number of this start of the replica, or 0 if starts are not counted. */
   constructor(replica: ReplicaId, start: number, { cluster, promised, chosen }: Recovery) {
     this.#replica = replica;
     this.#cluster = cluster;
@@ -471,7 +484,7 @@ class SegmentPreamble {
     this.#start = start;
   }
 
-  /** A write is being written. */
+  /** Updates the state with a record that is being written. */
   note(write: RequiredWrite): void {
     if (write.kind === 'joined') this.#cluster = write.cluster;
     else if (write.kind === 'start') this.#start = write.number;
@@ -480,7 +493,7 @@ class SegmentPreamble {
     }
   }
 
-  /** What the segment of this number has in front of its first batch. */
+  /** Encodes the header that precedes the first batch of a segment. */
   header(segment: number): Uint8Array {
     return encodeRecord({
       kind: 'header',
@@ -490,7 +503,7 @@ class SegmentPreamble {
     });
   }
 
-  /** As far as there is anything to say. */
+  /** Encodes the state, omitting the parts that are not set. */
   records(): Uint8Array[] {
     const records: Uint8Array[] = [];
     if (this.#cluster !== undefined) records.push(encodeRecord({ kind: 'joined', cluster: this.#cluster }));
@@ -501,7 +514,7 @@ class SegmentPreamble {
     return records;
   }
 
-  /** Which start of the replica this is; undefined where starts are not counted. */
+  /** Encodes the number of this start. Returns undefined if starts are not counted. */
   startRecord(): Uint8Array | undefined {
     return this.#start === 0 ? undefined : encodeRecord({ kind: 'start', number: this.#start });
   }

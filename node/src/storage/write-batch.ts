@@ -1,7 +1,7 @@
 /**
- * One batch on its way to disk: a batch record and the records behind it, as chunks for one write.
- * It counts the sectors that hold nothing but zeros although they were written (a value may be full
- * of zeros), because recovery takes every other zero sector for one that was not (`segment-scan.ts`).
+ * One batch to be written: a batch record followed by other records, as the chunks of one write. It counts
+ * the sectors that are written as all zeros, since a value may be full of zeros. Recovery assumes that any
+ * additional zero sector was never written (see `segment-scan.ts`).
  */
 import { BATCH_RECORD_BYTES, encodeRecord } from '../codec/wal-record.ts';
 import { batchStart, SECTOR_BYTES, sectorEnd } from './sectors.ts';
@@ -32,7 +32,7 @@ export class WriteBatch {
   add(record: Uint8Array): void {
     const start = this.end;
     const end = start + record.length;
-    // A sector that another record begins in isn't zero: only those wholly inside this one can be.
+    // A sector in which a record begins is never zero, so only sectors wholly inside this record are checked.
     for (let sector = sectorEnd(start); sector + SECTOR_BYTES <= end; sector += SECTOR_BYTES) {
       if (isZero(record, sector - start, sector - start + SECTOR_BYTES)) this.#zeroSectors += 1;
     }
@@ -41,7 +41,7 @@ export class WriteBatch {
     this.#last = record;
   }
 
-  /** Puts the batch record in its place. Nothing may be added after. */
+  /** Fills in the batch record. Nothing may be added afterwards. */
   seal(sequence: number): void {
     const bytes = this.end - this.#start;
     const record = encodeRecord({
@@ -57,7 +57,7 @@ export class WriteBatch {
     this.chunks[this.#start === this.writeStart ? 0 : 1] = record;
   }
 
-  /** 1 when the last record ends in a sector that holds nothing but zeros of it. */
+  /** Returns 1 if the last record ends in a sector in which it has only zeros, and 0 otherwise. */
   #zeroTail(): number {
     const length = this.end % SECTOR_BYTES;
     if (length === 0 || length >= this.#last.length) return 0;

@@ -1,4 +1,4 @@
-/** Writes that wait for the next write, in order, each with its record. */
+/** Buffers the writes for the next batch in order, each with its encoded record. */
 import {
   encodeRecord,
   entryRecord,
@@ -9,10 +9,10 @@ import {
 import type { Slot } from '../paxos/ballot.ts';
 import type { LogWrite } from '../paxos/message.ts';
 
-/** Writes that a write must wait for; `chosen` is none of them. */
+/** The writes that must reach the disk. `chosen` is only a hint, and is not among them. */
 export type RequiredWrite = Exclude<LogWrite, { kind: 'chosen' }> | LogStateWrite;
 
-/** What the log says of itself. */
+/** The records that describe the log itself. */
 export type LogStateWrite = Trimmed | Skipped | StartRecord;
 
 export interface BufferedWrites {
@@ -25,7 +25,7 @@ export class WriteBuffer {
   #writes: RequiredWrite[] = [];
   #records: Uint8Array[] = [];
   #bytes = 0;
-  /** The highest slot that is known chosen: only the last such hint counts, so one is kept. */
+  /** The highest slot that is known to be chosen. Only the last such hint matters, so only one is kept. */
   #hint: Slot = 0;
 
   get bytes(): number {
@@ -49,7 +49,7 @@ export class WriteBuffer {
     return this.#records[0]?.length ?? 0;
   }
 
-  /** Answers whether it is a write that must be written, and no mere hint. */
+  /** Returns true if the write must reach the disk, and false if it is only a hint. */
   add(write: LogWrite | LogStateWrite): boolean {
     if (write.kind === 'chosen') {
       if (write.slot > this.#hint) this.#hint = write.slot;
@@ -62,7 +62,7 @@ export class WriteBuffer {
     return true;
   }
 
-  /** Takes as many writes from the front as have room in `room` bytes. */
+  /** Removes and returns as many writes from the front as fit in `room` bytes. */
   take(room: number): BufferedWrites {
     const taken = { writes: this.#writes, records: this.#records };
     if (this.#bytes <= room) {

@@ -1,6 +1,6 @@
-/** Zeros: what a log file holds wherever nothing was written yet, and how to look for anything else. */
+/** Helpers for the zeros that fill the unwritten parts of a log file. */
 
-/** As many as are written or compared at once. Never changed. */
+/** The zeros that are written or compared at once. The buffer must never be modified. */
 export const ZEROS: Uint8Array = new Uint8Array(1024 * 1024);
 
 /** True when `bytes[from … to − 1]` holds nothing but zeros. */
@@ -13,7 +13,7 @@ export function isZero(bytes: Uint8Array, from: number, to: number): boolean {
   return true;
 }
 
-/** The offset behind the last byte that isn't zero; `from` when there is none from there on. */
+/** Returns the offset after the last nonzero byte, or `from` if only zeros follow it. */
 export function endOfNonzero(bytes: Uint8Array, from: number): number {
   let end = bytes.length;
   while (end > from) {

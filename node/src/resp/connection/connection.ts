@@ -1,10 +1,10 @@
 /**
  * One client's connection: reads requests from the socket, and sends replies when they are known. A `SET` goes from top to bottom:
  *
- *     Connection     reads bytes; the parser makes a request of them; `Backpressure` says whether it may be taken now
- *     Dispatcher     finds the command, opens a slot in the `ReplyQueue`, and hands the command to the replica
- *     (replica)      executes the command, and settles it with the dispatcher, which fills the slot
- *     OutputBuffer   encodes the replies that are next, and writes them to the socket, once per turn for all of them
+ *     Connection     reads bytes and parses a request; `Backpressure` decides when it may be taken
+ *     Dispatcher     finds the command, reserves a slot in the `ReplyQueue`, and calls the replica
+ *     (replica)      executes the command and settles it with the dispatcher, which fills the slot
+ *     OutputBuffer   encodes the next replies, and writes them to the socket once per turn
  */
 import type { Socket } from 'node:net';
 import type { CutReason } from '../../events/replica-events.ts';
