@@ -59,3 +59,29 @@ test('leading options end at the first other argument', () => {
   assert.deepEqual(reader.leadingOptions(OPTIONS), { XX: true });
   assert.deepEqual(reader.rest(), ['1', 'NX']);
 });
+
+test('a count has one error for a text that is not an integer and for an integer that is too small', () => {
+  const invalid = new ErrorReply('ERR count should be greater than 0');
+  assert.equal(readerOf('1').count(1, invalid), 1);
+  assert.equal(readerOf('9223372036854775807').count(1, invalid), 2 ** 63);
+  for (const text of ['0', '-1', '1.5', 'x'])
+    assert.throws(() => readerOf(text).count(1, invalid), { message: invalid.message });
+  assert.throws(() => new ArgumentReader([]).count(1, invalid), SYNTAX);
+});
+
+test('a double may be infinite, but not NaN', () => {
+  const reader = readerOf('1.5 -inf nan');
+  assert.deepEqual([reader.double(), reader.double()], [1.5, Number.NEGATIVE_INFINITY]);
+  assert.throws(() => reader.double(), { message: 'ERR value is not a valid float' });
+});
+
+test('pairs take all remaining arguments, whose number must be even', () => {
+  const reader = readerOf('a 1 b 2');
+  assert.equal(reader.peek(), 'a');
+  assert.deepEqual(reader.pairs(), [
+    ['a', '1'],
+    ['b', '2'],
+  ]);
+  assert.equal(reader.peek(), undefined);
+  assert.throws(() => readerOf('a 1 b').pairs(), SYNTAX);
+});

@@ -5,10 +5,12 @@
  *     const reader = new ArgumentReader(args, 2);
  *     const { COUNT: count = 10, NOVALUES: withoutValues } = reader.options({ COUNT: readInteger, NOVALUES: flag });
  */
+import { parseDouble } from '../../redis/double.ts';
 import { type Integer, parseInteger } from '../../redis/integer.ts';
 import { ErrorReply } from '../../redis/reply.ts';
-import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
+import { NOT_A_FLOAT, NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
 import { RefusedCommand } from '../execution/refused-command.ts';
+import type { Arguments } from './syntax.ts';
 
 /** Maps each keyword, in upper case, to the function that reads what follows it. */
 export type OptionReaders = Readonly<Record<string, (reader: ArgumentReader) => unknown>>;
@@ -43,6 +45,11 @@ export class ArgumentReader {
     return this.#args.length - this.#position;
   }
 
+  /** Returns the next argument without consuming it. */
+  peek(): string | undefined {
+    return this.#args[this.#position];
+  }
+
   next(missing: ErrorReply = SYNTAX_ERROR): string {
     const text = this.#args[this.#position] ?? refuse(missing);
     this.#position += 1;
@@ -53,6 +60,15 @@ export class ArgumentReader {
     return integerArgument(this.next(), invalid);
   }
 
+  /** See `countArgument`. */
+  count(min: number, invalid: ErrorReply): number {
+    return countArgument(this.next(), min, invalid);
+  }
+
+  double(invalid: ErrorReply = NOT_A_FLOAT): number {
+    return doubleArgument(this.next(), invalid);
+  }
+
   /** Reads one of the keywords in any case, and returns it in upper case. */
   keyword<const Keyword extends string>(keywords: readonly Keyword[], invalid = SYNTAX_ERROR): Keyword {
     return keywordArgument(this.next(invalid), keywords, invalid);
@@ -60,19 +76,27 @@ export class ArgumentReader {
 
   /** Skips the next argument if it is this keyword in any case. */
   accept(keyword: string): boolean {
-    const isNext = this.#args[this.#position]?.toUpperCase() === keyword;
+    const isNext = this.peek()?.toUpperCase() === keyword;
     if (isNext) this.#position += 1;
     return isNext;
   }
 
-  take(count: number, missing: ErrorReply = SYNTAX_ERROR): string[] {
+  /** Reads several arguments, and checks that all are present before any of them is parsed. */
+  take<Count extends number>(count: Count, missing: ErrorReply = SYNTAX_ERROR): Arguments<Count> {
     if (count > this.remaining) refuse(missing);
     this.#position += count;
-    return this.#args.slice(this.#position - count, this.#position);
+    return this.#args.slice(this.#position - count, this.#position) as unknown as Arguments<Count>;
   }
 
-  rest(): string[] {
+  rest(): readonly string[] {
     return this.take(this.remaining);
+  }
+
+  /** Reads the remaining arguments two at a time. */
+  pairs(odd: ErrorReply = SYNTAX_ERROR): [string, string][] {
+    const pairs: [string, string][] = [];
+    while (this.remaining > 0) pairs.push([this.next(), this.next(odd)]);
+    return pairs;
   }
 
   /** Refuses the request if any argument is left. */
@@ -95,7 +119,7 @@ export class ArgumentReader {
     const options: Record<string, unknown> = {};
     for (;;) {
       // No property of Object.prototype is in upper case.
-      const keyword = this.#args[this.#position]?.toUpperCase();
+      const keyword = this.peek()?.toUpperCase();
       const read = keyword === undefined ? undefined : readers[keyword];
       if (keyword === undefined || read === undefined) return options as Options<Readers>;
       if (rules?.exclusive?.some((rivals) => conflicts(keyword, rivals, options)) === true)
@@ -125,6 +149,19 @@ export function readInteger(reader: ArgumentReader): Integer {
 
 export function integerArgument(text: string, invalid: ErrorReply = NOT_AN_INTEGER): Integer {
   return parseInteger(text) ?? refuse(invalid);
+}
+
+/**
+ * Parses an integer of at least `min`, with one error for anything else. The result is rounded above 2^53, which
+ * is harmless for a number of elements.
+ */
+export function countArgument(text: string, min: number, invalid: ErrorReply): number {
+  const count = integerArgument(text, invalid);
+  return count < min ? refuse(invalid) : Number(count);
+}
+
+export function doubleArgument(text: string, invalid: ErrorReply = NOT_A_FLOAT): number {
+  return parseDouble(text) ?? refuse(invalid);
 }
 
 /** Matches one of the keywords in any case, and returns it in upper case. */
