@@ -2,6 +2,7 @@
 import type { Streams } from './output.ts';
 
 const WIDTH = 30;
+/** Ten redraws a second look continuous, and cost little. */
 const REDRAW_MS = 100;
 const CLEAR_LINE = '\r\u001b[K';
 
