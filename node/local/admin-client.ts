@@ -1,6 +1,5 @@
-/** A client of the admin ports of a cluster on this machine. */
-import { type IncomingMessage, request as requestPlainly } from 'node:http';
-import { request as requestSecurely } from 'node:https';
+/** A client for the admin ports of a cluster on this machine. */
+import { bearerHeader, HttpClient } from '../src/admin-api/http-client.ts';
 import { openCredentials } from '../src/process/options/credentials.ts';
 import { type CredentialFiles, NO_CREDENTIALS } from '../src/process/options/credential-options.ts';
 import type { SecretFile } from '../src/auth/secret-file.ts';
@@ -12,66 +11,43 @@ export interface AdminAnswer {
   readonly body: unknown;
 }
 
-/** A replica on this machine answers within milliseconds. */
-const ANSWER_TIMEOUT_MS = 1_000;
-/** A status with seven members is below 4 KiB. */
-const ANSWER_CHARACTERS_MAX = 1024 * 1024;
+/** A replica on this machine responds within milliseconds. */
+const TIMEOUT_MS = 1_000;
+/** A status with seven members is smaller than 4 KiB. */
+const BODY_BYTES_MAX = 1024 * 1024;
 
 export class AdminClient {
+  /** Connections are not reused, because a replica may restart between two requests. */
+  readonly #http = new HttpClient({ keepAlive: false, bodyBytesMax: BODY_BYTES_MAX });
   readonly #secrets: SecretFile | undefined;
   readonly #tls: Tls | undefined;
 
-  /** Throws `InvalidInput` when a file is invalid. */
+  /** Throws `InvalidInput` if a file is invalid. */
   constructor(files: CredentialFiles = NO_CREDENTIALS) {
-    // The replicas report changes of the files.
+    // Changes of the files are not logged here, because the replicas log them.
     const { clusterSecrets, tls } = openCredentials(files, () => undefined);
     this.#secrets = clusterSecrets;
     this.#tls = tls;
   }
 
-  /** Undefined when the replica doesn't answer, or not with JSON. */
-  async get(addresses: Addresses, path: string): Promise<AdminAnswer | undefined> {
+  /** Returns undefined if the replica does not respond with JSON. */
+  async get({ host, adminPort }: Addresses, path: string): Promise<AdminAnswer | undefined> {
+    const target = { host, port: adminPort, tls: this.#tls?.dialOptions(host), secret: this.#secret };
     try {
-      const response = await this.#send(addresses, path);
-      return { code: response.statusCode ?? 0, body: JSON.parse(await textOf(response)) as unknown };
+      const { status, body } = await this.#http.send(target, { path, timeoutMs: TIMEOUT_MS });
+      return { code: status, body: JSON.parse(body.toString('utf8')) as unknown };
     } catch {
-      // Refused, reset, too slow or no JSON: the replica is not up.
+      // A failed connection, a timeout and an invalid body all mean that the replica is not up.
       return undefined;
     }
   }
 
-  /** The headers that the admin ports require now. */
+  /** The headers that the admin ports currently require. */
   get headers(): Readonly<Record<string, string>> {
-    const secret = this.#secrets?.current[0];
-    return secret === undefined ? {} : { Authorization: `Bearer ${secret.reveal()}` };
+    return bearerHeader(this.#secret);
   }
 
-  async #send({ host, adminPort }: Addresses, path: string): Promise<IncomingMessage> {
-    const options = {
-      host,
-      port: adminPort,
-      path,
-      headers: this.headers,
-      signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS),
-      // No connection is reused: the replica may have restarted.
-      agent: false,
-    };
-    return await new Promise((resolve, reject) => {
-      const request =
-        this.#tls === undefined
-          ? requestPlainly(options)
-          : requestSecurely({ ...options, ...this.#tls.dialOptions(host) });
-      request.on('response', resolve).on('error', reject).end();
-    });
+  get #secret(): string | undefined {
+    return this.#secrets?.current[0]?.reveal();
   }
-}
-
-async function textOf(response: IncomingMessage): Promise<string> {
-  let text = '';
-  for await (const chunk of response.setEncoding('utf8')) {
-    text += String(chunk);
-    if (text.length > ANSWER_CHARACTERS_MAX)
-      throw new Error(`an answer of an admin port has more than ${ANSWER_CHARACTERS_MAX} characters`);
-  }
-  return text;
 }

@@ -1,11 +1,11 @@
 /** Requests to the admin ports of a cluster's pods. They need neither the operator nor a quorum. */
-import { once } from 'node:events';
-import { type IncomingMessage, request } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { CommandFailure } from '../../node/src/cli/failure.ts';
 import { failureOf, jsonObject, problemOf } from '../../node/ctl/client/problem.ts';
-import { bodyOf } from '../../node/ctl/client/response-body.ts';
+import { readBody } from '../../node/src/admin-api/response-body.ts';
 import { MalformedAnswer } from '../../node/src/admin-api/answer-fields.ts';
+import { HttpClient } from '../../node/src/admin-api/http-client.ts';
 import { parseReplicaStatus } from '../../node/src/admin-api/replica-status.ts';
 import { CLUSTER_SECRET_KEY } from '../src/desired/cluster-secret.ts';
 import { clusterSecretName } from '../src/desired/names.ts';
@@ -18,6 +18,7 @@ import { readPassword, readTls } from './secrets.ts';
 import type { Replica } from './survey.ts';
 
 export class AdminPorts {
+  readonly #http = new HttpClient({ keepAlive: false });
   readonly #kubectl: Kubectl;
   readonly #cluster: PaxosCluster;
   #credentials: Promise<[string, Route['tls']]> | undefined;
@@ -27,7 +28,7 @@ export class AdminPorts {
     this.#cluster = cluster;
   }
 
-  /** Each pod with its status, or with the reason why it has none. */
+  /** Returns each pod with its status, or with the reason why it has none. */
   async survey(): Promise<Replica[]> {
     const pods = await replicaPods(this.#kubectl, this.#cluster.metadata.name);
     return await Promise.all(pods.map((pod) => this.#replicaIn(pod)));
@@ -47,14 +48,16 @@ export class AdminPorts {
     }
   }
 
-  /** A POST if there is a body. Throws `CommandFailure`. */
+  /**
+   * Sends a POST if there is a body, and otherwise a GET. Throws `CommandFailure` unless the status is 200.
+   */
   async ask(pod: string, path: string, body?: object): Promise<Buffer> {
-    return await bodyOf(await this.open(pod, path, body)).catch((error: unknown) => {
-      throw brokenOff(pod, error, body);
+    return await readBody(await this.open(pod, path, body)).catch((error: unknown) => {
+      throw connectionLost(pod, error, body);
     });
   }
 
-  /** The same, for a long answer. */
+  /** The same, but returns the body of the response as a stream. */
   async open(pod: string, path: string, body?: object): Promise<IncomingMessage> {
     const [kubectl, cluster] = [this.#kubectl, this.#cluster];
     this.#credentials ??= Promise.all([
@@ -64,30 +67,28 @@ export class AdminPorts {
     const [secret, tls] = await this.#credentials;
     const socket = await connectToPod({ kubectl, cluster, tls }, pod, PORTS.admin);
     try {
-      const sent = request({
-        createConnection: () => socket,
-        method: body === undefined ? 'GET' : 'POST',
-        path,
-        headers: { Host: 'localhost', Authorization: `Bearer ${secret}`, 'Content-Type': 'application/json' },
-      });
-      sent.end(body === undefined ? undefined : JSON.stringify(body));
-      const [response] = (await once(sent, 'response')) as [IncomingMessage];
-      sent.on('error', (error) => response.destroy(error));
-      response.once('close', () => socket.destroy());
+      const response = await this.#http.open(
+        { host: 'localhost', port: PORTS.admin, secret, socket },
+        {
+          path,
+          headers: { 'Content-Type': 'application/json' },
+          ...(body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) }),
+        },
+      );
       if (response.statusCode === 200) return response;
       const { exitCode, message } = failureOf(
         pod,
-        problemOf(response.statusCode ?? 0, await bodyOf(response)),
+        problemOf(response.statusCode ?? 0, await readBody(response)),
       );
       throw new CommandFailure(exitCode, message, `kubectl paxoskv status ${cluster.metadata.name}`);
     } catch (error) {
       socket.destroy();
-      throw error instanceof CommandFailure ? error : brokenOff(pod, error, body);
+      throw error instanceof CommandFailure ? error : connectionLost(pod, error, body);
     }
   }
 }
 
-function brokenOff(pod: string, error: unknown, body: object | undefined): CommandFailure {
+function connectionLost(pod: string, error: unknown, body: object | undefined): CommandFailure {
   const failure = noAnswer(pod, error);
   return body === undefined
     ? failure

@@ -94,8 +94,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // Log messages; the operator uses it, too.
   'node/src/logging': [],
 
-  // What the admin port answers, for all programs that ask it: paxosctl, the console, `npm start` and the operator.
-  'node/src/admin-api': [],
+  // The client and the responses of the admin port, for paxosctl, the console, `npm start` and the operator.
+  'node/src/admin-api': ['node:http', 'node:https', 'type node:stream', 'type node:tls'],
 
   // What happens in a replica, for metrics and log messages.
   'node/src/events': ['type node/src/paxos/'],
@@ -255,6 +255,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   // Shows what the operator knows to whoever has forwarded the port to himself.
   'operator/src/fleet': [
+    'node/src/admin-api/http-client.ts',
+    'operator/src/replica-client/replica-client.ts',
     'operator/src/resource/',
     'operator/src/desired/',
     'operator/src/kube/',

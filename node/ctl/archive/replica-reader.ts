@@ -8,7 +8,7 @@ import { type ContentAnswer, contentDigestAt } from '../cluster/content-check.ts
 import type { Endpoint } from '../client/endpoint.ts';
 import { type CommandFailure, refused } from '../../src/cli/failure.ts';
 import { failureOf, problemOf } from '../client/problem.ts';
-import { bodyOf } from '../client/response-body.ts';
+import { readBody } from '../../src/admin-api/response-body.ts';
 import type { LogPosition } from './catalog.ts';
 import { decodeEntries } from './format.ts';
 
@@ -62,7 +62,7 @@ export class ReplicaReader {
   /** Chosen entries from that slot on, or none without a slot. Undefined if the replica has trimmed them. */
   async read(from?: Slot): Promise<LogPiece | undefined> {
     const path = `/v1/log/entries${from === undefined ? '' : `?from=${from}`}`;
-    const { status, headers, body } = await this.#connections.ask('admin', this.endpoint, {
+    const { status, headers, body } = await this.#connections.send('admin', this.endpoint, {
       path,
       signal: this.#signal,
     });
@@ -102,7 +102,7 @@ export class ReplicaReader {
     response.setTimeout(SILENCE_MS, () => response.destroy(new Error(`silent for ${SILENCE_MS} ms`)));
     try {
       if (response.statusCode !== 200)
-        throw failureOf(this.endpoint, problemOf(response.statusCode ?? 0, await bodyOf(response)));
+        throw failureOf(this.endpoint, problemOf(response.statusCode ?? 0, await readBody(response)));
       this.#requireCluster(response.headers);
       return response;
     } catch (error) {

@@ -1,5 +1,6 @@
 /** Sends an operation to the leader. Another replica answers with status 421 and names the leader; the operation then goes there. */
-import type { Connections, Question } from './connections.ts';
+import type { HttpRequest } from '../../src/admin-api/http-client.ts';
+import type { Connections } from './connections.ts';
 import type { Endpoint } from './endpoint.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
@@ -17,7 +18,7 @@ export interface Done {
 }
 
 /** Asks the leader, wherever it is. Throws `CommandFailure`. */
-export async function askLeader(connections: Connections, question: Question): Promise<Done> {
+export async function askLeader(connections: Connections, question: HttpRequest): Promise<Done> {
   const { leader, reached } = await survey(connections, question.signal);
   const first = leader ?? reached[0];
   if (first === undefined) throw noLeader();
@@ -28,7 +29,7 @@ export async function askLeader(connections: Connections, question: Question): P
 export async function askFollowing(
   connections: Connections,
   endpoint: Endpoint,
-  question: Question,
+  question: HttpRequest,
 ): Promise<Done> {
   let asked = endpoint;
   for (let redirections = 0; redirections <= REDIRECTIONS_MAX; redirections += 1) {
@@ -43,9 +44,9 @@ export async function askFollowing(
 }
 
 /** If the connection breaks, the operation may have been done. */
-async function askOnce(connections: Connections, endpoint: Endpoint, question: Question) {
+async function askOnce(connections: Connections, endpoint: Endpoint, question: HttpRequest) {
   try {
-    return await connections.ask('admin', endpoint, question);
+    return await connections.send('admin', endpoint, question);
   } catch (error) {
     const changes = (question.method ?? 'GET') !== 'GET';
     if (!(error instanceof CommandFailure) || !changes || error.message.includes('ECONNREFUSED')) throw error;

@@ -1,6 +1,7 @@
 /** Finds the client ports of the replicas by their admin ports. Any replica accepts any request. */
 import type { Addresses } from '../../src/paxos/configuration.ts';
-import type { Answer, Connections, Question } from './connections.ts';
+import type { HttpRequest, HttpResponse } from '../../src/admin-api/http-client.ts';
+import type { Connections } from './connections.ts';
 import { type Endpoint, endpointOf } from './endpoint.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
@@ -39,14 +40,14 @@ function rank({ status }: { readonly status: { readonly role: string; readonly r
 /** Asks one of them; a read is repeated at the next one if that does not answer. Throws `CommandFailure`. */
 export async function askClientEndpoint(
   connections: Connections,
-  question: Question,
-): Promise<Answer & { endpoint: Endpoint }> {
+  question: HttpRequest,
+): Promise<HttpResponse & { endpoint: Endpoint }> {
   const endpoints = await clientEndpoints(connections);
   const isRead = (question.method ?? 'GET') === 'GET';
   let failure: unknown;
   for (const { http } of endpoints) {
     try {
-      return { ...(await connections.ask('client', http, question)), endpoint: http };
+      return { ...(await connections.send('client', http, question)), endpoint: http };
     } catch (error) {
       failure = error;
       if (!isRead) throw unlessRefused(error);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hintFor } from './connection-hint.ts';
+import { connectionHint } from './connection-hint.ts';
 
 const CASES: readonly (readonly [string, string, RegExp])[] = [
   ['https://a:1', 'UNABLE_TO_VERIFY_LEAF_SIGNATURE', /--tls-ca-file/],
@@ -20,7 +20,7 @@ const CASES: readonly (readonly [string, string, RegExp])[] = [
 ];
 
 for (const [endpoint, code, hint] of CASES) {
-  test(`hintFor() ${code} at ${endpoint} says what to try`, () => {
-    assert.match(hintFor(endpoint, code, 'whatever'), hint);
+  test(`connectionHint() ${code} at ${endpoint} says what to try`, () => {
+    assert.match(connectionHint(endpoint, code, 'whatever'), hint);
   });
 }

@@ -2,7 +2,7 @@
 import type { Endpoint } from './endpoint.ts';
 
 /** `code` is the error's; empty when it has none. */
-export function hintFor(endpoint: Endpoint, code: string, message: string): string {
+export function connectionHint(endpoint: Endpoint, code: string, message: string): string {
   if (code === 'ECONNREFUSED') {
     return 'start the replica, or pass the right admin port by --endpoints';
   }

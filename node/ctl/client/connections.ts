@@ -1,14 +1,20 @@
-/** Sends the requests of paxosctl to replicas, with secrets and TLS. */
-import { Agent, type IncomingMessage, request as requestPlainly, type RequestOptions } from 'node:http';
-import { Agent as SecureAgent, request as requestSecurely } from 'node:https';
+/** The connection options of paxosctl, and its requests to one replica at a time. */
+import type { IncomingMessage } from 'node:http';
 import type { SecureContextOptions } from 'node:tls';
+import { urlToHttpOptions } from 'node:url';
+import {
+  HttpClient,
+  type HttpRequest,
+  type HttpResponse,
+  type HttpTarget,
+  RequestTimeout,
+} from '../../src/admin-api/http-client.ts';
 import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
 import { type FileName, readSecret, readTls } from './access-files.ts';
 import { type Endpoint, parseEndpoints } from './endpoint.ts';
-import { channelMismatch, isAnsweredPlainly, wantsTls } from './channel-mismatch.ts';
-import { hintFor } from './connection-hint.ts';
-import { CommandFailure, unreachable } from '../../src/cli/failure.ts';
-import { bodyOf } from './response-body.ts';
+import { lacksTls, requiresTls, schemeMismatch } from './scheme-mismatch.ts';
+import { connectionHint } from './connection-hint.ts';
+import { type CommandFailure, unreachable } from '../../src/cli/failure.ts';
 
 export const ENDPOINTS_VARIABLE = 'PAXOSCTL_ENDPOINTS';
 /** The admin ports of the cluster that `npm start` runs. */
@@ -40,23 +46,10 @@ export const CONNECTION_OPTIONS: readonly OptionSpec[] = [
 /** `admin` requires the cluster secret, `client` a password. */
 export type ServerKind = 'admin' | 'client';
 
-export interface Question {
-  readonly method?: string;
-  /** With its query. */
-  readonly path: string;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: Uint8Array | string;
-  /** For the headers of the answer, and for `ask` for the whole answer. */
-  readonly timeoutMs?: number;
-  readonly signal?: AbortSignal;
-  /** For an address that may not belong to the cluster. */
+/** The default of `timeoutMs` is the value of `--timeout`. */
+export interface ReplicaRequest extends HttpRequest {
+  /** Set this for an address that may not belong to the cluster. */
   readonly withoutSecret?: boolean;
-}
-
-export interface Answer {
-  readonly status: number;
-  readonly headers: Readonly<IncomingMessage['headers']>;
-  readonly body: Buffer;
 }
 
 export class Connections {
@@ -64,10 +57,9 @@ export class Connections {
   readonly timeoutMs: number;
   readonly tls: SecureContextOptions;
   readonly #secrets: Readonly<Record<ServerKind, string | undefined>>;
-  readonly #agent = new Agent({ keepAlive: true });
-  readonly #secureAgent: SecureAgent;
+  readonly #http = new HttpClient({ keepAlive: true });
 
-  /** Reads what the options name; throws `InvalidInput`. */
+  /** Reads the files that the options name. Throws `InvalidInput`. */
   constructor(line: CommandLine, environment: Readonly<Record<string, string | undefined>>) {
     const named = (name: string): FileName | undefined => {
       const given = line.text(name);
@@ -86,97 +78,65 @@ export class Connections {
       certificate: named('tls-cert-file'),
       key: named('tls-key-file'),
     });
-    this.#secureAgent = new SecureAgent({ keepAlive: true, ...this.tls });
     const { field, value } = named('endpoints') ?? { field: 'endpoints', value: LOCAL_ENDPOINTS };
     // A CA or certificate implies TLS.
     const isSecure = this.tls.ca !== undefined || this.tls.cert !== undefined;
     this.endpoints = parseEndpoints(field, value, isSecure ? 'https' : 'http');
   }
 
-  /** One character per byte. */
+  /** Returns the secret with one character per byte. */
   secretFor(server: ServerKind): string | undefined {
     return this.#secrets[server];
   }
 
-  /** Reads the whole answer, whatever its status. Throws `CommandFailure` when there is none. */
-  async ask(server: ServerKind, endpoint: Endpoint, question: Question): Promise<Answer> {
-    const timeoutMs = question.timeoutMs ?? this.timeoutMs;
-    const timeout = AbortSignal.timeout(timeoutMs);
-    const signal = question.signal === undefined ? timeout : AbortSignal.any([timeout, question.signal]);
+  /** Returns the whole response, whatever its status. Throws `CommandFailure` if there is none. */
+  async send(server: ServerKind, endpoint: Endpoint, request: ReplicaRequest): Promise<HttpResponse> {
+    let response: HttpResponse;
     try {
-      const message = await this.#send(server, endpoint, question, signal);
-      const answer = {
-        status: message.statusCode ?? 0,
-        headers: message.headers,
-        body: await bodyOf(message),
-      };
-      if (wantsTls(endpoint, answer)) throw channelMismatch(endpoint);
-      return answer;
+      response = await this.#http.send(...this.#prepare(server, endpoint, request));
     } catch (error) {
-      if (error instanceof CommandFailure) throw error;
-      throw this.#explain(endpoint, error, timeout.aborted, timeoutMs);
+      throw connectionFailure(endpoint, error);
+    }
+    if (requiresTls(endpoint, response)) throw schemeMismatch(endpoint);
+    return response;
+  }
+
+  /** Resolves when the headers have arrived, and leaves the body to the caller. Throws `CommandFailure`. */
+  async open(server: ServerKind, endpoint: Endpoint, request: ReplicaRequest): Promise<IncomingMessage> {
+    try {
+      return await this.#http.open(...this.#prepare(server, endpoint, request));
+    } catch (error) {
+      throw connectionFailure(endpoint, error);
     }
   }
 
-  /** Resolves when the headers have arrived: the caller reads the body. */
-  async open(server: ServerKind, endpoint: Endpoint, question: Question): Promise<IncomingMessage> {
-    const timeoutMs = question.timeoutMs ?? this.timeoutMs;
-    const late = new AbortController();
-    const timer = setTimeout(() => late.abort(), timeoutMs);
-    const signal =
-      question.signal === undefined ? late.signal : AbortSignal.any([late.signal, question.signal]);
-    try {
-      return await this.#send(server, endpoint, question, signal);
-    } catch (error) {
-      throw this.#explain(endpoint, error, late.signal.aborted, timeoutMs);
-    } finally {
-      clearTimeout(timer);
-    }
-  }
-
-  /** Lets the process end. */
+  /** Closes all connections, so that the process can exit. */
   close(): void {
-    this.#agent.destroy();
-    this.#secureAgent.destroy();
+    this.#http.close();
   }
 
-  async #send(
-    server: ServerKind,
-    endpoint: Endpoint,
-    question: Question,
-    signal: AbortSignal,
-  ): Promise<IncomingMessage> {
-    const secret = question.withoutSecret === true ? undefined : this.#secrets[server];
-    const { body } = question;
-    const options: RequestOptions = {
-      method: question.method ?? 'GET',
-      headers: {
-        ...(secret === undefined ? {} : { Authorization: `Bearer ${secret}` }),
-        ...(body === undefined ? {} : { 'Content-Length': Buffer.byteLength(body) }),
-        ...question.headers,
-      },
-      signal,
+  #prepare(server: ServerKind, endpoint: Endpoint, request: ReplicaRequest): [HttpTarget, HttpRequest] {
+    const { protocol, hostname, port, path } = urlToHttpOptions(new URL(`${endpoint}${request.path}`));
+    const isSecure = protocol === 'https:';
+    const target = {
+      host: hostname as string,
+      // A URL omits the default port of its scheme.
+      port: Number(port ?? (isSecure ? 443 : 80)),
+      tls: isSecure ? this.tls : undefined,
+      secret: request.withoutSecret === true ? undefined : this.#secrets[server],
     };
-    const url = `${endpoint}${question.path}`;
-    return await new Promise((resolve, reject) => {
-      const request = url.startsWith('https:')
-        ? requestSecurely(url, { ...options, agent: this.#secureAgent })
-        : requestPlainly(url, { ...options, agent: this.#agent });
-      request.on('response', resolve).on('error', reject);
-      request.end(body);
-    });
+    return [target, { ...request, path: path as string, timeoutMs: request.timeoutMs ?? this.timeoutMs }];
   }
+}
 
-  #explain(endpoint: Endpoint, error: unknown, isLate: boolean, timeoutMs: number): Error {
-    if (isLate) {
-      return unreachable(
-        endpoint,
-        `no answer within ${timeoutMs} ms`,
-        'check that the process is running, or use a longer --timeout',
-      );
-    }
-    const { code, message } = error as NodeJS.ErrnoException;
-    if (isAnsweredPlainly(endpoint, message)) return channelMismatch(endpoint);
-    return unreachable(endpoint, code ?? message, hintFor(endpoint, code ?? '', message));
-  }
+function connectionFailure(endpoint: Endpoint, error: unknown): CommandFailure {
+  if (error instanceof RequestTimeout)
+    return unreachable(
+      endpoint,
+      error.message,
+      'check that the process is running, or use a longer --timeout',
+    );
+  const { code, message } = error as NodeJS.ErrnoException;
+  if (lacksTls(endpoint, message)) return schemeMismatch(endpoint);
+  return unreachable(endpoint, code ?? message, connectionHint(endpoint, code ?? '', message));
 }

@@ -1,5 +1,6 @@
 /** Turns the problem that a replica answers into the failure of a command, with its exit code and a hint. */
 import { parseProblem, type Problem } from '../../src/admin-api/problem.ts';
+import { parseJsonBody } from '../../src/admin-api/response-body.ts';
 import type { Endpoint } from './endpoint.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
@@ -68,14 +69,8 @@ function exitCodeAndHint(status: number, outcome: unknown): [ExitCode, string | 
   }
 }
 
-/** Undefined when the bytes are no JSON object. */
+/** Returns undefined if the body is not a JSON object. */
 export function jsonObject(body: Buffer): Record<string, unknown> | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(body.toString('utf8'));
-  } catch {
-    // A proxy's page, or the port of another program: the caller says what it expected.
-    return undefined;
-  }
+  const value = parseJsonBody(body);
   return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined;
 }

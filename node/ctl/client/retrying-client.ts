@@ -1,7 +1,8 @@
 /** Repeats requests until they succeed, for commands with many of them. Only for requests that may be executed twice. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ClientEndpoint, clientEndpoints } from './client-endpoint.ts';
-import type { Answer, Connections, Question } from './connections.ts';
+import type { HttpRequest, HttpResponse } from '../../src/admin-api/http-client.ts';
+import type { Connections } from './connections.ts';
 import type { Endpoint } from './endpoint.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
@@ -40,9 +41,9 @@ export class RetryingClient {
   }
 
   /** Throws `CommandFailure` when no replica answers for a while, or after Ctrl-C. */
-  async ask(question: Question): Promise<Answer & { readonly endpoint: Endpoint }> {
+  async ask(question: HttpRequest): Promise<HttpResponse & { readonly endpoint: Endpoint }> {
     return await this.repeat(async ({ http }) => {
-      const answer = await this.#connections.ask('client', http, { ...question, signal: this.#signal });
+      const answer = await this.#connections.send('client', http, { ...question, signal: this.#signal });
       if (answer.status !== 503 && answer.status !== 504) return { ...answer, endpoint: http };
       return failureOf(http, problemOf(answer.status, answer.body));
     });

@@ -70,7 +70,7 @@ export async function statusOf(
   endpoint: Endpoint,
   signal?: AbortSignal,
 ): Promise<ReplicaStatus> {
-  const answer = await connections.ask('admin', endpoint, {
+  const answer = await connections.send('admin', endpoint, {
     path: '/v1/status',
     ...(signal === undefined ? {} : { signal }),
   });

@@ -34,7 +34,7 @@ export async function startContentCheck(
   endpoint: Endpoint,
   signal: AbortSignal,
 ): Promise<Slot> {
-  const { status, body } = await connections.ask('admin', endpoint, { method: 'POST', path: PATH, signal });
+  const { status, body } = await connections.send('admin', endpoint, { method: 'POST', path: PATH, signal });
   if (status !== 202) throw failureOf(endpoint, problemOf(status, body));
   const slot = jsonObject(body)?.['slot'];
   if (typeof slot !== 'number') throw refused(`${endpoint} did not name the slot of the content check`);
@@ -77,7 +77,7 @@ async function checksOf(
   endpoint: Endpoint,
   signal: AbortSignal,
 ): Promise<ContentChecksStatus> {
-  const { status, body } = await connections.ask('admin', endpoint, { path: PATH, signal });
+  const { status, body } = await connections.send('admin', endpoint, { path: PATH, signal });
   if (status !== 200) throw failureOf(endpoint, problemOf(status, body));
   return parseContentChecks(jsonObject(body));
 }

@@ -10,7 +10,7 @@ export async function digestsOf(
   endpoint: Endpoint,
   signal: AbortSignal,
 ): Promise<readonly SlotDigest[]> {
-  const answer = await connections.ask('admin', endpoint, { path: '/v1/digests', signal });
+  const answer = await connections.send('admin', endpoint, { path: '/v1/digests', signal });
   if (answer.status !== 200) throw failureOf(endpoint, problemOf(answer.status, answer.body));
   const digests = jsonObject(answer.body)?.['digests'];
   return Array.isArray(digests) ? (digests as readonly SlotDigest[]) : [];

@@ -1,16 +1,16 @@
 /** The requests to the leader that change the members. */
 import type { MemberAddresses } from '../../src/admin-api/replica-status.ts';
-import type { Question } from '../client/connections.ts';
+import type { HttpRequest } from '../../src/admin-api/http-client.ts';
 
-export function addition(id: string, addresses: MemberAddresses): Question {
+export function addition(id: string, addresses: MemberAddresses): HttpRequest {
   const headers = { 'Content-Type': 'application/json' };
   return { method: 'POST', path: '/v1/members', headers, body: JSON.stringify({ id, ...addresses }) };
 }
 
-export function promotion(id: string): Question {
+export function promotion(id: string): HttpRequest {
   return { method: 'POST', path: `/v1/members/${id}/promote` };
 }
 
-export function removal(id: string): Question {
+export function removal(id: string): HttpRequest {
   return { method: 'DELETE', path: `/v1/members/${id}` };
 }

@@ -36,7 +36,7 @@ export async function runningSource(
   signal: AbortSignal,
 ): Promise<SlotSource> {
   const page = async (query: string) => {
-    const answer = await connections.ask('admin', endpoint, { path: `/v1/log?${query}`, signal });
+    const answer = await connections.send('admin', endpoint, { path: `/v1/log?${query}`, signal });
     if (answer.status !== 200) throw failureOf(endpoint, problemOf(answer.status, answer.body));
     return (jsonObject(answer.body) ?? {}) as {
       readonly firstSlot: number;

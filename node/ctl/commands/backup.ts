@@ -10,7 +10,7 @@ import { openTarget, requireTarget, type Target, tellBeside } from '../../src/cl
 import { bytesText } from '../../src/cli/output.ts';
 import { failureOf, problemOf } from '../client/problem.ts';
 import { Progress } from '../../src/cli/progress.ts';
-import { bodyOf } from '../client/response-body.ts';
+import { readBody } from '../../src/admin-api/response-body.ts';
 import { type Reached, survey } from '../cluster/cluster-status.ts';
 
 /** A replica sends without pauses. One that is silent for so many times `--timeout` is gone. */
@@ -41,7 +41,7 @@ export const BACKUP: Command = {
     const response = await open(invocation, source, target);
     if (response.statusCode !== 200) {
       await target.discard();
-      throw failureOf(source.endpoint, problemOf(response.statusCode ?? 0, await bodyOf(response)));
+      throw failureOf(source.endpoint, problemOf(response.statusCode ?? 0, await readBody(response)));
     }
     const summary = await receive(response, target, source, invocation);
     const { header, bytes } = summary;

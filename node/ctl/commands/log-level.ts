@@ -33,7 +33,7 @@ export const LOG_LEVEL: Command = {
     let worst: ExitCode = EXIT.ok;
     for (const { endpoint, status } of chosen) {
       try {
-        const answer = await connections.ask('admin', endpoint, {
+        const answer = await connections.send('admin', endpoint, {
           ...change,
           path: '/v1/log-level',
           signal,

@@ -170,7 +170,7 @@ async function askHttp(
     );
   }
   const http = endpointOf(endpoint, member.addresses, member.addresses.httpPort);
-  const answer = await connections.ask('client', http, { path, signal });
+  const answer = await connections.send('client', http, { path, signal });
   if (answer.status !== 200) throw failureOf(http, problemOf(answer.status, answer.body));
   return answer.body;
 }

@@ -150,7 +150,7 @@ async function requireIdentity(
   const endpoint = endpointOf(like, addresses, addresses.adminPort);
   let found: unknown;
   try {
-    const { body } = await connections.ask('admin', endpoint, {
+    const { body } = await connections.send('admin', endpoint, {
       path: '/livez',
       signal,
       withoutSecret: true,

@@ -29,7 +29,7 @@ export const SNAPSHOT: Command = {
     for (const { endpoint, status } of chosen) {
       try {
         const question = { method: 'POST', path: '/v1/snapshot', timeoutMs: SNAPSHOT_TIMEOUT_MS, signal };
-        const answer = await connections.ask('admin', endpoint, question);
+        const answer = await connections.send('admin', endpoint, question);
         if (answer.status !== 200) throw failureOf(endpoint, problemOf(answer.status, answer.body));
         rows.push({
           id: status.id,

@@ -11,7 +11,7 @@ import { CommandFailure } from '../../src/cli/failure.ts';
 import { bytesIn } from '../keys/json-bytes.ts';
 import { BASE64, keyOf } from '../keys/key-argument.ts';
 import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
-import { bodyOf } from '../client/response-body.ts';
+import { readBody } from '../../src/admin-api/response-body.ts';
 
 /** Between two attempts to resume. */
 const RESUME_MS = 500;
@@ -83,7 +83,7 @@ class Watcher {
         signal,
       });
       const status = response.statusCode ?? 0;
-      if (status !== 200) return this.#refused(http, status, await bodyOf(response));
+      if (status !== 200) return this.#refused(http, status, await readBody(response));
       response.setTimeout(this.#silenceMs, () => {
         response.destroy(new Error(`${http} has sent no heartbeat for ${this.#silenceMs} ms`));
       });

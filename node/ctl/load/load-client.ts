@@ -56,7 +56,7 @@ class HttpClient implements LoadClient {
 
   async #ask(method: string, key: string, body: string | undefined): Promise<LoadOutcome> {
     try {
-      const answer = await this.#connections.ask('client', this.#place.http, {
+      const answer = await this.#connections.send('client', this.#place.http, {
         method,
         path: `/v1/kv/${percentEncode(key)}`,
         ...(body === undefined ? {} : { body }),

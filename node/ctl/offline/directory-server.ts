@@ -83,7 +83,7 @@ export async function copyDirectory(
   endpoint: Endpoint,
   into: string,
 ): Promise<void> {
-  const { status, body } = await connections.ask('admin', endpoint, { path: PATH });
+  const { status, body } = await connections.send('admin', endpoint, { path: PATH });
   if (status !== 200)
     throw unreachable(endpoint, `status ${status}`, 'its pod is not waiting for the recovery yet');
   mkdirSync(into, { recursive: true });

@@ -7,7 +7,8 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { requestReplica, type ReplicaRequest } from './replica-request.ts';
+import { bearerHeader, type HttpRequest } from '../../../node/src/admin-api/http-client.ts';
+import { requestReplica } from './replica-request.ts';
 import type { ReplicaApi } from './replica-endpoints.ts';
 
 export const LIVE = 'live';
@@ -87,18 +88,17 @@ function requestTo(
   { secret }: ReplicaApi,
   rest: string,
   { method = 'GET', headers }: IncomingMessage,
-): Omit<ReplicaRequest, 'signal'> {
+): HttpRequest {
   const { accept, authorization: typed } = headers;
-  const own = secret === undefined ? undefined : `Bearer ${secret}`;
-  const authorization = rest === LIVE ? own : typed;
+  const user = typed === undefined ? {} : { Authorization: typed };
   return {
     method,
     path: `/console/${rest}`,
     headers: {
       ...(accept === undefined ? {} : { Accept: accept }),
-      ...(authorization === undefined ? {} : { Authorization: authorization }),
+      ...(rest === LIVE ? bearerHeader(secret) : user),
     },
-    answerMsMax: rest === LIVE ? LIVE_ANSWER_MS_MAX : KEYS_ANSWER_MS_MAX,
+    timeoutMs: rest === LIVE ? LIVE_ANSWER_MS_MAX : KEYS_ANSWER_MS_MAX,
   };
 }
 

@@ -1,66 +1,24 @@
-/** Sends a request to one replica. Users choose its image, so the operator does not trust its answers. */
-import http, { type IncomingMessage } from 'node:http';
-import https from 'node:https';
+/** Sends a request to one replica. Users choose its image, so the operator does not trust its responses. */
+import type { IncomingMessage } from 'node:http';
+import { HttpClient, type HttpRequest } from '../../../node/src/admin-api/http-client.ts';
+import { targetOf } from '../replica-client/replica-client.ts';
 import type { ReplicaApi } from './replica-endpoints.ts';
 
-/** Short enough to try several replicas before the page gives up after 3.5 s. */
-const CONNECT_MS_MAX = 700;
+/** This is short enough to try several replicas before the page gives up after 3.5 s. */
+const CONNECT_TIMEOUT_MS = 700;
 
 const STATUS_MIN = 200;
 const STATUS_MAX = 599;
 
-export interface ReplicaRequest {
-  readonly method: string;
-  /** Including the query. */
-  readonly path: string;
-  readonly headers: Readonly<Record<string, string>>;
-  /** From the connection to the headers of the answer. The body has no limit. */
-  readonly answerMsMax: number;
-  /** Also aborts the answer. */
-  readonly signal: AbortSignal;
-}
+const CLIENT = new HttpClient({ keepAlive: false });
 
-/** Resolves with the headers of a valid answer. Rejects if there is none in time. */
-export async function requestReplica(
-  endpoint: ReplicaApi,
-  request: ReplicaRequest,
-): Promise<IncomingMessage> {
-  const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
-  const { answerMsMax, ...rest } = request;
-  const options = {
-    ...rest,
-    host: endpoint.address,
-    port: endpoint.port,
-    headers: { ...request.headers, Host: `${endpoint.host}:${endpoint.port}` },
-    agent: false,
-  };
-  const asked =
-    endpoint.authority === undefined
-      ? http.request(options)
-      : https.request({ ...options, ca: endpoint.authority, servername: endpoint.host });
-  const within = (ms: number): NodeJS.Timeout =>
-    setTimeout(() => asked.destroy(new Error(`no answer within ${ms} ms`)), ms);
-  let late = within(CONNECT_MS_MAX);
-  asked.on('socket', (socket) =>
-    socket.once('connect', () => {
-      clearTimeout(late);
-      late = within(answerMsMax);
-    }),
-  );
-  asked.on('error', reject);
-  // After an answer that switches protocols, there is no error event.
-  asked.on('close', () => reject(new Error('the replica closed the connection')));
-  asked.on('response', (answer) => {
-    // Readers of the answer get the error, too.
-    answer.on('error', () => undefined);
-    const { statusCode = 0 } = answer;
-    if (statusCode >= STATUS_MIN && statusCode <= STATUS_MAX) resolve(answer);
-    else asked.destroy(new Error(`invalid HTTP status ${statusCode}`));
-  });
-  asked.end();
-  try {
-    return await promise;
-  } finally {
-    clearTimeout(late);
-  }
+/** Resolves when the headers of a valid response have arrived. The body has no limit of time or size. */
+export async function requestReplica(endpoint: ReplicaApi, request: HttpRequest): Promise<IncomingMessage> {
+  // The proxy decides for each request whether it may carry the cluster secret.
+  const target = targetOf({ ...endpoint, secret: undefined });
+  const response = await CLIENT.open(target, { ...request, connectTimeoutMs: CONNECT_TIMEOUT_MS });
+  const { statusCode = 0 } = response;
+  if (statusCode >= STATUS_MIN && statusCode <= STATUS_MAX) return response;
+  response.destroy();
+  throw new Error(`invalid HTTP status ${statusCode}`);
 }

@@ -1,33 +1,33 @@
-/** The client of the replicas' admin ports. It keeps connections open, and gives up a request when a replica does not answer in time. */
-import http from 'node:http';
-import https from 'node:https';
+/** The operator's requests to the admin ports of replicas and archivers. */
 import { AnswerFields, MalformedAnswer } from '../../../node/src/admin-api/answer-fields.ts';
 import { parseArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
+import { HttpClient, type HttpTarget } from '../../../node/src/admin-api/http-client.ts';
 import { parseProblem } from '../../../node/src/admin-api/problem.ts';
 import {
   type MemberAddresses,
   parseReplicaStatus,
   type ReplicaStatus,
 } from '../../../node/src/admin-api/replica-status.ts';
+import { parseJsonBody } from '../../../node/src/admin-api/response-body.ts';
 import type { ArchiverReport, ReplicaReport } from '../plan/observed.ts';
 
-/** A replica answers from memory: one that takes longer does not serve clients, either. */
+/** A replica responds from memory. If it takes longer than this, it is not serving clients either. */
 export const STATUS_TIMEOUT_MS = 2_000;
-/** A replica gives up a change after five seconds. */
+/** This exceeds the five seconds after which a replica gives up a change. */
 export const CHANGE_TIMEOUT_MS = 8_000;
 /** A status of 64 members and 1,024 removed ids has 40 KiB. */
-const ANSWER_BYTES_MAX = 1024 * 1024;
-/** A hundred clusters of five, each asked every some seconds. */
-const SOCKETS_IDLE_MAX = 1_024;
+const BODY_BYTES_MAX = 1024 * 1024;
+/** This is enough for a hundred clusters of five replicas, each polled every few seconds. */
+const IDLE_SOCKETS_MAX = 1_024;
 
-/** Where a replica is, and what a request to it needs. */
+/** The address of a replica and the credentials for it. */
 export interface ReplicaEndpoint {
   /** An IP address, since DNS may not know the name of a new pod yet. */
   readonly address: string;
   readonly port: number;
   /** The name on its certificate. */
   readonly host: string;
-  /** Undefined when the admin port requires none. */
+  /** The cluster secret, or undefined if the admin port requires none. */
   readonly secret: string | undefined;
   /** The certificate authority in PEM; undefined without TLS. */
   readonly authority: string | undefined;
@@ -46,7 +46,10 @@ export class MayNotAct extends Error {
   override readonly name = 'MayNotAct';
 }
 
-/** The replica refused the request or did not answer. With `no-answer` and `unknown-outcome` the change may have been made. */
+/**
+ * The replica refused the request or did not respond. If the code is `no-answer` or `unknown-outcome`, the
+ * change may have been made.
+ */
 export class ReplicaFailure extends Error {
   override readonly name = 'ReplicaFailure';
   readonly code: string;
@@ -57,27 +60,33 @@ export class ReplicaFailure extends Error {
   }
 }
 
-interface Answer {
+interface JsonResponse {
   readonly status: number;
   readonly body: unknown;
 }
 
 export class ReplicaClient {
-  readonly #plain = new http.Agent({ keepAlive: true, maxFreeSockets: SOCKETS_IDLE_MAX });
-  readonly #secured = new https.Agent({ keepAlive: true, maxFreeSockets: SOCKETS_IDLE_MAX });
+  readonly #http = new HttpClient({
+    keepAlive: true,
+    idleSocketsMax: IDLE_SOCKETS_MAX,
+    bodyBytesMax: BODY_BYTES_MAX,
+  });
   readonly #mayAct: () => boolean;
 
-  /** `mayAct` is called right before each change: a process that was paused must not act on an old decision while another one leads. */
+  /**
+   * `mayAct` is called right before each change, because a process that was paused must not act on an old
+   * decision while another one leads.
+   */
   constructor(mayAct: () => boolean) {
     this.#mayAct = mayAct;
   }
 
-  /** Undefined when the replica does not answer, or with something else than a status. */
+  /** Returns undefined if the replica does not respond with a valid status. */
   async status(endpoint: ReplicaEndpoint): Promise<ReplicaReport | undefined> {
     return await this.#status(endpoint, (body) => reportOf(parseReplicaStatus(body)));
   }
 
-  /** The same for an archiver. */
+  /** Returns undefined if the archiver does not respond with a valid status. */
   async archiveStatus(endpoint: ReplicaEndpoint): Promise<ArchiverReport | undefined> {
     const status = await this.#status(endpoint, parseArchiveStatus);
     const window = status?.windows.at(-1);
@@ -97,7 +106,7 @@ export class ReplicaClient {
     parse: (body: unknown) => Status,
   ): Promise<Status | undefined> {
     try {
-      const { status, body } = await this.#ask(endpoint, 'GET', '/v1/status', undefined, STATUS_TIMEOUT_MS);
+      const { status, body } = await this.#send(endpoint, 'GET', '/v1/status', undefined, STATUS_TIMEOUT_MS);
       return status === 200 ? parse(body) : undefined;
     } catch (error) {
       if (error instanceof ReplicaFailure || error instanceof MalformedAnswer) return undefined;
@@ -136,7 +145,7 @@ export class ReplicaClient {
   }
 
   /**
-   * Replaces all managed users. Returns why some were refused, by their names.
+   * Replaces all managed users. Returns the names of the refused users, with the reason for each.
    * @throws {ReplicaFailure | MayNotAct}
    */
   async setUsers(endpoint: ReplicaEndpoint, users: readonly ManagedUser[]): Promise<Map<string, string>> {
@@ -145,66 +154,53 @@ export class ReplicaClient {
   }
 
   close(): void {
-    this.#plain.destroy();
-    this.#secured.destroy();
+    this.#http.close();
   }
 
   async #change(endpoint: ReplicaEndpoint, method: string, path: string, content: unknown): Promise<unknown> {
     if (!this.#mayAct()) throw new MayNotAct(`${method} ${path} at ${endpoint.host}: another process leads`);
-    const { status, body } = await this.#ask(endpoint, method, path, content, CHANGE_TIMEOUT_MS);
+    const { status, body } = await this.#send(endpoint, method, path, content, CHANGE_TIMEOUT_MS);
     if (status >= 200 && status < 300) return body;
     const { name, detail } = parseProblem(status, body);
     throw new ReplicaFailure(name, `${endpoint.host}: ${detail}`);
   }
 
-  async #ask(
-    { address, port, host, secret, authority }: ReplicaEndpoint,
+  async #send(
+    endpoint: ReplicaEndpoint,
     method: string,
     path: string,
     content: unknown,
     timeoutMs: number,
-  ): Promise<Answer> {
-    const text = content === undefined ? undefined : JSON.stringify(content);
-    const options: https.RequestOptions = {
-      host: address,
-      port,
-      method,
-      path,
-      signal: AbortSignal.timeout(timeoutMs),
-      headers: {
-        Host: `${host}:${port}`,
-        ...(secret === undefined ? {} : { Authorization: `Bearer ${secret}` }),
-        ...(text === undefined
-          ? {}
-          : { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(text) }),
-      },
-    };
-    return await new Promise<Answer>((resolve, reject) => {
-      const fail = (cause: Error): void =>
-        reject(new ReplicaFailure('no-answer', `${host} does not answer: ${cause.message}`, { cause }));
-      const request =
-        authority === undefined
-          ? http.request({ ...options, agent: this.#plain })
-          : https.request({ ...options, agent: this.#secured, ca: authority, servername: host });
-      request.on('error', fail);
-      request.on('response', (response) => {
-        const chunks: Buffer[] = [];
-        let bytes = 0;
-        response.on('error', fail);
-        response.on('data', (chunk: Buffer) => {
-          bytes += chunk.length;
-          if (bytes > ANSWER_BYTES_MAX)
-            response.destroy(new Error(`its answer has more than ${ANSWER_BYTES_MAX} bytes`));
-          else chunks.push(chunk);
-        });
-        response.on('end', () => resolve({ status: response.statusCode ?? 0, body: jsonOf(chunks) }));
+  ): Promise<JsonResponse> {
+    const json =
+      content === undefined
+        ? {}
+        : { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(content) };
+    try {
+      const { status, body } = await this.#http.send(targetOf(endpoint), {
+        method,
+        path,
+        timeoutMs,
+        ...json,
       });
-      request.end(text);
-    });
+      return { status, body: parseJsonBody(body) };
+    } catch (cause) {
+      // The request is invalid and was not sent, for example because the secret does not fit into a header.
+      if (cause instanceof TypeError) throw cause;
+      throw new ReplicaFailure('no-answer', `${endpoint.host} does not answer: ${(cause as Error).message}`, {
+        cause,
+      });
+    }
   }
 }
 
-/** What the plan needs of a status. */
+/** The connection goes to the pod's IP address, and the certificate must have the pod's DNS name. */
+export function targetOf({ address, port, host, secret, authority }: ReplicaEndpoint): HttpTarget {
+  const tls = authority === undefined ? undefined : { ca: authority };
+  return { host: address, port, serverName: host, tls, secret };
+}
+
+/** Converts a status to the form that the plan reads. */
 function reportOf(status: ReplicaStatus): ReplicaReport {
   const { members, release, ...rest } = status;
   return {
@@ -212,13 +208,4 @@ function reportOf(status: ReplicaStatus): ReplicaReport {
     members: members.map(({ addresses, ...member }) => ({ ...member, host: addresses.host })),
     version: release,
   };
-}
-
-/** Undefined for what is no JSON: a proxy's page, or nothing. */
-function jsonOf(chunks: readonly Buffer[]): unknown {
-  try {
-    return JSON.parse(Buffer.concat(chunks).toString('utf8'));
-  } catch {
-    return undefined;
-  }
 }

@@ -1,7 +1,7 @@
 /** Signed requests to one bucket. */
 import { hash } from 'node:crypto';
 import aws4 from 'aws4';
-import type { Answer } from '../../client/connections.ts';
+import type { HttpResponse } from '../../../src/admin-api/http-client.ts';
 import type { CredentialSource } from './credentials.ts';
 import type { Transport } from './transport.ts';
 
@@ -35,7 +35,7 @@ export class Bucket {
     method: string,
     key: string,
     { query = {}, headers, body = new Uint8Array() }: BucketRequest = {},
-  ): Promise<Answer> {
+  ): Promise<HttpResponse> {
     const url = objectUrl(this.address, key, query);
     const content = {
       'X-Amz-Content-Sha256': hash('sha256', body),

@@ -3,10 +3,10 @@ import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http'
 import https from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
-import type { Answer } from '../../client/connections.ts';
+import type { HttpResponse } from '../../../src/admin-api/http-client.ts';
 import { EXIT } from '../../../src/cli/exit-code.ts';
 import { CommandFailure, unreachable } from '../../../src/cli/failure.ts';
-import { bodyOf } from '../../client/response-body.ts';
+import { readBody } from '../../../src/admin-api/response-body.ts';
 import { textOf } from './xml.ts';
 
 /** Together well below the 30 s for which a replica waits for the reader of a backup. */
@@ -44,7 +44,7 @@ export class Transport {
   }
 
   /** `prepare` makes the request for each attempt. Throws `CommandFailure`, whose `problem` is the server's code of the error. */
-  async send(prepare: () => Promise<HttpRequest>): Promise<Answer> {
+  async send(prepare: () => Promise<HttpRequest>): Promise<HttpResponse> {
     for (let attempt = 0; ; attempt += 1) {
       const outcome = await this.#attempt(await prepare());
       if (!(outcome instanceof CommandFailure)) return outcome;
@@ -54,7 +54,7 @@ export class Transport {
     }
   }
 
-  async #attempt(request: HttpRequest): Promise<Answer | CommandFailure> {
+  async #attempt(request: HttpRequest): Promise<HttpResponse | CommandFailure> {
     const { method, url, headers, body } = request;
     const sent = (url.protocol === 'https:' ? https : http).request(url, {
       method,
@@ -75,7 +75,7 @@ export class Transport {
       const answer = {
         status: message.statusCode ?? 0,
         headers: message.headers,
-        body: await bodyOf(message),
+        body: await readBody(message),
       };
       return failureIn(request, answer) ?? answer;
     } catch (error) {
@@ -94,7 +94,7 @@ export class Transport {
   }
 }
 
-function failureIn({ method, url }: HttpRequest, { status, body }: Answer): CommandFailure | undefined {
+function failureIn({ method, url }: HttpRequest, { status, body }: HttpResponse): CommandFailure | undefined {
   // The request that completes an upload can fail after its status 200 was sent.
   if (status < 300 && !(method === 'POST' && body.includes('<Error>'))) return undefined;
   const xml = body.toString();

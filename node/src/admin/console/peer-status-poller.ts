@@ -1,6 +1,5 @@
-/** Asks the other members for their status, with the cluster secret and the TLS files of this replica. */
-import { Agent, type IncomingMessage, request as requestPlainly } from 'node:http';
-import { Agent as SecureAgent, request as requestSecurely } from 'node:https';
+/** Polls the other members for their status, using the cluster secret and the TLS files of this replica. */
+import { HttpClient, type HttpResponse } from '../../admin-api/http-client.ts';
 import type { MemberStatus } from '../../admin-api/replica-status.ts';
 import type { Secret } from '../../auth/secret.ts';
 import type { SecretFile } from '../../auth/secret-file.ts';
@@ -8,12 +7,13 @@ import type { Tls } from '../../tls/tls.ts';
 import type { Asked } from './cluster-view.ts';
 import { parseConsoleStatus } from './console-status.ts';
 
-/** Less than the time between two polls: a replica answers from memory. */
-const ANSWER_MS_MAX = 800;
-/** A replica whose processor is busy may miss a poll or two. */
-const MISSED_MAX = 2;
-/** A status with 64 members and all events is below 64 KiB. */
-const ANSWER_BYTES_MAX = 1024 * 1024;
+/** A replica responds from memory, so the timeout can be shorter than the polling interval. */
+const TIMEOUT_MS = 800;
+const TIMED_OUT = `no answer within ${TIMEOUT_MS} ms`;
+/** A busy replica may miss this many polls in a row before it is shown as silent. */
+const MISSED_POLLS_MAX = 2;
+/** A status with 64 members and all events is smaller than 64 KiB. */
+const BODY_BYTES_MAX = 1024 * 1024;
 
 const PATH = '/console/self';
 
@@ -26,31 +26,25 @@ export interface PeerStatusPollerOptions {
 class PolledMember {
   latest: Asked | undefined;
   missed = 0;
-  /** The one that the member accepted last. */
+  /** The secret that the member accepted last. */
   secret: Secret | undefined;
-}
-
-interface Answer {
-  readonly status: number;
-  readonly text: string;
 }
 
 export class PeerStatusPoller {
   readonly #options: PeerStatusPollerOptions;
-  readonly #agent = new Agent({ keepAlive: true });
-  readonly #secureAgent = new SecureAgent({ keepAlive: true });
+  readonly #http = new HttpClient({ keepAlive: true, bodyBytesMax: BODY_BYTES_MAX });
   readonly #members = new Map<string, PolledMember>();
 
   constructor(options: PeerStatusPollerOptions) {
     this.#options = options;
   }
 
-  /** Completes when each member has answered or its time is over. */
+  /** Resolves when every member has responded or timed out. */
   async ask(members: readonly MemberStatus[]): Promise<ReadonlyMap<string, Asked>> {
     for (const id of this.#members.keys()) {
       if (!members.some((member) => member.id === id)) this.#members.delete(id);
     }
-    await Promise.all(members.map((member) => this.#askOne(member)));
+    await Promise.all(members.map((member) => this.#poll(member)));
     const answers = new Map<string, Asked>();
     for (const [id, { latest }] of this.#members) if (latest !== undefined) answers.set(id, latest);
     return answers;
@@ -58,75 +52,51 @@ export class PeerStatusPoller {
 
   /** Closes the connections and forgets all answers. */
   reset(): void {
-    this.#agent.destroy();
-    this.#secureAgent.destroy();
+    this.#http.close();
     this.#members.clear();
   }
 
-  async #askOne(member: MemberStatus): Promise<void> {
+  async #poll(member: MemberStatus): Promise<void> {
     const polled = this.#members.get(member.id) ?? new PolledMember();
     this.#members.set(member.id, polled);
-    const answer = await this.#answerOf(member, polled);
-    const isMissed = answer.kind === 'silent' && answer.why === LATE;
+    const result = await this.#fetchStatus(member, polled);
+    const isMissed = result.kind === 'silent' && result.why === TIMED_OUT;
     polled.missed = isMissed ? polled.missed + 1 : 0;
-    if (!isMissed || polled.missed > MISSED_MAX || polled.latest === undefined) polled.latest = answer;
+    if (!isMissed || polled.missed > MISSED_POLLS_MAX || polled.latest === undefined) polled.latest = result;
   }
 
-  async #answerOf(member: MemberStatus, polled: PolledMember): Promise<Asked> {
-    const late = AbortSignal.timeout(ANSWER_MS_MAX);
+  async #fetchStatus(member: MemberStatus, polled: PolledMember): Promise<Asked> {
+    // The attempts with all secrets share one deadline.
+    const deadline = AbortSignal.timeout(TIMEOUT_MS);
     try {
-      const { status, text } = await this.#withSecrets(member, polled, late);
-      if (status === 401) return { kind: 'refused', why: 'it answers 401' };
-      return status === 200
-        ? { kind: 'answer', status: parseConsoleStatus(JSON.parse(text)) }
-        : { kind: 'silent', why: `it answers with HTTP status ${status}` };
+      const response = await this.#sendAuthorized(member, polled, deadline);
+      if (response === undefined) return { kind: 'refused', why: 'it answers 401' };
+      return response.status === 200
+        ? { kind: 'answer', status: parseConsoleStatus(JSON.parse(response.body.toString('utf8'))) }
+        : { kind: 'silent', why: `it answers with HTTP status ${response.status}` };
     } catch (error) {
-      return { kind: 'silent', why: late.aborted ? LATE : reasonOf(error) };
+      return { kind: 'silent', why: deadline.aborted ? TIMED_OUT : reasonOf(error) };
     }
   }
 
-  /** Tries the secrets in turn, first the one that the member accepted last. */
-  async #withSecrets(member: MemberStatus, polled: PolledMember, signal: AbortSignal): Promise<Answer> {
-    const current = this.#options.secrets?.linking ?? [undefined];
-    const order = [...current].toSorted((a, b) => Number(b === polled.secret) - Number(a === polled.secret));
-    let answer: Answer = { status: 0, text: '' };
-    for (const secret of order) {
-      const response = await this.#send(member, secret, signal);
-      answer = { status: response.statusCode ?? 0, text: await textOf(response) };
-      if (answer.status === 401) continue;
-      polled.secret = secret;
-      break;
-    }
-    return answer;
-  }
-
-  async #send(
+  /** Tries each secret, starting with the last accepted one. Returns undefined if the member rejects all. */
+  async #sendAuthorized(
     { addresses: { host, adminPort } }: MemberStatus,
-    secret: Secret | undefined,
+    polled: PolledMember,
     signal: AbortSignal,
-  ): Promise<IncomingMessage> {
-    const { tls } = this.#options;
-    const headers = secret === undefined ? {} : { Authorization: `Bearer ${secret.reveal()}` };
-    const options = { host, port: adminPort, path: PATH, headers, signal };
-    return await new Promise((resolve, reject) => {
-      const request =
-        tls === undefined
-          ? requestPlainly({ ...options, agent: this.#agent })
-          : requestSecurely({ ...options, ...tls.dialOptions(host), agent: this.#secureAgent });
-      request.on('response', resolve).on('error', reject).end();
-    });
+  ): Promise<HttpResponse | undefined> {
+    const { secrets, tls } = this.#options;
+    const current = secrets?.linking ?? [undefined];
+    const order = [...current].toSorted((a, b) => Number(b === polled.secret) - Number(a === polled.secret));
+    for (const secret of order) {
+      const target = { host, port: adminPort, tls: tls?.dialOptions(host), secret: secret?.reveal() };
+      const response = await this.#http.send(target, { path: PATH, signal });
+      if (response.status === 401) continue;
+      polled.secret = secret;
+      return response;
+    }
+    return undefined;
   }
-}
-
-const LATE = `no answer within ${ANSWER_MS_MAX} ms`;
-
-async function textOf(response: IncomingMessage): Promise<string> {
-  let text = '';
-  for await (const chunk of response.setEncoding('utf8')) {
-    text += String(chunk);
-    if (text.length > ANSWER_BYTES_MAX) throw new Error(`its answer has more than ${ANSWER_BYTES_MAX} bytes`);
-  }
-  return text;
 }
 
 function reasonOf(error: unknown): string {

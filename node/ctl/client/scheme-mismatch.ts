@@ -1,25 +1,25 @@
-/** Recognizes an endpoint with `http` instead of `https` or the other way round, and suggests the right one. */
+/** Detects an endpoint with `http` instead of `https` or the reverse, and suggests the right scheme. */
 import type { Endpoint } from './endpoint.ts';
 import { type CommandFailure, unreachable } from '../../src/cli/failure.ts';
 
-/** The answers of PaxosKV, nginx and Go to plain HTTP at a TLS port. */
-const WANTS_TLS = /speaks TLS|plain HTTP request was sent to HTTPS port|HTTP request to an HTTPS server/i;
-/** The errors of OpenSSL when the answer is not TLS. */
+/** Matches the responses of PaxosKV, nginx and Go to plain HTTP on a TLS port. */
+const TLS_REQUIRED = /speaks TLS|plain HTTP request was sent to HTTPS port|HTTP request to an HTTPS server/i;
+/** Matches the errors of OpenSSL when the server does not speak TLS. */
 const NO_TLS = /wrong version number|packet length too long|unknown protocol|http request/i;
 
-export function wantsTls(
+export function requiresTls(
   endpoint: Endpoint,
   { status, body }: { readonly status: number; readonly body: Buffer },
 ): boolean {
-  return isPlain(endpoint) && status === 400 && WANTS_TLS.test(body.toString('latin1'));
+  return isPlain(endpoint) && status === 400 && TLS_REQUIRED.test(body.toString('latin1'));
 }
 
-/** `message`: that of the error with which the connection ended. */
-export function isAnsweredPlainly(endpoint: Endpoint, message: string): boolean {
+/** `message` is the message of the error that ended the connection. */
+export function lacksTls(endpoint: Endpoint, message: string): boolean {
   return !isPlain(endpoint) && NO_TLS.test(message);
 }
 
-export function channelMismatch(endpoint: Endpoint): CommandFailure {
+export function schemeMismatch(endpoint: Endpoint): CommandFailure {
   return isPlain(endpoint)
     ? unreachable(
         endpoint,

@@ -1,0 +1,178 @@
+/**
+ * The HTTP client with which every program of PaxosKV reaches a replica. It handles TLS, the bearer secret,
+ * timeouts and size limits. Retries and the wording of errors are left to its callers.
+ */
+import http, { type ClientRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
+import https from 'node:https';
+import type { Duplex } from 'node:stream';
+import type { ConnectionOptions } from 'node:tls';
+import { readBody } from './response-body.ts';
+
+export interface HttpClientOptions {
+  /** Whether connections are reused. If so, the owner of the client must close it. */
+  readonly keepAlive: boolean;
+  /** How many idle connections are kept for each server. */
+  readonly idleSocketsMax?: number;
+  /** The size limit of the bodies that `send` reads. By default, any response of a replica fits. */
+  readonly bodyBytesMax?: number;
+}
+
+/** The server that receives a request, and the credentials for it. */
+export interface HttpTarget {
+  readonly host: string;
+  readonly port: number;
+  /** The server's name, if it differs from `host`. It is sent as `Host`, and the certificate must have it. */
+  readonly serverName?: string;
+  /** The connection uses TLS if this is set. */
+  readonly tls?: ConnectionOptions | undefined;
+  /** Sent as a bearer token. */
+  readonly secret?: string | undefined;
+  /**
+   * An established connection to use instead of a new one, such as a forwarded port. The caller is responsible
+   * for its TLS. It carries one request, and is closed with the response.
+   */
+  readonly socket?: Duplex;
+}
+
+export interface HttpRequest {
+  /** The default is `GET`. */
+  readonly method?: string;
+  /** Includes the query. It is sent unchanged, so it must be percent-encoded. */
+  readonly path: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: Uint8Array | string;
+  /** The time limit for the whole response with `send`, and for its headers with `open`. */
+  readonly timeoutMs?: number;
+  /** A separate time limit for the TCP connection. If it is set, `timeoutMs` starts once that is established. */
+  readonly connectTimeoutMs?: number;
+  /** Aborts the request, and also a response that is being read. */
+  readonly signal?: AbortSignal;
+}
+
+export interface HttpResponse {
+  readonly status: number;
+  readonly headers: Readonly<IncomingHttpHeaders>;
+  readonly body: Buffer;
+}
+
+export class RequestTimeout extends Error {
+  override readonly name = 'RequestTimeout';
+
+  constructor(timeoutMs: number) {
+    super(`no answer within ${timeoutMs} ms`);
+  }
+}
+
+export class HttpClient {
+  readonly #agents: { readonly plain: http.Agent; readonly tls: https.Agent } | undefined;
+  readonly #bodyBytesMax: number | undefined;
+
+  constructor({ keepAlive, idleSocketsMax, bodyBytesMax }: HttpClientOptions) {
+    const pooling = { keepAlive, maxFreeSockets: idleSocketsMax };
+    this.#agents = keepAlive ? { plain: new http.Agent(pooling), tls: new https.Agent(pooling) } : undefined;
+    this.#bodyBytesMax = bodyBytesMax;
+  }
+
+  /** Returns the whole response, whatever its status. Throws `RequestTimeout` or the error of the connection. */
+  async send(target: HttpTarget, request: HttpRequest): Promise<HttpResponse> {
+    return await this.#exchange(target, request, async (response) => ({
+      status: response.statusCode ?? 0,
+      headers: response.headers,
+      body: await readBody(response, this.#bodyBytesMax),
+    }));
+  }
+
+  /**
+   * Like `send`, but resolves as soon as the headers have arrived. The body has no limit of time or size, and
+   * the caller must read or destroy it.
+   */
+  async open(target: HttpTarget, request: HttpRequest): Promise<IncomingMessage> {
+    return await this.#exchange(target, request, (response) => response);
+  }
+
+  /** Closes the pooled connections, including those in use. The client can still send requests afterwards. */
+  close(): void {
+    this.#agents?.plain.destroy();
+    this.#agents?.tls.destroy();
+  }
+
+  /** The time limit of the request applies until `receive` has finished. */
+  async #exchange<Result>(
+    target: HttpTarget,
+    request: HttpRequest,
+    receive: (response: IncomingMessage) => Result | Promise<Result>,
+  ): Promise<Result> {
+    const outgoing = this.#createRequest(target, request);
+    const cancelTimeouts = startTimeouts(outgoing, request);
+    try {
+      const response = waitForResponse(outgoing);
+      outgoing.end(request.body);
+      return await receive(await response);
+    } finally {
+      cancelTimeouts();
+    }
+  }
+
+  #createRequest(target: HttpTarget, request: HttpRequest): ClientRequest {
+    const { host, port, serverName, tls, secret, socket } = target;
+    const { method = 'GET', path, body, signal } = request;
+    const headers = {
+      ...(serverName === undefined ? {} : { Host: `${serverName}:${port}` }),
+      ...bearerHeader(secret),
+      ...(body === undefined ? {} : { 'Content-Length': Buffer.byteLength(body) }),
+      ...request.headers,
+    };
+    const options = { host, port, method, path, headers, signal };
+    if (socket !== undefined) {
+      return http.request({ ...options, createConnection: () => socket }).once('response', (response) => {
+        response.once('close', () => socket.destroy());
+      });
+    }
+    if (tls === undefined) return http.request({ ...options, agent: this.#agents?.plain ?? false });
+    const identity = serverName === undefined ? {} : { servername: serverName };
+    return https.request({ ...tls, ...identity, ...options, agent: this.#agents?.tls ?? false });
+  }
+}
+
+export function bearerHeader(secret: string | undefined): Record<string, string> {
+  return secret === undefined ? {} : { Authorization: `Bearer ${secret}` };
+}
+
+async function waitForResponse(outgoing: ClientRequest): Promise<IncomingMessage> {
+  return await new Promise((resolve, reject) => {
+    let response: IncomingMessage | undefined;
+    outgoing.on('response', (received) => {
+      response = received;
+      // Without a listener, Node.js drops an error that occurs before the caller starts to read the body.
+      received.on('error', () => undefined);
+      resolve(received);
+    });
+    outgoing.on('error', (error) => {
+      if (response === undefined) reject(error);
+      // Otherwise the reader of the body would see only "aborted", and not the cause.
+      else if (!response.complete) response.destroy(error);
+    });
+    outgoing.on('close', () => {
+      // A response that switches protocols closes the request without any other event.
+      if (response === undefined) reject(new Error('the server closed the connection'));
+    });
+  });
+}
+
+/** Returns a function that cancels the timeouts. */
+function startTimeouts(outgoing: ClientRequest, { timeoutMs, connectTimeoutMs }: HttpRequest): () => void {
+  let timer: NodeJS.Timeout | undefined;
+  const restart = (limitMs: number | undefined): void => {
+    clearTimeout(timer);
+    if (limitMs !== undefined)
+      timer = setTimeout(() => outgoing.destroy(new RequestTimeout(limitMs)), limitMs);
+  };
+  restart(connectTimeoutMs ?? timeoutMs);
+  if (connectTimeoutMs !== undefined) {
+    outgoing.once('socket', (socket) => {
+      if (socket.connecting) socket.once('connect', () => restart(timeoutMs));
+      else restart(timeoutMs);
+    });
+  }
+  return () => clearTimeout(timer);
+}
