@@ -58,10 +58,10 @@ test('startupActionOf() goes by ids alone', () => {
     order: recovery,
   });
   assert.deepEqual(startupActionOf({ ...WELL, replica: '2', cluster: 'b' }, orders, 'demo-0'), {
-    kind: 'goOn',
+    kind: 'proceed',
   });
   assert.deepEqual(startupActionOf({ ...WELL, replica: '2', cluster: undefined }, orders, 'demo-0'), {
-    kind: 'goOn',
+    kind: 'proceed',
   });
 });
 
@@ -70,16 +70,16 @@ test('startupActionOf() attributes a damaged directory without a readable owner 
   const orders = { ...NOTHING, recovery };
   const damaged = { replica: undefined, cluster: undefined, isDamaged: true };
   // It may be the new cluster's, made by that very order.
-  assert.deepEqual(startupActionOf(damaged, orders, 'demo-0'), { kind: 'goOn' });
-  assert.deepEqual(startupActionOf({ ...damaged, cluster: 'b' }, orders, 'demo-0'), { kind: 'goOn' });
+  assert.deepEqual(startupActionOf(damaged, orders, 'demo-0'), { kind: 'proceed' });
+  assert.deepEqual(startupActionOf({ ...damaged, cluster: 'b' }, orders, 'demo-0'), { kind: 'proceed' });
   assert.deepEqual(startupActionOf({ ...damaged, cluster: 'a' }, orders, 'demo-0'), {
     kind: 'recover',
     order: recovery,
   });
   assert.deepEqual(startupActionOf(damaged, orders, 'demo-1'), { kind: 'holdStill', order: recovery });
-  assert.deepEqual(startupActionOf(damaged, orders, 'demo-2'), { kind: 'goOn' });
-  assert.deepEqual(startupActionOf(damaged, NOTHING, 'demo-0'), { kind: 'goOn' });
-  assert.deepEqual(startupActionOf({ ...damaged, cluster: 'z' }, orders, 'demo-0'), { kind: 'goOn' });
+  assert.deepEqual(startupActionOf(damaged, orders, 'demo-2'), { kind: 'proceed' });
+  assert.deepEqual(startupActionOf(damaged, NOTHING, 'demo-0'), { kind: 'proceed' });
+  assert.deepEqual(startupActionOf({ ...damaged, cluster: 'z' }, orders, 'demo-0'), { kind: 'proceed' });
 });
 
 test('prepare leaves a directory as it is, or sets it aside, and puts the next one in its place', async (t) => {

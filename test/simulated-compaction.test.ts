@@ -73,7 +73,7 @@ class Story {
     const options = {
       segmentBytes: SEGMENT_BYTES,
       coveredThrough,
-      drawReplicaId: () => 7,
+      generateReplicaId: () => 7,
       fatal: (error: Error): void => {
         throw error;
       },

@@ -46,7 +46,7 @@ class Node {
       peers,
       isEmpty: () => this.isUp && this.cluster === undefined,
       probe: (host, _port, done) => world.probe(this.hello, host, done),
-      drawCluster: () =>
+      generateClusterId: () =>
         random
           .integer(0, 2 ** 32)
           .toString(16)

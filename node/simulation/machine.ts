@@ -156,7 +156,7 @@ export class Machine {
         files: this.disk.mount(process),
         logOptions: {
           segmentBytes: this.#owner.options.segmentBytes,
-          drawReplicaId: () => random.integer(1, REPLICA_ID_MAX),
+          generateReplicaId: () => random.integer(1, REPLICA_ID_MAX),
           fatal,
         },
         copied: this.#owner.copied(this),

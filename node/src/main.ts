@@ -47,7 +47,7 @@ import { PAXOSKV_VERSION } from './release.ts';
 import { ScriptGarbage } from './process/script-garbage.ts';
 import { Shutdown } from './process/shutdown.ts';
 import { DIRECTORY_MODE, DiskFiles } from './storage/disk-files.ts';
-import { copyingFileSystem, copyingText } from './storage/file-system.ts';
+import { copyOnWriteFileSystem, copyOnWriteWarning } from './storage/file-system.ts';
 import { lockDirectory } from './storage/lock.ts';
 import type { WriteAheadLog } from './storage/write-ahead-log.ts';
 import { LogPrinter } from './storage/log-printer.ts';
@@ -258,8 +258,8 @@ function start(): void {
   } catch (error) {
     refuseDirectory(error as Error);
   }
-  const copying = copyingFileSystem(options.directory);
-  if (copying !== undefined) notice('no-space', copyingText(options.directory, copying));
+  const copying = copyOnWriteFileSystem(options.directory);
+  if (copying !== undefined) notice('no-space', copyOnWriteWarning(options.directory, copying));
   const applyTrail = openTrail();
   startReplica(
     {
@@ -267,7 +267,7 @@ function start(): void {
       logOptions: {
         segmentBytes: SEGMENT_BYTES,
         overwritesTakeSpace: copying !== undefined,
-        drawReplicaId: () => randomInt(1, 2 ** 48 - 1),
+        generateReplicaId: () => randomInt(1, 2 ** 48 - 1),
         fatal: (error) =>
           end(EXIT_TRY_AGAIN, 'disk-failed', `the disk failed, so this replica stops: ${error.message}`),
         onWrite: () => writes.begin(),
@@ -315,7 +315,7 @@ function makeBootstrap({ replica: running, recovered }: Started): Bootstrap {
     peers: options.peers,
     isEmpty: () => running.peerRegistry.isEmpty,
     probe: (host, port, done) => links?.probe(host, port, done),
-    drawCluster: () => randomBytes(CLUSTER_ID_BYTES).toString('hex'),
+    generateClusterId: () => randomBytes(CLUSTER_ID_BYTES).toString('hex'),
     bootstrap: (cluster, configuration) => running.bootstrap(cluster, configuration),
     observe,
     clock: { nowMs: () => performance.now(), clockMs: Date.now },

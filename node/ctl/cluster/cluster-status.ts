@@ -61,7 +61,7 @@ export async function survey(connections: Connections, signal?: AbortSignal): Pr
     next = unaskedMembers([...reached.values()], asked);
   }
   if (reached.size === 0) throw noReplicaAnswers(failures);
-  return put([...reached.values()], answers, failures);
+  return buildSurvey([...reached.values()], answers, failures);
 }
 
 /** Throws `CommandFailure` when the replica does not answer with a status. */
@@ -107,7 +107,7 @@ function unaskedMembers(reached: readonly Reached[], asked: readonly Endpoint[])
   return endpoints;
 }
 
-function put(
+function buildSurvey(
   reached: readonly Reached[],
   answers: ReadonlyMap<Endpoint, ReplicaStatus>,
   failures: ReadonlyMap<Endpoint, CommandFailure>,
@@ -169,11 +169,11 @@ function noReplicaAnswers(failures: ReadonlyMap<Endpoint, CommandFailure>): Comm
   if (all.length === 1 && first !== undefined) return first;
   const lines = all.map((failure) => failure.message);
   // A refusal is more informative than a replica that does not answer.
-  const telling = all.find((failure) => failure.exitCode !== EXIT.unreachable) ?? first;
+  const mostInformative = all.find((failure) => failure.exitCode !== EXIT.unreachable) ?? first;
   return new CommandFailure(
-    telling?.exitCode ?? EXIT.unreachable,
+    mostInformative?.exitCode ?? EXIT.unreachable,
     `no replica answers with its status:\n  ${lines.join('\n  ')}`,
-    telling?.hint,
-    telling?.problem === undefined ? {} : { problem: telling.problem },
+    mostInformative?.hint,
+    mostInformative?.problem === undefined ? {} : { problem: mostInformative.problem },
   );
 }

@@ -15,16 +15,16 @@ export const ADDRESS_HELP =
 
 const PEER_PORT = 7_379;
 /** The default offsets from the peer port. */
-const DISTANCES = { redis: -1_000, cluster: -2_000, http: 1_000, admin: 2_000 } as const;
+const PORT_OFFSETS = { redis: -1_000, cluster: -2_000, http: 1_000, admin: 2_000 } as const;
 const HOST_CHARACTERS_MAX = 253;
 const REACHED_AS = 'the --host or --announce-host of that replica';
 
 /** Throws `InvalidInput`. */
 export function parseMemberAddress(option: string, text: string): Addresses {
-  const [place = '', ...settings] = text.split(',');
-  const [, bracketed, plain, port] = /^(?:\[([^\]\s]+)\]|([^:[\]\s]+))(?::(\d+))?$/.exec(place) ?? [];
+  const [hostAndPort = '', ...settings] = text.split(',');
+  const [, bracketed, plain, port] = /^(?:\[([^\]\s]+)\]|([^:[\]\s]+))(?::(\d+))?$/.exec(hostAndPort) ?? [];
   const host = bracketed ?? plain;
-  if (isIPv6(place))
+  if (isIPv6(hostAndPort))
     throw new InvalidInput(option, text, 'must have an IPv6 address in brackets: [::1]:7379');
   if (host === undefined || host.length > HOST_CHARACTERS_MAX) {
     throw new InvalidInput(option, text, `must be ${ADDRESS_FORM}`);
@@ -37,14 +37,14 @@ export function parseMemberAddress(option: string, text: string): Addresses {
     if (name === undefined) throw new InvalidInput(option, text, `must be ${ADDRESS_FORM}`);
     named.set(name, parseInteger(`${option} (${name})`, value, 1, 65_535));
   }
-  const portOf = (name: keyof typeof DISTANCES): number => {
+  const portOf = (name: keyof typeof PORT_OFFSETS): number => {
     const given = named.get(name);
-    const usual = peerPort + DISTANCES[name];
-    if (given === undefined && (usual < 1 || usual > 65_535)) {
-      const rule = `must also name the ${name} port (…,${name}=N), since its default, ${usual}, is no port`;
+    const byDefault = peerPort + PORT_OFFSETS[name];
+    if (given === undefined && (byDefault < 1 || byDefault > 65_535)) {
+      const rule = `must also name the ${name} port (…,${name}=N), since its default, ${byDefault}, is no port`;
       throw new InvalidInput(option, text, rule);
     }
-    return given ?? usual;
+    return given ?? byDefault;
   };
   return {
     host,

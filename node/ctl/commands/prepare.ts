@@ -20,7 +20,7 @@ import {
   startupActionOf,
   readOrders,
   type RecoveryOrder,
-  saysNothing,
+  hasNoOrders,
 } from '../offline/startup-instructions.ts';
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';
 import { ReplicaDirectory } from '../offline/replica-directory.ts';
@@ -74,11 +74,11 @@ export const PREPARE: Command = {
     takeNext(directory);
     for (;;) {
       const orders = readOrders(file);
-      const identity = saysNothing(orders) ? undefined : await identityOf(directory);
+      const identity = hasNoOrders(orders) ? undefined : await identityOf(directory);
       if (identity === undefined) return EXIT.ok;
       const action = startupActionOf(identity, orders, pod);
       switch (action.kind) {
-        case 'goOn':
+        case 'proceed':
           return EXIT.ok;
         case 'setAside':
           setAside(directory, `${action.why}-${identity.replica}`);

@@ -20,7 +20,7 @@ import { requireSurvivableReplay } from '../offline/fatal-commands.ts';
 import { type Omissions, replayAround } from '../offline/omissions.ts';
 import { requireDirectory } from '../offline/read-only-files.ts';
 import { consequencesOf, highestRound, planRecovery, type RecoveryPlan } from '../offline/recovery-plan.ts';
-import { revisionBehind } from '../offline/new-revisions.ts';
+import { revisionAfter } from '../offline/new-revisions.ts';
 import type { ReplicaDirectory } from '../offline/replica-directory.ts';
 import { ReplicaState } from '../offline/replica-state.ts';
 import { salvage } from '../offline/salvage.ts';
@@ -214,7 +214,7 @@ export async function make(
     cluster,
     configuration: bootstrapConfiguration(state, [{ id: replica, voter: true, addresses }]),
     round: highestRound([state.applier.epoch, ...survivors.map(({ highestBallot }) => highestBallot)]),
-    revisions: { certain: certainRevision, next: revisionBehind(revision, Date.now()) },
+    revisions: { certain: certainRevision, next: revisionAfter(revision, Date.now()) },
     omittedKeys: omissions.omittedKeys,
   };
   makeDirectory(into);

@@ -15,7 +15,7 @@ import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import { localAddress, parseMemberAddress } from '../cluster/member-address.ts';
 import { STANDARD } from '../../src/cli/new-file.ts';
-import { revisionBehind } from '../offline/new-revisions.ts';
+import { revisionAfter } from '../offline/new-revisions.ts';
 import type { Omissions } from '../offline/omissions.ts';
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';
 import { ReplicaState } from '../offline/replica-state.ts';
@@ -86,7 +86,7 @@ export const RESTORE: Command = {
     const omittedKeys = omissions?.omittedKeys;
     const keys = size - (omittedKeys?.size ?? 0);
     const certain = Math.min(revision, omissions?.intactRevision ?? revision);
-    const revisions = { certain, next: revisionBehind(revision, Date.now()) };
+    const revisions = { certain, next: revisionAfter(revision, Date.now()) };
     for (const directory of directories) beginRestore(directory);
     for (const [index, directory] of directories.entries()) {
       const { id: replica } = members[index] as Member;

@@ -18,7 +18,7 @@ import type { SkipRules } from './skip-rules.ts';
 /** An installed package has `.js` files. */
 const TRIAL_PROGRAM = path.join(import.meta.dirname, `trial-replay${path.extname(import.meta.filename)}`);
 /** The first crash narrows the search, and the second should identify a command. */
-const UNEXPLAINED_DEATHS_MAX = 3;
+const UNEXPLAINED_CRASHES_MAX = 3;
 
 /** What the child reads from its standard input. */
 export interface Trial {
@@ -38,7 +38,7 @@ export async function requireSurvivableReplay(
   signal: AbortSignal,
 ): Promise<void> {
   let previous: TrailRecord | undefined;
-  for (let deaths = 0; deaths < UNEXPLAINED_DEATHS_MAX; deaths += 1) {
+  for (let deaths = 0; deaths < UNEXPLAINED_CRASHES_MAX; deaths += 1) {
     const { survived, record } = await runTrial({ directories, rules, previous }, signal);
     throwIfInterrupted(signal);
     if (survived) return;

@@ -14,11 +14,11 @@ export function isAllocationFailure(error: unknown): boolean {
 }
 
 export function memoryFailure(halt: Halt): CommandFailure {
-  const place = `${halt.slot}:${halt.position}`;
+  const position = `${halt.slot}:${halt.position}`;
   return new CommandFailure(
     EXIT.refused,
     `${haltText(halt)}, probably for lack of memory. The command may be an ordinary write that was acknowledged`,
-    `first ${MORE_MEMORY}. Only if the same command fails with much more memory, add --skip ${place} to drop it, ` +
-      `or --stop-at ${place} to drop everything after it, too`,
+    `first ${MORE_MEMORY}. Only if the same command fails with much more memory, add --skip ${position} to drop it, ` +
+      `or --stop-at ${position} to drop everything after it, too`,
   );
 }

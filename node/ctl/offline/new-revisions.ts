@@ -30,7 +30,7 @@ const REVISION_MAX = 2 ** 48 - 2 ** 40;
  * Returns the first revision of a cluster that is created at `nowMs` from a state at `revision`. Throws
  * `InvalidInput` if the revisions are exhausted.
  */
-export function revisionBehind(revision: number, nowMs: number): number {
+export function revisionAfter(revision: number, nowMs: number): number {
   const least = revision + GAP_MIN;
   const byTime = nowMs * PER_MILLISECOND;
   // A clock that is far ahead must not use up the revisions of all later clusters.

@@ -81,7 +81,9 @@ export function consequencesOf(
   const { base, certain, through, holes } = plan;
   const here = new Set(survivors.map(({ replica }) => replica));
   // A damaged directory does not count for the quorum, since it may have lost slots.
-  const sound = new Set(survivors.filter(({ damage }) => damage.length === 0).map(({ replica }) => replica));
+  const undamaged = new Set(
+    survivors.filter(({ damage }) => damage.length === 0).map(({ replica }) => replica),
+  );
   const voters = configuration.members.filter(({ voter }) => voter);
   const missing = configuration.members.filter(({ id }) => !here.has(id));
   const present = voters.filter(({ id }) => here.has(id));
@@ -102,7 +104,7 @@ export function consequencesOf(
         'Keep this directory: it may contain the last copy of some data.',
     );
   }
-  const hasQuorum = isQuorum(configuration, sound);
+  const hasQuorum = isQuorum(configuration, undamaged);
   if (hasQuorum && omissions.length > 0) return [...texts, ...omissions, NEW_CLUSTER];
   if (hasQuorum) {
     texts.push(

@@ -89,7 +89,7 @@ class IntactFiles implements Files {
     this.#files.list((error, names) =>
       done(
         error,
-        names.filter((name) => this.#isThere(name)),
+        names.filter((name) => this.#isVisible(name)),
       ),
     );
   }
@@ -122,7 +122,7 @@ class IntactFiles implements Files {
     this.#files.syncDirectory(done);
   }
 
-  #isThere(name: string): boolean {
+  #isVisible(name: string): boolean {
     if (this.#hidden.has(name) || (snapshotSlot(name) === undefined && segmentNumber(name) === undefined)) {
       return false;
     }

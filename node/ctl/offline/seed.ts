@@ -74,7 +74,7 @@ async function writeLog(files: Files, { replica, cluster, round }: Seed, slot: n
       {
         segmentBytes: SEGMENT_BYTES,
         coveredThrough: 0,
-        drawReplicaId: () => replica,
+        generateReplicaId: () => replica,
         fatal: (error) => {
           failure = error;
         },

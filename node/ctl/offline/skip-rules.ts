@@ -60,8 +60,8 @@ function parseSkip(option: Skip['option'], text: string): Skip {
 
 /** The options that give these rules, each with a leading space. */
 export function skipOptionsText({ onFailure, skips }: SkipRules): string {
-  const places = skips.map(
+  const options = skips.map(
     ({ option, slot, position }) => ` --${option} ${slot}${position === undefined ? '' : `:${position}`}`,
   );
-  return (onFailure === undefined ? '' : ` --on-failure ${onFailure}`) + places.join('');
+  return (onFailure === undefined ? '' : ` --on-failure ${onFailure}`) + options.join('');
 }

@@ -29,7 +29,7 @@ export interface DirectoryIdentity extends DirectoryNames {
 }
 
 export type StartupAction =
-  | { readonly kind: 'goOn' }
+  | { readonly kind: 'proceed' }
   /** The directory is obsolete, and a fresh one replaces it. */
   | { readonly kind: 'setAside'; readonly why: 'removed' | 'retired' }
   /** The directory becomes the first replica of a new cluster, with the survivors' data. */
@@ -46,7 +46,7 @@ export function startupActionOf(identity: DirectoryIdentity, orders: Orders, pod
   if (cluster !== undefined && orders.retiredClusters.includes(cluster))
     return { kind: 'setAside', why: 'retired' };
   const order = orders.recovery;
-  if (order === undefined || !isMeant(identity, order, pod)) return { kind: 'goOn' };
+  if (order === undefined || !isPartOfRecovery(identity, order, pod)) return { kind: 'proceed' };
   return { kind: order.seedPod === pod ? 'recover' : 'holdStill', order };
 }
 
@@ -55,7 +55,7 @@ export function startupActionOf(identity: DirectoryIdentity, orders: Orders, pod
  * included if its pod was named as a survivor, since reading it does no harm. That is not enough on the seed
  * pod, where the directory may already belong to the new cluster.
  */
-function isMeant(
+function isPartOfRecovery(
   { cluster, isDamaged }: DirectoryIdentity,
   { fromCluster, survivors, seedPod }: RecoveryOrder,
   pod: string,
@@ -64,7 +64,7 @@ function isMeant(
   return pod !== seedPod && survivors.includes(pod);
 }
 
-export function saysNothing({ removedReplicas, retiredClusters, recovery }: Orders): boolean {
+export function hasNoOrders({ removedReplicas, retiredClusters, recovery }: Orders): boolean {
   return removedReplicas.length === 0 && retiredClusters.length === 0 && recovery === undefined;
 }
 

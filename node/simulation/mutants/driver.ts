@@ -198,8 +198,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'wiped disk keeps its id',
     file: 'simulation/machine.ts',
-    replace: 'drawReplicaId: () => random.integer(1, REPLICA_ID_MAX),',
-    by: 'drawReplicaId: () => ((this as unknown as { kept?: number }).kept ??= random.integer(1, REPLICA_ID_MAX)),',
+    replace: 'generateReplicaId: () => random.integer(1, REPLICA_ID_MAX),',
+    by: 'generateReplicaId: () => ((this as unknown as { kept?: number }).kept ??= random.integer(1, REPLICA_ID_MAX)),',
     why: 'a replica votes after it has forgotten its votes',
   },
   {

@@ -62,8 +62,8 @@ export class Connection {
   readonly #owner: ConnectionOwner;
   readonly #timing: LinkTiming;
   #ended = false;
-  #bytesHeard = 0;
-  #silentBeats = 0;
+  #bytesRead = 0;
+  #silentPings = 0;
 
   constructor(
     facts: ConnectionFacts,
@@ -83,7 +83,7 @@ export class Connection {
       this.#received(data, isBinary);
     });
     webSocket.on('pong', (data) => {
-      this.#ponged(data);
+      this.#onPong(data);
     });
     webSocket.on('error', (error) => {
       this.end(error.message);
@@ -124,12 +124,12 @@ export class Connection {
    * rather than by the clock. After a stall of this process, the data that arrived in the meantime is read
    * before the next call, so a local stall disconnects no peer. Any received byte counts as activity.
    */
-  beat(): void {
+  ping(): void {
     if (!this.open) return;
-    const bytesHeard = this.#socket.bytesRead;
-    this.#silentBeats = bytesHeard === this.#bytesHeard ? this.#silentBeats + 1 : 0;
-    this.#bytesHeard = bytesHeard;
-    if (this.#silentBeats * this.#timing.pingIntervalMs >= this.#timing.silenceMsMax) {
+    const bytesRead = this.#socket.bytesRead;
+    this.#silentPings = bytesRead === this.#bytesRead ? this.#silentPings + 1 : 0;
+    this.#bytesRead = bytesRead;
+    if (this.#silentPings * this.#timing.pingIntervalMs >= this.#timing.silenceMsMax) {
       this.end(`no data for ${this.#timing.silenceMsMax} ms`);
       return;
     }
@@ -166,7 +166,7 @@ export class Connection {
     this.end('the peer sent a text frame after its hello');
   }
 
-  #ponged(data: Buffer): void {
+  #onPong(data: Buffer): void {
     if (this.#ended || data.length !== PING_BYTES) return;
     const durationMs = performance.now() - data.readDoubleLE(0);
     // The payload comes from the network, so an implausible value is ignored.

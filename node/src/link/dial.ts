@@ -48,7 +48,7 @@ export type Dialled =
     };
 
 export const WRONG_SECRET = {
-  kind: 'garbled',
+  kind: 'invalid',
   reason: 'the two replicas have different cluster secrets: give both the same --cluster-secret-file',
 } as const;
 
@@ -122,11 +122,11 @@ class Attempt {
     });
     receiveFirstFrame(webSocket, (outcome) => {
       if (this.#settled) return;
-      if (outcome.kind === 'failed') return this.#fail(this.#hinted(outcome.reason));
+      if (outcome.kind === 'failed') return this.#fail(this.#withHint(outcome.reason));
       if (outcome.kind !== 'hello') return this.#answered(webSocket, outcome, []);
       const mismatch = mismatchOf(hello, outcome.hello);
       if (mismatch !== undefined) {
-        this.#answered(webSocket, { kind: 'garbled', reason: mismatch }, []);
+        this.#answered(webSocket, { kind: 'invalid', reason: mismatch }, []);
       } else if (hello.nonce === undefined) {
         this.#answered(webSocket, outcome, []);
       } else this.#prove(webSocket, outcome, sent);
@@ -159,7 +159,7 @@ class Attempt {
   }
 
   /** Names the likely mistake when a connection ends before its hello. */
-  #hinted(reason: string): string {
+  #withHint(reason: string): string {
     if (this.#target.tls !== undefined)
       return `${reason} (check that the other replica uses TLS, too, and that both trust each other's certificates)`;
     return reason.endsWith('400')

@@ -8,7 +8,7 @@ import { parseProofs } from './secret-challenge.ts';
 
 type NoFrame =
   /** The frame is invalid; the reason is sent to the other side, too. */
-  | { readonly kind: 'garbled'; readonly reason: string }
+  | { readonly kind: 'invalid'; readonly reason: string }
   /** The connection failed before the frame arrived. */
   | { readonly kind: 'failed'; readonly reason: string };
 
@@ -75,7 +75,7 @@ function read<Frame>(
     }
     return parse(bytes.toString('utf8'));
   } catch (error) {
-    if (error instanceof NodeError) return { kind: 'garbled', reason: error.message };
+    if (error instanceof NodeError) return { kind: 'invalid', reason: error.message };
     throw error;
   }
 }

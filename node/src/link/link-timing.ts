@@ -15,7 +15,7 @@ export interface LinkTiming {
   /** The replica with the higher id dials only after this time without a link. */
   readonly yieldMs: number;
   /** A removed member keeps its link for this time, to learn of its removal. */
-  readonly farewellMs: number;
+  readonly removalGraceMs: number;
 }
 
 export const LINK_TIMING: LinkTiming = {
@@ -35,5 +35,5 @@ export const LINK_TIMING: LinkTiming = {
   // This is longer than a handshake on a local network, and short compared with an election.
   yieldMs: 150,
   // This spans many heartbeats. A removed member that was down learns of its removal from a refusal.
-  farewellMs: 2_000,
+  removalGraceMs: 2_000,
 };

@@ -108,19 +108,19 @@ export class PeerLink implements ConnectionOwner {
     this.#consensus?.flush();
   }
 
-  beat(): void {
-    this.#consensus?.beat();
-    this.#bulk?.beat();
+  ping(): void {
+    this.#consensus?.ping();
+    this.#bulk?.ping();
   }
 
   /** Sets the address to dial. An open connection stays open. */
-  aim(target: PeerTarget): void {
+  setTarget(target: PeerTarget): void {
     this.#target = target;
-    this.#plan();
+    this.#scheduleDial();
   }
 
   /** Stops dialling; open connections stay open. */
-  forgo(): void {
+  stopDialling(): void {
     this.#target = undefined;
     this.#redial.stop();
     this.#bulkRedial.stop();
@@ -128,7 +128,7 @@ export class PeerLink implements ConnectionOwner {
 
   /** Stops dialling, and closes the connections. */
   retire(reason: string): void {
-    this.forgo();
+    this.stopDialling();
     this.#consensus?.end(reason);
   }
 
@@ -181,7 +181,7 @@ export class PeerLink implements ConnectionOwner {
     if (connection === this.#bulk) {
       this.#bulk = undefined;
       this.#bulkRedial.lost(livedMs);
-      if (connection.facts.dialledHere && this.#consensus?.open === true) this.#planBulk();
+      if (connection.facts.dialledHere && this.#consensus?.open === true) this.#scheduleBulkDial();
     }
     if (connection !== this.#consensus) return;
     this.#consensus = undefined;
@@ -191,15 +191,15 @@ export class PeerLink implements ConnectionOwner {
     this.#redial.lost(livedMs);
     this.#owner.observer({ kind: 'linkDown', peer: this.id, reason });
     this.#owner.listener.down(this.id);
-    this.#plan();
+    this.#scheduleDial();
   }
 
-  #plan(): void {
+  #scheduleDial(): void {
     if (this.#target === undefined || this.#consensus !== undefined) return;
     this.#redial.begin(this.#self < this.id ? 0 : this.#owner.timing.yieldMs);
   }
 
-  #planBulk(): void {
+  #scheduleBulkDial(): void {
     if (this.#target !== undefined) this.#bulkRedial.begin(0);
   }
 
@@ -220,8 +220,8 @@ export class PeerLink implements ConnectionOwner {
       (dialled) => {
         if (this.#opened(purpose, target, dialled)) return redial.succeeded();
         redial.failed();
-        if (purpose === 'consensus') this.#plan();
-        else if (this.#consensus?.facts.dialledHere === true) this.#planBulk();
+        if (purpose === 'consensus') this.#scheduleDial();
+        else if (this.#consensus?.facts.dialledHere === true) this.#scheduleBulkDial();
       },
     );
   }
@@ -245,13 +245,13 @@ export class PeerLink implements ConnectionOwner {
       discard(webSocket);
       return false;
     }
-    const refusal = answer.kind === 'garbled' ? answer : this.#refusalOf(purpose, answer.hello);
+    const refusal = answer.kind === 'invalid' ? answer : this.#refusalOf(purpose, answer.hello);
     if (refusal !== undefined) {
       this.#owner.reportRefusal(peer, refusal.reason);
       refuse(webSocket, refusal);
       return false;
     }
-    if (answer.kind === 'garbled') return false;
+    if (answer.kind === 'invalid') return false;
     if (purpose === 'bulk' ? !this.#takesBulk(answer.hello) : this.#keepsInstead(answer.hello, true)) {
       discard(webSocket);
       return false;
@@ -323,6 +323,6 @@ export class PeerLink implements ConnectionOwner {
     this.#owner.observer({ kind: 'linkUp', peer: this.id });
     this.#owner.listener.hello?.(this.id, hello);
     this.#owner.listener.up(this.id);
-    if (dialledHere) this.#planBulk();
+    if (dialledHere) this.#scheduleBulkDial();
   }
 }

@@ -37,18 +37,18 @@ const HELLO: Hello = {
 
 interface Port {
   readonly port: number;
-  readonly greeted: Hello[];
+  readonly helloReceived: Hello[];
   readonly refused: string[];
 }
 
 async function open(context: TestContext, handshakeMsMax: number): Promise<Port> {
-  const greeted: Hello[] = [];
+  const helloReceived: Hello[] = [];
   const refused: string[] = [];
   const acceptor = new PeerServer(
     {
-      greeted: ({ hello }, webSocket, _socket, admit) => {
+      helloReceived: ({ hello }, webSocket, _socket, admit) => {
         admit();
-        greeted.push(hello);
+        helloReceived.push(hello);
         webSocket.on('error', () => {
           webSocket.terminate();
         });
@@ -64,7 +64,7 @@ async function open(context: TestContext, handshakeMsMax: number): Promise<Port>
     acceptor.listen('127.0.0.1', 0, (error, chosen) => (error ? reject(error) : resolve(chosen)));
   });
   context.after(() => new Promise<void>((resolve) => acceptor.close(resolve)));
-  return { port, greeted, refused };
+  return { port, helloReceived, refused };
 }
 
 /** Connects, sends, and waits until the other side has closed; answers what it sent. */
@@ -96,7 +96,7 @@ const UPGRADE =
   'Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n';
 
 test('PeerServer closes hostile connections and goes on serving', async (context) => {
-  const { port, greeted } = await open(context, 1_000);
+  const { port, helloReceived } = await open(context, 1_000);
   const oversized = Buffer.concat([
     Buffer.from(UPGRADE),
     // A frame that announces 16 MiB, and then a part of it.
@@ -116,13 +116,13 @@ test('PeerServer closes hostile connections and goes on serving', async (context
   ]);
   assert.match(answers[0] ?? '', /^HTTP\/1\.1 426 /);
   assert.match(answers[7] ?? '', /^HTTP\/1\.1 400 /);
-  assert.equal(greeted.length, 0);
+  assert.equal(helloReceived.length, 0);
   await greet(port);
-  assert.deepEqual(greeted, [HELLO]);
+  assert.deepEqual(helloReceived, [HELLO]);
 });
 
 test('PeerServer says what is wrong with a hello', async (context) => {
-  const { port, greeted, refused } = await open(context, 2_000);
+  const { port, helloReceived, refused } = await open(context, 2_000);
   const cases: [string | Buffer, RegExp][] = [
     ['hello?', /hello must be JSON/],
     [encodeHello(HELLO).replace('"version":1', '"version":2'), /hello\.version must be 1: it is 2/],
@@ -138,11 +138,11 @@ test('PeerServer says what is wrong with a hello', async (context) => {
     await once(webSocket, 'close');
     assert.match(refused.at(-1) ?? '', rule);
   }
-  assert.equal(greeted.length, 0);
+  assert.equal(helloReceived.length, 0);
 });
 
 test('PeerServer holds a bounded number of connections without a hello: the oldest goes first', async (context) => {
-  const { port, greeted } = await open(context, 60_000);
+  const { port, helloReceived } = await open(context, 60_000);
   const sockets: Socket[] = [];
   for (let count = 0; count < PENDING_CONNECTIONS_MAX + 10; count += 1) {
     const socket = connect(port, '127.0.0.1');
@@ -150,7 +150,7 @@ test('PeerServer holds a bounded number of connections without a hello: the olde
     await once(socket, 'connect');
   }
   await greet(port);
-  assert.equal(greeted.length, 1);
+  assert.equal(helloReceived.length, 1);
   const closedCount = () => sockets.filter(({ closed }) => closed).length;
   const deadlineMs = performance.now() + 5_000;
   while (closedCount() < 11 && performance.now() < deadlineMs) {

@@ -30,9 +30,9 @@ const HTTP_OPTIONS = { maxHeaderSize: HEADER_BYTES_MAX, noDelay: true, keepAlive
  * The bytes that may arrive before a peer is admitted. There is room for two hellos, so that an oversized
  * hello is refused with a reason.
  */
-const UNGREETED_BYTES_MAX = HEADER_BYTES_MAX + 2 * HELLO_BYTES_MAX;
+const HANDSHAKE_BYTES_MAX = HEADER_BYTES_MAX + 2 * HELLO_BYTES_MAX;
 
-export interface Greeting {
+export interface ReceivedHello {
   readonly hello: Hello;
   /** The hello exactly as it was received. */
   readonly text: string;
@@ -43,7 +43,7 @@ export interface PeerServerOwner {
    * Called with a valid hello. `admit` lifts the time and byte limits. Without it the connection is closed
    * soon.
    */
-  greeted(greeting: Greeting, webSocket: WebSocket, socket: Socket, admit: () => void): void;
+  helloReceived(received: ReceivedHello, webSocket: WebSocket, socket: Socket, admit: () => void): void;
   /** `from` is the remote address, for the log. */
   refused(from: string, reason: string): void;
   failed(error: Error): void;
@@ -169,7 +169,7 @@ export class PeerServer {
     // This listener runs after that of `ws`, so that an admission within the same chunk counts. More data may
     // follow directly after a proof.
     const limitBytes = () => {
-      if (!admitted && socket.bytesRead > UNGREETED_BYTES_MAX) socket.destroy();
+      if (!admitted && socket.bytesRead > HANDSHAKE_BYTES_MAX) socket.destroy();
     };
     const admit = () => {
       admitted = true;
@@ -179,8 +179,8 @@ export class PeerServer {
     this.#webSocketServer.handleUpgrade(request, stream, head, (webSocket) => {
       socket.on('data', limitBytes);
       receiveFirstFrame(webSocket, (outcome) => {
-        if (outcome.kind === 'hello') this.#owner.greeted(outcome, webSocket, socket, admit);
-        else if (outcome.kind === 'garbled') {
+        if (outcome.kind === 'hello') this.#owner.helloReceived(outcome, webSocket, socket, admit);
+        else if (outcome.kind === 'invalid') {
           this.#owner.refused(from, outcome.reason);
           refuse(webSocket, { reason: outcome.reason });
         } else discard(webSocket);

@@ -38,7 +38,7 @@ export interface Transcript {
 export type Role = 'dialler' | 'acceptor';
 
 /** Returns a random nonce in hexadecimal, for a hello. */
-export function drawNonce(): string {
+export function generateNonce(): string {
   return randomBytes(NONCE_BYTES).toString('hex');
 }
 

@@ -16,7 +16,7 @@ import type { DiskState } from '../paxos/rollback-detector.ts';
 import { replicaText } from '../paxos/ballot.ts';
 import type { Tls } from '../tls/tls.ts';
 import { PeerServer } from './peer-server.ts';
-import type { PeerServerOwner, Greeting } from './peer-server.ts';
+import type { PeerServerOwner, ReceivedHello } from './peer-server.ts';
 import { dial, WRONG_SECRET } from './dial.ts';
 import type { Dialled } from './dial.ts';
 import { receiveProofs } from './handshake-frames.ts';
@@ -29,7 +29,7 @@ import type { Links } from './links.ts';
 import { ReportThrottle } from './report-throttle.ts';
 import { PeerLink } from './peer-link.ts';
 import type { PeerLinkOwner, PeerListener, PeerTarget } from './peer-link.ts';
-import { channelOf, drawNonce, encodeProofs, secretsProven } from './secret-challenge.ts';
+import { channelOf, generateNonce, encodeProofs, secretsProven } from './secret-challenge.ts';
 import { discard, refuse } from './web-socket-options.ts';
 
 /**
@@ -100,7 +100,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   readonly #probes = new Set<() => void>();
   readonly #reports = new ReportThrottle();
   readonly #faults = new LastingFaults({ nowMs: () => performance.now(), clockMs: Date.now });
-  #heart: NodeJS.Timeout | undefined;
+  #pingTimer: NodeJS.Timeout | undefined;
   #closed = false;
 
   constructor(options: WebSocketLinksOptions, listener: PeerListener) {
@@ -125,8 +125,8 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     const { listenHost, listenPort } = this.#options;
     this.#acceptor.listen(listenHost, listenPort, (error, port) => {
       if (error === undefined && !this.#closed) {
-        this.#heart = setInterval(() => {
-          this.#beat();
+        this.#pingTimer = setInterval(() => {
+          this.#pingAll();
         }, this.timing.pingIntervalMs);
       }
       done(error, port);
@@ -147,11 +147,11 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
       gone.delete(peer.id);
       this.#leaving.delete(peer.id);
       this.#members.add(peer.id);
-      this.#linkTo(peer.id).aim(peer);
+      this.#linkTo(peer.id).setTarget(peer);
     }
     for (const id of gone) {
       this.#leaving.set(id, performance.now());
-      this.#links.get(id)?.forgo();
+      this.#links.get(id)?.stopDialling();
     }
   }
 
@@ -171,7 +171,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
 
   /** Dials a member at another address until the members change. */
   redirect(peer: ReplicaId, target: PeerTarget): void {
-    if (this.#members.has(peer)) this.#links.get(peer)?.aim(target);
+    if (this.#members.has(peer)) this.#links.get(peer)?.setTarget(target);
   }
 
   isUp(peer: ReplicaId): boolean {
@@ -213,7 +213,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
    */
   close(done: () => void): void {
     this.#closed = true;
-    clearInterval(this.#heart);
+    clearInterval(this.#pingTimer);
     for (const cancel of this.#probes) cancel();
     this.#probes.clear();
     process.nextTick(() => {
@@ -228,7 +228,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     const { cluster, replica, bootstrapped, intent, diskState, supports, scriptMemory } =
       this.#options.identity();
     const { addresses, announces, secrets } = this.#options;
-    const nonce = secrets === undefined ? undefined : drawNonce();
+    const nonce = secrets === undefined ? undefined : generateNonce();
     const own = { cluster, sender: replica, bootstrapped, intent, ...diskState, addresses, supports };
     return {
       purpose,
@@ -240,9 +240,9 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     };
   }
 
-  greeted(greeting: Greeting, webSocket: WebSocket, socket: Socket, admit: () => void): void {
+  helloReceived(received: ReceivedHello, webSocket: WebSocket, socket: Socket, admit: () => void): void {
     if (this.#closed) return discard(webSocket);
-    const { hello } = greeting;
+    const { hello } = received;
     const mine = this.myHello(hello.purpose, hello.sender);
     const mismatch = mismatchOf(mine, hello);
     const refusal = mismatch === undefined ? this.#refusalUnproven(mine, hello) : { reason: mismatch };
@@ -251,14 +251,14 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     if (hello.purpose !== 'probe' && this.#declines(hello)) return discard(webSocket);
     const answer = encodeHello(mine);
     webSocket.send(answer);
-    if (mine.nonce !== undefined) this.#prove(greeting, answer, webSocket, socket, admit);
+    if (mine.nonce !== undefined) this.#prove(received, answer, webSocket, socket, admit);
     else if (hello.purpose === 'probe') this.#probed(hello, webSocket);
     else this.#linkTo(hello.sender).accept(hello, webSocket, socket, [], admit);
   }
 
   /** Nothing in the hello is trusted until its sender has proven the secret. */
   #prove(
-    { hello, text }: Greeting,
+    { hello, text }: ReceivedHello,
     answer: string,
     webSocket: WebSocket,
     socket: Socket,
@@ -273,13 +273,13 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
         this.reportRefusal(`replica ${replicaText(hello.sender)}`, `refused by the peer: ${outcome.reason}`);
         return discard(webSocket);
       }
-      if (outcome.kind === 'garbled') return this.#refuse(hello, outcome, webSocket);
+      if (outcome.kind === 'invalid') return this.#refuse(hello, outcome, webSocket);
       const proven = secretsProven(this.secrets, 'dialler', transcript, outcome.proofs);
       if (proven.length === 0) return this.#refuse(hello, WRONG_SECRET, webSocket);
       if (hello.purpose === 'probe') return this.#probed(hello, webSocket);
       // The state of this replica may have changed since the hello arrived.
       const mine = this.myHello(hello.purpose, hello.sender);
-      const refusal = this.refusalOf(mine, hello) ?? this.#refusalOfMany(hello);
+      const refusal = this.refusalOf(mine, hello) ?? this.#refusalOverLimit(hello);
       if (refusal !== undefined) return this.#refuse(hello, refusal, webSocket);
       this.#linkTo(hello.sender).accept(hello, webSocket, socket, proven, admit);
     });
@@ -303,7 +303,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
    */
   #refusalUnproven(mine: Hello, hello: Hello): Refusal | undefined {
     const counts = mine.nonce === undefined || hello.sender === mine.sender;
-    return (counts ? this.refusalOf(mine, hello) : undefined) ?? this.#refusalOfMany(hello);
+    return (counts ? this.refusalOf(mine, hello) : undefined) ?? this.#refusalOverLimit(hello);
   }
 
   #refuse(hello: Hello, refusal: Refusal, webSocket: WebSocket): void {
@@ -364,16 +364,16 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     });
   }
 
-  #beat(): void {
+  #pingAll(): void {
     this.#retireLeaving();
     for (const [id, link] of this.#links) {
       if (link.isUnused) this.#links.delete(id);
-      else link.beat();
+      else link.ping();
     }
   }
 
   #retireLeaving(): void {
-    const beforeMs = performance.now() - this.timing.farewellMs;
+    const beforeMs = performance.now() - this.timing.removalGraceMs;
     for (const [id, sinceMs] of this.#leaving) {
       if (sinceMs > beforeMs) continue;
       this.#leaving.delete(id);
@@ -381,7 +381,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     }
   }
 
-  #refusalOfMany(hello: Hello): Refusal | undefined {
+  #refusalOverLimit(hello: Hello): Refusal | undefined {
     if (hello.purpose === 'probe' || this.#links.size < PEERS_MAX || this.#links.has(hello.sender)) {
       return undefined;
     }

@@ -25,16 +25,16 @@ const DESCRIPTOR_RETRY_MS = 100;
 
 export class DiskFiles implements Files {
   readonly #directory: string;
-  readonly #starved: ((error: Error) => void) | undefined;
+  readonly #onNoDescriptors: ((error: Error) => void) | undefined;
 
   /**
-   * `directory` must exist. If the process or the machine runs out of file descriptors, `starved` is called
+   * `directory` must exist. If the process or the machine runs out of file descriptors, `onNoDescriptors` is called
    * and the operation is retried. Nothing has been changed at that point, and the disk has not failed.
-   * Without `starved`, the operation fails.
+   * Without `onNoDescriptors`, the operation fails.
    */
-  constructor(directory: string, starved?: (error: Error) => void) {
+  constructor(directory: string, onNoDescriptors?: (error: Error) => void) {
     this.#directory = directory;
-    this.#starved = starved;
+    this.#onNoDescriptors = onNoDescriptors;
   }
 
   list(done: Done<string[]>): void {
@@ -90,8 +90,9 @@ export class DiskFiles implements Files {
 
   /** Returns true if the only problem is a lack of file descriptors, and then calls `again` after a delay. */
   #waits(error: NodeJS.ErrnoException | null, again: () => void): boolean {
-    if (this.#starved === undefined || (error?.code !== 'EMFILE' && error?.code !== 'ENFILE')) return false;
-    this.#starved(error);
+    if (this.#onNoDescriptors === undefined || (error?.code !== 'EMFILE' && error?.code !== 'ENFILE'))
+      return false;
+    this.#onNoDescriptors(error);
     setTimeout(again, DESCRIPTOR_RETRY_MS);
     return true;
   }
@@ -117,28 +118,28 @@ class DiskFile implements File {
   }
 
   size(done: Done<number>): void {
-    this.#inTurn(() => {
+    this.#serialize(() => {
       fs.fstat(this.#descriptor, (error, stats) => this.#finish(done, error, stats?.size));
     });
   }
 
   read(offset: number, length: number, done: Done<Uint8Array>): void {
-    this.#inTurn(() => {
+    this.#serialize(() => {
       const target = Buffer.allocUnsafeSlow(length);
       this.#read(target, 0, offset, (error, bytes) => done(error, target.subarray(0, bytes)));
     });
   }
 
   readInto(offset: number, target: Uint8Array, done: Done<number>): void {
-    this.#inTurn(() => this.#read(target, 0, offset, done));
+    this.#serialize(() => this.#read(target, 0, offset, done));
   }
 
   write(offset: number, chunks: readonly Uint8Array[], done: Done): void {
-    this.#inTurn(() => this.#write(offset, chunks, done));
+    this.#serialize(() => this.#write(offset, chunks, done));
   }
 
   append(offset: number, chunks: readonly Uint8Array[], done: Done): void {
-    this.#inTurn(() => {
+    this.#serialize(() => {
       if (this.#hasAppended) return this.#append(offset, chunks, done);
       this.#hasAppended = true;
       DirectAppender.open(this.#descriptor, (appender) => {
@@ -149,7 +150,7 @@ class DiskFile implements File {
   }
 
   sync(done: Done): void {
-    this.#inTurn(() => {
+    this.#serialize(() => {
       if (this.#writesAreDurable && this.#synced) {
         queueMicrotask(() => this.#finish(done, null, undefined));
         return;
@@ -162,7 +163,7 @@ class DiskFile implements File {
   }
 
   close(done: Done): void {
-    this.#inTurn(() => {
+    this.#serialize(() => {
       const close = (earlier: Error | null): void =>
         fs.close(this.#descriptor, (error) => this.#finish(done, earlier ?? error ?? null, undefined));
       if (this.#appender === undefined) close(null);
@@ -214,7 +215,7 @@ class DiskFile implements File {
     fs.writev(this.#descriptor, group as NodeJS.ArrayBufferView[], offset, finished);
   }
 
-  #inTurn(operation: () => void): void {
+  #serialize(operation: () => void): void {
     if (this.#busy) {
       this.#waiting.push(operation);
       return;

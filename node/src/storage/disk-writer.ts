@@ -16,7 +16,7 @@ export interface DiskWriterEvents {
   /** Called when the batch is durable. */
   readonly written: () => void;
   /** Called when there was no space for the batch, which now waits for `retry`. */
-  readonly short: () => void;
+  readonly outOfSpace: () => void;
   /** Called when `what` has failed. Nothing may be written after that. */
   readonly failed: (what: string, error: Error) => void;
 }
@@ -62,6 +62,6 @@ export class DiskWriter {
   #end(what: string, error: Error): void {
     if (!isOutOfSpace(error)) return this.#events.failed(what, error);
     this.#shortage = error;
-    this.#events.short();
+    this.#events.outOfSpace();
   }
 }

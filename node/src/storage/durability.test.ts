@@ -10,13 +10,13 @@ test('who waits is called in order, once, when what was given before is written,
       called.push(name);
       then();
     });
-  durability.given();
+  durability.appended();
   wait('first', () => {
     wait('from within');
     durability.call();
   });
   wait('with it');
-  durability.given();
+  durability.appended();
   wait('second');
   durability.call();
   assert.deepEqual(called, []);

@@ -10,7 +10,7 @@ interface Waiter {
 
 export class Durability {
   /** The numbers of writes that have been appended, and that are on disk, since the log was opened. */
-  #given = 0;
+  #appended = 0;
   #written = 0;
   #waiters: Waiter[] = [];
   /**
@@ -20,8 +20,8 @@ export class Durability {
   #next = 0;
 
   /** Records that one more write has been appended. */
-  given(): void {
-    this.#given += 1;
+  appended(): void {
+    this.#appended += 1;
   }
 
   /** Records that the next `writes` writes are on disk. */
@@ -31,7 +31,7 @@ export class Durability {
 
   /** Queues `done` behind the earlier waiters, to be called once everything appended so far is on disk. */
   wait(done: () => void): void {
-    this.#waiters.push({ upTo: this.#given, done });
+    this.#waiters.push({ upTo: this.#appended, done });
   }
 
   /** Calls the waiters whose writes are on disk, in order. */

@@ -6,7 +6,7 @@ import { statfsSync } from 'node:fs';
  * overwritten block to a new location and free the old one later, so a prepared segment reserves no space for
  * its records.
  */
-const COPYING: ReadonlyMap<number, string> = new Map([
+const COPY_ON_WRITE: ReadonlyMap<number, string> = new Map([
   [0x91_23_68_3e, 'btrfs'],
   [0x2f_c1_2f_c1, 'ZFS'],
   [0xca_45_1a_4e, 'bcachefs'],
@@ -21,13 +21,13 @@ export function hasDirectIo(type: number): boolean {
 }
 
 /** Returns the file system's name if it is copy-on-write. An overlay does not reveal what lies below it. */
-export function copyingFileSystem(directory: string): string | undefined {
+export function copyOnWriteFileSystem(directory: string): string | undefined {
   // The type is a signed number on some machines.
-  return COPYING.get(statfsSync(directory).type >>> 0);
+  return COPY_ON_WRITE.get(statfsSync(directory).type >>> 0);
 }
 
 /** The warning for the operator of a replica on such a file system. */
-export function copyingText(directory: string, fileSystem: string): string {
+export function copyOnWriteWarning(directory: string, fileSystem: string): string {
   const advice =
     fileSystem === 'btrfs'
       ? 'chattr +C on the empty directory before its first start, or a subvolume with room of its own'

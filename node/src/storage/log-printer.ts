@@ -73,9 +73,9 @@ function printFrom(
 
 /** A batch record never crosses a sector boundary, so zeros before a boundary may be padding. */
 function skipPadding(piece: Uint8Array, position: number, offset: number): number {
-  const border = sectorEnd(position + offset) - position;
-  const isPadding = border - offset < BATCH_RECORD_BYTES && bodyLength(piece, offset) === 0;
-  return isPadding && isBatchRecord(piece, border) ? border : offset;
+  const boundary = sectorEnd(position + offset) - position;
+  const isPadding = boundary - offset < BATCH_RECORD_BYTES && bodyLength(piece, offset) === 0;
+  return isPadding && isBatchRecord(piece, boundary) ? boundary : offset;
 }
 
 /** Formats a record as one human-readable line. */

@@ -24,7 +24,7 @@ import type { SlotIndex, Stretch } from './slot-index.ts';
 /**
  * How many decoded stretches a request caches. Where slots were rewritten, it alternates between neighbours.
  */
-const HELD_MAX = 4;
+const CACHED_STRETCHES_MAX = 4;
 
 interface Request {
   readonly through: Slot;
@@ -56,7 +56,7 @@ export class LogReader {
   readonly #files: Files;
   readonly #index: SlotIndex;
   readonly #requests: Request[] = [];
-  #forgetting: { readonly segment: number; readonly done: Done } | undefined;
+  #pendingTrim: { readonly segment: number; readonly done: Done } | undefined;
   #open: { readonly segment: number; readonly file: File } | undefined;
 
   constructor(files: Files, index: SlotIndex) {
@@ -77,7 +77,7 @@ export class LogReader {
       held: new Map(),
       part: undefined,
     });
-    if (this.#requests.length === 1 && this.#forgetting === undefined) this.#serveNext();
+    if (this.#requests.length === 1 && this.#pendingTrim === undefined) this.#serveNext();
   }
 
   /**
@@ -85,7 +85,7 @@ export class LogReader {
    */
   forgetThrough(segment: number, done: Done): void {
     const isIdle = this.#requests.length === 0;
-    this.#forgetting = { segment, done };
+    this.#pendingTrim = { segment, done };
     if (isIdle) this.#serveNext();
   }
 
@@ -98,11 +98,11 @@ export class LogReader {
   }
 
   get isIdle(): boolean {
-    return this.#requests.length === 0 && this.#forgetting === undefined;
+    return this.#requests.length === 0 && this.#pendingTrim === undefined;
   }
 
   #serveNext(): void {
-    if (this.#forgetting !== undefined) return this.#forget(this.#forgetting);
+    if (this.#pendingTrim !== undefined) return this.#forget(this.#pendingTrim);
     const request = this.#requests[0];
     if (request !== undefined) this.#serve(request);
   }
@@ -110,7 +110,7 @@ export class LogReader {
   #forget({ segment, done }: { readonly segment: number; readonly done: Done }): void {
     this.#index.forgetThrough(segment);
     const forgotten = (error: Error | undefined): void => {
-      this.#forgetting = undefined;
+      this.#pendingTrim = undefined;
       done(error);
       this.#serveNext();
     };
@@ -202,7 +202,7 @@ function hold(
 ): NodeError | undefined {
   const { segment, offset, end } = stretch;
   const [oldest] = request.held.keys();
-  if (request.held.size === HELD_MAX && oldest !== undefined) request.held.delete(oldest);
+  if (request.held.size === CACHED_STRETCHES_MAX && oldest !== undefined) request.held.delete(oldest);
   try {
     const image = part.image.subarray(offset - part.offset, end - part.offset);
     request.held.set(position, decodeStretch(image, segment, offset, end));

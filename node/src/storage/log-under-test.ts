@@ -22,7 +22,7 @@ export function opened(
       {
         segmentBytes: SEGMENT_BYTES,
         coveredThrough: 0,
-        drawReplicaId: () => REPLICA,
+        generateReplicaId: () => REPLICA,
         fatal: (error) => assert.fail(error),
         ...options,
       },

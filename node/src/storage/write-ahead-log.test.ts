@@ -29,7 +29,7 @@ import { temporaryDirectory } from './testing/temporary-directory.ts';
 test('WriteAheadLog open() formats an empty directory once', async () => {
   const files = new MemoryFiles();
   let drawn = 0;
-  const options = { drawReplicaId: () => REPLICA + drawn++ };
+  const options = { generateReplicaId: () => REPLICA + drawn++ };
   const first = await opened(files, options);
   assert.deepEqual(first.recovered, {
     replica: REPLICA,

@@ -39,7 +39,7 @@ export interface WalOptions {
   /** True on a copy-on-write file system. See `file-system.ts`. */
   readonly overwritesTakeSpace?: boolean;
   /** Called once, when an empty directory is formatted. */
-  readonly drawReplicaId: () => ReplicaId;
+  readonly generateReplicaId: () => ReplicaId;
   /** Called when the disk has failed. Nothing is written or completed any more, and the process must exit. */
   readonly fatal: (error: Error) => void;
   /** Called when a write begins. `onSynced` reports its end, with its size and its number of records. */
@@ -101,7 +101,7 @@ export class WriteAheadLog {
   readonly #buffer = new WriteBuffer();
   readonly #writer = new DiskWriter({
     written: () => this.#onWritten(),
-    short: () => this.#onShortage('a write', this.#writer.shortage),
+    outOfSpace: () => this.#onShortage('a write', this.#writer.shortage),
     failed: (what, error) => this.#fail(what, error),
   });
   #writing: Writing | undefined;
@@ -116,7 +116,7 @@ export class WriteAheadLog {
   /** Full segments whose files are being closed. */
   #retiring = 0;
   /** Called at the end of the first write, or with a failure before it. */
-  #begun: Done | undefined;
+  #onFirstWrite: Done | undefined;
   #closed: Done | undefined;
   #phase: 'open' | 'closing' | 'closed' | 'failed' = 'open';
 
@@ -133,7 +133,7 @@ export class WriteAheadLog {
     this.#current = recovery.current;
     this.#end = recovery.end;
     this.#sequence = recovery.sequence;
-    const usedBytes = (): number => this.#spokenForBytes;
+    const usedBytes = (): number => this.#reservedBytes;
     this.#pool = new SegmentPool(files, options.segmentBytes, recovery, usedBytes, this.#onPoolReady);
     this.#index = recovery.index;
     const reader = new LogReader(files, recovery.index);
@@ -159,7 +159,7 @@ export class WriteAheadLog {
   ): void {
     recover(files, options.coveredThrough, (error, recovery) => {
       if (error !== undefined) return done(error, undefined as never);
-      const replica = recovery.replica ?? options.drawReplicaId();
+      const replica = recovery.replica ?? options.generateReplicaId();
       const { cluster, promised, chosen, starts, entries, cutBytes } = recovery;
       const start = recovery.replica !== undefined && starts === 0 ? 0 : starts + 1;
       const recovered = { replica, cluster, promised, chosen, start, entries, cutBytes };
@@ -187,12 +187,12 @@ export class WriteAheadLog {
   get exhausted(): boolean {
     if (this.#writer.shortage !== undefined) return true;
     if (!this.full) return false;
-    const left = (this.#current?.bytes ?? 0) - this.#spokenForBytes;
+    const left = (this.#current?.bytes ?? 0) - this.#reservedBytes;
     return left < this.#options.segmentBytes * RESERVED_SHARE;
   }
 
   /** The offset that the current segment would reach if all pending records were written to it. */
-  get #spokenForBytes(): number {
+  get #reservedBytes(): number {
     return (this.#writing?.batch.end ?? this.#end) + this.#buffer.bytes;
   }
 
@@ -225,7 +225,7 @@ export class WriteAheadLog {
   /** Buffers a record for the next write. */
   append(write: LogWrite): void {
     assert.ok(this.#phase !== 'closing' && this.#phase !== 'closed', 'nothing is appended to a closed log');
-    if (this.#buffer.add(write)) this.#durability.given();
+    if (this.#buffer.add(write)) this.#durability.appended();
   }
 
   /**
@@ -267,7 +267,7 @@ export class WriteAheadLog {
     if (this.#phase !== 'open') return;
     const trimmed = this.#trimmer.plan(slot, bytesKept, this.#end);
     if (trimmed === undefined) return;
-    if (this.#buffer.add(trimmed)) this.#durability.given();
+    if (this.#buffer.add(trimmed)) this.#durability.appended();
     this.whenDurable(() => this.#trimmer.remove());
     this.#write();
   }
@@ -278,12 +278,12 @@ export class WriteAheadLog {
    */
   skipThrough(slot: Slot): void {
     this.#index.skipThrough(slot);
-    if (this.#buffer.add({ kind: 'skipped', slot })) this.#durability.given();
+    if (this.#buffer.add({ kind: 'skipped', slot })) this.#durability.appended();
   }
 
   /** Begins to count starts, with this one as the first. No older release can read the log after that. */
   countStarts(): void {
-    if (this.#buffer.add({ kind: 'start', number: 1 })) this.#durability.given();
+    if (this.#buffer.add({ kind: 'start', number: 1 })) this.#durability.appended();
   }
 
   /** Sets the disk space that the log leaves free. See `SegmentPool.holdBack`. */
@@ -310,7 +310,7 @@ export class WriteAheadLog {
   /** Writes the number of this start, and the header if the directory was empty. */
   #firstWrite(done: Done): void {
     if (this.#preamble.startRecord() === undefined && this.#buffer.isEmpty) return done(undefined);
-    this.#begun = done;
+    this.#onFirstWrite = done;
     this.#due = true;
     this.#write();
   }
@@ -393,9 +393,9 @@ export class WriteAheadLog {
     this.#end = batch.end;
     this.#writing = undefined;
     this.#options.onSynced?.(batch.end - batch.writeStart, buffered.writes.length);
-    const begun = this.#begun;
-    this.#begun = undefined;
-    begun?.(undefined);
+    const onFirstWrite = this.#onFirstWrite;
+    this.#onFirstWrite = undefined;
+    onFirstWrite?.(undefined);
     // Start the next write before calling the waiters, so that the disk stays busy.
     this.#write();
     this.#callWaiters();
@@ -407,7 +407,7 @@ export class WriteAheadLog {
    * start.
    */
   #onShortage(what: string, shortage: Error | undefined): void {
-    if (shortage !== undefined && this.#begun !== undefined) this.#fail(what, shortage);
+    if (shortage !== undefined && this.#onFirstWrite !== undefined) this.#fail(what, shortage);
     else this.#closeIfIdle();
   }
 
@@ -441,10 +441,10 @@ export class WriteAheadLog {
     if (this.#phase === 'failed') return this.#closeIfIdle();
     this.#phase = 'failed';
     const failure = new DiskFailure(`${what} of the log failed: ${cause.message}`, { cause });
-    const begun = this.#begun;
-    this.#begun = undefined;
-    if (begun === undefined) this.#options.fatal(failure);
-    else begun(failure);
+    const onFirstWrite = this.#onFirstWrite;
+    this.#onFirstWrite = undefined;
+    if (onFirstWrite === undefined) this.#options.fatal(failure);
+    else onFirstWrite(failure);
     this.#closeIfIdle();
   }
 

@@ -24,7 +24,7 @@ export const QUICK: LinkTiming = {
   backoffMsMax: 50,
   // Never, in effect: with two ends that dial, a busy machine may replace a connection, and its frames with it.
   yieldMs: 60_000,
-  farewellMs: 50,
+  removalGraceMs: 50,
 };
 const ADDRESSES = {
   host: '127.0.0.1',

@@ -35,7 +35,7 @@ export interface BootstrapOptions {
     port: number,
     done: (error: Error | undefined, hello: Hello | undefined) => void,
   ) => void;
-  readonly drawCluster: () => string;
+  readonly generateClusterId: () => string;
   readonly bootstrap: (cluster: string, configuration: Configuration) => void;
   readonly observe: Observer;
   readonly clock: FaultClock;
@@ -199,7 +199,7 @@ export class Bootstrap {
   }
 
   #bootstrap(answers: readonly Answer[]): void {
-    const { self, addresses, peers, bootstrap, drawCluster } = this.#options;
+    const { self, addresses, peers, bootstrap, generateClusterId } = this.#options;
     const members = new Map<ReplicaId, Member>();
     let version = VERSION;
     for (const { hello } of answers) {
@@ -214,7 +214,7 @@ export class Bootstrap {
       voter: true,
       addresses,
     });
-    const cluster = drawCluster();
+    const cluster = generateClusterId();
     const ids = inOrder.map(({ id }) => replicaText(id)).join(', ');
     this.#notify(
       'founds-cluster',
