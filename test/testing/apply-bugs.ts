@@ -3,7 +3,7 @@
  * to change. If `APPLY_BUGS_ONLY_IN` is set, only the replica whose directory has that name gets them.
  */
 import type { RecordImage } from '../../node/src/kv/heap/key-record.ts';
-import { Records } from '../../node/src/kv/heap/records.ts';
+import { Records } from '../../node/src/kv/database/records.ts';
 import { Store } from '../../node/src/kv/store.ts';
 
 const only = process.env['APPLY_BUGS_ONLY_IN'];

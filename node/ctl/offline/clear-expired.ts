@@ -7,7 +7,7 @@ import { openHash } from '../../src/kv/collections/hash.ts';
 import { hashDeadlines } from '../../src/kv/collections/named/hash-deadlines.ts';
 import { isPast } from '../../src/kv/heap/key-record.ts';
 import type { Store } from '../../src/kv/store.ts';
-import type { ViewContent } from '../../src/kv/keyspace/store-view.ts';
+import type { ViewContent } from '../../src/kv/database/store-view.ts';
 
 export interface ClearedKeys {
   readonly omitted: ReadonlySet<string>;

@@ -10,7 +10,7 @@
  */
 import { InvalidInput } from '../../src/errors.ts';
 import type { RecordImage } from '../../src/kv/heap/key-record.ts';
-import type { ViewContent } from '../../src/kv/keyspace/store-view.ts';
+import type { ViewContent } from '../../src/kv/database/store-view.ts';
 
 /**
  * The minimum gap, which matters if a clock is wrong. It is more changes than a cluster can make in half a

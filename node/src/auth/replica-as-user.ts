@@ -3,7 +3,7 @@
  * replica is behind: a write takes the login into the log, and a read is judged when it has been executed.
  */
 import { type Denial, denialError } from '../kv/acl/denial.ts';
-import { encodeAsUser } from '../kv/acl/as-user-command.ts';
+import { encodeAsUser } from '../kv/wrappers/as-user-command.ts';
 import { requestsIn } from '../kv/acl/logged-requests.ts';
 import { withoutDenials } from '../kv/acl/script-permissions.ts';
 import { type Login, usersOf } from '../kv/acl/users.ts';

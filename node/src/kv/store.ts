@@ -12,10 +12,10 @@
  * absent, and is deleted a little later, when many end at once (`expireDue`), or by the command that makes it anew.
  */
 import assert from 'node:assert/strict';
-import { decodeAsUser } from './acl/as-user-command.ts';
+import { decodeAsUser } from './wrappers/as-user-command.ts';
 import { refuseLogged } from './acl/logged-requests.ts';
 import { usersOf } from './acl/users.ts';
-import type { ChangeListener, ChangeSink } from './keyspace/change-listener.ts';
+import type { ChangeListener, ChangeSink } from './database/change-listener.ts';
 import { keysNamed, refuseArguments } from './declaration/command.ts';
 import type { Command, Context, Walk } from './declaration/command.ts';
 import { elementMemory, elementPlaces, placesValue } from './collections/collection-value.ts';
@@ -25,10 +25,10 @@ import { Pages } from './collections/pages/pages.ts';
 import { Sequence, type SequenceRoot } from './collections/pages/sequence.ts';
 import { commandByName, growsData, knownCommand } from './execution/registry.ts';
 import { Definitions } from './state/definitions.ts';
-import { DeletionHistory } from './keyspace/deletion-history.ts';
+import { DeletionHistory } from './database/deletion-history.ts';
 import { Digest } from './state/digest.ts';
 import type { DigestHistory } from './state/digest-history.ts';
-import { Effects } from './keyspace/effects.ts';
+import { Effects } from './database/effects.ts';
 import type { AtomicUnitLimits, CollectionStorage, KeysReader, Keyspace } from './keyspace/keyspace.ts';
 import { NO_BOUNDS } from './state/space-limits.ts';
 import type { GrowthBounds } from './state/space-limits.ts';
@@ -48,9 +48,9 @@ import {
   WRITE_COST_MAX,
 } from './limits.ts';
 import { LongWork, refuseCost, runAtOnce } from './execution/long-work.ts';
-import { MemoryReturn } from './heap/memory-return.ts';
+import { MemoryReturn } from './database/memory-return.ts';
 import { PausedRead, PausedWrite } from './execution/paused-command.ts';
-import { Records } from './heap/records.ts';
+import { Records } from './database/records.ts';
 import { REFUSED_TYPE, RefusedCommand } from './execution/refused-command.ts';
 import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from './error-replies.ts';
 import { ErrorReply, type Reply } from '../redis/reply.ts';
@@ -58,10 +58,10 @@ import { agreedScriptMemory, LARGE_HOST, type ScriptHost } from './scripts/memor
 import { SESSION_LIMITS, type SessionLimits } from './state/session-limits.ts';
 import { Sessions } from './state/sessions.ts';
 import { settingOf } from './state/settings.ts';
-import { StoreView } from './keyspace/store-view.ts';
-import type { StoreHeader } from './keyspace/store-view.ts';
+import { StoreView } from './database/store-view.ts';
+import type { StoreHeader } from './database/store-view.ts';
 import { SINCE, VERSION } from '../paxos/cluster-version.ts';
-import { type RecordChange, UndoJournal } from './keyspace/undo-journal.ts';
+import { type RecordChange, UndoJournal } from './database/undo-journal.ts';
 import type { ValueType } from './heap/value-type.ts';
 import { type WaitImage, type WaitPlan, Waits } from './state/waits.ts';
 

@@ -4,8 +4,8 @@
  */
 import { SUBSCRIPTION_KINDS, type SubscriptionKind } from '../codec/pubsub-message.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
-import type { Effect } from '../kv/keyspace/effects.ts';
-import { eventClassesOf } from '../kv/keyspace/event-classes.ts';
+import type { Effect } from '../kv/database/effects.ts';
+import { eventClassesOf } from '../kv/state/event-classes.ts';
 import { settingOf } from '../kv/state/settings.ts';
 import type { Store } from '../kv/store.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';

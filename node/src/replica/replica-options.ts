@@ -1,5 +1,5 @@
 /** What a replica is made of: its parts, already built, and the seams to the world. */
-import type { StoreListener } from '../kv/keyspace/change-listener.ts';
+import type { StoreListener } from '../kv/database/change-listener.ts';
 import type { Links } from '../link/links.ts';
 import type { Restored } from '../paxos/acceptor.ts';
 import type { Addresses } from '../paxos/configuration.ts';

@@ -12,7 +12,7 @@
  * shortest interval meanwhile, the snapshot no longer rests, and grows twice as fast as the log.
  */
 import { SnapshotWriter } from './format/snapshot.ts';
-import type { StoreView } from '../kv/keyspace/store-view.ts';
+import type { StoreView } from '../kv/database/store-view.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import { OLDER_RELEASE, SINCE } from '../paxos/cluster-version.ts';
 import type { Done } from '../storage/files.ts';

@@ -5,7 +5,7 @@ import { Corruption } from '../errors.ts';
 import { commandByName } from '../kv/execution/registry.ts';
 import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
 import { Store } from '../kv/store.ts';
-import type { ViewContent } from '../kv/keyspace/store-view.ts';
+import type { ViewContent } from '../kv/database/store-view.ts';
 import { Caller } from '../kv/testing/caller.ts';
 import { ErrorReply } from '../redis/reply.ts';
 import { contentDigestOf } from './format/content-digest.ts';

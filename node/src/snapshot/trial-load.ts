@@ -9,7 +9,7 @@ import { elementPlaces } from '../kv/collections/collection-value.ts';
 import type { SequenceRoot } from '../kv/collections/pages/sequence.ts';
 import type { RecordImage } from '../kv/heap/key-record.ts';
 import { Store } from '../kv/store.ts';
-import type { StoreView, ViewContent } from '../kv/keyspace/store-view.ts';
+import type { StoreView, ViewContent } from '../kv/database/store-view.ts';
 import { ChunkBuffer, type SnapshotChunk } from './format/chunk.ts';
 import { ContentDigest, contentOf } from './format/content-digest.ts';
 import { ElementsWriter, KIND_ELEMENTS } from './format/elements-section.ts';

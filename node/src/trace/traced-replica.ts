@@ -3,7 +3,7 @@
  * handed over and when it was answered, and finds out afterwards, from the slot that it was answered in, when that slot
  * got how far. So the driver knows nothing of traces, and requests that are not sampled cost one draw.
  */
-import { decodeAsUser } from '../kv/acl/as-user-command.ts';
+import { decodeAsUser } from '../kv/wrappers/as-user-command.ts';
 import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
 import { commandByCode } from '../kv/execution/registry.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';

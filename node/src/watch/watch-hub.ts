@@ -14,7 +14,7 @@
  * - Resumable: a watch can start at any revision that the history still has, here or on another replica.
  * - Bookmarkable: `sentThrough` reports the revision up to which everything has been delivered.
  */
-import type { ChangeListener, StoreListener } from '../kv/keyspace/change-listener.ts';
+import type { ChangeListener, StoreListener } from '../kv/database/change-listener.ts';
 import type { ValueType } from '../kv/heap/value-type.ts';
 import type { Store } from '../kv/store.ts';
 import { ChangeEvent, type ChangeKind } from './change-event.ts';

@@ -5,7 +5,7 @@ import { INTERNAL } from '../wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../wrappers/multi-exec.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { wrappedCommands } from '../wrappers/wrapped-commands.ts';
-import { decodeAsUser } from './as-user-command.ts';
+import { decodeAsUser } from '../wrappers/as-user-command.ts';
 import { hasSubcommands } from './catalog.ts';
 import { denialError } from './denial.ts';
 import type { Request } from './selector.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeAsUser } from '../acl/as-user-command.ts';
+import { encodeAsUser } from '../wrappers/as-user-command.ts';
 import { queued } from '../testing/commands.arbitrary.ts';
 import { encodeTxn } from '../wrappers/conditional-txn.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';

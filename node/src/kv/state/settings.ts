@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ReadonlyDefinitions } from './definitions.ts';
-import { NOTIFY_SETTING, parseEventClasses } from '../keyspace/event-classes.ts';
+import { NOTIFY_SETTING, parseEventClasses } from './event-classes.ts';
 import { parseInteger } from '../../redis/integer.ts';
 
 export interface Setting {

@@ -1,5 +1,5 @@
 /** Some commands of the log wrap others. Whatever needs to look inside of them goes through this table. */
-import { decodeAsUser } from '../acl/as-user-command.ts';
+import { decodeAsUser } from './as-user-command.ts';
 import { decodeTxn } from './conditional-txn.ts';
 import { INTERNAL } from './internal-codes.ts';
 import { decodeTransaction, type QueuedCommand } from './multi-exec.ts';

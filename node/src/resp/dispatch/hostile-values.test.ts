@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { runHttpServer } from '../../http/testing/running-server.ts';
-import { encodeAsUser } from '../../kv/acl/as-user-command.ts';
+import { encodeAsUser } from '../../kv/wrappers/as-user-command.ts';
 import { arityIsRight } from '../../kv/declaration/command.ts';
 import { commandByName, knownCommand } from '../../kv/execution/registry.ts';
 import { FUNCTION_SUBCOMMANDS } from '../../kv/commands/scripting/functions.ts';

@@ -8,7 +8,7 @@
  * Replicas of different releases compare this digest. The encoding of the items may change only with the cluster version.
  */
 import { createHash, type Hash } from 'node:crypto';
-import type { StoreHeader } from '../../kv/keyspace/store-view.ts';
+import type { StoreHeader } from '../../kv/database/store-view.ts';
 import { CHUNK_HEADER_BYTES, ChunkBuffer, type SnapshotChunk } from './chunk.ts';
 import { decodeHeader, encodeHeader, KIND_HEADER } from './header.ts';
 import { COUNT_BYTES } from './section.ts';

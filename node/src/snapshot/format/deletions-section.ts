@@ -1,12 +1,12 @@
 /**
- * When keys were deleted, bucket by bucket of `kv/keyspace/deletion-history.ts`: of a bucket in use
+ * When keys were deleted, bucket by bucket of `kv/database/deletion-history.ts`: of a bucket in use
  *
  *     hash 4 · newest revision 6 · revision of the newest other key 6
  *
  * The bucket is the low 16 bits of the hash.
  */
 import { Corruption } from '../../errors.ts';
-import type { DeletionsImage } from '../../kv/keyspace/deletion-history.ts';
+import type { DeletionsImage } from '../../kv/database/deletion-history.ts';
 import type { Store } from '../../kv/store.ts';
 import { readUint32, readUint48, writeUint32, writeUint48 } from '../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';

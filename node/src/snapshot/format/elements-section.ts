@@ -9,7 +9,7 @@
 import { Corruption } from '../../errors.ts';
 import { endIn } from '../../kv/collections/pages/entry-text.ts';
 import type { Store } from '../../kv/store.ts';
-import type { ViewContent } from '../../kv/keyspace/store-view.ts';
+import type { ViewContent } from '../../kv/database/store-view.ts';
 import { readUint32, writeUint32 } from '../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';

@@ -9,7 +9,7 @@
  * Nothing in it belongs to one replica: whoever has applied the same slots writes the same bytes.
  */
 import { Corruption, NewerData } from '../../errors.ts';
-import type { StoreHeader } from '../../kv/keyspace/store-view.ts';
+import type { StoreHeader } from '../../kv/database/store-view.ts';
 import type { Ballot, Slot } from '../../paxos/ballot.ts';
 import type { ActiveConfiguration } from '../../paxos/configuration.ts';
 import {

@@ -18,7 +18,7 @@ import {
 import { VALUE_TYPES } from '../../kv/heap/value-type.ts';
 import type { SequenceRoot } from '../../kv/collections/pages/sequence.ts';
 import type { Store } from '../../kv/store.ts';
-import type { ViewContent } from '../../kv/keyspace/store-view.ts';
+import type { ViewContent } from '../../kv/database/store-view.ts';
 import { readUint32, readUint48, writeUint32, writeUint48 } from '../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';

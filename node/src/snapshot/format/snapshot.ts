@@ -12,7 +12,7 @@
  */
 import { Corruption, NewerData } from '../../errors.ts';
 import type { Store } from '../../kv/store.ts';
-import type { ViewContent } from '../../kv/keyspace/store-view.ts';
+import type { ViewContent } from '../../kv/database/store-view.ts';
 import { readUint48, writeUint48 } from '../../codec/bytes.ts';
 import {
   CHUNK_HEADER_BYTES,

@@ -3,7 +3,7 @@
  * views get a copy before a page changes or goes.
  */
 import type { RecordHeap } from '../../heap/record-heap.ts';
-import type { UndoJournal } from '../../keyspace/undo-journal.ts';
+import type { UndoJournal } from '../../database/undo-journal.ts';
 import { PageHistory } from './page-history.ts';
 
 export class Pages {

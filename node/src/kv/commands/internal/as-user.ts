@@ -1,5 +1,5 @@
 /** A command of a user whose permissions must be checked. The store has judged its arguments; scripts are judged as they run. */
-import { decodeAsUser } from '../../acl/as-user-command.ts';
+import { decodeAsUser } from '../../wrappers/as-user-command.ts';
 import type { CommandOf } from '../../acl/logged-requests.ts';
 import { ScriptPermissions } from '../../acl/script-permissions.ts';
 import type { Command, Context } from '../../declaration/command.ts';

@@ -9,7 +9,7 @@ import { decodeTransaction, type QueuedCommand, type Transaction } from '../../w
 import { ErrorReply, isLimitError, OK, type Reply } from '../../../redis/reply.ts';
 import { textBytes } from '../../execution/reply-size.ts';
 import type { Store } from '../../store.ts';
-import { refuseTransaction, transactionWorkMax } from '../../wrappers/transaction-bounds.ts';
+import { refuseTransaction, transactionWorkMax } from './transaction-bounds.ts';
 import { storeCommand } from '../../declaration/declaration.ts';
 
 // Whether it grows depends on what is in it: see `growsData`.

@@ -7,7 +7,7 @@ import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Store } from '../../store.ts';
 import type { QueuedCommand } from '../../wrappers/multi-exec.ts';
-import { refuseTransaction } from '../../wrappers/transaction-bounds.ts';
+import { refuseTransaction } from './transaction-bounds.ts';
 import { decodeTxn } from '../../wrappers/conditional-txn.ts';
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { storeCommand } from '../../declaration/declaration.ts';

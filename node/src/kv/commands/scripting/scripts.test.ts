@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { encodeAsUser } from '../../acl/as-user-command.ts';
+import { encodeAsUser } from '../../wrappers/as-user-command.ts';
 import { withoutDenials } from '../../acl/script-permissions.ts';
 import { PROOF } from '../../acl/users.ts';
 import { queued } from '../../testing/commands.arbitrary.ts';

@@ -3,8 +3,8 @@
  *
  *     user, proof, code, then the command's own arguments
  */
-import type { QueuedCommand } from '../wrappers/multi-exec.ts';
-import type { Login } from './users.ts';
+import type { QueuedCommand } from './multi-exec.ts';
+import type { Login } from '../acl/users.ts';
 
 export function encodeAsUser({ user, proof }: Login, code: number, args: readonly string[]): string[] {
   return [user, proof, String(code), ...args];

@@ -5,13 +5,13 @@
 import { hashDeadlines } from '../collections/named/hash-deadlines.ts';
 import { PageHistory } from '../collections/pages/page-history.ts';
 import { childPages } from '../collections/pages/page-layout.ts';
-import { ExpiryHeap } from './expiry-heap.ts';
-import { IdOrder } from './id-order.ts';
-import { KeyIndex } from './key-index.ts';
-import type { KeyRecord, LocatedRecord, RecordHead, RecordImage } from './key-record.ts';
-import { RecordHeap } from './record-heap.ts';
-import { CreationPlaces, KeyPlaces } from './record-places.ts';
-import type { ValueType } from './value-type.ts';
+import { ExpiryHeap } from '../heap/expiry-heap.ts';
+import { IdOrder } from '../heap/id-order.ts';
+import { KeyIndex } from '../heap/key-index.ts';
+import type { KeyRecord, LocatedRecord, RecordHead, RecordImage } from '../heap/key-record.ts';
+import { RecordHeap } from '../heap/record-heap.ts';
+import { CreationPlaces, KeyPlaces } from '../heap/record-places.ts';
+import type { ValueType } from '../heap/value-type.ts';
 
 /** What was kept for readers that are closed is given back in such parts: some microseconds with each change. */
 const FORGOTTEN_PER_CHANGE = 4;

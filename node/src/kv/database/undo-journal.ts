@@ -9,7 +9,7 @@ import type { ChangeListener } from './change-listener.ts';
 import { DeferredChanges } from './deferred-changes.ts';
 import { type KeyRecord, withValue } from '../heap/key-record.ts';
 import type { RecordHeap } from '../heap/record-heap.ts';
-import type { Records } from '../heap/records.ts';
+import type { Records } from './records.ts';
 import { textOf, ValueCopies, type ValueCopy } from './value-copies.ts';
 
 export type RecordChange = 'value' | 'deadline' | 'removal';

@@ -1,5 +1,5 @@
 /** What a transaction may hold, whichever server it came through: it is applied in one piece, and others wait meanwhile. */
-import { loggedKeysMax } from '../declaration/command.ts';
+import { loggedKeysMax } from '../../declaration/command.ts';
 import {
   OLDER_TRANSACTION_WORK_MAX,
   OLDER_WORK_OF_KEY,
@@ -7,14 +7,14 @@ import {
   TRANSACTION_WORK_MIN,
   WORK_OF_ARGUMENT,
   WORK_OF_SCRIPTS,
-} from '../limits.ts';
-import { ErrorReply } from '../../redis/reply.ts';
-import { SCRIPT_STEPS_MAX, STEPS_PER_WORK, TRANSACTION_SCRIPTS_BYTES_MAX } from '../scripts/limits.ts';
-import { scriptText } from '../scripts/stored-scripts.ts';
-import type { Store } from '../store.ts';
-import type { QueuedCommand } from './multi-exec.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
-import { runsScript } from './internal-codes.ts';
+} from '../../limits.ts';
+import { ErrorReply } from '../../../redis/reply.ts';
+import { SCRIPT_STEPS_MAX, STEPS_PER_WORK, TRANSACTION_SCRIPTS_BYTES_MAX } from '../../scripts/limits.ts';
+import { scriptText } from '../../scripts/stored-scripts.ts';
+import type { Store } from '../../store.ts';
+import type { QueuedCommand } from '../../wrappers/multi-exec.ts';
+import { SINCE } from '../../../paxos/cluster-version.ts';
+import { runsScript } from '../../wrappers/internal-codes.ts';
 
 /** Undefined unless there are more commands, or keys or scripts in them, or keys that are compared, than are allowed: nothing is done then. */
 export function refuseTransaction(

@@ -14,7 +14,7 @@ import type { GrowthBounds } from '../state/space-limits.ts';
 import type { OrderReader } from '../heap/id-order.ts';
 import { imageOf } from '../heap/key-record.ts';
 import type { RecordImage } from '../heap/key-record.ts';
-import type { Records } from '../heap/records.ts';
+import type { Records } from './records.ts';
 import type { SessionImage } from '../state/sessions.ts';
 import type { WaitImage } from '../state/waits.ts';
 

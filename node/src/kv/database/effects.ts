@@ -5,7 +5,7 @@
 import type { Command } from '../declaration/command.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { ValueType } from '../heap/value-type.ts';
-import type { ChannelMessage } from './channel-message.ts';
+import type { ChannelMessage } from '../keyspace/channel-message.ts';
 
 export interface KeyChange {
   /** `fieldsExpired`: a hash has ended with its last fields. */

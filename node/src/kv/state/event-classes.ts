@@ -1,5 +1,5 @@
 /** The setting `notify-keyspace-events`: a letter for each class of events that the cluster publishes. */
-import type { ReadonlyDefinitions } from '../state/definitions.ts';
+import type { ReadonlyDefinitions } from './definitions.ts';
 
 export const NOTIFY_SETTING = 'notify-keyspace-events';
 
