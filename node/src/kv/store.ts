@@ -63,7 +63,8 @@ import type { StoreHeader } from './database/store-view.ts';
 import { SINCE, VERSION } from '../paxos/cluster-version.ts';
 import { type RecordChange, UndoJournal } from './database/undo-journal.ts';
 import type { ValueType } from './heap/value-type.ts';
-import { type WaitImage, type WaitPlan, Waits } from './state/waits.ts';
+import { type WaitImage, Waits } from './state/waits.ts';
+import type { WaitPlan } from './keyspace/wait-plan.ts';
 
 /** To delete a field of a large hash with its deadline takes as long as to delete so many keys. */
 const KEYS_PER_FIELD = 3;

@@ -4,7 +4,7 @@ import { ErrorReply, limitError } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { Store } from '../store.ts';
-import type { PlanWait } from '../state/waits.ts';
+import type { PlanWait } from '../keyspace/wait-plan.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { LongWork } from '../execution/long-work.ts';
 import { isWrapper } from '../wrappers/wrapped-commands.ts';

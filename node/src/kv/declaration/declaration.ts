@@ -21,7 +21,7 @@ import type { ErrorReply, Reply } from '../../redis/reply.ts';
 import type { LongWork } from '../execution/long-work.ts';
 import { RefusedCommand } from '../execution/refused-command.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
-import type { WaitPlan } from '../state/waits.ts';
+import type { WaitPlan } from '../keyspace/wait-plan.ts';
 import type { Store } from '../store.ts';
 import { type Category, categoriesOfCommand, type CommandFlag, type CommandGroup } from './categories.ts';
 import type { Command, Context, Subcommand, Walk, WatchPlan } from './command.ts';

@@ -9,41 +9,9 @@
  * there. So no element leaves its collection for a client that is gone, and none has to be put back.
  */
 import { Status } from '../../redis/reply.ts';
-import type { ErrorReply, Reply } from '../../redis/reply.ts';
+import type { Reply } from '../../redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
-
-/** What a command asks for that may wait. */
-export type WaitPlan = PopPlan | GroupWaitPlan;
-
-/** Of a command that removes what it gets. */
-export interface PopPlan {
-  readonly type: 'list' | 'zset';
-  /** The first one that has elements counts. */
-  readonly keys: readonly string[];
-  /** At which end of a collection it takes elements, in the type's words. */
-  readonly end: string;
-  /** How many it takes at most. */
-  readonly count: number;
-  /** 0 for no end. */
-  readonly timeoutMs: number;
-  /** The reply where it may not wait: in a transaction. */
-  readonly nothing: Reply;
-  /** How many elements a key of the type has. */
-  readonly length: (keyspace: Keyspace, key: string) => number;
-  /** Takes elements, and leaves so many at its end for those who have waited longer. The key has more of them. */
-  take(keyspace: Keyspace, key: string, left: number): Reply;
-}
-
-/** Of a consumer of a stream. Each group gets every entry, so it competes with the consumers of its own group alone. */
-export interface GroupWaitPlan extends Pick<PopPlan, 'keys' | 'count' | 'timeoutMs'> {
-  readonly type: 'stream';
-  /** The name of the group. */
-  readonly end: string;
-  /** How many entries the group has not got yet. Infinite when the group is gone: there is an error for each of its consumers. */
-  length(keyspace: Keyspace, key: string): number;
-  /** The reply if there is one now. `offered`: how many entries of a key are left to those who have waited longer. */
-  read(keyspace: Keyspace, nowMs: number, offered: (key: string) => number): Reply | undefined;
-}
+import type { WaitPlan } from '../keyspace/wait-plan.ts';
 
 export interface Wait {
   /** Whose client waits, and which one it is there. */
@@ -217,6 +185,3 @@ export class Waits {
     }
   }
 }
-
-/** Undefined where the arguments do not ask to wait. */
-export type PlanWait = (args: readonly string[]) => WaitPlan | ErrorReply | undefined;

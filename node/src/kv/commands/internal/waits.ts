@@ -1,14 +1,15 @@
 /** Commands of the log for clients that wait, which only replicas send, and what all commands have in common that may wait. */
 import type { Command, Context } from '../../declaration/command.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
-import { parseExtended } from '../string/extended-float.ts';
-import { ErrorReply, NULL_ARRAY } from '../../../redis/reply.ts';
+import { popFirstAvailable } from '../support/blocking-pop.ts';
+import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import { RefusedCommand } from '../../execution/refused-command.ts';
 import type { Store } from '../../store.ts';
-import { type PopPlan, type Wait, WAITING, type WaitPlan } from '../../state/waits.ts';
+import { type Wait, WAITING } from '../../state/waits.ts';
+import type { WaitPlan } from '../../keyspace/wait-plan.ts';
 import { commandOfWait } from '../../wrappers/wrapped-commands.ts';
-import { type Run, storeCommand } from '../../declaration/declaration.ts';
+import { storeCommand } from '../../declaration/declaration.ts';
 import { noNotifications } from '../../declaration/notifications.ts';
 
 export const WAIT_COMMANDS: readonly Command[] = [
@@ -53,59 +54,14 @@ export const WAIT_COMMANDS: readonly Command[] = [
   }),
 ];
 
-const NOT_A_TIMEOUT = new ErrorReply('ERR timeout is not a float or out of range');
-const TIMEOUT_OUT_OF_RANGE = new ErrorReply('ERR timeout is out of range');
-const TIMEOUT_NEGATIVE = new ErrorReply('ERR timeout is negative');
-
 /** Everybody who waits has waited longer than a client that comes now. */
 const NEWEST = Number.POSITIVE_INFINITY;
-/** Nobody has: in a transaction a command takes what is there. */
-const FIRST = 0;
-
-/**
- * Implements a blocking pop from the function that plans it. `run` takes what is there and never blocks, as in a
- * transaction. Outside of one, the replica uses `waiting` to register the client.
- */
-export function blockingPop<Args extends readonly string[]>(
-  waiting: (args: Args) => PopPlan | ErrorReply,
-): {
-  readonly waiting: (args: Args) => PopPlan | ErrorReply;
-  readonly run: Run<Args, Store>;
-} {
-  const run: Run<Args, Store> = (store, args) => {
-    const plan = waiting(args);
-    if (plan instanceof ErrorReply) return plan;
-    return pop(store, plan, FIRST, 'refuses other types') ?? plan.nothing;
-  };
-  return { waiting, run };
-}
-
-/** Seconds, with decimals, as milliseconds; 0 is for ever. */
-function parseTimeout(text: string | undefined): number | ErrorReply {
-  const seconds = parseExtended(text ?? '');
-  if (seconds === undefined) return NOT_A_TIMEOUT;
-  if (seconds === 'infinite') return text?.startsWith('-') === true ? TIMEOUT_NEGATIVE : TIMEOUT_OUT_OF_RANGE;
-  const timeoutMs = Math.ceil(Number(seconds.mantissa) * 2 ** seconds.exponent * 1000);
-  if (timeoutMs < 0) return TIMEOUT_NEGATIVE;
-  return timeoutMs > Number.MAX_SAFE_INTEGER ? TIMEOUT_OUT_OF_RANGE : timeoutMs;
-}
 
 /** The reply if there is one now. What has been offered to those before is left to them. */
 function attempt(store: Store, plan: WaitPlan, ticket: number, { nowMs }: Context): Reply | undefined {
-  if (plan.type === 'stream')
-    return plan.read(store, nowMs, (key) => store.waits.offeredBefore(ticket, key, plan.end));
-  return pop(store, plan, ticket, ticket === NEWEST ? 'refuses other types' : undefined);
-}
-
-function pop(store: Store, plan: PopPlan, ticket: number, mode?: 'refuses other types'): Reply | undefined {
-  store.chargeWork(plan.keys.length / 4);
-  for (const key of plan.keys) {
-    const record = mode === undefined ? store.find(key) : store.findOf(plan.type, key);
-    if (record?.type !== plan.type) continue;
-    if (plan.length(store, key) <= store.waits.offeredBefore(ticket, key)) continue;
-    return plan.take(store, key, store.waits.offeredBefore(ticket, key, plan.end));
-  }
-  return undefined;
+  const reserved = (key: string, end?: string): number => store.waits.offeredBefore(ticket, key, end);
+  if (plan.type === 'stream') return plan.read(store, nowMs, (key) => reserved(key, plan.end));
+  return popFirstAvailable(store, plan, ticket === NEWEST ? 'refuse' : 'skip', reserved);
 }
 
 /** process, number, ticket (0 for a new one), code, arguments of the command → its reply, or `WAITING`. */
@@ -178,26 +134,4 @@ function endAllOf(store: Store, [process]: readonly string[]): Reply {
   for (const wait of waits) store.waits.end(wait);
   store.chargeWork(store.waits.size / 32 + waits.length / 2);
   return waits.length;
-}
-
-/** The plan of a command that takes elements of one of its keys. `timeoutText` is the client's. */
-export function popPlan(
-  source: Pick<PopPlan, 'type' | 'length'>,
-  request: Pick<PopPlan, 'keys' | 'end' | 'count'>,
-  timeoutText: string | undefined,
-  takeElements: PopPlan['take'],
-  nothing: Reply = NULL_ARRAY,
-): PopPlan | ErrorReply {
-  const timeoutMs = parseTimeout(timeoutText);
-  if (timeoutMs instanceof ErrorReply) return timeoutMs;
-  return {
-    type: source.type,
-    length: source.length,
-    keys: request.keys,
-    end: request.end,
-    count: request.count,
-    timeoutMs,
-    nothing,
-    take: takeElements,
-  };
 }

@@ -5,15 +5,15 @@ import { SYNTAX_ERROR } from '../../error-replies.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import type { PopPlan } from '../../state/waits.ts';
+import type { PopPlan } from '../../keyspace/wait-plan.ts';
 import { type End, endOf, moveBetween, parseMultiPop, take, moveNotifications, popEvent } from './lists.ts';
-import { popPlan, blockingPop } from '../internal/waits.ts';
-import { storeCommand } from '../../declaration/declaration.ts';
+import { popPlan, blockingPop } from '../support/blocking-pop.ts';
+import { command } from '../../declaration/declaration.ts';
 import { countedKeys, keyAt, keysFrom } from '../../declaration/key-specs.ts';
 import { wordAfterCountedKeys } from '../../declaration/command-keys.ts';
 
 export const BLOCKING_LIST_COMMANDS: readonly Command[] = [
-  storeCommand({
+  command({
     syntax: 'BLPOP key ... timeout',
     summary: 'Take from a head, or wait',
     group: 'list',
@@ -24,7 +24,7 @@ export const BLOCKING_LIST_COMMANDS: readonly Command[] = [
     event: 'lpop',
     ...blockingPop((args) => popOf(args, 'LEFT')),
   }),
-  storeCommand({
+  command({
     syntax: 'BRPOP key ... timeout',
     summary: 'Take from a tail, or wait',
     group: 'list',
@@ -35,7 +35,7 @@ export const BLOCKING_LIST_COMMANDS: readonly Command[] = [
     event: 'rpop',
     ...blockingPop((args) => popOf(args, 'RIGHT')),
   }),
-  storeCommand({
+  command({
     syntax: 'BLMOVE source destination (LEFT|RIGHT) (LEFT|RIGHT) timeout',
     summary: 'LMOVE, or wait',
     group: 'list',
@@ -46,7 +46,7 @@ export const BLOCKING_LIST_COMMANDS: readonly Command[] = [
     notifications: ([source, destination, from, to]) => moveNotifications(source, destination, from, to),
     ...blockingPop((args) => moveOf(args, endOf(args[2]), endOf(args[3]))),
   }),
-  storeCommand({
+  command({
     syntax: 'BRPOPLPUSH source destination timeout',
     summary: 'RPOPLPUSH, or wait',
     group: 'list',
@@ -57,7 +57,7 @@ export const BLOCKING_LIST_COMMANDS: readonly Command[] = [
     notifications: ([source, destination]) => moveNotifications(source, destination, 'RIGHT', 'LEFT'),
     ...blockingPop((args) => moveOf(args, 'RIGHT', 'LEFT')),
   }),
-  storeCommand({
+  command({
     syntax: 'BLMPOP timeout numkeys key ... (LEFT|RIGHT) [COUNT count]',
     summary: 'LMPOP, or wait',
     group: 'list',

@@ -4,15 +4,15 @@ import { SortedSet } from '../../collections/sorted-set.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import type { PopPlan } from '../../state/waits.ts';
+import type { PopPlan } from '../../keyspace/wait-plan.ts';
 import { type End, parseMultiPop, take } from './sorted-sets.ts';
-import { popPlan, blockingPop } from '../internal/waits.ts';
-import { storeCommand } from '../../declaration/declaration.ts';
+import { popPlan, blockingPop } from '../support/blocking-pop.ts';
+import { command } from '../../declaration/declaration.ts';
 import { countedKeys, keysFrom } from '../../declaration/key-specs.ts';
 import { wordAfterCountedKeys } from '../../declaration/command-keys.ts';
 
 export const BLOCKING_SORTED_SET_COMMANDS: readonly Command[] = [
-  storeCommand({
+  command({
     syntax: 'BZPOPMIN key ... timeout',
     summary: 'Take the lowest, or wait',
     group: 'sorted-set',
@@ -23,7 +23,7 @@ export const BLOCKING_SORTED_SET_COMMANDS: readonly Command[] = [
     event: 'zpopmin',
     ...blockingPop((args) => popOf(args, 'MIN')),
   }),
-  storeCommand({
+  command({
     syntax: 'BZPOPMAX key ... timeout',
     summary: 'Take the highest, or wait',
     group: 'sorted-set',
@@ -34,7 +34,7 @@ export const BLOCKING_SORTED_SET_COMMANDS: readonly Command[] = [
     event: 'zpopmax',
     ...blockingPop((args) => popOf(args, 'MAX')),
   }),
-  storeCommand({
+  command({
     syntax: 'BZMPOP timeout numkeys key ... (MIN|MAX) [COUNT count]',
     summary: 'ZMPOP, or wait',
     group: 'sorted-set',

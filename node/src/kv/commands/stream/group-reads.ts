@@ -8,7 +8,7 @@ import { RefusedCommand } from '../../execution/refused-command.ts';
 import { ErrorReply, KeyedReply, limitError, NULL_ARRAY } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import type { GroupWaitPlan } from '../../state/waits.ts';
+import type { GroupWaitPlan } from '../../keyspace/wait-plan.ts';
 import {
   consumerNamed,
   DeliveryBudget,
