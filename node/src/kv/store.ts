@@ -47,11 +47,11 @@ import {
   VIEWS_OPEN_MAX,
   WRITE_COST_MAX,
 } from './limits.ts';
-import { LongWork, refuseCost, runAtOnce } from './execution/long-work.ts';
+import { LongWork, refuseCost, runAtOnce } from './work/long-work.ts';
 import { MemoryReturn } from './database/memory-return.ts';
 import { PausedRead, PausedWrite } from './execution/paused-command.ts';
 import { Records } from './database/records.ts';
-import { REFUSED_TYPE, RefusedCommand } from './execution/refused-command.ts';
+import { REFUSED_TYPE, RefusedCommand } from './refused-command.ts';
 import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from './error-replies.ts';
 import { ErrorReply, type Reply } from '../redis/reply.ts';
 import { agreedScriptMemory, LARGE_HOST, type ScriptHost } from './scripts/memory-budget.ts';

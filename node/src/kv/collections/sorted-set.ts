@@ -2,7 +2,7 @@
  * A sorted set while a command works with it, whichever form it has. A small one is packed into the value of its record, a large one goes into two
  * sequences, and stays there.
  */
-import { inBatches, type Steps } from '../execution/long-work.ts';
+import { inBatches, type Steps } from '../work/long-work.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { CollectionRecord, type Opening } from './collection-record.ts';
 import { packedElements, packedValue, placesValue } from './collection-value.ts';

@@ -9,7 +9,7 @@ import { parseDouble } from '../../redis/double.ts';
 import { type Integer, parseInteger } from '../../redis/integer.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { NOT_A_FLOAT, NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
-import { RefusedCommand } from '../execution/refused-command.ts';
+import { RefusedCommand } from '../refused-command.ts';
 import type { Arguments } from './syntax.ts';
 
 /** Maps each keyword, in upper case, to the function that reads what follows it. */

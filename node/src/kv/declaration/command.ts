@@ -6,7 +6,7 @@ import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { Store } from '../store.ts';
 import type { PlanWait } from '../keyspace/wait-plan.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
-import type { LongWork } from '../execution/long-work.ts';
+import type { LongWork } from '../work/long-work.ts';
 import { isWrapper } from '../wrappers/wrapped-commands.ts';
 import { type Category, type CommandGroup } from './categories.ts';
 import { type KeyRange, type KeySpec } from './key-specs.ts';

@@ -18,8 +18,8 @@
  */
 import assert from 'node:assert/strict';
 import type { ErrorReply, Reply } from '../../redis/reply.ts';
-import type { LongWork } from '../execution/long-work.ts';
-import { RefusedCommand } from '../execution/refused-command.ts';
+import type { LongWork } from '../work/long-work.ts';
+import { RefusedCommand } from '../refused-command.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
 import type { Store } from '../store.ts';

@@ -1,8 +1,8 @@
 /** A command between two of its steps (`long-work.ts`), with the moment at which it began. */
 import type { PageHistory } from '../collections/pages/page-history.ts';
 import { COST_AT_ONCE_MAX } from '../limits.ts';
-import { type LongWork, type ReplyPart, runAtOnce, type Steps, tooCostly } from './long-work.ts';
-import { RefusedCommand } from './refused-command.ts';
+import { type LongWork, type ReplyPart, runAtOnce, type Steps, tooCostly } from '../work/long-work.ts';
+import { RefusedCommand } from '../refused-command.ts';
 import { ErrorReply, type Reply } from '../../redis/reply.ts';
 
 const TOO_MANY_CHANGES = new ErrorReply(

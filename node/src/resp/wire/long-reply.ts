@@ -3,10 +3,10 @@
  * Nothing is sent before the last step, because the element count comes first and an error may replace the
  * whole reply.
  */
-import { elementsOf, type ReplyPart } from '../../kv/execution/long-work.ts';
+import { elementsOf, type ReplyPart } from '../../kv/work/long-work.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
 import { ErrorReply, type Reply } from '../../redis/reply.ts';
-import { REPLY_TOO_LARGE } from '../../kv/execution/reply-size.ts';
+import { REPLY_TOO_LARGE } from '../../kv/work/reply-size.ts';
 import type { Protocol } from './client-reply.ts';
 import { encodeElement } from './encoder.ts';
 import { LONG_REPLIES_MADE_MAX, REPLIES_AHEAD_BYTES_MAX, REPLY_BYTES_MAX } from '../limits.ts';

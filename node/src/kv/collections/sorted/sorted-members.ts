@@ -7,7 +7,7 @@ import { NamedEntries } from '../named/named-entries.ts';
 import { SCORE_BYTES, scoreBytes, scoreIn, shortScoreBytes } from './score-bytes.ts';
 import type { SequenceCursor } from '../pages/sequence-cursor.ts';
 import { prefixOf, wordIn } from '../pages/page-layout.ts';
-import { COST, inBatches, type Steps } from '../../execution/long-work.ts';
+import { COST, inBatches, type Steps } from '../../work/long-work.ts';
 
 export interface ScoredMember {
   readonly member: string;

@@ -9,7 +9,7 @@ import { invalidExpireTime, NOT_AN_INTEGER, SYNTAX_ERROR } from '../../error-rep
 import { parseInteger } from '../../../redis/integer.ts';
 import { isPast } from '../../heap/key-record.ts';
 import { DUMP_ROWS_MAX, STRING_BYTES_MAX } from '../../limits.ts';
-import { COST, inBatches, LongWork, type Steps } from '../../execution/long-work.ts';
+import { COST, inBatches, LongWork, type Steps } from '../../work/long-work.ts';
 import { ErrorReply, limitError, OK, type Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { VALUE_TYPES, type ValueType } from '../../heap/value-type.ts';

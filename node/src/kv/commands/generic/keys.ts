@@ -10,7 +10,7 @@ import { SINCE } from '../../../paxos/cluster-version.ts';
 import { type ElementPlaces, elementPlaces, placesValue } from '../../collections/collection-value.ts';
 import type { SequenceRoot } from '../../collections/pages/sequence.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
-import { COST, LongWork, type Steps } from '../../execution/long-work.ts';
+import { COST, LongWork, type Steps } from '../../work/long-work.ts';
 import { nextRandom } from '../support/random-choice.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';

@@ -19,9 +19,9 @@ import {
   refuseCost,
   runAtOnce,
   type Steps,
-} from '../../execution/long-work.ts';
-import { sortInSteps } from '../../execution/sort-in-steps.ts';
-import { RefusedCommand } from '../../execution/refused-command.ts';
+} from '../../work/long-work.ts';
+import { sortInSteps } from '../../work/sort-in-steps.ts';
+import { RefusedCommand } from '../../refused-command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAfter, keyAt } from '../../declaration/key-specs.ts';
 import { optionValuePositions } from '../../declaration/command-keys.ts';

@@ -10,7 +10,7 @@ import { Double, ErrorReply, NULL_ARRAY } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { addAll } from '../sorted-set/sorted-sets.ts';
-import type { LongWork } from '../../execution/long-work.ts';
+import type { LongWork } from '../../work/long-work.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 

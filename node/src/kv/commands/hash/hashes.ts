@@ -1,14 +1,7 @@
 /** Hashes: fields with values below one key. */
 import { wrongArity } from '../../declaration/command.ts';
 import type { Command, Context } from '../../declaration/command.ts';
-import {
-  answerRange,
-  changeEach,
-  COST,
-  LongWork,
-  type ReplyPart,
-  type Steps,
-} from '../../execution/long-work.ts';
+import { answerRange, changeEach, COST, LongWork, type ReplyPart, type Steps } from '../../work/long-work.ts';
 import type { NamedEntry } from '../../collections/named/named-entries.ts';
 import { openHash } from '../../collections/hash.ts';
 import type { NamedElements } from '../../collections/named/named-elements.ts';
@@ -21,7 +14,7 @@ import { addIntegers, parseInteger } from '../../../redis/integer.ts';
 import { STRING_BYTES_MAX } from '../../limits.ts';
 import { ErrorReply, MapReply, OK, PairsReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import { readTexts } from '../../execution/reply-size.ts';
+import { readTexts } from '../../work/reply-size.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';

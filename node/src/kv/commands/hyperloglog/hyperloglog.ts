@@ -5,7 +5,7 @@ import { quotable } from '../../error-replies.ts';
 import { countOf, HyperLogLog, isHyperLogLog, REGISTERS, type Run } from './registers.ts';
 import { clampedInteger, type Integer } from '../../../redis/integer.ts';
 import { MERGED_COUNTERS_MAX } from '../../limits.ts';
-import { RefusedCommand } from '../../execution/refused-command.ts';
+import { RefusedCommand } from '../../refused-command.ts';
 import { ErrorReply, limitError, OK, Status } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';

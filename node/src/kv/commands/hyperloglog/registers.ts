@@ -7,7 +7,7 @@
  *     sparse    00nnnnnn: n + 1 registers are 0 · 01nnnnnn nnnnnnnn: the same for longer runs · 1vvvvvnn: n + 1 registers are v + 1
  */
 import { ErrorReply } from '../../../redis/reply.ts';
-import { RefusedCommand } from '../../execution/refused-command.ts';
+import { RefusedCommand } from '../../refused-command.ts';
 import { type Observation, observe, REGISTER_BITS } from './murmur-hash.ts';
 
 export const REGISTERS = 2 ** REGISTER_BITS;

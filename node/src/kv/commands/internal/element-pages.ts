@@ -11,7 +11,7 @@ import { doubleText } from '../../../redis/double.ts';
 import { type Integer, integerOf } from '../../../redis/integer.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { COPIED_BYTES } from '../../limits.ts';
-import { RefusedCommand } from '../../execution/refused-command.ts';
+import { RefusedCommand } from '../../refused-command.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Store } from '../../store.ts';
 import type { ValueType } from '../../heap/value-type.ts';

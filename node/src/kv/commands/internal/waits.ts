@@ -4,7 +4,7 @@ import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { popFirstAvailable } from '../support/blocking-pop.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import { RefusedCommand } from '../../execution/refused-command.ts';
+import { RefusedCommand } from '../../refused-command.ts';
 import type { Store } from '../../store.ts';
 import { type Wait, WAITING } from '../../state/waits.ts';
 import type { WaitPlan } from '../../keyspace/wait-plan.ts';

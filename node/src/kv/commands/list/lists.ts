@@ -7,16 +7,9 @@ import { parseInteger } from '../../../redis/integer.ts';
 import { LIST_ELEMENTS_MAX, STEP_COST, STRING_BYTES_MAX } from '../../limits.ts';
 import { ErrorReply, limitError, NULL_ARRAY, OK } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import { poppedBytesMax } from '../../execution/reply-size.ts';
+import { poppedBytesMax } from '../../work/reply-size.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import {
-  answerRange,
-  changeEach,
-  COST,
-  LongWork,
-  REPLY_TOO_LONG,
-  type Steps,
-} from '../../execution/long-work.ts';
+import { answerRange, changeEach, COST, LongWork, REPLY_TOO_LONG, type Steps } from '../../work/long-work.ts';
 import { command } from '../../declaration/declaration.ts';
 import { countedKeys, keyAt } from '../../declaration/key-specs.ts';
 import { wordAfterCountedKeys } from '../../declaration/command-keys.ts';

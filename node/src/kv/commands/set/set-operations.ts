@@ -7,7 +7,7 @@ import { parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply, SetReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { COST, inBatches, LongWork, readInParts, type Steps } from '../../execution/long-work.ts';
+import { COST, inBatches, LongWork, readInParts, type Steps } from '../../work/long-work.ts';
 
 /** The members of `sources` that are kept, in Redis's order where that is one. To decide on one takes so many lookups at most. */
 interface Selection {

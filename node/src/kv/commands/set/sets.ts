@@ -7,7 +7,7 @@ import { parseInteger } from '../../../redis/integer.ts';
 import { STRING_BYTES_MAX } from '../../limits.ts';
 import { ErrorReply, SetReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import { poppedBytesMax, readTexts } from '../../execution/reply-size.ts';
+import { poppedBytesMax, readTexts } from '../../work/reply-size.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { answerChoice, chosenPositions, parseChoice } from '../support/random-choice.ts';
 import { NOTHING_FOUND, parseScan, refuseCursor, refuseSteps, workOf } from '../support/scan-options.ts';
@@ -21,7 +21,7 @@ import {
   union,
 } from './set-operations.ts';
 import { refuseChanges } from '../support/element-limits.ts';
-import { answerRange, changeEach, COST, type LongWork } from '../../execution/long-work.ts';
+import { answerRange, changeEach, COST, type LongWork } from '../../work/long-work.ts';
 import { command } from '../../declaration/declaration.ts';
 import { countedKeys, keyAt, keysFrom } from '../../declaration/key-specs.ts';
 

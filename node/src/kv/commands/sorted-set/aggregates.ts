@@ -8,7 +8,7 @@ import { parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { COST, inBatches, LongWork, readInParts, type Steps } from '../../execution/long-work.ts';
+import { COST, inBatches, LongWork, readInParts, type Steps } from '../../work/long-work.ts';
 import { openScored, type ScoredSource } from './scored-source.ts';
 import { rangeReply } from './ranges.ts';
 import { countMembers } from '../set/set-operations.ts';

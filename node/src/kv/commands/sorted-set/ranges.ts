@@ -4,7 +4,7 @@ import { SortedSet, storeSorted } from '../../collections/sorted-set.ts';
 import { parseAnyDouble } from '../../../redis/double.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../error-replies.ts';
 import { parseInteger } from '../../../redis/integer.ts';
-import { answerRange, COST, LongWork, type ReplyPart, type Steps } from '../../execution/long-work.ts';
+import { answerRange, COST, LongWork, type ReplyPart, type Steps } from '../../work/long-work.ts';
 import { ErrorReply, PairsReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';

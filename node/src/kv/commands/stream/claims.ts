@@ -5,7 +5,7 @@ import { FIRST_ID, idText, parseId, type StreamId } from '../../collections/stre
 import { quotable, SYNTAX_ERROR } from '../../error-replies.ts';
 import { type Integer, parseInteger } from '../../../redis/integer.ts';
 import { REPLY_BYTES_MAX, STREAM_ENTRIES_DELIVERED_MAX } from '../../limits.ts';
-import { RefusedCommand } from '../../execution/refused-command.ts';
+import { RefusedCommand } from '../../refused-command.ts';
 import { ErrorReply, limitError } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';

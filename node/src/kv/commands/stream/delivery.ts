@@ -4,7 +4,7 @@ import type { Consumer, PendingEntry, StreamGroup } from '../../collections/stre
 import { quotable } from '../../error-replies.ts';
 import { addIntegers, type Integer } from '../../../redis/integer.ts';
 import { COPIED_BYTES, REPLY_BYTES_MAX, STREAM_ENTRIES_DELIVERED_MAX } from '../../limits.ts';
-import { RefusedCommand } from '../../execution/refused-command.ts';
+import { RefusedCommand } from '../../refused-command.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 

@@ -4,7 +4,7 @@ import { Stream, type StreamEntry } from '../../collections/stream/stream.ts';
 import type { Consumer } from '../../collections/stream/stream-group.ts';
 import { idAfter, idText, parseId, type StreamId } from '../../collections/stream/stream-id.ts';
 import { COPIED_BYTES, STREAM_ENTRIES_DELIVERED_MAX, STRING_BYTES_MAX } from '../../limits.ts';
-import { RefusedCommand } from '../../execution/refused-command.ts';
+import { RefusedCommand } from '../../refused-command.ts';
 import { ErrorReply, KeyedReply, limitError, NULL_ARRAY } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';

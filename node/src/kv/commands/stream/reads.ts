@@ -12,14 +12,14 @@ import {
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../error-replies.ts';
 import { parseInteger } from '../../../redis/integer.ts';
 import { REPLY_BYTES_MAX, STREAM_ENTRIES_READ_MAX } from '../../limits.ts';
-import { RefusedCommand } from '../../execution/refused-command.ts';
+import { RefusedCommand } from '../../refused-command.ts';
 import { ErrorReply, KeyedReply, limitError, NULL_ARRAY } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import { refuseOverBudget } from '../../execution/reply-size.ts';
+import { refuseOverBudget } from '../../work/reply-size.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { WatchPlan } from '../../declaration/command.ts';
 import { NOT_AN_ID } from './trim.ts';
-import { answerRange, COST, type LongWork } from '../../execution/long-work.ts';
+import { answerRange, COST, type LongWork } from '../../work/long-work.ts';
 
 /** An entry is an id to be printed, and several texts. */
 const ENTRY_COST = 8 * COST.read;

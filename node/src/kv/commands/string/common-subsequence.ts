@@ -3,7 +3,7 @@ import { type Command } from '../../declaration/command.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../error-replies.ts';
 import { parseInteger } from '../../../redis/integer.ts';
 import { COMPARED_PAIRS_MAX, STEP_COST } from '../../limits.ts';
-import { LongWork, type Steps } from '../../execution/long-work.ts';
+import { LongWork, type Steps } from '../../work/long-work.ts';
 import { ErrorReply, MapReply, type Reply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { command } from '../../declaration/declaration.ts';

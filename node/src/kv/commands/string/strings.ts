@@ -5,7 +5,7 @@ import { COPIED_BYTES, KEYS_UNSORTED_MAX, STRING_BYTES_MAX } from '../../limits.
 import { STRING_TOO_LONG, SYNTAX_ERROR } from '../../error-replies.ts';
 import { ErrorReply, OK } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import { readTexts } from '../../execution/reply-size.ts';
+import { readTexts } from '../../work/reply-size.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { DEADLINE_KINDS, positiveDeadlineMs } from '../support/deadline.ts';
 import type { DeadlineKind } from '../support/deadline.ts';

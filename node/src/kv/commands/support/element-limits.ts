@@ -1,5 +1,5 @@
 /** Commands that are done at once are refused before they begin, when they would hold up others for too long. */
-import { COST, refuseCost } from '../../execution/long-work.ts';
+import { COST, refuseCost } from '../../work/long-work.ts';
 import type { ErrorReply } from '../../../redis/reply.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 

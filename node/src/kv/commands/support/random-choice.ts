@@ -13,7 +13,7 @@ import {
   REPLY_TOO_LONG,
   type ReplyPart,
   type Steps,
-} from '../../execution/long-work.ts';
+} from '../../work/long-work.ts';
 
 /** Redis's `LONG_MAX`. */
 const COUNT_MAX = 2n ** 63n - 1n;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { commandByName } from './registry.ts';
+import { commandByName } from '../execution/registry.ts';
 import { runAtOnce } from './long-work.ts';
-import { PausedRead, PausedWrite } from './paused-command.ts';
+import { PausedRead, PausedWrite } from '../execution/paused-command.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import type { Store } from '../store.ts';
 import { Caller } from '../testing/caller.ts';

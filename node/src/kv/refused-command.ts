@@ -2,8 +2,8 @@
  * Ends a command with an error in the middle of what it does. Only to be thrown before the command has changed anything: nothing is taken
  * back.
  */
-import { WRONG_TYPE } from '../error-replies.ts';
-import type { ErrorReply } from '../../redis/reply.ts';
+import { WRONG_TYPE } from './error-replies.ts';
+import type { ErrorReply } from '../redis/reply.ts';
 
 export class RefusedCommand extends Error {
   readonly reply: ErrorReply;
