@@ -32,7 +32,7 @@ function askAllTheTime(story: SmallStory, machines: readonly Machine[], duration
           answers.push({ tookMs: story.time.now - sinceMs, outcome });
         };
         asked += 1;
-        machine.replica?.[command.access](command.code, ['n'], { settle }, 1);
+        machine.replica?.clients[command.access](command.code, ['n'], { settle }, 1);
       }
     }
     story.pass(50);

@@ -1,6 +1,6 @@
 /** The end of a process that was asked to end, step by step as `Shutdown` takes them, in virtual time. */
 import { TICK_MS } from '../src/replica/limits.ts';
-import type { Replica } from '../src/replica/replica.ts';
+import type { AssembledReplica } from '../src/replica/assemble.ts';
 import type { Process } from './process.ts';
 import type { Random } from './random.ts';
 
@@ -18,17 +18,17 @@ export function drawPatience(random: Random): RequestTimeouts {
 /** `ended` comes when the process may end. False when the replica is leaving already. */
 export function stopCleanly(
   process: Process,
-  replica: Replica,
+  replica: AssembledReplica,
   { drainMs, finishMs }: RequestTimeouts,
   ended: () => void,
 ): boolean {
   if (replica.drain.reasons.length > 0) return false;
   const close = (): void => {
-    replica.close();
+    replica.loop.close();
     ended();
   };
   const finish = (leftMs: number): void => {
-    const { writes, reads } = replica.pending;
+    const { writes, reads } = replica.clients.pending;
     if (leftMs <= 0 || writes + reads === 0) return close();
     process.after(TICK_MS, () => finish(leftMs - TICK_MS));
   };

@@ -110,7 +110,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   /** True once every initial member has the cluster on disk: from here on faults may come. */
   get isFormed(): boolean {
     return this.machines.slice(0, this.#founders).every((machine) => {
-      const status = machine.replica?.status();
+      const status = machine.replica?.clients.status();
       return status?.cluster !== undefined && status.role !== 'stranger';
     });
   }
@@ -168,7 +168,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     const members = founders.map((machine) => ({ ...this.#asMember(machine), voter: true }));
     const { version, alpha } = this.options;
     const configuration = { version, alpha, members, removed: [] };
-    founders[0]?.replica?.bootstrap(this.#clusterId, configuration);
+    founders[0]?.replica?.admin.createCluster(this.#clusterId, configuration);
   }
 
   #asMember(machine: Machine): Member {
@@ -203,7 +203,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   started(machine: Machine): void {
     const { id, replica } = machine;
     assert(id !== undefined && replica !== undefined);
-    const status = replica.status();
+    const status = replica.clients.status();
     this.#trace.event(`replica ${machine.place} runs, applied ${status.applied}`);
     this.#appliedBy.set(machine.place, status.applied);
     // Whoever had applied these may have ended before it could be seen: the log of this one proves that they are chosen.
@@ -360,7 +360,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     const { replica } = machine;
     if (replica === undefined) throw new Violation('a replica had a state before it ran');
     this.#appliedBy.set(machine.place, through);
-    const { digest } = replica.status();
+    const { digest } = replica.clients.status();
     this.chosen.noteDigest(machine.place, through, digest.value);
     this.#trace.number(through);
     this.#trace.text(digest.value);

@@ -195,7 +195,7 @@ export class CopiedDirectories {
     return {
       settle: (token, outcome) => {
         operation.outcome = outcome;
-        operation.slotAtReturn = replica?.status().applied ?? 0;
+        operation.slotAtReturn = replica?.clients.status().applied ?? 0;
         if (outcome instanceof Failure && outcome.kind === 'notDone')
           requestCounts.set(process, Math.min(requestCounts.get(process) ?? 0, request - 1));
         sink.settle(token, outcome);

@@ -30,5 +30,5 @@ function hasFieldDeadline(machine: Machine, key: string): boolean {
 
 function ask({ replica }: Machine, name: string, ...args: string[]): Outcome | undefined {
   const command = commandByName(name);
-  return command === undefined ? undefined : replica?.readStale(command.code, args);
+  return command === undefined ? undefined : replica?.clients.readStale(command.code, args);
 }

@@ -7,7 +7,7 @@ import { commandByName } from '../src/kv/execution/registry.ts';
 import { INTERNAL } from '../src/kv/wrappers/internal-codes.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
 import type { Subscriber } from '../src/pubsub/subscriptions.ts';
-import type { Replica } from '../src/replica/replica.ts';
+import type { AssembledReplica } from '../src/replica/assemble.ts';
 import { Failure, type Outcome } from '../src/replica/replica-api.ts';
 import type { Machine } from './machine.ts';
 import type { Random } from './random.ts';
@@ -24,14 +24,14 @@ class Listener implements Subscriber {
   readonly heard = new Set<string>();
   /** Its own messages, in order. */
   readonly outcomes = new Map<string, Outcome | undefined>();
-  readonly replica: Replica;
+  readonly replica: AssembledReplica;
   /** Replies of `kv.get`. */
   readonly #cache = new Map<string, Outcome>();
 
-  constructor(replica: Replica) {
+  constructor(replica: AssembledReplica) {
     this.replica = replica;
-    replica.broker.subscribe('channel', CHANNEL, this);
-    replica.broker.tracking.open(this, []);
+    replica.clients.broker.subscribe('channel', CHANNEL, this);
+    replica.clients.broker.tracking.open(this, []);
   }
 
   publish(payload: string): void {
@@ -40,11 +40,11 @@ class Listener implements Subscriber {
       if (this.outcomes.get(payload) !== undefined) throw new Violation(`AnsweredOnce: message ${payload}`);
       this.outcomes.set(payload, outcome);
     };
-    this.replica.publish({ isSharded: false, channel: CHANNEL, payload }, { settle }, 0);
+    this.replica.clients.publish({ isSharded: false, channel: CHANNEL, payload }, { settle }, 0);
   }
 
   read(key: string): void {
-    const present = this.replica.readStale(INTERNAL.get, [key]);
+    const present = this.replica.clients.readStale(INTERNAL.get, [key]);
     if (present instanceof Failure) return;
     const cached = this.#cache.get(key);
     // A key is absent from its deadline on, as is a hash from that of its last field. Both are invalidated when they are deleted.
@@ -56,13 +56,13 @@ class Listener implements Subscriber {
       throw new Violation(`CacheIsTold: ${key} has changed without an invalidation`);
     }
     this.#cache.set(key, present);
-    this.replica.broker.tracking.remember(this, key);
+    this.replica.clients.broker.tracking.remember(this, key);
   }
 
   /** `DBSIZE` counts an expired key until it is deleted, and `KEYS` does not list it. */
   #holdsExpiredKey(): boolean {
     const read = (name: string, ...args: string[]): Outcome =>
-      this.replica.readStale(commandByName(name)?.code ?? 0, args);
+      this.replica.clients.readStale(commandByName(name)?.code ?? 0, args);
     return (read('DBSIZE') as number) > (read('KEYS', '*') as string[]).length;
   }
 
@@ -80,7 +80,7 @@ class Listener implements Subscriber {
 }
 
 export class Listeners {
-  readonly #listeners = new Map<Replica, Listener>();
+  readonly #listeners = new Map<AssembledReplica, Listener>();
   readonly #random: Random;
   readonly #servers: () => readonly Machine[];
   readonly #time: Time;
@@ -121,7 +121,7 @@ export class Listeners {
         return 'Liveness: a message has not reached every replica';
       if (outcomes.values().some((outcome) => outcome === undefined))
         return 'Liveness: a PUBLISH was never answered';
-      const count = replica.broker.subscriptions.count('channel', CHANNEL);
+      const count = replica.clients.broker.subscriptions.count('channel', CHANNEL);
       if (this.#last.length > 0 && count !== running.length)
         return `Liveness: a replica counts ${count} of ${running.length} subscribers`;
     }

@@ -32,7 +32,7 @@ export class LivenessChecker implements ReplySink {
       const request = (requestCounts.get(process) ?? 0) + 1;
       const call = { client: CLIENT, path: 'log', code, args, process, request } as const;
       this.#operations.push(history.call({ ...call, calledAtMs: time.now }));
-      replica.write(code, args, this, index);
+      replica.clients.write(code, args, this, index);
     }
   }
 
@@ -40,7 +40,7 @@ export class LivenessChecker implements ReplySink {
     const operation = this.#operations[token];
     if (operation === undefined) throw new Error(`AnsweredOnce: there is no last write ${token}`);
     operation.outcome = outcome;
-    operation.slotAtReturn = this.#machines[token]?.replica?.status().applied ?? 0;
+    operation.slotAtReturn = this.#machines[token]?.replica?.clients.status().applied ?? 0;
     if (outcome instanceof Failure) return;
     this.#history.answered += 1;
     this.#history.acknowledge(operation.slotAtReturn);

@@ -11,7 +11,7 @@ import { VERSION } from '../src/paxos/cluster-version.ts';
 import type { Neighbours } from '../src/replica/peers/peer-registry.ts';
 import { TICK_MS } from '../src/replica/limits.ts';
 import type { CopiedDirectory } from '../src/replica/members/quarantine-monitor.ts';
-import type { Replica } from '../src/replica/replica.ts';
+import type { AssembledReplica } from '../src/replica/assemble.ts';
 import type { SnapshotSizes } from '../src/snapshot/keeper.ts';
 import type { PermanentExit } from '../src/replica/peers/peer-registry.ts';
 import { type Started, startReplica } from '../src/replica/start.ts';
@@ -117,7 +117,7 @@ export class Machine {
   }
 
   /** Undefined while it is down or still recovers. */
-  get replica(): Replica | undefined {
+  get replica(): AssembledReplica | undefined {
     return this.#started?.replica;
   }
 
@@ -185,7 +185,7 @@ export class Machine {
             up: (peer) => this.#linkUp(peer),
             down: (peer) => this.#linkDown(peer),
             frame: (peer, bytes) => {
-              if (this.#linked.has(peer)) this.replica?.frame(peer, bytes);
+              if (this.#linked.has(peer)) this.replica?.router.frame(peer, bytes);
             },
           });
           return this.#overheard(recovered.replica, links);
@@ -280,13 +280,13 @@ export class Machine {
   unlink(peer: ReplicaId): void {
     if (!this.#linked.delete(peer)) return;
     this.#waiting.add(peer);
-    this.#process?.run(() => this.replica?.linkDown(peer));
+    this.#process?.run(() => this.replica?.router.linkDown(peer));
   }
 
   /** A peer has refused this process: it must end. */
   told(retirement: PermanentExit): void {
     const { replica } = this;
-    this.#process?.run(() => replica?.retire(retirement));
+    this.#process?.run(() => replica?.loop.retire(retirement));
   }
 
   /** Looks again at links that the handshake refused: memberships change. */
@@ -303,21 +303,22 @@ export class Machine {
       return;
     }
     this.#linked.add(peer);
-    const cluster = this.#owner.clusterOf(peer);
-    if (cluster !== undefined) replica.peerRegistry.join(cluster);
-    replica.versionUpgrade.note(peer, this.#owner.supports(peer));
-    replica.scriptBudget.note(peer, this.#owner.affordableScriptBytes(peer));
-    replica.linkUp(peer);
+    replica.router.hello(peer, {
+      cluster: this.#owner.clusterOf(peer),
+      supports: this.#owner.supports(peer),
+      scriptMemory: this.#owner.affordableScriptBytes(peer),
+    });
+    replica.router.linkUp(peer);
   }
 
   #linkDown(peer: ReplicaId): void {
     this.#waiting.delete(peer);
-    if (this.#linked.delete(peer)) this.replica?.linkDown(peer);
+    if (this.#linked.delete(peer)) this.replica?.router.linkDown(peer);
   }
 
-  #tick(process: Process, replica: Replica): void {
+  #tick(process: Process, replica: AssembledReplica): void {
     process.after(this.clock.worldMs(TICK_MS), () => {
-      replica.tick();
+      replica.loop.tick();
       this.#tick(process, replica);
     });
   }

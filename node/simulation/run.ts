@@ -268,7 +268,7 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
   const hasLostMember = cluster.members.length < (cluster.chosen.configurations.newest?.members.length ?? 0);
   for (const { place, replica } of cluster.members) {
     if (replica === undefined) return `Liveness: replica ${place} does not run after the faults have ended`;
-    const { applied, ready, unreadyReasons, data, scriptMemory } = replica.status();
+    const { applied, ready, unreadyReasons, data, scriptMemory } = replica.clients.status();
     if (applied !== last) return `Liveness: replica ${place} has applied ${applied} of ${last} slots`;
     if (!ready) return `Liveness: replica ${place} is not ready: ${unreadyReasons.join(', ')}`;
     const isAgreeable =

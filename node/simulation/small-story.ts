@@ -45,7 +45,7 @@ export class SmallStory {
     const command = commandByName(name) ?? assert.fail(name);
     const answers: Outcome[] = [];
     const sink = { settle: (_token: number, outcome: Outcome) => void answers.push(outcome) };
-    replica?.[command.access](command.code, args, sink, 1);
+    replica?.clients[command.access](command.code, args, sink, 1);
     for (let waited = 0; answers.length === 0 && waited < 500; waited += 1) this.pass(10);
     const [answer] = answers;
     assert.ok(answer !== undefined, `${name} is not answered`);

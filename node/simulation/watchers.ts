@@ -125,7 +125,9 @@ class Watcher implements Subscriber, ReplySink {
     const name = `Liveness: watcher ${this.#number} of ${JSON.stringify(this.#key)}`;
     if (this.#watch === undefined || !this.#isConnected) return `${name} has no watch`;
     const through = this.#hub?.sentThrough(this.#watch);
-    const last = Math.max(...this.#world.servers().map(({ replica }) => replica?.status().revision ?? 0));
+    const last = Math.max(
+      ...this.#world.servers().map(({ replica }) => replica?.clients.status().revision ?? 0),
+    );
     if (through === last) {
       this.#hear({ kind: 'bookmark', revision: through });
       return undefined;
@@ -228,7 +230,7 @@ class Watcher implements Subscriber, ReplySink {
 
   #askForNow(machine: Machine): void {
     this.#slotAtCall = this.#world.history.acknowledged;
-    machine.replica?.read(INTERNAL.watch, [this.#key], this, this.#asked);
+    machine.replica?.clients.read(INTERNAL.watch, [this.#key], this, this.#asked);
   }
 
   /** "Now" is what a linearizable read says; the watch begins in the same turn. */

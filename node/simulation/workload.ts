@@ -143,7 +143,7 @@ export class Client implements ReplySink {
     if (operation === undefined) throw new Error(`AnsweredOnce: request ${token} of client ${this.#number}`);
     this.#open.delete(token);
     operation.outcome = outcome;
-    const status = this.#machine?.replica?.status();
+    const status = this.#machine?.replica?.clients.status();
     operation.slotAtReturn = status?.applied ?? 0;
     operation.revisionAtReturn = status?.revision;
     this.#session.settled(operation, outcome);
@@ -229,9 +229,9 @@ export class Client implements ReplySink {
     if (replica === undefined) return;
     const request = { client: this.#number, path: 'stale', code, args, process: this.#process } as const;
     const operation = this.#history.call({ ...request, request: 0, calledAtMs: this.#time.now });
-    operation.outcome = replica.readStale(code, args);
-    operation.slotAtReturn = replica.staleness.slot;
-    operation.revisionAtReturn = replica.status().revision;
+    operation.outcome = replica.clients.readStale(code, args);
+    operation.slotAtReturn = replica.clients.staleness.slot;
+    operation.revisionAtReturn = replica.clients.status().revision;
     if (operation.outcome instanceof Failure) return this.#noteRefused(operation);
     this.#history.answered += 1;
     this.#history.stale += 1;
@@ -258,7 +258,7 @@ export class Client implements ReplySink {
     });
     const token = this.#token;
     this.#open.set(token, operation);
-    if (path === 'read') return replica.read(call.code, call.args, this, token);
+    if (path === 'read') return replica.clients.read(call.code, call.args, this, token);
     // The replica would hold it back and number it later, which the history can't follow.
     if (
       !isAgreedOn(call.code, call.args, replica.core.configurations.version) &&
@@ -266,7 +266,7 @@ export class Client implements ReplySink {
     ) {
       return this.settle(token, new Failure('notDone', 'not sent before the version is agreed on'));
     }
-    replica.write(call.code, call.args, this, token);
+    replica.clients.write(call.code, call.args, this, token);
     // Refused at the server, because nothing may grow: it never had its number.
     if (!this.#open.has(token) && operation.outcome instanceof ErrorReply) {
       operation.outcome = new Failure('notDone', operation.outcome.message);

@@ -35,7 +35,7 @@ import { PROCESS_DIED } from './admin-api/halt.ts';
 import type { ApplyFailure } from './replica/apply/apply-failure.ts';
 import { TICK_MS } from './replica/limits.ts';
 import type { ReplicaApi } from './replica/replica-api.ts';
-import type { Replica } from './replica/replica.ts';
+import type { AssembledReplica } from './replica/assemble.ts';
 import { affordableScriptBytes, usableMemoryBytes } from './replica/writes/script-budget.ts';
 import { type Started, startReplica } from './replica/start.ts';
 import { BackgroundThrottle } from './process/background-throttle.ts';
@@ -79,7 +79,7 @@ const options = optionsOrExit(() => parseOptions(process.argv.slice(2), process)
 const logger = processLogger(options.log);
 
 const digests = new DigestCheckpoints(options.falsifiesDigests, () => replica?.contentChecks.latest);
-let replica: Replica | undefined;
+let replica: AssembledReplica | undefined;
 let links: WebSocketLinks | undefined;
 let bootstrap: Bootstrap | undefined;
 let memberAddresses: MemberAddresses | undefined;
@@ -92,14 +92,14 @@ const metrics = new ReplicaMetrics({
   version: PAXOSKV_VERSION,
   status: () => {
     if (replica === undefined) throw new Error('no metrics before the replica runs');
-    return replica.status();
+    return replica.clients.status();
   },
   logBytes: () => log?.bytes ?? 0,
   unwrittenBytes: () => log?.unwrittenBytes ?? 0,
   writeUnderWayMs: () => writes.underWayMs,
-  queueDepths: () => replica?.pending ?? { writes: 0, reads: 0 },
+  queueDepths: () => replica?.clients.pending ?? { writes: 0, reads: 0 },
   watchCounts: () => hub.counts,
-  broker: () => replica?.broker,
+  broker: () => replica?.clients.broker,
   digests,
   directory: options.directory,
   certificateEndMs: () => access.tls?.certificateEndMs,
@@ -183,9 +183,7 @@ function makeLinks(self: ReplicaId): WebSocketLinks {
     },
     {
       hello: (peer, hello) => {
-        if (hello.cluster !== undefined) replica?.peerRegistry.join(hello.cluster);
-        replica?.versionUpgrade.note(peer, hello.supports);
-        replica?.scriptBudget.note(peer, hello.scriptMemory);
+        replica?.router.hello(peer, hello);
         memberAddresses?.note(peer, hello);
       },
       probed: (hello) => bootstrap?.hear(hello),
@@ -193,10 +191,10 @@ function makeLinks(self: ReplicaId): WebSocketLinks {
         const objection = replica?.peerRegistry.judge(peer, diskState);
         return objection && { reason: objection.reason, ends: objection.kind };
       },
-      mustEnd: (kind, reason) => replica?.retire({ kind, reason }),
-      up: (peer) => replica?.linkUp(peer),
-      down: (peer) => replica?.linkDown(peer),
-      frame: (peer, bytes) => replica?.frame(peer, bytes),
+      mustEnd: (kind, reason) => replica?.loop.retire({ kind, reason }),
+      up: (peer) => replica?.router.linkUp(peer),
+      down: (peer) => replica?.router.linkDown(peer),
+      frame: (peer, bytes) => replica?.router.frame(peer, bytes),
     },
   );
 }
@@ -244,7 +242,7 @@ function halt(failure: ApplyFailure): void {
   trail = undefined;
   observe(haltedEvent(failure));
   // Watches may have queued part of the failed command. A jump in the revision ends them all, and discards their queues.
-  hub.reset((replica?.status().revision ?? 0) + 1);
+  hub.reset((replica?.clients.status().revision ?? 0) + 1);
   stopServing?.();
 }
 
@@ -316,7 +314,7 @@ function makeBootstrap({ replica: running, recovered }: Started): Bootstrap {
     isEmpty: () => running.peerRegistry.isEmpty,
     probe: (host, port, done) => links?.probe(host, port, done),
     generateClusterId: () => randomBytes(CLUSTER_ID_BYTES).toString('hex'),
-    bootstrap: (cluster, configuration) => running.bootstrap(cluster, configuration),
+    bootstrap: (cluster, configuration) => running.admin.createCluster(cluster, configuration),
     observe,
     clock: { nowMs: () => performance.now(), clockMs: Date.now },
     after: (delayMs, act) => void setTimeout(act, delayMs),
@@ -348,7 +346,7 @@ function listening(error: Error | undefined): void {
 
 function makeAdminServer(started: Started): AdminServer {
   return new AdminServer({
-    replica: started.replica,
+    replica: started.replica.clients,
     admin: started.replica.admin,
     host: options.addresses.host,
     listenHost: options.listenHost,
@@ -365,7 +363,7 @@ function makeAdminServer(started: Started): AdminServer {
     takeSnapshot: (done) => started.replica.snapshots.request(done),
     release: PAXOSKV_VERSION,
     console: {
-      replica: started.replica,
+      replica: started.replica.clients,
       latencies: () => metrics.latencies,
       writeUnderWayMs: () => writes.underWayMs,
       recentEvents,
@@ -380,7 +378,7 @@ function makeAdminServer(started: Started): AdminServer {
 function run(started: Started, copyCheck: CopyCheck): void {
   ({ replica, log } = started);
   const running = started.replica;
-  const served = tracing?.around(running, started.recovered.replica) ?? running;
+  const served = tracing?.around(running.clients, started.recovered.replica) ?? running.clients;
   const own = replicaText(started.recovered.replica);
   logger.context = () => {
     const { promised } = running.core;
@@ -394,7 +392,7 @@ function run(started: Started, copyCheck: CopyCheck): void {
   const peerLinks = started.failure === undefined && links !== undefined ? [links] : [];
   const adminServer = makeAdminServer(started);
   for (const each of [...clientServers, adminServer]) each.listen(listening);
-  const heart = setInterval(() => running.tick(), TICK_MS);
+  const heart = setInterval(() => running.loop.tick(), TICK_MS);
   bootstrap = makeBootstrap(started);
   memberAddresses = links && makeMemberAddresses(started, links);
   const addressReview = setInterval(() => memberAddresses?.review(), REVIEW_INTERVAL_MS);
@@ -410,7 +408,7 @@ function run(started: Started, copyCheck: CopyCheck): void {
   const stop = (): void => {
     clearInterval(heart);
     clearInterval(addressReview);
-    running.close();
+    running.loop.close();
   };
   const shutdown = new Shutdown({
     drainMs: options.drainMs,

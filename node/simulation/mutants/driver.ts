@@ -6,7 +6,6 @@ const DEPARTURE = 'src/replica/health/drain.ts';
 const INTAKE = 'src/replica/writes/forwarded-writes.ts';
 const PROPOSER = 'src/replica/writes/proposer.ts';
 const READ_QUEUE = 'src/replica/reads/pending-reads.ts';
-const REPLICA = 'src/replica/replica.ts';
 const REQUESTS = 'src/replica/writes/pending-writes.ts';
 
 export const DRIVER_MUTANTS: readonly Mutant[] = [
@@ -127,9 +126,9 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'expiry outside the log',
-    file: REPLICA,
-    replace: 'const context = { nowMs: this.#logTime.nowMs',
-    by: 'store.expireDue(Math.floor(this.#options.clock.clockMs()), 1_000);\n    const context = { nowMs: this.#logTime.nowMs',
+    file: 'src/replica/client-service.ts',
+    replace: 'const context = { nowMs: timeKeeper.nowMs',
+    by: 'store.expireDue(Math.floor(this.#options.clock.clockMs()), 1_000);\n    const context = { nowMs: timeKeeper.nowMs',
     why: 'a replica whose clock runs ahead deletes what the others still have',
   },
   {
@@ -190,9 +189,9 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'slots served as chosen that are not',
-    file: REPLICA,
-    replace: 'this.#catchUpServer.serve(peer, from, this.#chosenDurable);',
-    by: 'this.#catchUpServer.serve(peer, from, this.#core.durableThrough);',
+    file: 'src/replica/peers/peer-router.ts',
+    replace: 'catchUpServer.serve(peer, from, this.#loop.chosenDurable);',
+    by: 'catchUpServer.serve(peer, from, this.#options.core.durableThrough);',
     why: 'a replica that is behind learns a value that may lose',
   },
   {

@@ -134,7 +134,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     // A quorum must stand still for longer than a lease, go on, and lose its leader before the next heartbeat.
     name: 'lease judged by the time of the last tick',
     file: REPLICA,
-    replace: "if (this.#inbox.length > 0) this.#step({ kind: 'time', nowMs: this.#options.clock.nowMs() });",
+    replace: "if (this.#inbox.length > 0) this.step({ kind: 'time', nowMs: this.#options.clock.nowMs() });",
     by: '',
     why: 'a process that stood still since its last tick grants a lease that is over already',
     seenBy: {

@@ -8,9 +8,9 @@ const TESTS = 'src/paxos/quarantine.test.ts';
 export const QUARANTINE_MUTANTS: readonly Mutant[] = [
   {
     name: 'copy is not quarantined',
-    file: 'src/replica/replica.ts',
-    replace: 'isCopy: options.copied !== undefined',
-    by: 'isCopy: false',
+    file: 'src/replica/assemble.ts',
+    replace: 'isCopy = options.copied !== undefined',
+    by: 'isCopy = false',
     why: 'a replica that has forgotten its votes votes again',
   },
   {

@@ -93,8 +93,8 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
   {
     name: 'requests submitted again after a snapshot was taken over',
     file: REPLICA,
-    replace: 'this.#pendingWrites.forgetSubmitted();',
-    by: 'this.#pendingWrites.resubmit();',
+    replace: 'pendingWrites.forgetSubmitted();',
+    by: 'pendingWrites.resubmit();',
     why: 'they may have been executed in the slots that the snapshot stands for',
   },
   {

@@ -30,7 +30,7 @@ export interface PaxosOptions extends LeaderOptions {
   /** A seeded generator of numbers in [0, 1). */
   readonly random: () => number;
   /** The size limit of the in-memory log. See `Window`. */
-  readonly windowBytes?: number;
+  readonly windowBytes?: number | undefined;
   /** The directory is a copy: see `Quarantine`. */
   readonly isCopy?: boolean;
 }

@@ -31,7 +31,7 @@ export interface ReplicaOptions extends ProposalOptions {
   /** The disk has failed: the process has to end. */
   readonly fatal: (error: Error) => void;
   /** Applying has thrown, and the replica is closed. Without this callback the exception propagates, as the simulator needs. */
-  readonly halted?: (failure: ApplyFailure) => void;
+  readonly halted?: ((failure: ApplyFailure) => void) | undefined;
   /** See `ReadGuard`. */
   readonly readFailed?: ReadFailed | undefined;
   readonly applier: Applier;
@@ -45,7 +45,7 @@ export interface ReplicaOptions extends ProposalOptions {
   /** Calls `resume` when heavy work may go on: at once, or when others have had the processor. */
   readonly rest: (resume: () => void) => void;
   /** Hears of every change from now on, and of a state that takes the place of the one before: what is replayed is the past. */
-  readonly storeListener?: StoreListener;
+  readonly storeListener?: StoreListener | undefined;
   readonly timing: Timing;
   /** See `LeaderOptions`. */
   readonly lease: boolean;

@@ -19,7 +19,7 @@ import { Applier } from './apply/applier.ts';
 import type { ApplyFailure, ApplyGate } from './apply/apply-failure.ts';
 import { LargeScripts, type LargeScriptsOptions } from './writes/large-scripts.ts';
 import { REPLAY_BYTES } from './limits.ts';
-import { Replica } from './replica.ts';
+import { type AssembledReplica, assembleReplica } from './assemble.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 import { PendingWrites } from './writes/pending-writes.ts';
 import { restoreSnapshot } from '../snapshot/restore.ts';
@@ -58,7 +58,7 @@ export type StartOptions = Omit<
 };
 
 export interface Started {
-  readonly replica: Replica;
+  readonly replica: AssembledReplica;
   readonly log: WriteAheadLog;
   readonly recovered: Recovered;
   /** The replay has failed. The replica is closed, and only reports its status. */
@@ -120,7 +120,7 @@ function begin(
   const { failure } = applier;
   // A halted replica never votes, so its core needs no entries.
   const entries = failure === undefined ? recovered.entries.filter((entry) => entry.slot > chosen) : [];
-  const replica = new Replica({
+  const replica = assembleReplica({
     ...options,
     ...parts,
     self,
@@ -134,7 +134,7 @@ function begin(
   // record of its own.
   const stands = replica.core.promised;
   if (compareBallots(stands, promised) > 0) log.append({ kind: 'promise', ballot: stands });
-  if (failure !== undefined) replica.close();
+  if (failure !== undefined) replica.loop.close();
   return { replica, log, recovered, failure };
 }
 

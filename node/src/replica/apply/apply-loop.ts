@@ -29,7 +29,7 @@ export interface ApplyLoopOptions {
   readonly beginCheck?: () => void;
   readonly clock: Clock;
   readonly observe: Observer;
-  readonly applyWorkMax?: number;
+  readonly applyWorkMax?: number | undefined;
   readonly traceHook?: TraceHook | undefined;
 }
 

@@ -28,7 +28,7 @@ export interface DiskMonitorOptions {
   readonly self: ReplicaId;
   readonly log: Pick<WriteAheadLog, 'full' | 'exhausted' | 'retrySpace' | 'unwrittenBytes'>;
   /** `UNWRITTEN_BYTES_MAX` unless given: the simulator's load is small. */
-  readonly unwrittenBytesMax?: number;
+  readonly unwrittenBytesMax?: number | undefined;
   readonly pendingWrites: Pick<PendingWrites, 'refuseUnsubmitted'>;
 }
 

@@ -1,27 +1,59 @@
-/** What a replica reports about itself. */
+/** Collects the status of a replica from its parts, for `INFO`, the metrics and the admin port. */
+import type { Links } from '../../link/links.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { Applier } from '../apply/applier.ts';
+import type { ContentChecks } from '../apply/content-checks.ts';
+import type { PeerRegistry } from '../peers/peer-registry.ts';
 import type { PeerStatus, ReplicaStatus } from '../replica-api.ts';
+import type { Clock } from '../time/clock.ts';
+import type { Drain } from './drain.ts';
+import type { ReadonlyLifecycle } from './lifecycle.ts';
+import type { Readiness } from './readiness.ts';
 
 export interface StatusSources {
   readonly self: ReplicaId;
-  readonly cluster: string | undefined;
+  readonly clock: Clock;
+  readonly links: Pick<Links, 'roundTripMs'>;
+  readonly connected: ReadonlySet<ReplicaId>;
   readonly core: Paxos;
   readonly applier: Applier;
-  readonly connected: ReadonlySet<ReplicaId>;
-  readonly roundTripMs: (peer: ReplicaId) => number | undefined;
-  readonly contents: ReplicaStatus['contents'];
-  readonly unreadyReasons: readonly string[];
-  readonly uptimeMs: number;
+  readonly peerRegistry: PeerRegistry;
+  readonly contentChecks: Pick<ContentChecks, 'latest'>;
+  readonly lifecycle: ReadonlyLifecycle;
+  readonly drain: Pick<Drain, 'reasons'>;
+  readonly readiness: Readiness;
 }
 
-export function statusOf(sources: StatusSources): ReplicaStatus {
+export class StatusReporter {
+  readonly #sources: StatusSources;
+  readonly #startedAtMs: number;
+
+  constructor(sources: StatusSources) {
+    this.#sources = sources;
+    this.#startedAtMs = sources.clock.nowMs();
+  }
+
+  report(): ReplicaStatus {
+    const { clock, core, peerRegistry, lifecycle, drain, readiness } = this.#sources;
+    const nowMs = clock.nowMs();
+    const unreadyReasons = lifecycle.isClosed
+      ? [lifecycle.refusalReason]
+      : [...drain.reasons, ...readiness.reasons(nowMs, peerRegistry, core.quarantine)];
+    return statusOf(this.#sources, unreadyReasons, nowMs - this.#startedAtMs);
+  }
+}
+
+function statusOf(
+  sources: StatusSources,
+  unreadyReasons: readonly string[],
+  uptimeMs: number,
+): ReplicaStatus {
   const { core, applier } = sources;
   const { store } = applier;
   const status: ReplicaStatus = {
     id: sources.self,
-    cluster: sources.cluster,
+    cluster: sources.peerRegistry.cluster,
     version: core.configurations.latest?.version,
     role: core.role === 'unjoined' ? 'stranger' : core.role,
     leader: core.leader,
@@ -44,10 +76,10 @@ export function statusOf(sources: StatusSources): ReplicaStatus {
     sessions: { open: store.sessions.size, evicted: store.sessions.evicted },
     digest: { slot: applier.applied, value: applier.digest },
     quarantined: core.quarantine !== undefined,
-    contents: sources.contents,
-    ready: sources.unreadyReasons.length === 0,
-    unreadyReasons: sources.unreadyReasons,
-    uptimeMs: sources.uptimeMs,
+    contents: sources.contentChecks.latest,
+    ready: unreadyReasons.length === 0,
+    unreadyReasons,
+    uptimeMs,
   };
   const halt = applier.failure?.halt;
   if (halt === undefined) return status;
@@ -66,7 +98,7 @@ function members(sources: StatusSources): PeerStatus[] {
       addresses: member.addresses,
       connected: member.id === self || connected.has(member.id),
       lagSlots: leadership === undefined ? undefined : member.id === self ? 0 : leadership.last - (mark ?? 0),
-      roundTripMs: member.id === self ? undefined : sources.roundTripMs(member.id),
+      roundTripMs: member.id === self ? undefined : sources.links.roundTripMs(member.id),
     };
   });
 }

@@ -3,10 +3,10 @@
  * is done already is reported as done. A change of members is answered when it is complete: the new members
  * vote, a quorum of them holds everything before the change, and the old ones are no longer needed.
  */
+import assert from 'node:assert/strict';
 import { type ReplicaId, replicaText, type Slot } from '../../paxos/ballot.ts';
 import type { Addresses, Configuration, Member } from '../../paxos/configuration.ts';
 import type { Leader } from '../../paxos/leader.ts';
-import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { Timing } from '../../paxos/timing.ts';
 import { OLDER_RELEASE, SINCE, VERSION, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
@@ -16,6 +16,7 @@ import type { PeerRegistry } from '../peers/peer-registry.ts';
 import { ADMIN_DEADLINE_MS, ADMIN_REQUESTS_MAX, ALPHA, CAUGHT_UP_SLOTS_MAX } from '../limits.ts';
 import { type Change, decide } from './membership.ts';
 import type { Clock } from '../time/clock.ts';
+import type { Turn } from '../turn.ts';
 import type { ClusterVersionUpgrade } from './cluster-version-upgrade.ts';
 
 export interface ClusterAdminOptions {
@@ -24,12 +25,8 @@ export interface ClusterAdminOptions {
   readonly timing: Timing;
   readonly clock: Clock;
   readonly versionUpgrade: ClusterVersionUpgrade;
-  readonly step: (event: Event) => void;
-  /** Bootstraps a cluster; only while `isEmpty`. */
-  readonly bootstrap: (cluster: string, configuration: Configuration) => void;
   readonly peerRegistry: PeerRegistry;
-  /** A turn shall come soon. */
-  readonly wake: () => void;
+  readonly turn: Pick<Turn, 'step' | 'wake'>;
 }
 
 type Done = (answer: AdminAnswer) => void;
@@ -81,7 +78,7 @@ export class ClusterAdmin implements ReplicaAdmin {
   }
 
   trust(id: ReplicaId, done: Done): void {
-    const { self, step } = this.#options;
+    const { self, turn } = this.#options;
     const name = replicaText(id);
     if (id !== self) {
       return done(
@@ -91,7 +88,7 @@ export class ClusterAdmin implements ReplicaAdmin {
     if (this.#core.quarantine === undefined) return done(finished(`${name} is not quarantined`, true));
     this.#wait(done, ADMIN_DEADLINE_MS, () => {
       if (this.#core.quarantine === undefined) return finished(`${name} votes again`);
-      step({ kind: 'trust' });
+      turn.step({ kind: 'trust' });
       return undefined;
     });
   }
@@ -106,7 +103,7 @@ export class ClusterAdmin implements ReplicaAdmin {
       const members = [own, ...others.map((member) => ({ ...member, voter: true }))];
       // Other members may run an older release. The leader raises the version soon.
       const version = others.length > 0 ? VERSION_OLDEST : VERSION;
-      this.#options.bootstrap(cluster, { version, alpha: ALPHA, members, removed: [] });
+      this.createCluster(cluster, { version, alpha: ALPHA, members, removed: [] });
       this.#wait(done, ADMIN_DEADLINE_MS, () =>
         this.#options.peerRegistry.cluster === cluster
           ? finished(`bootstrapped cluster ${cluster}`)
@@ -119,6 +116,19 @@ export class ClusterAdmin implements ReplicaAdmin {
         ? finished(`this replica already belongs to cluster ${cluster}`, true)
         : undefined,
     );
+  }
+
+  /** Sets the id and the first configuration of a new cluster. This happens once, at one unjoined replica. */
+  createCluster(cluster: string, configuration: Configuration): void {
+    const { self, peerRegistry, turn } = this.#options;
+    assert(peerRegistry.isEmpty, 'BootstrapOnce: only a replica without a cluster bootstraps one');
+    const value = { kind: 'configuration', configuration } as const;
+    // Round 0 is below every ballot that a candidate prepares.
+    const entries = [{ slot: 1, ballot: { round: 0, replica: self }, value }];
+    // Both happen in one turn, so that the id and the configuration reach the disk together or not at all.
+    peerRegistry.join(cluster);
+    turn.step({ kind: 'message', from: self, message: { kind: 'chosen', entries } });
+    turn.wake();
   }
 
   /** To be called in every turn: answers what can be answered. */
@@ -151,7 +161,7 @@ export class ClusterAdmin implements ReplicaAdmin {
       );
     }
     this.#waiting.push({ untilMs: this.#options.clock.nowMs() + patienceMs, done, review });
-    this.#options.wake();
+    this.#options.turn.wake();
   }
 
   // --- Members ----------------------------------------------------------------------------------
@@ -190,7 +200,7 @@ export class ClusterAdmin implements ReplicaAdmin {
       return leadership.changeUnderWay ? undefined : finished(decision.reason, true);
     }
     if (!leadership.mayConfigure) return undefined;
-    this.#options.step({ kind: 'configure', configuration: decision.configuration });
+    this.#options.turn.step({ kind: 'configure', configuration: decision.configuration });
     return { settledBy: leadership.settledBy, text: doneTo(change) };
   }
 
@@ -250,7 +260,7 @@ export class ClusterAdmin implements ReplicaAdmin {
       return refusal('not-caught-up', `${replicaText(transferTarget)} is not connected or has not caught up`);
     }
     if (!leadership.mayTransfer) return undefined;
-    this.#options.step({ kind: 'transfer', to: transferTarget });
+    this.#options.turn.step({ kind: 'transfer', to: transferTarget });
     return 'begun';
   }
 

@@ -46,7 +46,7 @@ export interface ProposalOptions {
   readonly clock: Clock;
   readonly observe: Observer;
   /** `BATCH_EAGER_BYTES` unless given: the simulator's batches are small, and shall fill the pipeline too. */
-  readonly batchEagerBytes?: number;
+  readonly batchEagerBytes?: number | undefined;
   /** See `SpaceLimitProposer`. */
   readonly dataQuotaBytes?: number | undefined;
   /** For traces; undefined without them. */

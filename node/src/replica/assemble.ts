@@ -1,0 +1,293 @@
+/**
+ * Builds a replica from its parts, in layers: each layer uses only the layers before it. The loop is built
+ * last, so the parts reach it through `Turn`, which they must not call while they are being constructed.
+ */
+import type { ReplicaId } from '../paxos/ballot.ts';
+import { Paxos } from '../paxos/paxos.ts';
+import { Backups } from '../snapshot/backup.ts';
+import { SNAPSHOT_SIZES, SnapshotKeeper } from '../snapshot/keeper.ts';
+import { ApplyLoop } from './apply/apply-loop.ts';
+import { ContentChecks } from './apply/content-checks.ts';
+import { DelayedAccepts } from './apply/delayed-accepts.ts';
+import { WaitingReads } from './blocking/waiting-reads.ts';
+import { ClientService } from './client-service.ts';
+import { DiskMonitor } from './health/disk-monitor.ts';
+import { Drain } from './health/drain.ts';
+import { Lifecycle } from './health/lifecycle.ts';
+import { Readiness } from './health/readiness.ts';
+import { StatusReporter } from './health/status.ts';
+import { ClusterAdmin } from './members/cluster-admin.ts';
+import { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts';
+import { QuarantineMonitor } from './members/quarantine-monitor.ts';
+import { CatchUpServer } from './peers/catch-up-server.ts';
+import { Outbox } from './peers/outbox.ts';
+import { ClusterIdentity, PeerRegistry } from './peers/peer-registry.ts';
+import { PeerRouter } from './peers/peer-router.ts';
+import { MessageRelay } from './pubsub/message-relay.ts';
+import { PendingReads } from './reads/pending-reads.ts';
+import { ReadGuard } from './reads/read-guard.ts';
+import { StaleReads } from './reads/stale-reads.ts';
+import type { ReplicaOptions } from './replica-options.ts';
+import { Replica } from './replica.ts';
+import { TimeKeeper } from './time/time-keeper.ts';
+import type { Turn } from './turn.ts';
+import { Proposer } from './writes/proposer.ts';
+import { ScriptBudget } from './writes/script-budget.ts';
+import { WriteAdmission } from './writes/write-admission.ts';
+
+/** The parts of a replica that its process, or the simulator, connects to the outside world. */
+export interface AssembledReplica {
+  /** Receives the ticks, and stops the replica. */
+  readonly loop: Pick<Replica, 'tick' | 'retire' | 'close'>;
+  /** Receives the requests of clients. */
+  readonly clients: ClientService;
+  /** Receives the events of the links. */
+  readonly router: PeerRouter;
+  /** Receives the requests of operators. */
+  readonly admin: ClusterAdmin;
+  /** For inspection only: the loop alone steps the core. */
+  readonly core: Omit<Paxos, 'step' | 'applied'>;
+  readonly peerRegistry: PeerRegistry;
+  readonly versionUpgrade: ClusterVersionUpgrade;
+  readonly drain: Drain;
+  readonly snapshots: SnapshotKeeper;
+  readonly backups: Backups;
+  readonly contentChecks: ContentChecks;
+}
+
+export function assembleReplica(options: ReplicaOptions): AssembledReplica {
+  const { self, clock, observe, defer, rest, halted, storeListener, traceHook } = options;
+  const { log, links, applier, pendingWrites, largeScripts } = options;
+  const turn: Turn = {
+    step: (event) => loop.step(event),
+    wake: () => loop.wake(),
+    installSnapshot: (header, store) => loop.installSnapshot(header, store),
+    retire: (exit) => loop.retire(exit),
+  };
+  applier.store.onScriptLog = (text) => observe({ kind: 'notice', name: 'script-log', text });
+  const base = buildBase(options);
+  const membership = buildMembership(options, turn, base);
+  const requests = buildRequestPaths(options, turn, { ...base, ...membership });
+  const state = buildStateKeeping(options, turn, { ...base, ...membership, ...requests });
+  const layers = { ...base, ...membership, ...requests, ...state };
+  const clients = buildClientService(options, turn, layers);
+  const parts = { ...layers, clients, log, links, applier, pendingWrites, largeScripts };
+  const loopOptions = { self, clock, observe, defer, rest, halted, storeListener, traceHook };
+  const loop: Replica = new Replica(parts, loopOptions, options.restored.chosen);
+  const router = new PeerRouter(loop, { ...parts, observe });
+  const { admin, core, peerRegistry, versionUpgrade, drain, snapshots, backups, contentChecks } = parts;
+  return {
+    loop,
+    clients,
+    router,
+    admin,
+    core,
+    peerRegistry,
+    versionUpgrade,
+    drain,
+    snapshots,
+    backups,
+    contentChecks,
+  };
+}
+
+/** The consensus core, and the state that most other parts share. */
+interface Base {
+  readonly core: Paxos;
+  readonly outbox: Outbox;
+  readonly connected: Set<ReplicaId>;
+  readonly identity: ClusterIdentity;
+  readonly timeKeeper: TimeKeeper;
+  readonly disk: DiskMonitor;
+  readonly readiness: Readiness;
+  readonly lifecycle: Lifecycle;
+}
+
+function buildBase(options: ReplicaOptions): Base {
+  const { self, clock, observe, random, timing, lease, windowBytes, unwrittenBytesMax } = options;
+  const { log, applier, pendingWrites } = options;
+  const isCopy = options.copied !== undefined;
+  const core = new Paxos({ self, timing, lease, random, windowBytes, isCopy }, options.restored);
+  const outbox = new Outbox(options.links, observe);
+  return {
+    core,
+    outbox,
+    connected: new Set(),
+    identity: new ClusterIdentity(log, options.cluster),
+    timeKeeper: new TimeKeeper(core, applier, outbox, { self, clock, observe }),
+    disk: new DiskMonitor(core, outbox, { self, log, pendingWrites, unwrittenBytesMax }),
+    readiness: new Readiness(),
+    lifecycle: new Lifecycle(applier),
+  };
+}
+
+/** The parts that track and change the members and the leader. */
+interface Membership {
+  readonly peerRegistry: PeerRegistry;
+  readonly versionUpgrade: ClusterVersionUpgrade;
+  readonly admin: ClusterAdmin;
+  readonly drain: Drain;
+}
+
+function buildMembership(
+  options: ReplicaOptions,
+  turn: Turn,
+  { core, identity, connected }: Base,
+): Membership {
+  const { self, start, incarnation, addresses, timing, clock, observe } = options;
+  const peerRegistry = new PeerRegistry(core, identity, { self, start, incarnation });
+  const versionUpgrade = new ClusterVersionUpgrade(self, core);
+  const admin = new ClusterAdmin(core, {
+    self,
+    addresses,
+    timing,
+    clock,
+    versionUpgrade,
+    peerRegistry,
+    turn,
+  });
+  const hasTransferTarget = (): boolean =>
+    core.configurations.latest?.members.some(({ id, voter }) => voter && connected.has(id)) === true;
+  const drain = new Drain(core, admin, { clock, observe, hasTransferTarget });
+  return { peerRegistry, versionUpgrade, admin, drain };
+}
+
+/** The parts that carry writes, reads and pub/sub messages. */
+interface RequestPaths {
+  readonly admission: WriteAdmission;
+  readonly scriptBudget: ScriptBudget;
+  readonly proposer: Proposer;
+  readonly pendingReads: PendingReads;
+  readonly waitingReads: WaitingReads;
+  readonly staleReads: StaleReads;
+  readonly relay: MessageRelay;
+}
+
+function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base & Membership): RequestPaths {
+  const { self, incarnation, clock, observe, random, readFailed, applier, pendingWrites } = options;
+  const { core, outbox, connected, timeKeeper, readiness, lifecycle, versionUpgrade, drain } = parts;
+  const readGuard = new ReadGuard(readFailed);
+  const waitingReads = new WaitingReads(
+    () => applier.store,
+    () => clock.nowMs(),
+    readGuard,
+  );
+  const scriptBudget = new ScriptBudget(core, { self, applier, connected, observe });
+  return {
+    admission: new WriteAdmission({
+      self,
+      incarnation,
+      clock,
+      core,
+      applier,
+      pendingWrites,
+      waitingReads,
+      versionUpgrade,
+      drain,
+      lifecycle,
+      wake,
+    }),
+    scriptBudget,
+    proposer: new Proposer(core, applier, pendingWrites, outbox, {
+      self,
+      clock,
+      observe,
+      time: timeKeeper,
+      scriptBudget,
+      batchEagerBytes: options.batchEagerBytes,
+      dataQuotaBytes: options.dataQuotaBytes,
+      traceHook: options.traceHook,
+    }),
+    pendingReads: new PendingReads(Math.floor(random() * 2 ** 46), readGuard),
+    waitingReads,
+    staleReads: new StaleReads(core, applier, readiness, { clock, random, time: timeKeeper, readFailed }),
+    relay: new MessageRelay(core, outbox, { self, incarnation, applier, clock, readiness, connected, wake }),
+  };
+}
+
+/** The parts that apply the log, and that save, transfer and verify the resulting state. */
+interface StateKeeping {
+  readonly snapshots: SnapshotKeeper;
+  readonly catchUpServer: CatchUpServer;
+  readonly backups: Backups;
+  readonly contentChecks: ContentChecks;
+  readonly applyLoop: ApplyLoop;
+  readonly delayedAccepts: DelayedAccepts;
+  readonly quarantine: QuarantineMonitor;
+}
+
+function buildStateKeeping(
+  options: ReplicaOptions,
+  turn: Turn,
+  parts: Base & Membership & RequestPaths,
+): StateKeeping {
+  const { clock, observe, defer, rest, log, applier, pendingWrites, verifyIntervalMs, copied } = options;
+  const { core, outbox, peerRegistry, admission, proposer, relay } = parts;
+  const snapshots = buildSnapshotKeeper(options, turn, parts);
+  const backups = new Backups(applier, core, () => peerRegistry.cluster);
+  const contentChecks = new ContentChecks(
+    { core, backups, write: (code, args, sink, token) => admission.write(code, args, sink, token) },
+    { applier, clock, observe, defer, rest, verifyIntervalMs },
+  );
+  const applyLoop = new ApplyLoop(core, proposer, snapshots, {
+    applier,
+    pendingWrites,
+    deliveries: relay.deliveries,
+    beginCheck: () => contentChecks.begin(),
+    clock,
+    observe,
+    applyWorkMax: options.applyWorkMax,
+    traceHook: options.traceHook,
+  });
+  return {
+    snapshots,
+    catchUpServer: new CatchUpServer(log, outbox, observe, (peer, from) => snapshots.offer(peer, from)),
+    backups,
+    contentChecks,
+    applyLoop,
+    delayedAccepts: new DelayedAccepts(applyLoop, () => clock.nowMs()),
+    quarantine: new QuarantineMonitor(core, admission, { copied, log, observe, step: turn.step }),
+  };
+}
+
+function buildSnapshotKeeper(options: ReplicaOptions, turn: Turn, base: Base): SnapshotKeeper {
+  const { self, clock, observe, defer, rest, fatal, log, snapshots, applier } = options;
+  const { core, outbox, identity } = base;
+  return new SnapshotKeeper({
+    self,
+    clock,
+    observe,
+    defer,
+    rest,
+    fatal,
+    log,
+    snapshots,
+    applier,
+    core,
+    outbox,
+    cluster: () => identity.joined,
+    sizes: options.snapshotSizes ?? SNAPSHOT_SIZES,
+    grownBytes: options.replayedBytes,
+    install: turn.installSnapshot,
+    outdated: ({ message }) => turn.retire({ kind: 'outdated', reason: message }),
+  });
+}
+
+function buildClientService(
+  options: ReplicaOptions,
+  turn: Turn,
+  parts: Base & Membership & RequestPaths & StateKeeping,
+): ClientService {
+  const { self, clock, random, observe, links, applier, pendingWrites } = options;
+  const statusReporter = new StatusReporter({ ...parts, self, clock, links, applier });
+  return new ClientService({
+    ...parts,
+    clock,
+    random,
+    observe,
+    turn,
+    applier,
+    pendingWrites,
+    statusReporter,
+  });
+}

@@ -1,0 +1,220 @@
+/**
+ * Serves the clients of a replica. The servers call the methods of `ReplicaApi`, which queue a request and
+ * wake the loop. The loop calls the other methods in each turn to run reads and to enforce deadlines.
+ */
+import type { Observer } from '../events/replica-events.ts';
+import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
+import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
+import type { Store } from '../kv/store.ts';
+import type { ReadReady } from '../paxos/message.ts';
+import type { Paxos } from '../paxos/paxos.ts';
+import type { Broker } from '../pubsub/broker.ts';
+import type { Applier } from './apply/applier.ts';
+import type { WaitingReads } from './blocking/waiting-reads.ts';
+import type { Drain } from './health/drain.ts';
+import type { ReadonlyLifecycle } from './health/lifecycle.ts';
+import type { StatusReporter } from './health/status.ts';
+import {
+  LEADERLESS_GRACE_MS,
+  LONG_READ_MS_MAX,
+  READ_DEADLINE_MS,
+  READ_WORK_MAX,
+  WRITE_DEADLINE_MS,
+} from './limits.ts';
+import type { MessageRelay } from './pubsub/message-relay.ts';
+import type { PendingReads } from './reads/pending-reads.ts';
+import type { StaleReads } from './reads/stale-reads.ts';
+import type { Outcome, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from './replica-api.ts';
+import { Failure, waitingSinceMs } from './replica-api.ts';
+import type { Clock } from './time/clock.ts';
+import type { TimeKeeper } from './time/time-keeper.ts';
+import type { Turn } from './turn.ts';
+import type { PendingWrites } from './writes/pending-writes.ts';
+import type { WriteAdmission } from './writes/write-admission.ts';
+
+export interface ClientServiceOptions {
+  readonly clock: Clock;
+  readonly random: () => number;
+  readonly observe: Observer;
+  readonly turn: Pick<Turn, 'step' | 'wake'>;
+  readonly core: Pick<Paxos, 'role' | 'leader'>;
+  readonly applier: Pick<Applier, 'store' | 'applied'>;
+  readonly timeKeeper: Pick<TimeKeeper, 'nowMs'>;
+  readonly lifecycle: ReadonlyLifecycle;
+  readonly drain: Pick<Drain, 'refusesRequests'>;
+  readonly admission: WriteAdmission;
+  readonly pendingWrites: PendingWrites;
+  readonly pendingReads: PendingReads;
+  readonly waitingReads: WaitingReads;
+  readonly staleReads: StaleReads;
+  readonly relay: Pick<MessageRelay, 'publish' | 'broker'>;
+  readonly statusReporter: StatusReporter;
+}
+
+export class ClientService implements ReplicaApi {
+  readonly broker: Broker;
+  readonly handovers: ReplicaApi['handovers'];
+  readonly #options: ClientServiceOptions;
+  /** The callbacks of servers that have stopped reading their sockets because the queues are full. */
+  readonly #pausedServers: (() => void)[] = [];
+  #leaderlessSinceMs: number | undefined;
+
+  constructor(options: ClientServiceOptions) {
+    this.#options = options;
+    this.broker = options.relay.broker;
+    this.handovers = options.admission.waitingClients.handovers;
+  }
+
+  // --- Called by the servers --------------------------------------------------------------------
+
+  write(code: number, args: readonly string[], sink: ReplySink, token: number): void {
+    this.#options.admission.write(code, args, sink, token);
+  }
+
+  read(code: number, args: readonly string[], sink: ReplySink, token: number): void {
+    if (this.#refusesRequests) return this.#refuse(sink, token);
+    const { clock, pendingReads, waitingReads, turn } = this.#options;
+    const sinceMs = waitingSinceMs(sink, token, clock.nowMs());
+    pendingReads.add(code, args, waitingReads.around(code, args, sink), token, sinceMs);
+    turn.wake();
+  }
+
+  readStale(code: number, args: readonly string[], sink?: ReplySink, token?: number): Outcome {
+    return this.#options.staleReads.read(code, args, sink, token);
+  }
+
+  publish(message: ChannelMessage, sink: ReplySink, token: number): void {
+    if (this.#refusesRequests) return this.#refuse(sink, token);
+    this.#options.relay.publish(message, sink, token);
+  }
+
+  get staleness(): Staleness {
+    return this.#options.staleReads.staleness;
+  }
+
+  get definitions(): ReadonlyDefinitions {
+    return this.#options.applier.store.definitions;
+  }
+
+  get congested(): boolean {
+    return this.#options.pendingWrites.isFull || this.#options.pendingReads.isFull;
+  }
+
+  whenRelieved(wake: () => void): void {
+    this.#pausedServers.push(wake);
+  }
+
+  status(): ReplicaStatus {
+    return this.#options.statusReporter.report();
+  }
+
+  /** The number of writes and reads that await their reply. */
+  get pending(): { readonly writes: number; readonly reads: number } {
+    return { writes: this.#options.pendingWrites.count, reads: this.#options.pendingReads.count };
+  }
+
+  get #refusesRequests(): boolean {
+    return this.#options.lifecycle.isClosed || this.#options.drain.refusesRequests;
+  }
+
+  #refuse(sink: ReplySink, token: number): void {
+    sink.settle(token, new Failure('notDone', this.#options.lifecycle.refusalReason));
+  }
+
+  // --- Called by the loop -----------------------------------------------------------------------
+
+  /** Queues the reads whose round failed for another one. Called on every tick. */
+  retryReads(): void {
+    this.#options.pendingReads.retry();
+  }
+
+  /** Measures how far this replica lags behind its leader. Called after the turn of every tick. */
+  updateStaleness(): void {
+    this.#options.staleReads.noteTurn();
+    this.broker.tracking.noteStaleness(this.staleness.ageMs);
+  }
+
+  /** Wakes or times out the clients that are blocked in commands such as `BLPOP` and `XREAD BLOCK`. */
+  serveBlockedClients(): void {
+    const { drain, waitingReads, admission, timeKeeper, clock, core, turn } = this.#options;
+    if (drain.refusesRequests) this.refuseBlockedClients();
+    if (waitingReads.work({ nowMs: timeKeeper.nowMs, random: 0 })) turn.wake();
+    admission.waitingClients.work(clock.nowMs(), core.role === 'leader');
+  }
+
+  /** Admits or refuses the writes that wait for a higher cluster version. */
+  reviewHeldWrites(): void {
+    this.#options.admission.versionGate.review();
+  }
+
+  /** Fails the requests that have passed their deadline, or that cannot proceed for lack of a leader. */
+  expireRequests(nowMs: number): void {
+    const { pendingWrites, pendingReads, core } = this.#options;
+    pendingWrites.expire(nowMs - WRITE_DEADLINE_MS);
+    if (pendingReads.count > 0) pendingReads.expire(nowMs - READ_DEADLINE_MS, nowMs - LONG_READ_MS_MAX);
+    if (core.leader !== undefined) {
+      this.#leaderlessSinceMs = undefined;
+      return;
+    }
+    this.#leaderlessSinceMs ??= nowMs;
+    if (nowMs - this.#leaderlessSinceMs < LEADERLESS_GRACE_MS) return;
+    pendingWrites.refuseUnsubmitted('no leader is known');
+    pendingReads.refuseGathered(nowMs, 'no leader is known');
+  }
+
+  /** Asks the core for one read index that covers all queued reads. */
+  startReadRound(): void {
+    const { pendingReads, core, clock, turn } = this.#options;
+    if (!pendingReads.hasGathered || core.leader === undefined) return;
+    const nowMs = clock.nowMs();
+    turn.step({ kind: 'read', id: pendingReads.ask(nowMs), nowMs });
+  }
+
+  /** Takes the core's answer to `startReadRound`. */
+  finishReadRound(ready: ReadReady): void {
+    const { pendingReads, clock, observe } = this.#options;
+    const round = pendingReads.answer(ready, clock.nowMs());
+    if (round !== undefined) observe({ kind: 'readRoundDone', ...round });
+  }
+
+  /** Executes the reads whose read index has been applied, up to the work limit of one turn. */
+  runReads(): void {
+    const { pendingReads, applier, timeKeeper, random, turn } = this.#options;
+    if (pendingReads.count === 0) return;
+    const { store, applied } = applier;
+    const context = { nowMs: timeKeeper.nowMs, random: random() };
+    if (pendingReads.run(applied, store, context, store.work + READ_WORK_MAX)) turn.wake();
+  }
+
+  /** Lets the servers read their sockets again once both queues are well below their limits. */
+  releaseBackpressure(): void {
+    const { pendingWrites, pendingReads } = this.#options;
+    if (this.#pausedServers.length > 0 && pendingWrites.isRelieved && pendingReads.isRelieved)
+      this.#resumeServers();
+  }
+
+  /** Moves blocked clients and subscribers to the store of a snapshot that has just been installed. */
+  attach(store: Store): void {
+    this.#options.admission.waitingClients.attach(store);
+    this.#options.waitingReads.attach();
+    this.broker.attach(store);
+  }
+
+  /** Fails the requests that are blocked or held by the version gate, because the replica is stopping. */
+  refuseBlockedClients(): void {
+    const { admission, waitingReads, lifecycle } = this.#options;
+    admission.versionGate.refuseAll(lifecycle.refusalReason);
+    admission.waitingClients.refuseAll(lifecycle.refusalReason);
+    waitingReads.refuseAll(lifecycle.refusalReason);
+  }
+
+  /** Fails all pending reads. Paused servers resume, so that their remaining requests are refused too. */
+  close(): void {
+    this.#options.pendingReads.close(this.#options.lifecycle.refusalReason);
+    this.#resumeServers();
+  }
+
+  #resumeServers(): void {
+    for (const resume of this.#pausedServers.splice(0)) resume();
+  }
+}

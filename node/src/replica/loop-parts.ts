@@ -1,0 +1,63 @@
+/** The parts that the loop in `replica.ts` drives, and the options that it uses itself. */
+import type { Links } from '../link/links.ts';
+import type { Paxos } from '../paxos/paxos.ts';
+import type { SnapshotKeeper } from '../snapshot/keeper.ts';
+import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
+import type { Applier } from './apply/applier.ts';
+import type { ApplyLoop } from './apply/apply-loop.ts';
+import type { ContentChecks } from './apply/content-checks.ts';
+import type { DelayedAccepts } from './apply/delayed-accepts.ts';
+import type { ClientService } from './client-service.ts';
+import type { DiskMonitor } from './health/disk-monitor.ts';
+import type { Drain } from './health/drain.ts';
+import type { Lifecycle } from './health/lifecycle.ts';
+import type { Readiness } from './health/readiness.ts';
+import type { ClusterAdmin } from './members/cluster-admin.ts';
+import type { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts';
+import type { QuarantineMonitor } from './members/quarantine-monitor.ts';
+import type { Outbox } from './peers/outbox.ts';
+import type { PeerRegistry } from './peers/peer-registry.ts';
+import type { MessageRelay } from './pubsub/message-relay.ts';
+import type { ReplicaOptions } from './replica-options.ts';
+import type { TimeKeeper } from './time/time-keeper.ts';
+import type { LargeScripts } from './writes/large-scripts.ts';
+import type { PendingWrites } from './writes/pending-writes.ts';
+import type { Proposer } from './writes/proposer.ts';
+import type { ScriptBudget } from './writes/script-budget.ts';
+
+export interface LoopParts {
+  // Consensus and its input and output.
+  readonly core: Paxos;
+  readonly log: WriteAheadLog;
+  readonly links: Pick<Links, 'flush'>;
+  readonly outbox: Outbox;
+  readonly timeKeeper: TimeKeeper;
+  // From clients to the log.
+  readonly clients: ClientService;
+  readonly pendingWrites: PendingWrites;
+  readonly proposer: Proposer;
+  readonly scriptBudget: ScriptBudget;
+  readonly relay: MessageRelay;
+  // From the log to the state.
+  readonly applier: Applier;
+  readonly applyLoop: ApplyLoop;
+  readonly delayedAccepts: DelayedAccepts;
+  readonly snapshots: SnapshotKeeper;
+  readonly largeScripts: LargeScripts;
+  readonly contentChecks: ContentChecks;
+  // Membership.
+  readonly peerRegistry: PeerRegistry;
+  readonly admin: ClusterAdmin;
+  readonly versionUpgrade: ClusterVersionUpgrade;
+  readonly quarantine: QuarantineMonitor;
+  // Health.
+  readonly lifecycle: Lifecycle;
+  readonly readiness: Readiness;
+  readonly disk: DiskMonitor;
+  readonly drain: Drain;
+}
+
+export type LoopOptions = Pick<
+  ReplicaOptions,
+  'self' | 'clock' | 'observe' | 'defer' | 'rest' | 'halted' | 'storeListener' | 'traceHook'
+>;

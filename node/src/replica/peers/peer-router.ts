@@ -1,0 +1,155 @@
+/**
+ * Handles everything that the links report: hellos, links that come up or go down, and frames. Consensus
+ * messages go to the inbox of the loop. Every other message goes straight to the part that it is meant for.
+ */
+import { decodeMessage, type PeerMessage } from '../../codec/message.ts';
+import { isPubSubMessage } from '../../codec/pubsub-message.ts';
+import { isSnapshotMessage } from '../../codec/snapshot-message.ts';
+import { Corruption, NewerData } from '../../errors.ts';
+import type { Observer } from '../../events/replica-events.ts';
+import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
+import type { Paxos } from '../../paxos/paxos.ts';
+import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
+import type { Applier } from '../apply/applier.ts';
+import type { DelayedAccepts } from '../apply/delayed-accepts.ts';
+import type { DiskMonitor } from '../health/disk-monitor.ts';
+import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.ts';
+import type { MessageRelay } from '../pubsub/message-relay.ts';
+import type { StaleReads } from '../reads/stale-reads.ts';
+import type { Replica } from '../replica.ts';
+import type { TimeKeeper } from '../time/time-keeper.ts';
+import type { LargeScripts } from '../writes/large-scripts.ts';
+import type { Proposer } from '../writes/proposer.ts';
+import type { ScriptBudget } from '../writes/script-budget.ts';
+import type { CatchUpServer } from './catch-up-server.ts';
+import { messageText } from './message-text.ts';
+import type { PeerRegistry } from './peer-registry.ts';
+
+/** The fields of a peer's hello that the replica uses. */
+export interface PeerHello {
+  readonly cluster: string | undefined;
+  /** The highest cluster version that the peer supports. */
+  readonly supports: number;
+  /** The largest script memory budget that the peer can afford, in bytes. */
+  readonly scriptMemory?: number | undefined;
+}
+
+export interface PeerRouterOptions {
+  readonly observe: Observer;
+  /** The peers whose link is up. The router maintains this set, and other parts read it. */
+  readonly connected: Set<ReplicaId>;
+  readonly core: Pick<Paxos, 'applied'>;
+  readonly applier: Pick<Applier, 'applied' | 'failure'>;
+  readonly peerRegistry: PeerRegistry;
+  readonly versionUpgrade: ClusterVersionUpgrade;
+  readonly scriptBudget: ScriptBudget;
+  readonly largeScripts: LargeScripts;
+  readonly proposer: Proposer;
+  readonly catchUpServer: CatchUpServer;
+  readonly snapshots: SnapshotKeeper;
+  readonly relay: MessageRelay;
+  readonly disk: DiskMonitor;
+  readonly timeKeeper: TimeKeeper;
+  readonly delayedAccepts: DelayedAccepts;
+  readonly staleReads: StaleReads;
+}
+
+type Loop = Pick<Replica, 'receive' | 'wake' | 'retire' | 'chosenDurable'>;
+
+export class PeerRouter {
+  readonly #loop: Loop;
+  readonly #options: PeerRouterOptions;
+
+  constructor(loop: Loop, options: PeerRouterOptions) {
+    this.#loop = loop;
+    this.#options = options;
+  }
+
+  /** Records an accepted hello, before `linkUp`. An unjoined replica joins the cluster of the peer. */
+  hello(peer: ReplicaId, hello: PeerHello): void {
+    const { peerRegistry, versionUpgrade, scriptBudget } = this.#options;
+    if (hello.cluster !== undefined) peerRegistry.join(hello.cluster);
+    versionUpgrade.note(peer, hello.supports);
+    scriptBudget.note(peer, hello.scriptMemory);
+  }
+
+  linkUp(peer: ReplicaId): void {
+    const { connected, core, applier, relay, timeKeeper, proposer } = this.#options;
+    connected.add(peer);
+    // Otherwise a leader would stream from memory the scripts that the peer must skip: see `#serveCatchUp`.
+    core.applied(applier.applied, this.#lastSlotTooLargeFor(peer));
+    relay.linkUp(peer);
+    this.#loop.receive({ kind: 'linkUp', peer });
+    this.#loop.wake();
+    timeKeeper.greet(peer);
+    proposer.resend();
+  }
+
+  linkDown(peer: ReplicaId): void {
+    const { connected, relay, delayedAccepts } = this.#options;
+    connected.delete(peer);
+    relay.linkDown(peer);
+    // If they were delivered after `linkDown`, delayed accepts would make a dead leader look alive.
+    for (const accept of delayedAccepts.takeAll()) this.#loop.receive(accept);
+    this.#loop.receive({ kind: 'linkDown', peer });
+    this.#loop.wake();
+  }
+
+  frame(peer: ReplicaId, bytes: Uint8Array): void {
+    const { applier, disk, observe } = this.#options;
+    if (applier.failure !== undefined) return;
+    try {
+      const message = decodeMessage(bytes);
+      observe({ kind: 'received', peer, bytes: bytes.length, text: () => messageText(message) });
+      if (disk.mustDrop(message)) observe({ kind: 'droppedForDisk', peer });
+      else this.#route(peer, message);
+    } catch (error) {
+      if (error instanceof NewerData) return this.#loop.retire({ kind: 'outdated', reason: error.message });
+      if (!(error instanceof Corruption)) throw error;
+      const text = `dropped an invalid frame of a peer: ${error.message}`;
+      observe({ kind: 'notice', name: 'frame-dropped', text });
+    }
+  }
+
+  #route(peer: ReplicaId, message: PeerMessage): void {
+    const parts = this.#options;
+    if (message.kind === 'forward') {
+      parts.proposer.offer(message);
+      this.#loop.wake();
+    } else if (message.kind === 'fetch') {
+      this.#serveCatchUp(peer, message.from);
+    } else if (isSnapshotMessage(message)) {
+      parts.snapshots.take(peer, message);
+    } else if (isPubSubMessage(message)) {
+      parts.relay.take(peer, message);
+      this.#loop.wake();
+    } else if (message.kind === 'full') {
+      parts.disk.note(peer);
+    } else if (message.kind === 'logTime') {
+      parts.timeKeeper.hear(peer, message.timeMs);
+    } else {
+      parts.peerRegistry.hear(peer, message);
+      const event = { kind: 'message', from: peer, message } as const;
+      if (parts.delayedAccepts.delay(event)) return;
+      parts.staleReads.noteMessage(peer);
+      this.#loop.receive(event);
+    }
+  }
+
+  /**
+   * A peer that cannot afford a script in the requested range gets a snapshot, which skips that script. The
+   * peer repeats its request while the snapshot is being taken.
+   */
+  #serveCatchUp(peer: ReplicaId, from: Slot): void {
+    const { snapshots, largeScripts, catchUpServer } = this.#options;
+    const tooLarge = this.#lastSlotTooLargeFor(peer);
+    if (from <= tooLarge && (snapshots.offer(peer, tooLarge) || largeScripts.prepareSnapshot(snapshots)))
+      return;
+    catchUpServer.serve(peer, from, this.#loop.chosenDurable);
+  }
+
+  #lastSlotTooLargeFor(peer: ReplicaId): Slot {
+    const { largeScripts, scriptBudget } = this.#options;
+    return largeScripts.lastSlotOver(scriptBudget.affordableBy(peer));
+  }
+}

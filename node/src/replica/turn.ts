@@ -1,0 +1,16 @@
+/** The only way in which the parts of a replica call back into its loop. `Replica` implements it. */
+import type { Store } from '../kv/store.ts';
+import type { Event } from '../paxos/message.ts';
+import type { SnapshotHeader } from '../snapshot/format/header.ts';
+import type { PermanentExit } from './peers/peer-registry.ts';
+
+export interface Turn {
+  /** Steps the core with this event now, and performs what it asks for. */
+  readonly step: (event: Event) => void;
+  /** Schedules a full turn. */
+  readonly wake: () => void;
+  /** Replaces the state with a peer's snapshot, which is already durable here. */
+  readonly installSnapshot: (header: SnapshotHeader, store: Store) => void;
+  /** Stops the replica permanently: it no longer answers or votes, and its process must exit. */
+  readonly retire: (exit: PermanentExit) => void;
+}
