@@ -12,8 +12,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'batch with a lower tag applied',
     file: APPLIER,
-    replace: 'if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return NOTHING;',
-    by: 'if (order >= 0 && number !== (order === 0 ? this.#batchNumber + 1 : 1)) return NOTHING;',
+    replace: 'if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return EMPTY_BATCH;',
+    by: 'if (order >= 0 && number !== (order === 0 ? this.#batchNumber + 1 : 1)) return EMPTY_BATCH;',
     why: 'what its replica was told is not done, or has submitted again, is done after all',
   },
   {
@@ -21,8 +21,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     // right one of three replicas.
     name: 'batch applied although the one before it is lost',
     file: APPLIER,
-    replace: 'if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return NOTHING;',
-    by: 'if (order < 0) return NOTHING;',
+    replace: 'if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return EMPTY_BATCH;',
+    by: 'if (order < 0) return EMPTY_BATCH;',
     why: 'requests of one connection overtake each other, and what was lost is submitted behind them',
     seenBy: {
       file: 'src/replica/apply/applier.test.ts',
@@ -162,8 +162,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'quota never agreed on',
     file: 'src/replica/writes/space-limit-proposer.ts',
-    replace: 'isDue(applied: Slot, present: GrowthBounds, diskFull: boolean): boolean {',
-    by: 'isDue(applied: Slot, present: GrowthBounds, diskFull: boolean): boolean {\n    return false;',
+    replace: 'isDue(applied: Slot, current: GrowthBounds, diskFull: boolean): boolean {',
+    by: 'isDue(applied: Slot, current: GrowthBounds, diskFull: boolean): boolean {\n    return false;',
     why: 'without an agreed quota replicas refuse different writes, or none',
   },
   {

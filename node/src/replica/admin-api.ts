@@ -1,11 +1,11 @@
-/** What a replica offers to operators, through its admin port. Each answer comes by a callback. */
+/** The operations that a replica offers on its admin port. Each one answers through a callback. */
 import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Addresses, Member } from '../paxos/configuration.ts';
 import type { RefusalCode } from './members/membership.ts';
 
 export interface AdminDone {
   readonly kind: 'done';
-  /** True if it was done before the request. */
+  /** True if the requested state had already been reached before the request. */
   readonly already: boolean;
   readonly text: string;
 }
@@ -14,11 +14,11 @@ export interface AdminRefusal {
   readonly kind: 'refused';
   readonly code:
     | RefusalCode
-    /** Certainly not done, and may succeed a moment later. */
+    /** The request was not executed. A retry may succeed. */
     | 'not-done'
-    /** It may have been done: repeating the request is safe. */
+    /** The request may have been executed. It is safe to retry. */
     | 'unknown-outcome'
-    /** `leader` is set: it must be asked. */
+    /** The request must be sent to the member in `leader`. */
     | 'not-leader'
     | 'other-cluster'
     | 'other-replica'
@@ -30,20 +30,22 @@ export interface AdminRefusal {
 export type AdminAnswer = AdminDone | AdminRefusal;
 
 export interface BootstrapRequest {
-  /** 32 hexadecimal digits. */
+  /** The cluster id: 32 hexadecimal digits. */
   readonly cluster: string;
-  /** The replica that is meant; undefined: whichever this is. */
+  /** The replica that the request is meant for, or undefined to accept any. */
   readonly replica: ReplicaId | undefined;
-  /** The first voters, all of them unjoined, this replica among them; empty: this one alone. */
+  /**
+   * The initial voters, which must all be unjoined and include this replica. Empty means this replica alone.
+   */
   readonly members: readonly Pick<Member, 'id' | 'addresses'>[];
 }
 
 export interface ReplicaAdmin {
-  /** A new member that receives everything and does not vote. */
+  /** Adds a member that receives the log but does not vote. */
   addLearner(id: ReplicaId, addresses: Addresses, done: (answer: AdminAnswer) => void): void;
-  /** A learner becomes a voter. */
+  /** Makes a learner a voter. */
   promote(id: ReplicaId, done: (answer: AdminAnswer) => void): void;
-  /** Voter or learner, the leader itself too: it leaves for good, its id is never used again. */
+  /** Permanently removes a voter or a learner, which may be the leader. Its id is never used again. */
   remove(id: ReplicaId, done: (answer: AdminAnswer) => void): void;
   /** Transfers leadership to `to`, or to the most advanced voter that has caught up. */
   transfer(to: ReplicaId | undefined, done: (answer: AdminAnswer) => void): void;

@@ -1,142 +1,199 @@
-/** Every bound of the driver, with its reason. Times in milliseconds, sizes in bytes. */
+/** The limits of a replica, each with its reason. Times are in milliseconds, and sizes in bytes. */
 
-/** The core's clock: short against the election timeout (600), long against the cost of a tick (a few µs). */
+/**
+ * The interval of the core's timer. It is short compared to the election timeout (600 ms), and long compared
+ * to the cost of a tick (a few microseconds).
+ */
 export const TICK_MS = 10;
 
-/** A batch that fills a frame well below the link's limit; larger ones only delay the first command in them. */
+/**
+ * A batch of this size stays well below the link's frame limit. A larger one would only delay its first
+ * command.
+ */
 export const BATCH_BYTES_MAX = 1024 * 1024;
 
-/** A second batch leaves while one is in flight only when this much has gathered: else it gathers on. */
+/** While a batch is in flight, another one is proposed only when this many bytes are queued. */
 export const BATCH_EAGER_BYTES = 64 * 1024;
 
-/** Batches in flight at most, well below alpha: enough to fill a link with a long round trip. */
+/**
+ * The maximum number of batches in flight. It is well below `ALPHA`, and enough to fill a link with a long
+ * round-trip time.
+ */
 export const BATCHES_IN_FLIGHT_MAX = 32;
 
-/** Writes of this replica's servers that wait or are in flight; beyond it servers stop reading their sockets. */
+/**
+ * Limits on the local writes that are queued or in flight. Above them, servers stop reading their sockets.
+ */
 export const PENDING_BYTES_MAX = 64 * 1024 * 1024;
 export const PENDING_REQUESTS_MAX = 200_000;
 
-/** Reads that wait for their round; beyond it servers stop reading their sockets, as for writes. */
+/** The limit on pending reads. Above it, servers stop reading their sockets. */
 export const PENDING_READS_MAX = 200_000;
 
-/** Bytes of the arguments of those reads: few have many, but a hundred thousand names of keys are megabytes. */
+/** The limit on the arguments of pending reads. Most are small, but 100,000 key names take megabytes. */
 export const PENDING_READS_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
- * Work (`Store.work`) that is expected of one batch. One of tiny commands would
- * take 0.2 s if its bytes alone were bounded. A command that costs more by itself goes alone.
+ * The estimated work (`Store.work`) allowed in one batch. If only bytes were limited, a batch of tiny
+ * commands would take 0.2 s. A command that exceeds the limit by itself gets its own batch.
  */
 export const BATCH_WORK_MAX = 2_500;
 
-/** After so much work, about 50 ms, a batch pauses before its next command, even beyond `APPLY_BACKLOG_BYTES_MAX`. */
+/**
+ * After this much work (about 50 ms), a batch pauses before its next command, even if the backlog exceeds
+ * `APPLY_BACKLOG_BYTES_MAX`.
+ */
 export const UNPAUSED_WORK_MAX = 20_000;
 
-/** Work of what is applied, and of what is read, in one turn; then others run: about 10 ms each. */
+/** The work that one turn may spend on applying, and on reads: about 10 ms each. */
 export const APPLY_WORK_MAX = 2_500;
 export const READ_WORK_MAX = 2_500;
 
-/** Applying ends its turn after this time, too: in a large collection or on a slow processor the same work takes ten times as long. */
+/**
+ * Applying also stops after this time, because the same work can take ten times as long in a large collection
+ * or on a slow processor.
+ */
 export const APPLY_MS_MAX = 4;
-/** When a chosen slot has waited so long, turns grow with the time that others take: well before `WRITE_DEADLINE_MS`. */
+/**
+ * When a chosen slot has waited this long, applying gets more time per turn, in proportion to the time that
+ * other work takes. This must happen well before `WRITE_DEADLINE_MS`.
+ */
 export const APPLY_LATE_MS = 200;
-/** Such a turn stays short against the election timeout. */
+/** The limit for such an extended turn. It is short compared to the election timeout. */
 export const LATE_APPLY_MS_MAX = 100;
-/** A follower that is late lets a proposal wait until the first tick after this time: its vote may be needed, and after 300 ms the leader repeats it. */
+/**
+ * A follower that is late in applying delays an `accept` until the first tick after this time. It cannot wait
+ * longer: its vote may be needed, and the leader retransmits after 300 ms.
+ */
 export const ACCEPT_DELAY_MS_MAX = 250;
-/** Work between two looks at the clock. */
+/** Applying reads the clock only once per this much work. */
 export const UNTIMED_WORK_MAX = 32;
 
 /**
- * Turns without a step of a long read (`KEYS`) after one with a step, which takes a millisecond or two. A command goes through several
- * turns: with a step in each it would take ten times as long. Turns without work cost nothing, so that an idle replica's reads do not wait.
+ * The number of turns to skip after each step of a long read (`KEYS`). A step takes one or two milliseconds,
+ * and other commands need several turns, so a step in every turn would make them ten times slower. Empty
+ * turns cost nothing, so long reads on an idle replica are not delayed.
  */
 export const REST_TURNS = 3;
 
-/** Chosen and not applied yet: what is over it is applied at once, for others can wait and memory can't. */
+/**
+ * The limit on entries that are chosen but not applied. The excess is applied immediately, because bounding
+ * memory matters more than the latency of other work.
+ */
 export const APPLY_BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
-/** From so much on catch-up fetches no more. It lasts until the request is repeated. */
+/** Above this backlog, catch-up stops fetching. The backlog lasts until the request is retried. */
 export const FETCH_BACKLOG_BYTES_MAX = APPLY_BACKLOG_BYTES_MAX / 2;
 
-/** Bundles that followers have forwarded and that wait for their slot; more are dropped and come again. */
+/** The limit on forwarded bundles that wait for a slot. Further ones are dropped, and their senders retry. */
 export const FORWARDED_WAITING_BYTES_MAX = 64 * 1024 * 1024;
 
-/** How often a leader sends the time of the log to the others: the next leader continues from it. */
+/** How often the leader broadcasts log time, from which the next leader continues. */
 export const LOG_TIME_MS = 1_000;
-/** So far ahead of the clocks of a majority it is worth a word: as much as clocks may differ before an alert says so. */
+/**
+ * Warn when log time leads the majority's clocks by this much. The clock skew alert has the same threshold.
+ */
 export const LOG_TIME_AHEAD_MS = 5_000;
 
 /**
- * A write without an answer after this time is answered with what is known: not done, or unknown. An election takes less, and usual clients wait
- * a little longer: from 2 s on they give up, and some send it again by themselves.
+ * A write that is still unanswered after this time fails as "not done" or "unknown". The time is longer than
+ * an election, and shorter than the 2 s after which typical clients give up or retry by themselves.
  */
 export const WRITE_DEADLINE_MS = 1_800;
-/** The same for reads. */
+/** A read that is still unanswered after this time fails as "not done". */
 export const READ_DEADLINE_MS = 1_800;
 /**
- * A client that waits in `BLPOP` and is offered an element takes it within two rounds of the log. When its replica does not for so long, others
- * get it: longer than an election.
+ * A client that is blocked in `BLPOP` and is offered an element normally takes it within two log rounds. If
+ * its replica has not taken it after this time, which is longer than an election, other clients get it.
  */
 export const OFFER_MS_MAX = 1_000;
-/** Reads with `XREAD BLOCK` that look again in one turn when a stream has grown: about 10 ms. */
+/**
+ * The number of blocked `XREAD` calls that one turn retries after a stream has grown: about 10 ms of work.
+ */
 export const WAITING_READS_PER_TURN = 1_000;
-/** What the log did not take for a client that waits is sent again after this time. */
+/** The delay before a failed internal command of a blocked client is retried. */
 export const WAIT_RETRY_MS = 100;
-/** A read that goes through many keys (`KEYS`) may take so long once it has begun to wait for its turn: it has a result only at its end. */
+/**
+ * The deadline of a read that visits many keys (`KEYS`). It includes the time spent queued behind other long
+ * reads, and it is longer because such a read has no result until it ends.
+ */
 export const LONG_READ_MS_MAX = 5_000;
 
-/** Without a leader for longer than an election takes, requests are refused at once instead of waiting. */
+/**
+ * When there has been no leader for this long, which is more than an election takes, requests are refused
+ * immediately instead of waiting.
+ */
 export const LEADERLESS_GRACE_MS = 1_000;
 
-/** Bytes that a replica has forwarded and not yet applied: what is undecided when the leader is lost. */
+/**
+ * The limit on writes that a replica has forwarded but not yet applied. It bounds the writes whose outcome is
+ * undecided when the leader fails.
+ */
 export const FORWARDED_BYTES_MAX = 8 * 1024 * 1024;
 
-/** A forwarded bundle that is not applied after this time is sent again: the leader takes each once. */
+/** A forwarded bundle that is not applied after this time is sent again. The leader ignores duplicates. */
 export const FORWARD_REPEAT_MS = 300;
-/** Bytes sent again at a time: what was lost is rarely more, and an overloaded leader is not loaded further. */
+/**
+ * The limit on one retransmission. More than this is rarely lost, and an overloaded leader should not get
+ * more load.
+ */
 export const FORWARD_REPEAT_BYTES = 1024 * 1024;
 
-/** One chunk of catch-up: 10 ms of a disk's and a link's time, so that writes hardly wait behind it. */
+/**
+ * The typical size of a catch-up chunk. It takes about 10 ms of disk and link time, so it barely delays
+ * writes.
+ */
 export const FETCH_BYTES = 1024 * 1024;
-/** A chunk is longer, up to this, while the log grows fast: half of the longest frame. */
+/** While the log grows quickly, a chunk may grow to this size, which is half of the largest frame. */
 export const FETCH_BYTES_MAX = 16 * 1024 * 1024;
-/** Both ends handle a chunk in one step, a microsecond or two for each entry. A usual chunk holds so many of the shortest writes. */
+/**
+ * Both ends process a chunk without pausing, at one or two microseconds per entry. A typical chunk holds this
+ * many of the smallest writes.
+ */
 export const FETCH_ENTRIES_MAX = 10_000;
 
-/** Writes that wait for the disk: over it what brings more is dropped, and comes again. A disk that hangs must not fill the memory. */
+/**
+ * The limit on log records that wait for the disk, so that a hung disk cannot exhaust memory. Above it,
+ * messages with more entries are dropped, and their senders retry.
+ */
 export const UNWRITTEN_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
- * Expired keys that one batch deletes, on every replica: as much work as its commands may be. The rest
- * follow with the next batches, at once; commands do not see them any more.
+ * The number of expired keys that one batch deletes on every replica: as much work as its commands may take.
+ * The next batches follow immediately with the rest, which commands already treat as absent.
  */
 export const EXPIRE_KEYS_MAX = 2_500;
-/** The same in a cluster with replicas of an older release. */
+/** The same limit in a cluster that has replicas of an older release. */
 export const EXPIRE_KEYS_MAX_BEFORE = 1_000;
 
-/** Further behind than this for `BEHIND_MS`, a replica says that it is not ready. */
+/** A replica that lags by more than this many slots for `BEHIND_MS` reports that it is not ready. */
 export const BEHIND_SLOTS_MAX = 1_000;
 export const BEHIND_MS = 10_000;
 
-/** Entries read from the log at a time while it is replayed. */
+/** The number of bytes that replay reads from the log at a time. */
 export const REPLAY_BYTES = 1024 * 1024;
 
-/** Slots in flight at most, for the whole life of a cluster: sixteen times what a busy one uses. */
+/**
+ * The maximum number of slots in flight. It is fixed for the life of a cluster, and is sixteen times what a
+ * busy cluster uses.
+ */
 export const ALPHA = 512;
 
-/** Slots that a voter may lack and still count as caught up: as much as may be in flight. */
+/**
+ * A voter counts as caught up while it lacks at most this many slots, which allows for the batches in flight.
+ */
 export const CAUGHT_UP_SLOTS_MAX = 2 * BATCHES_IN_FLIGHT_MAX;
 
-/** A change of members or a transfer that is not complete after this time is answered with "unknown". */
+/** A membership change or leadership transfer that takes longer than this is answered with "unknown". */
 export const ADMIN_DEADLINE_MS = 5_000;
 /**
- * How long a leader that shuts down tries to transfer leadership: one transfer that fails, and one that
- * succeeds.
+ * How long a leader that is shutting down tries to transfer leadership. This allows for one failed transfer
+ * and one successful one.
  */
 export const DRAIN_TRANSFER_MS_MAX = 2_000;
-/** How often it transfers leadership again when other replicas that shut down give it back. */
+/** The maximum number of transfers. Other replicas that are shutting down may hand leadership back. */
 export const DRAIN_TRANSFERS_MAX = 3;
-/** Operators send few requests at a time; more than this come from a program in a loop. */
+/** The limit on pending admin requests. Operators send few at a time, so more suggest a program in a loop. */
 export const ADMIN_REQUESTS_MAX = 16;
 
-/** How often a replica with a full disk looks whether space has been made. */
+/** How often a replica with a full disk checks whether space has been freed. */
 export const SPACE_RETRY_MS = 1_000;

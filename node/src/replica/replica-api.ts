@@ -1,7 +1,7 @@
 /**
- * What a replica offers to its servers (RESP, HTTP, admin), and what a server must offer in return.
- * Nothing here is asynchronous in the language's sense: an answer is a call, in the turn in which
- * it is known, so that a server can gather a connection's answers into one write.
+ * The interface between a replica and its servers (RESP, HTTP and admin). It uses no promises. Each reply is
+ * a callback in the turn in which it becomes known, so a server can combine the replies for one connection
+ * into one socket write.
  */
 import type { Halt } from '../admin-api/halt.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
@@ -14,9 +14,9 @@ import type { PausedRead } from '../kv/execution/paused-command.ts';
 import type { Handovers } from './blocking/handovers.ts';
 
 /**
- * `notDone`: this request is certainly not executed, and never will be. `unknown`: it may have been executed,
- * or still be. Neither says anything about an earlier attempt, which the replica does not know: clients that
- * get no answer in time may send a request again.
+ * `notDone` means that this request was not executed and never will be. `unknown` means that it may have been
+ * executed, or may still be. A client that times out may resend a request, and neither kind says anything
+ * about such an earlier attempt, which the replica does not know about.
  */
 export class Failure {
   readonly kind: 'notDone' | 'unknown';
@@ -29,28 +29,31 @@ export class Failure {
 
 export type Outcome = Reply | Failure;
 
-/** Where an answer goes. `token` is the one that the server gave with the request; each is settled once. */
+/** Receives outcomes. The server passes a `token` with each request, and each token is settled once. */
 export interface ReplySink {
   settle(token: number, outcome: Outcome): void;
   /**
-   * When the client began to wait, as `performance.now()` says. The request may have waited at the server, and
-   * has to be answered in time all the same. Unless given: when `write` or `read` is called.
+   * Returns when the client began to wait, on the `performance.now()` clock. Time spent queued in the server
+   * counts toward the deadline. The default is the time at which `write` or `read` is called.
    */
   readonly sinceMs?: (token: number) => number;
-  /** When the request arrived at the server, as `performance.now()` says; only called for traced requests. */
+  /** Returns when the request reached the server, on the `performance.now()` clock. Only tracing calls it. */
   readonly originMs?: (token: number) => number;
   /**
-   * The request has begun to wait for an element, such as `BLPOP`. When its client is gone the server calls `leave`, and there is no outcome.
-   * While `isTaking`, an element may be on its way to the client.
+   * Called when the request blocks, as `BLPOP` does. If the client disconnects, the server calls `leave`, and
+   * no outcome follows. While `isTaking` returns true, an element may be on its way to the client.
    */
   readonly beginWait?: (token: number, leave: () => void, isTaking?: () => boolean) => void;
-  /** The request is a long read. True when the server takes its steps, and answers with their result instead of the outcome that follows. */
+  /**
+   * Called for a read that runs in steps. If it returns true, the server runs the steps itself, and replies
+   * with their result instead of the outcome that follows.
+   */
   readonly takeSteps?: (token: number, read: PausedRead) => boolean;
-  /** The trace that the request is part of, as its client sent it. */
+  /** Returns the `traceparent` header that the client sent with the request. */
   readonly traceparent?: (token: number) => string | undefined;
 }
 
-/** The outcome of a long read: see `takeSteps`. */
+/** Passes a paused read to the server (see `takeSteps`), or completes it now if the server declines. */
 export function handOver(read: PausedRead, sink: ReplySink | undefined, token: number): Reply {
   return sink?.takeSteps?.(token, read) === true ? [] : read.atOnce();
 }
@@ -59,39 +62,52 @@ export function waitingSinceMs(sink: ReplySink, token: number, nowMs: number): n
   return Math.min(nowMs, sink.sinceMs?.(token) ?? nowMs);
 }
 
-/** The replica, as a server sees it. Arguments are latin1 strings without the command's name. */
+/** The replica as a server sees it. Arguments are latin1 strings, and exclude the command's name. */
 export interface ReplicaApi {
   /**
-   * Puts a command (by its code in `kv/execution/registry.ts`) into the log, here or by way of the leader,
-   * and answers when it is applied here. A read-only command is allowed: it then keeps its place
-   * behind the writes before it. Outcomes of one sink come in the order of its calls, unless they fail.
+   * Appends a command to the log, directly or through the leader, and replies when it has been applied here.
+   * `code` identifies the command in `kv/execution/registry.ts`. A read-only command is allowed, and then
+   * stays ordered after earlier writes. A sink gets its outcomes in the order of its calls, except for
+   * failures.
    */
   write(code: number, args: readonly string[], sink: ReplySink, token: number): void;
-  /** A linearizable read: served from this replica, after a quorum round that began after the call. */
+  /**
+   * Serves a linearizable read from this replica, once it has applied everything that was acknowledged before
+   * the call.
+   */
   read(code: number, args: readonly string[], sink: ReplySink, token: number): void;
   /**
-   * Reads what this replica has applied, however old that is: one past state, answered at once. Refused (not
-   * done) by an unjoined replica, and by one that has not caught up with a leader since it started.
+   * Reads the local state immediately, however old it is. A replica refuses with `notDone` if it is unjoined,
+   * or has not caught up with a leader since it started.
    */
   readStale(code: number, args: readonly string[], sink?: ReplySink, token?: number): Outcome;
-  /** How old what `readStale` reads may be. */
+  /** An upper bound on the age of the state that `readStale` reads. */
   readonly staleness: Staleness;
-  /** As far as this replica has applied the log. A snapshot replaces them: ask anew each time. */
+  /** The definitions as of the last applied slot. A snapshot replaces the object, so do not keep it. */
   readonly definitions: ReadonlyDefinitions;
   readonly handovers: Pick<Handovers, 'involves' | 'after'>;
-  /** Sends a message to the subscribers of all replicas, without the log. Answers with their number when it is delivered here. */
+  /**
+   * Sends a message to the subscribers on all replicas, bypassing the log. Replies with the number of
+   * subscribers once the message has been delivered here.
+   */
   publish(message: ChannelMessage, sink: ReplySink, token: number): void;
   readonly broker: Broker;
-  /** True when the queues are full: a server stops reading its sockets, `whenRelieved` wakes it once. */
+  /**
+   * True when the queues are full. A server then stops reading its sockets until its callback is called: see
+   * `whenRelieved`.
+   */
   readonly congested: boolean;
   whenRelieved(wake: () => void): void;
   status(): ReplicaStatus;
 }
 
 export interface Staleness {
-  /** What is read is the state after this slot, and maybe after some commands of the next. */
+  /** Reads see the state after this slot, possibly with some commands of the next slot. */
   readonly slot: Slot;
-  /** This replica holds all that its leader was known to have so long ago; a leader asks its quorum. */
+  /**
+   * This replica has applied everything that its leader was known to have this long ago. On a leader, the age
+   * counts from its last contact with a quorum.
+   */
   readonly ageMs: number;
 }
 
@@ -100,26 +116,26 @@ export interface PeerStatus {
   readonly voter: boolean;
   readonly addresses: Addresses;
   readonly connected: boolean;
-  /** Slots behind the leader's last slot; known at the leader only. */
+  /** How many slots the peer is behind the leader's last slot. Only the leader knows this. */
   readonly lagSlots: number | undefined;
   readonly roundTripMs: number | undefined;
 }
 
-/** How much data there is, and what holds it back. */
+/** The size of the data, and the limits on its growth. */
 export interface DataStatus {
-  /** What keys and values take in memory, about; the same on every replica at the same slot. */
+  /** The estimated memory of keys and values. It is equal on all replicas at the same slot. */
   readonly bytes: number;
-  /** What they may take; 0 without a quota. */
+  /** The quota for `bytes`, or 0 if there is none. */
   readonly quotaBytes: number;
-  /** The leader has no room on its disk: what makes the data larger is refused. */
+  /** True while the leader's disk is full. Commands that would grow the data are then refused. */
   readonly diskFull: boolean;
 }
 
 export interface ReplicaStatus {
   readonly id: ReplicaId;
-  /** Hexadecimal; undefined while this replica belongs to no cluster. */
+  /** The cluster id in hexadecimal, or undefined while this replica belongs to no cluster. */
   readonly cluster: string | undefined;
-  /** What the cluster has agreed on being able to do, see `paxos/cluster-version.ts`; undefined while no configuration is known. */
+  /** The cluster version (see `paxos/cluster-version.ts`), or undefined while no configuration is known. */
   readonly version: number | undefined;
   readonly role: 'stranger' | 'follower' | 'candidate' | 'leader';
   readonly leader: ReplicaId | undefined;
@@ -127,29 +143,32 @@ export interface ReplicaStatus {
   readonly promised: Ballot;
   readonly chosen: Slot;
   readonly applied: Slot;
-  /** Highest slot durable here in the present ballot. */
+  /** The highest slot that is durable here in the current ballot. */
   readonly durable: Slot;
   readonly members: readonly PeerStatus[];
-  /** Ids that were removed for good; of the newest configuration that this replica knows, like the members. */
+  /** The ids of removed members. Like `members`, they come from the newest configuration known here. */
   readonly removed: readonly ReplicaId[];
   /**
-   * Members of before are needed still: a change of the members is chosen, or on its way, and not complete. Only the leader
-   * knows; undefined at all others.
+   * True while a membership change is proposed or chosen but not complete, so that the old members are still
+   * needed. It is undefined on every replica but the leader.
    */
   readonly changeUnderWay: boolean | undefined;
   readonly revision: number;
   readonly keys: number;
   readonly keysByType: Readonly<Record<string, number>>;
-  /** Those of them that have a deadline. */
+  /** The number of keys that have a TTL. */
   readonly expiringKeys: number;
-  /** Of their deadlines, estimated when it is asked for; 0 without any. */
+  /** Estimates the mean expiry time of those keys. Returns 0 if there are none. */
   readonly meanDeadlineMs: () => number;
-  /** Keys that have expired since this process has this store. */
+  /** The number of keys that have expired since this process created or loaded its store. */
   readonly expiredKeys: number;
   readonly data: DataStatus;
   /** The memory that the cluster allows one script, and the most that this replica could allow. */
   readonly scriptMemory: { readonly budgetBytes: number; readonly affordableBytes: number };
-  /** Of clients that want their writes done once: how many are open, and how many were evicted since this process has this store. */
+  /**
+   * Sessions for exactly-once writes: how many are open, and how many have been evicted since this process
+   * created or loaded its store.
+   */
   readonly sessions: { readonly open: number; readonly evicted: number };
   readonly digest: { readonly slot: Slot; readonly value: string };
   /** True while its votes are limited because its data directory is a copy. */
@@ -159,7 +178,7 @@ export interface ReplicaStatus {
   /** Set if the replica has stopped because it cannot apply an entry. */
   readonly halt?: Halt | undefined;
   readonly ready: boolean;
-  /** Why it is not ready, one sentence each; empty when it is. */
+  /** One sentence for each reason why the replica is not ready. Empty if it is ready. */
   readonly unreadyReasons: readonly string[];
   readonly uptimeMs: number;
 }

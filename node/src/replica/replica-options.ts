@@ -1,4 +1,6 @@
-/** What a replica is made of: its parts, already built, and the seams to the world. */
+/**
+ * The input of `assembleReplica`: the state recovered from disk, settings, and access to the outside world.
+ */
 import type { StoreListener } from '../kv/database/change-listener.ts';
 import type { Links } from '../link/links.ts';
 import type { Restored } from '../paxos/acceptor.ts';
@@ -16,21 +18,24 @@ import type { PendingWrites } from './writes/pending-writes.ts';
 import type { SnapshotSizes } from '../snapshot/keeper.ts';
 
 export interface ReplicaOptions extends ProposalOptions {
-  /** Where others reach this replica. */
+  /** The addresses at which peers and clients reach this replica. */
   readonly addresses: Addresses;
   /** See `PeerRegistryOptions`. */
   readonly start: number;
   readonly incarnation: number;
   readonly cluster: string | undefined;
-  /** Given if the directory is a copy: the replica starts in quarantine. */
+  /** Set if the data directory is a copy. The replica then starts in quarantine. */
   readonly copied?: CopiedDirectory | undefined;
   readonly log: WriteAheadLog;
   readonly snapshots: Snapshots;
-  /** Bytes of the entries that were replayed behind the newest snapshot. */
+  /** The size of the entries that were replayed after the newest snapshot. */
   readonly replayedBytes: number;
-  /** The disk has failed: the process has to end. */
+  /** Called when the disk has failed. The process must exit. */
   readonly fatal: (error: Error) => void;
-  /** Applying has thrown, and the replica is closed. Without this callback the exception propagates, as the simulator needs. */
+  /**
+   * Called after applying has thrown and the replica has closed. Without this callback the exception
+   * propagates, which the simulator relies on.
+   */
   readonly halted?: ((failure: ApplyFailure) => void) | undefined;
   /** See `ReadGuard`. */
   readonly readFailed?: ReadFailed | undefined;
@@ -40,16 +45,21 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly restored: Restored;
   readonly links: Links;
   readonly random: () => number;
-  /** Runs a turn soon, after what has arrived already: `setImmediate`. */
+  /** Runs a callback after the I/O that is already pending, as `setImmediate` does. */
   readonly defer: (turn: () => void) => void;
-  /** Calls `resume` when heavy work may go on: at once, or when others have had the processor. */
+  /**
+   * Throttles background work: calls `resume` immediately, or after other work has had its share of the
+   * processor.
+   */
   readonly rest: (resume: () => void) => void;
-  /** Hears of every change from now on, and of a state that takes the place of the one before: what is replayed is the past. */
+  /** Is notified of every change to the store, and when a snapshot replaces the store. */
   readonly storeListener?: StoreListener | undefined;
   readonly timing: Timing;
   /** See `LeaderOptions`. */
   readonly lease: boolean;
-  /** `APPLY_WORK_MAX` unless given: the simulator's load is small, and shall take several turns too. */
+  /**
+   * Defaults to `APPLY_WORK_MAX`. The simulator lowers it so that its small load also takes several turns.
+   */
   readonly applyWorkMax?: number;
   /** See `DiskMonitorOptions`. */
   readonly unwrittenBytesMax?: number;
@@ -57,6 +67,6 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly windowBytes?: number;
   /** See `ContentCheckOptions`. */
   readonly verifyIntervalMs?: number;
-  /** `SNAPSHOT_SIZES` unless given. */
+  /** Defaults to `SNAPSHOT_SIZES`. */
   readonly snapshotSizes?: SnapshotSizes;
 }

@@ -89,7 +89,10 @@ export class Replica implements Turn {
     this.#scheduleTurn();
   }
 
-  /** Such a vote changes nothing now. It waits for the next turn, which comes with the next tick at the latest. */
+  /**
+   * Such a vote changes nothing now. It waits for the next turn, which comes with the next tick at the
+   * latest.
+   */
   #isRedundantVote(event: Event): boolean {
     if (event.kind !== 'message' || event.message.kind !== 'accepted' || event.message.gap) return false;
     const { role, chosen } = this.#parts.core;
@@ -184,8 +187,8 @@ export class Replica implements Turn {
   }
 
   /**
-   * Returns true if more is left to apply in another turn. An exception halts the replica: it no longer votes,
-   * serves clients or takes snapshots.
+   * Returns true if more is left to apply in another turn. An exception halts the replica: it no longer
+   * votes, serves clients or takes snapshots.
    */
   #apply(): boolean {
     try {

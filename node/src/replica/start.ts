@@ -1,6 +1,6 @@
 /**
- * Starts a replica from its directory: loads the newest snapshot, replays the log behind it as far as it is
- * known to be chosen, and only then starts the core.
+ * Starts a replica from its data directory. It loads the newest snapshot, replays the log entries after it
+ * that are known to be chosen, and only then starts the core.
  */
 import { Corruption } from '../errors.ts';
 import type { DigestHistory } from '../kv/state/digest-history.ts';
@@ -43,11 +43,13 @@ export type StartOptions = Omit<
   readonly affordableScriptBytes: LargeScriptsOptions['affordableScriptBytes'];
   readonly onScriptGarbage?: NonNullable<LargeScriptsOptions['onScriptGarbage']>;
   readonly logOptions: Omit<WalOptions, 'coveredThrough'>;
-  /** Hears of the digest at each slot. */
+  /** Records the digest at each slot. */
   readonly digests?: DigestHistory;
-  /** Called when the identity is known, before the replica exists: links need it. */
+  /** Creates the links. It is called once the replica's id is known, and before the replica is assembled. */
   readonly makeLinks: (identity: Recovered) => ReplicaOptions['links'];
-  /** `SESSION_LIMITS` unless given: the simulator's tables are small, and shall be too small now and then. */
+  /**
+   * Defaults to `SESSION_LIMITS`. The simulator lowers them so that its session tables sometimes overflow.
+   */
   readonly sessionLimits?: SessionLimits;
   /** See `ApplierOptions`. */
   readonly expireKeysMax?: number;
@@ -61,7 +63,7 @@ export interface Started {
   readonly replica: AssembledReplica;
   readonly log: WriteAheadLog;
   readonly recovered: Recovered;
-  /** The replay has failed. The replica is closed, and only reports its status. */
+  /** Set if replay has failed. The replica is then closed, and only reports its status. */
   readonly failure: ApplyFailure | undefined;
 }
 
@@ -76,7 +78,7 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
       const { log, recovered } = opened;
       restore(snapshots, recovered, applier, (restoreError, active) => {
         if (restoreError !== undefined) return fail(done, restoreError);
-        // Before the replay, so that watches also get the changes that the log has kept, and continue after a
+        // Attach before replay, so that watches get the changes retained in the log and can resume after a
         // restart.
         options.storeListener?.attach(applier.store);
         const largeScripts = new LargeScripts(applier, options);
@@ -104,7 +106,7 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
   });
 }
 
-/** All that was read is in place: the core may speak. */
+/** Assembles the replica once recovery is complete. */
 function begin(
   options: StartOptions,
   recovered: Recovered,
@@ -130,16 +132,16 @@ function begin(
     restored: { promised, chosen, entries, configurations: configurations.all },
     links: options.makeLinks(recovered),
   });
-  // An entry above the promise implies one, but only while the log holds the entry: now the promise gets a
-  // record of its own.
-  const stands = replica.core.promised;
-  if (compareBallots(stands, promised) > 0) log.append({ kind: 'promise', ballot: stands });
+  // An entry with a ballot above the recorded promise implies a promise, but only while the log retains that
+  // entry. Record the promise explicitly.
+  const impliedPromise = replica.core.promised;
+  if (compareBallots(impliedPromise, promised) > 0) log.append({ kind: 'promise', ballot: impliedPromise });
   if (failure !== undefined) replica.loop.close();
   return { replica, log, recovered, failure };
 }
 
 /**
- * A log that an older release has begun counts starts only when no replica of such a release can join any more.
+ * A log created by an older release begins to count starts only when no replica of such a release can join.
  */
 function countStart(
   log: WriteAheadLog,
@@ -188,7 +190,7 @@ class Replay {
   readonly #log: WriteAheadLog;
   readonly #applier: Applier;
   readonly #configurations: ConfigurationHistory;
-  /** Of the entries replayed. */
+  /** The total size of the replayed entries. */
   bytes = 0;
 
   constructor(log: WriteAheadLog, applier: Applier, configurations: ConfigurationHistory) {
@@ -197,15 +199,15 @@ class Replay {
     this.#configurations = configurations;
   }
 
-  /** First what the log says is chosen, then what it proves. */
+  /** Replays the slots that the log records as chosen, then those that its entries prove to be chosen. */
   run({ chosen, entries }: Recovered, done: Done): void {
-    this.#through(chosen, (error) => {
+    this.#replayThrough(chosen, (error) => {
       if (error !== undefined) return done(error);
-      this.#through(provenChosen(chosen, entries, this.#configurations.alpha), done);
+      this.#replayThrough(provenChosen(chosen, entries, this.#configurations.alpha), done);
     });
   }
 
-  #through(slot: Slot, done: Done): void {
+  #replayThrough(slot: Slot, done: Done): void {
     if (this.#applier.applied === slot) return done(undefined);
     this.#log.read(this.#applier.applied + 1, slot, REPLAY_BYTES, (error, entries) => {
       if (error !== undefined) return done(error);
@@ -220,12 +222,12 @@ class Replay {
         if (value.kind === 'configuration') this.#configurations.learn(entry.slot, value.configuration);
       }
       this.#configurations.forgetThrough(this.#applier.applied - this.#configurations.alpha);
-      this.#through(slot, done);
+      this.#replayThrough(slot, done);
     });
   }
 }
 
-/** A completion with an error carries no value. */
+/** Reports an error. The callback gets no value in that case. */
 function fail(done: Done<Started>, error: Error): void {
   done(error, undefined as never);
 }

@@ -1,13 +1,13 @@
 /**
- * Applies what is chosen to the state machine, in slot order, and answers this replica's own requests
- * among it. What it computes depends on the log alone.
+ * Applies chosen entries to the state machine in slot order, and replies to the requests that came from this
+ * process. The resulting state depends only on the log.
  *
- * Tags: each batch carries the ballot of the leader that first proposed it and its number in that
- * leadership. A leadership opens with its batch 1; from then on a batch of a lower tag is void wherever
- * it turns up (a value accepted by a minority can be found and chosen long after its leader is gone), and
- * so is one of the same tag that is not the next by its number (its predecessor was lost, and replaced).
- * So a server knows: when the first batch of a new leadership is applied, what it had sent under earlier
- * ones either has been applied, all before it too, or never will be (invariant BatchesInOrder).
+ * Each batch is tagged with the ballot of the leader that first proposed it, and numbered within that
+ * leadership. A leadership opens with its batch 1. From then on, a batch with a lower tag is ignored wherever
+ * it appears: a value accepted by a minority can be chosen long after its leader is gone. A batch with the
+ * current tag is ignored too if its number is not the next one, because its predecessor was lost and
+ * replaced. So once the first batch of a new leadership is applied, each write submitted to an earlier one
+ * has either been applied, along with all writes before it, or never will be (invariant BatchesInOrder).
  */
 import assert from 'node:assert/strict';
 import { EXPIRY_POSITION } from '../../admin-api/halt.ts';
@@ -32,22 +32,25 @@ import type { Reply } from '../../redis/reply.ts';
 
 export interface AppliedBatch {
   readonly commands: number;
-  /** True when this batch opened a new leadership: see the file's comment. */
+  /** True if this batch opened a new leadership. See the comment at the top of this file. */
   readonly opened: boolean;
 }
 
-const NOTHING: AppliedBatch = { commands: 0, opened: false };
+const EMPTY_BATCH: AppliedBatch = { commands: 0, opened: false };
 
-const GIVEN_UP = new Failure('unknown', 'this replica has stopped applying its batch');
+const ABANDONED = new Failure('unknown', 'this replica has stopped applying its batch');
 
 export interface ApplierOptions {
-  /** Those of every replica unless given: the simulator's are small. */
+  /** Overrides the limits that all replicas share. The simulator uses small ones. */
   readonly sessionLimits?: SessionLimits | undefined;
-  /** Hears of the digest at each slot. */
+  /** Records the digest at each slot. */
   readonly digests?: DigestHistory | undefined;
-  /** How many keys that have ended a batch deletes, on every replica: the simulator's are few, and shall be left over. */
+  /**
+   * Overrides how many expired keys one batch deletes. It must be equal on all replicas. The simulator uses a
+   * small number, so that keys are left for later batches.
+   */
   readonly expireKeysMax?: number | undefined;
-  /** Drawn at random by each process: see `Store`. */
+  /** Each process chooses it at random. See `Store`. */
   readonly hashSeed?: number | undefined;
   /** See `ReadGuard`. */
   readonly readFailed?: ReadFailed | undefined;
@@ -55,24 +58,24 @@ export interface ApplierOptions {
 
 export class Applier {
   gate: ApplyGate | undefined;
-  readonly #reads: ReadGuard;
+  readonly #readGuard: ReadGuard;
   readonly #incarnation: number;
   readonly #takePending: (firstRequest: number) => Pending | undefined;
   readonly #context: Context = { nowMs: 0, random: 0 };
   readonly #digests: DigestHistory | undefined;
-  readonly #expireKeysMaxGiven: number | undefined;
+  readonly #expireKeysMaxOverride: number | undefined;
   #store: Store;
   #applied: Slot = 0;
   #epoch: Ballot = BALLOT_NONE;
-  /** The last batch applied of that leadership. */
+  /** The number of the last applied batch of the current leadership. */
   #batchNumber = 0;
   #stampMs = 0;
   #checkSlot: Slot = 0;
   #pauseAtWork = 0;
   #isTurnOver: (() => boolean) | undefined;
-  /** The rest of the next slot, while it is paused. */
+  /** The remaining work of the next slot, while that slot is paused. */
   #applying: Generator<undefined, AppliedBatch> | undefined;
-  /** The place of the pause, if it is at a request of this process. */
+  /** The first request without a reply, if applying has paused within a bundle of this process. */
   #unanswered: { readonly pending: Pending; readonly index: number } | undefined;
 
   /** The batch of the next slot, from the moment at which it changes the store. */
@@ -83,21 +86,21 @@ export class Applier {
   #hasCommand = false;
   #failure: ApplyFailure | undefined;
 
-  /** `takePending` returns the requests of the bundle of this process that begins with that number. */
+  /** `takePending` returns the local bundle whose first request has the given number. */
   constructor(
     incarnation: number,
     takePending: (firstRequest: number) => Pending | undefined,
     { sessionLimits, digests, expireKeysMax, hashSeed, readFailed }: ApplierOptions = {},
   ) {
-    this.#reads = new ReadGuard(readFailed);
+    this.#readGuard = new ReadGuard(readFailed);
     this.#store = new Store(sessionLimits, hashSeed);
     this.#incarnation = incarnation;
     this.#takePending = takePending;
     this.#digests = digests;
-    this.#expireKeysMaxGiven = expireKeysMax;
+    this.#expireKeysMaxOverride = expireKeysMax;
   }
 
-  /** What the log has made so far. `takeOver` puts another one in its place: ask anew each time. */
+  /** The current state. `takeOver` replaces the store, so do not keep a reference to it. */
   get store(): Store {
     return this.#store;
   }
@@ -106,7 +109,7 @@ export class Applier {
     return this.#applied;
   }
 
-  /** True while the store holds a part of the slot behind `applied`: no snapshot may be taken of it. */
+  /** True while the store holds part of the slot after `applied`. No snapshot may be taken then. */
   get isWithinSlot(): boolean {
     return this.#applying !== undefined || this.#failure !== undefined;
   }
@@ -121,17 +124,17 @@ export class Applier {
     return this.#checkSlot;
   }
 
-  /** The newest leadership that has opened. */
+  /** The ballot of the newest leadership whose first batch has been applied. */
   get epoch(): Ballot {
     return this.#epoch;
   }
 
-  /** The stamp of the newest batch: later ones are never lower. */
+  /** The timestamp of the newest batch. It never decreases. */
   get stampMs(): number {
     return this.#stampMs;
   }
 
-  /** Of a snapshot: to be taken in the turn in which a view of the store is opened. */
+  /** The applier's part of a snapshot. Read it in the same turn in which the view of the store is opened. */
   get state(): ApplierState {
     assert(!this.isWithinSlot, 'SameState: a snapshot holds whole slots');
     return {
@@ -143,8 +146,8 @@ export class Applier {
   }
 
   /**
-   * Continues from a snapshot, at a start or later, as if every slot up to the snapshot's had been applied.
-   * Requests of this process in those slots get no answer from here.
+   * Continues from a snapshot, at startup or later, as if every slot up to the snapshot's had been applied.
+   * The applier does not reply to local requests in those slots.
    */
   takeOver(state: ApplierState, store: Store): void {
     assert(state.applied > this.#applied, 'ApplyInOrder: a snapshot is taken over only to go forward');
@@ -162,15 +165,15 @@ export class Applier {
     store.definitions.replace(previous.definitions);
   }
 
-  /** The digest of what is applied, as this replica reports it. */
+  /** The digest of the applied slots, as this replica reports it. */
   get digest(): string {
     const digest = this.#batch === undefined ? this.#store.digest : this.#store.digestBeforeBatch;
     return this.#digests?.told(digest) ?? digest;
   }
 
-  /** Answers the requests that wait in a paused bundle. */
+  /** Fails the unanswered requests of a paused bundle with an unknown outcome. */
   giveUpReplies(): void {
-    this.#unanswered?.pending.settleFrom(this.#unanswered.index, GIVEN_UP);
+    this.#unanswered?.pending.settleFrom(this.#unanswered.index, ABANDONED);
     this.#unanswered = undefined;
   }
 
@@ -181,8 +184,8 @@ export class Applier {
   }
 
   /**
-   * The same, but undefined when a long write or batch has paused: to be called with the same entry again. `isTurnOver` is asked before each
-   * command.
+   * Like `apply`, but returns undefined if a long write or batch has paused. Call it again with the same
+   * entry to continue. `isTurnOver` is checked before each command.
    */
   applyStep(entry: Entry, isTurnOver?: () => boolean): AppliedBatch | undefined {
     assert(entry.slot === this.#applied + 1, 'ApplyInOrder: slots are applied one after the other');
@@ -213,7 +216,7 @@ export class Applier {
     if (value.kind === 'configuration') this.#store.agreedVersion = value.configuration.version;
     const applying =
       value.kind === 'commands' ? (this.#applying ?? this.#applyBatch(entry.slot, value.bytes)) : undefined;
-    const applied = applying === undefined ? NOTHING : applying.next().value;
+    const applied = applying === undefined ? EMPTY_BATCH : applying.next().value;
     this.#applying = applied === undefined ? applying : undefined;
     if (applied === undefined) {
       this.#applied -= 1;
@@ -231,7 +234,7 @@ export class Applier {
     const batch = new BatchReader(bytes);
     const { tag, number } = batch.header;
     const order = compareBallots(tag, this.#epoch);
-    if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return NOTHING;
+    if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return EMPTY_BATCH;
     this.#batchNumber = number;
     this.#stampMs = Math.max(this.#stampMs, batch.header.stampMs);
     this.#store.mixBatch(slot, batchChecksum(bytes));
@@ -243,12 +246,16 @@ export class Applier {
     this.#position = 1;
     let commands = 0;
     while (batch.nextBundle()) commands += yield* this.#applyBundle(slot, batch);
-    // Only now: writes that are submitted to a leadership before `opened` is told would be submitted again.
+    // Set the epoch last. Writes submitted to this leadership before the caller sees `opened` would be
+    // submitted twice.
     this.#epoch = tag;
     return { commands, opened: order > 0 };
   }
 
-  /** Keys with one deadline are ordered by comparing them: among a million, each takes ten times as long as a write. */
+  /**
+   * Expiry can pause, because it is slow: keys with equal deadlines are ordered by comparing their names, and
+   * among a million of them each deletion takes ten times as long as a write.
+   */
   *#expire(): Generator<undefined, void> {
     const steps = this.#store.expireInSteps(this.#stampMs, this.#expireKeysMax);
     while (steps.next().done !== true) {
@@ -259,7 +266,7 @@ export class Applier {
   }
 
   get #expireKeysMax(): number {
-    if (this.#expireKeysMaxGiven !== undefined) return this.#expireKeysMaxGiven;
+    if (this.#expireKeysMaxOverride !== undefined) return this.#expireKeysMaxOverride;
     return this.#store.agreedVersion < SINCE.absentWhenExpired ? EXPIRE_KEYS_MAX_BEFORE : EXPIRE_KEYS_MAX;
   }
 
@@ -275,13 +282,13 @@ export class Applier {
         if (this.#store.work > this.#pauseAtWork || this.#isTurnOver?.() === true)
           yield* this.#pause(pending, index);
         if (batch.code === INTERNAL.check) this.#checkSlot = slot;
-        // A read in the log keeps its place behind the writes of its connection. Only the replica that was asked
-        // executes it.
+        // A read is in the log only to stay ordered after the writes of its connection. Only the replica that
+        // received it executes it.
         const isRead = commandByCode(batch.code)?.access === 'read';
         if (isRead ? pending !== undefined : this.#admits(slot)) {
-          context.random = chance(slot, index);
+          context.random = deterministicRandom(slot, index);
           let reply = isRead
-            ? this.#reads.begin(this.#store, batch.code, batch.args, context)
+            ? this.#readGuard.begin(this.#store, batch.code, batch.args, context)
             : this.#store.begin(batch.code, batch.args, context);
           if (reply instanceof PausedWrite) reply = yield* this.#complete(reply, pending, index);
           answered = index + 1;
@@ -306,7 +313,7 @@ export class Applier {
     return batch.nextCommand();
   }
 
-  /** Lets the event loop run; the requests from `index` on have no reply yet. */
+  /** Yields to the event loop. The requests from `index` on have no reply yet. */
   *#pause(pending: Pending | undefined, index: number): Generator<undefined, void> {
     this.#unanswered = pending === undefined ? undefined : { pending, index };
     yield;
@@ -324,8 +331,8 @@ export class Applier {
   }
 }
 
-/** A number in [0, 1) that is the same on every replica for the same place in the log. */
-function chance(slot: Slot, index: number): number {
+/** Returns a pseudorandom number in [0, 1) that depends only on the position in the log. */
+function deterministicRandom(slot: Slot, index: number): number {
   const mixed = Math.imul((slot ^ Math.imul(index + 1, 0x9e3779b1)) | 0, 0x85ebca6b);
   return ((mixed ^ (mixed >>> 15)) >>> 0) / 0x1_0000_0000;
 }

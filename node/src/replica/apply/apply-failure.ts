@@ -1,4 +1,7 @@
-/** What is known about an exception while applying the log, and the hook that sees each step before it runs. */
+/**
+ * Describes an exception thrown while applying the log, and defines the hook that sees each step before it
+ * runs.
+ */
 import { EXPIRY_POSITION, type Halt, type Place } from '../../admin-api/halt.ts';
 import { commandLabel } from '../../kv/execution/command-label.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
@@ -15,9 +18,9 @@ export interface ApplyStep extends Place {
 }
 
 export interface ApplyGate {
-  /** False skips the step. An exception counts as a failure of the step. */
+  /** Returns false to skip the step. An exception counts as a failure of the step. */
   admits(step: ApplyStep, store: Store): boolean;
-  /** Called after each slot. False detaches the gate. */
+  /** Called after each slot. Returns false to detach the gate. */
   finished(slot: Slot): boolean;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Applies chosen entries, a limited part in each turn, so that reads and messages run in between. It pauses
- * between two commands, and between the steps of a long write, of which reads see nothing before its end.
+ * Applies a limited amount of the chosen entries in each turn, so that reads and messages can run in between.
+ * It can pause between two commands, and between the steps of a long write. Reads see nothing of such a write
+ * until it is complete.
  */
 import type { Observer } from '../../events/replica-events.ts';
 import { valueBytes } from '../../paxos/entry.ts';
@@ -38,12 +39,12 @@ export class ApplyLoop {
   readonly #proposer: Pick<Proposer, 'noteApplied'>;
   readonly #snapshots: Pick<SnapshotKeeper, 'grown'>;
   readonly #options: ApplyLoopOptions;
-  readonly #share = new ApplyShare();
-  /** Where the present turn ends. */
+  readonly #timeSlice = new ApplyShare();
+  /** The current turn ends when the work counter or the clock reaches these values. */
   #endWork = 0;
   #endMs = 0;
-  #timedAtWork = 0;
-  /** What the backlog has over its limit. */
+  #workAtLastClockRead = 0;
+  /** The number of bytes by which the backlog exceeds `APPLY_BACKLOG_BYTES_MAX`. */
   #excessBytes = 0;
 
   constructor(
@@ -58,7 +59,7 @@ export class ApplyLoop {
     this.#options = options;
   }
 
-  /** True while so much waits here that catch-up should fetch no more. */
+  /** True while the backlog is so large that catch-up should stop fetching. */
   get isBehind(): boolean {
     const { chosen, window } = this.#core;
     return this.#options.applier.applied < chosen && window.bytes > FETCH_BACKLOG_BYTES_MAX;
@@ -66,10 +67,10 @@ export class ApplyLoop {
 
   /** See `APPLY_LATE_MS`. */
   get isLate(): boolean {
-    return this.#share.isLate(this.#options.clock.nowMs(), this.#options.applier.applied);
+    return this.#timeSlice.isLate(this.#options.clock.nowMs(), this.#options.applier.applied);
   }
 
-  /** True when more is left for another turn. */
+  /** Applies for one turn. Returns true if work remains for another turn. */
   run(): boolean {
     const { applier, applyWorkMax, clock, observe, traceHook } = this.#options;
     if (traceHook !== undefined) traceHook(this.#core);
@@ -78,24 +79,24 @@ export class ApplyLoop {
     const { chosen, window } = this.#core;
     if (applier.applied === chosen) return isMoreKept;
     const startMs = clock.nowMs();
-    const turnMs = this.#share.beginTurn(startMs, applier.applied, chosen);
+    const turnMs = this.#timeSlice.beginTurn(startMs, applier.applied, chosen);
     this.#endWork = store.work + (applyWorkMax ?? APPLY_WORK_MAX) * (turnMs / APPLY_MS_MAX);
     this.#endMs = startMs + turnMs;
-    this.#timedAtWork = store.work;
+    this.#workAtLastClockRead = store.work;
     this.#excessBytes = window.bytes - APPLY_BACKLOG_BYTES_MAX;
     let commands = 0;
     while (applier.applied < chosen && !this.#isTurnOver()) {
       this.#options.deliveries.deliverDue();
       const wasWithinSlot = applier.isWithinSlot;
       commands += this.#applyNext();
-      // The end of such a slot ends the turn, too: snapshots wait for it.
+      // Completing a paused slot also ends the turn, because snapshots can only begin between slots.
       if (wasWithinSlot || applier.isWithinSlot) break;
     }
     const slot = applier.applied;
     const endMs = clock.nowMs();
-    this.#share.endTurn(endMs);
+    this.#timeSlice.endTurn(endMs);
     observe({ kind: 'applied', slot, commands, durationMs: endMs - startMs });
-    // After `observe`, because observers may look at the entries that are forgotten now.
+    // This comes after `observe`, because observers may read the entries that the core now evicts.
     this.#core.applied(slot);
     return slot < chosen || isMoreKept;
   }
@@ -103,8 +104,8 @@ export class ApplyLoop {
   readonly #isTurnOver = (): boolean => {
     const { applier, clock } = this.#options;
     const { work } = applier.store;
-    if (work - this.#timedAtWork > UNTIMED_WORK_MAX) {
-      this.#timedAtWork = work;
+    if (work - this.#workAtLastClockRead > UNTIMED_WORK_MAX) {
+      this.#workAtLastClockRead = work;
       if (clock.nowMs() >= this.#endMs) this.#endWork = work;
     }
     return work >= this.#endWork && this.#excessBytes <= 0;

@@ -1,6 +1,7 @@
 /**
- * Content checks. The command `kv.check` names a slot: every replica that applies it opens a view of its store at the end of that slot
- * and computes the content digest of the view in the background. Equal slots must have equal digests (invariant SameContents).
+ * Content checks. The command `kv.check` names a slot: every replica that applies it opens a view of its
+ * store at the end of that slot and computes the content digest of the view in the background. Equal slots
+ * must have equal digests (invariant SameContents).
  *
  * The replicas do not exchange the digests. `paxosctl verify`, the archiver and the alert rules compare them.
  */
@@ -17,11 +18,17 @@ import { Failure, type ReplicaApi } from '../replica-api.ts';
 
 /** One step hashes this much, which takes one or two milliseconds. A longer value is hashed in one step. */
 const STEP_BYTES = 128 * 1024;
-/** Each open view keeps a copy of what changes. This is enough for the schedule, the archiver and `paxosctl verify` at once. */
+/**
+ * Each open view keeps a copy of what changes. This is enough for the schedule, the archiver and `paxosctl
+ * verify` at once.
+ */
 const OPEN_CHECKS_MAX = 3;
 /** The archiver asks for a digest only after it has written and loaded its backup. */
 const RESULTS_MAX = 256;
-/** A scheduled check that could not be written to the log is requested again after this time, or after the interval if that is shorter. */
+/**
+ * A scheduled check that could not be written to the log is requested again after this time, or after the
+ * interval if that is shorter.
+ */
 const RETRY_MS = 10_000;
 
 /** Gets the slot of the check at the moment at which the store holds exactly that slot. */
@@ -73,7 +80,7 @@ export class ContentChecks {
     this.#dueAtMs = options.clock.nowMs() + this.#intervalMs;
   }
 
-  /** The newest check that has finished, if it describes the present store. */
+  /** The newest finished check, if it describes the current store. */
   get latest(): CheckResult | undefined {
     return this.#results.at(-1);
   }
@@ -117,7 +124,7 @@ export class ContentChecks {
   begin(): void {
     const snapshot = this.#replica.backups.openBackup();
     if (snapshot === undefined) return this.abandon('this replica belongs to no cluster');
-    // A replica that catches up meets many checks in a row. The running one and the newest ones are worth finishing.
+    // A replica that is catching up meets many checks in a row. Keep the running one and the newest ones.
     if (this.#open.length === OPEN_CHECKS_MAX) this.#open.splice(1, 1)[0]?.snapshot.close();
     const beganAtMs = this.#options.clock.nowMs();
     this.#open.push({ snapshot, digest: new ContentDigest(), beganAtMs, bytes: 0, longestStepMs: 0 });
@@ -126,7 +133,9 @@ export class ContentChecks {
     for (const begun of this.#waiting.splice(0)) begun(snapshot.slot);
   }
 
-  /** The store has been replaced by a snapshot, or the replica stops: the checks so far no longer describe it. */
+  /**
+   * The store has been replaced by a snapshot, or the replica stops: the checks so far no longer describe it.
+   */
   abandon(reason: string): void {
     for (const { snapshot } of this.#open.splice(0)) snapshot.close();
     this.#results.length = 0;
@@ -151,7 +160,7 @@ export class ContentChecks {
     if (check === undefined) return;
     const { clock } = this.#options;
     const startMs = clock.nowMs();
-    const isDone = hashSome(check);
+    const isDone = hashNextChunks(check);
     check.longestStepMs = Math.max(check.longestStepMs, clock.nowMs() - startMs);
     if (isDone) this.#finish(check);
     this.#queueStep();
@@ -174,7 +183,7 @@ export class ContentChecks {
 }
 
 /** Returns true when the whole view has been hashed. */
-function hashSome(check: OpenCheck): boolean {
+function hashNextChunks(check: OpenCheck): boolean {
   for (const endBytes = check.bytes + STEP_BYTES; check.bytes < endBytes;) {
     const chunk = check.snapshot.next();
     if (chunk === undefined) return true;

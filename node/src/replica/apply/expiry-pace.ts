@@ -1,17 +1,18 @@
 /**
- * Which batches delete ended keys. When a million end at once, those of one batch take ten times as long as its commands may. If each
- * batch in flight had its share of them, writes would wait for all these. So a batch deletes keys only when the last one that did is
- * applied, or when the commands since then may have made half as many.
+ * Decides which batches delete expired keys. When a million keys expire at once, the deletions of one batch
+ * take ten times as long as its commands may. If every batch in flight deleted keys, writes would wait for
+ * all of them. So a batch deletes keys only if the previous such batch has been applied, or if the commands
+ * since then may have created half as many keys as a batch deletes.
  */
 import type { Slot } from '../../paxos/ballot.ts';
 import { EXPIRE_KEYS_MAX } from '../limits.ts';
 
 export class ExpiryPace {
   #lastSlot: Slot = 0;
-  /** Of commands that no deletions have made up for yet: see `workExpected`. */
+  /** The estimated work of the commands that deletions have not yet offset. See `workExpected`. */
   #work = 0;
 
-  /** For each batch that is proposed while keys are due. True when it shall delete them. */
+  /** Called for each batch that is proposed while keys are due. Returns true if it should delete them. */
   admits(slot: Slot, work: number, applied: Slot): boolean {
     this.#work += work;
     if (applied < this.#lastSlot && this.#work < EXPIRE_KEYS_MAX / 2) return false;

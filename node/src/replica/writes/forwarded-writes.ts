@@ -1,6 +1,6 @@
 /**
- * The writes that followers forward to this leader. Bundles of each process are accepted in order and once
- * within the ballot, so a follower may send a bundle again when it hears nothing.
+ * Queues the writes that followers forward to this leader. Within a ballot, the bundles of each process are
+ * accepted in order and only once, so a follower may safely retransmit.
  */
 import { checkBundle, bundleHeader } from '../../codec/command-batch.ts';
 import type { Forward } from '../../codec/message.ts';
@@ -9,7 +9,7 @@ import { workExpected } from '../../kv/declaration/command.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import { FORWARDED_WAITING_BYTES_MAX } from '../limits.ts';
 
-/** The writes that one replica gathered in one turn. */
+/** The writes that one replica collected in one turn. */
 export interface Bundle {
   readonly bytes: Uint8Array;
   /** See `workExpected`. */
@@ -18,7 +18,7 @@ export interface Bundle {
 
 export class ForwardedWrites {
   #ballot: Ballot = BALLOT_NONE;
-  /** By process: the number of the next request that is taken. */
+  /** For each process, the number of the next request to accept. */
   readonly #expected = new Map<number, number>();
   #bundles: Bundle[] = [];
   #bytes = 0;
@@ -27,7 +27,7 @@ export class ForwardedWrites {
     return this.#bytes;
   }
 
-  /** A new leadership begins. Bundles that waited belonged to another one and are dropped. */
+  /** Starts a new leadership. Queued bundles belonged to an earlier one, and are dropped. */
   begin(ballot: Ballot): void {
     this.#ballot = ballot;
     this.#expected.clear();
@@ -36,15 +36,15 @@ export class ForwardedWrites {
   }
 
   /**
-   * Takes the bundle, or drops it: of another ballot, taken already, out of order, or too much. Throws
-   * `Corruption` when it is not what a server of ours writes.
+   * Queues the bundle. It is dropped if it is for another ballot, a duplicate or out of order, or if the
+   * queue is full. Throws `Corruption` if it is malformed.
    */
   offer(forward: Forward): void {
     if (!sameBallot(forward.ballot, this.#ballot)) return;
-    // Once it is in the log every replica must execute it: what none of them can is refused here.
+    // Every replica must execute what is in the log, so a bundle that cannot be executed is refused here.
     const work = checkBundle(forward.bundle, workOf);
     const { process, first, count } = bundleHeader(forward.bundle);
-    // A follower that has taken over a snapshot gives up what it had sent before: see `PendingWrites.forgetSubmitted`.
+    // A follower that installs a snapshot abandons its earlier bundles: see `PendingWrites.forgetSubmitted`.
     const expected = Math.max(this.#expected.get(process) ?? 0, forward.firstOfBallot);
     if (first !== expected || this.#bytes + forward.bundle.length > FORWARDED_WAITING_BYTES_MAX) return;
     this.#expected.set(process, first + count);
@@ -52,7 +52,9 @@ export class ForwardedWrites {
     this.#bytes += forward.bundle.length;
   }
 
-  /** Removes and returns what goes into the next batch: as much as there is room for, at least one bundle. */
+  /**
+   * Removes and returns the bundles for the next batch: as many as fit, but at least one if any is queued.
+   */
   take(bytesMax: number, workMax = Number.POSITIVE_INFINITY): Bundle[] {
     let count = 0;
     let bytes = 0;

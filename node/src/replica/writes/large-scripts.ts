@@ -1,6 +1,7 @@
 /**
- * Keeps scripts that ran under a large budget away from replicas that are too small for them. Lowering the budget affects only
- * later entries, and the result of an earlier one cannot be known without running it. A snapshot lets a replica skip such an entry:
+ * Keeps scripts that ran under a large budget away from replicas that are too small for them. Lowering the
+ * budget affects only later entries, and the result of an earlier one cannot be known without running it. A
+ * snapshot lets a replica skip such an entry:
  *
  * - A replica takes one soon after a large script, in case it is restarted with less memory.
  * - A peer that catches up is offered one instead of a script that it cannot afford.
@@ -38,7 +39,7 @@ export class LargeScripts implements ScriptHost {
   readonly #lastSlots = new Map<number, Slot>();
   /** This process has not seen the scripts up to this slot, because it started from a snapshot. */
   readonly #unseenThrough: Slot;
-  #warnedOf: Slot = 0;
+  #lastWarnedSlot: Slot = 0;
   #wantsSnapshot = false;
   #nextSnapshotAtMs = Number.NEGATIVE_INFINITY;
   #snapshot: 'idle' | 'requested' | 'failed' = 'idle';
@@ -56,8 +57,8 @@ export class LargeScripts implements ScriptHost {
     const slot = this.#applier.applied;
     this.#lastSlots.set(Math.ceil(bytes / MIB), slot);
     if (bytes > SCRIPT_BUDGET_BYTES_DEFAULT) this.#wantsSnapshot = true;
-    if (bytes <= this.affordableBytes || slot === this.#warnedOf) return;
-    this.#warnedOf = slot;
+    if (bytes <= this.affordableBytes || slot === this.#lastWarnedSlot) return;
+    this.#lastWarnedSlot = slot;
     const text =
       `a script in slot ${slot} needs more than the ${mebibytesText(this.affordableBytes)} that this replica can afford. ` +
       'If the replica runs out of memory now, start it once with more memory, or replace it';
@@ -72,7 +73,7 @@ export class LargeScripts implements ScriptHost {
     if (this.#applier.store.bytes <= SNAPSHOT_DATA_BYTES_MAX) this.#request(snapshots);
   }
 
-  /** The last slot that a peer which can afford so much should not apply; 0 if there is none. */
+  /** Returns the last slot that a peer with this budget should not apply, or 0 if there is none. */
   lastSlotOver(affordableBytes: number | undefined): Slot {
     if (affordableBytes === undefined || affordableBytes >= SCRIPT_BUDGET_BYTES_MAX) return 0;
     let last = this.#unseenThrough;
@@ -82,7 +83,10 @@ export class LargeScripts implements ScriptHost {
     return last;
   }
 
-  /** Takes a snapshot for a peer. False if the last attempt has failed: entries are better than nothing for that peer. */
+  /**
+   * Requests a snapshot for a peer. Returns false if the last attempt failed, in which case sending the peer
+   * the entries is better than sending nothing.
+   */
   prepareSnapshot(snapshots: Snapshots): boolean {
     const hasFailed = this.#snapshot === 'failed';
     if (this.#snapshot !== 'requested') this.#request(snapshots);

@@ -1,7 +1,8 @@
 /**
- * The writes of this replica's clients, from their arrival until they are applied here. They gather into
- * bundles. A bundle is submitted to one leadership at a time, in order, and only when everything that was
- * submitted to earlier ones is settled. So no write is executed twice, and none overtakes another.
+ * Tracks the writes of this replica's clients from their arrival until they are applied here. Writes are
+ * grouped into bundles. Bundles are submitted in order, to one leadership at a time, and only after
+ * everything submitted to earlier leaderships is settled. So no write is executed twice, and none overtakes
+ * another.
  */
 import assert from 'node:assert/strict';
 import { BundleWriter } from '../../codec/command-batch.ts';
@@ -18,26 +19,26 @@ import {
 } from '../limits.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
 
-const NOT_TAKEN = 'no leader accepted it in time';
+const NOT_ACCEPTED = 'no leader accepted it in time';
 const TOO_BUSY = 'this replica is overloaded with writes';
 const NO_QUORUM = 'no quorum answered in time, it may still be executed';
 
-/** One bundle that is not applied yet. */
+/** A bundle of local writes that has not been applied yet. */
 export class Pending {
   readonly first: number;
   readonly bytes: Uint8Array;
   /** See `workExpected`. */
   readonly work: number;
-  /** How many of its commands may make the data smaller. */
+  /** The number of its commands that may shrink the data. */
   readonly shrinking: number;
   readonly arrivedAtMs: number;
-  /** The leadership that it was last submitted to. */
+  /** The ballot of the leadership to which it was last submitted. */
   sentIn: Ballot | undefined;
   sentAtMs = 0;
-  /** Undefined where a request has its answer already. */
+  /** An element is undefined once its request has been answered. */
   #sinks: (ReplySink | undefined)[];
   #tokens: readonly number[];
-  /** Since when the client of each waits. */
+  /** The time at which the client of each request began to wait. */
   #sinceMs: readonly number[];
 
   constructor(
@@ -60,7 +61,7 @@ export class Pending {
     this.#sinceMs = sinceMs;
   }
 
-  /** False once every server has had its answer (an outcome may still be unknown then). */
+  /** False once all requests have been failed together. Their real outcome may still be unknown. */
   get isAwaited(): boolean {
     return this.#sinks.length > 0;
   }
@@ -79,7 +80,7 @@ export class Pending {
     else this.settle(index, handOver(read, sink, this.#tokens[index] ?? 0));
   }
 
-  /** Those before it have their answers. */
+  /** Fails the requests from `index` on. The earlier ones have already been answered. */
   settleFrom(index: number, failure: Failure): void {
     this.#sinks.fill(undefined, 0, index);
     this.settleAll(failure);
@@ -95,7 +96,10 @@ export class Pending {
     return this.#sinceMs.every((sinceMs) => sinceMs <= beforeMs);
   }
 
-  /** Answers those alone whose clients have waited since before `beforeMs`; returns since when the others do. */
+  /**
+   * Fails only the requests that have waited since `beforeMs` or longer. Returns when the oldest remaining
+   * one began to wait.
+   */
   settleLate(beforeMs: number, failure: Failure): number {
     let oldestMs = Number.POSITIVE_INFINITY;
     for (const [index, sink] of this.#sinks.entries()) {
@@ -118,17 +122,17 @@ export class PendingWrites {
   #tokens: number[] = [];
   #sinceMs: number[] = [];
   #arrivedAtMs = 0;
-  /** Since when the longest waiting client does, of those whose requests waited at their servers. */
-  #waitedSinceMs = Number.POSITIVE_INFINITY;
+  /** The earliest time at which a client began to wait, among the requests that were queued in a server. */
+  #oldestServerWaitMs = Number.POSITIVE_INFINITY;
   #work = 0;
-  /** Of all that wait for their answer: commands that may make the data smaller. */
+  /** The number of unanswered commands that may shrink the data. */
   #shrinking = 0;
-  #shrinkingGathered = 0;
+  #shrinkingUnsealed = 0;
   #nextRequest = 1;
-  /** Ascending by request number: first those submitted to the present leadership, then the others. */
+  /** Ordered by request number. The bundles submitted to the current leadership come first. */
   #queue: Pending[] = [];
   #submitted = 0;
-  /** Of those submitted: how many were answered "unknown" because they took too long. They are the oldest. */
+  /** The number of submitted bundles that timed out with an unknown outcome. They are the oldest ones. */
   #expired = 0;
   #bytes = 0;
   #count = 0;
@@ -141,24 +145,24 @@ export class PendingWrites {
     return this.#bytes + this.#writer.bytes > PENDING_BYTES_MAX || this.#count > PENDING_REQUESTS_MAX;
   }
 
-  /** Well below full again: what wakes the servers. */
+  /** True when the queue is below half of its limits, so that paused servers may resume. */
   get isRelieved(): boolean {
     return this.#bytes + this.#writer.bytes < PENDING_BYTES_MAX / 2 && this.#count < PENDING_REQUESTS_MAX / 2;
   }
 
-  /** Requests that wait for their answer. */
+  /** The number of unanswered requests. */
   get count(): number {
     return this.#count;
   }
 
-  /** What a leadership has been given and has not settled yet. */
+  /** The size of the bundles that are submitted and not yet applied. */
   get submittedBytes(): number {
     let bytes = 0;
     for (let index = 0; index < this.#submitted; index += 1) bytes += this.#queue[index]?.bytes.length ?? 0;
     return bytes;
   }
 
-  /** Whether something that waits may make the data smaller. */
+  /** True if an unanswered command may shrink the data. */
   get mayShrink(): boolean {
     return this.#shrinking > 0;
   }
@@ -179,7 +183,7 @@ export class PendingWrites {
     const sinceMs = waitingSinceMs(sink, token, nowMs);
     if (nowMs - sinceMs >= WRITE_DEADLINE_MS) return sink.settle(token, new Failure('notDone', TOO_BUSY));
     if (this.#writer.count === 0) this.#arrivedAtMs = nowMs;
-    if (sinceMs < nowMs) this.#waitedSinceMs = Math.min(this.#waitedSinceMs, sinceMs);
+    if (sinceMs < nowMs) this.#oldestServerWaitMs = Math.min(this.#oldestServerWaitMs, sinceMs);
     this.#sinceMs.push(sinceMs);
     this.#writer.add(code, args);
     this.#sinks.push(sink);
@@ -190,12 +194,15 @@ export class PendingWrites {
     this.#work += workExpected(command, args.length);
     if (!command.grows) {
       this.#shrinking += 1;
-      this.#shrinkingGathered += 1;
+      this.#shrinkingUnsealed += 1;
     }
     if (this.#writer.bytes >= BATCH_BYTES_MAX || this.#work >= BATCH_WORK_MAX) this.#seal();
   }
 
-  /** The next bundles to submit to the leadership of `ballot`, as many as there is room for but at least one. */
+  /**
+   * Marks the next bundles as submitted to the leadership of `ballot`, and returns them. It takes as many as
+   * fit the limits, but at least one if any is queued.
+   */
   submit(ballot: Ballot, bytesMax: number, nowMs: number, workMax = Number.POSITIVE_INFINITY): Pending[] {
     this.#seal();
     const bundles: Pending[] = [];
@@ -216,7 +223,7 @@ export class PendingWrites {
     return bundles;
   }
 
-  /** The first request submitted to `ballot` that is not settled: what the leader may begin to count with. */
+  /** The oldest unsettled bundle submitted to `ballot`. The leader may start counting requests from it. */
   firstSubmitted(ballot: Ballot): Pending | undefined {
     const pending = this.#queue[0];
     return this.#submitted > 0 && pending?.sentIn !== undefined && sameBallot(pending.sentIn, ballot)
@@ -224,7 +231,7 @@ export class PendingWrites {
       : undefined;
   }
 
-  /** The oldest submitted bundles, up to `bytesMax` but at least one: to be sent once more. */
+  /** Returns the oldest submitted bundles for retransmission: up to `bytesMax`, but at least one. */
   submittedBundles(bytesMax: number): readonly Pending[] {
     let count = 0;
     let bytes = 0;
@@ -236,7 +243,7 @@ export class PendingWrites {
     return this.#queue.slice(0, count);
   }
 
-  /** A bundle of this process is being applied. */
+  /** Removes and returns the local bundle that is being applied. */
   take(first: number): Pending | undefined {
     const pending = this.#queue[0];
     if (pending === undefined || pending.first !== first) {
@@ -250,13 +257,13 @@ export class PendingWrites {
     this.#queue.shift();
     this.#submitted -= 1;
     if (this.#expired > 0) this.#expired -= 1;
-    else this.#forget(pending);
+    else this.#uncount(pending);
     return pending;
   }
 
   /**
-   * A new leadership's first batch is applied: what was submitted to earlier ones is settled, or will
-   * never be done and may be submitted again, in its old order.
+   * Called when the first batch of a new leadership has been applied. Bundles submitted to earlier ones that
+   * are still queued will never be applied, so they may be submitted again in their original order.
    */
   resubmit(): void {
     const kept: Pending[] = [];
@@ -271,9 +278,9 @@ export class PendingWrites {
   }
 
   /**
-   * A snapshot replaces the state. What was submitted may have been applied in the slots that the snapshot
-   * covers, or may come later, and this replica cannot find out. It is never submitted again, and its numbers
-   * are skipped.
+   * Called when a snapshot replaces the state. Submitted bundles may have been applied in the slots that the
+   * snapshot covers, or may be applied later, and this replica cannot tell which. They are never submitted
+   * again, and their request numbers are skipped.
    */
   forgetSubmitted(): void {
     const forgotten = this.#queue.splice(0, this.#submitted);
@@ -282,42 +289,45 @@ export class PendingWrites {
       'this replica was behind and loaded a snapshot of a peer meanwhile',
     );
     for (const [index, pending] of forgotten.entries()) {
-      if (index >= this.#expired) this.#forget(pending);
+      if (index >= this.#expired) this.#uncount(pending);
       pending.settleAll(failure);
     }
     this.#submitted = 0;
     this.#expired = 0;
   }
 
-  /** Answers what has waited since before `beforeMs`: unknown when a leader may have it, else not done. */
+  /**
+   * Fails the requests that have waited since `beforeMs` or longer. The outcome is "unknown" if a leader may
+   * have the request, and "not done" otherwise.
+   */
   expire(beforeMs: number): void {
     while (this.#expired < this.#submitted) {
       const pending = this.#queue[this.#expired];
       if (pending === undefined || pending.arrivedAtMs > beforeMs) break;
-      // It stays in the queue until its fate is known, so that those behind it keep their order, but it
-      // keeps no server shut: how much there can be of it is bounded where bundles are submitted.
+      // The bundle stays queued until its outcome is known, so that later ones keep their order. It no longer
+      // counts toward backpressure, because the proposer already limits how much is submitted.
       this.#expired += 1;
-      this.#forget(pending);
+      this.#uncount(pending);
       pending.settleAll(new Failure('unknown', NO_QUORUM));
     }
     const first = this.#queue[this.#submitted];
     const oldestMs = first?.arrivedAtMs ?? (this.#writer.count > 0 ? this.#arrivedAtMs : undefined);
-    if (oldestMs !== undefined && oldestMs <= beforeMs) this.refuseUnsubmitted(NOT_TAKEN);
-    if (this.#waitedSinceMs <= beforeMs) this.#expireWaited(beforeMs);
+    if (oldestMs !== undefined && oldestMs <= beforeMs) this.refuseUnsubmitted(NOT_ACCEPTED);
+    if (this.#oldestServerWaitMs <= beforeMs) this.#expireQueuedInServers(beforeMs);
   }
 
-  /** Requests that waited at their servers are late before others that came to the queue with them. */
-  #expireWaited(beforeMs: number): void {
+  /** Requests that were queued in a server reach their deadline before the others in their bundle. */
+  #expireQueuedInServers(beforeMs: number): void {
     this.#seal();
     if (this.#queue.slice(this.#submitted).every((pending) => pending.isLate(beforeMs)))
-      this.refuseUnsubmitted(NOT_TAKEN);
+      this.refuseUnsubmitted(NOT_ACCEPTED);
     const failure = new Failure('unknown', NO_QUORUM);
     let sinceMs = Number.POSITIVE_INFINITY;
     for (const pending of this.#queue) sinceMs = Math.min(sinceMs, pending.settleLate(beforeMs, failure));
-    this.#waitedSinceMs = sinceMs;
+    this.#oldestServerWaitMs = sinceMs;
   }
 
-  /** Answers "not done" to everything that was not submitted to a leader. */
+  /** Fails every request that has not been submitted to a leader with "not done". */
   refuseUnsubmitted(reason: string): void {
     this.#seal();
     const refused = this.#queue.splice(this.#submitted);
@@ -325,12 +335,12 @@ export class PendingWrites {
     this.#nextRequest = refused[0]?.first ?? this.#nextRequest;
     const failure = new Failure('notDone', reason);
     for (const pending of refused) {
-      this.#forget(pending);
+      this.#uncount(pending);
       pending.settleAll(failure);
     }
   }
 
-  /** The replica ends: everything is answered with what is known. */
+  /** Fails all requests, because the replica is stopping. */
   close(): void {
     this.refuseUnsubmitted('this replica is shutting down');
     this.expire(Number.POSITIVE_INFINITY);
@@ -345,7 +355,7 @@ export class PendingWrites {
         this.#nextRequest,
         bytes,
         this.#work,
-        this.#shrinkingGathered,
+        this.#shrinkingUnsealed,
         this.#sinks,
         this.#tokens,
         this.#sinceMs,
@@ -355,13 +365,13 @@ export class PendingWrites {
     this.#nextRequest += count;
     this.#bytes += bytes.length;
     this.#work = 0;
-    this.#shrinkingGathered = 0;
+    this.#shrinkingUnsealed = 0;
     this.#sinks = [];
     this.#tokens = [];
     this.#sinceMs = [];
   }
 
-  #forget(pending: Pending): void {
+  #uncount(pending: Pending): void {
     this.#bytes -= pending.bytes.length;
     this.#count -= pending.count;
     this.#shrinking -= pending.shrinking;

@@ -1,7 +1,7 @@
 /**
- * Gives the writes of this replica's clients to the present leadership: it proposes them here, or forwards them
- * to the leader. It does so only after it has applied the leadership's first batch, so that everything that was
- * given to an earlier one is settled before (see `applier.ts`).
+ * Submits the writes of this replica's clients to the current leadership: a leader proposes them, and a
+ * follower forwards them. It waits until the leadership's first batch has been applied here, which settles
+ * everything submitted to earlier leaderships (see `applier.ts`).
  */
 import { encodeBatch } from '../../codec/command-batch.ts';
 import type { Forward } from '../../codec/message.ts';
@@ -31,8 +31,9 @@ import type { ScriptBudget } from './script-budget.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 
 /**
- * Looks at how far the core is, at least twice in every turn: after events were processed, and after proposals. Between
- * two calls each mark may pass over many slots. The hook must be quick, and change nothing.
+ * Samples the progress of the core at least twice in every full turn: after events are processed, and after
+ * proposing. Each position may advance by many slots between two calls. The hook must be fast, and must not
+ * change anything.
  */
 export type TraceHook = (core: Pick<Paxos, 'window' | 'durableThrough' | 'chosen'>) => void;
 
@@ -45,24 +46,27 @@ export interface ProposalOptions {
   readonly self: ReplicaId;
   readonly clock: Clock;
   readonly observe: Observer;
-  /** `BATCH_EAGER_BYTES` unless given: the simulator's batches are small, and shall fill the pipeline too. */
+  /**
+   * Defaults to `BATCH_EAGER_BYTES`. The simulator lowers it so that its small batches also fill the
+   * pipeline.
+   */
   readonly batchEagerBytes?: number | undefined;
   /** See `SpaceLimitProposer`. */
   readonly dataQuotaBytes?: number | undefined;
-  /** For traces; undefined without them. */
+  /** Undefined unless tracing is enabled. */
   readonly traceHook?: TraceHook | undefined;
 }
 
-/** What the log can take. */
+/** The disk space that is left for the log. */
 export interface LogSpace {
-  /** There is no space for a further segment: what makes the data larger has to wait. */
+  /** True if there is no space for another segment. Commands that grow the data are then refused. */
   readonly full: boolean;
-  /** Nothing more may be proposed. */
+  /** True if nothing more may be proposed. */
   readonly exhausted: boolean;
 }
 
-/** What goes into one batch. */
-interface Gathered {
+/** The contents of one batch. */
+interface BatchContents {
   readonly bundles: readonly Uint8Array[];
   /** See `workExpected`. */
   readonly work: number;
@@ -81,10 +85,10 @@ export class Proposer {
   #expiryPace = new ExpiryPace();
   #diskFull = false;
   /** The leadership whose first batch has been proposed here. */
-  #opened: Leader | undefined;
+  #openedLeadership: Leader | undefined;
   #batchNumber = 0;
   #stampMs = 0;
-  #ownFirst = false;
+  #localGoesFirst = false;
   /** When each slot in flight was proposed here. */
   readonly #proposedAtMs = new Map<Slot, number>();
 
@@ -104,7 +108,7 @@ export class Proposer {
     this.#eagerBytes = options.batchEagerBytes ?? BATCH_EAGER_BYTES;
   }
 
-  /** A follower's server has sent a bundle. */
+  /** Takes a bundle that a follower has forwarded. */
   offer(forward: Forward): void {
     this.#forwardedWrites.offer(forward);
   }
@@ -125,7 +129,7 @@ export class Proposer {
     this.#options.observe({ kind: 'roundDone', slot, durationMs, commands: batch.commands });
   }
 
-  /** The link to the leader is up again: what may have been lost with the old one is sent once more. */
+  /** Retransmits the oldest forwarded bundles, after a timeout or when a link has been reestablished. */
   resend(): void {
     const ballot = this.#core.promised;
     const leader = this.#core.leader;
@@ -139,40 +143,44 @@ export class Proposer {
   }
 
   #propose(leadership: Leader, mayWrite: boolean, step: (event: Event) => void): void {
-    if (this.#opened !== leadership) {
+    if (this.#openedLeadership !== leadership) {
       if (!leadership.roomToPropose) return;
-      this.#opened = leadership;
+      this.#openedLeadership = leadership;
       this.#batchNumber = 0;
       this.#forwardedWrites.begin(leadership.ballot);
       this.#spaceLimits.begin();
       this.#options.scriptBudget.begin();
       this.#expiryPace = new ExpiryPace();
       this.#proposedAtMs.clear();
-      // The first batch of a leadership carries no commands: it opens the ballot for everybody's servers,
-      // holds reads back until it is chosen, and lets keys expire whose time came without a leader.
+      // The first batch of a leadership carries no commands. It opens the ballot for the writes of all
+      // replicas, holds reads back until it is chosen, and expires the keys that became due while there was
+      // no leader.
       this.#proposeBatch(leadership, { bundles: [], work: 0, urgent: true }, step);
       return;
     }
     if (!mayWrite || !sameBallot(this.#applier.epoch, leadership.ballot)) return;
-    while (this.#mayProposeMore(leadership)) this.#proposeBatch(leadership, this.#gather(leadership), step);
+    while (this.#mayProposeMore(leadership))
+      this.#proposeBatch(leadership, this.#collectBatch(leadership), step);
   }
 
   /**
-   * The bundles of the next batch: this replica's own and those of followers, in turns first, so that
-   * neither starves the other. A bundle may be larger than a batch should be, but no two such go together.
+   * Collects the bundles of the next batch. Local and forwarded bundles take turns going first, so that
+   * neither kind starves. A single bundle may exceed the batch limits, but a batch never holds two such
+   * bundles.
    */
-  #gather(leadership: Leader): Gathered {
-    this.#ownFirst = !this.#ownFirst;
+  #collectBatch(leadership: Leader): BatchContents {
+    this.#localGoesFirst = !this.#localGoesFirst;
     const bundles: Uint8Array[] = [];
     let bytesLeft = BATCH_BYTES_MAX;
     let workLeft = BATCH_WORK_MAX;
     let urgent = false;
-    for (const own of [this.#ownFirst, !this.#ownFirst]) {
+    for (const own of [this.#localGoesFirst, !this.#localGoesFirst]) {
       if (bytesLeft <= 0 || workLeft <= 0) break;
       const taken = own
         ? this.#pendingWrites.submit(leadership.ballot, bytesLeft, this.#options.clock.nowMs(), workLeft)
         : this.#forwardedWrites.take(bytesLeft, workLeft);
-      // A follower's clients wait for the news that it is chosen: it does not wait for the next batch.
+      // A follower's clients are waiting, so announce that this batch is chosen without waiting for the next
+      // one.
       if (!own && taken.length > 0) urgent = true;
       for (const bundle of taken) {
         bundles.push(bundle.bytes);
@@ -190,21 +198,25 @@ export class Proposer {
       if (this.#forwardedWrites.bytes > 0 || this.#pendingWrites.hasUnsubmitted || this.#spaceLimitsAreDue())
         return true;
       if (this.#options.scriptBudget.isDue) return true;
-      // What is chosen and not applied may let the same keys expire.
+      // Wait for the applier, because a chosen batch may already delete the same keys.
       return this.#applier.applied === this.#core.chosen && this.#expiryIsDue(leadership);
     }
     if (inFlight >= BATCHES_IN_FLIGHT_MAX) return false;
     return this.#forwardedWrites.bytes + this.#pendingWrites.unsubmittedBytes >= this.#eagerBytes;
   }
 
-  #proposeBatch(leadership: Leader, { bundles, work, urgent }: Gathered, step: (event: Event) => void): void {
+  #proposeBatch(
+    leadership: Leader,
+    { bundles, work, urgent }: BatchContents,
+    step: (event: Event) => void,
+  ): void {
     const expire = this.#expiryIsDue(leadership) && this.#mayExpire(leadership.last + 1, work);
     this.#stampMs = this.#stamp(leadership);
     this.#batchNumber += 1;
     const header = { tag: leadership.ballot, stampMs: this.#stampMs, number: this.#batchNumber, expire };
-    // Never in a leadership's first batch, which is empty: what is agreed on may not be applied here yet.
-    const sets = this.#batchNumber > 1 && this.#spaceLimitsAreDue();
-    const limits = sets ? [this.#spaceLimitsBundle(leadership)] : [];
+    // Limits never go into a leadership's first batch, because the current ones may not be applied here yet.
+    const changesLimits = this.#batchNumber > 1 && this.#spaceLimitsAreDue();
+    const limits = changesLimits ? [this.#spaceLimitsBundle(leadership)] : [];
     const { scriptBudget } = this.#options;
     if (this.#batchNumber > 1 && scriptBudget.isDue) limits.push(scriptBudget.bundle());
     const value = encodeBatch(header, limits.length > 0 ? [...limits, ...bundles] : bundles);
@@ -233,7 +245,7 @@ export class Proposer {
 
   #mayExpire(slot: Slot, work: number): boolean {
     const { applied, store } = this.#applier;
-    // For an older release a key is there until it is deleted.
+    // An older release treats an expired key as present until it is deleted, so deletion must not be delayed.
     if (store.agreedVersion < SINCE.absentWhenExpired) return true;
     return this.#expiryPace.admits(slot, work, applied);
   }
@@ -251,7 +263,7 @@ export class Proposer {
     const first = this.#pendingWrites.firstSubmitted(ballot);
     if (first === undefined) return;
     for (const pending of bundles) {
-      // What does not get through is sent again after FORWARD_REPEAT_MS.
+      // A bundle that cannot be sent now is retransmitted after `FORWARD_REPEAT_MS`.
       if (!this.#sendForward(leader, ballot, first.first, pending)) return;
     }
   }

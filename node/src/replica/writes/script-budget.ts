@@ -1,9 +1,10 @@
 /**
- * Chooses the memory budget of scripts. Every replica states in its hello what it can afford. The leader proposes the smallest of
- * these figures in front of its next batch, so the scripts of that batch already run under it.
+ * Chooses the memory budget of scripts. Every replica states in its hello what it can afford. The leader
+ * proposes the smallest of these figures in front of its next batch, so the scripts of that batch already run
+ * under it.
  *
- * A figure counts for lowering the budget even after its link has gone down. Raising it needs a link to every member, because
- * an absent member may be small, or may have been restarted with less memory.
+ * A figure counts for lowering the budget even after its link has gone down. Raising it needs a link to every
+ * member, because an absent member may be small, or may have been restarted with less memory.
  */
 import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
@@ -16,21 +17,27 @@ import type { Applier } from '../apply/applier.ts';
 import { leaderBundle } from './space-limit-proposer.ts';
 
 const MIB = 1024 * 1024;
-/** Node.js, the young generation of the heap and the buffers of a replica that has little data. */
+/** The memory of Node.js, the young generation of the heap, and the buffers of a replica with little data. */
 const BASE_BYTES = 160 * MIB;
-/** A script gets a third of the rest: a long string briefly exists twice, and garbage is not collected at once. */
+/**
+ * A script gets a third of the rest: a long string briefly exists twice, and garbage is not collected at
+ * once.
+ */
 const SHARES = 3;
 /** The image gives the heap this share of the memory. */
 const HEAP_SHARE = 3 / 4;
 /** The scripts of common libraries need this much to be compiled. */
 const AFFORDABLE_BYTES_MIN = 16 * MIB;
 
-/** The memory that a process should plan with: a heap limit that is set lower than the image sets it stands for a smaller machine. */
+/**
+ * Returns the memory that a process should plan with. A heap limit below the image's default is treated like
+ * a smaller machine.
+ */
 export function usableMemoryBytes(limits: { heapBytes: number; memoryBytes: number }): number {
   return Math.min(limits.memoryBytes, limits.heapBytes / HEAP_SHARE);
 }
 
-/** The largest budget for a process with so much memory, in whole MiB. */
+/** Returns the largest budget for a process with this much memory, rounded to whole MiB. */
 export function affordableScriptBytes(memoryBytes: number): number {
   const bytes = Math.round((memoryBytes - BASE_BYTES) / SHARES / MIB) * MIB;
   return Math.min(Math.max(bytes, AFFORDABLE_BYTES_MIN), SCRIPT_BUDGET_BYTES_MAX);
@@ -47,7 +54,10 @@ export class ScriptBudget {
   readonly #core: Pick<Paxos, 'configurations'>;
   readonly #options: ScriptBudgetOptions;
   readonly #affordable = new Map<ReplicaId, number>();
-  /** The last budget that the current leadership has proposed. Its batches apply in order, so this one will be in force. */
+  /**
+   * The last budget that the current leadership has proposed. Its batches apply in order, so this one will be
+   * in force.
+   */
   #proposedBytes: number | undefined;
   #reportedBytes: number | undefined;
 
@@ -57,7 +67,7 @@ export class ScriptBudget {
     this.#affordable.set(options.self, options.applier.store.scriptHost.affordableBytes);
   }
 
-  /** A peer's hello says what it can afford. The hello of release 0.2.0 does not. */
+  /** Records the budget that a peer's hello says it can afford. Release 0.2.0 does not send one. */
   note(peer: ReplicaId, bytes: number | undefined): void {
     if (bytes === undefined) this.#affordable.delete(peer);
     else this.#affordable.set(peer, bytes);
@@ -67,12 +77,14 @@ export class ScriptBudget {
     return this.#affordable.get(peer);
   }
 
-  /** A new leadership begins. */
+  /** Resets the state for a new leadership. */
   begin(): void {
     this.#proposedBytes = undefined;
   }
 
-  /** Only for a leader that has applied its first batch. */
+  /**
+   * True if a different budget should be proposed. Valid only on a leader that has applied its first batch.
+   */
   get isDue(): boolean {
     return (
       this.#core.configurations.version >= SINCE.scriptMemory && this.#wantedBytes !== this.#currentBytes

@@ -1,6 +1,6 @@
 /**
- * Proposes the limits of the data: its quota, and that the leader's disk is full. They travel as a bundle of
- * the leader itself, in front of a batch, so that every command behind them is checked against them, whichever
+ * Proposes the space limits: the data quota, and whether the leader's disk is full. The leader puts them in a
+ * bundle of its own at the front of a batch, so every later command is checked against them, whichever
  * replica sent it.
  */
 import { BundleWriter } from '../../codec/command-batch.ts';
@@ -12,63 +12,64 @@ import type { Store } from '../../kv/store.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import { Failure } from '../replica-api.ts';
 
-/** The process number of the leader's own bundle: no client waits for an answer. */
-const NOBODY = 0;
+/** The process number of the leader's own bundles. No client waits for their replies. */
+const NO_PROCESS = 0;
 
-/** A bundle with one command of the leader itself. */
+/** Encodes a bundle with one command that the leader itself issues. */
 export function leaderBundle(code: number, args: readonly string[]): Uint8Array {
-  const writer = new BundleWriter(NOBODY);
+  const writer = new BundleWriter(NO_PROCESS);
   writer.add(code, args);
   return writer.seal(0);
 }
 
 export class SpaceLimitProposer {
   readonly #quotaBytes: number | undefined;
-  /** Where it was proposed last in this leadership. */
+  /** The slot in which this leadership last proposed limits. */
   #slot: Slot = 0;
 
-  /** `quotaBytes`: 0 is no quota, undefined leaves what was agreed on. */
+  /** A `quotaBytes` of 0 means no quota. Undefined keeps the quota that the cluster already has. */
   constructor(quotaBytes: number | undefined) {
     this.#quotaBytes = quotaBytes;
   }
 
-  /** A new leadership begins. */
+  /** Resets the state for a new leadership. */
   begin(): void {
     this.#slot = 0;
   }
 
-  /** Whether something else should be agreed on, and is not on its way. */
-  isDue(applied: Slot, present: GrowthBounds, diskFull: boolean): boolean {
-    const wanted = this.#wanted(present, diskFull);
-    const isSame = wanted.quotaBytes === present.quotaBytes && wanted.diskFull === present.diskFull;
+  /** True if the limits should change, and no earlier proposal is still in flight. */
+  isDue(applied: Slot, current: GrowthBounds, diskFull: boolean): boolean {
+    const wanted = this.#wanted(current, diskFull);
+    const isSame = wanted.quotaBytes === current.quotaBytes && wanted.diskFull === current.diskFull;
     return !isSame && applied >= this.#slot;
   }
 
-  /** The bundle that goes into the batch of `slot`. */
-  bundle(slot: Slot, present: GrowthBounds, diskFull: boolean): Uint8Array {
+  /** Returns the bundle for the batch in `slot`. */
+  bundle(slot: Slot, current: GrowthBounds, diskFull: boolean): Uint8Array {
     this.#slot = slot;
-    return leaderBundle(INTERNAL.growth, encodeGrowth(this.#wanted(present, diskFull)));
+    return leaderBundle(INTERNAL.growth, encodeGrowth(this.#wanted(current, diskFull)));
   }
 
-  #wanted(present: GrowthBounds, diskFull: boolean): GrowthBounds {
-    return { quotaBytes: this.#quotaBytes ?? present.quotaBytes, diskFull };
+  #wanted(current: GrowthBounds, diskFull: boolean): GrowthBounds {
+    return { quotaBytes: this.#quotaBytes ?? current.quotaBytes, diskFull };
   }
 }
 
 /**
- * What will be refused when it is applied is refused before it takes room in the log, where that is certain. Over a
- * quota only the leader may know: what others see may be older, and what was deleted meanwhile was acknowledged. And
- * it may know only while nothing waits at this server that could make room: no write overtakes that. Of a request in a session
- * only the log knows whether it was done before.
+ * Refuses a write before it takes space in the log, if applying it would certainly refuse it. A quota can be
+ * checked early only if `isSizeCurrent`. That requires a leader that has applied everything, because other
+ * replicas may lack an acknowledged delete. It also requires that no pending local write could free space,
+ * because a later write must not overtake it. For a request in a session, only the log can tell whether it
+ * was already executed.
  */
 export function growthRefusal(
   store: Store,
-  mayKnow: boolean,
+  isSizeCurrent: boolean,
   code: number,
   args: readonly string[],
 ): ErrorReply | Failure | undefined {
   const { diskFull } = store.growth;
-  if (!diskFull && !mayKnow) return undefined;
+  if (!diskFull && !isSizeCurrent) return undefined;
   const refusal = store.refuseGrowth(code, args);
   if (refusal === undefined || code !== INTERNAL.once) return refusal;
   return diskFull && isNewInSession(store, args)
@@ -77,11 +78,11 @@ export function growthRefusal(
 }
 
 /**
- * As far as this replica knows. An earlier attempt may be about to be applied, and only the log can answer a
- * repetition. So the refusal concerns this attempt alone, which may be repeated.
+ * True if this replica has not seen the request. An earlier attempt may still be about to be applied, and
+ * only the log can answer a retry. So a refusal covers only this attempt, and the client may retry.
  */
 function isNewInSession(store: Store, args: readonly string[]): boolean {
   const { session, sequence } = keyOfOnce(args);
-  const present = store.sessions.peek(session);
-  return present !== undefined && present.sequence < sequence;
+  const current = store.sessions.peek(session);
+  return current !== undefined && current.sequence < sequence;
 }

@@ -1,6 +1,7 @@
 /**
- * Keeps commands out of the log that need a version on which the cluster has not agreed. If a member runs an older release they are
- * refused at once. Otherwise they wait: this replica has not learned the version yet, or the leader is about to raise it.
+ * Keeps a command out of the log until the cluster has agreed on the version that it needs. If a member runs
+ * an older release, the command is refused immediately. Otherwise it waits, because this replica has not
+ * learned the version yet, or the leader is about to raise it.
  */
 import { isAgreedOn, versionNeeded } from '../../kv/execution/version-needed.ts';
 import { OLDER_RELEASE } from '../../paxos/cluster-version.ts';
@@ -15,7 +16,7 @@ export interface VersionGateOptions {
   /** Whether a member has reported that it does not support this version. */
   readonly hasMemberBelow: (version: number) => boolean;
   readonly nowMs: () => number;
-  /** Takes what may pass. */
+  /** Receives the writes that pass the gate. */
   readonly write: ReplicaApi['write'];
 }
 
@@ -47,7 +48,7 @@ export class VersionGate {
     this.#held.get(sink)?.push({ code, args, token, deadlineMs: nowMs() + WRITE_DEADLINE_MS });
   }
 
-  /** To be called in every turn. */
+  /** Passes or refuses the held writes. Called in every turn. */
   review(): void {
     if (this.#held.size === 0) return;
     const { version, hasMemberBelow, nowMs, write } = this.#options;
