@@ -81,7 +81,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     // It costs clients the time of an election, and nothing else.
     name: 'leadership not transferred before a stop',
     file: DEPARTURE,
-    replace: 'if (!this.#isAsking && this.#transfers < DRAIN_TRANSFERS_MAX) this.#transferLeadership();',
+    replace:
+      'if (!this.#isTransferInFlight && this.#transfers < DRAIN_TRANSFERS_MAX) this.#transferLeadership();',
     by: '',
     why: 'a leader that stops leaves the cluster without one for a while',
     seenBy: {
@@ -121,7 +122,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     name: 'expiry held up by clocks that are set back',
     file: 'src/replica/time/time-keeper.ts',
     replace: 'return Math.max(this.#applier.stampMs, Math.floor(this.#time.at(nowMs)));',
-    by: 'return Math.max(this.#applier.stampMs, this.#clocksMs(leadership, nowMs));',
+    by: 'return Math.max(this.#applier.stampMs, this.#majorityClockMs(leadership, nowMs));',
     why: 'when all clocks are set back, keys live on until the clocks have made up for it',
   },
   {
@@ -205,8 +206,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     // No run looks at what is refused while disks are full, and all of them end with room.
     name: 'leader looks at its own disk only',
     file: 'src/replica/health/disk-monitor.ts',
-    replace: 'return !configurations.isQuorumFrom(chosen + 1, new Set(roomy.map(({ id }) => id)));',
-    by: 'return roomy.length < 0;',
+    replace: 'return !configurations.isQuorumFrom(chosen + 1, new Set(withSpace.map(({ id }) => id)));',
+    by: 'return withSpace.length < 0;',
     why: 'writes use up the last segments of the others, and no delete can be chosen any more',
     seenBy: {
       file: 'src/replica/health/disk-monitor.test.ts',

@@ -34,7 +34,7 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     name: 'message sent again to the next leader',
     file: 'src/replica/pubsub/pending-messages.ts',
     replace: 'else this.#endBatch(0);',
-    by: 'else this.#underWay = undefined;',
+    by: 'else this.#inFlight = undefined;',
     why: 'some subscribers have it from the first leader',
   },
   {

@@ -75,7 +75,7 @@ export class ClientService implements ReplicaApi {
     if (this.#refusesRequests) return this.#refuse(sink, token);
     const { clock, pendingReads, waitingReads, turn } = this.#options;
     const sinceMs = waitingSinceMs(sink, token, clock.nowMs());
-    pendingReads.add(code, args, waitingReads.around(code, args, sink), token, sinceMs);
+    pendingReads.add(code, args, waitingReads.wrapSink(code, args, sink), token, sinceMs);
     turn.wake();
   }
 
@@ -130,7 +130,7 @@ export class ClientService implements ReplicaApi {
 
   /** Measures how far this replica lags behind its leader. Called after the turn of every tick. */
   updateStaleness(): void {
-    this.#options.staleReads.noteTurn();
+    this.#options.staleReads.updateStaleness();
     this.broker.tracking.noteStaleness(this.staleness.ageMs);
   }
 
@@ -167,13 +167,13 @@ export class ClientService implements ReplicaApi {
     const { pendingReads, core, clock, turn } = this.#options;
     if (!pendingReads.hasGathered || core.leader === undefined) return;
     const nowMs = clock.nowMs();
-    turn.step({ kind: 'read', id: pendingReads.ask(nowMs), nowMs });
+    turn.step({ kind: 'read', id: pendingReads.startRound(nowMs), nowMs });
   }
 
   /** Takes the core's answer to `startReadRound`. */
   finishReadRound(ready: ReadReady): void {
     const { pendingReads, clock, observe } = this.#options;
-    const round = pendingReads.answer(ready, clock.nowMs());
+    const round = pendingReads.finishRound(ready, clock.nowMs());
     if (round !== undefined) observe({ kind: 'readRoundDone', ...round });
   }
 

@@ -1,13 +1,17 @@
 /**
- * The keys from or to which an element is on its way for a waiting client of this replica. Redis hands it over in the moment of the
- * push; here that takes one more command of the log, so a read of such a key waits for that command.
+ * Tracks the keys from which or to which an element is being moved for a blocked client of this replica.
+ * Redis hands the element over at the moment of the push. Here that takes one more command in the log, so a
+ * read of such a key waits for that command.
  */
 
-/** One handover may cause the next. A busy queue always has one, and must be readable all the same. */
+/**
+ * The most handovers that one read waits for. One handover can cause the next, so a busy queue always has one
+ * in progress, and it must still be readable.
+ */
 const AWAITED_MAX = 3;
 
 export class Handovers {
-  /** What waits for the latest handover of each key. */
+  /** For each key, the callbacks that wait for its latest handover. */
   readonly #latest = new Map<string, (() => void)[]>();
   readonly #ends = new Set<() => void>();
 
@@ -15,7 +19,7 @@ export class Handovers {
     return this.#latest.size > 0 && this.#latest.has(key);
   }
 
-  /** Returns what ends it. */
+  /** Begins a handover, and returns the function that ends it. */
   begin(keys: readonly string[]): () => void {
     const waiting: (() => void)[] = [];
     for (const key of keys) this.#latest.set(key, waiting);

@@ -1,13 +1,14 @@
 /**
- * The clients of this replica that wait for an element, such as those of `BLPOP`. Who waits is a part of the state (`kv/state/waits.ts`); here is what
- * only this process knows: whether the client is still there, and how long it will wait.
+ * The clients of this replica that are blocked in commands such as `BLPOP`. The list of blocked clients is
+ * part of the replicated state (`kv/state/waits.ts`). This class holds what only this process knows: whether
+ * a client is still connected, and when it times out.
  *
  *     client ──► begin ──► (waits) ──► offered ──► take ──► reply
  *                                │
  *                                └──► gone, or its time is over: end
  *
- * A client whose time is over is answered at once, since nobody but this process takes an element for it. All other steps are commands of the log,
- * sent again until they are done.
+ * A client that times out is answered immediately, because only this process takes elements for it. Every
+ * other step is a command in the log, which is retried until it succeeds.
  */
 import type { Applier } from '../apply/applier.ts';
 import { knownCommand } from '../../kv/execution/registry.ts';
@@ -38,9 +39,9 @@ interface WaitingClient {
   readonly sink: ReplySink;
   readonly token: number;
   readonly deadlineMs: number;
-  /** Its place in the order of all who wait; 0 until the log has given it one. */
+  /** Its position among all blocked clients, or 0 until the log has assigned one. */
   ticket: number;
-  /** Commands that take an element for it: how many were sent, and up to which one their outcomes are known. */
+  /** How many commands were sent to take an element for it, and how many of them have a known outcome. */
   takesSent: number;
   takesKnown: number;
 }
@@ -53,12 +54,12 @@ interface Task {
 export class WaitingClients implements WaitListener {
   readonly handovers = new Handovers();
   readonly #options: WaitingClientsOptions;
-  /** The name of this process in the state; others of the same replica begin alike. */
+  /** The name of this process in the replicated state. All processes of one replica share its prefix. */
   readonly #process: string;
   readonly #clients = new Map<string, WaitingClient>();
-  /** Offers to clients of any replica, and since when they stand. */
+  /** The open offers to clients of any replica, each with the time at which it was made. */
   readonly #offers = new Map<Wait, number>();
-  /** What the listener may not do itself, and what has to be done again. */
+  /** Deferred work: retries, and writes that the listener must not issue while a command is being applied. */
   #tasks: Task[] = [];
   readonly #endingProcesses = new Set<string>();
   #lastNumber = 0;
@@ -75,7 +76,9 @@ export class WaitingClients implements WaitListener {
     return this.#clients.size;
   }
 
-  /** The state has come from the disk or from a peer: what happened before is not known. */
+  /**
+   * Switches to a store loaded from the disk or from a peer. The events that led to its state are unknown.
+   */
   attach(store: Store): void {
     store.waits.listener = this;
     this.#offers.clear();
@@ -89,7 +92,7 @@ export class WaitingClients implements WaitListener {
     }
   }
 
-  /** A command that may wait, as a client sends it. */
+  /** Starts a blocking command for a client. */
   begin(
     code: number,
     args: readonly string[],
@@ -108,7 +111,9 @@ export class WaitingClients implements WaitListener {
     this.#begin(client);
   }
 
-  /** In each turn, behind what has been applied. It costs nothing while nothing happens. */
+  /**
+   * Handles offers, timeouts and deferred work. Called in every turn, after applying. It is cheap when idle.
+   */
   work(nowMs: number, isLeader: boolean): void {
     this.#nowMs = nowMs;
     if (this.#offers.size > 0) this.#reviewOffers(isLeader);
@@ -122,11 +127,11 @@ export class WaitingClients implements WaitListener {
     }
   }
 
-  /** Nobody waits here any more: the replica shuts down. */
+  /** Fails all blocked clients, because the replica is shutting down. */
   refuseAll(reason: string): void {
     this.handovers.endAll();
     for (const client of this.#clients.values()) {
-      // Without a ticket its first attempt is still on its way through the log.
+      // Without a ticket, the client's first attempt is still in flight.
       const mayBeDone = client.ticket === 0 || isTaking(client);
       this.#answer(client, new Failure(mayBeDone ? 'unknown' : 'notDone', reason));
       this.#end(client.number);
@@ -157,7 +162,7 @@ export class WaitingClients implements WaitListener {
     if (client === undefined) return this.#end(wait.number);
     const keys = keysOfCommand(knownCommand(client.code).name, client.args).map(({ key }) => key);
     const end = this.handovers.begin(keys);
-    this.#later(0, () => this.#take(client, end));
+    this.#schedule(0, () => this.#take(client, end));
   }
 
   ended(wait: Wait, reply: Reply | undefined): void {
@@ -165,37 +170,37 @@ export class WaitingClients implements WaitListener {
     const client = this.#clientOf(wait);
     if (client === undefined) return;
     if (reply !== undefined) this.#answer(client, reply);
-    // The others took this process for dead: its clients go back to their places.
-    else this.#later(0, () => this.#begin(client));
+    // The leader considered this process dead and ended its waits. Its clients return to their old positions.
+    else this.#schedule(0, () => this.#begin(client));
   }
 
   // --- Commands of the log ------------------------------------------------------------------------
 
   #begin(client: WaitingClient): void {
-    if (!this.#isHere(client)) return;
+    if (!this.#isBlocked(client)) return;
     const { number, ticket, code, args } = client;
     const all = [this.#process, number, String(ticket), String(code), ...args];
     this.#write(INTERNAL.beginWait, all, (outcome) => {
       if (outcome === WAITING) return;
       if (!(outcome instanceof Failure)) return this.#answer(client, outcome);
-      if (ticket > 0) return this.#later(WAIT_RETRY_MS, () => this.#begin(client));
+      if (ticket > 0) return this.#schedule(WAIT_RETRY_MS, () => this.#begin(client));
       this.#answer(client, outcome);
       if (outcome.kind === 'unknown') this.#end(number);
     });
   }
 
-  /** The reply comes by way of `ended`, however long it takes until the command is applied. */
+  /** The reply arrives through `ended`, however long it takes to apply the command. */
   #take(client: WaitingClient, endHandover?: () => void): void {
-    if (!this.#isHere(client)) return endHandover?.();
+    if (!this.#isBlocked(client)) return endHandover?.();
     client.takesSent += 1;
     const take = client.takesSent;
     this.#write(INTERNAL.takeForWait, [this.#process, client.number], (outcome) => {
       endHandover?.();
-      // Commands of one process are applied in their order: with this one, all before it are known.
+      // The commands of one process are applied in order, so this outcome settles all earlier ones too.
       const isKnown = !(outcome instanceof Failure);
       if (isKnown || (outcome.kind === 'notDone' && client.takesKnown === take - 1)) client.takesKnown = take;
       if (isKnown) return;
-      if (this.#nowMs < client.deadlineMs) return this.#later(WAIT_RETRY_MS, () => this.#take(client));
+      if (this.#nowMs < client.deadlineMs) return this.#schedule(WAIT_RETRY_MS, () => this.#take(client));
       if (!isTaking(client)) return;
       this.#answer(client, new Failure('unknown', outcome.reason));
       this.#end(client.number);
@@ -206,7 +211,7 @@ export class WaitingClients implements WaitListener {
     this.#writeUntilDone(INTERNAL.endWait, [this.#process, number]);
   }
 
-  /** The command ends all that have begun before it: one is enough at a time. */
+  /** The command ends all waits that began before it, so one in flight is enough. */
   #endAllOf(process: string): void {
     if (this.#endingProcesses.has(process)) return;
     this.#endingProcesses.add(process);
@@ -214,7 +219,7 @@ export class WaitingClients implements WaitListener {
   }
 
   #writeUntilDone(code: number, args: readonly string[], done?: () => void, delayMs = 0): void {
-    this.#later(delayMs, () =>
+    this.#schedule(delayMs, () =>
       this.#write(code, args, (outcome) => {
         if (outcome instanceof Failure) this.#writeUntilDone(code, args, done, WAIT_RETRY_MS);
         else done?.();
@@ -226,7 +231,7 @@ export class WaitingClients implements WaitListener {
     this.#options.write(code, args, { settle: (_token, outcome) => done(outcome) }, 0);
   }
 
-  #later(delayMs: number, run: () => void): void {
+  #schedule(delayMs: number, run: () => void): void {
     this.#tasks.push({ atMs: delayMs === 0 ? 0 : this.#nowMs + delayMs, run });
   }
 
@@ -236,7 +241,7 @@ export class WaitingClients implements WaitListener {
     return process === this.#process ? this.#clients.get(number) : undefined;
   }
 
-  #isHere({ number }: WaitingClient): boolean {
+  #isBlocked({ number }: WaitingClient): boolean {
     return this.#clients.has(number);
   }
 
@@ -244,7 +249,7 @@ export class WaitingClients implements WaitListener {
     if (this.#clients.delete(client.number)) client.sink.settle(client.token, outcome);
   }
 
-  /** The connection is closed. */
+  /** Called when the client has disconnected. */
   #leave(client: WaitingClient): void {
     if (this.#clients.delete(client.number)) this.#end(client.number);
   }
@@ -259,21 +264,21 @@ export class WaitingClients implements WaitListener {
     }
   }
 
-  /** A process that does not take what it is offered is dead, or nearly so: the leader lets others have it. */
+  /** A process that does not take an offered element is probably dead, so the leader ends its waits. */
   #reviewOffers(isLeader: boolean): void {
-    const silent = new Set<string>();
+    const unresponsive = new Set<string>();
     for (const [wait, sinceMs] of this.#offers) {
       if (wait.offeredAt === undefined) this.#offers.delete(wait);
       else if (isLeader && this.#nowMs - sinceMs > OFFER_MS_MAX) {
-        silent.add(wait.process);
+        unresponsive.add(wait.process);
         this.#offers.set(wait, this.#nowMs);
       }
     }
-    for (const process of silent) this.#endAllOf(process);
+    for (const process of unresponsive) this.#endAllOf(process);
   }
 }
 
-/** An element may be on its way to the client. */
+/** True if an element may be on its way to the client. */
 function isTaking({ takesSent, takesKnown }: WaitingClient): boolean {
   return takesKnown < takesSent;
 }

@@ -19,7 +19,7 @@ class Reader extends Caller {
   read(line: string): void {
     const [name = '', ...args] = line.split(' ');
     const code = commandByName(name)?.code as number;
-    const sink = this.reads.around(code, args, {
+    const sink = this.reads.wrapSink(code, args, {
       settle: (_token, outcome) => this.outcomes.push(outcome),
       beginWait: (_token, leave) => {
         this.leave = leave;

@@ -1,6 +1,6 @@
 /**
- * Reads of this replica's clients that wait until a key changes: `XREAD` with `BLOCK`. They take nothing from each other, so the log need not know
- * of them: each replica looks again when it has applied a change.
+ * The reads of this replica's clients that block until a key changes: `XREAD` with `BLOCK`. They consume
+ * nothing, so they need no entries in the log. Each replica retries its own reads after applying a change.
  */
 import { commandByCode } from '../../kv/execution/registry.ts';
 import type { Context, WatchPlan } from '../../kv/declaration/command.ts';
@@ -26,7 +26,7 @@ export class WaitingReads {
   readonly #guard: ReadGuard;
   readonly #reads = new Set<WaitingRead>();
   readonly #byKey = new Map<string, Set<WaitingRead>>();
-  /** Those that have to look again. */
+  /** The reads to retry, because one of their keys has changed. */
   readonly #changed = new Set<WaitingRead>();
   #firstDeadlineMs = Number.POSITIVE_INFINITY;
 
@@ -37,7 +37,7 @@ export class WaitingReads {
     this.attach();
   }
 
-  /** Another state has taken the place of the one before. */
+  /** Switches to the current store, after a snapshot has replaced the previous one. */
   attach(): void {
     const { waits } = this.#store();
     waits.watched = this.#byKey;
@@ -47,8 +47,11 @@ export class WaitingReads {
     for (const read of this.#reads) this.#changed.add(read);
   }
 
-  /** Where the reply of a read goes that waits when it finds nothing; the sink itself for any other. */
-  around(code: number, args: readonly string[], sink: ReplySink): ReplySink {
+  /**
+   * For a blocking read, returns a sink that blocks the client if the read finds nothing. For any other
+   * command, returns `sink`.
+   */
+  wrapSink(code: number, args: readonly string[], sink: ReplySink): ReplySink {
     const plan = commandByCode(code)?.watching?.(args);
     if (plan === undefined) return sink;
     return {
@@ -60,7 +63,7 @@ export class WaitingReads {
     };
   }
 
-  /** In each turn, behind what has been applied. True when there is more to do. */
+  /** Retries and times out reads. Called in every turn, after applying. Returns true if work remains. */
   work(context: Context): boolean {
     if (this.#nowMs() >= this.#firstDeadlineMs) this.#expire();
     let left = WAITING_READS_PER_TURN;
@@ -79,7 +82,7 @@ export class WaitingReads {
     for (const read of this.#reads) this.#answer(read, new Failure('notDone', reason));
   }
 
-  /** The store is still as the read has seen it. */
+  /** Blocks a read that found nothing. The store has not changed since that read ran. */
   #begin(code: number, plan: WatchPlan, sink: ReplySink, token: number): void {
     const deadlineMs = plan.timeoutMs === 0 ? Number.POSITIVE_INFINITY : this.#nowMs() + plan.timeoutMs;
     const read = { code, args: plan.argsFrom(this.#store()), keys: plan.keys, sink, token, deadlineMs };

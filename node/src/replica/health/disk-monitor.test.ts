@@ -28,10 +28,10 @@ function monitorUnderTest(full: boolean, unwrittenBytes = 0) {
 test('growth waits when those that have space are no quorum, for as long as they say so', () => {
   const { monitor } = monitorUnderTest(false);
   monitor.review(1_000);
-  monitor.note(B);
+  monitor.notePeerFull(B);
   assert.equal(monitor.full, false);
   monitor.review(1_100);
-  monitor.note(C);
+  monitor.notePeerFull(C);
   assert.equal(monitor.full, true);
   monitor.review(1_000 + 3 * SPACE_RETRY_MS);
   assert.equal(monitor.full, false);

@@ -1,12 +1,12 @@
 /**
- * What a replica does about its disk.
+ * Handles a full or slow disk.
  *
- * When the disk is full, it looks for space again and again, reports it to the leader, and as a leader refuses what makes the data
- * larger. The leader's own disk is not all that counts: when the replicas with space are no quorum, only deletes may use what
- * is left in the log segments of the others.
+ * While its disk is full, a replica periodically checks for space and reports the condition to the leader. A
+ * leader with a full disk refuses commands that grow the data. It does the same when the replicas that have
+ * space are not a quorum, so that only deletes use what is left in the log segments of the others.
  *
- * When the disk is slow, the other replicas go on, and everything that they choose would gather here in memory. So messages that
- * bring entries are dropped, as if they were lost. Their senders repeat them.
+ * While the disk is slow, the other replicas continue, and everything that they choose would accumulate in
+ * memory here. So messages that carry entries are dropped as if they were lost, and their senders retry.
  */
 import type { PeerMessage } from '../../codec/message.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
@@ -18,16 +18,19 @@ import type { Outbox } from '../peers/outbox.ts';
 import type { PendingWrites } from '../writes/pending-writes.ts';
 import type { LogSpace } from '../writes/proposer.ts';
 
-/** A peer's report counts for so long; it repeats it while its disk is full. */
-const REPORT_MS = 3 * SPACE_RETRY_MS;
+/** How long a peer's report stays valid. The peer repeats it while its disk is full. */
+const REPORT_TTL_MS = 3 * SPACE_RETRY_MS;
 
-/** Messages that bring entries to be written, or begin to. All others are small, and elections go on. */
-const BRINGS_ENTRIES: ReadonlySet<PeerMessage['kind']> = new Set(['accept', 'chosen', 'snapshotOffer']);
+/**
+ * The messages that carry entries or start a transfer. All others are small, and are kept so that elections
+ * continue.
+ */
+const CARRIES_ENTRIES: ReadonlySet<PeerMessage['kind']> = new Set(['accept', 'chosen', 'snapshotOffer']);
 
 export interface DiskMonitorOptions {
   readonly self: ReplicaId;
   readonly log: Pick<WriteAheadLog, 'full' | 'exhausted' | 'retrySpace' | 'unwrittenBytes'>;
-  /** `UNWRITTEN_BYTES_MAX` unless given: the simulator's load is small. */
+  /** Defaults to `UNWRITTEN_BYTES_MAX`. The simulator lowers it to match its small load. */
   readonly unwrittenBytesMax?: number | undefined;
   readonly pendingWrites: Pick<PendingWrites, 'refuseUnsubmitted'>;
 }
@@ -47,17 +50,17 @@ export class DiskMonitor implements LogSpace {
     this.#options = options;
   }
 
-  /** A peer reports that its disk is full. */
-  note(peer: ReplicaId): void {
+  /** Records a peer's report that its disk is full. */
+  notePeerFull(peer: ReplicaId): void {
     this.#reportedAtMs.set(peer, this.#nowMs);
   }
 
-  /** At the beginning of a turn's work. */
+  /** Called in every turn, before proposing. */
   review(nowMs: number): void {
     this.#nowMs = nowMs;
     const { log, pendingWrites, self } = this.#options;
     if (!log.full) return;
-    // Nothing has failed, and writes that were not proposed are certainly not done.
+    // The replica keeps running, and writes that were never proposed can safely be refused as not done.
     if (log.exhausted && this.#core.role === 'leader') {
       pendingWrites.refuseUnsubmitted("the leader's disk is full");
     }
@@ -75,27 +78,30 @@ export class DiskMonitor implements LogSpace {
     if (this.#reportedAtMs.size === 0) return false;
     const { configurations, chosen } = this.#core;
     const { members } = configurations.at(chosen + 1);
-    const roomy = members.filter(
-      ({ id }) => this.#nowMs - (this.#reportedAtMs.get(id) ?? -REPORT_MS) >= REPORT_MS,
+    const withSpace = members.filter(
+      ({ id }) => this.#nowMs - (this.#reportedAtMs.get(id) ?? -REPORT_TTL_MS) >= REPORT_TTL_MS,
     );
-    return !configurations.isQuorumFrom(chosen + 1, new Set(roomy.map(({ id }) => id)));
+    return !configurations.isQuorumFrom(chosen + 1, new Set(withSpace.map(({ id }) => id)));
   }
 
   get exhausted(): boolean {
     return this.#options.log.exhausted;
   }
 
-  /** True for a message that must not be taken in while too much waits for the disk. */
+  /** True for an incoming message that must be dropped because too much is waiting for the disk. */
   mustDrop({ kind }: PeerMessage): boolean {
-    return BRINGS_ENTRIES.has(kind) && this.#isBehind;
+    return CARRIES_ENTRIES.has(kind) && this.#isBacklogged;
   }
 
-  /** True for a message that must not be sent now, because the answer would be dropped. It is repeated later. */
+  /**
+   * True for an outgoing message that must not be sent now, because its answer would be dropped. It is
+   * retried later.
+   */
   mustWait({ kind }: PeerMessage): boolean {
-    return kind === 'fetch' && this.#isBehind;
+    return kind === 'fetch' && this.#isBacklogged;
   }
 
-  get #isBehind(): boolean {
+  get #isBacklogged(): boolean {
     const { log, unwrittenBytesMax = UNWRITTEN_BYTES_MAX } = this.#options;
     return log.unwrittenBytes > unwrittenBytesMax;
   }

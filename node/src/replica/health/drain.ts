@@ -9,7 +9,7 @@ import type { Paxos } from '../../paxos/paxos.ts';
 import type { AdminAnswer, ReplicaAdmin } from '../admin-api.ts';
 import { DRAIN_TRANSFER_MS_MAX, DRAIN_TRANSFERS_MAX } from '../limits.ts';
 
-/** What clients, probes and operators are told. */
+/** The reason reported to clients, probes and operators. */
 export const SHUTTING_DOWN = 'this replica is shutting down';
 
 type Core = Pick<Paxos, 'role' | 'leader'>;
@@ -28,13 +28,13 @@ export class Drain {
   readonly #options: DrainOptions;
   /** Called once, when another replica leads or no transfer is possible; undefined before `begin`. */
   #done: (() => void) | undefined;
-  #isDecided = false;
-  #untilMs = 0;
-  #hasLed = false;
-  #isAsking = false;
+  #isFinished = false;
+  #deadlineMs = 0;
+  #wasLeader = false;
+  #isTransferInFlight = false;
   #transfers = 0;
-  #refusal = 'no voter was asked';
-  #refuses = false;
+  #lastRefusal = 'no voter was asked';
+  #refusesRequests = false;
 
   constructor(core: Core, admin: Admin, options: DrainOptions) {
     this.#core = core;
@@ -42,70 +42,74 @@ export class Drain {
     this.#options = options;
   }
 
-  /** Why this replica should get no clients: nothing before `begin`. */
+  /** The reasons why this replica should get no clients. Empty before `begin`. */
   get reasons(): readonly string[] {
     return this.#done === undefined ? [] : [SHUTTING_DOWN];
   }
 
-  /** True when new requests are refused; earlier ones are finished. */
+  /** True once new requests are refused. Earlier ones are still completed. */
   get refusesRequests(): boolean {
-    return this.#refuses;
+    return this.#refusesRequests;
   }
 
-  /** `done` comes within about `DRAIN_TRANSFER_MS_MAX`: at once if another replica is already the leader. To be called once. */
+  /**
+   * Starts the drain, and must be called only once. It calls `done` within about `DRAIN_TRANSFER_MS_MAX`, or
+   * immediately if another replica is already the leader.
+   */
   begin(done: () => void): void {
     this.#done = done;
-    this.#untilMs = this.#options.clock.nowMs() + DRAIN_TRANSFER_MS_MAX;
+    this.#deadlineMs = this.#options.clock.nowMs() + DRAIN_TRANSFER_MS_MAX;
     this.review();
   }
 
   refuseRequests(): void {
-    this.#refuses = true;
+    this.#refusesRequests = true;
   }
 
   /**
-   * To be called with every tick. A replica that shuts down may still be elected, or be the target of another
-   * one that shuts down.
+   * Called on every tick, because a replica that is shutting down may still be elected, or receive leadership
+   * from another one that is shutting down.
    */
   review(): void {
     if (this.#done === undefined) return;
     const { role, leader } = this.#core;
     if (role === 'leader') {
-      this.#hasLed = true;
+      this.#wasLeader = true;
       if (!this.#options.hasTransferTarget())
-        return this.#decide('keeps leadership: no other voter is connected');
-      if (!this.#isAsking && this.#transfers < DRAIN_TRANSFERS_MAX) this.#transferLeadership();
-      if (this.#options.clock.nowMs() >= this.#untilMs) this.#decide(`keeps leadership: ${this.#refusal}`);
-    } else if (leader !== undefined) this.#decide(`${replicaText(leader)} leads`);
-    else if (!this.#hasLed) this.#decide('no leader is known');
-    else if (this.#options.clock.nowMs() >= this.#untilMs) this.#decide('no new leader yet');
+        return this.#finish('keeps leadership: no other voter is connected');
+      if (!this.#isTransferInFlight && this.#transfers < DRAIN_TRANSFERS_MAX) this.#transferLeadership();
+      if (this.#options.clock.nowMs() >= this.#deadlineMs)
+        this.#finish(`keeps leadership: ${this.#lastRefusal}`);
+    } else if (leader !== undefined) this.#finish(`${replicaText(leader)} leads`);
+    else if (!this.#wasLeader) this.#finish('no leader is known');
+    else if (this.#options.clock.nowMs() >= this.#deadlineMs) this.#finish('no new leader yet');
   }
 
   #transferLeadership(): void {
-    this.#isAsking = true;
+    this.#isTransferInFlight = true;
     this.#admin.transfer(undefined, (answer) => {
-      this.#isAsking = false;
-      this.#note(answer);
+      this.#isTransferInFlight = false;
+      this.#onTransferAnswer(answer);
     });
   }
 
-  #note(answer: AdminAnswer): void {
+  #onTransferAnswer(answer: AdminAnswer): void {
     if (answer.kind === 'done') {
       this.#transfers += 1;
       return;
     }
-    this.#refusal = answer.reason;
+    this.#lastRefusal = answer.reason;
     if (answer.code === 'not-done') this.#transfers += 1;
-    // Other voters may catch up in a moment, and a change of members may end. An older release stays as it is.
+    // Most refusals are temporary: voters catch up, and membership changes end. An older release is not.
     else if (answer.code === 'older-release') {
       this.#transfers = DRAIN_TRANSFERS_MAX;
-      this.#decide(`keeps leadership: ${answer.reason}`);
+      this.#finish(`keeps leadership: ${answer.reason}`);
     }
   }
 
-  #decide(text: string): void {
-    if (this.#isDecided) return;
-    this.#isDecided = true;
+  #finish(text: string): void {
+    if (this.#isFinished) return;
+    this.#isFinished = true;
     this.#options.observe({ kind: 'notice', name: 'shutting-down', text: `shutting down: ${text}` });
     this.#done?.();
   }

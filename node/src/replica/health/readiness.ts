@@ -1,6 +1,6 @@
 /**
- * Whether this replica should get clients. It depends on this replica alone: during an election all replicas
- * stay ready, and requests wait for the new leader.
+ * Decides whether this replica should get clients. That depends on this replica alone: during an election all
+ * replicas stay ready, and requests wait for the new leader.
  */
 import type { Slot } from '../../paxos/ballot.ts';
 import type { QuarantineStatus } from '../../paxos/quarantine.ts';
@@ -9,13 +9,13 @@ import { quarantineReason } from '../members/quarantine-monitor.ts';
 import { BEHIND_MS, BEHIND_SLOTS_MAX } from '../limits.ts';
 
 export class Readiness {
-  /** True once it has caught up with a leader since the start; never set back. */
+  /** True once the replica has caught up with a leader since it started. It is never reset. */
   #wasCaughtUp = false;
   #caughtUpAtMs = 0;
 
   /**
-   * True when it has caught up with its leader for the first time. `lastHeard` is 0 until a leader has been
-   * heard, this replica itself included.
+   * Records the current lag. Returns true when the replica has caught up with a leader for the first time.
+   * `lastHeard` is 0 until a leader, which may be this replica, has reported its progress.
    */
   note(nowMs: number, applied: Slot, lastHeard: Slot): boolean {
     if (lastHeard - applied <= BEHIND_SLOTS_MAX) this.#caughtUpAtMs = nowMs;
@@ -24,7 +24,7 @@ export class Readiness {
     return true;
   }
 
-  /** True if it has caught up with a leader since the start. */
+  /** True if the replica has caught up with a leader since it started. */
   get wasCaughtUp(): boolean {
     return this.#wasCaughtUp;
   }

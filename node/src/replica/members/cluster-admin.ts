@@ -1,7 +1,7 @@
 /**
- * Requests of operators: changes of members, transfers of leadership, the bootstrap. Each may be repeated; what
- * is done already is reported as done. A change of members is answered when it is complete: the new members
- * vote, a quorum of them holds everything before the change, and the old ones are no longer needed.
+ * Executes admin requests: membership changes, leadership transfers and the bootstrap. Every request is
+ * idempotent. A membership change is answered when it is complete: the new members vote, a quorum of them
+ * holds everything before the change, and the old members are no longer needed.
  */
 import assert from 'node:assert/strict';
 import { type ReplicaId, replicaText, type Slot } from '../../paxos/ballot.ts';
@@ -31,9 +31,9 @@ export interface ClusterAdminOptions {
 
 type Done = (answer: AdminAnswer) => void;
 
-/** A request that waits: `review` answers with what has come of it, or undefined while it has to wait on. */
-interface Waiting {
-  readonly untilMs: number;
+/** A request in progress. `review` returns its answer, or undefined while it must keep waiting. */
+interface PendingRequest {
+  readonly deadlineMs: number;
   readonly done: Done;
   review(): AdminAnswer | undefined;
 }
@@ -41,7 +41,7 @@ interface Waiting {
 export class ClusterAdmin implements ReplicaAdmin {
   readonly #options: ClusterAdminOptions;
   readonly #core: Paxos;
-  #waiting: Waiting[] = [];
+  #pending: PendingRequest[] = [];
   #closed = false;
 
   constructor(core: Paxos, options: ClusterAdminOptions) {
@@ -53,7 +53,9 @@ export class ClusterAdmin implements ReplicaAdmin {
     this.#change({ kind: 'addLearner', id, addresses }, done);
   }
 
-  /** Not a request of operators: the leader has found a member at other addresses. */
+  /**
+   * Updates the addresses of a member. The leader calls this itself when it finds that a member has moved.
+   */
   move(id: ReplicaId, addresses: Addresses, done: Done): void {
     this.#change({ kind: 'move', id, addresses }, done);
   }
@@ -131,28 +133,28 @@ export class ClusterAdmin implements ReplicaAdmin {
     turn.wake();
   }
 
-  /** To be called in every turn: answers what can be answered. */
+  /** Answers the requests that have completed or timed out. Called in every turn. */
   review(): void {
-    if (this.#waiting.length === 0) return;
+    if (this.#pending.length === 0) return;
     const nowMs = this.#options.clock.nowMs();
-    const waiting = this.#waiting;
-    this.#waiting = [];
+    const waiting = this.#pending;
+    this.#pending = [];
     for (const each of waiting) {
-      const late = nowMs >= each.untilMs;
-      const answer = each.review() ?? (late ? refusal('unknown-outcome', LATE) : undefined);
-      if (answer === undefined) this.#waiting.push(each);
+      const late = nowMs >= each.deadlineMs;
+      const answer = each.review() ?? (late ? refusal('unknown-outcome', TIMED_OUT) : undefined);
+      if (answer === undefined) this.#pending.push(each);
       else each.done(answer);
     }
   }
 
   close(reason: string): void {
     this.#closed = true;
-    for (const { done } of this.#waiting.splice(0)) done(refusal('unknown-outcome', reason));
+    for (const { done } of this.#pending.splice(0)) done(refusal('unknown-outcome', reason));
   }
 
-  #wait(done: Done, patienceMs: number, review: () => AdminAnswer | undefined): void {
+  #wait(done: Done, timeoutMs: number, review: () => AdminAnswer | undefined): void {
     if (this.#closed) return done(refusal('not-done', 'this replica is shutting down'));
-    if (this.#waiting.length >= ADMIN_REQUESTS_MAX) {
+    if (this.#pending.length >= ADMIN_REQUESTS_MAX) {
       return done(
         refusal(
           'not-done',
@@ -160,7 +162,7 @@ export class ClusterAdmin implements ReplicaAdmin {
         ),
       );
     }
-    this.#waiting.push({ untilMs: this.#options.clock.nowMs() + patienceMs, done, review });
+    this.#pending.push({ deadlineMs: this.#options.clock.nowMs() + timeoutMs, done, review });
     this.#options.turn.wake();
   }
 
@@ -172,7 +174,7 @@ export class ClusterAdmin implements ReplicaAdmin {
     let text = '';
     this.#wait(done, ADMIN_DEADLINE_MS, () => {
       if (leadership !== undefined && this.#core.leadership !== leadership) {
-        return refusal('unknown-outcome', LOST);
+        return refusal('unknown-outcome', LEADER_CHANGED);
       }
       if (settledBy > 0) return this.#core.chosen >= settledBy ? finished(text) : undefined;
       const decided = this.#decide(change);
@@ -183,7 +185,7 @@ export class ClusterAdmin implements ReplicaAdmin {
     });
   }
 
-  /** Proposes the change, if it is allowed; undefined when it must wait for room. */
+  /** Proposes the change if it is allowed. Returns undefined if the leader cannot propose it yet. */
   #decide(change: Change): AdminAnswer | { readonly settledBy: Slot; readonly text: string } | undefined {
     const { configurations, leadership } = this.#core;
     if (leadership === undefined) return this.#notLeader();
@@ -196,15 +198,15 @@ export class ClusterAdmin implements ReplicaAdmin {
     const decision = decide(change, view);
     if (decision.kind === 'refuse') return refusal(decision.code, decision.reason);
     if (decision.kind === 'already') {
-      // It may be under way still.
+      // The change may be chosen but not complete yet.
       return leadership.changeUnderWay ? undefined : finished(decision.reason, true);
     }
     if (!leadership.mayConfigure) return undefined;
     this.#options.turn.step({ kind: 'configure', configuration: decision.configuration });
-    return { settledBy: leadership.settledBy, text: doneTo(change) };
+    return { settledBy: leadership.settledBy, text: successText(change) };
   }
 
-  /** Members that were heard lately and have everything but what is in flight. */
+  /** Returns the members that responded recently and lack only slots that may be in flight. */
   #caughtUp(leadership: Leader): ReadonlySet<ReplicaId> {
     const caughtUp = new Set([this.#options.self]);
     const heardMs = this.#options.clock.nowMs() - this.#options.timing.electionMaxMs;
@@ -229,7 +231,7 @@ export class ClusterAdmin implements ReplicaAdmin {
 
   // --- The lead ---------------------------------------------------------------------------------
 
-  /** Undefined when it has to wait until this leader has chosen something. */
+  /** Returns undefined if the transfer must wait until this leader has had a slot chosen. */
   #beginTransfer(to: ReplicaId | undefined): AdminAnswer | 'begun' | undefined {
     const { leadership, configurations, chosen } = this.#core;
     if (leadership === undefined) return this.#notLeader();
@@ -300,8 +302,8 @@ export class ClusterAdmin implements ReplicaAdmin {
   }
 }
 
-const LATE = 'the outcome was not known in time: repeat the request, which is safe';
-const LOST =
+const TIMED_OUT = 'the outcome was not known in time: repeat the request, which is safe';
+const LEADER_CHANGED =
   'the leader changed before the outcome was known: repeat the request at the new leader, which is safe';
 
 function refusal(code: AdminRefusal['code'], reason: string): AdminRefusal {
@@ -312,7 +314,7 @@ function finished(text: string, already = false): AdminDone {
   return { kind: 'done', already, text };
 }
 
-function doneTo({ kind, id }: Change): string {
+function successText({ kind, id }: Change): string {
   const name = replicaText(id);
   if (kind === 'remove') return `${name} is removed`;
   if (kind === 'move') return `${name} has its new addresses`;

@@ -1,6 +1,6 @@
 /**
- * Raises the version of the cluster: the leader does it through the log, one version at a time, as soon as the
- * hellos of all members say that they support the next one. See `paxos/cluster-version.ts`.
+ * Raises the cluster version. The leader does this through the log, one version at a time, as soon as the
+ * hellos of all members show that they support the next one. See `paxos/cluster-version.ts`.
  */
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Event } from '../../paxos/message.ts';
@@ -9,28 +9,28 @@ import { VERSION } from '../../paxos/cluster-version.ts';
 
 export class ClusterVersionUpgrade {
   readonly #core: Paxos;
-  readonly #known = new Map<ReplicaId, number>();
+  readonly #supported = new Map<ReplicaId, number>();
 
   constructor(self: ReplicaId, core: Paxos) {
     this.#core = core;
-    this.#known.set(self, VERSION);
+    this.#supported.set(self, VERSION);
   }
 
-  /** The newest version that the peer's program supports; 0 while it is unknown. */
-  readonly supports = (peer: ReplicaId): number => this.#known.get(peer) ?? 0;
+  /** Returns the highest version that the peer supports, or 0 while that is unknown. */
+  readonly supports = (peer: ReplicaId): number => this.#supported.get(peer) ?? 0;
 
   /** Whether a member has reported that it does not support this version. */
   hasMemberBelow(version: number): boolean {
     const members = this.#core.configurations.latest?.members ?? [];
-    return members.some(({ id }) => (this.#known.get(id) ?? VERSION) < version);
+    return members.some(({ id }) => (this.#supported.get(id) ?? VERSION) < version);
   }
 
-  /** A peer's hello says what its program knows. */
+  /** Records the highest version that a peer supports, from its hello. */
   note(peer: ReplicaId, supports: number): void {
-    this.#known.set(peer, supports);
+    this.#supported.set(peer, supports);
   }
 
-  /** To be called in every turn. */
+  /** Proposes the next version if all members support it. Called in every turn. */
   review(step: (event: Event) => void): void {
     const configuration = this.#core.configurations.latest;
     if (configuration === undefined || configuration.version >= VERSION) return;

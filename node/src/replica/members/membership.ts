@@ -1,7 +1,7 @@
 /**
- * Whether a change of the members is allowed, and what it makes of the configuration. A function of what the leader
- * knows: one change at a time, a voter enters only when it has caught up, and no change leaves fewer voters that
- * have caught up than a quorum.
+ * Decides whether a membership change is allowed, and computes the new configuration. It is a pure function
+ * of what the leader knows. Only one change runs at a time, a learner is promoted only when it has caught up,
+ * and after every change the voters that have caught up must form a quorum.
  */
 import { type ReplicaId, replicaText } from '../../paxos/ballot.ts';
 import {
@@ -17,19 +17,21 @@ import { OLDER_RELEASE, SINCE } from '../../paxos/cluster-version.ts';
 export type Change =
   | { readonly kind: 'addLearner'; readonly id: ReplicaId; readonly addresses: Addresses }
   | { readonly kind: 'promote'; readonly id: ReplicaId }
-  /** A member is reached elsewhere now; what it is stays as it was. */
+  /** Changes the addresses of a member. Its role stays the same. */
   | { readonly kind: 'move'; readonly id: ReplicaId; readonly addresses: Addresses }
   | { readonly kind: 'remove'; readonly id: ReplicaId };
 
 /** What the leader knows. */
 export interface MembershipView {
-  /** The newest that is chosen. */
+  /** The newest chosen configuration. */
   readonly configuration: Configuration;
-  /** Another change is proposed, or chosen and not complete. */
+  /** True if another change is proposed, or is chosen but not complete. */
   readonly changeUnderWay: boolean;
-  /** Members that have caught up with the leader and were heard lately; the leader itself always counts. */
+  /**
+   * The members that have caught up with the leader and responded recently. The leader is always included.
+   */
   readonly caughtUp: ReadonlySet<ReplicaId>;
-  /** The newest version that a replica's program knows, as far as it was heard: see `paxos/cluster-version.ts`. */
+  /** Returns the highest version that a replica is known to support. See `paxos/cluster-version.ts`. */
   readonly supports: (id: ReplicaId) => number;
 }
 
@@ -45,12 +47,12 @@ export type RefusalCode =
 
 export type Decision =
   | { readonly kind: 'propose'; readonly configuration: Configuration }
-  /** The request is fulfilled already. */
+  /** The configuration is already as requested. */
   | { readonly kind: 'already'; readonly reason: string }
   | { readonly kind: 'refuse'; readonly code: RefusalCode; readonly reason: string };
 
 export function decide(change: Change, view: MembershipView): Decision {
-  const already = alreadySo(change, view.configuration);
+  const already = alreadyDoneReason(change, view.configuration);
   if (already !== undefined) return { kind: 'already', reason: already };
   if (view.changeUnderWay) {
     return refuse(
@@ -74,7 +76,7 @@ export function decide(change: Change, view: MembershipView): Decision {
 }
 
 /** A repeated request is reported as done: the first answer may have been lost. */
-function alreadySo(change: Change, configuration: Configuration): string | undefined {
+function alreadyDoneReason(change: Change, configuration: Configuration): string | undefined {
   const name = replicaText(change.id);
   const member = memberOf(configuration, change.id);
   switch (change.kind) {
@@ -134,8 +136,8 @@ function remove(id: ReplicaId, view: MembershipView): Decision {
   const member = memberOf(configuration, id);
   if (member === undefined) return unknown(id, configuration);
   const members = configuration.members.filter((each) => each !== member);
-  // A member that is lost for good cannot be upgraded, and must not keep the others from it. So the removal
-  // also raises the version.
+  // A permanently lost member cannot be upgraded, and must not block the upgrade of the others. So the
+  // removal also raises the version.
   const version = Math.max(configuration.version, SINCE.changes);
   const isRaise = version > configuration.version;
   if (isRaise && !members.every((each) => view.supports(each.id) >= version)) {

@@ -32,7 +32,7 @@ export class QuarantineMonitor implements ReplySink {
   readonly #replica: Pick<ReplicaApi, 'write'>;
   readonly #options: QuarantineMonitorOptions;
   #probe: 'due' | 'inFlight' | 'applied' = 'due';
-  /** Undefined without a quarantine, and after its end. */
+  /** Undefined if the replica is not, or is no longer, quarantined. */
   #copied: CopiedDirectory | undefined;
 
   constructor(core: Paxos, replica: Pick<ReplicaApi, 'write'>, options: QuarantineMonitorOptions) {
@@ -42,7 +42,7 @@ export class QuarantineMonitor implements ReplySink {
     this.#copied = options.copied;
   }
 
-  /** To be called before the turn of each tick. */
+  /** Called on every tick, before the turn. */
   tick(): void {
     if (this.#copied === undefined) return;
     const { quarantine, leader } = this.#core;
@@ -56,7 +56,7 @@ export class QuarantineMonitor implements ReplySink {
   }
 
   #sendProbe(): void {
-    // It changes nothing, and every release knows it.
+    // `DBSIZE` changes nothing, and every release supports it.
     const code = commandByName('DBSIZE')?.code;
     assert(code !== undefined, 'command-is-known: DBSIZE has a code');
     this.#probe = 'inFlight';
@@ -78,7 +78,7 @@ export class QuarantineMonitor implements ReplySink {
   }
 }
 
-/** Why a quarantined replica is not ready. */
+/** Explains why a quarantined replica is not ready. */
 export function quarantineReason({ unheard, needsNewSlot }: QuarantineStatus): string {
   const state = 'it is quarantined because its data directory is a copy';
   if (unheard.length > 0) {

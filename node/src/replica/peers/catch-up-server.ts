@@ -1,9 +1,10 @@
 /**
- * Answers `fetch`: reads chosen entries from the log on disk, one chunk per peer at a time. Where the log
- * begins later, it offers a snapshot.
+ * Answers `fetch` messages with chosen entries from the log on disk, one chunk per peer at a time. If the log
+ * no longer has the requested slot, it offers a snapshot.
  *
- * A chunk takes several passes of both event loops, in each of which clients may write more than a usual chunk holds. So that a peer
- * gains all the same, its next chunk is longer by twice what the log has grown since the last one.
+ * Transferring a chunk takes several passes of both event loops, and in each pass clients may write more than
+ * a typical chunk holds. To let the peer catch up anyway, its next chunk is enlarged by twice the growth of
+ * the log since the last one.
  */
 import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
@@ -12,12 +13,12 @@ import type { WriteAheadLog } from '../../storage/write-ahead-log.ts';
 import { FETCH_BYTES, FETCH_BYTES_MAX, FETCH_ENTRIES_MAX } from '../limits.ts';
 import type { Outbox } from './outbox.ts';
 
-/** The last chunk that a peer got. */
-interface Served {
+/** The last chunk that was sent to a peer. */
+interface SentChunk {
   readonly from: Slot;
-  /** The slot behind it. */
+  /** The first slot after the chunk. */
   readonly next: Slot;
-  /** How far the log had grown when the peer asked. */
+  /** The log's `writtenBytes` at the time of the request. */
   readonly writtenBytes: number;
 }
 
@@ -26,10 +27,10 @@ export class CatchUpServer {
   readonly #outbox: Outbox;
   readonly #observe: Observer;
   readonly #offerSnapshot: (peer: ReplicaId, from: Slot) => boolean;
-  readonly #busy = new Set<ReplicaId>();
-  readonly #served = new Map<ReplicaId, Served>();
+  readonly #readingFor = new Set<ReplicaId>();
+  readonly #lastChunks = new Map<ReplicaId, SentChunk>();
 
-  /** `offerSnapshot` answers whether there is one that holds `from`. */
+  /** `offerSnapshot` returns false if no snapshot covers the slot `from`. */
   constructor(
     log: WriteAheadLog,
     outbox: Outbox,
@@ -42,24 +43,29 @@ export class CatchUpServer {
     this.#offerSnapshot = offerSnapshot;
   }
 
-  /** `through`: the last slot that is chosen and durable here. A peer that is busy asks again. */
+  /**
+   * `through` is the last slot that is chosen and durable here. A request is ignored while a read for the
+   * same peer is in progress, and the peer retries it.
+   */
   serve(peer: ReplicaId, from: Slot, through: Slot): void {
-    if (from > through || this.#busy.has(peer)) return;
-    this.#busy.add(peer);
-    const last = this.#served.get(peer);
+    if (from > through || this.#readingFor.has(peer)) return;
+    this.#readingFor.add(peer);
+    const last = this.#lastChunks.get(peer);
     const { writtenBytes } = this.#log;
     const grownBytes = last?.next === from ? writtenBytes - last.writtenBytes : 0;
     const bytesMax = Math.min(FETCH_BYTES + 2 * grownBytes, FETCH_BYTES_MAX);
     this.#log.read(from, Math.min(through, from + FETCH_ENTRIES_MAX - 1), bytesMax, (error, entries) => {
-      this.#busy.delete(peer);
+      this.#readingFor.delete(peer);
       if (error instanceof NotHeld && this.#offerSnapshot(peer, from)) return;
       if (error !== undefined) {
         const text = `can't read slot ${from} for a peer: ${error.message}`;
         this.#observe({ kind: 'notice', name: 'log-unreadable', text, slot: from });
         return;
       }
-      // A peer repeats its request while a long chunk is on its way, and goes on behind that one.
-      if (last?.from !== from) this.#served.set(peer, { from, next: from + entries.length, writtenBytes });
+      // A peer retries while a long chunk is in flight, and then continues after that chunk. So a retry must
+      // not replace the record of it.
+      if (last?.from !== from)
+        this.#lastChunks.set(peer, { from, next: from + entries.length, writtenBytes });
       this.#outbox.send(peer, { kind: 'chosen', entries });
     });
   }

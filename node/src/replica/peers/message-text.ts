@@ -1,4 +1,4 @@
-/** A message as one readable line: for `--verbose`, traces and golden scenarios. */
+/** Formats a message as one readable line, for `--verbose`, traces and golden scenarios. */
 import { bundleHeader } from '../../codec/command-batch.ts';
 import type { PeerMessage } from '../../codec/message.ts';
 import { isPubSubMessage, listBytes } from '../../codec/pubsub-message.ts';
@@ -6,7 +6,7 @@ import { type Ballot, replicaText } from '../../paxos/ballot.ts';
 import type { Entry } from '../../paxos/entry.ts';
 import { isUnanimous } from '../../paxos/quarantine.ts';
 
-/** `nameOf` names a replica; by default by its id. */
+/** `nameOf` formats a replica. The default is its id. */
 export function messageText(message: PeerMessage, nameOf: (id: number) => string = replicaText): string {
   const ballot = (value: Ballot) => (value.round === 0 ? 'none' : `${value.round}.${nameOf(value.replica)}`);
   if (isPubSubMessage(message))

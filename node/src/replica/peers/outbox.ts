@@ -1,6 +1,6 @@
 /**
- * Messages on their way out. A message to several peers is encoded once; of the cumulative answers that
- * waited for the same write to disk only the last one is sent.
+ * Sends messages to peers. A message for several peers is encoded only once. Of the cumulative votes that
+ * waited for the same disk write, only the last one is sent.
  */
 import { bytesOf } from '../../codec/bytes.ts';
 import { encodeInParts, type PeerMessage, writePieceHead } from '../../codec/message.ts';
@@ -12,25 +12,29 @@ import type { Envelope } from '../../paxos/message.ts';
 import { messageText } from './message-text.ts';
 
 /**
- * Messages for the bulk connection. An offer of a snapshot is one of them because that connection opens a
- * little later than the other: a peer that gets the offer can also get the pieces. Each of them is encoded in one part.
+ * The messages that use the bulk connection. Each of them is encoded as a single part. A snapshot offer is
+ * included because the bulk connection opens slightly later than the other one: a peer that gets the offer
+ * can then also get the pieces.
  */
 const BULK: ReadonlySet<PeerMessage['kind']> = new Set(['chosen', 'snapshotChunk', 'snapshotOffer']);
 
-type Sending = Pick<Links, 'send' | 'sendBulk'>;
+type LinkSender = Pick<Links, 'send' | 'sendBulk'>;
 
 export class Outbox {
-  readonly #links: Sending;
+  readonly #links: LinkSender;
   readonly #observe: Observer;
   #encoded: PeerMessage | undefined;
   #parts: readonly Uint8Array[] = [];
 
-  constructor(links: Sending, observe: Observer) {
+  constructor(links: LinkSender, observe: Observer) {
     this.#links = links;
     this.#observe = observe;
   }
 
-  /** False when the link is down or its queue full: the message is lost, as any message may be. */
+  /**
+   * Returns false if the link is down or its queue is full. The message is then lost, which the protocol
+   * tolerates.
+   */
   send(to: ReplicaId, message: PeerMessage): boolean {
     if (message !== this.#encoded) {
       this.#parts = encodeInParts(message);
@@ -46,8 +50,9 @@ export class Outbox {
   }
 
   /**
-   * A piece of a snapshot, from `PIECE_HEAD_BYTES` on in a frame that stays the caller's. False: it is lost, and the frame free;
-   * else `sent` says when the frame may be used again.
+   * Sends the snapshot piece that starts at `PIECE_HEAD_BYTES` in the caller's `frame`. Returns false if it
+   * is lost, in which case the frame is free immediately. Otherwise `sent` is called when the frame may be
+   * reused.
    */
   sendPiece(to: ReplicaId, frame: Uint8Array, slot: Slot, offset: number, sent: () => void): boolean {
     writePieceHead(frame, slot, offset);
@@ -59,7 +64,7 @@ export class Outbox {
   }
 }
 
-/** Leaves out each `accepted` that a later one to the same replica in the same ballot includes. */
+/** Omits each `accepted` that is covered by a later one to the same replica in the same ballot. */
 export function withoutSuperseded(envelopes: readonly Envelope[]): readonly Envelope[] {
   if (envelopes.length < 3) return envelopes;
   const kept: Envelope[] = [];

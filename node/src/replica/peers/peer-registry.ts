@@ -1,6 +1,6 @@
 /**
- * The relation of this replica to its peers: its cluster, the members to link to, what it reports of itself in
- * a hello, and what it objects to in theirs.
+ * Tracks this replica's relation to its peers: its cluster, the members that it must link to, what it reports
+ * about itself in a hello, and whether a peer's hello is acceptable.
  */
 import { type ReplicaId, replicaText } from '../../paxos/ballot.ts';
 import type { Configuration, Member } from '../../paxos/configuration.ts';
@@ -9,37 +9,37 @@ import type { Paxos } from '../../paxos/paxos.ts';
 import { RollbackDetector, type DiskState } from '../../paxos/rollback-detector.ts';
 import type { WriteAheadLog } from '../../storage/write-ahead-log.ts';
 
-/** Why a replica ends for good. */
+/** The reason why a replica stops permanently. */
 export interface PermanentExit {
   /**
-   * `removed`: from the cluster. `forgot`: its disk went back in time. `superseded`: a newer process has its id.
-   * `outdated`: the cluster has agreed on a version that this program does not know.
+   * `removed`: it was removed from the cluster. `forgot`: its disk was rolled back. `superseded`: a newer
+   * process has its id. `outdated`: the cluster has agreed on a version that this program does not support.
    */
   readonly kind: 'removed' | 'forgot' | 'superseded' | 'outdated';
-  /** A sentence for people. */
+  /** A human-readable explanation. */
   readonly reason: string;
 }
 
-/** A reason that a peer has found, and reports to the replica. */
+/** A reason to stop that a peer has detected and reports to the replica. */
 export interface Verdict extends PermanentExit {
   readonly kind: Exclude<PermanentExit['kind'], 'outdated'>;
 }
 
 export interface Neighbours {
-  /** Members of every configuration that applies now or is chosen: they need links to each other. */
+  /** The members of every configuration that is in force or chosen. They all need links to each other. */
   readonly members: readonly Member[];
-  /** Ids whose removal is complete: links to them are refused. */
+  /** The ids whose removal is complete. Links to them are refused. */
   readonly removed: readonly ReplicaId[];
 }
 
-/** `catchingUp`: it has not yet reached its own addition in the log. */
+/** `catchingUp` means that the replica has not yet reached the log entry that added it. */
 export type MembershipState = 'unjoined' | 'catchingUp' | 'member';
 
 export interface PeerRegistryOptions {
   readonly self: ReplicaId;
-  /** How often this replica was started, this time included. */
+  /** The number of times that this replica has been started, including this one. */
   readonly start: number;
-  /** 48 bits, drawn when this process started. */
+  /** A random 48-bit number that identifies this process. */
   readonly incarnation: number;
 }
 
@@ -51,7 +51,7 @@ export class PeerRegistry {
   /** Why an unjoined replica does not bootstrap a cluster. Set by the bootstrap. */
   waitsFor: () => string | undefined = () => undefined;
   #onNeighbours: (neighbours: Neighbours) => void = () => {};
-  /** What the listener got last, and the newest configuration at that time. */
+  /** The value last passed to the listener, and the newest configuration at that time. */
   #neighbours: Neighbours = { members: [], removed: [] };
   #latest: Configuration | undefined;
 
@@ -61,22 +61,21 @@ export class PeerRegistry {
     this.#options = options;
   }
 
-  /** The cluster, once it is on disk: only then may others learn it. */
+  /** The cluster id, once it is durable. Peers must not learn it earlier. */
   get cluster(): string | undefined {
     return this.#identity.cluster;
   }
 
   /**
-   * A member of `cluster` has linked to this unjoined replica by its id: from now on it belongs to that
-   * cluster.
+   * Makes an unjoined replica part of `cluster`, at a bootstrap or when a member has linked to it by its id.
    */
   join(cluster: string): void {
-    this.#identity.join(cluster, () => this.#tell());
+    this.#identity.join(cluster, () => this.#notifyListener());
   }
 
   /** True while this replica belongs to no cluster: only then may it bootstrap one. */
   get isEmpty(): boolean {
-    return this.#identity.isFree && this.#core.role === 'unjoined';
+    return this.#identity.isUnjoined && this.#core.role === 'unjoined';
   }
 
   get membership(): MembershipState {
@@ -87,23 +86,24 @@ export class PeerRegistry {
   }
 
   /**
-   * Calls `listener` now, if the replica belongs to a cluster, and whenever the members or removed ids change.
+   * Calls `listener` now, if the replica belongs to a cluster, and whenever the members or removed ids
+   * change.
    */
   onNeighbours(listener: (neighbours: Neighbours) => void): void {
     this.#onNeighbours = listener;
-    this.#tell();
+    this.#notifyListener();
   }
 
-  /** To be called after something was chosen: the members may have changed. */
+  /** Notifies the listener if the members have changed. Call it after slots have been chosen. */
   review(): void {
     const { configurations } = this.#core;
     const { latest } = configurations;
     const removed = configurations.removedAt(this.#core.settled + 1);
     if (latest === this.#latest && removed === this.#neighbours.removed) return;
-    this.#tell();
+    this.#notifyListener();
   }
 
-  #tell(): void {
+  #notifyListener(): void {
     const { configurations } = this.#core;
     if (!configurations.known || this.cluster === undefined) return;
     this.#latest = configurations.latest;
@@ -114,13 +114,13 @@ export class PeerRegistry {
     this.#onNeighbours(this.#neighbours);
   }
 
-  /** What this process reports of its disk in each hello. */
+  /** The state of the disk that this process reports in each hello. */
   get diskState(): DiskState {
     const { start, incarnation } = this.#options;
     return { process: incarnationText(incarnation), start, ...this.#core.diskAtStart };
   }
 
-  /** Checks a peer's hello. Returns why the peer must end, if it must. */
+  /** Checks a peer's hello. Returns the reason why the peer must stop, if there is one. */
   judge(peer: ReplicaId, diskState: DiskState): Verdict | undefined {
     if (this.#neighbours.removed.includes(peer)) {
       const reason = `${replicaText(peer)} was removed from the cluster, and ids are never used again`;
@@ -129,30 +129,34 @@ export class PeerRegistry {
     return this.#rollbackDetector.judge(peer, diskState);
   }
 
-  /** A message of a peer whose hello was accepted: what it reports of its disk is remembered. */
-  hear(peer: ReplicaId, message: Message): void {
+  /**
+   * Records what a message of an accepted peer reveals about its disk, in order to detect a later rollback.
+   */
+  noteMessage(peer: ReplicaId, message: Message): void {
     this.#rollbackDetector.hear(peer, message);
   }
 
-  /** True when a disk in this state holds less than it has reported to this replica; for the simulator. */
+  /**
+   * True if a disk in this state holds less than the peer has reported earlier. Only the simulator uses this.
+   */
   remembersMore(peer: ReplicaId, diskState: Pick<DiskState, 'promised' | 'held'>): boolean {
     return this.#rollbackDetector.contradicts(peer, diskState);
   }
 }
 
-/** As hellos carry it: 16 hexadecimal digits. */
+/** Formats an incarnation as in a hello: 16 hexadecimal digits. */
 export function incarnationText(incarnation: number): string {
   return incarnation.toString(16).padStart(16, '0');
 }
 
 /**
- * The cluster of this replica: none until a member links to it by its id, or an operator bootstraps it; then the same for ever. Others
- * hear of it only when it is on disk: otherwise a replica that loses power during a bootstrap would leave peers in a cluster that
- * does not exist.
+ * The cluster of this replica. It is unset until a member links to the replica by its id or an operator
+ * bootstraps it, and never changes afterward. Peers learn it only once it is durable. Otherwise a replica
+ * that loses power during a bootstrap would leave its peers in a cluster that does not exist.
  */
 export class ClusterIdentity {
   readonly #log: WriteAheadLog;
-  /** The cluster, once it is on disk: only then may others learn it. */
+  /** The cluster id, once it is durable. Peers must not learn it earlier. */
   #cluster: string | undefined;
   #joined: string | undefined;
 
@@ -166,18 +170,18 @@ export class ClusterIdentity {
     return this.#cluster;
   }
 
-  /** The same, before it is on disk. */
+  /** The cluster id, even if it is not durable yet. */
   get joined(): string | undefined {
     return this.#joined;
   }
 
-  get isFree(): boolean {
+  get isUnjoined(): boolean {
     return this.#joined === undefined;
   }
 
-  /** `done` when it is on disk; nothing happens to one that belongs to a cluster. */
+  /** Calls `done` when the id is durable. Does nothing if the replica already belongs to a cluster. */
   join(cluster: string, done: () => void): void {
-    if (!this.isFree) return;
+    if (!this.isUnjoined) return;
     this.#joined = cluster;
     this.#log.append({ kind: 'joined', cluster });
     this.#log.whenDurable(() => {

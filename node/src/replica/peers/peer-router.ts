@@ -81,7 +81,7 @@ export class PeerRouter {
     relay.linkUp(peer);
     this.#loop.receive({ kind: 'linkUp', peer });
     this.#loop.wake();
-    timeKeeper.greet(peer);
+    timeKeeper.linkUp(peer);
     proposer.resend();
   }
 
@@ -121,14 +121,14 @@ export class PeerRouter {
     } else if (isSnapshotMessage(message)) {
       parts.snapshots.take(peer, message);
     } else if (isPubSubMessage(message)) {
-      parts.relay.take(peer, message);
+      parts.relay.receive(peer, message);
       this.#loop.wake();
     } else if (message.kind === 'full') {
-      parts.disk.note(peer);
+      parts.disk.notePeerFull(peer);
     } else if (message.kind === 'logTime') {
-      parts.timeKeeper.hear(peer, message.timeMs);
+      parts.timeKeeper.receiveTime(peer, message.timeMs);
     } else {
-      parts.peerRegistry.hear(peer, message);
+      parts.peerRegistry.noteMessage(peer, message);
       const event = { kind: 'message', from: peer, message } as const;
       if (parts.delayedAccepts.delay(event)) return;
       parts.staleReads.noteMessage(peer);

@@ -1,7 +1,7 @@
 /**
- * The way of a message from `PUBLISH` to the subscribers of all replicas, without the log:
+ * Carries a message from `PUBLISH` to the subscribers on all replicas, bypassing the log:
  *
- *     PendingMessages ──publish──► Sequencer, at the leader ──published──► DeliveryQueue of each replica ──► Broker
+ *     PendingMessages ──publish──► leader's Sequencer ──published──► every DeliveryQueue ──► Broker
  */
 import type { PubSubMessage } from '../../codec/pubsub-message.ts';
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
@@ -32,9 +32,9 @@ export class MessageRelay {
   readonly #options: RelayOptions;
   readonly #peers: Peers;
   readonly #pending: PendingMessages;
-  /** Of the last ballot in which this process has led. */
+  /** The sequencer of the last ballot in which this process was the leader. */
   #sequencer: Sequencer | undefined;
-  /** The broker's count of messages at the end of the last turn. */
+  /** The broker's message count at the end of the last turn. */
   #messagesSeen = 0;
 
   constructor(core: Paxos, outbox: Outbox, options: RelayOptions) {
@@ -43,8 +43,8 @@ export class MessageRelay {
     this.#options = options;
     this.#peers = {
       send: (peer, message) => {
-        if (peer !== self) return this.#isAgreedOn && outbox.send(peer, message);
-        this.take(self, message);
+        if (peer !== self) return this.#isSupportedByCluster && outbox.send(peer, message);
+        this.receive(self, message);
         return true;
       },
       nowMs: () => clock.nowMs(),
@@ -65,13 +65,13 @@ export class MessageRelay {
     });
   }
 
-  get #isAgreedOn(): boolean {
+  get #isSupportedByCluster(): boolean {
     return this.#core.configurations.version >= SINCE.messages;
   }
 
   publish(message: ChannelMessage, sink: ReplySink, token: number): void {
-    // A replica that knows no configuration yet lets the message wait.
-    if (this.#isAgreedOn || this.#core.configurations.latest === undefined)
+    // A replica that has no configuration yet queues the message.
+    if (this.#isSupportedByCluster || this.#core.configurations.latest === undefined)
       this.#pending.add(message, sink, token);
     else sink.settle(token, new Failure('notDone', OLDER_RELEASE));
   }
@@ -86,7 +86,7 @@ export class MessageRelay {
     this.#sequencer?.linkDown(peer);
   }
 
-  take(peer: ReplicaId, message: PubSubMessage): void {
+  receive(peer: ReplicaId, message: PubSubMessage): void {
     switch (message.kind) {
       case 'publish':
       case 'publishedAck':
@@ -107,7 +107,7 @@ export class MessageRelay {
     }
   }
 
-  /** After applying, and each time before proposing. */
+  /** Sends, sequences and delivers queued messages. Called before each round of proposals. */
   work(): void {
     const { self, applier, connected } = this.#options;
     const { leader, leadership, promised } = this.#core;
@@ -118,13 +118,16 @@ export class MessageRelay {
     }
     const isOpen = leader !== undefined && sameBallot(applier.epoch, promised);
     this.#pending.work(isOpen ? promised : undefined);
-    // Not during a transfer: the batch could reach a replica after those of the next leader.
+    // Hold messages during a leadership transfer: the batch could arrive after those of the next leader.
     if (isOpen && leadership?.roomToPropose === true) this.#sequencer?.broadcast(leadership.last);
     this.deliveries.deliverDue();
     this.broker.exchange.work();
   }
 
-  /** In each turn, after proposing: followers deliver a message only when they know that its slot is chosen. */
+  /**
+   * Makes a leader announce its chosen slots, because followers deliver a message only when they know that
+   * its slot is chosen. Called in every turn, after proposing.
+   */
   announce(step: (event: Event) => void): void {
     if (this.broker.counts.messages === this.#messagesSeen) return;
     this.#messagesSeen = this.broker.counts.messages;

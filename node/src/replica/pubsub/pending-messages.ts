@@ -1,6 +1,7 @@
 /**
- * The messages of this replica's clients, from `PUBLISH` until they are delivered here. One batch at a time is under way, while the next one
- * gathers, so none overtakes another. A batch goes to a second leader only if the first has declined it (MessagesAtMostOnce).
+ * Tracks the messages of this replica's clients from `PUBLISH` until they are delivered here. Only one batch
+ * is in flight while the next one fills, so no message overtakes another. A batch goes to a second leader
+ * only if the first has declined it (invariant MessagesAtMostOnce).
  */
 import { type MessageBatch, messageBytes } from '../../codec/pubsub-message.ts';
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
@@ -28,12 +29,12 @@ export class PendingMessages {
   readonly #process: number;
   readonly #peers: Peers;
   readonly #broker: Broker;
-  /** Those of the batch under way come first. */
+  /** The requests of the batch in flight come first. */
   readonly #requests: Request[] = [];
   #bytes = 0;
   #number = 0;
-  #underWay: MessageBatch | undefined;
-  /** Undefined once the batch has come back with its place. */
+  #inFlight: MessageBatch | undefined;
+  /** Undefined once the leader has sequenced the batch, which ends retransmission. */
   #sentAtMs: number | undefined;
   #declinedIn: Ballot | undefined;
 
@@ -50,34 +51,34 @@ export class PendingMessages {
     this.#peers.wake();
   }
 
-  /** In each turn; `leadership` is undefined while none has opened. */
+  /** Called in every turn. `leadership` is undefined until the current leader's first batch is applied. */
   work(leadership: Ballot | undefined): void {
     if (this.#requests.length === 0) return;
     const nowMs = this.#peers.nowMs();
-    if (leadership !== undefined) this.#repeat(leadership, nowMs);
+    if (leadership !== undefined) this.#retransmit(leadership, nowMs);
     this.expire(nowMs - WRITE_DEADLINE_MS);
-    if (leadership === undefined || this.#underWay !== undefined || this.#requests.length === 0) return;
+    if (leadership === undefined || this.#inFlight !== undefined || this.#requests.length === 0) return;
     if (this.#declinedIn === undefined || !sameBallot(this.#declinedIn, leadership))
       this.#submit(leadership, nowMs);
   }
 
   placed(batch: BatchId): void {
-    if (this.#isUnderWay(batch)) this.#sentAtMs = undefined;
+    if (this.#isInFlight(batch)) this.#sentAtMs = undefined;
   }
 
   declined(batch: BatchId): void {
-    if (!this.#isUnderWay(batch)) return;
-    this.#declinedIn = this.#underWay?.ballot;
-    this.#underWay = undefined;
+    if (!this.#isInFlight(batch)) return;
+    this.#declinedIn = this.#inFlight?.ballot;
+    this.#inFlight = undefined;
   }
 
   delivered(batch: BatchId): void {
-    if (!this.#isUnderWay(batch)) return;
+    if (!this.#isInFlight(batch)) return;
     this.#endBatch();
     if (this.#requests.length > 0) this.#peers.wake();
   }
 
-  /** Answers what has waited since before `beforeMs`. */
+  /** Fails the requests that have waited since `beforeMs` or longer. */
   expire(beforeMs: number): void {
     const oldest = this.#requests[0];
     if (oldest === undefined || oldest.sinceMs > beforeMs) return;
@@ -86,8 +87,8 @@ export class PendingMessages {
     this.#answer(late < 0 ? this.#requests.length : late, NO_LEADER);
   }
 
-  #isUnderWay({ process, number }: BatchId): boolean {
-    return process === this.#process && number === this.#underWay?.number;
+  #isInFlight({ process, number }: BatchId): boolean {
+    return process === this.#process && number === this.#inFlight?.number;
   }
 
   #submit(ballot: Ballot, nowMs: number): void {
@@ -99,15 +100,16 @@ export class PendingMessages {
       bytes += messageBytes(message);
     }
     this.#number += 1;
-    this.#underWay = { ballot, process: this.#process, number: this.#number, messages };
-    if (!this.#send(this.#underWay, nowMs)) this.#underWay = undefined;
+    this.#inFlight = { ballot, process: this.#process, number: this.#number, messages };
+    if (!this.#send(this.#inFlight, nowMs)) this.#inFlight = undefined;
   }
 
-  #repeat(leadership: Ballot, nowMs: number): void {
-    const batch = this.#underWay;
+  #retransmit(leadership: Ballot, nowMs: number): void {
+    const batch = this.#inFlight;
     if (batch === undefined || nowMs - (this.#sentAtMs ?? nowMs) < REPEAT_MS) return;
     if (sameBallot(batch.ballot, leadership)) this.#send(batch, nowMs);
-    // Its leader has failed. No subscriber is known to have it, and programs do not expect an error for a lost message.
+    // The batch's leader has failed. Report 0 receivers: no subscriber is known to have the messages, and
+    // applications do not expect an error for a lost message.
     else this.#endBatch(0);
   }
 
@@ -116,10 +118,10 @@ export class PendingMessages {
     return this.#peers.send(batch.ballot.replica, { ...batch, kind: 'publish' });
   }
 
-  /** Without an outcome it has been delivered. */
+  /** Answers the batch in flight. An undefined `outcome` means that it has been delivered. */
   #endBatch(outcome?: Outcome): void {
-    const count = this.#underWay?.messages.length ?? 0;
-    this.#underWay = undefined;
+    const count = this.#inFlight?.messages.length ?? 0;
+    this.#inFlight = undefined;
     if (outcome !== undefined) this.#broker.counts.unconfirmed += count;
     this.#answer(count, outcome);
   }

@@ -25,9 +25,9 @@ test('reads that gathered are asked for together, and run when their slot is app
   queue.add(GET, ['a'], sink, 1, 0);
   queue.add(GET, ['b'], sink, 2, 0);
   assert.equal(queue.hasGathered, true);
-  assert.equal(queue.ask(5), 100);
+  assert.equal(queue.startRound(5), 100);
   assert.equal(queue.hasGathered, false);
-  assert.deepEqual(queue.answer({ id: 100, index: 8 }, 9), { durationMs: 4, reads: 2 });
+  assert.deepEqual(queue.finishRound({ id: 100, index: 8 }, 9), { durationMs: 4, reads: 2 });
   queue.run(7, store, CONTEXT);
   assert.deepEqual(sink.take(), []);
   queue.run(8, store, CONTEXT);
@@ -44,9 +44,9 @@ test('reads that come after the question was asked wait for the next one', () =>
   const queue = new PendingReads(100);
   const sink = new Outcomes();
   queue.add(GET, ['a'], sink, 1, 0);
-  queue.ask(0);
+  queue.startRound(0);
   queue.add(GET, ['a'], sink, 2, 0);
-  queue.answer({ id: 100, index: 1 }, 0);
+  queue.finishRound({ id: 100, index: 1 }, 0);
   queue.run(1, new Store(), CONTEXT);
   assert.deepEqual(sink.take(), [[1, 'null']]);
   assert.equal(queue.hasGathered, true);
@@ -56,12 +56,12 @@ test('an answer of 0 means "ask again": the reads keep their place, under a new 
   const queue = new PendingReads(100);
   const sink = new Outcomes();
   queue.add(GET, ['a'], sink, 1, 0);
-  queue.ask(0);
+  queue.startRound(0);
   queue.add(GET, ['a'], sink, 2, 0);
-  assert.equal(queue.answer({ id: 100, index: 0 }, 0), undefined);
+  assert.equal(queue.finishRound({ id: 100, index: 0 }, 0), undefined);
   queue.retry();
-  assert.equal(queue.ask(0), 101);
-  queue.answer({ id: 101, index: 1 }, 0);
+  assert.equal(queue.startRound(0), 101);
+  queue.finishRound({ id: 101, index: 1 }, 0);
   queue.run(1, new Store(), CONTEXT);
   assert.deepEqual(
     sink.take().map(([token]) => token),
@@ -73,10 +73,10 @@ test('an answer to an unknown id is ignored', () => {
   const queue = new PendingReads(100);
   const sink = new Outcomes();
   queue.add(GET, ['a'], sink, 1, 0);
-  queue.ask(0);
-  assert.equal(queue.answer({ id: 99, index: 1 }, 0), undefined);
-  queue.answer({ id: 100, index: 1 }, 0);
-  assert.equal(queue.answer({ id: 100, index: 1 }, 0), undefined);
+  queue.startRound(0);
+  assert.equal(queue.finishRound({ id: 99, index: 1 }, 0), undefined);
+  queue.finishRound({ id: 100, index: 1 }, 0);
+  assert.equal(queue.finishRound({ id: 100, index: 1 }, 0), undefined);
   queue.run(1, new Store(), CONTEXT);
   assert.equal(sink.take().length, 1);
 });
@@ -85,9 +85,9 @@ test('a read that waits too long is surely not done, wherever it waits', () => {
   const queue = new PendingReads(100);
   const sink = new Outcomes();
   queue.add(GET, ['a'], sink, 1, 10);
-  queue.answer({ id: queue.ask(10), index: 50 }, 10);
+  queue.finishRound({ id: queue.startRound(10), index: 50 }, 10);
   queue.add(GET, ['a'], sink, 2, 20);
-  queue.ask(20);
+  queue.startRound(20);
   queue.add(GET, ['a'], sink, 3, 30);
   queue.add(GET, ['a'], sink, 4, 90);
   queue.expire(5, 5);
@@ -102,7 +102,7 @@ test('a read that waits too long is surely not done, wherever it waits', () => {
     ],
   );
   assert.equal(queue.count, 1);
-  assert.equal(queue.answer({ id: 101, index: 60 }, 40), undefined);
+  assert.equal(queue.finishRound({ id: 101, index: 60 }, 40), undefined);
   queue.run(60, new Store(), CONTEXT);
   assert.deepEqual(sink.take(), []);
 });
@@ -111,7 +111,7 @@ test('without a leader only what has gathered is refused', () => {
   const queue = new PendingReads(100);
   const sink = new Outcomes();
   queue.add(GET, ['a'], sink, 1, 0);
-  queue.ask(0);
+  queue.startRound(0);
   queue.add(GET, ['a'], sink, 2, 0);
   queue.add(GET, ['a'], sink, 3, 50);
   queue.refuseGathered(40, 'no leader is known');
@@ -129,10 +129,10 @@ test('a long read that takes too long is refused with that reason, not with a mi
   };
   const store = storeWith('a', '1');
   for (const token of [1, 2]) queue.add(KEYS, ['*'], sink, token, 0);
-  queue.answer({ id: queue.ask(0), index: 1 }, 0);
+  queue.finishRound({ id: queue.startRound(0), index: 1 }, 0);
   queue.run(1, store, CONTEXT);
   queue.add(GET, ['a'], sink, 3, 0);
-  queue.ask(0);
+  queue.startRound(0);
   queue.expire(10, 10);
   assert.deepEqual(reasons, [
     'answered',
@@ -147,8 +147,8 @@ test('long reads take a step in one of several turns, so that others are not slo
   const sink = new Outcomes();
   const store = storeWith('a', '1');
   for (const token of [1, 2, 3]) queue.add(KEYS, ['*'], sink, token, 0);
-  queue.ask(0);
-  queue.answer({ id: 100, index: 1 }, 0);
+  queue.startRound(0);
+  queue.finishRound({ id: 100, index: 1 }, 0);
   const turns: number[] = [];
   for (let turn = 1; queue.run(1, store, CONTEXT) || turn === 1; turn += 1) {
     if (sink.take().length > 0) turns.push(turn);
@@ -163,14 +163,14 @@ test('a read that has waited at its replica takes no others along when it is lat
     const sink = new Outcomes();
     queue.add(GET, ['a'], sink, 1, 1_000);
     queue.add(GET, ['a'], sink, 2, 200);
-    queue.ask(1_000);
-    if (isAnswered) queue.answer({ id: 100, index: 7 }, 1_001);
+    queue.startRound(1_000);
+    if (isAnswered) queue.finishRound({ id: 100, index: 7 }, 1_001);
     queue.expire(200, 0);
     assert.deepEqual(
       sink.take().map(([token]) => token),
       [2],
     );
-    if (!isAnswered) queue.answer({ id: 100, index: 7 }, 1_001);
+    if (!isAnswered) queue.finishRound({ id: 100, index: 7 }, 1_001);
     queue.run(7, storeWith('a', '1'), CONTEXT);
     assert.deepEqual(sink.take(), [[1, '"1"']]);
   }

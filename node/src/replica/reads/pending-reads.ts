@@ -1,6 +1,6 @@
 /**
- * Linearizable reads of this replica's servers: they gather, wait for the core's word up to which slot
- * everything must be applied first, then run here, on this replica's state.
+ * The linearizable reads of this replica's clients. Queued reads share one read round, in which the core
+ * determines their read index. Once that slot is applied, they run against the local state.
  */
 import type { Context, Walk } from '../../kv/declaration/command.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
@@ -27,12 +27,12 @@ interface Read {
   readonly arrivedAtMs: number;
 }
 
-interface ReadBatch {
+interface ReadRound {
   reads: readonly Read[];
-  readonly askedAtMs: number;
-  /** When the first of its clients began to wait. */
+  readonly startedAtMs: number;
+  /** The time at which the first of its clients began to wait. */
   sinceMs: number;
-  /** Run when this slot is applied. */
+  /** The read index: the reads may run once this slot is applied. */
   index: Slot;
 }
 
@@ -41,19 +41,19 @@ const TOO_BUSY = 'this replica is overloaded with reads';
 const TOO_LONG = `a read may take ${LONG_READ_MS_MAX / 1_000} s: read less at a time, with SCAN or in pages`;
 
 export class PendingReads {
-  #gathered: Read[] = [];
-  /** To be asked again, but not in this turn: the answer would be the same. */
-  #returned: Read[] = [];
-  readonly #asked = new Map<number, ReadBatch>();
-  #ready: ReadBatch[] = [];
-  /** May run now: nothing that was acknowledged before they came is missing here. */
-  #running: Read[] = [];
-  /** Reads that take many turns, one after the other; the first has begun if `#walk` is there. */
-  #long: Read[] = [];
+  #queued: Read[] = [];
+  /** Reads whose round failed. They wait for the next tick, because an immediate retry would fail too. */
+  #awaitingRetry: Read[] = [];
+  readonly #rounds = new Map<number, ReadRound>();
+  #awaitingApply: ReadRound[] = [];
+  /** Reads that may run now: every write acknowledged before they arrived has been applied here. */
+  #runnable: Read[] = [];
+  /** Reads that take many turns. They run one at a time, and `#walk` is set once the first has begun. */
+  #longReads: Read[] = [];
   #walk: Walk | undefined;
-  /** Turns that are left to others before the next step. */
-  #restTurns = 0;
-  /** Drawn at the start: an answer to a question of an earlier process matches no question. */
+  /** The number of turns to skip before the next step of a long read. */
+  #turnsToSkip = 0;
+  /** Starts at a random value, so that a reply meant for an earlier process matches no round. */
   #nextId: number;
   #count = 0;
   #bytes = 0;
@@ -72,148 +72,151 @@ export class PendingReads {
     return this.#count > PENDING_READS_MAX || this.#bytes > PENDING_READS_BYTES_MAX;
   }
 
-  /** Well below full again: what wakes the servers. */
+  /** True when the queue is below half of its limits, so that paused servers may resume. */
   get isRelieved(): boolean {
     return this.#count < PENDING_READS_MAX / 2 && this.#bytes < PENDING_READS_BYTES_MAX / 2;
   }
 
   get hasGathered(): boolean {
-    return this.#gathered.length > 0;
+    return this.#queued.length > 0;
   }
 
-  /** `sinceMs`: when its client began to wait. */
+  /** `sinceMs` is the time at which the client began to wait. */
   add(code: number, args: readonly string[], sink: ReplySink, token: number, sinceMs: number): void {
     let bytes = 0;
     for (const arg of args) bytes += arg.length;
-    this.#gathered.push({ code, args, bytes, sink, token, arrivedAtMs: sinceMs });
+    this.#queued.push({ code, args, bytes, sink, token, arrivedAtMs: sinceMs });
     this.#count += 1;
     this.#bytes += bytes;
   }
 
-  /** With each tick: asks again for reads that got no answer, before those that came later. */
+  /** Requeues the reads whose round failed, ahead of newer reads. Called on every tick. */
   retry(): void {
-    if (this.#returned.length === 0) return;
-    this.#gathered = [...this.#returned, ...this.#gathered];
-    this.#returned = [];
+    if (this.#awaitingRetry.length === 0) return;
+    this.#queued = [...this.#awaitingRetry, ...this.#queued];
+    this.#awaitingRetry = [];
   }
 
-  /** All that has gathered waits from now on under the returned id. */
-  ask(nowMs: number): number {
+  /** Starts a round for all queued reads, and returns its id. */
+  startRound(nowMs: number): number {
     const id = this.#nextId;
     this.#nextId += 1;
-    const sinceMs = oldestOf(this.#gathered);
-    this.#asked.set(id, { reads: this.#gathered, askedAtMs: nowMs, sinceMs, index: 0 });
-    this.#gathered = [];
+    const sinceMs = oldestArrivalMs(this.#queued);
+    this.#rounds.set(id, { reads: this.#queued, startedAtMs: nowMs, sinceMs, index: 0 });
+    this.#queued = [];
     return id;
   }
 
-  /** The core's answer. Returns how long the question took, undefined when it must be asked again. */
-  answer(
+  /** Takes the result of a round. Returns its duration and size, or undefined if it failed or is unknown. */
+  finishRound(
     ready: ReadReady,
     nowMs: number,
   ): { readonly durationMs: number; readonly reads: number } | undefined {
-    const batch = this.#asked.get(ready.id);
+    const batch = this.#rounds.get(ready.id);
     if (batch === undefined) return undefined;
-    this.#asked.delete(ready.id);
+    this.#rounds.delete(ready.id);
     if (ready.index === 0) {
-      this.#returned.push(...batch.reads);
+      this.#awaitingRetry.push(...batch.reads);
       return undefined;
     }
     batch.index = ready.index;
-    this.#ready.push(batch);
-    return { durationMs: nowMs - batch.askedAtMs, reads: batch.reads.length };
+    this.#awaitingApply.push(batch);
+    return { durationMs: nowMs - batch.startedAtMs, reads: batch.reads.length };
   }
 
   /**
-   * Runs what may run now that everything up to `applied` is applied, until the store's work has come to `workEnd`.
-   * True when more could run at once: to be called again in another turn.
+   * Runs the reads whose read index is at most `applied`, until the store's work counter passes `workEnd`.
+   * Returns true if runnable reads remain for another turn.
    */
   run(applied: Slot, store: Store, context: Context, workEnd = Number.POSITIVE_INFINITY): boolean {
-    if (this.#ready.length > 0) this.#release(applied, store);
+    if (this.#awaitingApply.length > 0) this.#release(applied, store);
     let next = 0;
-    for (; next < this.#running.length && store.work <= workEnd; next += 1) {
-      this.#runOne(this.#running[next] as Read, store, context);
+    for (; next < this.#runnable.length && store.work <= workEnd; next += 1) {
+      this.#runOne(this.#runnable[next] as Read, store, context);
     }
-    this.#running = this.#running.slice(next);
-    if (this.#long.length > 0) this.#walkOn(store);
-    return this.#running.length > 0 || this.#long.length > 0;
+    this.#runnable = this.#runnable.slice(next);
+    if (this.#longReads.length > 0) this.#stepLongRead(store);
+    return this.#runnable.length > 0 || this.#longReads.length > 0;
   }
 
   #release(applied: Slot, store: Store): void {
-    const waiting: ReadBatch[] = [];
-    for (const batch of this.#ready) {
+    const waiting: ReadRound[] = [];
+    for (const batch of this.#awaitingApply) {
       if (batch.index > applied) {
         waiting.push(batch);
         continue;
       }
-      for (const read of batch.reads) this.#running.push(read);
+      for (const read of batch.reads) this.#runnable.push(read);
       if (store.gainsByPrefetch && batch.reads.length > 1)
         store.prefetch(batch.reads.slice(0, READ_WORK_MAX).map(({ args }) => args[0] ?? ''));
     }
-    this.#ready = waiting;
+    this.#awaitingApply = waiting;
   }
 
   #runOne(read: Read, store: Store, context: Context): void {
     if (commandByCode(read.code)?.walk !== undefined) {
-      this.#long.push(read);
+      this.#longReads.push(read);
       return;
     }
     const reply = this.#guard.begin(store, read.code, read.args, context);
     this.#settle(read, reply instanceof PausedRead ? handOver(reply, read.sink, read.token) : reply);
   }
 
-  /** One step of the first long read. It begins only now, since what it holds on to costs memory. */
-  #walkOn(store: Store): void {
-    if (this.#restTurns > 0) {
-      this.#restTurns -= 1;
+  /** Runs one step of the first long read. A long read begins only here, because its view costs memory. */
+  #stepLongRead(store: Store): void {
+    if (this.#turnsToSkip > 0) {
+      this.#turnsToSkip -= 1;
       return;
     }
-    this.#restTurns = REST_TURNS;
-    const read = this.#long[0] as Read;
+    this.#turnsToSkip = REST_TURNS;
+    const read = this.#longReads[0] as Read;
     this.#walk ??= this.#guard.walk(store, read.code, read.args);
     const reply = this.#walk.step();
     if (reply === undefined) return;
     this.#walk = undefined;
-    this.#long.shift();
+    this.#longReads.shift();
     this.#settle(read, reply);
   }
 
-  /** Refuses what has gathered and came before `beforeMs`: a read that did not run is never unknown. */
+  /**
+   * Refuses the queued reads that arrived by `beforeMs`. A read changes nothing, so its outcome is never
+   * unknown.
+   */
   refuseGathered(beforeMs: number, reason: string): void {
     this.retry();
-    if (this.#gathered.length === 0) return;
+    if (this.#queued.length === 0) return;
     const kept: Read[] = [];
     const failure = new Failure('notDone', reason);
     const refused: Read[] = [];
-    for (const read of this.#gathered) (read.arrivedAtMs <= beforeMs ? refused : kept).push(read);
-    this.#gathered = kept;
+    for (const read of this.#queued) (read.arrivedAtMs <= beforeMs ? refused : kept).push(read);
+    this.#queued = kept;
     this.#refuse(refused, failure);
   }
 
-  /** Refuses everything that came before `beforeMs`, wherever it waits, but long reads only from before `longBeforeMs`. */
+  /** Refuses all reads that arrived by `beforeMs`, in every stage. For long reads, `longBeforeMs` applies. */
   expire(beforeMs: number, longBeforeMs: number): void {
     this.#refuseWaiting(beforeMs, NO_QUORUM);
-    if (isLate(this.#running[0], beforeMs))
-      this.#running = this.#refuseLate(this.#running, beforeMs, TOO_BUSY);
-    if (!isLate(this.#long[0], longBeforeMs)) return;
-    this.#giveUpWalk();
-    this.#long = this.#refuseLate(this.#long, longBeforeMs, TOO_LONG);
+    if (isLate(this.#runnable[0], beforeMs))
+      this.#runnable = this.#refuseLate(this.#runnable, beforeMs, TOO_BUSY);
+    if (!isLate(this.#longReads[0], longBeforeMs)) return;
+    this.#abortLongRead();
+    this.#longReads = this.#refuseLate(this.#longReads, longBeforeMs, TOO_LONG);
   }
 
-  /** Refuses everything. */
+  /** Refuses all reads. */
   close(reason: string): void {
     this.#refuseWaiting(Number.POSITIVE_INFINITY, reason);
-    this.#running = this.#refuseLate(this.#running, Number.POSITIVE_INFINITY, reason);
-    this.#giveUpWalk();
-    this.#long = this.#refuseLate(this.#long, Number.POSITIVE_INFINITY, reason);
+    this.#runnable = this.#refuseLate(this.#runnable, Number.POSITIVE_INFINITY, reason);
+    this.#abortLongRead();
+    this.#longReads = this.#refuseLate(this.#longReads, Number.POSITIVE_INFINITY, reason);
   }
 
-  #giveUpWalk(): void {
+  #abortLongRead(): void {
     this.#walk?.close();
     this.#walk = undefined;
   }
 
-  /** Returns those that came later. */
+  /** Refuses the reads that arrived by `beforeMs`, and returns the others. */
   #refuseLate(reads: readonly Read[], beforeMs: number, reason: string): Read[] {
     const kept = reads.filter((read) => !isLate(read, beforeMs));
     this.#refuse(
@@ -223,22 +226,22 @@ export class PendingReads {
     return kept;
   }
 
-  /** What may not run yet. */
+  /** Refuses the late reads among those that cannot run yet. */
   #refuseWaiting(beforeMs: number, reason: string): void {
     this.refuseGathered(beforeMs, reason);
-    for (const [id, batch] of this.#asked) {
+    for (const [id, batch] of this.#rounds) {
       this.#refuseLateOf(batch, beforeMs, reason);
-      if (batch.reads.length === 0) this.#asked.delete(id);
+      if (batch.reads.length === 0) this.#rounds.delete(id);
     }
-    for (const batch of this.#ready) this.#refuseLateOf(batch, beforeMs, reason);
-    this.#ready = this.#ready.filter((batch) => batch.reads.length > 0);
+    for (const batch of this.#awaitingApply) this.#refuseLateOf(batch, beforeMs, reason);
+    this.#awaitingApply = this.#awaitingApply.filter((batch) => batch.reads.length > 0);
   }
 
-  /** Of reads that are asked for together some may have waited at their servers before. */
-  #refuseLateOf(batch: ReadBatch, beforeMs: number, reason: string): void {
+  /** The reads of one round have different deadlines, because some were queued in their servers first. */
+  #refuseLateOf(batch: ReadRound, beforeMs: number, reason: string): void {
     if (batch.sinceMs > beforeMs) return;
     batch.reads = this.#refuseLate(batch.reads, beforeMs, reason);
-    batch.sinceMs = oldestOf(batch.reads);
+    batch.sinceMs = oldestArrivalMs(batch.reads);
   }
 
   #refuse(reads: readonly Read[], failure: Failure): void {
@@ -252,7 +255,7 @@ export class PendingReads {
   }
 }
 
-function oldestOf(reads: readonly Read[]): number {
+function oldestArrivalMs(reads: readonly Read[]): number {
   let sinceMs = Number.POSITIVE_INFINITY;
   for (const { arrivedAtMs } of reads) sinceMs = Math.min(sinceMs, arrivedAtMs);
   return sinceMs;

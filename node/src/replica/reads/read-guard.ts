@@ -1,4 +1,4 @@
-/** An exception in a read fails only that read: it has changed nothing, so the replica goes on. */
+/** Confines an exception in a read to that read. A read changes nothing, so the replica can continue. */
 import { commandLabel } from '../../kv/execution/command-label.ts';
 import type { Context, Walk } from '../../kv/declaration/command.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';

@@ -19,7 +19,7 @@ test('a replica that is always some slots behind is as old as its lag', () => {
     core.lastHeard += 1;
     reads.noteMessage(B);
     applier.apply({ slot, ballot: ballot(1, B), value: NOOP });
-    reads.noteTurn();
+    reads.updateStaleness();
     assert.equal(reads.staleness.ageMs, Math.min(slot, lagSlots) * TICK_MS);
   }
 });

@@ -1,6 +1,6 @@
 /**
- * Reads of what this replica has applied, for clients that prefer an old answer to a late one or none. Each
- * read sees the state after one command or transaction, never a mixture.
+ * Serves reads from the local state, for clients that prefer a stale answer to a late one or none. A read
+ * always sees the state between two commands or transactions.
  */
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
@@ -12,7 +12,7 @@ import type { Readiness } from '../health/readiness.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
 
-/** One for each tick: a lag of more than 5 s is reported as longer than it is. */
+/** There is one report per tick, so a lag of more than 5 s is overestimated. */
 const REPORTS_MAX = 500;
 
 type Core = Pick<Paxos, 'role' | 'leader' | 'leadership' | 'lastHeard'>;
@@ -32,11 +32,14 @@ export class StaleReads {
   readonly #clock: Clock;
   readonly #guard: ReadGuard;
   readonly #random: () => number;
-  /** When the leader last said how far the cluster is. */
+  /** The time at which the leader last reported its progress. */
   #heardAtMs: number;
-  /** When it was heard last of what is all applied here by now. */
+  /** The time of the newest report from the leader whose slots are all applied here. */
   #caughtUpAtMs: number;
-  /** What the leader has reported and is not applied yet, oldest first: under load the newest hardly ever is. */
+  /**
+   * The leader's reports that are not applied yet, oldest first. Under load, the newest one is almost never
+   * applied, so older ones must be kept.
+   */
   readonly #reports: { readonly slot: Slot; readonly heardAtMs: number }[] = [];
 
   constructor(
@@ -56,15 +59,15 @@ export class StaleReads {
     this.#caughtUpAtMs = this.#heardAtMs;
   }
 
-  /** A message of a peer has come; only the leader's tell how far the cluster is. */
+  /** Notes a message from a peer. Only the leader's messages show the progress of the cluster. */
   noteMessage(peer: ReplicaId): void {
     if (peer === this.#core.leader) this.#heardAtMs = this.#clock.nowMs();
   }
 
-  /** At the end of a turn: what was heard of by then has been stepped through. */
-  noteTurn(): void {
+  /** Must be called after a turn, when the core has processed every message received so far. */
+  updateStaleness(): void {
     const { leadership, lastHeard } = this.#core;
-    // A leader that no quorum answers may have been replaced without knowing.
+    // A leader that has lost contact with its quorum may have been replaced without knowing it.
     if (leadership !== undefined) this.#heardAtMs = leadership.quorumHeardAtMs(this.#clock.nowMs());
     const reports = this.#reports;
     if (reports.length === REPORTS_MAX) reports.pop();

@@ -1,4 +1,4 @@
-/** A server that remembers what it was answered, in order. */
+/** A reply sink that records its outcomes in order. */
 import { Failure, type Outcome, type ReplySink } from '../replica-api.ts';
 
 export class Outcomes implements ReplySink {
@@ -8,7 +8,7 @@ export class Outcomes implements ReplySink {
     this.list.push([token, outcome instanceof Failure ? outcome.kind : JSON.stringify(outcome)]);
   }
 
-  /** What has come since the last call. */
+  /** Returns the outcomes recorded since the last call. */
   take(): (readonly [token: number, outcome: string])[] {
     return this.list.splice(0);
   }

@@ -1,4 +1,6 @@
-/** A replica as the servers see it, with a real store and no cluster: it executes commands at once, in order. */
+/**
+ * A test double of `ReplicaApi` with a real store and no cluster. It executes commands immediately, in order.
+ */
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
@@ -39,7 +41,7 @@ export class StoreReplica implements ReplicaApi {
   readonly staleness: Staleness = { slot: 11, ageMs: 250 };
   congested = false;
   nowMs = 1_800_000_000_000;
-  /** Runs once, before the next write is executed: another client that gets in between. */
+  /** Runs once before the next write is executed, to simulate a concurrent client. */
   beforeWrite: (() => void) | undefined;
   /** Whether it answers in a later turn, as a cluster does, or within the call. */
   readonly #answersLater: boolean;
@@ -76,7 +78,7 @@ export class StoreReplica implements ReplicaApi {
     this.#wakes.push(wake);
   }
 
-  /** How many connections wait until the queues have room. */
+  /** The number of connections that are paused by backpressure. */
   get waiting(): number {
     return this.#wakes.length;
   }

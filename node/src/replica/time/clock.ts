@@ -1,7 +1,7 @@
 /** The clocks of this replica's machine, in milliseconds. */
 export interface Clock {
-  /** Never goes back; its zero means nothing. */
+  /** Monotonic time. It never decreases, and its origin is arbitrary. */
   nowMs(): number;
-  /** Since 1970, as people set it. */
+  /** Wall-clock time since the Unix epoch. It can be set forward or back. */
   clockMs(): number;
 }

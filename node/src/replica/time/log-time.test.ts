@@ -7,20 +7,20 @@ const HOUR_MS = 3_600_000;
 
 test('the time of the log goes on as fast as the monotonic clock, whatever the clocks are set to', () => {
   const time = new LogTime();
-  time.reach(10 * HOUR_MS, 500);
-  time.reach(8 * HOUR_MS, 600);
+  time.advanceTo(10 * HOUR_MS, 500);
+  time.advanceTo(8 * HOUR_MS, 600);
   assert.equal(time.at(1_500), 10 * HOUR_MS + 1_000);
-  time.reach(12 * HOUR_MS, 1_600);
+  time.advanceTo(12 * HOUR_MS, 1_600);
   assert.equal(time.at(1_600), 12 * HOUR_MS);
 });
 
 test('while it is ahead of the clocks it goes a hundredth slower, until it agrees with them', () => {
   const time = new LogTime();
-  time.reach(10 * HOUR_MS, 0);
+  time.advanceTo(10 * HOUR_MS, 0);
   const clocksMs = (nowMs: number): number => 10 * HOUR_MS - 100 + nowMs;
-  for (let nowMs = 10; nowMs <= 5_000; nowMs += 10) time.pass(clocksMs(nowMs), nowMs);
+  for (let nowMs = 10; nowMs <= 5_000; nowMs += 10) time.slew(clocksMs(nowMs), nowMs);
   assert.equal(Math.round(time.at(5_000) - clocksMs(5_000)), 50);
-  for (let nowMs = 5_010; nowMs <= 11_000; nowMs += 10) time.pass(clocksMs(nowMs), nowMs);
+  for (let nowMs = 5_010; nowMs <= 11_000; nowMs += 10) time.slew(clocksMs(nowMs), nowMs);
   assert.equal(time.at(11_000), clocksMs(11_000));
 });
 
@@ -34,8 +34,8 @@ test('from tick to tick it never goes back', () => {
       for (const [passedMs, offMs, reaches] of steps) {
         nowMs += passedMs;
         const clocksMs = 10 * HOUR_MS + nowMs + offMs;
-        time.pass(clocksMs, nowMs);
-        if (reaches) time.reach(clocksMs, nowMs);
+        time.slew(clocksMs, nowMs);
+        if (reaches) time.advanceTo(clocksMs, nowMs);
         assert.ok(time.at(nowMs) >= reachedMs);
         reachedMs = time.at(nowMs);
       }
@@ -45,6 +45,6 @@ test('from tick to tick it never goes back', () => {
 
 test('the time is unknown until a stamp or a majority of the clocks gives it', () => {
   const time = new LogTime();
-  time.pass(10 * HOUR_MS, 1_000);
+  time.slew(10 * HOUR_MS, 1_000);
   assert.equal(time.at(2_000), 0);
 });

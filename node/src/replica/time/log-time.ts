@@ -1,24 +1,30 @@
 /**
- * The time that stamps go by, in milliseconds since 1970. It never goes back, and goes on as fast as a monotonic clock, so that a key
- * lives as long as it was given whatever becomes of the clocks that people set. When those were ahead and have been set back, it
- * stays ahead of them, and comes back by going a little slower.
+ * The time with which batches are stamped, in milliseconds since the Unix epoch. It advances with the
+ * monotonic clock and does not follow a wall clock backward, so a key lives for its full TTL. If the wall
+ * clocks were ahead and have been set back, log time stays ahead of them, and converges by running slightly
+ * slower.
  */
 
-/** By this share: two hours are made up for in eight days, and a key that was given an hour lives half a minute longer. */
-const SLOWER = 0.01;
+/**
+ * The fraction by which log time slows down. A lead of two hours is gone after eight days, and a TTL of one
+ * hour lasts about half a minute longer.
+ */
+const SLEW_RATE = 0.01;
 
 export class LogTime {
   #timeMs = 0;
-  /** When it was that, by the monotonic clock. */
+  /** The monotonic time at which log time was `#timeMs`. */
   #atMs = 0;
 
-  /** 0 while no time is known. */
+  /** Returns log time at the monotonic time `nowMs`, or 0 while it is unknown. */
   at(nowMs: number): number {
     return this.#timeMs === 0 ? 0 : this.#timeMs + Math.max(0, nowMs - this.#atMs);
   }
 
-  /** It is that late at least: a stamp says so, or a majority of the clocks. */
-  reach(timeMs: number, nowMs: number): void {
+  /**
+   * Advances to `timeMs` if that is later. The value comes from a batch, or from the clocks of a majority.
+   */
+  advanceTo(timeMs: number, nowMs: number): void {
     if (timeMs > this.at(nowMs)) this.set(timeMs, nowMs);
   }
 
@@ -27,11 +33,11 @@ export class LogTime {
     this.#atMs = nowMs;
   }
 
-  /** To be called with each tick: `clocksMs` is what the clocks say. */
-  pass(clocksMs: number, nowMs: number): void {
+  /** Slews toward the wall-clock time `clocksMs` if log time is ahead of it. Called on every tick. */
+  slew(clocksMs: number, nowMs: number): void {
     const timeMs = this.at(nowMs);
     if (timeMs === 0) return;
-    const madeUpMs = Math.max(0, nowMs - this.#atMs) * SLOWER;
-    this.set(timeMs > clocksMs ? Math.max(clocksMs, timeMs - madeUpMs) : timeMs, nowMs);
+    const correctionMs = Math.max(0, nowMs - this.#atMs) * SLEW_RATE;
+    this.set(timeMs > clocksMs ? Math.max(clocksMs, timeMs - correctionMs) : timeMs, nowMs);
   }
 }

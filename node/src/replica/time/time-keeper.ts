@@ -1,7 +1,7 @@
 /**
- * Knows the time of the log, on every replica. The leader stamps batches with it and sends it to the others, so
- * that the next leader continues from there. The log reaches the time that the clocks of a majority have
- * reached; one clock alone changes nothing.
+ * Maintains log time on every replica. The leader stamps batches with it and broadcasts it, so that the next
+ * leader continues from there. Log time advances to the time that the clocks of a majority have reached, so a
+ * single wrong clock has no effect.
  */
 import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
@@ -26,61 +26,71 @@ export class TimeKeeper {
   readonly #outbox: Outbox;
   readonly #options: TimeKeeperOptions;
   readonly #time = new LogTime();
-  #toldAtMs = Number.NEGATIVE_INFINITY;
+  #broadcastAtMs = Number.NEGATIVE_INFINITY;
   #isAhead = false;
-  /** What a peer has reported that is not known as the leader yet: a leader greets before its first heartbeat. */
-  #greeting: { readonly peer: ReplicaId; readonly timeMs: number; readonly atMs: number } | undefined;
+  /**
+   * The last report of a peer that is not known to be the leader yet. A leader sends its time before its
+   * first heartbeat.
+   */
+  #lastReport: { readonly peer: ReplicaId; readonly timeMs: number; readonly atMs: number } | undefined;
 
   constructor(core: Paxos, applier: Applier, outbox: Outbox, options: TimeKeeperOptions) {
     this.#core = core;
     this.#applier = applier;
     this.#outbox = outbox;
     this.#options = options;
-    this.#time.reach(applier.stampMs, options.clock.nowMs());
+    this.#time.advanceTo(applier.stampMs, options.clock.nowMs());
   }
 
-  /** What reads go by to tell how long a key has left. In a cluster with an older release it is this replica's clock, as there. */
+  /**
+   * The time from which reads compute TTLs. In a cluster with an older release it is the local wall clock, as
+   * in that release.
+   */
   get nowMs(): number {
     const { clock } = this.#options;
     if (this.#core.configurations.version < SINCE.logTimes) return Math.floor(clock.clockMs());
     return Math.floor(Math.max(this.#applier.stampMs, this.#time.at(clock.nowMs())));
   }
 
-  /** The stamp of the leader's next batch. */
+  /** Returns the timestamp for the leader's next batch. */
   stampMs(leadership: Leader): number {
     const nowMs = this.#options.clock.nowMs();
-    this.#time.reach(this.#clocksMs(leadership, nowMs), nowMs);
+    this.#time.advanceTo(this.#majorityClockMs(leadership, nowMs), nowMs);
     return Math.max(this.#applier.stampMs, Math.floor(this.#time.at(nowMs)));
   }
 
-  /** Something has been applied. */
+  /** Advances log time to the timestamp of the newest applied batch. */
   noteApplied(): void {
-    this.#time.reach(this.#applier.stampMs, this.#options.clock.nowMs());
+    this.#time.advanceTo(this.#applier.stampMs, this.#options.clock.nowMs());
   }
 
   /**
-   * A peer reports the time: only the leader's report counts, and the time never falls below what is applied.
+   * Takes a peer's report of log time. Only the leader's report counts, and log time never falls below the
+   * timestamp of the newest applied batch.
    */
-  hear(peer: ReplicaId, timeMs: number): void {
-    this.#greeting = { peer, timeMs, atMs: this.#options.clock.nowMs() };
+  receiveTime(peer: ReplicaId, timeMs: number): void {
+    this.#lastReport = { peer, timeMs, atMs: this.#options.clock.nowMs() };
     this.#followLeader();
   }
 
   #followLeader(): void {
-    const greeting = this.#greeting;
-    if (greeting === undefined || greeting.peer !== this.#core.leader) return;
-    this.#greeting = undefined;
+    const report = this.#lastReport;
+    if (report === undefined || report.peer !== this.#core.leader) return;
+    this.#lastReport = undefined;
     const nowMs = this.#options.clock.nowMs();
-    const timeMs = greeting.timeMs + nowMs - greeting.atMs;
+    const timeMs = report.timeMs + nowMs - report.atMs;
     this.#time.set(Math.max(timeMs, this.#applier.stampMs), nowMs);
   }
 
-  /** A link is up: a peer that has just started knows only the time of its newest batch, which may be old. */
-  greet(peer: ReplicaId): void {
-    if (this.#core.leadership !== undefined) this.#tell([peer]);
+  /**
+   * A leader sends log time to a peer whose link has come up. A peer that has just started knows only the
+   * timestamp of its newest batch, which may be old.
+   */
+  linkUp(peer: ReplicaId): void {
+    if (this.#core.leadership !== undefined) this.#sendTime([peer]);
   }
 
-  /** To be called with each tick. */
+  /** Adjusts log time, and broadcasts it on the leader. Called on every tick. */
   tick(): void {
     this.#followLeader();
     const { clock, self } = this.#options;
@@ -88,26 +98,26 @@ export class TimeKeeper {
     const { leadership, configurations } = this.#core;
     if (leadership === undefined) {
       this.#isAhead = false;
-      this.#time.pass(clock.clockMs(), nowMs);
+      this.#time.slew(clock.clockMs(), nowMs);
       return;
     }
-    const clocksMs = this.#clocksMs(leadership, nowMs);
-    // A new leader has not heard of any clock but its own.
+    const clocksMs = this.#majorityClockMs(leadership, nowMs);
+    // A new leader has not received the clocks of its peers yet.
     if (clocksMs === 0) return;
-    this.#time.pass(clocksMs, nowMs);
-    this.#time.reach(clocksMs, nowMs);
-    this.#noteAhead(this.#time.at(nowMs) - clocksMs);
-    if (nowMs - this.#toldAtMs < LOG_TIME_MS) return;
-    this.#toldAtMs = nowMs;
+    this.#time.slew(clocksMs, nowMs);
+    this.#time.advanceTo(clocksMs, nowMs);
+    this.#warnIfAhead(this.#time.at(nowMs) - clocksMs);
+    if (nowMs - this.#broadcastAtMs < LOG_TIME_MS) return;
+    this.#broadcastAtMs = nowMs;
     const members = configurations.latest?.members ?? [];
-    this.#tell(members.map(({ id }) => id).filter((id) => id !== self));
+    this.#sendTime(members.map(({ id }) => id).filter((id) => id !== self));
   }
 
-  #clocksMs(leadership: Leader, nowMs: number): number {
+  #majorityClockMs(leadership: Leader, nowMs: number): number {
     return leadership.clocksMs(nowMs, Math.floor(this.#options.clock.clockMs()));
   }
 
-  #tell(peers: readonly ReplicaId[]): void {
+  #sendTime(peers: readonly ReplicaId[]): void {
     if (this.#core.configurations.version < SINCE.logTimes) return;
     const timeMs = Math.floor(this.#time.at(this.#options.clock.nowMs()));
     if (timeMs === 0) return;
@@ -115,7 +125,7 @@ export class TimeKeeper {
     for (const peer of peers) this.#outbox.send(peer, message);
   }
 
-  #noteAhead(aheadMs: number): void {
+  #warnIfAhead(aheadMs: number): void {
     const isAhead = aheadMs > (this.#isAhead ? LOG_TIME_AHEAD_MS / 2 : LOG_TIME_AHEAD_MS);
     if (isAhead === this.#isAhead) return;
     this.#isAhead = isAhead;

@@ -62,7 +62,8 @@ export class WriteAdmission {
   readonly #route = (code: number, args: readonly string[], sink: ReplySink, token: number): void => {
     const { waitingReads, clock } = this.#options;
     const waiting = commandByCode(code)?.waiting?.(args);
-    if (waiting === undefined) return this.#enqueue(code, args, waitingReads.around(code, args, sink), token);
+    if (waiting === undefined)
+      return this.#enqueue(code, args, waitingReads.wrapSink(code, args, sink), token);
     this.waitingClients.begin(code, args, waiting, sink, token, clock.nowMs());
   };
 
