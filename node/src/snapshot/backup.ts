@@ -1,4 +1,4 @@
-/** The state as a snapshot that is sent to a client, without a file. */
+/** Streams the current state to a client in the snapshot format, without writing a file. */
 import { SnapshotWriter } from './format/snapshot.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import type { Paxos } from '../paxos/paxos.ts';
@@ -7,23 +7,26 @@ import type { AppliedState } from './parts.ts';
 /** A snapshot that is being read. */
 export interface OpenBackup {
   readonly slot: Slot;
-  /** Of the newest batch in it. */
+  /** The timestamp of the newest batch that it contains. */
   readonly stampMs: number;
   readonly cluster: string;
   readonly keys: number;
-  /** About how long it will be. */
+  /** An estimate of its total size. */
   readonly estimatedBytes: number;
-  /** The next chunk, good only until the next call; undefined after the last. */
+  /** Returns the next chunk, which is valid only until the next call, or undefined after the last one. */
   next(): Uint8Array | undefined;
-  /** To be called once, whether it was read to its end or not: what it holds costs memory. */
+  /**
+   * Releases the view of the store, which costs memory. Call it once, even if the backup was not read to its
+   * end.
+   */
   close(): void;
 }
 
-/** What the server of operators needs to make a backup. */
+/** What the admin server needs in order to make a backup. */
 export interface BackupSource {
-  /** Undefined while this replica belongs to no cluster, or has applied nothing. */
+  /** Returns undefined while this replica belongs to no cluster, or has applied nothing. */
   openBackup(): OpenBackup | undefined;
-  /** While a slot is applied in part, none may be opened. */
+  /** True while a slot is partly applied. No backup may be opened then. */
   readonly mustWait?: boolean;
 }
 

@@ -1,26 +1,28 @@
-/** How the files of snapshots are called. A name says how far the snapshot goes, and whether it is whole. */
+/**
+ * The names of snapshot files. A name gives the snapshot's last slot, and shows whether the file is complete.
+ */
 import type { Slot } from '../paxos/ballot.ts';
 
 const COMPLETE = /^snapshot-(\d{12,})$/;
 const WRITTEN = /^snapshot-\d{12,}\.part$/;
 const RECEIVED = /^snapshot-(\d{12,})\.received$/;
 
-/** A whole snapshot of everything up to `slot`: a file gets this name when all of it is on disk. */
+/** The name of a complete snapshot up to `slot`. A file gets it only when all of its contents are durable. */
 export function snapshotName(slot: Slot): string {
   return `snapshot-${String(slot).padStart(12, '0')}`;
 }
 
-/** One that this replica is writing. */
+/** The name of a snapshot that this replica is still writing. */
 export function writtenName(slot: Slot): string {
   return `${snapshotName(slot)}.part`;
 }
 
-/** One that is coming in from a peer. */
+/** The name of a snapshot that is still being received from a peer. */
 export function receivedName(slot: Slot): string {
   return `${snapshotName(slot)}.received`;
 }
 
-/** The slot of the whole snapshot of this name; undefined for every other file. */
+/** Returns the slot of a complete snapshot, or undefined for any other file name. */
 export function snapshotSlot(name: string): Slot | undefined {
   return slotIn(COMPLETE, name);
 }

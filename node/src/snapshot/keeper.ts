@@ -1,10 +1,10 @@
 /**
- * Everything that a replica does with snapshots: it takes them, removes the log that they cover, serves them to
- * peers that are behind, and fetches one when it is itself behind.
+ * Coordinates the snapshots of a replica. It takes them, truncates the log that they cover, serves them to
+ * peers that are behind, and fetches one when this replica is behind.
  *
- *     applied ──► taker ──► file ──► the log's oldest segments go
+ *     applied ──► taker ──► file ──► old log segments are deleted
  *                            │
- *     fetch of what is gone ─┴─► server ──offer, pieces──► fetcher of a peer ──► file ──► state, core
+ *     fetch of deleted slot ─┴─► server ──offer, pieces──► fetcher of a peer ──► file ──► state, core
  */
 import type { SnapshotHeader } from './format/header.ts';
 import type { SnapshotMessage } from '../codec/snapshot-message.ts';
@@ -20,13 +20,13 @@ import { SnapshotFetcher } from './fetcher.ts';
 import { SnapshotServer } from './server.ts';
 import { SnapshotTaker } from './taker.ts';
 
-/** The simulator's are tiny, so that snapshots are taken and needed all the time. */
+/** The simulator uses tiny sizes, so that snapshots are taken and needed constantly. */
 export interface SnapshotSizes {
-  /** The log grows at least by so much between two snapshots. */
+  /** The minimum growth of the log between two snapshots. */
   readonly everyBytes: number;
-  /** So much of the log stays for peers that lag a little, although a snapshot stands for it. */
+  /** How much of the log is retained for slightly lagging peers, although a snapshot covers it. */
   readonly logRetainedBytes: number;
-  /** What a peer asks for at a time. */
+  /** The size of the pieces that a peer requests. */
   readonly pieceBytes: number;
 }
 
@@ -39,12 +39,12 @@ export const SNAPSHOT_SIZES: SnapshotSizes = {
 export interface SnapshotKeeperOptions extends Omit<SnapshotParts, 'failed'> {
   readonly log: WriteAheadLog;
   readonly sizes: SnapshotSizes;
-  /** What the log is ahead of the newest snapshot at the start. */
+  /** The size of the log after the newest snapshot, at startup. */
   readonly grownBytes: number;
   readonly fatal: (error: Error) => void;
-  /** A peer has sent a snapshot that only a newer release can read. */
+  /** Called when a peer has sent a snapshot that only a newer release can read. */
   readonly outdated: (error: NewerData) => void;
-  /** A snapshot further than what is chosen here is on disk for good: takes over its state. */
+  /** Switches to the state of a fetched snapshot, which is durable and ahead of the slots chosen here. */
   readonly install: (header: SnapshotHeader, store: Store) => void;
 }
 
@@ -61,17 +61,17 @@ export class SnapshotKeeper {
     this.#taker = new SnapshotTaker(parts, sizes.everyBytes, options.grownBytes, () => this.#compact());
     this.#server = new SnapshotServer(parts, sizes.pieceBytes);
     this.#fetcher = new SnapshotFetcher(parts, sizes.pieceBytes, (header, store) => {
-      // Before this replica can report these slots as chosen.
+      // This must happen before the replica can report these slots as chosen.
       options.log.skipThrough(header.applier.applied);
       options.install(header, store);
-      this.#taker.skipped();
+      this.#taker.noteInstalled();
       this.#compact();
     });
   }
 
-  /** An entry of so many bytes has been applied. */
-  grown(bytes: number): void {
-    this.#taker.grown(bytes);
+  /** Records that an entry of this size has been applied. */
+  noteApplied(bytes: number): void {
+    this.#taker.noteApplied(bytes);
   }
 
   /** See `SnapshotTaker.request`. */
@@ -79,16 +79,16 @@ export class SnapshotKeeper {
     this.#taker.request(done);
   }
 
-  /** At the end of every turn. */
+  /** Starts a snapshot if one is due, and retries stalled fetches. Called at the end of every turn. */
   endTurn(nowMs: number): void {
     this.#taker.takeIfDue(nowMs);
-    this.#fetcher.repeat(nowMs);
+    this.#fetcher.retryStalled(nowMs);
   }
 
-  take(peer: ReplicaId, message: SnapshotMessage): void {
+  receive(peer: ReplicaId, message: SnapshotMessage): void {
     if (message.kind === 'snapshotFetch') this.#server.serve(peer, message);
-    else if (message.kind === 'snapshotOffer') this.#fetcher.offered(peer, message);
-    else this.#fetcher.arrived(peer, message);
+    else if (message.kind === 'snapshotOffer') this.#fetcher.receiveOffer(peer, message);
+    else this.#fetcher.receivePiece(peer, message);
   }
 
   /** See `SnapshotServer.offer`. */
@@ -101,14 +101,15 @@ export class SnapshotKeeper {
     this.#fetcher.close();
   }
 
-  /** The newest snapshot is on disk for good: what it stands for may go. */
+  /** Removes the log segments and the older snapshots that the newest durable snapshot has made obsolete. */
   #compact(): void {
     const { log, sizes, snapshots } = this.#options;
     const newest = snapshots.newest?.slot ?? 0;
     const held = this.#server.heldSlot();
-    // A replica that lags a little has a snapshot to catch up by; one without space can't go on at all.
+    // A full disk retains nothing: a lagging peer can use the snapshot, but this replica needs space to
+    // continue.
     const retainedBytes = log.full ? 0 : sizes.logRetainedBytes;
-    // A peer that reads an older snapshot needs the log behind that one.
+    // A peer that is fetching an older snapshot also needs the log after that snapshot.
     log.dropThrough(Math.min(newest, held ?? newest), retainedBytes);
     snapshots.removeOlder(held, (error) => {
       if (error !== undefined) this.#failed('removing a snapshot', error);

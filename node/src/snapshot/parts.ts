@@ -1,4 +1,4 @@
-/** What taking, serving and fetching snapshots needs of the replica around it. */
+/** The parts of the replica that are needed to take, serve and fetch snapshots. */
 import type { SnapshotMessage } from '../codec/snapshot-message.ts';
 import type { Store } from '../kv/store.ts';
 import type { Observer } from '../events/replica-events.ts';
@@ -12,15 +12,17 @@ import type { Snapshots } from './snapshots.ts';
 export interface AppliedState {
   readonly store: Store;
   readonly applied: Slot;
-  /** While it is true, `store` is ahead of `applied`, and there is no `state`. */
+  /** While this is true, `store` is ahead of `applied`, and `state` must not be read. */
   readonly isWithinSlot: boolean;
   readonly state: ApplierState;
 }
 
-/** Both return false when the message is lost. */
+/** Both methods return false if the message is lost. */
 export interface SnapshotOutbox {
   send(to: ReplicaId, message: SnapshotMessage): boolean;
-  /** Sends a piece that begins at `PIECE_HEAD_BYTES` of `frame`; `sent` says when the frame may be used again. */
+  /**
+   * Sends the piece that starts at `PIECE_HEAD_BYTES` in `frame`. Calls `sent` when the frame may be reused.
+   */
   sendPiece(to: ReplicaId, frame: Uint8Array, slot: Slot, offset: number, sent: () => void): boolean;
 }
 
@@ -33,10 +35,13 @@ export interface SnapshotParts {
   readonly outbox: SnapshotOutbox;
   readonly clock: { nowMs(): number };
   readonly observe: Observer;
-  /** Calls `resume` when heavy work may go on. */
+  /** Throttles background work: calls `resume` when it may continue. */
   readonly rest: (resume: () => void) => void;
   readonly defer: (run: () => void) => void;
   readonly cluster: () => string | undefined;
-  /** A snapshot file could not be read or written: reports a full disk, and ends the process on any other error. */
+  /**
+   * Handles a failed read or write of a snapshot file. It reports a full disk, and ends the process on any
+   * other error.
+   */
   readonly failed: (what: string, error: Error) => void;
 }

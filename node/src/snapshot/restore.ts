@@ -1,6 +1,6 @@
 /**
- * Builds a new store from the bytes of a snapshot, checking every one of them, piece by piece, so that the event loop
- * is never held up: at a start from a file, and while a snapshot comes from a peer.
+ * Builds a new store from the bytes of a snapshot, and verifies all of them. It works in pieces, so that it
+ * never blocks the event loop for long. It is used at startup, and while a snapshot is received from a peer.
  */
 import { SnapshotReader } from './format/snapshot.ts';
 import type { SnapshotHeader } from './format/header.ts';
@@ -14,40 +14,43 @@ export interface RestoredSnapshot {
   readonly store: Store;
 }
 
-/** One snapshot on its way into a store. */
+/** Loads one snapshot into a store. */
 export class SnapshotRestore {
   readonly store: Store;
   readonly #reader: SnapshotReader;
-  /** Of the snapshot, so far. */
+  /** The number of bytes consumed so far. */
   bytes = 0;
 
-  /** `store` is a new one. */
+  /** `store` must be empty. */
   constructor(store: Store) {
     this.store = store;
     this.#reader = new SnapshotReader(store);
   }
 
-  /** As soon as it has come. */
+  /** Undefined until the header has been read. */
   get header(): SnapshotHeader | undefined {
     return this.#reader.header;
   }
 
-  /** Takes over the next bytes, which are the caller's again. Returns the reason if they cannot be used. */
+  /**
+   * Consumes the next bytes. The caller may reuse the buffer afterward. Returns an error if they cannot be
+   * used.
+   */
   add(bytes: Uint8Array): Corruption | NewerData | undefined {
     this.bytes += bytes.length;
-    return damageIn(() => {
+    return catchDataError(() => {
       this.#reader.push(bytes);
       while (this.#reader.step());
     });
   }
 
-  /** After the last bytes: undefined when the store is what it was when the snapshot was made. */
+  /** Call this after the last bytes. Returns undefined if the store equals the one that was saved. */
   finish(): Corruption | NewerData | undefined {
-    return damageIn(() => this.#reader.finish());
+    return catchDataError(() => this.#reader.finish());
   }
 }
 
-function damageIn(work: () => void): Corruption | NewerData | undefined {
+function catchDataError(work: () => void): Corruption | NewerData | undefined {
   try {
     work();
     return undefined;
@@ -57,7 +60,10 @@ function damageIn(work: () => void): Corruption | NewerData | undefined {
   }
 }
 
-/** `readInto` is as `File.readInto`; `store` is a new one. Fails with `Corruption` unless the bytes are one whole snapshot. */
+/**
+ * Loads a snapshot into the empty `store`. `readInto` behaves like `File.readInto`. Fails with `Corruption`
+ * unless the bytes are exactly one complete snapshot.
+ */
 export function restoreSnapshot(
   store: Store,
   readInto: (offset: number, target: Uint8Array, done: Done<number>) => void,
@@ -65,15 +71,15 @@ export function restoreSnapshot(
 ): void {
   const restore = new SnapshotRestore(store);
   const target = new Uint8Array(RESTORE_BYTES);
-  const readOn = (): void => {
+  const readNext = (): void => {
     readInto(restore.bytes, target, (error, bytes) => {
       if (error !== undefined) return done(error, undefined as never);
       const isLast = bytes < target.length;
       const damage = restore.add(target.subarray(0, bytes)) ?? (isLast ? restore.finish() : undefined);
       if (damage !== undefined) return done(damage, undefined as never);
-      if (!isLast) return readOn();
+      if (!isLast) return readNext();
       done(undefined, { header: restore.header as SnapshotHeader, store });
     });
   };
-  readOn();
+  readNext();
 }

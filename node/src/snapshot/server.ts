@@ -1,22 +1,22 @@
 /**
- * Serves this replica's snapshot to peers that are behind its log, in the pieces that they ask for. A piece is
- * read straight into the frame in which it is sent, and each peer has its own frames for all pieces: see
- * `File.readInto`.
+ * Serves this replica's snapshot, in the pieces that they request, to peers that are too far behind for its
+ * log. A piece is read directly into the frame in which it is sent, and each peer's frames are reused for all
+ * pieces. See `File.readInto`.
  */
 import { PIECE_HEAD_BYTES, type SnapshotFetch } from '../codec/snapshot-message.ts';
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import { SNAPSHOT_FRAMES_PER_READER, SNAPSHOT_HOLD_MS, SNAPSHOT_PIECES_IN_FLIGHT_MAX } from './limits.ts';
 import type { SnapshotParts } from './parts.ts';
 
-/** A peer that takes a snapshot from here. */
+/** A peer that is fetching a snapshot from this replica. */
 interface Reader {
   readonly peer: ReplicaId;
   slot: Slot;
-  askedAtMs: number;
-  /** What it has asked for and nothing was done for yet, oldest first. */
-  readonly wanted: SnapshotFetch[];
-  /** Those that hold nothing. */
-  readonly frames: Uint8Array[];
+  requestedAtMs: number;
+  /** The requests that have not been started yet, oldest first. */
+  readonly requests: SnapshotFetch[];
+  /** The frames that are not in use. */
+  readonly freeFrames: Uint8Array[];
 }
 
 export class SnapshotServer {
@@ -29,7 +29,7 @@ export class SnapshotServer {
     this.#pieceBytes = pieceBytes;
   }
 
-  /** The log no longer holds `from`: offers the peer a snapshot instead. False when there is none. */
+  /** Offers the peer a snapshot that covers the slot `from`. Returns false if there is none. */
   offer(peer: ReplicaId, from: Slot): boolean {
     const { newest } = this.#parts.snapshots;
     if (newest === undefined || newest.slot < from) return false;
@@ -42,20 +42,23 @@ export class SnapshotServer {
     if (this.#parts.snapshots.at(fetch.slot) === undefined) return this.#deny(peer, fetch);
     const reader = this.#readerOf(peer, fetch.slot);
     reader.slot = fetch.slot;
-    reader.askedAtMs = this.#parts.clock.nowMs();
-    // It asks again for what it does not get.
-    if (reader.wanted.length >= SNAPSHOT_PIECES_IN_FLIGHT_MAX) return;
-    reader.wanted.push(fetch);
+    reader.requestedAtMs = this.#parts.clock.nowMs();
+    // The peer retries a request that is dropped here.
+    if (reader.requests.length >= SNAPSHOT_PIECES_IN_FLIGHT_MAX) return;
+    reader.requests.push(fetch);
     this.#serveNext(reader);
   }
 
-  /** The newest one of those older than the newest of all that a peer reads: the file that must stay. */
+  /**
+   * Returns the slot of the older snapshot that must be kept because a peer is reading it. If peers read
+   * several older ones, it is the newest of them.
+   */
   heldSlot(): Slot | undefined {
     const { clock, snapshots } = this.#parts;
     const nowMs = clock.nowMs();
     let held: Slot | undefined;
-    for (const [peer, { slot, askedAtMs }] of this.#readers) {
-      if (nowMs - askedAtMs > SNAPSHOT_HOLD_MS) this.#readers.delete(peer);
+    for (const [peer, { slot, requestedAtMs }] of this.#readers) {
+      if (nowMs - requestedAtMs > SNAPSHOT_HOLD_MS) this.#readers.delete(peer);
       else if (snapshots.at(slot) !== undefined && slot !== snapshots.newest?.slot) {
         held = Math.max(held ?? 0, slot);
       }
@@ -67,23 +70,23 @@ export class SnapshotServer {
     const present = this.#readers.get(peer);
     if (present !== undefined) return present;
     const frameBytes = PIECE_HEAD_BYTES + this.#pieceBytes;
-    const frames = Array.from({ length: SNAPSHOT_FRAMES_PER_READER }, () => new Uint8Array(frameBytes));
-    const reader = { peer, slot, askedAtMs: 0, wanted: [], frames };
+    const freeFrames = Array.from({ length: SNAPSHOT_FRAMES_PER_READER }, () => new Uint8Array(frameBytes));
+    const reader = { peer, slot, requestedAtMs: 0, requests: [], freeFrames };
     this.#readers.set(peer, reader);
     return reader;
   }
 
   #serveNext(reader: Reader): void {
     const { outbox, rest, snapshots } = this.#parts;
-    if (reader.frames.length === 0) return;
-    const fetch = reader.wanted.shift();
+    if (reader.freeFrames.length === 0) return;
+    const fetch = reader.requests.shift();
     if (fetch === undefined) return;
     const { slot, offset, length } = fetch;
-    // Removed while this waited.
+    // The snapshot was removed while this request was queued.
     if (snapshots.at(slot) === undefined) return this.#deny(reader.peer, fetch);
-    const frame = reader.frames.pop() as Uint8Array;
+    const frame = reader.freeFrames.pop() as Uint8Array;
     const free = (): void => {
-      reader.frames.push(frame);
+      reader.freeFrames.push(frame);
       this.#serveNext(reader);
     };
     const target = frame.subarray(PIECE_HEAD_BYTES, PIECE_HEAD_BYTES + length);

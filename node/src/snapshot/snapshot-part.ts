@@ -1,15 +1,17 @@
-/** A snapshot that is not whole yet: one that is being written, or that comes in from a peer, in any order. */
+/**
+ * An incomplete snapshot file. It is either being written here, or being received from a peer in any order.
+ */
 import type { Slot } from '../paxos/ballot.ts';
 import type { Done, File } from '../storage/files.ts';
 
 /**
- * Bytes between two syncs of an own snapshot: one sync of hundreds of megabytes would delay the syncs of the
- * log.
+ * The number of bytes between two syncs of a local snapshot. A single sync of hundreds of megabytes would
+ * delay the syncs of the log.
  */
 export const WRITTEN_SYNC_BYTES = 1024 * 1024;
 /**
- * Bytes between two syncs of a snapshot from a peer: no client waits for a replica that is so far behind, and
- * each sync delays the pieces behind it.
+ * The number of bytes between two syncs of a received snapshot. It is larger, because no client waits for a
+ * replica that is this far behind, and each sync delays the following pieces.
  */
 export const RECEIVED_SYNC_BYTES = 4 * 1024 * 1024;
 
@@ -21,7 +23,7 @@ export class SnapshotPart {
   #unsyncedBytes = 0;
   #closed = false;
 
-  /** `bytes`: the length that the file has. */
+  /** `bytes` is the current length of the file. */
   constructor(slot: Slot, file: File, bytes: number, syncEveryBytes: number) {
     this.slot = slot;
     this.#file = file;
@@ -33,12 +35,12 @@ export class SnapshotPart {
     return this.#file.name;
   }
 
-  /** How far it was written. There may be holes before that. */
+  /** The end of the written data. There may be holes before it. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** The caller leaves the bytes unchanged until the completion. */
+  /** The caller must not change `bytes` until `done` is called. */
   write(offset: number, bytes: Uint8Array, done: Done): void {
     this.#file.write(offset, [bytes], (error) => {
       if (error !== undefined) return done(error);
@@ -50,7 +52,7 @@ export class SnapshotPart {
     });
   }
 
-  /** As `File.readInto`. */
+  /** Behaves like `File.readInto`. */
   readInto(offset: number, target: Uint8Array, done: Done<number>): void {
     this.#file.readInto(offset, target, done);
   }
@@ -59,7 +61,7 @@ export class SnapshotPart {
     this.#file.sync(done);
   }
 
-  /** May be called again: a part is closed before it gets its name, which may fail. */
+  /** May be called twice: a part is closed before it is renamed, and is discarded if the rename fails. */
   close(done: Done): void {
     if (this.#closed) return done(undefined);
     this.#closed = true;

@@ -1,7 +1,7 @@
 /**
- * The snapshots in a directory. One that is being made has another name. It gets its own when it is completely
- * on disk (sync, rename, sync of the directory), so every file with the name of a snapshot is complete. There
- * are at most two of these: the newest, and an older one while a peer reads it.
+ * The snapshot files in a directory. An incomplete snapshot has a temporary name. It gets its final name only
+ * when it is durable (sync, rename, sync of the directory), so every file with a final name is complete. At
+ * most two of these are kept: the newest, and an older one while a peer reads it.
  */
 import assert from 'node:assert/strict';
 import type { Slot } from '../paxos/ballot.ts';
@@ -17,37 +17,37 @@ import {
 import { RECEIVED_SYNC_BYTES, SnapshotPart, WRITTEN_SYNC_BYTES } from './snapshot-part.ts';
 
 export interface SnapshotFile {
-  /** It holds everything up to this slot. */
+  /** The last slot that the snapshot covers. */
   readonly slot: Slot;
   readonly bytes: number;
 }
 
-interface Complete extends SnapshotFile {
+interface CompleteSnapshot extends SnapshotFile {
   readonly file: File;
 }
 
 export class Snapshots {
   readonly #files: Files;
-  /** By slot, ascending. */
-  readonly #complete: Complete[] = [];
-  /** The first one is under way. */
+  /** Ordered by ascending slot. */
+  readonly #complete: CompleteSnapshot[] = [];
+  /** The queue of publications. The first one is in progress. */
   readonly #publications: (() => void)[] = [];
-  /** The one that was coming in when the last process ended, or that was given up for now. */
+  /** The slot of the partly received snapshot, which may be left from an earlier process or transfer. */
   #received: Slot | undefined;
 
   private constructor(files: Files) {
     this.#files = files;
   }
 
-  /** Finds the newest complete snapshot, and removes useless files. */
+  /** Finds the newest complete snapshot, and removes obsolete files. */
   static open(files: Files, done: Done<Snapshots>): void {
     const snapshots = new Snapshots(files);
-    // The last process may have ended between a rename and its sync: what is believed now must stay.
+    // The last process may have ended between a rename and its sync. Make durable what is about to be listed.
     files.syncDirectory((syncError) => {
       if (syncError !== undefined) return done(syncError, snapshots);
       files.list((listError, names) => {
         if (listError !== undefined) return done(listError, snapshots);
-        snapshots.#begin(names, (error) => done(error, snapshots));
+        snapshots.#recover(names, (error) => done(error, snapshots));
       });
     });
   }
@@ -56,12 +56,12 @@ export class Snapshots {
     return this.#complete.at(-1);
   }
 
-  /** The whole snapshot of everything up to exactly `slot`, if there is one. */
+  /** Returns the complete snapshot at exactly `slot`, if there is one. */
   at(slot: Slot): SnapshotFile | undefined {
     return this.#at(slot);
   }
 
-  /** Begins to write one. */
+  /** Creates the file for a local snapshot. */
   create(slot: Slot, done: Done<SnapshotPart>): void {
     this.#files.create(writtenName(slot), (error, file) => {
       if (error !== undefined) return done(error, undefined as never);
@@ -69,7 +69,9 @@ export class Snapshots {
     });
   }
 
-  /** Begins to take one in from a peer, or goes on with what there is of it. Another one is given up. */
+  /**
+   * Creates or reopens the file for a snapshot from a peer. A partly received one of another slot is deleted.
+   */
   receive(slot: Slot, done: Done<SnapshotPart>): void {
     const before = this.#received;
     this.#received = slot;
@@ -89,9 +91,9 @@ export class Snapshots {
   }
 
   /**
-   * The part is a complete snapshot. When `done` is called without an error, it is on disk for good, or another
-   * one that goes as far. Parts are published one after the other: an own snapshot and one of a peer may be
-   * ready at the same time, and be of the same slot.
+   * Gives a complete part its final name. When `done` is called without an error, this snapshot or one that
+   * covers at least as much is durable. Parts are published one at a time, because a local and a received
+   * snapshot of the same slot may be ready together.
    */
   publish(part: SnapshotPart, done: Done): void {
     const published = (error: Error | undefined): void => {
@@ -133,7 +135,7 @@ export class Snapshots {
     });
   }
 
-  /** The part will never be a snapshot. */
+  /** Closes and deletes an incomplete snapshot. */
   discard(part: SnapshotPart, done: Done): void {
     if (part.name === receivedName(part.slot)) this.#received = undefined;
     part.close((closeError) => {
@@ -142,7 +144,7 @@ export class Snapshots {
     });
   }
 
-  /** As `File.readInto`, of a whole snapshot that is there. */
+  /** Behaves like `File.readInto`. A complete snapshot of `slot` must exist. */
   readInto(slot: Slot, offset: number, target: Uint8Array, done: Done<number>): void {
     const complete = this.#at(slot);
     assert(complete !== undefined, 'a snapshot is read while it is there');
@@ -156,7 +158,7 @@ export class Snapshots {
     );
     const [complete] = position < 0 ? [] : this.#complete.splice(position, 1);
     if (complete === undefined) return done(undefined);
-    // Reads that were asked for come before the close.
+    // Reads that were already requested complete before the file is closed.
     complete.file.close((closeError) => {
       if (closeError !== undefined) return done(closeError);
       this.#files.unlink(complete.file.name, (unlinkError) => {
@@ -175,21 +177,21 @@ export class Snapshots {
     });
   }
 
-  #at(slot: Slot): Complete | undefined {
+  #at(slot: Slot): CompleteSnapshot | undefined {
     return this.#complete.find((complete) => complete.slot === slot);
   }
 
-  #begin(names: readonly string[], done: Done): void {
+  #recover(names: readonly string[], done: Done): void {
     const newest = Math.max(0, ...names.map((name) => snapshotSlot(name) ?? 0));
     const received = Math.max(newest, ...names.map((name) => receivedSlot(name) ?? 0));
     if (received > newest) this.#received = received;
-    const useless = names.filter(
+    const obsolete = names.filter(
       (name) =>
         isWrittenName(name) ||
         (snapshotSlot(name) ?? newest) !== newest ||
         (receivedSlot(name) ?? this.#received) !== this.#received,
     );
-    this.#unlinkAll(useless, (error) => {
+    this.#unlinkAll(obsolete, (error) => {
       if (error !== undefined || newest === 0) return done(error);
       this.#openComplete(newest, done);
     });

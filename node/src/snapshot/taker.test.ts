@@ -88,7 +88,7 @@ class Cluster {
       };
       for (const { applier, taker } of this.members) {
         applier.takeOver(state, storeOf(isKept ? this.#grownBytes : 0));
-        taker.grown(STEP_BYTES);
+        taker.noteApplied(STEP_BYTES);
         taker.takeIfDue(0);
       }
       await settle();
@@ -171,13 +171,13 @@ test('a snapshot rests while the log grows little, and no longer when the log ou
   applier.takeOver({ applied: 1, epoch: { round: 1, replica: 1 }, batchNumber: 1, stampMs: 1 }, store);
   const resting: (() => void)[] = [];
   cluster.rest = (resume) => void resting.push(resume);
-  taker.grown(EVERY_BYTES + 1);
+  taker.noteApplied(EVERY_BYTES + 1);
   taker.takeIfDue(0);
   await settle();
   resting.pop()?.();
   await settle();
   assert.deepEqual([resting.length, cluster.taken.get(self)], [1, []]);
-  taker.grown((values * valueBytes) / 2 + 3 * EVERY_BYTES);
+  taker.noteApplied((values * valueBytes) / 2 + 3 * EVERY_BYTES);
   resting.pop()?.();
   await settle();
   assert.deepEqual([resting.length, cluster.taken.get(self)?.length], [0, 1]);

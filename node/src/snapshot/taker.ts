@@ -1,15 +1,16 @@
 /**
- * Takes snapshots of this replica's own state, in the background. One is due when the log has grown by as much as the newest
- * snapshot holds: then writing snapshots costs about what writing the log does, or twice that while the data grows, and a start
- * replays no more than it loads.
+ * Takes snapshots of this replica's state in the background. A snapshot is due when the log has grown by the
+ * size of the newest one. Writing snapshots then costs about as much as writing the log, or twice as much
+ * while the data grows, and a start replays no more than it loads.
  *
- * The log grows alike on all replicas, so all would take their snapshots at once and slow down together.
- * Several events bring them into step: the first snapshot, a requested one, one of a peer, a deletion of much
- * data. The next interval is then shorter, by the replica's place among the members, and equal intervals keep
- * them apart afterwards.
+ * The log grows equally on all replicas, so they could all take snapshots, and slow down, at the same time.
+ * Several events synchronize them: the first snapshot, a requested one, one fetched from a peer, and a large
+ * deletion. After such an event, the next interval is shortened according to the replica's rank among the
+ * members. Equal intervals then keep the replicas staggered.
  *
- * A snapshot gives way to clients, but not for ever: the log cannot be cut before it is whole. Once the log has grown by twice the
- * shortest interval meanwhile, the snapshot no longer rests, and grows twice as fast as the log.
+ * A snapshot yields to clients, but not indefinitely, because the log cannot be truncated until it is
+ * complete. Once the log has grown by twice the minimum interval since the snapshot began, the snapshot is no
+ * longer throttled, and is written twice as fast as the log grows.
  */
 import { SnapshotWriter } from './format/snapshot.ts';
 import type { StoreView } from '../kv/database/store-view.ts';
@@ -26,17 +27,17 @@ import {
 } from './limits.ts';
 import type { SnapshotParts } from './parts.ts';
 
-/** One snapshot on its way to disk. */
-interface Taking {
+/** A snapshot that is being written. */
+interface SnapshotInProgress {
   readonly slot: Slot;
   readonly view: StoreView;
   readonly writer: SnapshotWriter;
   readonly startedAtMs: number;
-  /** How far the log had grown when it began. */
+  /** The value of `#grownBytes` when it began. */
   readonly grownBytes: number;
-  /** It began just when the log had grown by as much as it had to. */
+  /** True if it began at about the moment at which it became due. */
   readonly isOnTime: boolean;
-  /** Several chunks go to disk with one write. */
+  /** The buffer that combines several chunks into one write. */
   piece: Uint8Array;
 }
 
@@ -45,51 +46,56 @@ interface SnapshotRequest {
   readonly done: Done<Slot>;
 }
 
-/** Operators need few; more wait for something that does not come. */
+/** The limit on pending requests. Operators need few, so more suggest that snapshots are stuck. */
 const REQUESTS_MAX = 16;
 
-/** Later than by this share of what had to grow, others have become due in the meantime, too. */
+/**
+ * A snapshot that begins later than this fraction of its interval may coincide with those of other replicas.
+ */
 const LATE_SHARE = 0.1;
 
 export class SnapshotTaker {
   readonly #parts: SnapshotParts;
   readonly #everyBytes: number;
-  readonly #taken: (slot: Slot) => void;
-  /** What was applied since the state that the newest snapshot holds. */
+  readonly #onTaken: (slot: Slot) => void;
+  /** The size of the entries applied since the newest snapshot. */
   #grownBytes: number;
-  /** Others may be as far as this replica: see the head of this file. */
-  #isInStep: boolean;
-  #taking: Taking | undefined;
+  /**
+   * True if other replicas may be at the same point of their interval. See the comment at the top of this
+   * file.
+   */
+  #isSynchronized: boolean;
+  #current: SnapshotInProgress | undefined;
   /** Requests that wait for a snapshot of everything up to their slot. */
   #requests: SnapshotRequest[] = [];
-  /** The chunk that had no room in the last piece: good until the writer is asked for another. */
+  /** The chunk that did not fit into the last write. It is valid until the writer is asked for another. */
   #unwritten: Uint8Array | undefined;
   #notBeforeMs = 0;
   #closed = false;
 
-  /** `grownBytes`: by how much the log is ahead of the newest snapshot at a start. */
-  constructor(parts: SnapshotParts, everyBytes: number, grownBytes: number, taken: (slot: Slot) => void) {
+  /** `grownBytes` is the size of the log after the newest snapshot, at startup. */
+  constructor(parts: SnapshotParts, everyBytes: number, grownBytes: number, onTaken: (slot: Slot) => void) {
     this.#parts = parts;
     this.#everyBytes = everyBytes;
     this.#grownBytes = grownBytes;
-    this.#isInStep = parts.snapshots.newest === undefined;
-    this.#taken = taken;
+    this.#isSynchronized = parts.snapshots.newest === undefined;
+    this.#onTaken = onTaken;
   }
 
-  /** An entry of so many bytes has been applied. */
-  grown(bytes: number): void {
+  /** Records that an entry of this size has been applied. */
+  noteApplied(bytes: number): void {
     this.#grownBytes += bytes;
   }
 
-  /** The state is that of a snapshot now: one of an older state is of no use any more. */
-  skipped(): void {
+  /** Restarts the interval, because a snapshot from a peer has replaced the state. */
+  noteInstalled(): void {
     this.#grownBytes = 0;
-    this.#isInStep = true;
+    this.#isSynchronized = true;
   }
 
   /**
-   * Takes one although none is due, unless there is one of everything applied by now: `done` gets its slot when it is on disk for
-   * good, or an error when there is no space for it, or nothing to take.
+   * Takes a snapshot now, unless one already covers everything that is applied. `done` gets its slot once it
+   * is durable, or an error if there is no space or nothing to save.
    */
   request(done: Done<Slot>): void {
     const { applier, cluster, core } = this.#parts;
@@ -100,48 +106,48 @@ export class SnapshotTaker {
     if (this.#requests.length >= REQUESTS_MAX) {
       return done(new Error(`${REQUESTS_MAX} requests are waiting, which is the limit: try again later`), 0);
     }
-    // Writes of a slot that is applied in part may have been acknowledged.
+    // Include a partly applied slot, because some of its writes may have been acknowledged.
     this.#requests.push({ slot: applier.applied + Number(applier.isWithinSlot), done });
   }
 
-  /** At the end of a turn. */
+  /** Called at the end of every turn. */
   takeIfDue(nowMs: number): void {
-    if (this.#requests.length > 0) this.#answer();
-    // A replica of an older release could not catch up with a log that has lost its beginning.
-    const mayBe = this.#parts.core.configurations.version >= SINCE.snapshots;
+    if (this.#requests.length > 0) this.#answerRequests();
+    // A replica of an older release could not catch up from a truncated log.
+    const isSupported = this.#parts.core.configurations.version >= SINCE.snapshots;
     const dueBytes = this.#dueBytes();
-    const isDue = mayBe && this.#grownBytes > dueBytes;
-    this.#holdBack();
-    const isNeeded = mayBe && this.#parts.log.full && this.#grownBytes > 0;
-    if (!isDue && !isNeeded && this.#requests.length === 0) return;
-    if (this.#taking !== undefined || nowMs < this.#notBeforeMs || this.#parts.applier.isWithinSlot) return;
-    if (isNeeded) this.#notBeforeMs = nowMs + SNAPSHOT_SPACE_RETRY_MS;
+    const isDue = isSupported && this.#grownBytes > dueBytes;
+    this.#reserveSpace();
+    const needsSpace = isSupported && this.#parts.log.full && this.#grownBytes > 0;
+    if (!isDue && !needsSpace && this.#requests.length === 0) return;
+    if (this.#current !== undefined || nowMs < this.#notBeforeMs || this.#parts.applier.isWithinSlot) return;
+    if (needsSpace) this.#notBeforeMs = nowMs + SNAPSHOT_SPACE_RETRY_MS;
     this.#take(nowMs, isDue && this.#grownBytes < dueBytes * (1 + LATE_SHARE));
   }
 
   /**
-   * The log leaves room for the next snapshot. While one is being taken that is the one behind it: besides, there is room for what is
-   * missing of the present one, but for what its predecessor, which goes then, has now.
+   * Makes the log reserve disk space for the next snapshot. While one is being written, the reservation also
+   * covers its unwritten remainder, less the size of its predecessor, which is then deleted.
    */
-  #holdBack(): void {
+  #reserveSpace(): void {
     const { applier, log, snapshots } = this.#parts;
     const nextBytes = applier.store.bytes + SNAPSHOT_MARGIN_BYTES;
-    const missingBytes = this.#taking === undefined ? 0 : nextBytes - this.#taking.writer.bytes;
-    const freedBytes = this.#taking === undefined ? 0 : (snapshots.newest?.bytes ?? 0);
+    const missingBytes = this.#current === undefined ? 0 : nextBytes - this.#current.writer.bytes;
+    const freedBytes = this.#current === undefined ? 0 : (snapshots.newest?.bytes ?? 0);
     log.holdBack(nextBytes + Math.max(0, missingBytes - freedBytes));
   }
 
-  /** By so much the log must grow. */
+  /** Returns how much the log must grow before a snapshot is due. */
   #dueBytes(): number {
     const { applier, core, self, snapshots } = this.#parts;
-    // Data that only grows never gets behind the log.
+    // Cap by the newest snapshot's size. Otherwise the log would never outgrow data that only grows.
     const bytes = Math.max(this.#everyBytes, Math.min(applier.store.bytes, snapshots.newest?.bytes ?? 0));
-    if (!this.#isInStep) return bytes;
+    if (!this.#isSynchronized) return bytes;
     const members = core.configurations.latest?.members ?? [];
-    let place = 0;
-    for (const { id } of members) if (id < self) place += 1;
-    // Of one that is no member any more `place` may be their number: it waits as the last of them.
-    return bytes * (1 - Math.min(place, members.length - 1) / members.length);
+    let rank = 0;
+    for (const { id } of members) if (id < self) rank += 1;
+    // The rank of a removed replica can equal the number of members. It is then treated as the last member.
+    return bytes * (1 - Math.min(rank, members.length - 1) / members.length);
   }
 
   close(): void {
@@ -149,7 +155,7 @@ export class SnapshotTaker {
     for (const { done } of this.#requests.splice(0)) done(new Error('this replica is shutting down'), 0);
   }
 
-  #answer(): void {
+  #answerRequests(): void {
     const slot = this.#parts.snapshots.newest?.slot ?? 0;
     const answered = this.#requests.filter((request) => request.slot <= slot);
     this.#requests = this.#requests.filter((request) => request.slot > slot);
@@ -166,45 +172,46 @@ export class SnapshotTaker {
     const header = { cluster, applier: applier.state, configurations, store: view.header };
     const writer = new SnapshotWriter(header, view);
     const piece = Buffer.allocUnsafeSlow(SNAPSHOT_WRITE_BYTES);
-    const taking = { slot, view, writer, startedAtMs: nowMs, grownBytes: this.#grownBytes, isOnTime, piece };
-    this.#taking = taking;
+    const current = { slot, view, writer, startedAtMs: nowMs, grownBytes: this.#grownBytes, isOnTime, piece };
+    this.#current = current;
     this.#unwritten = undefined;
     snapshots.create(slot, (error, part) => {
-      if (error !== undefined) this.#failed(taking, undefined, error);
-      else this.#writeOn(taking, part);
+      if (error !== undefined) this.#failed(current, undefined, error);
+      else this.#writeNext(current, part);
     });
   }
 
-  #writeOn(taking: Taking, part: SnapshotPart): void {
+  #writeNext(current: SnapshotInProgress, part: SnapshotPart): void {
     if (this.#closed) return;
-    if (taking.slot <= (this.#parts.snapshots.newest?.slot ?? 0)) return this.#discard(taking, part);
-    const piece = this.#nextPiece(taking);
+    if (current.slot <= (this.#parts.snapshots.newest?.slot ?? 0)) return this.#discard(current, part);
+    const piece = this.#nextPiece(current);
     if (piece.length === 0) {
-      taking.view.close();
-      return this.#publish(taking, part);
+      current.view.close();
+      return this.#publish(current, part);
     }
     part.write(part.bytes, piece, (error) => {
-      if (error !== undefined) return this.#failed(taking, part, error);
-      if (this.#lateBytes(taking) > 0) this.#writeOn(taking, part);
-      else this.#parts.rest(() => this.#writeOn(taking, part));
+      if (error !== undefined) return this.#failed(current, part, error);
+      if (this.#lateBytes(current) > 0) this.#writeNext(current, part);
+      else this.#parts.rest(() => this.#writeNext(current, part));
     });
   }
 
-  /** By how much the snapshot is shorter than it should be by now. */
-  #lateBytes({ grownBytes, writer }: Taking): number {
+  /** Returns by how many bytes the snapshot lags behind the growth of the log. */
+  #lateBytes({ grownBytes, writer }: SnapshotInProgress): number {
     return 2 * (this.#grownBytes - grownBytes - 2 * this.#everyBytes) - writer.bytes;
   }
 
-  /** As many chunks as have room, at least one; none when the snapshot is whole. */
-  #nextPiece(taking: Taking): Uint8Array {
+  /** Returns as many chunks as fit, but at least one. The result is empty when the snapshot is complete. */
+  #nextPiece(current: SnapshotInProgress): Uint8Array {
     const { clock } = this.#parts;
     const bytesMax = Math.min(
-      SNAPSHOT_WRITE_BYTES + Math.max(0, this.#lateBytes(taking)),
+      SNAPSHOT_WRITE_BYTES + Math.max(0, this.#lateBytes(current)),
       SNAPSHOT_LATE_WRITE_BYTES_MAX,
     );
-    // It takes only the memory that is written to.
-    if (bytesMax > taking.piece.length) taking.piece = Buffer.allocUnsafeSlow(SNAPSHOT_LATE_WRITE_BYTES_MAX);
-    const { piece, writer } = taking;
+    // The large buffer uses physical memory only where it is written to.
+    if (bytesMax > current.piece.length)
+      current.piece = Buffer.allocUnsafeSlow(SNAPSHOT_LATE_WRITE_BYTES_MAX);
+    const { piece, writer } = current;
     const endMs = clock.nowMs() + SNAPSHOT_LATE_WRITE_MS_MAX;
     let chunk = this.#unwritten ?? writer.next();
     this.#unwritten = undefined;
@@ -219,32 +226,32 @@ export class SnapshotTaker {
     return piece.subarray(0, bytes);
   }
 
-  #publish(taking: Taking, part: SnapshotPart): void {
+  #publish(current: SnapshotInProgress, part: SnapshotPart): void {
     const { clock, observe, snapshots } = this.#parts;
     snapshots.publish(part, (error) => {
-      if (error !== undefined) return this.#failed(taking, part, error);
-      this.#taking = undefined;
-      this.#grownBytes = Math.max(0, this.#grownBytes - taking.grownBytes);
-      // After its shorter interval this replica is no longer in step with others.
-      this.#isInStep = !taking.isOnTime;
-      const durationMs = clock.nowMs() - taking.startedAtMs;
-      observe({ kind: 'snapshotTaken', slot: taking.slot, bytes: part.bytes, durationMs });
-      this.#taken(taking.slot);
+      if (error !== undefined) return this.#failed(current, part, error);
+      this.#current = undefined;
+      this.#grownBytes = Math.max(0, this.#grownBytes - current.grownBytes);
+      // A snapshot that began on time leaves this replica staggered from the others.
+      this.#isSynchronized = !current.isOnTime;
+      const durationMs = clock.nowMs() - current.startedAtMs;
+      observe({ kind: 'snapshotTaken', slot: current.slot, bytes: part.bytes, durationMs });
+      this.#onTaken(current.slot);
     });
   }
 
-  #failed(taking: Taking, part: SnapshotPart | undefined, error: Error): void {
+  #failed(current: SnapshotInProgress, part: SnapshotPart | undefined, error: Error): void {
     this.#parts.failed('writing a snapshot', error);
     for (const { done } of this.#requests.splice(0)) done(error, 0);
     this.#notBeforeMs = this.#parts.clock.nowMs() + SNAPSHOT_SPACE_RETRY_MS;
-    this.#discard(taking, part);
+    this.#discard(current, part);
   }
 
-  #discard(taking: Taking, part: SnapshotPart | undefined): void {
-    taking.view.close();
+  #discard(current: SnapshotInProgress, part: SnapshotPart | undefined): void {
+    current.view.close();
     const discarded = (error: Error | undefined): void => {
       if (error !== undefined) this.#parts.failed('writing a snapshot', error);
-      this.#taking = undefined;
+      this.#current = undefined;
     };
     if (part === undefined) discarded(undefined);
     else this.#parts.snapshots.discard(part, discarded);

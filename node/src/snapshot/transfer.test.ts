@@ -1,4 +1,7 @@
-/** A snapshot on its way from one replica to another: real files in memory, real frames, links that lose and reorder. */
+/**
+ * A snapshot on its way from one replica to another: real files in memory, real frames, links that lose and
+ * reorder.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -113,8 +116,8 @@ class World {
   }
 
   #toLaggard(from: ReplicaId, message: SnapshotMessage): void {
-    if (message.kind === 'snapshotOffer') this.fetcher?.offered(from, message);
-    else if (message.kind === 'snapshotChunk') this.fetcher?.arrived(from, message);
+    if (message.kind === 'snapshotOffer') this.fetcher?.receiveOffer(from, message);
+    else if (message.kind === 'snapshotChunk') this.fetcher?.receivePiece(from, message);
   }
 
   /** Everything arrives, until nothing is under way. */
@@ -129,7 +132,7 @@ class World {
 
   async later(ms: number): Promise<void> {
     this.nowMs += ms;
-    this.fetcher?.repeat(this.nowMs);
+    this.fetcher?.retryStalled(this.nowMs);
     await settle();
   }
 
@@ -287,7 +290,7 @@ test('a damaged snapshot, or one of another cluster, is dropped and leaves nothi
   await world.startFetcher();
   world.servers.get(1)?.offer(LAGGARD, 1);
   await world.run();
-  world.fetcher?.offered(1, { kind: 'snapshotOffer', slot: 50, bytes: snapshots.at(50)?.bytes ?? 0 });
+  world.fetcher?.receiveOffer(1, { kind: 'snapshotOffer', slot: 50, bytes: snapshots.at(50)?.bytes ?? 0 });
   await settle();
   for (let round = 0; world.frames.length > 0; round += 1) {
     for (const frame of world.frames.splice(0)) {
@@ -309,7 +312,7 @@ test('an offer of what is chosen here already is ignored', async () => {
   await world.addServer(1, 50);
   const fetcher = await world.startFetcher();
   world.core.step({ kind: 'installed', slot: 50, configurations: [] });
-  fetcher.offered(1, { kind: 'snapshotOffer', slot: 50, bytes: 1_000 });
+  fetcher.receiveOffer(1, { kind: 'snapshotOffer', slot: 50, bytes: 1_000 });
   await settle();
   assert.deepEqual(world.frames, []);
   assert.deepEqual([...world.files.images().keys()], []);

@@ -1,8 +1,9 @@
 /**
- * Loads a snapshot in order to prove that it can be restored, and computes the content digest of what was loaded.
+ * Loads a snapshot in order to prove that it can be restored, and computes the content digest of what was
+ * loaded.
  *
- * The memory that this takes does not grow with the snapshot. A few MiB of one section at a time are loaded into a new store by the code
- * that a restore uses. That store is then read back into the digest and dropped.
+ * Its memory use does not grow with the snapshot. The code that a restore uses loads a few MiB of one section
+ * at a time into a new store. That store is then read back into the digest, and dropped.
  */
 import { Corruption, NodeError } from '../errors.ts';
 import { elementPlaces } from '../kv/collections/collection-value.ts';
@@ -58,7 +59,7 @@ export class TrialLoad {
     }
   }
 
-  /** To be called after the last bytes. Throws `Corruption` unless the snapshot is complete. */
+  /** Call this after the last bytes. Throws `Corruption` unless the snapshot is complete. */
   finish(): LoadedSnapshot {
     const summary = this.#verifier.finish();
     if (this.#elementsMissing !== 0)
@@ -84,8 +85,8 @@ export class TrialLoad {
 }
 
 /**
- * A store for consecutive chunks of one section. The record of a large collection and its elements are in different sections, so they
- * are never in the same part.
+ * A store for consecutive chunks of one section. The record of a large collection and its elements are in
+ * different sections, so they are never in the same part.
  */
 class Part extends Store {
   readonly kind: number;

@@ -18,7 +18,10 @@ import { PendingWrites } from '../writes/pending-writes.ts';
 const SET = 2;
 const MIB = 1024 * 1024;
 
-/** A follower that has learned so many batches, each of which sets these values. Each change takes `changeMs` by its clock. */
+/**
+ * A follower that has learned so many batches, each of which sets these values. Each change takes `changeMs`
+ * by its clock.
+ */
 function follower(batches: number, values: readonly string[], changeMs: number) {
   const tag = ballot(1, B);
   const replica = new CoreUnderTest(A, restored());
@@ -34,7 +37,7 @@ function follower(batches: number, values: readonly string[], changeMs: number) 
   const loop = new ApplyLoop(
     replica.core,
     { noteApplied: () => undefined },
-    { grown: () => undefined },
+    { noteApplied: () => undefined },
     {
       applier,
       pendingWrites: new PendingWrites(1),

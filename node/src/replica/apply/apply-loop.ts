@@ -37,7 +37,7 @@ export interface ApplyLoopOptions {
 export class ApplyLoop {
   readonly #core: Paxos;
   readonly #proposer: Pick<Proposer, 'noteApplied'>;
-  readonly #snapshots: Pick<SnapshotKeeper, 'grown'>;
+  readonly #snapshots: Pick<SnapshotKeeper, 'noteApplied'>;
   readonly #options: ApplyLoopOptions;
   readonly #timeSlice = new ApplyShare();
   /** The current turn ends when the work counter or the clock reaches these values. */
@@ -50,7 +50,7 @@ export class ApplyLoop {
   constructor(
     core: Paxos,
     proposer: Pick<Proposer, 'noteApplied'>,
-    snapshots: Pick<SnapshotKeeper, 'grown'>,
+    snapshots: Pick<SnapshotKeeper, 'noteApplied'>,
     options: ApplyLoopOptions,
   ) {
     this.#core = core;
@@ -119,7 +119,7 @@ export class ApplyLoop {
     const batch = applier.applyStep(entry, this.#isTurnOver);
     if (batch === undefined) return 0;
     this.#excessBytes -= valueBytes(entry.value);
-    this.#snapshots.grown(entry.record?.length ?? 0);
+    this.#snapshots.noteApplied(entry.record?.length ?? 0);
     this.#proposer.noteApplied(slot, batch, clock.nowMs());
     if (applier.checkSlot === slot) this.#options.beginCheck?.();
     if (batch.opened) pendingWrites.resubmit();

@@ -119,7 +119,7 @@ export class PeerRouter {
     } else if (message.kind === 'fetch') {
       this.#serveCatchUp(peer, message.from);
     } else if (isSnapshotMessage(message)) {
-      parts.snapshots.take(peer, message);
+      parts.snapshots.receive(peer, message);
     } else if (isPubSubMessage(message)) {
       parts.relay.receive(peer, message);
       this.#loop.wake();
