@@ -76,7 +76,7 @@ class Cluster {
     return { self, applier, taker };
   }
 
-  /** The log grows, everywhere alike; `isKept` says that the data does, too. */
+  /** Grows the log equally on all replicas. If `isKept` is true, the data grows too. */
   async grow(bytes: number, isKept = false): Promise<void> {
     for (const end = this.#grownBytes + bytes; this.#grownBytes < end;) {
       this.#grownBytes += STEP_BYTES;
@@ -95,7 +95,7 @@ class Cluster {
     }
   }
 
-  /** The shortest way in the log between snapshots of two replicas, behind `bytes`. */
+  /** Returns the smallest distance in the log between the snapshots of two replicas, after `bytes`. */
   nearest(bytes: number): number {
     const all = [...this.taken.values()]
       .flat()
@@ -105,7 +105,7 @@ class Cluster {
   }
 }
 
-/** With so many bytes of data, about. */
+/** Holds about this many bytes of data. */
 function storeOf(bytes: number): Store {
   const store = new Store();
   const { code, args } = queued(['SET', 'a', 'x'.repeat(bytes)]);
@@ -113,7 +113,7 @@ function storeOf(bytes: number): Store {
   return store;
 }
 
-/** Lets completions come. */
+/** Lets pending I/O callbacks run. */
 async function settle(): Promise<void> {
   for (let turn = 0; turn < 10; turn += 1) await new Promise(setImmediate);
 }
@@ -190,7 +190,7 @@ test('without space for the log a snapshot is taken at once, and room for the ne
   assert.deepEqual([...cluster.taken.values()].flat(), []);
   cluster.log.full = true;
   await cluster.grow(3 * STEP_BYTES);
-  // Once: the next one waits for a while.
+  // It happens only once, because the next attempt is delayed.
   assert.deepEqual(
     [...cluster.taken.values()],
     Array.from(MEMBERS, () => [2 * STEP_BYTES]),

@@ -1,6 +1,6 @@
 /**
- * A snapshot on its way from one replica to another: real files in memory, real frames, links that lose and
- * reorder.
+ * Snapshot transfer between replicas, with in-memory files, real frames, and links that lose and reorder
+ * them.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -30,7 +30,7 @@ const CLUSTER = '00112233445566778899aabbccddeeff';
 const LAGGARD: ReplicaId = 9;
 const PIECE_BYTES = 300;
 
-/** Lets completions come, which are microtasks. */
+/** Lets pending I/O callbacks run. They are microtasks. */
 async function settle(): Promise<void> {
   for (let turn = 0; turn < 20; turn += 1) await new Promise(setImmediate);
 }
@@ -53,7 +53,7 @@ class World {
     { self: LAGGARD, timing: TIMING, lease: false, random: () => 0.5 },
     { promised: { round: 1, replica: 1 }, chosen: 0, entries: [], configurations: [] },
   );
-  /** False: only the consensus connections are up yet. */
+  /** While this is false, only the consensus connections are up. */
   isBulkUp = true;
   fetcher: SnapshotFetcher | undefined;
   snapshots: Snapshots | undefined;
@@ -107,7 +107,7 @@ class World {
   deliver(frame: Frame): void {
     const { from, to, message } = frame;
     assert.ok(isSnapshotMessage(message));
-    // The receiver has bytes of its own, as behind a link.
+    // The receiver gets its own copy of the bytes, as it would over a link.
     const own =
       message.kind === 'snapshotChunk' ? { ...message, bytes: Uint8Array.from(message.bytes) } : message;
     frame.sent?.();
@@ -120,7 +120,7 @@ class World {
     else if (message.kind === 'snapshotChunk') this.fetcher?.receivePiece(from, message);
   }
 
-  /** Everything arrives, until nothing is under way. */
+  /** Delivers frames until none is in flight. */
   async run(): Promise<void> {
     await settle();
     for (let round = 0; this.frames.length > 0; round += 1) {
@@ -141,7 +141,7 @@ class World {
   }
 }
 
-/** The state at a slot, the same wherever it is made. */
+/** Builds the state at a slot, deterministically. */
 function storeAt(slot: number): Store {
   const store = new Store();
   const set = commandByName('SET');
@@ -178,7 +178,7 @@ test('nothing is offered before the pieces have a connection to come by', async 
   world.isBulkUp = true;
   world.servers.get(1)?.offer(LAGGARD, 1);
   await world.run();
-  // Nothing was asked for in vain, and so nothing had to be asked for again.
+  // No request was lost, so none had to be repeated.
   assert.deepEqual([world.installed.length, world.nowMs], [1, 0]);
 });
 

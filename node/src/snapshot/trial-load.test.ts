@@ -1,4 +1,7 @@
-/** The content digest, as a replica computes it from its store and as a trial load computes it from a snapshot. */
+/**
+ * The content digest, as a replica computes it from its store and as a trial load computes it from a
+ * snapshot.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Corruption } from '../errors.ts';

@@ -33,7 +33,7 @@ function bundle(process: number, first: number, commands: readonly Command[]): U
 interface BatchGiven {
   readonly tag?: Ballot;
   readonly stampMs?: number;
-  /** The slot by default: the first leadership opens in slot 1. */
+  /** Defaults to the slot, because the first leadership opens in slot 1. */
   readonly number?: number;
   readonly expire?: boolean;
   readonly bundles?: readonly Uint8Array[];
@@ -50,7 +50,7 @@ function get(applier: Applier, key: string): unknown {
   return applier.store.execute(GET, [key], { nowMs: 0, random: 0 });
 }
 
-/** An applier of the process OURS, its requests, and a server. */
+/** An applier of the process OURS, with its pending writes and a reply sink. */
 function replica(): { applier: Applier; requests: PendingWrites; sink: Outcomes } {
   const requests = new PendingWrites(OURS);
   return {
@@ -157,7 +157,7 @@ test('reads in the log are run by the replica whose replica waits for them, and 
   assert.equal(other.store.digest, ours.applier.store.digest);
 });
 
-test('keys expire by the stamp of the newest batch, and a batch that says so deletes them (T36, T40)', () => {
+test('keys expire by the stamp of the newest batch, and a batch that says so deletes them', () => {
   const { applier } = replica();
   applier.apply(batch(1, { stampMs: 1_000, bundles: [bundle(THEIRS, 1, [[PSETEX, 'a', '500', 'x']])] }));
   applier.apply(batch(2, { stampMs: 9_000 }));

@@ -19,8 +19,8 @@ const SET = 2;
 const MIB = 1024 * 1024;
 
 /**
- * A follower that has learned so many batches, each of which sets these values. Each change takes `changeMs`
- * by its clock.
+ * A follower that has learned this many batches, each of which sets these values. Each change advances its
+ * clock by `changeMs`.
  */
 function follower(batches: number, values: readonly string[], changeMs: number) {
   const tag = ballot(1, B);

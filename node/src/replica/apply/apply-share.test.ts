@@ -1,10 +1,12 @@
-/** The time of applying beside other work. */
+/** How long a turn may apply when other work competes for the event loop. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ApplyShare } from './apply-share.ts';
 import { APPLY_LATE_MS, APPLY_MS_MAX, LATE_APPLY_MS_MAX } from '../limits.ts';
 
-/** The longest of some turns that apply one slot each, and before which others take these times. */
+/**
+ * Returns the longest of several turns that apply one slot each. Other work takes these times before them.
+ */
 function longestTurnMs(backlogSlots: number, othersMs: readonly number[]): number {
   const share = new ApplyShare();
   let nowMs = 0;

@@ -104,7 +104,7 @@ describe('the clients of a replica that wait', () => {
     replica.clients.work(0, true);
     const take = replica.log.shift() as Written;
     take.sink.settle(0, new Failure('unknown', 'no quorum'));
-    // It is applied all the same, later.
+    // The command is still applied later.
     replica.clockMs = WAIT_RETRY_MS;
     replica.clients.work(replica.clockMs, true);
     replica.store.execute(take.code, take.args, { nowMs: 0, random: 0 });
@@ -144,7 +144,7 @@ describe('the clients of a replica that wait', () => {
       replica.store.execute(INTERNAL.beginWait, [process, '1', '0', code, 'l', '0'], { nowMs: 0, random: 0 });
     replica.wait('BLPOP l 0');
     replica.apply();
-    // That of this replica's earlier process has gone at once; the other replica is silent.
+    // The wait of this replica's earlier process ended immediately. The other replica does not respond.
     assert.equal(replica.store.waits.size, 2);
     replica.call('RPUSH l 1');
     replica.apply();

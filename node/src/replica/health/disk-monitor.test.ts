@@ -69,7 +69,7 @@ test('while too much waits for the disk, a replica takes in and requests nothing
     );
     assert.equal(monitor.mustDrop({ kind: 'snapshotOffer', slot: 7, bytes: 100 }), isBehind);
     assert.equal(monitor.mustWait({ kind: 'fetch', from: 7 }), isBehind);
-    // Others may need what is here.
+    // Peers may need the entries that this replica holds.
     assert.equal(monitor.mustDrop({ kind: 'fetch', from: 7 }), false);
     assert.equal(monitor.mustWait({ kind: 'chosen', entries: [] }), false);
     assert.equal(monitor.mustDrop({ kind: 'full' }), false);

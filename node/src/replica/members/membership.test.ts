@@ -158,7 +158,7 @@ test('a learner whose program is too old for the cluster is not promoted', () =>
   const decision = decide(promote(D), old);
   assert.equal(refusal(decision), 'older-release');
   assert.match(decision.kind === 'refuse' ? decision.reason : '', /version 2.*supports versions up to 1/);
-  // Added a moment ago, and not heard yet: it is to be asked again, not upgraded.
+  // The learner was just added and has not responded yet, so the advice is to retry, not to upgrade it.
   const silent = view({
     configuration: learning,
     caughtUp: new Set([A, B, C]),

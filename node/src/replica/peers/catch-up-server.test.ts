@@ -10,7 +10,7 @@ import { FETCH_BYTES, FETCH_BYTES_MAX, FETCH_ENTRIES_MAX } from '../limits.ts';
 import { Outbox } from './outbox.ts';
 
 const PEER = 2;
-/** With its record, a little less than a quarter of a usual chunk. */
+/** Including its record header, this is a little less than a quarter of a typical chunk. */
 const VALUE = 'v'.repeat(FETCH_BYTES / 4 - 1_000);
 
 const observe = (): void => undefined;

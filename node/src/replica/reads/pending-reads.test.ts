@@ -1,4 +1,4 @@
-/** Reads wait for the core's word, then for their slot, and never get an answer that is unknown. */
+/** Reads wait for their read index, then for that slot to be applied. Their outcome is never unknown. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Store } from '../../kv/store.ts';

@@ -1,4 +1,4 @@
-/** Writes of this replica's servers: gathered, submitted to one leadership at a time, settled once. */
+/** Local writes are bundled, submitted to one leadership at a time, and settled once. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -19,7 +19,7 @@ function add(requests: PendingWrites, sink: Outcomes, token: number, nowMs = 0):
   requests.add(SET, ['key', String(token)], sink, token, nowMs);
 }
 
-/** Submits everything; the first and last request number of each bundle. */
+/** Submits everything, and returns the first and last request number of each bundle. */
 function submit(requests: PendingWrites, ballot: Ballot, bytesMax = BATCH_BYTES_MAX): number[][] {
   return requests.submit(ballot, bytesMax, 0).map(({ bytes }) => {
     const { process, first, count } = bundleHeader(bytes);
@@ -251,7 +251,7 @@ test('what a snapshot may hold is answered "unknown", and what comes after it go
     ],
   );
   assert.equal(requests.count, 1);
-  // One of them is applied after all, behind the snapshot.
+  // One of them is still applied, after the snapshot.
   assert.equal(requests.take(2), undefined);
   assert.deepEqual(submit(requests, FIRST), [[3, 3]]);
   assert.equal(requests.firstSubmitted(FIRST)?.first, 3);
