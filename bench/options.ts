@@ -1,5 +1,5 @@
 /** The options of `npm run bench`. */
-import { ANSWER_SPECS, CommandLine, type OptionSpec } from '../node/src/cli/command-line.ts';
+import { HELP_OPTIONS, CommandLine, type OptionSpec } from '../node/src/cli/command-line.ts';
 import { InvalidInput } from '../node/src/errors.ts';
 import { type Environment, refuseOptionsOfNpm } from '../node/src/cli/npm-options.ts';
 import { KEYS, type Load, LOAD_GROUPS, QUICK_LOADS } from './load.ts';
@@ -72,7 +72,7 @@ const SPECS: readonly OptionSpec[] = [
     fallback: String(KEYS),
   },
   { name: 'json', help: 'end with one line of JSON' },
-  ...ANSWER_SPECS,
+  ...HELP_OPTIONS,
 ];
 
 /** Throws `InvalidInput`; answers with the help text when it is asked for. */
@@ -82,7 +82,7 @@ export function parseBenchOptions(
 ): BenchOptions | string {
   refuseOptionsOfNpm('bench', SPECS, environment);
   const line = new CommandLine(SPECS, argv);
-  const answer = line.answer('paxoskv', ABOUT);
+  const answer = line.helpOrVersion('paxoskv', ABOUT);
   if (answer !== undefined) return answer;
   const quick = line.has('quick');
   const only = line.text('only') ?? '';

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
+import { importedFiles } from '../scripts/imported-files.ts';
 import { NODE_IMAGE, VERSION } from '../operator/src/resource/release.ts';
 import { podTemplate } from '../operator/src/desired/pod-template.ts';
 import { inputExample } from '../operator/src/desired/testing/input-example.ts';
@@ -40,6 +41,18 @@ test('the operator has the page of the consoles that it leads to', () => {
   const operator = readFileSync(path.join(root, 'Dockerfile.operator'), 'utf8');
   assert.match(operator, /^COPY node\/console node\/console$/m);
   assert.match(readFileSync(path.join(root, '.dockerignore'), 'utf8'), /^!node\/console\/$/m);
+});
+
+test("the operator's image contains every source file that the operator imports", () => {
+  const copied = [...read('Dockerfile.operator').matchAll(/^COPY (?!--)(.+) \S+$/gm)].flatMap(
+    ([, sources = '']) => sources.split(' '),
+  );
+  const imported = [...importedFiles('operator/src/main.ts')];
+  assert.ok(imported.includes('node/src/logging/logger.ts'));
+  assert.deepEqual(
+    imported.filter((file) => !copied.some((source) => `${file}/`.startsWith(`${source}/`))),
+    [],
+  );
 });
 
 test('the build and the compose file are of this release, and Renovate finds the digest of the base', () => {

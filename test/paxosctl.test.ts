@@ -383,7 +383,7 @@ test('paxosctl refuses arguments that make no sense by option, value and rule, w
     [['stauts'], /the command must be one that paxosctl --help lists .*: it is "stauts"/],
     [['member'], /the command must be member add or member promote or member remove or member trust/],
     [['status', '--colour'], /option must be one that --help lists: it is "--colour"/],
-    [['status', 'x'], /argument must be an option: it is "x"/],
+    [['status', 'x'], /argument must not follow status: it is "x"/],
     [['status', '--output', 'yaml'], /--output must be text or json/],
     [['status', '--endpoints', 'ftp://x'], /--endpoints must name endpoints such as/],
     [['put', 'a'], /VALUE must be given: paxosctl put KEY VALUE/],

@@ -1,6 +1,6 @@
 /** `npm run bench:collections`: pauses, memory and speed of collections. */
 import {
-  ANSWER_SPECS,
+  HELP_OPTIONS,
   CommandLine,
   type OptionSpec,
   optionsOrExit,
@@ -22,13 +22,13 @@ const SPECS: readonly OptionSpec[] = [
   { name: 'millions', value: 'N', help: 'millions of elements, or of hashes', fallback: '10' },
   { name: 'replicas', help: 'measure pauses at real replicas, not in a store alone; needs redis-cli' },
   ...PARTS,
-  ...ANSWER_SPECS,
+  ...HELP_OPTIONS,
 ];
 
 const { elements, parts, atReplicas } = optionsOrExit(() => {
   refuseOptionsOfNpm('bench:collections', SPECS, process.env);
   const line = new CommandLine(SPECS, process.argv.slice(2));
-  const answer = line.answer(
+  const answer = line.helpOrVersion(
     'paxoskv',
     'Measures the named parts, or all: npm run bench:collections -- [options]',
   );

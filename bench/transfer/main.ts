@@ -11,7 +11,7 @@ import { describeEvent } from '../../node/local/messages.ts';
 import { REPLICA_PROGRAM, Supervisor } from '../../node/local/supervisor.ts';
 import { NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import {
-  ANSWER_SPECS,
+  HELP_OPTIONS,
   CommandLine,
   type OptionSpec,
   optionsOrExit,
@@ -31,13 +31,16 @@ const SPECS: readonly OptionSpec[] = [
   { name: 'clients', value: 'N', help: 'clients, each with one write at a time', fallback: '50' },
   { name: 'transfers', value: 'N', help: 'number of leadership transfers', fallback: '20' },
   { name: 'json', help: 'end with one line of JSON' },
-  ...ANSWER_SPECS,
+  ...HELP_OPTIONS,
 ];
 
 const options = optionsOrExit(() => {
   refuseOptionsOfNpm('bench:transfer', SPECS, process.env);
   const line = new CommandLine(SPECS, process.argv.slice(2));
-  const answer = line.answer('paxoskv', 'Measures leadership transfers: npm run bench:transfer -- [options]');
+  const answer = line.helpOrVersion(
+    'paxoskv',
+    'Measures leadership transfers: npm run bench:transfer -- [options]',
+  );
   if (answer !== undefined) return answer;
   const [clients, transfers] = [line.integer('clients', 1, 1_000), line.integer('transfers', 1, 1_000)];
   return { clients, transfers, json: line.has('json') };

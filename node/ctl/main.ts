@@ -1,8 +1,7 @@
 /** The program `paxosctl`. */
 import { refuseOptionsOfNpm } from '../src/cli/npm-options.ts';
-import { parseArguments } from './cli/arguments.ts';
-import { COMMANDS } from './cli/command-list.ts';
-import { COMMON_OPTIONS } from './cli/common-options.ts';
+import { parseArguments } from '../src/cli/program-arguments.ts';
+import { PAXOSCTL } from './cli/paxosctl.ts';
 import { Connections } from './client/connections.ts';
 import { EXIT, type ExitCode } from '../src/cli/exit-code.ts';
 import { Output } from '../src/cli/output.ts';
@@ -14,12 +13,12 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => 
 process.exitCode = await run(process.argv.slice(2));
 
 async function run(argv: readonly string[]): Promise<ExitCode> {
-  // Read before the arguments are parsed, so that errors in them are JSON, too.
+  // The format is detected before parsing, so that errors in the arguments are printed as JSON too.
   const json = argv.includes('--output=json') || argv[argv.indexOf('--output') + 1] === 'json';
   try {
-    const options = [...COMMANDS.flatMap((command) => command.options), ...COMMON_OPTIONS];
+    const options = [...PAXOSCTL.commands.flatMap((command) => command.options), ...PAXOSCTL.commonOptions];
     refuseOptionsOfNpm('paxosctl', options, process.env, 'COMMAND ');
-    const parsed = parseArguments(argv);
+    const parsed = parseArguments(PAXOSCTL, argv);
     if (typeof parsed === 'string') {
       PROCESS_STREAMS.out(`${parsed}\n`);
       return EXIT.ok;
@@ -28,16 +27,16 @@ async function run(argv: readonly string[]): Promise<ExitCode> {
     try {
       return await parsed.command.run({
         line: parsed.line,
-        operands: parsed.operands,
+        operands: parsed.line.operands,
         output: new Output(parsed.json, PROCESS_STREAMS),
         connections,
-        commands: COMMANDS,
+        commands: PAXOSCTL.commands,
         signal: interrupted.signal,
       });
     } finally {
       connections.close();
     }
   } catch (error) {
-    return reportFailure('paxosctl', error, json);
+    return reportFailure(PAXOSCTL.name, error, json);
   }
 }

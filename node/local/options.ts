@@ -5,7 +5,7 @@ import {
   type CredentialFiles,
   parseCredentialFiles,
 } from '../src/process/options/credential-options.ts';
-import { ANSWER_SPECS, CommandLine, type OptionSpec, parseInteger } from '../src/cli/command-line.ts';
+import { HELP_OPTIONS, CommandLine, type OptionSpec, parseInteger } from '../src/cli/command-line.ts';
 import { InvalidInput } from '../src/errors.ts';
 import { type Environment, refuseOptionsOfNpm } from '../src/cli/npm-options.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
@@ -52,7 +52,7 @@ const SPECS: readonly OptionSpec[] = [
   { name: 'enable-crash-route', help: 'let GET /crash on the HTTP port end the replica' },
   { name: 'console-writes', help: 'let the console change keys' },
   ...CREDENTIAL_SPECS,
-  ...ANSWER_SPECS,
+  ...HELP_OPTIONS,
 ];
 
 /** Throws `InvalidInput`; answers with the help text when it is asked for. */
@@ -62,7 +62,7 @@ export function parseLocalOptions(
 ): LocalOptions | string {
   refuseOptionsOfNpm('start', SPECS, environment);
   const line = new CommandLine(SPECS, argv);
-  const answer = line.answer(
+  const answer = line.helpOrVersion(
     'paxoskv',
     'Starts a PaxosKV cluster on this machine: paxoskv [options], or in a checkout npm start -- [options]',
   );

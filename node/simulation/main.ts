@@ -1,6 +1,6 @@
 /** `npm run simulate`: many seeds on all processors, or one with its trace. The last line of a failure is the seed. */
 import { availableParallelism } from 'node:os';
-import { ANSWER_SPECS, CommandLine, type OptionSpec, optionsOrExit } from '../src/cli/command-line.ts';
+import { HELP_OPTIONS, CommandLine, type OptionSpec, optionsOrExit } from '../src/cli/command-line.ts';
 import { refuseOptionsOfNpm } from '../src/cli/npm-options.ts';
 import { runSeed, type RunResult } from './run.ts';
 import { runSeeds, type SeedRange } from './seed-pool.ts';
@@ -12,7 +12,7 @@ const SPECS: readonly OptionSpec[] = [
   { name: 'seed', value: 'N', help: 'run only this seed, and print its trace' },
   { name: 'threads', value: 'N', help: 'parallel runs (default: one per processor)' },
   { name: 'quiet', help: 'print only the totals' },
-  ...ANSWER_SPECS,
+  ...HELP_OPTIONS,
 ];
 
 /** Bounds every loop: at about ten seeds a second a million takes a day. */
@@ -30,7 +30,10 @@ interface Options extends SeedRange {
 function parse(argv: readonly string[]): Options | string {
   refuseOptionsOfNpm('simulate', SPECS, process.env);
   const line = new CommandLine(SPECS, argv);
-  const answer = line.answer('paxoskv', 'Simulates one cluster per seed: npm run simulate -- [options]');
+  const answer = line.helpOrVersion(
+    'paxoskv',
+    'Simulates one cluster per seed: npm run simulate -- [options]',
+  );
   if (answer !== undefined) return answer;
   const one = line.has('seed');
   return {

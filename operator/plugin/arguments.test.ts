@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { COMMANDS, type Parsed, parseArguments } from './arguments.ts';
+import { parsePluginArguments, type PluginArguments } from './arguments.ts';
+import { PLUGIN } from './program.ts';
 
-const parse = (line: string): Parsed | string => parseArguments(line.split(' '));
+const parse = (line: string): PluginArguments | string => parsePluginArguments(line.split(' '));
 
 test("options have kubectl's forms and stand anywhere", () => {
   for (const line of [
@@ -13,7 +14,7 @@ test("options have kubectl's forms and stand anywhere", () => {
     'cli demo DEL a --namespace shop',
     'cli demo --namespace=shop DEL a',
   ]) {
-    const parsed = parse(line) as Parsed;
+    const parsed = parse(line) as PluginArguments;
     assert.deepEqual(
       [parsed.line.text('namespace'), parsed.name, parsed.operands],
       ['shop', 'demo', ['DEL', 'a']],
@@ -23,7 +24,7 @@ test("options have kubectl's forms and stand anywhere", () => {
 });
 
 test('negative numbers and words after -- belong to the Redis command', () => {
-  assert.deepEqual((parse('cli demo X -1 -inf - -- -n --help') as Parsed).operands, [
+  assert.deepEqual((parse('cli demo X -1 -inf - -- -n --help') as PluginArguments).operands, [
     'X',
     '-1',
     '-inf',
@@ -36,7 +37,8 @@ test('negative numbers and words after -- belong to the Redis command', () => {
 test('a mistake gets its rule, and a misspelt word a suggestion', () => {
   const mistakes = {
     'stauts demo': /did you mean status\?/,
-    'hibrenate on demo': /did you mean hibernate\?/,
+    'hibrenate on demo': /did you mean hibernate on\?/,
+    'hibrenate demo': /did you mean hibernate\?/,
     'promote demo': /did you mean switchover\?/,
     '--contxt a status demo': /did you mean --context\?/,
     'hibernate demo': /hibernate on or hibernate off/,
@@ -54,10 +56,10 @@ test('a mistake gets its rule, and a misspelt word a suggestion', () => {
 test('each command has a help with valid examples, and its options are in the manual', () => {
   const manual = readFileSync(new URL('../../docs/kubectl-plugin.md', import.meta.url), 'utf8');
   assert.match(parse('--version') as string, /^kubectl paxoskv \d/);
-  for (const command of COMMANDS) {
+  for (const command of PLUGIN.commands) {
     assert.ok((parse(`${command.name} -h`) as string).includes(command.summary));
     for (const example of command.examples)
-      assert.equal((parse(`${command.name} ${example}`) as Parsed).command, command);
+      assert.equal((parse(`${command.name} ${example}`) as PluginArguments).command, command);
     for (const { name } of command.options) assert.ok(manual.includes(`--${name}`), name);
   }
 });

@@ -3,24 +3,25 @@ import { constants } from 'node:os';
 import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { Output } from '../../node/src/cli/output.ts';
 import { PROCESS_STREAMS, reportFailure } from '../../node/src/cli/process-output.ts';
-import { parseArguments, PROGRAM } from './arguments.ts';
+import { parsePluginArguments } from './arguments.ts';
 import { Kubectl } from './kubectl.ts';
+import { PLUGIN } from './program.ts';
 
-// Through an exit, which ends the processes of kubectl.
+// An explicit exit runs the handlers that end the kubectl child processes.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.once(signal, () => process.exit(128 + constants.signals[signal]));
 
 let json = false;
 try {
-  const parsed = parseArguments(process.argv.slice(2));
+  const parsed = parsePluginArguments(process.argv.slice(2));
   if (typeof parsed === 'string') {
     PROCESS_STREAMS.out(`${parsed}\n`);
     process.exitCode = EXIT.ok;
   } else {
-    json = parsed.line.text('output') === 'json';
+    json = parsed.json;
     const output = new Output(json, PROCESS_STREAMS);
     process.exitCode = await parsed.command.run({ ...parsed, output, kubectl: new Kubectl(parsed.line) });
   }
 } catch (error) {
-  process.exitCode = reportFailure(PROGRAM, error, json);
+  process.exitCode = reportFailure(PLUGIN.name, error, json);
 }

@@ -1,6 +1,8 @@
 /** Starts the operator. */
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
+import { optionsOrExit } from '../../node/src/cli/command-line.ts';
+import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { processLogger } from '../../node/src/logging/process-logger.ts';
 import { PaxosClusterController } from './controller/paxos-cluster-controller.ts';
 import { FleetServer } from './fleet/fleet-server.ts';
@@ -13,25 +15,11 @@ import { LEASE_REQUEST_TIMEOUT_MS, LeaderElection } from './kube/leader-election
 import type { RuntimeEvent } from './kube/runtime-event.ts';
 import { runtimeLogLines } from './log-lines.ts';
 import { OperatorMetrics } from './metrics.ts';
-import { InvalidOption, type Options, parseOptions } from './options.ts';
+import { parseOptions } from './options.ts';
 import { VERSION } from './resource/release.ts';
 
 const FIELD_MANAGER = 'paxoskv-operator';
 const EXIT_LEASE_LOST = 1;
-const EXIT_USAGE = 2;
-
-function optionsOrExit(): Options {
-  try {
-    const options = parseOptions(process.argv.slice(2), process);
-    if (typeof options === 'object') return options;
-    process.stdout.write(options);
-    process.exit(0);
-  } catch (error) {
-    if (!(error instanceof InvalidOption)) throw error;
-    console.error(`${error.message}\nSee --help.`);
-    process.exit(EXIT_USAGE);
-  }
-}
 
 function accessOrExit(): ApiServerAccess {
   try {
@@ -39,11 +27,11 @@ function accessOrExit(): ApiServerAccess {
   } catch (error) {
     if (!(error instanceof InvalidAccess)) throw error;
     console.error(error.message);
-    process.exit(EXIT_USAGE);
+    process.exit(EXIT.usage);
   }
 }
 
-const options = optionsOrExit();
+const options = optionsOrExit(() => parseOptions(process.argv.slice(2), process));
 const logger = processLogger(options.log);
 const writeLine = runtimeLogLines(logger);
 let metrics: OperatorMetrics | undefined;

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HELP, InvalidOption, parseOptions } from './options.ts';
+import { InvalidInput } from '../../node/src/errors.ts';
+import { parseOptions } from './options.ts';
 import { VERSION } from './resource/release.ts';
 
 /** No terminal, no variables. */
@@ -18,8 +19,9 @@ test('parseOptions() has a default for everything', () => {
     documentation: 'docs',
     log: { format: 'json', level: 'info' },
   });
-  for (const ask of ['--help', '-h']) assert.equal(parseOptions([ask], NOWHERE), HELP);
-  assert.equal(parseOptions(['--version'], NOWHERE), `paxoskv-operator ${VERSION}\n`);
+  for (const ask of ['--help', '-h'])
+    assert.match(parseOptions([ask], NOWHERE) as string, /^Runs the PaxosKV.*^ {2}--namespaces NAME/ms);
+  assert.equal(parseOptions(['--version'], NOWHERE), `paxoskv-operator ${VERSION}`);
 });
 
 test('parseOptions() takes lists', () => {
@@ -27,6 +29,16 @@ test('parseOptions() takes lists', () => {
   assert.ok(typeof options === 'object');
   assert.deepEqual(options.namespaces, ['shop', 'bank']);
   assert.deepEqual(options.podLabels, { a: 'b', 'c/d': 'e' });
+});
+
+test('parseOptions() manages all namespaces when their list is empty, as OLM passes it', () => {
+  assert.deepEqual(parseOptions(['--namespaces='], NOWHERE), parseOptions([], NOWHERE));
+});
+
+test('parseOptions() uses the last value of a repeated option', () => {
+  assert.partialDeepStrictEqual(parseOptions(['--health-port=1', '--health-port=2'], NOWHERE), {
+    healthPort: 2,
+  });
 });
 
 test('parseOptions() accepts the URL of the documentation with and without a slash at the end', () => {
@@ -56,5 +68,5 @@ for (const argv of [
   ['word'],
 ]) {
   test(`parseOptions() refuses ${argv.join(' ')}`, () =>
-    assert.throws(() => parseOptions(argv, NOWHERE), InvalidOption));
+    assert.throws(() => parseOptions(argv, NOWHERE), InvalidInput));
 }

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import {
-  ANSWER_SPECS,
+  HELP_OPTIONS,
   CommandLine,
   type OptionSpec,
   optionsOrExit,
@@ -33,7 +33,7 @@ const OPTIONS: readonly OptionSpec[] = [
     help: 'where you will publish the archives; without it, krew needs --archive',
   },
   { name: 'platform', value: 'NAME', help: `${PLATFORMS.join(', ')} (default: all)`, repeatable: true },
-  ...ANSWER_SPECS,
+  ...HELP_OPTIONS,
 ];
 
 const { folder, url, platforms } = optionsOrExit(() => {
@@ -45,7 +45,7 @@ const { folder, url, platforms } = optionsOrExit(() => {
   if (given !== undefined && !/^https?:\/\/./.test(given))
     throw new InvalidInput('--url', given, 'must begin with https:// or http://');
   return (
-    line.answer('kubectl paxoskv', 'Makes the archives and the manifest for krew.') ?? {
+    line.helpOrVersion('kubectl paxoskv', 'Makes the archives and the manifest for krew.') ?? {
       folder: line.text('dir') ?? '',
       url: given,
       platforms: PLATFORMS.filter((each) => !line.has('platform') || line.texts('platform').includes(each)),

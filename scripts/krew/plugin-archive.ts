@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { dump } from 'js-yaml';
 import { PAXOSKV_VERSION } from '../../node/src/release.ts';
+import { importedFiles } from '../imported-files.ts';
 
 const ROOT = path.join(import.meta.dirname, '../..');
 const LAUNCHER = 'operator/plugin/kubectl-paxoskv';
-const RELATIVE_IMPORT = /(?:^(?:import|export) (?!type )[^';]*|\bimport\()'(\.[^']+)'/gm;
 
 export interface Archive {
   /** In krew's words: `linux_amd64`. */
@@ -24,7 +24,7 @@ export function writeArchive(folder: string, platform: string, runtime: string):
   const archive = path.resolve(folder, name);
   const content = mkdtempSync(path.join(tmpdir(), 'paxoskv-plugin-'));
   try {
-    for (const file of ['LICENSE', LAUNCHER, ...sources()])
+    for (const file of ['LICENSE', LAUNCHER, ...importedFiles('operator/plugin/main.ts')])
       cpSync(path.join(ROOT, file), path.join(content, file));
     for (const file of ['LICENSE', 'bin/node'])
       cpSync(path.join(runtime, file), path.join(content, 'node_modules/node', file));
@@ -44,15 +44,6 @@ export function writeArchive(folder: string, platform: string, runtime: string):
     rmSync(content, { recursive: true });
   }
   return { platform, name, sha256: createHash('sha256').update(readFileSync(archive)).digest('hex') };
-}
-
-/** The plugin and all that it imports. */
-function sources(): Set<string> {
-  const files = new Set(['operator/plugin/main.ts']);
-  for (const file of files)
-    for (const [, target = ''] of readFileSync(path.join(ROOT, file), 'utf8').matchAll(RELATIVE_IMPORT))
-      files.add(path.join(file, '..', target));
-  return files;
 }
 
 /** `url`: where the archives will be. */

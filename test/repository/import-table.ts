@@ -92,7 +92,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/testing': ['node:'],
 
   // Log messages; the operator uses it, too.
-  'node/src/logging': [],
+  'node/src/logging': ['node/src/errors.ts'],
 
   // The client and the responses of the admin port, for paxosctl, the console, `npm start` and the operator.
   'node/src/admin-api': ['node:http', 'node:https', 'type node:stream', 'type node:tls'],
@@ -266,7 +266,14 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   // The operator. Its runtime speaks to any API server about any kind of object.
   'operator/src/kube': ['@kubernetes/client-node', 'node:'],
-  'operator/src': ['operator/src/', 'node/src/logging/', 'prom-client', 'node:'],
+  'operator/src': [
+    'operator/src/',
+    'node/src/cli/',
+    'node/src/errors.ts',
+    'node/src/logging/',
+    'prom-client',
+    'node:',
+  ],
   // `kubectl paxoskv`. It imports no package: its archives hold only these files and Node.js.
   'operator/plugin': ['operator/src/', 'node/ctl/', 'node/src/', 'node:'],
 

@@ -3,9 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { descriptionOf, nameAndOperands } from '../../node/ctl/cli/arguments.ts';
-import { COMMANDS } from '../../node/ctl/cli/command-list.ts';
-import { COMMON_OPTIONS } from '../../node/ctl/cli/common-options.ts';
+import { PAXOSCTL } from '../../node/ctl/cli/paxosctl.ts';
+import { describeCommand, synopsis } from '../../node/src/cli/program-help.ts';
 import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { describeOptions } from '../../node/src/cli/command-line.ts';
 
@@ -15,8 +14,8 @@ const MARK = '<!-- generated: RECORD=1 npm test -- paxosctl-reference -->\n';
 /** All that follows the mark. */
 function reference(): string {
   const sections = [
-    ['Options of every command', describeOptions(COMMON_OPTIONS)],
-    ...COMMANDS.map((command) => [nameAndOperands(command), descriptionOf(command)]),
+    ['Options of every command', describeOptions(PAXOSCTL.commonOptions)],
+    ...PAXOSCTL.commands.map((command) => [synopsis(command), describeCommand(PAXOSCTL, command)]),
   ];
   return sections.map(([heading, text]) => `\n### ${heading}\n\n\`\`\`text\n${text}\n\`\`\`\n`).join('');
 }

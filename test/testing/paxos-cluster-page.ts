@@ -1,5 +1,5 @@
 /** `docs/paxoscluster.md`: every field of a `PaxosCluster`, generated from the description that the operator and its definition use. */
-import { wrapped } from '../../node/src/cli/word-wrap.ts';
+import { wordWrap } from '../../node/src/cli/word-wrap.ts';
 import type { Field, Node } from '../../operator/src/resource/schema/description.ts';
 import { SPEC } from '../../operator/src/resource/spec/spec.ts';
 import { STATUS } from '../../operator/src/resource/status/status.ts';
@@ -52,7 +52,7 @@ function specTables(): string {
   for (const [name, field] of fields) {
     const [first, ...rows] = rowsOf(name, field);
     if (field.node.kind === 'record') {
-      const meaning = wrapped(`${meaningOf(field.node)}${ownDefault(field)}`, COLUMNS_MAX);
+      const meaning = wordWrap(`${meaningOf(field.node)}${ownDefault(field)}`, COLUMNS_MAX);
       const own = field.node.fields;
       const [model] = fields.find(([, { node }]) => node.kind === 'record' && node.fields === own) ?? [];
       const body = model === name ? table(SPEC_COLUMNS, rows) : `It has the fields of \`spec.${model}\`.`;

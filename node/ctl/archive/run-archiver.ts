@@ -23,13 +23,7 @@ const TOKEN_BYTES_MIN = 16;
 
 export async function runArchiver({ line, connections, signal }: Invocation): Promise<void> {
   const logger = processLogger(
-    loggingOptions(
-      { format: line.text('log-format'), level: line.text('log-level') },
-      process,
-      (field, value, rule) => {
-        throw new InvalidInput(field, value, rule);
-      },
-    ),
+    loggingOptions({ format: line.text('log-format'), level: line.text('log-level') }, process),
   );
   const late = new AbortController();
   signal.addEventListener('abort', () => setTimeout(() => late.abort(), STOP_MS).unref());

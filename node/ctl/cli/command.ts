@@ -1,39 +1,23 @@
-/** What a command of paxosctl is: the one description that help, parsing and completion are made from. */
-import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
-import type { Connections } from '../client/connections.ts';
+/** A command of paxosctl, and what it gets when it runs. */
+import type { CommandLine } from '../../src/cli/command-line.ts';
 import type { ExitCode } from '../../src/cli/exit-code.ts';
 import type { Output } from '../../src/cli/output.ts';
+import type { CommandSpec } from '../../src/cli/program.ts';
+import type { Connections } from '../client/connections.ts';
 
-export interface OperandSpec {
-  /** As it stands in the help: `KEY`. */
-  readonly name: string;
-  readonly optional?: true;
-  /** Names of files stand here: shells complete them. */
-  readonly isFile?: true;
-}
-
-export interface Command {
-  /** One word, or two: `member add`. */
-  readonly name: string;
-  readonly operands: readonly OperandSpec[];
-  /** What it does, in the imperative: one line, without a full stop. */
-  readonly summary: string;
-  /** What else there is to know: whole sentences, one line for each paragraph. */
-  readonly notes?: string;
-  /** Besides those of every command. */
-  readonly options: readonly OptionSpec[];
+export interface Command extends CommandSpec {
   /** Throws `CommandFailure` and `InvalidInput`. */
   run(invocation: Invocation): Promise<ExitCode>;
 }
 
 export interface Invocation {
   readonly line: CommandLine;
-  /** As many as the command has, or one less when the last is optional. */
+  /** Contains all required operands, and the optional ones that were given. */
   readonly operands: readonly string[];
   readonly output: Output;
   readonly connections: Connections;
-  /** All there are: for the command that tells shells of them. */
+  /** All commands of paxosctl, for the completion script. */
   readonly commands: readonly Command[];
-  /** Aborts when the user has had enough: Ctrl-C. */
+  /** Aborts on SIGINT (Ctrl-C) and SIGTERM. */
   readonly signal: AbortSignal;
 }

@@ -1,9 +1,9 @@
 /** The options that every command takes. */
-import { ANSWER_SPECS, type OptionSpec } from '../../src/cli/command-line.ts';
+import { HELP_OPTIONS, type OptionSpec } from '../../src/cli/command-line.ts';
 import { CONNECTION_OPTIONS } from '../client/connections.ts';
 
 export const COMMON_OPTIONS: readonly OptionSpec[] = [
   { name: 'output', value: 'FORMAT', help: 'text or json', fallback: 'text' },
   ...CONNECTION_OPTIONS,
-  ...ANSWER_SPECS,
+  ...HELP_OPTIONS,
 ];

@@ -2,7 +2,7 @@
  * `npm run mutants`: applies each known-bad change to a copy of the sources and runs seeds until a checker
  * or an assertion sees it. A mutant that survives means that the simulator is blind to a kind of bug.
  */
-import { ANSWER_SPECS, CommandLine, type OptionSpec, optionsOrExit } from '../../src/cli/command-line.ts';
+import { HELP_OPTIONS, CommandLine, type OptionSpec, optionsOrExit } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
 import { refuseOptionsOfNpm } from '../../src/cli/npm-options.ts';
 import { runSeeds } from '../seed-pool.ts';
@@ -15,7 +15,7 @@ const SPECS: readonly OptionSpec[] = [
   { name: 'seeds', value: 'N', help: 'maximum number of seeds per mutant', fallback: '1000' },
   { name: 'first-seed', value: 'N', help: 'first seed', fallback: '1' },
   { name: 'only', value: 'TEXT', help: 'only mutants whose name contains this text' },
-  ...ANSWER_SPECS,
+  ...HELP_OPTIONS,
 ];
 
 const SEEDS_MAX = 1_000_000;
@@ -36,7 +36,7 @@ function parse(argv: readonly string[]): Options | string {
   const line = new CommandLine(SPECS, argv);
   const about =
     'Adds known bugs to the sources, one at a time, and shows which check detects each: npm run mutants -- [options]';
-  const answer = line.answer('paxoskv', about);
+  const answer = line.helpOrVersion('paxoskv', about);
   if (answer !== undefined) return answer;
   const only = line.text('only') ?? '';
   const mutants = MUTANTS.filter((mutant) => mutant.name.includes(only));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ANSWER_SPECS, CommandLine, describeOptions, type OptionSpec } from './command-line.ts';
+import { HELP_OPTIONS, CommandLine, describeOptions, type OptionSpec } from './command-line.ts';
 import { InvalidInput } from '../errors.ts';
 
 const SPECS: readonly OptionSpec[] = [
@@ -10,7 +10,7 @@ const SPECS: readonly OptionSpec[] = [
 ];
 
 const answer = (...argv: string[]) =>
-  new CommandLine([...SPECS, ...ANSWER_SPECS], argv).answer('paxoskv', 'Runs.');
+  new CommandLine([...SPECS, ...HELP_OPTIONS], argv).helpOrVersion('paxoskv', 'Runs.');
 
 const parse = (...argv: string[]) => new CommandLine(SPECS, argv);
 

@@ -1,31 +1,38 @@
-/** Parses the command line of a program by its list of options, and prints the help from the same list. Errors are `InvalidInput`. */
+/** Parses a command line according to a list of options, and generates the help from the same list. */
 import { parseArgs } from 'node:util';
 import { InvalidInput } from '../errors.ts';
 import { suggestion } from '../logging/suggestion.ts';
 import { PAXOSKV_VERSION } from '../release.ts';
+import { EXIT } from './exit-code.ts';
+import { wordWrap } from './word-wrap.ts';
+
+/** Help texts are as wide as the documentation, which quotes them. */
+export const HELP_COLUMNS = 110;
 
 export interface OptionSpec {
-  /** Without the two dashes. */
+  /** The long name, without the two dashes. */
   readonly name: string;
   /** The letter of the short form. */
   readonly short?: string;
   /** The placeholder for the value in the help; undefined for an option without a value. */
   readonly value?: string;
   readonly help: string;
-  /** The default. */
+  /** The default value. */
   readonly fallback?: string;
-  /** It may be given more than once: see `texts`. */
+  /** The option may be given more than once. `texts` returns all values, and `text` the last one. */
   readonly repeatable?: true;
+  /** The value may be empty, as in `--name=`. */
+  readonly mayBeEmpty?: true;
 }
 
-/** Every program has these: see `answer`. */
-export const ANSWER_SPECS: readonly OptionSpec[] = [
+/** Every program has these options. See `helpOrVersion`. */
+export const HELP_OPTIONS: readonly OptionSpec[] = [
   { name: 'version', help: 'print the release' },
   { name: 'help', short: 'h', help: 'print this text' },
 ];
 
 const DURATION_UNITS_MS = { ms: 1, s: 1_000, m: 60_000 };
-/** The maximum of a Node.js timer: a longer one fires at once. */
+/** The longest delay of a Node.js timer. A timer with a longer delay fires immediately. */
 const DURATION_MAX_MS = 2 ** 31 - 1;
 
 const SIZE_UNITS_BYTES: Readonly<Record<string, number>> = {
@@ -45,10 +52,10 @@ const SIZE_UNITS = Object.keys(SIZE_UNITS_BYTES)
 export class CommandLine {
   readonly #specs: readonly OptionSpec[];
   readonly #given = new Map<string, string[]>();
-  /** Arguments that are no options, in order. */
+  /** The arguments that are not options, in order. */
   readonly operands: readonly string[];
 
-  /** `argv` without the program, with at most `operandsMax` arguments that are no options. Throws `InvalidInput`. */
+  /** `argv` does not include the program. Throws `InvalidInput`, also for more than `operandsMax` operands. */
   constructor(specs: readonly OptionSpec[], argv: readonly string[], operandsMax = 0) {
     this.#specs = specs;
     const operands: string[] = [];
@@ -58,7 +65,7 @@ export class CommandLine {
       options: Object.fromEntries(
         specs.map((spec) => [spec.name, { type: spec.value === undefined ? 'boolean' : 'string' } as const]),
       ),
-      // The tokens are checked here, since the messages of Node.js name no rule.
+      // The tokens are checked below, because the error messages of Node.js do not state the rule.
       strict: false,
       tokens: true,
     });
@@ -68,44 +75,44 @@ export class CommandLine {
           throw new InvalidInput(
             'argument',
             token.value,
-            `must be an option${this.#suggestionFor(token.value)}`,
+            `must be an option${this.suggestOption(token.value)}`,
           );
         operands.push(token.value);
       }
       if (token.kind === 'option') {
-        // `-help` is not -h, -e, -l and -p.
+        // Short options cannot be combined: `-help` is an unknown option, not -h, -e, -l and -p.
         const typed = token.rawName.startsWith('--') ? token.rawName : (argv[token.index] ?? token.rawName);
         this.#accept(typed, token.value, token.inlineValue);
       }
     }
   }
 
-  /** The output of `--version` or `--help`; undefined when neither is given. */
-  answer(program: string, about: string): string | undefined {
+  /** Returns the output of `--help` or `--version`, or undefined if neither was given. */
+  helpOrVersion(program: string, about: string): string | undefined {
     if (this.has('help')) return `${about}\n\n${describeOptions(this.#specs)}`;
-    return this.has('version') ? `${program} ${PAXOSKV_VERSION}` : undefined;
+    return this.has('version') ? versionText(program) : undefined;
   }
 
   has(name: string): boolean {
     return this.#given.has(name);
   }
 
-  /** The value, or else the fallback. */
+  /** Returns the value of an option, or its default. */
   text(name: string): string | undefined {
-    return this.#given.get(name)?.[0] ?? this.#spec(name)?.fallback;
+    return this.#given.get(name)?.at(-1) ?? this.#spec(name)?.fallback;
   }
 
-  /** The values of a repeatable option, in order. */
+  /** Returns the values of a repeatable option, in order. */
   texts(name: string): readonly string[] {
     return this.#given.get(name) ?? [];
   }
 
-  /** The option's text as a whole number; it must have been given or have a fallback. */
+  /** Parses an option as an integer. The option must have been given or have a default. */
   integer(name: string, min: number, max: number): number {
     return parseInteger(`--${name}`, this.text(name), min, max);
   }
 
-  /** Milliseconds of a text such as `500ms`, `10s` or `2m`; undefined when the option isn't given. */
+  /** Parses a duration such as `500ms`, `10s` or `2m`. Returns undefined if the option has no value. */
   durationMs(name: string, min = 1, max = DURATION_MAX_MS): number | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;
@@ -113,17 +120,17 @@ export class CommandLine {
     const milliseconds =
       Number(amount) * (DURATION_UNITS_MS[unit as keyof typeof DURATION_UNITS_MS] ?? Number.NaN);
     if (!(milliseconds >= min && milliseconds <= max)) {
-      const most = max === DURATION_MAX_MS ? '24 days' : `${max / DURATION_UNITS_MS.m}m`;
+      const limit = max === DURATION_MAX_MS ? '24 days' : `${max / DURATION_UNITS_MS.m}m`;
       throw new InvalidInput(
         `--${name}`,
         text,
-        `must be a time such as 500ms, 10s or 2m (units: ms, s, m), at most ${most}`,
+        `must be a time such as 500ms, 10s or 2m (units: ms, s, m), at most ${limit}`,
       );
     }
     return milliseconds;
   }
 
-  /** Bytes of a text such as `1048576`, `512MiB` or `2GB`; undefined when the option isn't given. */
+  /** Parses a size such as `1048576`, `512MiB` or `2GB`. Returns undefined if the option has no value. */
   bytes(name: string, max: number): number | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;
@@ -142,7 +149,7 @@ export class CommandLine {
   #accept(typed: string, value: string | undefined, inline: boolean | undefined): void {
     const spec = this.#specs.find(({ name, short }) => typed === `--${name}` || typed === `-${short}`);
     if (spec === undefined) {
-      throw new InvalidInput('option', typed, `must be one that --help lists${this.#suggestionFor(typed)}`);
+      throw new InvalidInput('option', typed, `must be one that --help lists${this.suggestOption(typed)}`);
     }
     const { name } = spec;
     const before = this.#given.get(name);
@@ -151,15 +158,22 @@ export class CommandLine {
     }
     if (spec.value === undefined) {
       if (value !== undefined) throw new InvalidInput(typed, value, 'takes no value');
-    } else if (value === undefined || value === '' || (inline !== true && value.startsWith('--'))) {
+    } else if (
+      value === undefined ||
+      (value === '' && spec.mayBeEmpty !== true) ||
+      (inline !== true && value.startsWith('--'))
+    ) {
       throw new InvalidInput(typed, value, `must be followed by its value (${spec.value})`);
     }
     if (before === undefined) this.#given.set(name, [value ?? '']);
     else before.push(value ?? '');
   }
 
-  /** Suggests an option, also for a word with too few dashes, or with the long dash that word processors put for two. */
-  #suggestionFor(typed: string): string {
+  /**
+   * Suggests a similar option. The word may have too few dashes, or the long dash that word processors
+   * substitute for two.
+   */
+  suggestOption(typed: string): string {
     const [name = ''] = typed.replace(/^[-\u2010-\u2015\u2212]+/, '').split('=');
     const names = this.#specs.map((spec) => spec.name);
     return suggestion(name.replaceAll('_', '-'), names, '--');
@@ -168,6 +182,10 @@ export class CommandLine {
   #spec(name: string): OptionSpec | undefined {
     return this.#specs.find((spec) => spec.name === name);
   }
+}
+
+export function versionText(program: string): string {
+  return `${program} ${PAXOSKV_VERSION}`;
 }
 
 /** Throws `InvalidInput` with the name of the field. */
@@ -179,7 +197,7 @@ export function parseInteger(field: string, text: string | undefined, min: numbe
   return value;
 }
 
-/** The options in two columns, as `--help` shows them. */
+/** Formats the options in two columns, as `--help` shows them. */
 export function describeOptions(specs: readonly OptionSpec[]): string {
   const left = specs.map(
     ({ name, short, value }) =>
@@ -189,24 +207,26 @@ export function describeOptions(specs: readonly OptionSpec[]): string {
   return specs
     .map(({ help, fallback }, index) => {
       const end = fallback === undefined ? '' : ` (default ${fallback})`;
-      return `  ${(left[index] ?? '').padEnd(width)}  ${help}${end}`;
+      const head = `  ${(left[index] ?? '').padEnd(width)}  `;
+      const text = wordWrap(`${help}${end}`, HELP_COLUMNS - head.length);
+      return head + text.replaceAll('\n', `\n${' '.repeat(head.length)}`);
     })
     .join('\n');
 }
 
 /**
- * Runs the parser of a program. If it returns a text, such as the help, prints that and exits with 0. If it throws `InvalidInput`, prints the
- * message and exits with 2.
+ * Runs the parser of a program without subcommands. If the parser returns a text, such as the help, this
+ * prints it and exits. If it throws `InvalidInput`, this prints the message and exits with `EXIT.usage`.
  */
 export function optionsOrExit<Options extends object>(parse: () => Options | string): Options {
   try {
     const parsed = parse();
     if (typeof parsed !== 'string') return parsed;
     console.log(parsed);
-    process.exit(0);
+    process.exit(EXIT.ok);
   } catch (error) {
     if (!(error instanceof InvalidInput)) throw error;
     console.error(`${error.message}\nRun it with --help for a list of options.`);
-    process.exit(2);
+    process.exit(EXIT.usage);
   }
 }

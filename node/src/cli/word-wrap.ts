@@ -1,5 +1,5 @@
-/** Paragraphs in lines that fit: each line of the text is one. A longer word has a line of its own. */
-export function wrapped(text: string, columnsMax: number): string {
+/** Wraps each line of `text` at spaces. A word that is longer than the limit gets a line of its own. */
+export function wordWrap(text: string, columnsMax: number): string {
   return text
     .split('\n')
     .map((paragraph) => {

@@ -7,9 +7,7 @@ const TERMINAL: Surroundings = { env: {}, stdout: { isTTY: true } };
 const POD: Surroundings = { env: { PAXOSKV_LOG_FORMAT: 'text', PAXOSKV_LOG_LEVEL: 'warn' }, stdout: {} };
 
 function choose(where: Surroundings, format?: string, level?: string) {
-  return loggingOptions({ format, level }, where, (field, value, rule) => {
-    throw new Error(`${field} ${rule}: ${value}`);
-  });
+  return loggingOptions({ format, level }, where);
 }
 
 test('loggingOptions() is for a person at a terminal and for programs elsewhere', () => {
@@ -23,12 +21,18 @@ test('loggingOptions() takes an option before a variable, and a variable before 
 });
 
 test('loggingOptions() refuses what it does not know, by the name under which it was given', () => {
-  assert.throws(() => choose(NOWHERE, 'xml'), /^Error: --log-format must be text or json: xml$/);
-  assert.throws(() => choose(NOWHERE, 'text', 'loud'), /^Error: --log-level must be one of error, warn/);
+  assert.throws(
+    () => choose(NOWHERE, 'xml'),
+    /^InvalidInput: --log-format must be text or json: it is "xml"$/,
+  );
+  assert.throws(
+    () => choose(NOWHERE, 'text', 'loud'),
+    /^InvalidInput: --log-level must be one of error, warn/,
+  );
   const env = { PAXOSKV_LOG_FORMAT: 'json', PAXOSKV_LOG_LEVEL: '' };
-  assert.throws(() => choose({ env, stdout: {} }), /^Error: \$PAXOSKV_LOG_LEVEL must be one of/);
+  assert.throws(() => choose({ env, stdout: {} }), /^InvalidInput: \$PAXOSKV_LOG_LEVEL must be one of/);
   assert.throws(
     () => choose({ env: { PAXOSKV_LOG_FORMAT: 'x' }, stdout: {} }),
-    /^Error: \$PAXOSKV_LOG_FORMAT must be/,
+    /^InvalidInput: \$PAXOSKV_LOG_FORMAT must be/,
   );
 });

@@ -1,4 +1,5 @@
-/** The options and variables for logging, of replicas and the operator. */
+/** The command-line options and environment variables that configure logging. */
+import { InvalidInput } from '../errors.ts';
 import { isLevel, type Level, LEVELS } from './level.ts';
 import { LOG_FORMATS, type LogFormat } from './log-format.ts';
 
@@ -29,21 +30,20 @@ export const LOG_OPTIONS = {
 const FORMAT_VARIABLE = 'PAXOSKV_LOG_FORMAT';
 const LEVEL_VARIABLE = 'PAXOSKV_LOG_LEVEL';
 
-/** `given`: the values of the options, if any. `refuse` throws the program's own error. */
+/** `given` holds the values of the options, which override the variables. Throws `InvalidInput`. */
 export function loggingOptions(
   given: { readonly format: string | undefined; readonly level: string | undefined },
   { env, stdout }: Surroundings,
-  refuse: (field: string, value: string, rule: string) => never,
 ): LoggingOptions {
   const format = given.format ?? env[FORMAT_VARIABLE] ?? (stdout.isTTY === true ? 'text' : 'json');
   const level = given.level ?? env[LEVEL_VARIABLE] ?? 'info';
   if (!isFormat(format)) {
     const field = given.format === undefined ? `$${FORMAT_VARIABLE}` : '--log-format';
-    return refuse(field, format, `must be ${LOG_FORMATS.join(' or ')}`);
+    throw new InvalidInput(field, format, `must be ${LOG_FORMATS.join(' or ')}`);
   }
   if (!isLevel(level)) {
     const field = given.level === undefined ? `$${LEVEL_VARIABLE}` : '--log-level';
-    return refuse(field, level, `must be one of ${LEVELS.join(', ')}`);
+    throw new InvalidInput(field, level, `must be one of ${LEVELS.join(', ')}`);
   }
   return Object.freeze({ format, level });
 }

@@ -22,6 +22,7 @@ import {
 import { open, rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { segmentNumber } from './segment.ts';
+import { syncDirectory } from './sync-directory.ts';
 
 /** A directory with this file is a copy, whatever its marks say. Operators may create it, too. */
 export const COPIED_NAME = 'copied';
@@ -113,10 +114,6 @@ function identityOf(file: string): FileIdentity {
 
 function createEmpty(file: string): void {
   syncAndClose(openSync(file, 'a', 0o600));
-}
-
-function syncDirectory(directory: string): void {
-  syncAndClose(openSync(directory, 'r'));
 }
 
 function syncAndClose(descriptor: number): void {

@@ -8,13 +8,14 @@ import { BACKUP_ANNOTATION } from '../../src/resource/annotations.ts';
 import { AdminPorts } from '../admin-ports.ts';
 import { checkBackup } from '../backup-check.ts';
 import { conditionOf, holds, patchCluster, readAwakeCluster, requireUnpaused } from '../cluster.ts';
-import type { Command, Invocation } from '../command.ts';
+import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';
 import { noAnswer, SILENCE_MS_MAX } from '../pod-socket.ts';
 import { joined, leaderOf, unavailable } from '../survey.ts';
 import { WAIT_OPTIONS, waiterOf } from '../waiting.ts';
 
 export const BACKUP: Command = {
   name: 'backup',
+  operands: [CLUSTER_NAME],
   summary: 'Take a backup now',
   notes:
     'Writes to the destination of spec.backup. With --file, writes to this machine instead, and needs neither the operator nor a quorum. The file appears when it is complete and checked.',

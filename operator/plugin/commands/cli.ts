@@ -8,7 +8,7 @@ import { authSecretName, PASSWORD_KEY } from '../../src/desired/auth-secret.ts';
 import { userSecretName } from '../../src/desired/names.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { readAwakeCluster } from '../cluster.ts';
-import type { Command, Invocation } from '../command.ts';
+import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';
 import { asFailure } from '../kubectl.ts';
 import type { Route } from '../pod-socket.ts';
 import { isReady, namedPod, type Pod, replicaPods, whyNotRunning } from '../pods.ts';
@@ -21,7 +21,7 @@ const UNKNOWN_OUTCOME = /^UNKNOWNOUTCOME /;
 
 export const CLI: Command = {
   name: 'cli',
-  more: { usage: '[COMMAND...]', countMax: Infinity },
+  operands: [CLUSTER_NAME, { name: 'COMMAND', optional: true, variadic: true }],
   summary: 'Run Redis commands, or open a prompt',
   notes:
     'Takes the password and the CA from the Secrets of the cluster. Without COMMAND, opens a prompt, or reads one command per line from a pipe. Stops at the first error and exits with 1, or with 5 if the command may have been done. Put -- before a command with words that look like options.',

@@ -2,11 +2,12 @@
 import { EXIT, type ExitCode } from '../../../node/src/cli/exit-code.ts';
 import { refused } from '../../../node/src/cli/failure.ts';
 import { patchCluster, readCluster, requireUnpaused } from '../cluster.ts';
-import type { Command, Invocation } from '../command.ts';
+import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';
 import { progressTowards, WAIT_OPTIONS, waiterOf } from '../waiting.ts';
 
 export const HIBERNATE_ON: Command = {
   name: 'hibernate on',
+  operands: [CLUSTER_NAME],
   summary: 'Stop all pods and keep their volumes',
   notes: 'Sets spec.hibernated, and waits until the pods are gone.',
   examples: ['demo'],
@@ -16,6 +17,7 @@ export const HIBERNATE_ON: Command = {
 
 export const HIBERNATE_OFF: Command = {
   name: 'hibernate off',
+  operands: [CLUSTER_NAME],
   summary: 'Start a hibernated cluster with all its data',
   notes: 'Removes spec.hibernated, and waits until all replicas are ready.',
   examples: ['demo'],

@@ -4,7 +4,7 @@ import { EXIT } from '../../../node/src/cli/exit-code.ts';
 import { CommandFailure } from '../../../node/src/cli/failure.ts';
 import { InvalidInput } from '../../../node/src/errors.ts';
 import { readCluster } from '../cluster.ts';
-import type { Command, Invocation } from '../command.ts';
+import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';
 import { ContainerLog } from '../container-log.ts';
 import { asFailure } from '../kubectl.ts';
 import { byTime, type LogLine, recordOf, textOf } from '../log-line.ts';
@@ -17,6 +17,7 @@ const RETRY_MS = 1_000;
 
 export const LOGS: Command = {
   name: 'logs',
+  operands: [CLUSTER_NAME],
   summary: 'Print the logs of all pods in order of time',
   notes:
     'Includes init containers, the archiver, and the run before the last restart of each container. Exits with 5 if a log could not be read.',

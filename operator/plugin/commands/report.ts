@@ -8,11 +8,12 @@ import { CommandFailure } from '../../../node/src/cli/failure.ts';
 import { openTarget, requireTarget, tellBeside } from '../../../node/src/cli/new-file.ts';
 import { bytesText } from '../../../node/src/cli/output.ts';
 import { readCluster } from '../cluster.ts';
-import type { Command } from '../command.ts';
+import { CLUSTER_NAME, type Command } from '../command.ts';
 import { Report } from '../report-content.ts';
 
 export const REPORT: Command = {
   name: 'report',
+  operands: [CLUSTER_NAME],
   summary: 'Write an archive for a bug report, without secrets and data',
   notes:
     "Holds the cluster's objects and events, the status and metrics of each replica, and the logs of its pods and of the operator. Names, labels and addresses of pods and nodes stay in it.",

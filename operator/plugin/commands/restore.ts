@@ -9,7 +9,7 @@ import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { KIND } from '../../src/resource/release.ts';
 import { checkBackup } from '../backup-check.ts';
 import { clusterName, conditionOf, findCluster, patchCluster, readCluster } from '../cluster.ts';
-import type { Command, Invocation } from '../command.ts';
+import { CLUSTER_NAME, type Command, type Invocation } from '../command.ts';
 import { asFailure, outputOf } from '../kubectl.ts';
 import { clusterSelector, isReady, REPLICA_CONTAINER, replicaPods, whyNotRunning } from '../pods.ts';
 import { type Origin, restoredManifest } from '../restored-manifest.ts';
@@ -21,6 +21,7 @@ const RESTORE_IN_POD =
 
 export const RESTORE: Command = {
   name: 'restore',
+  operands: [CLUSTER_NAME],
   summary: 'Create a cluster from an archive or a backup file',
   notes:
     'NAME is the new cluster. It gets the settings of --from or --from-manifest, without spec.backup and the settings of Services. Its data comes from the archive of that cluster, or from --file.',

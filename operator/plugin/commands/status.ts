@@ -5,7 +5,7 @@ import { fleetOf } from '../../src/fleet/fleet-view.ts';
 import type { PaxosCluster } from '../../src/resource/paxos-cluster.ts';
 import { AdminPorts } from '../admin-ports.ts';
 import { readCluster } from '../cluster.ts';
-import type { Command } from '../command.ts';
+import { CLUSTER_NAME, type Command } from '../command.ts';
 import { asFailure } from '../kubectl.ts';
 import { type Health, type Overview, overviewOf } from '../overview.ts';
 import { operatorPods } from '../pods.ts';
@@ -44,6 +44,7 @@ const CONDITION_COLUMNS: readonly Column[] = [
 
 export const STATUS: Command = {
   name: 'status',
+  operands: [CLUSTER_NAME],
   summary: 'Show health, replicas and backups',
   notes:
     'Asks each replica, so it needs neither the operator nor a quorum. Exits with 0 if the cluster serves, with 1 if it does not, with 5 if that is unknown.',

@@ -3,13 +3,13 @@ import { EXIT } from '../../../node/src/cli/exit-code.ts';
 import { refused } from '../../../node/src/cli/failure.ts';
 import { AdminPorts } from '../admin-ports.ts';
 import { readAwakeCluster } from '../cluster.ts';
-import type { Command } from '../command.ts';
+import { CLUSTER_NAME, type Command } from '../command.ts';
 import { isReady, namedPod } from '../pods.ts';
 import { type Answering, joined, leaderOf, unavailable } from '../survey.ts';
 
 export const SWITCHOVER: Command = {
   name: 'switchover',
-  more: { usage: '[POD]', countMax: 1 },
+  operands: [CLUSTER_NAME, { name: 'POD', optional: true }],
   summary: 'Make another replica the leader',
   notes:
     'POD is a name or a number; by default, the ready voter with the most data. No pod restarts, and clients keep their connections.',

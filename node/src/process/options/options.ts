@@ -1,6 +1,6 @@
 /** The options of one replica, parsed and checked once. */
 import { CREDENTIAL_SPECS, type CredentialFiles, parseCredentialFiles } from './credential-options.ts';
-import { ANSWER_SPECS, CommandLine, type OptionSpec, parseInteger } from '../../cli/command-line.ts';
+import { HELP_OPTIONS, CommandLine, type OptionSpec, parseInteger } from '../../cli/command-line.ts';
 import { InvalidInput } from '../../errors.ts';
 import {
   LOG_OPTIONS,
@@ -149,7 +149,7 @@ const SPECS: readonly OptionSpec[] = [
   LOG_OPTIONS.format,
   LOG_OPTIONS.level,
   { name: 'verbose', help: 'same as --log-level trace: log every message' },
-  ...ANSWER_SPECS,
+  ...HELP_OPTIONS,
 ];
 
 /**
@@ -157,7 +157,7 @@ const SPECS: readonly OptionSpec[] = [
  */
 export function parseOptions(argv: readonly string[], surroundings: Surroundings): Options | string {
   const line = new CommandLine(SPECS, argv);
-  const answer = line.answer('paxoskv', 'Runs one replica of PaxosKV.');
+  const answer = line.helpOrVersion('paxoskv', 'Runs one replica of PaxosKV.');
   if (answer !== undefined) return answer;
 
   const directory = line.text('dir');
@@ -259,9 +259,7 @@ function parseLog(line: CommandLine, surroundings: Surroundings): LoggingOptions
   if (line.has('verbose') && level !== undefined)
     throw new InvalidInput('--log-level', level, 'must not be given together with --verbose');
   const given = { format: line.text('log-format'), level: line.has('verbose') ? 'trace' : level };
-  return loggingOptions(given, surroundings, (field, value, rule) => {
-    throw new InvalidInput(field, value, rule);
-  });
+  return loggingOptions(given, surroundings);
 }
 
 function parseJoin(line: CommandLine): boolean {

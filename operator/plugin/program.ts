@@ -1,0 +1,33 @@
+/** The description of `kubectl paxoskv`, from which its parser and its help are generated. */
+import { HELP_OPTIONS } from '../../node/src/cli/command-line.ts';
+import type { Program } from '../../node/src/cli/program.ts';
+import type { Command } from './command.ts';
+import { BACKUP } from './commands/backup.ts';
+import { CLI } from './commands/cli.ts';
+import { HIBERNATE_OFF, HIBERNATE_ON } from './commands/hibernate.ts';
+import { LOGS } from './commands/logs.ts';
+import { REPORT } from './commands/report.ts';
+import { RESTORE } from './commands/restore.ts';
+import { STATUS } from './commands/status.ts';
+import { SWITCHOVER } from './commands/switchover.ts';
+import { KUBECTL_OPTIONS } from './kubectl.ts';
+
+export const PLUGIN: Program<Command> = {
+  name: 'kubectl paxoskv',
+  about: 'Manages PaxosKV clusters on Kubernetes. NAME is the name of a PaxosCluster.',
+  commands: [STATUS, LOGS, CLI, SWITCHOVER, BACKUP, RESTORE, HIBERNATE_ON, HIBERNATE_OFF, REPORT],
+  commonOptions: [
+    { name: 'output', short: 'o', value: 'FORMAT', help: 'text or json', fallback: 'text' },
+    ...KUBECTL_OPTIONS,
+    ...HELP_OPTIONS,
+  ],
+  listsCommonOptions: true,
+  synonyms: new Map([
+    ['promote', 'switchover'],
+    ['failover', 'switchover'],
+    ['transfer', 'switchover'],
+    ['psql', 'cli'],
+    ['redis-cli', 'cli'],
+    ['wake', 'hibernate off'],
+  ]),
+};
