@@ -4,7 +4,8 @@
  */
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { encodeCommands, type RedisCommand } from '../node/ctl/redis/redis-connection.ts';
+import { encodeCommands } from '../node/src/redis/encode-commands.ts';
+import type { RedisCommand } from '../node/ctl/redis/redis-connection.ts';
 import { VALUE_BYTES } from './load.ts';
 
 /** Commands sent before their answers are awaited: few enough for any server's limits. */

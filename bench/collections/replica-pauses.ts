@@ -9,7 +9,7 @@ import path from 'node:path';
 import { json } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { encodeCommands } from '../../node/ctl/redis/redis-connection.ts';
+import { encodeCommands } from '../../node/src/redis/encode-commands.ts';
 import { allReady, clusterStatus } from '../../node/local/cluster-watch.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { describeEvent } from '../../node/local/messages.ts';

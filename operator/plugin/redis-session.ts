@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../node/src/cli/failure.ts';
 import type { Output } from '../../node/src/cli/output.ts';
+import { encodeCommands } from '../../node/src/redis/encode-commands.ts';
 import { splitInlineCommand } from '../../node/src/redis/inline-command.ts';
 import { PORTS } from '../src/desired/ports.ts';
 import { connectToPod, noAnswer, type Route } from './pod-socket.ts';
@@ -69,10 +70,7 @@ export class RedisSession {
         EXIT.unreachable,
         `the connection to ${this.pod} has ended: the command was not sent`,
       );
-    this.#socket.write(
-      `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`,
-      'latin1',
-    );
+    this.#socket.write(encodeCommands([words]), 'latin1');
     return await this.#next();
   }
 

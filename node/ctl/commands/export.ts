@@ -7,7 +7,7 @@ import type { Command } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { parseRecord } from '../import/import-lines.ts';
 import { KeyCommands } from '../import/key-commands.ts';
-import { encodeCommands } from '../redis/redis-connection.ts';
+import { encodeCommands } from '../../src/redis/encode-commands.ts';
 import { bytesIn, printable } from '../keys/json-bytes.ts';
 import { BASE64, keyOf } from '../keys/key-argument.ts';
 import { openTarget, requireTarget, STANDARD, tellBeside } from '../../src/cli/new-file.ts';

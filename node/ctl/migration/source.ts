@@ -8,7 +8,8 @@ import { type FileName, readSecret, readTls } from '../client/access-files.ts';
 import { ByteInput } from '../redis/byte-input.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure, refused, throwIfInterrupted } from '../../src/cli/failure.ts';
-import { encodeCommands, type RedisCommand } from '../redis/redis-connection.ts';
+import { encodeCommands } from '../../src/redis/encode-commands.ts';
+import type { RedisCommand } from '../redis/redis-connection.ts';
 import { readReply, type TextReply } from '../redis/resp-input.ts';
 
 export const SOURCE_OPTIONS: readonly OptionSpec[] = [
@@ -196,7 +197,7 @@ export class SourceConnection {
   }
 
   async #nextReply(): Promise<TextReply> {
-    const reply = await this.input.read(readReply);
+    const reply = await readReply(this.input);
     if (!(reply instanceof ErrorReply)) return reply;
     if (TRANSIENT.test(reply.message)) throw new SourceLost(this.#source, reply.message);
     if (reply.message.startsWith('NOAUTH'))

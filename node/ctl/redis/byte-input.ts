@@ -1,9 +1,8 @@
 /** Parses a file or a socket piece by piece, with parsers that are written as if all bytes were there. */
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
+import { LINE_BYTES_MAX } from '../../src/redis/resp-reader.ts';
 
-/** Redis's limit for a line of its protocol is 64 KiB; a typed value may be our longest, with each byte as `\xHH`. */
-const LINE_BYTES_MAX = 33 * 1024 * 1024;
 /** Items that `groups` parses at a time. */
 const GROUP_ITEMS_MAX = 500;
 
@@ -91,6 +90,20 @@ export class ByteInput {
     return results[0] as Result;
   }
 
+  /**
+   * For a parser that keeps its own state: it either returns a result, or consumes all buffered bytes and returns
+   * undefined. Throws `EndOfInput`.
+   */
+  async readIncrementally<Result>(parse: (cursor: Cursor) => Result | undefined): Promise<Result> {
+    for (;;) {
+      const start = this.#cursor.at;
+      const result = parse(this.#cursor);
+      this.#markParsed(start);
+      if (result !== undefined) return result;
+      if (!(await this.#fill(1))) throw END;
+    }
+  }
+
   /** Reads `count` items, in groups of those that have arrived. */
   async *groups<Item>(count: number, parse: (cursor: Cursor) => Item): AsyncGenerator<Item[]> {
     for (let left = count; left > 0;) {
@@ -130,9 +143,14 @@ export class ByteInput {
       cursor.at = start;
       return false;
     }
-    this.offset += cursor.at - start;
-    this.onParsed?.(cursor.buffer, start, cursor.at);
+    this.#markParsed(start);
     return true;
+  }
+
+  #markParsed(start: number): void {
+    const { buffer, at } = this.#cursor;
+    this.offset += at - start;
+    this.onParsed?.(buffer, start, at);
   }
 
   async #fill(wantedBytes: number): Promise<boolean> {

@@ -1,7 +1,9 @@
 /** A connection to the Redis port of a replica, with one pipeline under way at a time. Texts are bytes, one per character. */
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
+import { encodeCommands } from '../../src/redis/encode-commands.ts';
 import { ErrorReply, type Reply, Status } from '../../src/redis/reply.ts';
+import { InvalidResp, RespReader, type ValueBuilder } from '../../src/redis/resp-reader.ts';
 import type { ClientEndpoint } from '../client/client-endpoint.ts';
 import type { Connections } from '../client/connections.ts';
 
@@ -9,11 +11,21 @@ export type RedisCommand = readonly string[];
 
 export const WRONG_PASSWORD = 'the password is wrong';
 
+/** The connection uses RESP2, so no other types occur. */
+const REPLIES: ValueBuilder<Reply> = {
+  nil: null,
+  scalar: (type, text) => {
+    if (type === 'status') return new Status(text);
+    if (type === 'error') return new ErrorReply(text);
+    return type === 'integer' ? Number(text) : text;
+  },
+  aggregate: (_type, items) => items,
+};
+
 export class RedisConnection {
   readonly #connections: Connections;
   readonly #place: ClientEndpoint;
   #socket: Socket | undefined;
-  #received = '';
   #replies: Reply[] = [];
   #expected = 0;
   #settle: ((replies: Reply[] | undefined) => void) | undefined;
@@ -41,8 +53,8 @@ export class RedisConnection {
     });
     if (!isConnected) return 'no connection';
     this.#socket = socket;
-    this.#received = '';
-    socket.on('data', (chunk: Buffer) => this.#take(chunk));
+    const reader = new RespReader(REPLIES);
+    socket.on('data', (chunk: Buffer) => this.#receive(reader, chunk));
     socket.once('close', () => {
       this.#socket = undefined;
       this.#settle?.(undefined);
@@ -70,46 +82,18 @@ export class RedisConnection {
     this.#socket?.destroy();
   }
 
-  #take(chunk: Buffer): void {
-    this.#received += chunk.latin1Slice();
-    for (let read = replyAt(this.#received, 0); read !== undefined; read = replyAt(this.#received, 0)) {
-      this.#replies.push(read.reply);
-      this.#received = this.#received.slice(read.end);
+  #receive(reader: RespReader<Reply>, chunk: Buffer): void {
+    const cursor = { buffer: chunk, at: 0 };
+    try {
+      for (let reply = reader.read(cursor); reply !== undefined; reply = reader.read(cursor))
+        this.#replies.push(reply);
+    } catch (error) {
+      if (!(error instanceof InvalidResp)) throw error;
+      // The port belongs to another kind of server, so a retry would not help.
+      while (this.#replies.length < this.#expected)
+        this.#replies.push(new ErrorReply(`ERR ${error.message}`));
+      this.close();
     }
     if (this.#replies.length >= this.#expected) this.#settle?.(this.#replies);
   }
-}
-
-export function encodeCommands(commands: readonly RedisCommand[]): string {
-  let text = '';
-  for (const words of commands) {
-    text += `*${words.length}\r\n`;
-    for (const word of words) text += `$${word.length}\r\n${word}\r\n`;
-  }
-  return text;
-}
-
-/** RESP2. Undefined while a part of the reply is missing. */
-function replyAt(text: string, start: number): { readonly reply: Reply; readonly end: number } | undefined {
-  let end = text.indexOf('\r\n', start) + 2;
-  if (end < 2) return undefined;
-  const kind = text[start];
-  const line = text.slice(start + 1, end - 2);
-  const count = Number(line);
-  if (kind === '+') return { reply: new Status(line), end };
-  if (kind === ':') return { reply: count, end };
-  if (kind !== '$' && kind !== '*') return { reply: new ErrorReply(line), end };
-  if (count < 0) return { reply: null, end };
-  if (kind === '$')
-    return text.length < end + count + 2
-      ? undefined
-      : { reply: text.slice(end, end + count), end: end + count + 2 };
-  const reply: Reply[] = [];
-  while (reply.length < count) {
-    const element = replyAt(text, end);
-    if (element === undefined) return undefined;
-    reply.push(element.reply);
-    end = element.end;
-  }
-  return { reply, end };
 }
