@@ -7,6 +7,7 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { backoffMs, type BackoffPolicy } from '../src/retry/backoff.ts';
 
 export type ReplicaProcessEvent =
   | { readonly kind: 'started'; readonly index: number; readonly pid: number }
@@ -27,8 +28,7 @@ export interface ReplicaProcessOptions {
 /** A replica that ends sooner than this probably ends for the same reason again. */
 const QUICK_EXIT_MS = 5_000;
 /** The restart after the second quick exit in a row waits this long, and each further one twice as long. */
-const BACKOFF_MIN_MS = 250;
-const BACKOFF_MAX_MS = 5_000;
+const RESTART_BACKOFF: BackoffPolicy = { initialMs: 250, maxMs: 5_000, jitter: 'none' };
 /** A replica is killed when it takes longer to shut down. Its own time limits are shorter. */
 const SHUTDOWN_MS_MAX = 10_000;
 
@@ -123,8 +123,7 @@ export class ReplicaProcess {
   #restartLater(): void {
     const quick = !this.#isCrashTest && performance.now() - this.#startedAt < QUICK_EXIT_MS;
     this.#quickExits = quick ? this.#quickExits + 1 : 0;
-    const delayMs =
-      this.#quickExits < 2 ? 0 : Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** (this.#quickExits - 2));
+    const delayMs = this.#quickExits < 2 ? 0 : backoffMs(this.#quickExits - 2, RESTART_BACKOFF);
     this.#observe({ kind: 'restarting', index: this.index, delayMs });
     this.#restartTimer = setTimeout(() => this.start(), delayMs);
   }

@@ -68,6 +68,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/auth/',
     'type node/src/tls/',
     'node/src/net/',
+    'node/src/retry/',
     'ws',
     'node:',
   ],
@@ -93,6 +94,9 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // Log messages; the operator uses it, too.
   'node/src/logging': ['node/src/errors.ts'],
+
+  // The delays between retries, for any program.
+  'node/src/retry': [],
 
   // The client and the responses of the admin port, for paxosctl, the console, `npm start` and the operator.
   'node/src/admin-api': ['node:http', 'node:https', 'type node:stream', 'type node:tls'],
@@ -251,6 +255,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'operator/src/plan/',
     'operator/src/kube/',
     'operator/src/replica-client/',
+    'node/src/retry/',
     'node:',
   ],
   // Shows what the operator knows to whoever has forwarded the port to himself.
@@ -265,7 +270,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   // The operator. Its runtime speaks to any API server about any kind of object.
-  'operator/src/kube': ['@kubernetes/client-node', 'node:'],
+  'operator/src/kube': ['node/src/retry/', '@kubernetes/client-node', 'node:'],
   'operator/src': [
     'operator/src/',
     'node/src/cli/',

@@ -1,5 +1,6 @@
 /** The three tasks of `paxosctl archive`: log, backups and retention. Each is repeated after a failure, and none waits for another. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { backoffMs, type BackoffPolicy } from '../../src/retry/backoff.ts';
 import type { ArchiveStatus, ArchiveTask, RunningBackup } from '../../src/admin-api/archive-status.ts';
 import type { Logger } from '../../src/logging/logger.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
@@ -115,11 +116,15 @@ export class Archiver {
 
   async #repeat(task: ArchiveTask, work: () => Promise<void>): Promise<void> {
     const { stop, logIntervalMs } = this.#options;
-    const pollMs = Math.min(POLL_MS, logIntervalMs);
-    let delayMs = pollMs;
+    const backoff: BackoffPolicy = {
+      initialMs: Math.min(POLL_MS, logIntervalMs),
+      maxMs: RETRY_MS_MAX[task],
+      jitter: 'none',
+    };
+    let failures = 0;
     while (!stop.aborted) {
-      delayMs = (await this.#attempt(task, work)) ? pollMs : Math.min(2 * delayMs, RETRY_MS_MAX[task]);
-      await Promise.allSettled([pause(delayMs, undefined, { signal: stop })]);
+      failures = (await this.#attempt(task, work)) ? 0 : failures + 1;
+      await Promise.allSettled([pause(backoffMs(failures, backoff), undefined, { signal: stop })]);
     }
   }
 

@@ -1,4 +1,6 @@
 /** The time limits of links. */
+import type { BackoffPolicy } from '../retry/backoff.ts';
+
 export interface LinkTiming {
   /** The interval between two pings on one connection. */
   readonly pingIntervalMs: number;
@@ -9,9 +11,8 @@ export interface LinkTiming {
    * proofs.
    */
   readonly handshakeMsMax: number;
-  /** The first back-off is below this; each failure doubles it. */
-  readonly backoffMsMin: number;
-  readonly backoffMsMax: number;
+  /** The delays between connection attempts. Jitter keeps replicas from reconnecting at the same moment. */
+  readonly backoff: BackoffPolicy;
   /** The replica with the higher id dials only after this time without a link. */
   readonly yieldMs: number;
   /** A removed member keeps its link for this time, to learn of its removal. */
@@ -28,10 +29,13 @@ export const LINK_TIMING: LinkTiming = {
   // Name resolution, TCP, TLS, the upgrade, the hello and the proofs take six or seven round trips. This
   // allows 0.3 s for each, which is enough between continents.
   handshakeMsMax: 2_000,
-  // A peer that was restarted on the same machine is back within some 100 ms.
-  backoffMsMin: 50,
-  // A peer that stays down is dialled once per second on average.
-  backoffMsMax: 2_000,
+  backoff: {
+    // A peer that was restarted on the same machine is back within some 100 ms.
+    initialMs: 50,
+    // A peer that stays down is dialled once per second on average.
+    maxMs: 2_000,
+    jitter: 'full',
+  },
   // This is longer than a handshake on a local network, and short compared with an election.
   yieldMs: 150,
   // This spans many heartbeats. A removed member that was down learns of its removal from a refusal.

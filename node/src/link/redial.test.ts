@@ -1,24 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import * as fc from 'fast-check';
-
+import { backoffMs } from '../retry/backoff.ts';
 import { LINK_TIMING } from './link-timing.ts';
-import { Redial, backoffMs } from './redial.ts';
+import { Redial } from './redial.ts';
 
-test('backoffMs() doubles up to its maximum, and draws from the whole range below', () => {
-  const ceilings = [0, 1, 2, 3, 4, 5, 6, 1000].map((failures) => backoffMs(failures, LINK_TIMING, () => 1));
-  assert.deepEqual(ceilings, [50, 100, 200, 400, 800, 1600, 2000, 2000]);
-  fc.assert(
-    fc.property(
-      fc.nat(),
-      fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }),
-      (failures, drawn) => {
-        const waitMs = backoffMs(failures, LINK_TIMING, () => drawn);
-        assert.ok(waitMs >= 0 && waitMs <= LINK_TIMING.backoffMsMax);
-      },
-    ),
+test('the longest delay between connection attempts doubles from 50 ms to 2 s', () => {
+  const ceilings = [0, 1, 2, 3, 4, 5, 6, 1000].map((failures) =>
+    backoffMs(failures, LINK_TIMING.backoff, () => 1),
   );
+  assert.deepEqual(ceilings, [50, 100, 200, 400, 800, 1600, 2000, 2000]);
 });
 
 test('Redial runs one attempt at a time, counts failures and forgets them after a long life', (context) => {
@@ -53,7 +44,7 @@ test('Redial runs one attempt at a time, counts failures and forgets them after 
   redial.begin(0);
   context.mock.timers.tick(1_000);
   redial.succeeded();
-  redial.lost(LINK_TIMING.backoffMsMax);
+  redial.lost(LINK_TIMING.backoff.maxMs);
   redial.begin(0);
   context.mock.timers.tick(1_000);
   assert.deepEqual(started, [0, 1, 2, 0]);

@@ -1,12 +1,6 @@
-/** Exponential back-off with full jitter, so that replicas do not reconnect in step. */
+/** Schedules the connection attempts to one peer, with exponential backoff. */
+import { backoffMs } from '../retry/backoff.ts';
 import type { LinkTiming } from './link-timing.ts';
-
-/** Milliseconds to wait after `failures` failed attempts in a row. `random` draws from [0, 1). */
-export function backoffMs(failures: number, timing: LinkTiming, random: () => number): number {
-  // 2^30 is past every sensible maximum, and keeps the product finite.
-  const ceilingMs = timing.backoffMsMin * 2 ** Math.min(failures, 30);
-  return random() * Math.min(timing.backoffMsMax, ceilingMs);
-}
 
 /** Starts an attempt; the function that it returns abandons it. */
 export type StartAttempt = (failures: number) => () => void;
@@ -30,10 +24,10 @@ export class Redial {
     this.#random = random;
   }
 
-  /** Begins after `delayMs` and a back-off; no effect while an attempt is planned or under way. */
+  /** Begins after `delayMs` and a backoff; no effect while an attempt is planned or under way. */
   begin(delayMs: number): void {
     if (this.#state.kind !== 'idle') return;
-    const waitMs = delayMs + backoffMs(this.#failures, this.#timing, this.#random);
+    const waitMs = delayMs + backoffMs(this.#failures, this.#timing.backoff, this.#random);
     const timer = setTimeout(() => {
       this.#state = { kind: 'trying', abandon: this.#start(this.#failures) };
     }, waitMs);
@@ -51,7 +45,7 @@ export class Redial {
 
   /** The link has ended after `livedMs`: a short life counts as one more failure. */
   lost(livedMs: number): void {
-    this.#failures = livedMs >= this.#timing.backoffMsMax ? 0 : this.#failures + 1;
+    this.#failures = livedMs >= this.#timing.backoff.maxMs ? 0 : this.#failures + 1;
   }
 
   /** Cancels a planned attempt; one that has begun continues. */

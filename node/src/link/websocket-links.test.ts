@@ -113,7 +113,7 @@ function assertAlternates(story: readonly string[], peer: ReplicaId): void {
 }
 
 test('two replicas that dial each other at once settle on one connection', async (context) => {
-  const eager = { ...QUICK, yieldMs: 0, backoffMsMin: 1 };
+  const eager = { ...QUICK, yieldMs: 0, backoff: { ...QUICK.backoff, initialMs: 1 } };
   for (let round = 0; round < 20; round += 1) {
     const one = await start(context, { id: 1, timing: eager });
     const two = await start(context, { id: 2, timing: eager });

@@ -10,7 +10,7 @@ import { serviceBindingName } from '../desired/names.ts';
 import { inheritedMetadata } from '../desired/owned-object.ts';
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
 import type { ServerSideApplier } from '../kube/server-side-apply.ts';
-import { backoffMs } from '../kube/backoff.ts';
+import { backoffMs, type BackoffPolicy } from '../../../node/src/retry/backoff.ts';
 import { PERSISTENT_VOLUME_CLAIM, SECRET, SERVICE_ACCOUNT, STATEFUL_SET } from '../kube/builtin-kinds.ts';
 import { isRefusal, NotFound } from '../kube/errors.ts';
 import { canonicalJson } from '../kube/canonical-json.ts';
@@ -44,7 +44,7 @@ const EXISTING_AGE_MS = 60_000;
 /** How often it retries to enlarge a volume: the StorageClass may allow it later. */
 const REFUSED_AGE_MS = 300_000;
 /** For retries of refused objects: a quota or an admission policy may change without an event. */
-const REFUSED_BACKOFF = { firstMs: 1_000, mostMs: 60_000 };
+const REFUSED_BACKOFF: BackoffPolicy = { initialMs: 1_000, maxMs: 60_000, jitter: 'equal' };
 
 export interface WritingTools {
   readonly api: KubeApi;

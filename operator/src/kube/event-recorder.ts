@@ -4,7 +4,7 @@
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
-import { type BackoffLimits, backoffMs } from './backoff.ts';
+import { type BackoffPolicy, backoffMs } from '../../../node/src/retry/backoff.ts';
 import { EVENT } from './builtin-kinds.ts';
 import { ApiError, KubeError, NotFound, Unavailable } from './errors.ts';
 import { pause } from './cancellation.ts';
@@ -31,7 +31,7 @@ const BURST = 25;
 /** One more Event is allowed after this time: with a hundred busy clusters, seven requests per second. */
 const REFILL_MS = 15_000;
 const TRIES_MAX = 5;
-const BACKOFF: BackoffLimits = { firstMs: 500, mostMs: 10_000 };
+const BACKOFF: BackoffPolicy = { initialMs: 500, maxMs: 10_000, jitter: 'equal' };
 
 export interface EventDetails {
   readonly regarding: Live;

@@ -18,7 +18,7 @@ interface ConfigMap extends KubeObject {
 }
 
 const NAMESPACE = 'test';
-const QUICK: InformerTiming = { ...INFORMER_TIMING, backoff: { firstMs: 5, mostMs: 20 } };
+const QUICK: InformerTiming = { ...INFORMER_TIMING, backoff: { initialMs: 5, maxMs: 20, jitter: 'equal' } };
 const SERVER_ERROR = new Refused(500, 'InternalError', 'etcd is away');
 
 class Watched {

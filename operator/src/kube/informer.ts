@@ -7,7 +7,7 @@
  *
  * A single loop does this, so there are never two watches.
  */
-import { type BackoffLimits, backoffMs, jittered } from './backoff.ts';
+import { type BackoffPolicy, backoffMs, jittered } from '../../../node/src/retry/backoff.ts';
 import { ApiError, KubeError } from './errors.ts';
 import { LinkedAbortController, pause } from './cancellation.ts';
 import type { Kind } from './kind.ts';
@@ -33,14 +33,14 @@ export interface InformerTiming {
   readonly silenceMs: number;
   /** After this time, all objects are listed again when a watch ends. */
   readonly relistMs: number;
-  readonly backoff: BackoffLimits;
+  readonly backoff: BackoffPolicy;
 }
 
 export const INFORMER_TIMING: InformerTiming = {
   watchMs: 330_000,
   silenceMs: 150_000,
   relistMs: 600_000,
-  backoff: { firstMs: 200, mostMs: 30_000 },
+  backoff: { initialMs: 200, maxMs: 30_000, jitter: 'equal' },
 };
 
 /** HTTP statuses after which the watch continues from the last version. A new list would only add load to the server. */

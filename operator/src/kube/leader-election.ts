@@ -6,7 +6,7 @@
  * renewal. Its process must then end. After a clean stop the Lease is released, and the next process takes it at once.
  */
 import assert from 'node:assert/strict';
-import { jittered } from './backoff.ts';
+import { jittered } from '../../../node/src/retry/backoff.ts';
 import { LEASE } from './builtin-kinds.ts';
 import { AlreadyExists, Conflict, KubeError, NotFound } from './errors.ts';
 import { pause } from './cancellation.ts';

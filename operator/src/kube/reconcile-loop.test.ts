@@ -14,7 +14,7 @@ function loopOf(
     concurrency,
     reconcile,
     observer: (event) => events.push(event),
-    backoff: { firstMs: 2, mostMs: 50 },
+    backoff: { initialMs: 2, maxMs: 50, jitter: 'equal' },
   });
 }
 

@@ -1,10 +1,10 @@
 /** Workers that take keys from a queue and reconcile them. */
-import { type BackoffLimits, backoffMs } from './backoff.ts';
+import { type BackoffPolicy, backoffMs } from '../../../node/src/retry/backoff.ts';
 import type { RuntimeObserver } from './runtime-event.ts';
 import { WorkQueue } from './work-queue.ts';
 
 /** For failed reconciles. At most a minute, since a user may have solved the problem without changing a watched object. */
-export const RECONCILE_BACKOFF: BackoffLimits = { firstMs: 100, mostMs: 60_000 };
+export const RECONCILE_BACKOFF: BackoffPolicy = { initialMs: 100, maxMs: 60_000, jitter: 'equal' };
 
 /** When to reconcile the key again if no object changes; `undefined`: not at all. */
 export interface Reconciled {
@@ -19,7 +19,7 @@ export interface ReconcileLoopOptions {
   /** Must end soon after the signal is aborted. Errors are reported, and the key is retried. */
   readonly reconcile: (key: string, signal: AbortSignal) => Promise<Reconciled>;
   readonly observer: RuntimeObserver;
-  readonly backoff?: BackoffLimits;
+  readonly backoff?: BackoffPolicy;
 }
 
 export class ReconcileLoop {
@@ -27,7 +27,7 @@ export class ReconcileLoop {
   readonly concurrency: number;
   readonly #reconcile: ReconcileLoopOptions['reconcile'];
   readonly #observer: RuntimeObserver;
-  readonly #backoff: BackoffLimits;
+  readonly #backoff: BackoffPolicy;
   readonly #queue = new WorkQueue();
   readonly #failures = new Map<string, number>();
   readonly #stop = new AbortController();

@@ -20,8 +20,7 @@ export const QUICK: LinkTiming = {
   // Long enough for a busy machine; tests of silence set their own.
   silenceMsMax: 5_000,
   handshakeMsMax: 2_000,
-  backoffMsMin: 5,
-  backoffMsMax: 50,
+  backoff: { initialMs: 5, maxMs: 50, jitter: 'full' },
   // Never, in effect: with two ends that dial, a busy machine may replace a connection, and its frames with it.
   yieldMs: 60_000,
   removalGraceMs: 50,
