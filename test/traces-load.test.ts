@@ -74,9 +74,7 @@ test('every span that is lost is counted, at once and when the replica ends', as
   }
   await eventually('the loss is told', () => (lost.length > 0 ? true : undefined));
   await new Promise<void>((resolve) => traces.close(resolve));
-  const counts = lost.map((text) =>
-    Number(/^(\d+) spans are lost: (?:\S+) does not take them: /.exec(text)?.[1]),
-  );
+  const counts = lost.map((text) => Number(/^dropped (\d+) spans: the export /.exec(text)?.[1]));
   assert.equal(
     counts.reduce((sum, count) => sum + count, 0),
     BURSTS * BURST * SPANS,
@@ -101,5 +99,5 @@ test('requests that are not traced because too many are at that moment are count
   const sink = { settle: () => undefined };
   for (let token = 0; token < BURST + 7; token += 1) traced.write(INTERNAL.nop, [], sink, token);
   await new Promise<void>((resolve) => traces.close(resolve));
-  assert.match(lost.join('\n'), /^7 requests are not traced: /);
+  assert.match(lost.join('\n'), /^did not trace 7 requests: /);
 });

@@ -144,7 +144,7 @@ test('without a collector nothing is lost or held up, and the lost spans are cou
   await eventually('the loss is told', () => (losses().length > 0 ? true : undefined));
   assert.match(
     losses()[0] ?? '',
-    /\d+ spans are lost: http:\/\/127\.0\.0\.1:9\/v1\/traces does not take them: (?:ECONNREFUSED|more come than it takes)/,
+    /dropped \d+ spans: the export (?:to http:\/\/127\.0\.0\.1:9\/v1\/traces failed: ECONNREFUSED|queue is full)/,
   );
   cluster.signal(0, 'SIGTERM');
   assert.equal(await cluster.ended(0), 'exit code 0');

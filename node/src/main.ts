@@ -17,7 +17,7 @@ import { InvalidInput, NewerData } from './errors.ts';
 import { haltedEvent, interruptedEvent, readFailedEvent } from './process/halt-log.ts';
 import { HttpApiServer } from './http/server.ts';
 import { processLogger } from './logging/process-logger.ts';
-import { ReportThrottle } from './link/report-throttle.ts';
+import { LogThrottle } from './logging/log-throttle.ts';
 import { WebSocketLinks } from './link/websocket-links.ts';
 import { DigestCheckpoints } from './observe/digest-checkpoints.ts';
 import type { NoticeName, ReplicaEvent } from './events/replica-events.ts';
@@ -217,10 +217,10 @@ function notice(name: NoticeName, text: string): void {
   observe({ kind: 'notice', name, text });
 }
 
-const descriptorReports = new ReportThrottle();
+const descriptorReports = new LogThrottle();
 
 function reportNoDescriptor({ message }: Error): void {
-  if (!descriptorReports.passes('descriptors', performance.now())) return;
+  if (!descriptorReports.admits()) return;
   notice('no-space', `the log can't open a file, and tries again: ${message}. Raise the limit of open files`);
 }
 

@@ -68,6 +68,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/auth/',
     'type node/src/tls/',
     'node/src/net/',
+    'node/src/logging/',
     'node/src/retry/',
     'ws',
     'node:',
@@ -140,6 +141,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/redis/',
     'type node/src/paxos/',
     'node/src/paxos/ballot.ts',
+    'node/src/logging/log-throttle.ts',
     'node:fs',
     '@opentelemetry/api',
     '@opentelemetry/core',
@@ -223,7 +225,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
 
   // Sockets, configuration files and command lines, for any program.
-  'node/src/net': ['node/src/errors.ts', 'node:'],
+  'node/src/net': ['node/src/errors.ts', 'node/src/logging/log-throttle.ts', 'node:'],
   'node/src/config-files': ['node/src/errors.ts', 'node:'],
   'node/src/cli': [
     'node/src/errors.ts',

@@ -7,6 +7,7 @@ import type { Socket } from 'node:net';
 
 import type { WebSocket } from 'ws';
 
+import { LogThrottle } from '../logging/log-throttle.ts';
 import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
 import type { Observer } from '../events/replica-events.ts';
@@ -26,7 +27,6 @@ import { LastingFaults } from './lasting-faults.ts';
 import { LINK_TIMING } from './link-timing.ts';
 import type { LinkTiming } from './link-timing.ts';
 import type { Links } from './links.ts';
-import { ReportThrottle } from './report-throttle.ts';
 import { PeerLink } from './peer-link.ts';
 import type { PeerLinkOwner, PeerListener, PeerTarget } from './peer-link.ts';
 import { channelOf, generateNonce, encodeProofs, secretsProven } from './secret-challenge.ts';
@@ -98,7 +98,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   /** The removed members, each with the time at which this replica learned of the removal. */
   readonly #leaving = new Map<ReplicaId, number>();
   readonly #probes = new Set<() => void>();
-  readonly #reports = new ReportThrottle();
+  readonly #refusalLog = new LogThrottle();
   readonly #faults = new LastingFaults({ nowMs: () => performance.now(), clockMs: Date.now });
   #pingTimer: NodeJS.Timeout | undefined;
   #closed = false;
@@ -343,7 +343,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   }
 
   reportRefusal(peer: string, reason: string): void {
-    if (!this.#reports.passes(`refused ${peer} ${reason}`, performance.now())) return;
+    if (!this.#refusalLog.admits(`${peer} ${reason}`)) return;
     this.observer({ kind: 'refusedLink', reason: `${peer}: ${reason}` });
   }
 

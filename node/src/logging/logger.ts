@@ -1,7 +1,7 @@
 /** Writes log messages for people, with time, level, event, message and further fields; `docs/logs.md` lists them. */
-import { LogRateLimit } from './log-rate-limit.ts';
 import { type Fields, lineText, type LogFormat } from './log-format.ts';
-import { type Level, RANK } from './level.ts';
+import { type Level, LEVELS, RANK } from './level.ts';
+import { LogThrottle, type Schedule } from './log-throttle.ts';
 
 export interface LoggerOptions {
   readonly format: LogFormat;
@@ -10,15 +10,22 @@ export interface LoggerOptions {
   readonly write: (line: string, level: Level) => void;
   /** Milliseconds since 1970. */
   readonly clockMs: () => number;
-  /** Runs `action` once after the delay, without keeping the process alive. */
-  readonly later: (action: () => void, delayMs: number) => void;
+  readonly schedule: Schedule;
 }
+
+/** The interval is short, so that the count of omitted messages follows soon. */
+const THROTTLE_INTERVAL_MS = 10_000;
+/** The limit for each event up to `info`. It suffices for all links of seven replicas, and is about 10 MB an hour. */
+const MESSAGES_MAX = 100;
+/** The limit for each event of `debug` and `trace`. Writing 1,000 messages a second takes little time. */
+const DETAIL_MESSAGES_MAX = 10_000;
 
 const NO_FIELDS: Fields = {};
 
 export class Logger {
   readonly #options: LoggerOptions;
-  readonly #rateLimit: LogRateLimit;
+  /** One throttle for each level, indexed by rank. The keys are events. */
+  readonly #throttles: readonly LogThrottle[];
   /** Fields for every message, such as the replica's id. */
   context: () => Fields = () => NO_FIELDS;
   #level: Level;
@@ -29,13 +36,18 @@ export class Logger {
     this.#options = options;
     this.#level = options.level;
     this.rank = RANK[options.level];
-    this.#rateLimit = new LogRateLimit({
-      later: options.later,
-      leftOut: (event, level, lines) => {
-        const message = `omitted ${lines} more messages of ${event}`;
-        this.write(level, 'lines-left-out', message, { of: event, lines });
-      },
-    });
+    this.#throttles = LEVELS.map(
+      (level) =>
+        new LogThrottle({
+          intervalMs: THROTTLE_INTERVAL_MS,
+          burst: RANK[level] <= RANK.info ? MESSAGES_MAX : DETAIL_MESSAGES_MAX,
+          schedule: options.schedule,
+          onSuppressed: (event, lines) => {
+            const message = `omitted ${lines} more messages of ${event}`;
+            this.write(level, 'lines-left-out', message, { of: event, lines });
+          },
+        }),
+    );
   }
 
   get level(): Level {
@@ -53,7 +65,8 @@ export class Logger {
 
   /** Whether such a message is written now. To be called once for each message, before it is made. */
   admits(level: Level, event: string): boolean {
-    return RANK[level] <= this.rank && this.#rateLimit.admits(event, level);
+    const rank = RANK[level];
+    return rank <= this.rank && this.#throttles[rank]?.admits(event) === true;
   }
 
   tell(level: Level, event: string, message: string, fields: Fields = NO_FIELDS): void {
@@ -69,6 +82,6 @@ export class Logger {
 
   /** Reports omitted messages before the process ends. */
   close(): void {
-    this.#rateLimit.close();
+    for (const throttle of this.#throttles) throttle.flush();
   }
 }

@@ -1,4 +1,5 @@
 /** The logger of a process. Errors go to standard error, all else to standard output. Warnings of Node.js and crashes are logged, too. */
+import { scheduleInBackground } from './log-throttle.ts';
 import { Logger } from './logger.ts';
 import type { LoggingOptions } from './logging-options.ts';
 
@@ -13,7 +14,7 @@ export function processLogger({ format, level }: LoggingOptions): Logger {
     // Writing to the streams directly would end the process when their reader ends.
     write: (line, of) => (of === 'error' ? console.error(line) : console.log(line)),
     clockMs: Date.now,
-    later: (action, delayMs) => void setTimeout(action, delayMs).unref(),
+    schedule: scheduleInBackground,
   });
   process.removeAllListeners('warning');
   process.on('warning', (warning) => logger.tell('warn', 'runtime-warning', stackText(warning)));

@@ -1,5 +1,6 @@
 /** Limits the number of client connections, for each port and for the process. A connection beyond the limit gets an error and is closed. */
 import type { Server, Socket } from 'node:net';
+import { LogThrottle } from '../logging/log-throttle.ts';
 
 /**
  * How many refused connections stay open until their clients have read the error. Any more are closed at
@@ -8,8 +9,6 @@ import type { Server, Socket } from 'node:net';
 const REFUSALS_MAX = 16;
 /** How long a refused client has to read the error. */
 const REFUSAL_MS = 1_000;
-/** The minimum interval between two log messages about refused connections. */
-const REPORT_INTERVAL_MS = 60_000;
 
 export interface PortLimit {
   /** How log messages name the clients of this port, for example `Redis clients`. */
@@ -30,7 +29,7 @@ export class ConnectionLimiter {
   readonly #report: (text: string) => void;
   #open = 0;
   #refusals = 0;
-  #reportedAtMs = Number.NEGATIVE_INFINITY;
+  readonly #refusalLog = new LogThrottle();
 
   /** `report` receives a rate-limited log message while connections are being refused. */
   constructor(max = Number.POSITIVE_INFINITY, report: (text: string) => void = () => undefined) {
@@ -91,9 +90,7 @@ export class ConnectionLimiter {
   }
 
   #reportRefusal({ callers, max }: PortLimit, open: number): void {
-    const nowMs = performance.now();
-    if (nowMs - this.#reportedAtMs < REPORT_INTERVAL_MS) return;
-    this.#reportedAtMs = nowMs;
+    if (!this.#refusalLog.admits()) return;
     const full =
       open >= max
         ? `their port has reached its limit of ${max} connections`

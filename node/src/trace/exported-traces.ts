@@ -60,7 +60,7 @@ export class ExportedTraces {
     this.#losses = new LossReport(url, lost);
     reportComplaints(this.#losses);
     const exporter = new OTLPTraceExporter({ url, concurrencyLimit: EXPORTS_MAX });
-    this.#queue = new SpanQueue(exporter, (spans, reason) => this.#losses.add(spans, reason));
+    this.#queue = new SpanQueue(exporter, (spans, reason) => this.#losses.addDroppedSpans(spans, reason));
     this.#provider = new TracerProvider({
       resource: resourceFromAttributes({
         'service.name': 'paxoskv',
@@ -110,7 +110,7 @@ export class ExportedTraces {
 
   /** A request that has no story, and so no spans. */
   passedOver(): void {
-    this.#losses.addRequest();
+    this.#losses.addUntracedRequest();
   }
 
   /** Sends what waits, and completes soon whether or not the collector takes it. */
@@ -120,8 +120,8 @@ export class ExportedTraces {
       if (isDone) return;
       isDone = true;
       clearTimeout(timer);
-      if (this.#queue.held > 0) this.#losses.add(this.#queue.held, new Error('no answer'));
-      this.#losses.tellNow();
+      if (this.#queue.held > 0) this.#losses.addDroppedSpans(this.#queue.held, new Error('no answer'));
+      this.#losses.flush();
       done();
     };
     const timer = setTimeout(once, CLOSE_WAIT_MS);
@@ -167,7 +167,7 @@ function ignore(): void {}
 function reportComplaints(losses: LossReport): void {
   const report = (_message: string, detail?: unknown): void => {
     const [, rejected = '0'] = /"rejectedSpans":"?(\d+)/.exec(String(detail)) ?? [];
-    if (Number(rejected) > 0) losses.add(Number(rejected), new Error('it refuses them'));
+    if (Number(rejected) > 0) losses.addDroppedSpans(Number(rejected), new Error('it refuses them'));
   };
   const logger = { error: report, warn: report, info: ignore, debug: ignore, verbose: ignore };
   diag.setLogger(logger, { logLevel: DiagLogLevel.WARN, suppressOverrideMessage: true });

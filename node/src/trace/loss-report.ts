@@ -1,67 +1,57 @@
-/** Tells how many spans are lost and why, and how many requests have none: at once the first time, then what has come together, once a minute and at the end. */
-
-/** Collectors are away for minutes, and a line for each lost batch would hide the others. */
-const INTERVAL_MS = 60_000;
-/** Of a batch and those right behind it. */
-const FIRST_MS = 100;
+/**
+ * Logs how many spans were dropped and why, and how many requests were not traced. A collector may be down for
+ * minutes, so the totals are logged once a minute instead of a message for each batch.
+ */
+import { LogThrottle } from '../logging/log-throttle.ts';
 
 export class LossReport {
-  readonly #url: URL;
-  readonly #tell: (text: string) => void;
-  #spans = 0;
-  #requests = 0;
+  /** The collector's URL without its credentials and query. */
+  readonly #collector: string;
+  readonly #throttle: LogThrottle;
+  /** Why spans were last dropped. */
   #reason = '';
-  #timer: NodeJS.Timeout | undefined;
-  #toldMs = Number.NEGATIVE_INFINITY;
 
-  constructor(url: string, tell: (text: string) => void) {
-    this.#url = new URL(url);
-    this.#tell = tell;
+  constructor(url: string, log: (message: string) => void) {
+    const { origin, pathname } = new URL(url);
+    this.#collector = `${origin}${pathname}`;
+    this.#throttle = new LogThrottle({
+      onSuppressed: (key, count) =>
+        log(
+          key === 'spans'
+            ? `dropped ${count} spans: ${this.#reason}`
+            : `did not trace ${count} requests: too many are in flight; lower the sampling ratio`,
+        ),
+    });
   }
 
-  /** `reason`: undefined when more spans come than the collector takes. */
-  add(spans: number, reason: Error | undefined): void {
-    this.#spans += spans;
-    this.#reason = reason === undefined ? 'more come than it takes' : this.#codeOf(reason);
-    this.#plan();
+  /** `error` is why the export failed, or undefined if the export queue was full. */
+  addDroppedSpans(count: number, error: Error | undefined): void {
+    this.#reason =
+      error === undefined
+        ? 'the export queue is full'
+        : `the export to ${this.#collector} failed: ${errorCode(error)}`;
+    this.#throttle.count('spans', count);
   }
 
-  /** One that was not traced, since too many were at that moment. */
-  addRequest(): void {
-    this.#requests += 1;
-    this.#plan();
+  /** Counts a sampled request that was not traced because too many traced requests were in flight. */
+  addUntracedRequest(): void {
+    this.#throttle.count('requests', 1);
   }
 
-  /** What has come together since the last time, if anything. */
-  tellNow(): void {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
-    if (this.#spans + this.#requests === 0) return;
-    const { origin, pathname } = this.#url;
-    if (this.#spans > 0)
-      this.#tell(`${this.#spans} spans are lost: ${origin}${pathname} does not take them: ${this.#reason}`);
-    if (this.#requests > 0)
-      this.#tell(`${this.#requests} requests are not traced: too many came at once, trace a smaller share`);
-    this.#spans = 0;
-    this.#requests = 0;
-    this.#toldMs = performance.now();
+  /** Logs the pending totals immediately. */
+  flush(): void {
+    this.#throttle.flush();
   }
+}
 
-  #plan(): void {
-    if (this.#timer !== undefined) return;
-    const waitMs = Math.max(FIRST_MS, this.#toldMs + INTERVAL_MS - performance.now());
-    this.#timer = setTimeout(() => this.tellNow(), waitMs).unref();
-  }
-
-  /** Nothing but a code: texts may hold what the exporter was configured with. */
-  #codeOf(error: Error): string {
-    const { code } = error as { readonly code?: unknown };
-    const known = typeof code === 'string' || typeof code === 'number' ? String(code) : undefined;
-    const [told] = /\bE[A-Z_]{4,}\b|\b[45]\d\d\b/.exec(error.message) ?? [];
-    const text = known ?? told ?? 'no answer';
-    // A port for gRPC answers in HTTP/2.
-    return text.startsWith('HPE_')
-      ? `${text}: it speaks no HTTP/1.1; the port for HTTP is 4318 by default, 4317 is that for gRPC`
-      : text;
-  }
+/** Only a code is logged, because the message of an error may contain the exporter's credentials. */
+function errorCode(error: Error): string {
+  const { code } = error as { readonly code?: unknown };
+  const ownCode = typeof code === 'string' || typeof code === 'number' ? String(code) : undefined;
+  const [codeInMessage] = /\bE[A-Z_]{4,}\b|\b[45]\d\d\b/.exec(error.message) ?? [];
+  const text = ownCode ?? codeInMessage ?? 'no answer';
+  // A gRPC port responds in HTTP/2, which the HTTP/1.1 parser rejects.
+  return text.startsWith('HPE_')
+    ? `${text}: the collector does not speak HTTP/1.1; its default port is 4318 for HTTP, and 4317 for gRPC`
+    : text;
 }

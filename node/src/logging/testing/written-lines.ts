@@ -20,7 +20,7 @@ export class WrittenLines {
         this.levels.push(of);
       },
       clockMs: () => Date.parse(MOMENT),
-      later: (action) => this.#waiting.push(action),
+      schedule: (action) => this.#waiting.push(action),
     });
   }
 
