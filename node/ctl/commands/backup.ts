@@ -6,7 +6,7 @@ import { ReplicaReader } from '../archive/replica-reader.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure, refused, throwIfInterrupted } from '../../src/cli/failure.ts';
-import { openTarget, requireTarget, type Target, tellBeside } from '../../src/cli/new-file.ts';
+import { openTarget, requireTarget, type Target, tellBeside } from '../../src/cli/output-file.ts';
 import { bytesText } from '../../src/cli/output.ts';
 import { failureOf, problemOf } from '../client/problem.ts';
 import { Progress } from '../../src/cli/progress.ts';

@@ -10,7 +10,7 @@ import { KeyCommands } from '../import/key-commands.ts';
 import { encodeCommands } from '../../src/redis/encode-commands.ts';
 import { bytesIn, printable } from '../keys/json-bytes.ts';
 import { BASE64, keyOf } from '../keys/key-argument.ts';
-import { openTarget, requireTarget, STANDARD, tellBeside } from '../../src/cli/new-file.ts';
+import { openTarget, requireTarget, STANDARD, tellBeside } from '../../src/cli/output-file.ts';
 import { type ListedItem, RetryingClient } from '../client/retrying-client.ts';
 import { Progress } from '../../src/cli/progress.ts';
 

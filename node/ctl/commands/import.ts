@@ -21,7 +21,7 @@ import {
   SOURCE_OPTIONS,
   SourceConnection,
 } from '../migration/source.ts';
-import { STANDARD } from '../../src/cli/new-file.ts';
+import { STANDARD } from '../../src/cli/output-file.ts';
 import { RedisSession } from '../redis/redis-session.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 

@@ -14,7 +14,7 @@ import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import { localAddress, parseMemberAddress } from '../cluster/member-address.ts';
-import { STANDARD } from '../../src/cli/new-file.ts';
+import { STANDARD } from '../../src/cli/output-file.ts';
 import { revisionAfter } from '../offline/new-revisions.ts';
 import type { Omissions } from '../offline/omissions.ts';
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';

@@ -23,7 +23,7 @@ import type { Dialled } from './dial.ts';
 import { receiveProofs } from './handshake-frames.ts';
 import { encodeHello, mismatchOf, refusalOf } from './hello.ts';
 import type { Hello, Intent, Purpose, Refusal } from './hello.ts';
-import { LastingFaults } from './lasting-faults.ts';
+import { LastingFaults } from '../logging/fault-tracker.ts';
 import { LINK_TIMING } from './link-timing.ts';
 import type { LinkTiming } from './link-timing.ts';
 import type { Links } from './links.ts';

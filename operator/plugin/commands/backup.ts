@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { EXIT, type ExitCode } from '../../../node/src/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../../node/src/cli/failure.ts';
-import { openTarget, requireTarget, tellBeside } from '../../../node/src/cli/new-file.ts';
+import { openTarget, requireTarget, tellBeside } from '../../../node/src/cli/output-file.ts';
 import { bytesText } from '../../../node/src/cli/output.ts';
 import { BACKUP_ANNOTATION } from '../../src/resource/annotations.ts';
 import { AdminPorts } from '../admin-ports.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { EXIT } from '../../../node/src/cli/exit-code.ts';
 import { CommandFailure } from '../../../node/src/cli/failure.ts';
-import { openTarget, requireTarget, tellBeside } from '../../../node/src/cli/new-file.ts';
+import { openTarget, requireTarget, tellBeside } from '../../../node/src/cli/output-file.ts';
 import { bytesText } from '../../../node/src/cli/output.ts';
 import { readCluster } from '../cluster.ts';
 import { CLUSTER_NAME, type Command } from '../command.ts';

@@ -7,7 +7,7 @@
  * If all replicas moved at once, the configuration does not lead to any. Each replica then probes the addresses in its `--peers`.
  */
 import type { Hello } from '../../link/hello.ts';
-import { type FaultClock, LastingFaults } from '../../link/lasting-faults.ts';
+import { type FaultClock, LastingFaults } from '../../logging/fault-tracker.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { type ReplicaId, replicaText } from '../../paxos/ballot.ts';
 import type { Addresses, Configuration, Member } from '../../paxos/configuration.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LastingFaults } from './lasting-faults.ts';
+import { LastingFaults } from './fault-tracker.ts';
 
 test('a lasting fault is reported, then ever more seldom, at once for a new reason, and at its end', () => {
   let nowMs = 0;
