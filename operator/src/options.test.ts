@@ -52,7 +52,7 @@ test('parseOptions() accepts the URL of the documentation with and without a sla
 test('parseOptions() suggests the correct spelling of an option', () => {
   assert.throws(
     () => parseOptions(['--namespace=shop'], NOWHERE),
-    /--help lists \(did you mean --namespaces\?\): it is "--namespace=shop"/,
+    /--help lists \(did you mean --namespaces\?\): it is "--namespace"/,
   );
 });
 

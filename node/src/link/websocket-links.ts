@@ -23,7 +23,7 @@ import type { Dialled } from './dial.ts';
 import { receiveProofs } from './handshake-frames.ts';
 import { encodeHello, mismatchOf, refusalOf } from './hello.ts';
 import type { Hello, Intent, Purpose, Refusal } from './hello.ts';
-import { LastingFaults } from '../logging/fault-tracker.ts';
+import { FaultTracker } from '../logging/fault-tracker.ts';
 import { LINK_TIMING } from './link-timing.ts';
 import type { LinkTiming } from './link-timing.ts';
 import type { Links } from './links.ts';
@@ -99,7 +99,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   readonly #leaving = new Map<ReplicaId, number>();
   readonly #probes = new Set<() => void>();
   readonly #refusalLog = new LogThrottle();
-  readonly #faults = new LastingFaults({ nowMs: () => performance.now(), clockMs: Date.now });
+  readonly #faults = new FaultTracker({ nowMs: () => performance.now(), clockMs: Date.now });
   #pingTimer: NodeJS.Timeout | undefined;
   #closed = false;
 
@@ -348,14 +348,14 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   }
 
   reportUnreachable(peer: string, where: string, reason: string): void {
-    this.#faults.note(peer, reason, (since) => {
+    this.#faults.failed(peer, reason, (since) => {
       const text = `${peer} at ${where} is unreachable since ${since}: ${reason}`;
       this.observer({ kind: 'notice', name: 'peer-unreachable', text });
     });
   }
 
   reportReached(peer: string): void {
-    this.#faults.over(peer, (seconds) => {
+    this.#faults.recovered(peer, (seconds) => {
       this.observer({
         kind: 'notice',
         name: 'peer-reached',

@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LastingFaults } from './fault-tracker.ts';
+import { FaultTracker } from './fault-tracker.ts';
 
-test('a lasting fault is reported, then ever more seldom, at once for a new reason, and at its end', () => {
+test('a persistent fault is logged at growing intervals, immediately for a new reason, and on recovery', () => {
   let nowMs = 0;
-  const faults = new LastingFaults({ nowMs: () => nowMs, clockMs: () => nowMs });
-  const told: string[] = [];
+  const faults = new FaultTracker({ nowMs: () => nowMs, clockMs: () => nowMs });
+  const logged: string[] = [];
   const note = (reason: string) =>
-    faults.note('peer', reason, (since) => told.push(`${nowMs / 1_000} s: ${reason} since ${since}`));
-  const over = () => faults.over('peer', (seconds) => told.push(`over after ${seconds} s`));
+    faults.failed('peer', reason, (since) => logged.push(`${nowMs / 1_000} s: ${reason} since ${since}`));
+  const over = () => faults.recovered('peer', (seconds) => logged.push(`over after ${seconds} s`));
   note('refused');
   nowMs = 1_000;
   over();
-  assert.deepEqual(told, [], 'a moment is nothing to talk about');
+  assert.deepEqual(logged, [], 'a fault within the grace period is not logged');
   for (; nowMs <= 600_000; nowMs += 500) note(nowMs < 300_000 ? 'refused' : 'silent');
   over();
-  assert.deepEqual(told, [
+  assert.deepEqual(logged, [
     '2.5 s: refused since 1970-01-01T00:00:01Z',
     '62.5 s: refused since 1970-01-01T00:00:01Z',
     '124 s: refused since 1970-01-01T00:00:01Z',

@@ -1,19 +1,22 @@
 /**
- * Decides when a fault that lasts is logged: first after a short delay, so that a restart of a peer is not logged, then at growing
- * intervals, and once when it is over.
+ * Decides when a persistent fault, such as an unreachable peer, is logged: first after a grace period, then at
+ * growing intervals, and once more on recovery. Unlike `LogThrottle`, it follows a state that begins and ends.
  */
-const DELAY_MS = 1_500;
-/** The interval between two messages is the age of the fault, within these limits. */
+
+/** A shorter fault, such as the restart of a peer, is not logged at all. */
+const GRACE_MS = 1_500;
+/** The interval between two messages equals the age of the fault, within these limits. */
 const INTERVAL_MS_MIN = 60_000;
 const INTERVAL_MS_MAX = 3_600_000;
-/** A new reason is logged at once, but only so many of them for each fault. */
+/** A new reason is logged immediately, up to this number of reasons for each fault. */
 const REASONS_MAX = 8;
+/** Keys may come from other programs. Faults beyond this number are not tracked. */
 const FAULTS_MAX = 1_024;
 
 export interface FaultClock {
-  /** Monotonic. */
+  /** Returns the time of a monotonic clock. */
   nowMs(): number;
-  /** Since 1970. */
+  /** Returns the Unix time. */
   clockMs(): number;
 }
 
@@ -24,7 +27,7 @@ interface Fault {
   reportedAtMs: number;
 }
 
-export class LastingFaults {
+export class FaultTracker {
   readonly #clock: FaultClock;
   readonly #faults = new Map<string, Fault>();
 
@@ -32,11 +35,11 @@ export class LastingFaults {
     this.#clock = clock;
   }
 
-  /** The fault exists. Calls `report` with the time of its beginning when a message is due. */
-  note(key: string, reason: string, report: (since: string) => void): void {
+  /** Records a failure. If a message is due, calls `report` with the time at which the fault began. */
+  failed(key: string, reason: string, report: (since: string) => void): void {
     const nowMs = this.#clock.nowMs();
     const fault = this.#faults.get(key) ?? this.#begin(key, nowMs);
-    if (fault === undefined || nowMs - fault.sinceMs < DELAY_MS) return;
+    if (fault === undefined || nowMs - fault.sinceMs < GRACE_MS) return;
     const isNewReason = !fault.reasons.has(reason) && fault.reasons.size < REASONS_MAX;
     const lastedMs = fault.reportedAtMs - fault.sinceMs;
     const intervalMs = Math.min(Math.max(lastedMs, INTERVAL_MS_MIN), INTERVAL_MS_MAX);
@@ -46,8 +49,8 @@ export class LastingFaults {
     report(fault.since);
   }
 
-  /** The fault is over. Calls `report` with its duration if it was reported before. */
-  over(key: string, report: (seconds: number) => void): void {
+  /** Ends the fault. If it was logged, calls `report` with its duration. */
+  recovered(key: string, report: (seconds: number) => void): void {
     const fault = this.#faults.get(key);
     if (fault === undefined) return;
     this.#faults.delete(key);

@@ -10,7 +10,7 @@
  */
 import { Pledge, ROUND_MS_MAX, sameMembers } from './bootstrap-pledge.ts';
 import type { Hello, Intent } from '../../link/hello.ts';
-import { type FaultClock, LastingFaults } from '../../logging/fault-tracker.ts';
+import { type FaultClock, FaultTracker } from '../../logging/fault-tracker.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { type ReplicaId, replicaText } from '../../paxos/ballot.ts';
 import type { Addresses, Configuration, Member } from '../../paxos/configuration.ts';
@@ -56,7 +56,7 @@ interface Answer {
 export class Bootstrap {
   readonly #options: BootstrapOptions;
   readonly #pledge = new Pledge();
-  readonly #faults: LastingFaults;
+  readonly #faults: FaultTracker;
   readonly #startedAtMs: number;
   /** Announced addresses that are not in the list. They are checked, too, since the members will dial them. */
   #claimed: readonly Target[] = [];
@@ -64,7 +64,7 @@ export class Bootstrap {
 
   constructor(options: BootstrapOptions) {
     this.#options = options;
-    this.#faults = new LastingFaults(options.clock);
+    this.#faults = new FaultTracker(options.clock);
     this.#startedAtMs = options.clock.nowMs();
   }
 
@@ -149,12 +149,12 @@ export class Bootstrap {
     const hellos = answers.map(({ hello }) => hello).filter((hello) => hello !== undefined);
     const member = hellos.find((hello) => hello.cluster !== undefined);
     if (member !== undefined) return this.#reportFault('stranger', this.#isLeftOut(member));
-    this.#faults.over('stranger', () => {});
+    this.#faults.recovered('stranger', () => {});
     const silent = answers.filter(({ hello }) => hello === undefined).map(({ target }) => peerText(target));
     if (silent.length > 0) return `waiting for ${silent.join(', ')}, which can't be reached`;
     const fault = this.#disagreementIn(answers, nowMs);
     if (fault !== undefined) return this.#reportFault('bootstrap-waits', fault);
-    this.#faults.over('bootstrap-waits', () => {});
+    this.#faults.recovered('bootstrap-waits', () => {});
     const candidates = hellos.filter(({ intent }) => intent?.joins === false);
     const first = Math.min(this.#options.self, ...candidates.map(({ sender }) => sender));
     return first === this.#options.self
@@ -226,19 +226,19 @@ export class Bootstrap {
   #noteReached(target: Target, error: Error | undefined): void {
     const where = peerText(target);
     if (error === undefined) {
-      this.#faults.over(where, (seconds) =>
+      this.#faults.recovered(where, (seconds) =>
         this.#notify('peer-reached', `${where} is reachable again after ${seconds} s`),
       );
       return;
     }
-    this.#faults.note(where, error.message, (since) =>
+    this.#faults.failed(where, error.message, (since) =>
       this.#notify('peer-unreachable', `${where} is unreachable since ${since}: ${error.message}`),
     );
   }
 
   /** Logs the text if the fault lasts, and returns it. */
   #reportFault(name: 'stranger' | 'bootstrap-waits', text: string): string {
-    this.#faults.note(name, text, () => this.#notify(name, text));
+    this.#faults.failed(name, text, () => this.#notify(name, text));
     return text;
   }
 

@@ -7,7 +7,7 @@
  * If all replicas moved at once, the configuration does not lead to any. Each replica then probes the addresses in its `--peers`.
  */
 import type { Hello } from '../../link/hello.ts';
-import { type FaultClock, LastingFaults } from '../../logging/fault-tracker.ts';
+import { type FaultClock, FaultTracker } from '../../logging/fault-tracker.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { type ReplicaId, replicaText } from '../../paxos/ballot.ts';
 import type { Addresses, Configuration, Member } from '../../paxos/configuration.ts';
@@ -53,11 +53,11 @@ export class MemberAddresses {
   /** When a correction was last tried, by member. */
   readonly #triedAtMs = new Map<ReplicaId, number>();
   #missing: ReadonlySet<ReplicaId> = new Set();
-  readonly #faults: LastingFaults;
+  readonly #faults: FaultTracker;
 
   constructor(options: MemberAddressesOptions) {
     this.#options = options;
-    this.#faults = new LastingFaults(options.clock);
+    this.#faults = new FaultTracker(options.clock);
   }
 
   /** Called when a link to a peer has come up. */
@@ -87,7 +87,7 @@ export class MemberAddresses {
     const announced = this.#announcementOf(id);
     if (announced === undefined) return false;
     if (sameAddresses(announced.addresses, addresses)) {
-      this.#faults.over(replicaText(id), () => {});
+      this.#faults.recovered(replicaText(id), () => {});
       return false;
     }
     return (
@@ -116,7 +116,7 @@ export class MemberAddresses {
 
   /** Warns about a replica that has links to its peers but that clients cannot reach. */
   #warn(id: string, before: string, now: string): void {
-    this.#faults.note(id, now, (since) => {
+    this.#faults.failed(id, now, (since) => {
       const text =
         `replica ${id} announces an address where the others can't reach it since ${since}: ${now}. Clients still get the configured address, ${before}. ` +
         'Restart it with a --host and ports that clients and replicas can reach';
