@@ -45,7 +45,7 @@ test('requests that are answered all at once are traced whole, burst after burst
     lost: (text) => lost.push(text),
   });
   for (let burst = 1; burst <= BURSTS; burst += 1) {
-    for (let count = 0; count < BURST; count += 1) traces.tell(story());
+    for (let count = 0; count < BURST; count += 1) traces.record(story());
     await eventually(
       () => `the spans of burst ${burst} are there: ${collector.spans.length}; ${lost.join('; ')}`,
       () => (collector.spans.length === burst * BURST * SPANS ? true : undefined),
@@ -70,7 +70,7 @@ test('every span that is lost is counted, at once and when the replica ends', as
     lost: (text) => lost.push(text),
   });
   for (let burst = 0; burst < BURSTS; burst += 1) {
-    for (let count = 0; count < BURST; count += 1) traces.tell(story());
+    for (let count = 0; count < BURST; count += 1) traces.record(story());
   }
   await eventually('the loss is told', () => (lost.length > 0 ? true : undefined));
   await new Promise<void>((resolve) => traces.close(resolve));

@@ -143,7 +143,7 @@ function validOrEnd<T>(make: () => T): T {
 
 /** `event`: see `docs/logs.md`. */
 function end(code: number, event: string, text: string): never {
-  logger.tell('error', event, text);
+  logger.log('error', event, text);
   process.exit(code);
 }
 

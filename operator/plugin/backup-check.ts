@@ -1,7 +1,7 @@
 /** Checks every byte of a backup on this machine, after it has left Kubernetes or before it enters. */
 import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { CommandFailure } from '../../node/src/cli/failure.ts';
-import type { Target } from '../../node/src/cli/output-file.ts';
+import type { OutputFile } from '../../node/src/cli/output-file.ts';
 import { bytesText, type Output } from '../../node/src/cli/output.ts';
 import { Progress } from '../../node/src/cli/progress.ts';
 import { Corruption } from '../../node/src/errors.ts';
@@ -12,7 +12,7 @@ export async function checkBackup(
   what: string,
   chunks: AsyncIterable<Buffer>,
   output: Output,
-  target?: Target,
+  target?: OutputFile,
 ): Promise<SnapshotSummary> {
   // Other commands start sooner without the store's formats.
   const { SnapshotVerifier } = await import('../../node/src/snapshot/format/snapshot.ts');

@@ -43,7 +43,7 @@ const observer = (event: RuntimeEvent): void => {
 const access = accessOrExit();
 const proxy = access.proxy === undefined ? '' : ` through the proxy ${access.proxy.origin}`;
 const message = `starting PaxosKV operator ${VERSION} with the API server ${access.server.origin}${proxy}`;
-logger.tell('info', 'started', message, { release: VERSION });
+logger.log('info', 'started', message, { release: VERSION });
 
 const transport = new HttpTransport({ access, userAgent: `paxoskv-operator/${VERSION}`, observer });
 const election = new LeaderElection({
@@ -51,7 +51,7 @@ const election = new LeaderElection({
   lease: { namespace: options.leaseNamespace ?? access.namespace, name: options.leaseName },
   identity: `${hostname()}_${randomUUID()}`,
   onLost: (reason) => {
-    logger.tell('error', 'lease-lost', `lost leadership, exiting: ${reason}`);
+    logger.log('error', 'lease-lost', `lost leadership, exiting: ${reason}`);
     process.exit(EXIT_LEASE_LOST);
   },
   observer,

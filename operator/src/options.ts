@@ -67,8 +67,8 @@ const OPTIONS: readonly OptionSpec[] = [
 ];
 
 /**
- * Manifests are templated and patched. OLM passes an empty `--namespaces=` for all namespaces, and a patch may
- * append an option that is already there, in which case the last value counts.
+ * Manifests are templated and patched. OLM passes an empty `--namespaces=` for all namespaces, and a patch
+ * may append an option that is already there, in which case the last value counts.
  */
 const LENIENT = { repeatable: true, mayBeEmpty: true } as const;
 

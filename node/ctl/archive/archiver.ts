@@ -139,7 +139,7 @@ export class Archiver {
       const hint = error instanceof CommandFailure ? error.hint : undefined;
       const message = hint === undefined ? error.message : `${error.message}; ${hint}`;
       if (message !== this.#errors[task])
-        logger.tell('error', 'archive-failed', `${task}: ${message}`, { task });
+        logger.log('error', 'archive-failed', `${task}: ${message}`, { task });
       this.#errors[task] = message;
       this.totals.failures[task] += 1;
       return false;
@@ -148,7 +148,7 @@ export class Archiver {
 
   #succeeded(task: ArchiveTask): void {
     if (this.#errors[task] !== null)
-      this.#options.logger.tell('info', 'archive-recovered', `${task}: works again`, { task });
+      this.#options.logger.log('info', 'archive-recovered', `${task}: works again`, { task });
     this.#errors[task] = null;
   }
 
@@ -187,11 +187,11 @@ export class Archiver {
       this.#otherClusters.length === 0
         ? ''
         : `; the archives of ${this.#otherClusters.join(', ')} stay as they are`;
-    logger.tell('info', 'archive-started', `archiving cluster ${cluster} to ${destination.url}${others}`, {
+    logger.log('info', 'archive-started', `archiving cluster ${cluster} to ${destination.url}${others}`, {
       cluster,
     });
     const archive = new ClusterArchive(destination, cluster, (message) =>
-      logger.tell('warn', 'archive-damaged', message),
+      logger.log('warn', 'archive-damaged', message),
     );
     this.#superseded = [];
     this.#follower = new LogFollower(archive, {
@@ -203,7 +203,7 @@ export class Archiver {
       gap: (first, last) => {
         this.totals.gaps += 1;
         const message = `the replicas trimmed their log before slot ${first} was archived: it goes on after slot ${last}, with a new backup`;
-        logger.tell('warn', 'archive-gap', message, { first, last });
+        logger.log('warn', 'archive-gap', message, { first, last });
       },
       damaged: (first) => this.requestBackup(`damage-at-slot-${first}`),
       superseded: (span) => this.#superseded.push(span),
@@ -239,17 +239,18 @@ export class Archiver {
         report: (progress) => {
           this.#running = progress;
         },
-        warn: (message) => logger.tell('warn', 'backup-unconfirmed', message),
+        warn: (message) => logger.log('warn', 'backup-unconfirmed', message),
       });
       const { name, slot, keys, bytes, contentDigest, confirmedBy } = backup;
       await this.#hurryLog(archive, slot);
       await archive.publishBackup(backup);
-      logger.tell(
-        'info',
-        'backup-verified',
-        `backup ${name} is verified: ${keys} keys, ${bytesText(bytes)}`,
-        { name, keys, bytes, contentDigest, confirmedBy },
-      );
+      logger.log('info', 'backup-verified', `backup ${name} is verified: ${keys} keys, ${bytesText(bytes)}`, {
+        name,
+        keys,
+        bytes,
+        contentDigest,
+        confirmedBy,
+      });
       this.#backupBeganMs = beganMs;
       this.#sources.succeeded();
       this.#succeeded('backup');
@@ -277,7 +278,7 @@ export class Archiver {
     if (performance.now() < this.#pruneAtMs && this.#errors.retention === null) return;
     this.#pruneAtMs = performance.now() + PRUNE_MS;
     const { backups } = await archive.prune(retention);
-    for (const { name } of backups) logger.tell('info', 'backup-removed', `removed backup ${name}`, { name });
+    for (const { name } of backups) logger.log('info', 'backup-removed', `removed backup ${name}`, { name });
     this.#succeeded('retention');
   }
 }

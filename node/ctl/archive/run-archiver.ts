@@ -64,7 +64,7 @@ function renewed(old: Connections, line: CommandLine, logger: Logger): Connectio
     return isSame ? old : next;
   } catch (error) {
     if (!(error instanceof InvalidInput)) throw error;
-    logger.tell('warn', 'archive-credentials', `keeping what was read before, since ${error.message}`);
+    logger.log('warn', 'archive-credentials', `keeping what was read before, since ${error.message}`);
     return old;
   }
 }
@@ -76,6 +76,6 @@ function tokensOf(name: string | undefined, logger: Logger): SecretFile | undefi
     name,
     noun: 'token',
     bytesMin: TOKEN_BYTES_MIN,
-    report: (text, isValid) => logger.tell(isValid ? 'info' : 'warn', 'archive-credentials', text),
+    report: (text, isValid) => logger.log(isValid ? 'info' : 'warn', 'archive-credentials', text),
   });
 }

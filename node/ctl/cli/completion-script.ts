@@ -1,17 +1,17 @@
-/** What a shell needs to complete paxosctl, made from the list of commands: one function with one case for each command. */
+/** Generates the shell completion script from the list of commands, as one function with a case for each. */
 import type { OptionSpec } from '../../src/cli/command-line.ts';
 import type { Command } from './command.ts';
 
 export const SHELLS = ['bash', 'zsh'] as const;
 export type Shell = (typeof SHELLS)[number];
 
-/** Values of options that are known beforehand. */
+/** The values of the options that have a fixed set of them. */
 const VALUES: Readonly<Record<string, string>> = {
   output: 'text json',
   door: 'resp http',
   existing: 'replace skip',
 };
-/** Options whose values are names of files or directories. */
+/** The placeholders of options whose values are paths. */
 const FILE_VALUES = new Set(['FILE', 'DIR']);
 
 export function completionScript(
@@ -20,7 +20,7 @@ export function completionScript(
   common: readonly OptionSpec[],
 ): string {
   const body = bashFunction(commands, common);
-  // zsh runs functions written for bash, once it is told to.
+  // With `bashcompinit`, zsh can run completion functions that are written for bash.
   return shell === 'bash' ? body : `autoload -U +X bashcompinit && bashcompinit\n${body}`;
 }
 

@@ -6,7 +6,7 @@ import { ReplicaReader } from '../archive/replica-reader.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure, refused, throwIfInterrupted } from '../../src/cli/failure.ts';
-import { openTarget, requireTarget, type Target, tellBeside } from '../../src/cli/output-file.ts';
+import { openOutputFile, checkOutputFile, type OutputFile, printSummary } from '../../src/cli/output-file.ts';
 import { bytesText } from '../../src/cli/output.ts';
 import { failureOf, problemOf } from '../client/problem.ts';
 import { Progress } from '../../src/cli/progress.ts';
@@ -32,12 +32,12 @@ export const BACKUP: Command = {
   async run(invocation: Invocation): Promise<ExitCode> {
     const { operands, output } = invocation;
     const [file = ''] = operands;
-    requireTarget(file);
+    checkOutputFile(file);
     const { source, hasLeader } = await sourceOf(invocation);
     const doubt = hasLeader ? await whyUnconfirmed(invocation, source) : 'no leader answers';
     if (doubt !== undefined)
       output.warn(`${doubt}, so the backup from ${source.status.id} may lack acknowledged writes`);
-    const target = await openTarget(file);
+    const target = await openOutputFile(file);
     const response = await open(invocation, source, target);
     if (response.statusCode !== 200) {
       await target.discard();
@@ -46,7 +46,7 @@ export const BACKUP: Command = {
     const summary = await receive(response, target, source, invocation);
     const { header, bytes } = summary;
     const { applied } = header.applier;
-    tellBeside(
+    printSummary(
       output,
       file,
       {
@@ -122,7 +122,7 @@ async function whyUnconfirmed(
 async function open(
   { connections, signal }: Invocation,
   { endpoint }: Reached,
-  target: Target,
+  target: OutputFile,
 ): Promise<IncomingMessage> {
   try {
     return await connections.open('admin', endpoint, { path: '/v1/backup', signal });
@@ -134,7 +134,7 @@ async function open(
 
 async function receive(
   response: IncomingMessage,
-  target: Target,
+  target: OutputFile,
   { endpoint }: Reached,
   { output, connections }: Invocation,
 ): Promise<SnapshotSummary> {

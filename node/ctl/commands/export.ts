@@ -10,7 +10,7 @@ import { KeyCommands } from '../import/key-commands.ts';
 import { encodeCommands } from '../../src/redis/encode-commands.ts';
 import { bytesIn, printable } from '../keys/json-bytes.ts';
 import { BASE64, keyOf } from '../keys/key-argument.ts';
-import { openTarget, requireTarget, STANDARD, tellBeside } from '../../src/cli/output-file.ts';
+import { openOutputFile, checkOutputFile, STANDARD_STREAM, printSummary } from '../../src/cli/output-file.ts';
 import { type ListedItem, RetryingClient } from '../client/retrying-client.ts';
 import { Progress } from '../../src/cli/progress.ts';
 
@@ -92,12 +92,12 @@ export const EXPORT: Command = {
     BASE64,
     { name: 'format', value: 'FORMAT', help: 'json, or resp for redis-cli --pipe', fallback: 'json' },
   ],
-  async run({ operands: [file = STANDARD], line, output, connections, signal }): Promise<ExitCode> {
+  async run({ operands: [file = STANDARD_STREAM], line, output, connections, signal }): Promise<ExitCode> {
     const format = formatNamed(line.text('format'));
-    requireTarget(file);
+    checkOutputFile(file);
     const prefix = percentEncode(keyOf(line, line.text('prefix') ?? ''));
     const server = new RetryingClient(connections, signal);
-    const target = await openTarget(file);
+    const target = await openOutputFile(file);
     const progress = new Progress(output.streams, 'export');
     const exporter = new Exporter(server, format, (bytes) => target.write(bytes));
     try {
@@ -114,11 +114,11 @@ export const EXPORT: Command = {
     }
     const { keys, torn } = exporter;
     if (torn.length === 0) {
-      tellBeside(output, file, { file, keys }, `exported ${keys} keys`);
+      printSummary(output, file, { file, keys }, `exported ${keys} keys`);
       return EXIT.ok;
     }
     const text = `exported ${keys} keys, but these changed while they were read, and may lack or repeat elements: ${torn.join(', ')}. Use paxosctl backup for a consistent copy`;
-    tellBeside(output, file, { file, keys, changed: torn }, text);
+    printSummary(output, file, { file, keys, changed: torn }, text);
     return EXIT.no;
   },
 };

@@ -21,7 +21,7 @@ import {
   SOURCE_OPTIONS,
   SourceConnection,
 } from '../migration/source.ts';
-import { STANDARD } from '../../src/cli/output-file.ts';
+import { STANDARD_STREAM } from '../../src/cli/output-file.ts';
 import { RedisSession } from '../redis/redis-session.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 
@@ -61,7 +61,7 @@ export const IMPORT: Command = {
   ],
   async run(invocation): Promise<ExitCode> {
     const {
-      operands: [file = STANDARD],
+      operands: [file = STANDARD_STREAM],
       line,
       connections,
       signal,
@@ -109,7 +109,7 @@ async function importFile(file: string, replaces: boolean, invocation: Invocatio
     const { items } = await openImportFile(createReadStream(file), warnings.add, database);
     for await (const _ of items) throwIfInterrupted(invocation.signal);
   }
-  const chunks = file === STANDARD ? process.stdin : createReadStream(file);
+  const chunks = file === STANDARD_STREAM ? process.stdin : createReadStream(file);
   // A terminal or a pipe may stay silent.
   invocation.signal.addEventListener('abort', () => chunks.destroy(new Interrupted()));
   try {
@@ -161,7 +161,7 @@ async function migrate(source: Source | undefined, invocation: Invocation): Prom
 
 /** A regular file can be read twice. Throws `InvalidInput` when there is no file. */
 function isRegularFile(file: string): boolean {
-  if (file === STANDARD) return false;
+  if (file === STANDARD_STREAM) return false;
   const stats = statSync(file, { throwIfNoEntry: false });
   if (stats === undefined || stats.isDirectory())
     throw new InvalidInput('FILE', file, 'must be an existing file');

@@ -14,7 +14,7 @@ import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import { localAddress, parseMemberAddress } from '../cluster/member-address.ts';
-import { STANDARD } from '../../src/cli/output-file.ts';
+import { STANDARD_STREAM } from '../../src/cli/output-file.ts';
 import { revisionAfter } from '../offline/new-revisions.ts';
 import type { Omissions } from '../offline/omissions.ts';
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';
@@ -155,7 +155,7 @@ function fileReader({ line, operands: [file] }: Invocation, progress: Progress):
     if (line.has(name))
       throw new InvalidInput(`--${name}`, line.text(name), 'needs an archive, given by --from');
   }
-  if (file !== STANDARD && statSync(file, { throwIfNoEntry: false })?.isDirectory() !== false) {
+  if (file !== STANDARD_STREAM && statSync(file, { throwIfNoEntry: false })?.isDirectory() !== false) {
     throw new InvalidInput(
       'FILE',
       file,
@@ -171,13 +171,13 @@ function fileReader({ line, operands: [file] }: Invocation, progress: Progress):
 
 async function headerOf(state: ReplicaState, file: string): Promise<SnapshotHeader> {
   try {
-    if (file === STANDARD) return await state.takeSnapshotFrom(new StreamedFile(process.stdin));
+    if (file === STANDARD_STREAM) return await state.takeSnapshotFrom(new StreamedFile(process.stdin));
     return await state.takeSnapshot(new ReadOnlyFiles(path.dirname(file)), path.basename(file));
   } catch (cause) {
     if (!(cause instanceof Corruption)) throw cause;
     throw new CommandFailure(
       EXIT.no,
-      `${file === STANDARD ? 'standard input' : file} is damaged or no backup: ${cause.message}. No directory was created`,
+      `${file === STANDARD_STREAM ? 'standard input' : file} is damaged or no backup: ${cause.message}. No directory was created`,
       'copy it again, or use another backup',
       { cause },
     );

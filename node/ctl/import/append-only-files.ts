@@ -1,4 +1,7 @@
-/** Since Redis 7, the append-only directory has a base file, incremental files and a manifest. No single file has all the data. */
+/**
+ * Since Redis 7, the append-only directory has a base file, incremental files and a manifest. No single file
+ * has all the data.
+ */
 import path from 'node:path';
 
 export const COPY_APPEND_ONLY =

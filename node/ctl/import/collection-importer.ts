@@ -1,6 +1,7 @@
 /**
- * Builds each collection under a temporary key, and renames that in a later transaction, when all of its commands are known to have succeeded. So
- * clients never see half a collection, and an import that fails leaves none.
+ * Builds each collection under a temporary key, and renames that in a later transaction, when all of its
+ * commands are known to have succeeded. So clients never see half a collection, and an import that fails
+ * leaves none.
  */
 import { randomBytes } from 'node:crypto';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
@@ -12,12 +13,15 @@ import { type ImportedKey, originOf } from './import-lines.ts';
 import { bytesOf } from './key-commands.ts';
 import type { RedisSession } from '../redis/redis-session.ts';
 
-/** Of one transaction: it holds up other clients for some milliseconds, and a session can keep its reply. */
+/**
+ * With these limits, a transaction delays other clients by only milliseconds, and a session can keep its
+ * reply.
+ */
 const STEPS_MAX = 1_000;
 const BYTES_MAX = 1024 * 1024;
 
-/** Of a temporary key, from its last change on: what a killed import leaves goes by itself. */
-const LIFETIME_MS = 3_600_000;
+/** The TTL of a temporary key, renewed with every write. It removes the keys of an import that was killed. */
+const TEMPORARY_TTL_MS = 3_600_000;
 
 export type ImportCounts = Record<'created' | 'replaced' | 'skipped' | 'expired', number>;
 
@@ -25,7 +29,7 @@ export type ImportCounts = Record<'created' | 'replaced' | 'skipped' | 'expired'
 interface Draft {
   readonly key: string;
   readonly steps: CollectionSteps;
-  /** Its newest line. */
+  /** The most recent line of the collection. */
   imported: ImportedKey;
   writtenAtMs?: number;
 }
@@ -34,9 +38,9 @@ export class CollectionImporter {
   readonly #session: RedisSession;
   readonly #replaces: boolean;
   readonly #counts: ImportCounts;
-  /** The one that the next line continues. */
+  /** The collection that the next line continues. */
   #open: Draft | undefined;
-  /** Those whose commands are all in the batch or done, by their final key. */
+  /** The collections whose commands are all queued or executed, by their final key. */
   readonly #complete = new Map<string, Draft>();
   #batch: { readonly draft: Draft; readonly imported: ImportedKey; readonly words: string[] }[] = [];
   #steps = 0;
@@ -65,14 +69,14 @@ export class CollectionImporter {
     if (part.more) return;
     this.#complete.set(imported.key, draft);
     this.#open = undefined;
-    // For its commands in `#publish`.
+    // This reserves room for the collection's commands in `#publish`.
     this.#steps += 4;
     this.#bytes += 2 * imported.key.length;
   }
 
   /** Throws `CommandFailure`. */
   async flush(): Promise<void> {
-    if (this.#drafts.some(({ writtenAtMs = Infinity }) => Date.now() - writtenAtMs > LIFETIME_MS / 2)) {
+    if (this.#drafts.some(({ writtenAtMs = Infinity }) => Date.now() - writtenAtMs > TEMPORARY_TTL_MS / 2)) {
       throw new CommandFailure(EXIT.no, 'the input paused for half an hour within a collection');
     }
     if (this.#batch.length > 0) await this.#write();
@@ -81,7 +85,7 @@ export class CollectionImporter {
     this.#bytes = 0;
   }
 
-  /** Deletes what is left of temporary keys. */
+  /** Deletes the remaining temporary keys. */
   async close(): Promise<void> {
     await this.#session.close(this.#drafts.map(({ key }) => ['DEL', key]));
   }
@@ -105,7 +109,11 @@ export class CollectionImporter {
     const batch = this.#batch;
     this.#batch = [];
     for (const draft of new Set(batch.map((command) => command.draft))) {
-      batch.push({ draft, imported: draft.imported, words: ['PEXPIRE', draft.key, String(LIFETIME_MS)] });
+      batch.push({
+        draft,
+        imported: draft.imported,
+        words: ['PEXPIRE', draft.key, String(TEMPORARY_TTL_MS)],
+      });
       draft.writtenAtMs = Date.now();
     }
     const replies = await executeAll(
@@ -127,7 +135,7 @@ export class CollectionImporter {
     for (const [index, { imported }] of drafts.entries()) {
       const [dated, existed, renamed] = replies.slice(4 * index, 4 * index + 3);
       checkReply(imported, dated);
-      // Its deadline has passed, or those of all its fields.
+      // The key has expired, or all of its fields have.
       if (renamed instanceof ErrorReply && renamed.message === 'ERR no such key') this.#counts.expired += 1;
       else {
         checkReply(imported, renamed);

@@ -8,16 +8,18 @@ export type Step = readonly [name: string, ...args: string[]];
 
 export interface CollectionPart {
   readonly type: CollectionType;
-  /** The next line continues it. */
+  /** Whether the next line continues this collection. */
   readonly more: boolean;
-  /** Those that create the consumer groups of a stream, by name. Several lines may name the same group. */
+  /**
+   * The steps that create the consumer groups of a stream, by name. Several lines may name the same group.
+   */
   readonly groups: ReadonlyMap<string, Step>;
   readonly steps: readonly Step[];
-  /** They restore the counters of a stream and its groups, and must follow all entries. */
+  /** These steps restore the counters of a stream and its groups, and must follow all entries. */
   readonly lastSteps: readonly Step[];
 }
 
-/** They take any number of elements. */
+/** These commands take any number of elements. */
 export const VARIADIC: ReadonlySet<string> = new Set(['RPUSH', 'SADD', 'ZADD', 'HSET']);
 
 export const EMPTY_STREAM: Step = ['XADD', 'MAXLEN', '0', '0-1', '', ''];
@@ -72,7 +74,7 @@ export function parseCollection(fields: LineFields): CollectionPart {
   return { type, more, steps: fields.list('elements', STEPS[type]).flat(), ...state };
 }
 
-/** JSON rounds the highest integers of 64 bits up to 2^63. */
+/** Formats an integer in decimal. JSON rounds the largest 64-bit integers up to 2^63, so that is clamped. */
 export function digitsOf(integer: number): string {
   return String(integer < 2 ** 63 ? BigInt(integer) : 2n ** 63n - 1n);
 }
@@ -87,7 +89,8 @@ function parseStream(stream: LineFields): Pick<CollectionPart, 'groups' | 'lastS
   const groups = stream.has('groups') ? stream.list('groups', groupOf) : [];
   return {
     groups: new Map(groups.map((args) => [args[0], ['XGROUP CREATE', ...args, 'MKSTREAM']])),
-    // Once more, since Redis 8 lets no group have read more entries than the stream has had.
+    // The groups are positioned again, because Redis 8 caps a group's read counter at the stream's entry
+    // count.
     lastSteps: [
       ['XSETID', idIn(stream, 'lastId'), ...history],
       ...groups.map((args): Step => ['XGROUP SETID', ...args]),
@@ -117,7 +120,7 @@ export function claimStep(
   return ['XCLAIM', pending.group, pending.consumer, '0', id, ...delivery, 'FORCE', 'JUSTID'];
 }
 
-/** A deadline below 1 is none. */
+/** A deadline below 1 means that the field does not expire. */
 export function fieldSteps(field: string, value: string, deadlineMs: number): Step[] {
   const set: Step = ['HSET', field, value];
   return deadlineMs >= 1 ? [set, ['HPEXPIREAT', digitsOf(deadlineMs), 'FIELDS', '1', field]] : [set];

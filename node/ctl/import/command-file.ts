@@ -21,7 +21,7 @@ export interface FileCommand {
   readonly words: RedisCommand;
 }
 
-/** Besides the commands about keys. */
+/** These commands are allowed in addition to the data commands. */
 const ALLOWED: ReadonlySet<string> = new Set([
   'MULTI',
   'EXEC',
@@ -33,7 +33,10 @@ const ALLOWED: ReadonlySet<string> = new Set([
   'ECHO',
 ]);
 
-/** Single commands, and those between `MULTI` and `EXEC` together. Throws `CommandFailure` at the first invalid one. */
+/**
+ * Yields each single command, and the commands between `MULTI` and `EXEC` as a group. Throws `CommandFailure`
+ * at the first invalid command.
+ */
 export async function* fileTransactions(
   chunks: AsyncIterable<Buffer>,
   warn: WarnOfLine,
@@ -91,7 +94,8 @@ function typedWords(line: string, warn: (message: string) => void): string[] {
     throw invalid(String.raw`it is not valid UTF-8: save it as UTF-8, and write other bytes as "\xHH"`);
   if (MANIFEST_START.test(line))
     throw invalid(`it is the manifest of an append-only directory: ${COPY_APPEND_ONLY}`);
-  // First, because an apostrophe in a comment or between curly quotes looks like an open quote.
+  // This check comes first, because an apostrophe in a comment or between curly quotes looks like an open
+  // quote.
   const mistake = typingMistake(line);
   if (mistake?.isRefused === true) throw invalid(mistake.message);
   const words = splitInlineCommand(line);

@@ -21,7 +21,9 @@ interface FailedLine {
   readonly message: string;
 }
 
-/** Prints the result. Throws `CommandFailure` that says how far it came. */
+/**
+ * Executes the commands and prints the result. Throws a `CommandFailure` that says how far the import got.
+ */
 export async function importCommands(
   transactions: AsyncIterable<readonly FileCommand[]>,
   policy: SplitPolicy,

@@ -1,4 +1,4 @@
-/** Tells by its first bytes what the input of `paxosctl import` is. */
+/** Detects the format of the input of `paxosctl import` from its first bytes. */
 import { BASE_FILE_WARNING } from './append-only-files.ts';
 import { ByteInput } from '../redis/byte-input.ts';
 import { type FileCommand, fileTransactions } from './command-file.ts';

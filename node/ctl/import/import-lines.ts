@@ -6,22 +6,25 @@ import { badLine, LineFields } from './line-fields.ts';
 import type { WarnOfLine } from './line-warnings.ts';
 
 export interface ImportedKey {
-  /** Absent if it comes from a Redis. */
+  /** The line number, which is absent if the key comes from Redis. */
   readonly line?: number;
-  /** As bytes, one per character. */
+  /** The key, with one byte per character. */
   readonly key: string;
-  /** The bytes of a string, or elements. */
+  /** The value of a string, or some elements of a collection. */
   readonly value: string | CollectionPart;
   readonly expiresAtMs: number | undefined;
 }
 
-/** A page that ends with the longest element, and its key, with every byte escaped as `\u00XX`. */
+/**
+ * This fits an exported page that ends with the longest element, and its key, with every byte escaped as
+ * `\u00XX`.
+ */
 const LINE_BYTES_MAX = 6 * 18 * 1024 * 1024;
 
 const NEWLINE = 10;
 const BLANKS = Buffer.from(' \t\r');
 
-/** For messages. */
+/** Describes where a key came from, for error messages. */
 export function originOf({ line, key }: Pick<ImportedKey, 'line' | 'key'>): string {
   return line === undefined ? `key ${quoted(key)}` : `line ${line}`;
 }
@@ -32,7 +35,7 @@ export async function* importedKeys(
   warn: WarnOfLine,
 ): AsyncGenerator<ImportedKey> {
   let line = 0;
-  /** Type and key of the collection that the next line must continue. */
+  /** The type and key of the collection that the next line must continue. */
   let open: string | undefined;
   for await (const bytes of linesOf(chunks)) {
     line += 1;
@@ -48,7 +51,7 @@ export async function* importedKeys(
   if (open !== undefined) throw badLine(line, 'it has "more", but no line follows: the export is incomplete');
 }
 
-/** Without their ends; the last may have none. */
+/** Yields the lines without their LF. The last line does not need one. */
 async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let begun: Buffer[] = [];
   let bytes = 0;
@@ -82,7 +85,7 @@ function parseLine(line: number, bytes: Buffer, warn: WarnOfLine): ImportedKey {
 
 export function parseRecord(line: number, record: unknown, warn: WarnOfLine = () => undefined): ImportedKey {
   return LineFields.read(line, record, warn, (fields) => {
-    // It may come from a listing, and is ignored.
+    // The output of `paxosctl list` has this field, which is ignored.
     fields.get('revision');
     const key = fields.bytes('key');
     const value = fields.has('type') ? parseCollection(fields) : fields.bytes('value');

@@ -2,7 +2,7 @@
 import { CollectionSteps, digitsOf, VARIADIC } from './collection-line.ts';
 import type { ImportedKey } from './import-lines.ts';
 
-/** Elements are joined to commands of about this size. */
+/** Elements are combined into commands of about this size. */
 const WORDS_MAX = 1_000;
 const BYTES_MAX = 1024 * 1024;
 
@@ -12,10 +12,10 @@ export function bytesOf(words: readonly string[]): number {
 
 export class KeyCommands {
   readonly #replaces: boolean;
-  /** Of the collection that the next part continues. */
+  /** The state of the collection that the next part continues. */
   #open: CollectionSteps | undefined;
 
-  /** `replaces`: the keys may exist. */
+  /** With `replaces`, an existing collection is deleted first. */
   constructor({ replaces }: { readonly replaces: boolean }) {
     this.#replaces = replaces;
   }

@@ -1,4 +1,4 @@
-/** Sets the keys of a file or of a Redis, each as a whole, beside those that the cluster has. */
+/** Imports the keys of a file or of a Redis server, each atomically, and keeps the cluster's other keys. */
 import { ErrorReply } from '../../src/redis/reply.ts';
 import { executeAll } from '../redis/batch-execution.ts';
 import { checkReply, CollectionImporter, type ImportCounts } from './collection-importer.ts';
@@ -15,15 +15,15 @@ import { RetryingClient } from '../client/retrying-client.ts';
 import { failureOf, problemOf } from '../client/problem.ts';
 import { Progress } from '../../src/cli/progress.ts';
 
-/** Concurrent requests, which share disk writes. */
+/** The limit for requests in flight. Concurrent requests share disk writes. */
 const REQUESTS_MAX = 32;
-/** Of the values in concurrent requests: two of the longest. */
+/** The limit for the values in flight. It allows two values of the maximum size. */
 const REQUESTS_BYTES_MAX = 16 * 1024 * 1024;
 
 export interface ImportedData {
   readonly format: 'json' | 'rdb';
   readonly items: AsyncIterable<ImportedKey>;
-  /** The code of function libraries; complete once the items are read. */
+  /** The source code of the function libraries. The list is complete once all items have been read. */
   readonly libraries: readonly string[];
   /** Reading the items may add more. */
   readonly warnings?: readonly string[];
@@ -35,7 +35,10 @@ class JsonImporter {
   readonly #server: RetryingClient;
   readonly #collections: CollectionImporter;
   readonly #replaces: boolean;
-  /** By key, so that the last of two lines with the same key wins. */
+  /**
+   * The requests in flight. A key has only one at a time, so that the last of two lines with the same key
+   * wins.
+   */
   readonly #requests = new Map<string, Promise<void>>();
   #bytes = 0;
   #failure: unknown;
@@ -47,7 +50,7 @@ class JsonImporter {
     this.#replaces = replaces;
   }
 
-  /** Resolves when there is room for more; rejects with the first failure. */
+  /** Resolves when there is room for another key, and rejects with the first failure. */
   async add(imported: ImportedKey): Promise<void> {
     const { key, value } = imported;
     if (this.#collections.holds(key)) await this.#collections.flush();
@@ -66,7 +69,7 @@ class JsonImporter {
     }
     this.#throwFailure();
     this.#bytes += value.length;
-    this.#requests.set(key, this.#carryOut(imported, value));
+    this.#requests.set(key, this.#execute(imported, value));
   }
 
   async finish(): Promise<void> {
@@ -75,7 +78,7 @@ class JsonImporter {
     await this.#collections.flush();
   }
 
-  /** Waits for open requests, so that they are counted. */
+  /** Waits for the requests in flight, so that they are counted. */
   async close(): Promise<void> {
     await Promise.all(this.#requests.values());
     await this.#collections.close();
@@ -85,7 +88,7 @@ class JsonImporter {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  async #carryOut(imported: ImportedKey, value: string): Promise<void> {
+  async #execute(imported: ImportedKey, value: string): Promise<void> {
     try {
       await this.#put(imported, value);
     } catch (error) {
@@ -116,7 +119,10 @@ class JsonImporter {
   }
 }
 
-/** Sets strings in transactions, which is many times faster. A Redis has each key once, so their order does not matter. */
+/**
+ * Sets strings in transactions, which is many times faster. A Redis has each key once, so their order does
+ * not matter.
+ */
 class RdbImporter {
   readonly #session: RedisSession;
   readonly #collections: CollectionImporter;
@@ -164,7 +170,7 @@ class RdbImporter {
   }
 }
 
-/** Prints the result. Throws `CommandFailure` that says how far it came. */
+/** Imports the keys and prints the result. Throws a `CommandFailure` that says how far the import got. */
 export async function importKeys(
   { format, items, libraries, warnings = [] }: ImportedData,
   replaces: boolean,

@@ -3,7 +3,9 @@ import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
 import type { WarnOfLine } from './line-warnings.ts';
 
-/** The years 2001 to 5138 in seconds. Read as milliseconds, such an expiry time would drop the key as expired. */
+/**
+ * The years 2001 to 5138 in seconds. Read as milliseconds, such an expiry time would drop the key as expired.
+ */
 const SECONDS_MIN = 1e9;
 const SECONDS_MAX = 1e11;
 /** The year 5138. Such an expiry time is valid, but the current time in microseconds is more likely. */
@@ -18,7 +20,7 @@ export function badLine(line: number, reason: string): CommandFailure {
 export class LineFields {
   readonly line: number;
   readonly #fields: Readonly<Record<string, unknown>>;
-  /** Such as `elements[2].`. */
+  /** The prefix of field names in messages, such as `elements[2].`. */
   readonly #path: string;
   readonly #unread: Set<string>;
   readonly #warn: WarnOfLine;
@@ -31,7 +33,10 @@ export class LineFields {
     this.#unread = new Set(Object.keys(fields).filter((name) => this.#fields[name] !== undefined));
   }
 
-  /** A field that `parse` does not read is refused: a mistyped one must not pass for absent. */
+  /**
+   * A field that `parse` does not read is refused, so that a misspelled field is not mistaken for an absent
+   * one.
+   */
   static read<Result>(
     line: number,
     value: unknown,
@@ -62,7 +67,7 @@ export class LineFields {
     return this.get(name) !== undefined;
   }
 
-  /** One byte per character. */
+  /** Decodes a field to a string with one byte per character. */
   bytes(name: string): string {
     const text = this.get(name);
     const encoding = this.get(`${name}Encoding`);
@@ -73,7 +78,7 @@ export class LineFields {
     throw this.bad(name, `must be base64, padded with =, and "${name}Encoding" must be "base64" or absent`);
   }
 
-  /** `expiresAtMs`, if it is there. */
+  /** Returns the field `expiresAtMs`, if it is present. */
   deadline(): number | undefined {
     const value = this.get('expiresAtMs');
     if (value === undefined) return undefined;

@@ -1,4 +1,7 @@
-/** Finds text in a typed command that `redis-cli` would store as data, although the author probably meant it as syntax. */
+/**
+ * Finds text in a typed command that `redis-cli` would store as data, although the author probably meant it
+ * as syntax.
+ */
 import { commandEntry } from '../../src/resp/dispatch/command-table.ts';
 import { quoted } from '../keys/json-bytes.ts';
 
@@ -16,7 +19,7 @@ const BEFORE_THRESHOLD = /^(?:MAXLEN|MINID|LIMIT|[=~])$/i;
 export interface TypingMistake {
   /** The mistake and how to correct it. */
   readonly message: string;
-  /** Otherwise the text may well be data, and deserves only a warning. */
+  /** If false, the text may well be data, and only causes a warning. */
   readonly isRefused: boolean;
 }
 
@@ -59,7 +62,10 @@ function refusal(message: string): TypingMistake {
   return { message, isRefused: true };
 }
 
-/** Returns a test of whether the first `count` words could be a complete command. If they could not, the next word is an argument. */
+/**
+ * Returns a test of whether the first `count` words could be a complete command. If they could not, the next
+ * word is an argument.
+ */
 function possibleEnds(words: readonly string[]): (count: number) => boolean {
   const name = words[0]?.toUpperCase() ?? '';
   const wordsMin = Math.abs(commandEntry(name)?.arity ?? 0);

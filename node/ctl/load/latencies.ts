@@ -1,8 +1,11 @@
-/** Counts latencies in buckets that grow by a tenth, so that millions of them take a kilobyte and a percentile is right to 5 %. */
+/**
+ * A histogram of latencies. Each bucket is 10% wider than the previous one, so that it takes constant memory
+ * and a percentile is accurate to one bucket.
+ */
 
 const GROWTH = 1.1;
 const LOWEST_MS = 0.01;
-/** Up to about 20 minutes. */
+/** The buckets cover latencies of up to about 20 minutes. */
 const BUCKETS = 200;
 
 export class Latencies {
@@ -12,8 +15,8 @@ export class Latencies {
 
   add(milliseconds: number): void {
     const bucket = Math.ceil(Math.log(Math.max(milliseconds, LOWEST_MS) / LOWEST_MS) / Math.log(GROWTH));
-    const place = Math.min(BUCKETS - 1, bucket);
-    this.#counts[place] = (this.#counts[place] ?? 0) + 1;
+    const index = Math.min(BUCKETS - 1, bucket);
+    this.#counts[index] = (this.#counts[index] ?? 0) + 1;
     this.#count += 1;
     if (milliseconds > this.#maxMs) this.#maxMs = milliseconds;
   }
@@ -26,9 +29,9 @@ export class Latencies {
     return this.#maxMs;
   }
 
-  /** The latency that `share` of all (0 to 1) do not exceed; 0 when there are none. */
-  percentileMs(share: number): number {
-    const rank = share * this.#count;
+  /** Returns the latency that `fraction` (0 to 1) of the samples do not exceed, or 0 if there are none. */
+  percentileMs(fraction: number): number {
+    const rank = fraction * this.#count;
     let seen = 0;
     for (const [bucket, count] of this.#counts.entries()) {
       seen += count;

@@ -1,4 +1,4 @@
-/** Clients that send one request after the other, for `paxosctl load`: over RESP or over HTTP. */
+/** The RESP and HTTP clients of `paxosctl load`. Each sends one request at a time. */
 import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import type { ClientEndpoint } from '../client/client-endpoint.ts';
@@ -7,7 +7,8 @@ import { CommandFailure } from '../../src/cli/failure.ts';
 import { RedisConnection } from '../redis/redis-connection.ts';
 
 /**
- * What became of a request. `notDone`: surely not carried out. `unknown`: it may have been. `value` is what a read found.
+ * The outcome of a request. With `notDone` it was certainly not executed, and with `unknown` it may have
+ * been. `value` is the result of a read.
  */
 export type LoadOutcome =
   | { readonly kind: 'ok'; readonly value: string | undefined }
@@ -24,18 +25,18 @@ export interface LoadClient {
 export function loadClient(
   protocol: 'resp' | 'http',
   connections: Connections,
-  place: ClientEndpoint,
+  endpoint: ClientEndpoint,
 ): LoadClient {
-  return protocol === 'resp' ? new RespClient(connections, place) : new HttpClient(connections, place);
+  return protocol === 'resp' ? new RespClient(connections, endpoint) : new HttpClient(connections, endpoint);
 }
 
 class HttpClient implements LoadClient {
   readonly #connections: Connections;
-  readonly #place: ClientEndpoint;
+  readonly #endpoint: ClientEndpoint;
 
-  constructor(connections: Connections, place: ClientEndpoint) {
+  constructor(connections: Connections, endpoint: ClientEndpoint) {
     this.#connections = connections;
-    this.#place = place;
+    this.#endpoint = endpoint;
   }
 
   get(key: string): Promise<LoadOutcome> {
@@ -51,12 +52,12 @@ class HttpClient implements LoadClient {
   }
 
   close(): void {
-    // Its connections are shared with all others, and end with them.
+    // All HTTP clients share one connection pool, which its owner closes.
   }
 
   async #ask(method: string, key: string, body: string | undefined): Promise<LoadOutcome> {
     try {
-      const answer = await this.#connections.send('client', this.#place.http, {
+      const answer = await this.#connections.send('client', this.#endpoint.http, {
         method,
         path: `/v1/kv/${percentEncode(key)}`,
         ...(body === undefined ? {} : { body }),
@@ -78,8 +79,8 @@ class HttpClient implements LoadClient {
 class RespClient implements LoadClient {
   readonly #connection: RedisConnection;
 
-  constructor(connections: Connections, place: ClientEndpoint) {
-    this.#connection = new RedisConnection(connections, place);
+  constructor(connections: Connections, endpoint: ClientEndpoint) {
+    this.#connection = new RedisConnection(connections, endpoint);
   }
 
   get(key: string): Promise<LoadOutcome> {

@@ -1,4 +1,7 @@
-/** Executes a batch in order and exactly once. If it exceeds a limit of the cluster, it is divided between its units. */
+/**
+ * Executes a batch in order and exactly once. If it exceeds a limit of the cluster, it is divided between its
+ * units.
+ */
 import {
   ROLLBACK_ON_ERROR,
   STOP_ON_ERROR,
@@ -11,7 +14,10 @@ import { CommandFailure } from '../../src/cli/failure.ts';
 import type { RedisCommand } from './redis-connection.ts';
 import { type RedisSession, TransactionAborted } from './redis-session.ts';
 
-/** They answer with values, which may be more than a session keeps for a second attempt. A script drops their replies. */
+/**
+ * These commands return values, which may be larger than the replies that a session keeps for a retry. They
+ * are wrapped in a script that drops the reply.
+ */
 const RETURNS_VALUES = /^(?:[LRS]POP|LMOVE|RPOPLPUSH|ZPOPM(?:IN|AX)|GET(?:SET|DEL|EX))$/;
 const WITHOUT_REPLY =
   "local reply = redis.pcall(unpack(ARGV)) if type(reply) == 'table' and reply.err then return reply end";
@@ -24,7 +30,7 @@ const CUT_BY_CLUSTER =
 
 /** What to do with a unit that is too large for one transaction. */
 export interface SplitPolicy {
-  /** Apply it in several transactions instead of failing. */
+  /** If true, the unit is applied in several transactions instead of failing. */
   readonly splitsUnits: boolean;
   warn(message: string): void;
 }
@@ -35,7 +41,10 @@ export interface Range {
   readonly end: number;
 }
 
-/** Commands that surround those of a part in its transaction. An error then rolls it back or, before cluster version 4, skips the rest of it. */
+/**
+ * Commands that surround those of a part in its transaction. An error then rolls it back or, before cluster
+ * version 4, skips the rest of it.
+ */
 export interface Frame {
   readonly opening: readonly RedisCommand[];
   readonly closing: readonly RedisCommand[];
@@ -75,7 +84,10 @@ export class RolledBack extends CommandFailure {
 export class UnitFailed extends CommandFailure {
   /** The position of the command in the batch. */
   readonly index: number;
-  /** The commands of the batch before this position were applied. It lies within the unit only if that was split. */
+  /**
+   * The commands of the batch before this position were applied. It lies within the unit only if that was
+   * split.
+   */
   readonly applied: number;
 
   constructor(index: number, applied: number, reason: string) {
@@ -85,7 +97,10 @@ export class UnitFailed extends CommandFailure {
   }
 }
 
-/** Calls `apply` for the whole batch, and again for smaller parts of it if the cluster aborts the transaction. Throws `CommandFailure`. */
+/**
+ * Calls `apply` for the whole batch, and again for smaller parts of it if the cluster aborts the transaction.
+ * Throws `CommandFailure`.
+ */
 export async function executeBatch(
   session: RedisSession,
   batch: CommandBatch,
@@ -146,7 +161,9 @@ export async function executeBatch(
   await attempt({ start: 0, end: batch.commands.length });
 }
 
-/** Executes commands that need not share a transaction, and returns their replies. Throws `CommandFailure`. */
+/**
+ * Executes commands that need not share a transaction, and returns their replies. Throws `CommandFailure`.
+ */
 export async function executeAll(session: RedisSession, commands: readonly RedisCommand[]): Promise<Reply[]> {
   const batch = new CommandBatch();
   for (const command of commands) batch.add([command]);
@@ -158,7 +175,10 @@ export async function executeAll(session: RedisSession, commands: readonly Redis
   return replies.flat(1);
 }
 
-/** Executes a part without a frame. If it is a single command that exceeds a limit, that error is its reply, like any other error. */
+/**
+ * Executes a part without a frame. If it is a single command that exceeds a limit, that error is its reply,
+ * like any other error.
+ */
 export async function repliesTo(part: Part): Promise<Reply[]> {
   try {
     return await part.execute();
@@ -174,8 +194,8 @@ function withoutReply(words: RedisCommand): RedisCommand {
 }
 
 /**
- * Before version 4, a cluster executes a transaction up to its work limit and skips the rest. That cannot be undone, so the rest follows at once
- * in another transaction.
+ * Before version 4, a cluster executes a transaction up to its work limit and skips the rest. That cannot be
+ * undone, so the rest follows at once in another transaction.
  */
 async function executeTransaction(
   session: RedisSession,
@@ -215,7 +235,10 @@ function asRollback(
   return new RolledBack(commands[index] as RedisCommand, index, match[2] as string);
 }
 
-/** A command may cost more outside of a transaction than within one. Its frame takes a transaction before it and another after it. */
+/**
+ * A command may cost more outside of a transaction than within one. Its frame takes a transaction before it
+ * and another after it.
+ */
 async function executeAlone(session: RedisSession, frame: Frame, command: RedisCommand): Promise<Reply[]> {
   const before = await executeTransaction(session, frame, frame.opening);
   if (before.some((reply) => reply instanceof ErrorReply)) return before;

@@ -1,9 +1,9 @@
-/** Parses a file or a socket piece by piece, with parsers that are written as if all bytes were there. */
+/** Parses a file or a socket chunk by chunk, with parsers that are written as if all bytes were available. */
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
 import { LINE_BYTES_MAX } from '../../src/redis/resp-reader.ts';
 
-/** Items that `groups` parses at a time. */
+/** The largest number of items that `groups` yields at a time. */
 const GROUP_ITEMS_MAX = 500;
 
 export class EndOfInput extends CommandFailure {
@@ -12,21 +12,21 @@ export class EndOfInput extends CommandFailure {
   }
 }
 
-/** Thrown at the end of each chunk, so it is made only once. */
+/** This is thrown at the end of every chunk, so it is created only once. */
 const END = new EndOfInput();
 
-/** Its methods throw `EndOfInput`. */
+/** A read position in a buffer. Its methods throw `EndOfInput` if the buffer is too short. */
 export class Cursor {
   readonly buffer: Buffer;
   at = 0;
-  /** How long the buffer had to be for the read that failed. */
+  /** The buffer length that the last read needed. */
   wanted = 0;
 
   constructor(buffer: Buffer) {
     this.buffer = buffer;
   }
 
-  /** Returns where the skipped bytes begin. */
+  /** Returns the offset of the first skipped byte. */
   skip(count: number): number {
     const start = this.at;
     this.wanted = start + count;
@@ -43,18 +43,18 @@ export class Cursor {
     return this.buffer.subarray(this.skip(count), this.at);
   }
 
-  /** One character per byte. */
+  /** Reads a string with one byte per character. */
   text(count: number): string {
     return this.buffer.toString('latin1', this.skip(count), this.at);
   }
 
-  /** Signed and little-endian, as decimal digits. */
+  /** Reads a signed little-endian integer, and returns it in decimal. */
   integer(bytes: number): string {
     const start = this.skip(bytes);
     return String(bytes === 8 ? this.buffer.readBigInt64LE(start) : this.buffer.readIntLE(start, bytes));
   }
 
-  /** Without its LF or CRLF. */
+  /** Reads a line, and returns it without its LF or CRLF. */
   line(): string {
     const end = this.buffer.indexOf(10, this.at);
     const length = (end < 0 ? this.buffer.length : end) - this.at;
@@ -66,9 +66,9 @@ export class Cursor {
 }
 
 export class ByteInput {
-  /** Bytes that were parsed. */
+  /** The number of bytes that have been parsed. */
   offset = 0;
-  /** Gets each of them once. */
+  /** Receives every parsed byte exactly once. */
   onParsed: ((buffer: Buffer, start: number, end: number) => void) | undefined;
   readonly #chunks: AsyncIterator<Buffer> | Iterator<Buffer>;
   #cursor = new Cursor(Buffer.alloc(0));
@@ -81,7 +81,7 @@ export class ByteInput {
     return this.#cursor.buffer.length - this.#cursor.at;
   }
 
-  /** `parse` begins again when bytes were missing, so it must have no effects. Throws `EndOfInput`. */
+  /** `parse` is restarted if bytes are missing, so it must have no side effects. Throws `EndOfInput`. */
   async read<Result>(parse: (cursor: Cursor) => Result): Promise<Result> {
     const results: Result[] = [];
     while (!this.#attempt(parse, results)) {
@@ -91,8 +91,8 @@ export class ByteInput {
   }
 
   /**
-   * For a parser that keeps its own state: it either returns a result, or consumes all buffered bytes and returns
-   * undefined. Throws `EndOfInput`.
+   * For a parser that keeps its own state: it either returns a result, or consumes all buffered bytes and
+   * returns undefined. Throws `EndOfInput`.
    */
   async readIncrementally<Result>(parse: (cursor: Cursor) => Result | undefined): Promise<Result> {
     for (;;) {
@@ -104,7 +104,7 @@ export class ByteInput {
     }
   }
 
-  /** Reads `count` items, in groups of those that have arrived. */
+  /** Reads `count` items, and yields them in groups as they arrive. */
   async *groups<Item>(count: number, parse: (cursor: Cursor) => Item): AsyncGenerator<Item[]> {
     for (let left = count; left > 0;) {
       const items = [await this.read(parse)];
@@ -120,14 +120,14 @@ export class ByteInput {
     return items;
   }
 
-  /** The next bytes, which stay unread; fewer at the end of the input. */
+  /** Returns the next bytes without consuming them, or fewer at the end of the input. */
   async peek(count: number): Promise<string> {
     if (this.bufferedBytes < count) await this.#fill(count);
     const { buffer, at } = this.#cursor;
     return buffer.toString('latin1', at, at + count);
   }
 
-  /** All that is unread, for another parser. */
+  /** Yields all remaining input, for another parser. */
   async *rest(): AsyncGenerator<Buffer> {
     while ((await this.peek(1)) !== '') yield this.#cursor.bytes(this.bufferedBytes);
   }
@@ -138,7 +138,7 @@ export class ByteInput {
     try {
       items.push(parse(cursor));
     } catch (error) {
-      // Otherwise a value within the input ends too early, and more input would not help.
+      // If this buffer was long enough, a nested value is truncated, and more input would not help.
       if (error !== END || cursor.wanted <= cursor.buffer.length) throw error;
       cursor.at = start;
       return false;

@@ -1,17 +1,20 @@
 /**
- * Collects commands for one transaction. A batch consists of units that must be applied whole: single commands, or the commands of a transaction
- * or script of the source.
+ * Collects commands for one transaction. A batch consists of units that must be applied whole: single
+ * commands, or the commands of a transaction or script of the source.
  */
 import { bytesOf } from '../import/key-commands.ts';
 import type { RedisCommand } from './redis-connection.ts';
 
-/** Of one transaction: it holds up other clients for some milliseconds, and a session can keep its reply. */
+/**
+ * With these limits, a transaction delays other clients by only milliseconds, and a session can keep its
+ * reply.
+ */
 const COMMANDS_MAX = 1_000;
 const WORDS_MAX = 8_000;
 const BYTES_MAX = 1024 * 1024;
 
 export class CommandBatch {
-  /** With names in upper case. */
+  /** The names of the commands are in upper case. */
   readonly commands: RedisCommand[] = [];
   /** The indexes of `commands` at which one unit ends and the next begins, in ascending order. */
   readonly boundaries = new Set<number>([0]);

@@ -1,4 +1,7 @@
-/** A connection to the Redis port of a replica, with one pipeline under way at a time. Texts are bytes, one per character. */
+/**
+ * A connection to the Redis port of a replica, with one pipeline in flight at a time. Strings hold one byte
+ * per character (latin1).
+ */
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { encodeCommands } from '../../src/redis/encode-commands.ts';
@@ -24,22 +27,22 @@ const REPLIES: ValueBuilder<Reply> = {
 
 export class RedisConnection {
   readonly #connections: Connections;
-  readonly #place: ClientEndpoint;
+  readonly #endpoint: ClientEndpoint;
   #socket: Socket | undefined;
   #replies: Reply[] = [];
   #expected = 0;
   #settle: ((replies: Reply[] | undefined) => void) | undefined;
 
-  constructor(connections: Connections, place: ClientEndpoint) {
+  constructor(connections: Connections, endpoint: ClientEndpoint) {
     this.#connections = connections;
-    this.#place = place;
+    this.#endpoint = endpoint;
   }
 
-  /** Connects, unless it is connected. Answers with why there is no connection; undefined when there is one. */
+  /** Connects and authenticates, unless already connected. Returns the reason for a failure, or undefined. */
   async open(): Promise<string | undefined> {
     if (this.#socket !== undefined) return undefined;
-    const { host, redisPort } = this.#place.addresses;
-    const isSecure = this.#place.http.startsWith('https:');
+    const { host, redisPort } = this.#endpoint.addresses;
+    const isSecure = this.#endpoint.http.startsWith('https:');
     const socket = isSecure
       ? connectSecurely({ host, port: redisPort, ...this.#connections.tls })
       : connect({ host, port: redisPort });
@@ -48,7 +51,7 @@ export class RedisConnection {
     const isConnected = await new Promise<boolean>((resolve) => {
       socket.once(isSecure ? 'secureConnect' : 'connect', () => resolve(true));
       socket.once('close', () => resolve(false));
-      // The close that follows says it all.
+      // Every error is followed by a `close` event, which handles it.
       socket.on('error', () => undefined);
     });
     if (!isConnected) return 'no connection';
@@ -67,7 +70,7 @@ export class RedisConnection {
     return replies === undefined ? 'no connection' : WRONG_PASSWORD;
   }
 
-  /** A reply for each command; undefined when the connection broke. */
+  /** Returns a reply for each command, or undefined if the connection was lost. */
   async send(commands: readonly RedisCommand[]): Promise<Reply[] | undefined> {
     if (this.#socket === undefined) return undefined;
     this.#replies = [];

@@ -17,7 +17,7 @@ const PASSWORD_HINT = 'pass the password by --password-file';
 
 /** Replies to `EXEC` which say that nothing was executed. */
 const ABORTED = /^(?:EXECABORT |ERR a transaction has at most |ERR the different scripts of a transaction )/;
-/** Causes of that which do not depend on the size of the transaction. */
+/** The causes of an abort that do not depend on the size of the transaction. */
 const NOT_ABOUT_SIZE = /^(?:EXECABORT .*because of: )?(?:OOM|MISCONF|NOPERM|NOAUTH) /;
 
 /** The transaction changed nothing. A smaller one may succeed. */
@@ -34,7 +34,7 @@ export class TransactionAborted extends CommandFailure {
 export class RedisSession {
   readonly #connections: Connections;
   readonly #client: RetryingClient;
-  #current: { readonly place: ClientEndpoint; readonly connection: RedisConnection } | undefined;
+  #current: { readonly endpoint: ClientEndpoint; readonly connection: RedisConnection } | undefined;
   #id: string | undefined;
   #sequence = 0;
   #canRollBack = false;
@@ -50,18 +50,19 @@ export class RedisSession {
     return this.#id;
   }
 
-  /** For a command that may be executed twice. Throws `CommandFailure` when its reply is an error. */
+  /** Executes a command that is safe to repeat. Throws `CommandFailure` if its reply is an error. */
   async repeatable(command: RedisCommand): Promise<Reply> {
     return await this.#ask([command]);
   }
 
   /**
-   * Whether the cluster accepts `PXKV.ROLLBACKONERROR`. It is asked until it does, since its version may rise but never falls. The question has a
-   * transaction of its own: a refusal of a real one would not prove that an earlier attempt, at another replica, was refused too.
+   * Whether the cluster accepts `PXKV.ROLLBACKONERROR`. It is asked until it does, since its version may rise
+   * but never falls. The question has a transaction of its own: a refusal of a real one would not prove that
+   * an earlier attempt, at another replica, was refused too.
    */
   async canRollBack(): Promise<boolean> {
-    this.#canRollBack ||= await this.#client.repeat<boolean>(async (place) => {
-      const { connection, address } = await this.#connectTo(place);
+    this.#canRollBack ||= await this.#client.repeat<boolean>(async (endpoint) => {
+      const { connection, address } = await this.#connectTo(endpoint);
       const replies = await connection.send([['MULTI'], [ROLLBACK_ON_ERROR.name], ['EXEC']]);
       if (replies === undefined) return new CommandFailure(EXIT.unreachable, `${address} does not answer`);
       const message = replies.find((reply) => reply instanceof ErrorReply)?.message;
@@ -72,7 +73,10 @@ export class RedisSession {
     return this.#canRollBack;
   }
 
-  /** The reply of each command, errors included. One call at a time. Throws `CommandFailure` when the transaction is refused. */
+  /**
+   * Returns the reply of each command, including errors. Calls must not overlap. Throws `CommandFailure` if
+   * the transaction is refused.
+   */
   async transaction(commands: readonly RedisCommand[]): Promise<readonly Reply[]> {
     // It could be too long for one string, and the cluster would refuse it anyway.
     const bytes = commands.reduce((sum, words) => sum + bytesOf(words), 0);
@@ -84,12 +88,12 @@ export class RedisSession {
   }
 
   /**
-   * Executes a command outside of the session, as any client would, and returns its reply, which may be an error. It is never sent a second time
-   * if it may have been executed. Throws `CommandFailure` then.
+   * Executes a command outside of the session, as any client would, and returns its reply, which may be an
+   * error. It is never sent a second time if it may have been executed. Throws `CommandFailure` then.
    */
   async atMostOnce(command: RedisCommand): Promise<Reply> {
-    return await this.#client.repeat(async (place) => {
-      const { connection, address, isOpen } = await this.#connectTo(place);
+    return await this.#client.repeat(async (endpoint) => {
+      const { connection, address, isOpen } = await this.#connectTo(endpoint);
       if (!isOpen) return new CommandFailure(EXIT.unreachable, `${address} does not answer`);
       const [reply] = (await connection.send([command])) ?? [];
       const message = reply instanceof ErrorReply ? reply.message : '';
@@ -104,7 +108,10 @@ export class RedisSession {
     });
   }
 
-  /** Sends some last commands and ends the session, if it is still connected; otherwise the cluster evicts the session in time. */
+  /**
+   * Sends some last commands and ends the session, if it is still connected; otherwise the cluster evicts the
+   * session in time.
+   */
   async close(commands: readonly RedisCommand[]): Promise<void> {
     const connection = this.#current?.connection;
     if (this.#id !== undefined) await connection?.send([...commands, ['PXKV.SESSION', 'END', this.#id]]);
@@ -112,24 +119,24 @@ export class RedisSession {
   }
 
   async #connectTo(
-    place: ClientEndpoint,
+    endpoint: ClientEndpoint,
   ): Promise<{ connection: RedisConnection; address: string; isOpen: boolean }> {
-    if (this.#current?.place !== place) {
+    if (this.#current?.endpoint !== endpoint) {
       this.#current?.connection.close();
-      this.#current = { place, connection: new RedisConnection(this.#connections, place) };
+      this.#current = { endpoint, connection: new RedisConnection(this.#connections, endpoint) };
     }
     const { connection } = this.#current;
-    const address = `the Redis port ${place.addresses.host}:${place.addresses.redisPort}`;
+    const address = `the Redis port ${endpoint.addresses.host}:${endpoint.addresses.redisPort}`;
     const reason = await connection.open();
     if (reason === WRONG_PASSWORD)
       throw new CommandFailure(EXIT.refused, `${address} refused: ${reason}`, PASSWORD_HINT);
     return { connection, address, isOpen: reason === undefined };
   }
 
-  /** The reply of the last command. */
+  /** Returns the reply of the last command. */
   async #ask(commands: readonly RedisCommand[]): Promise<Reply> {
-    return await this.#client.repeat(async (place) => {
-      const { connection, address } = await this.#connectTo(place);
+    return await this.#client.repeat(async (endpoint) => {
+      const { connection, address } = await this.#connectTo(endpoint);
       const replies = await connection.send(commands);
       if (replies === undefined) return new CommandFailure(EXIT.unreachable, `${address} does not answer`);
       const message = replies.find((reply) => reply instanceof ErrorReply)?.message;

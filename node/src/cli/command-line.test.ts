@@ -67,7 +67,7 @@ test('CommandLine suggests what is near to a misspelt option, and nothing else',
   );
 });
 
-test('CommandLine answer() knows --version, --help and -h', () => {
+test('CommandLine helpOrVersion() knows --version, --help and -h', () => {
   assert.match(answer('--version') ?? '', /^paxoskv \d+\.\d+\.\d+$/);
   assert.match(
     answer('--help') ?? '',

@@ -55,7 +55,9 @@ export class CommandLine {
   /** The arguments that are not options, in order. */
   readonly operands: readonly string[];
 
-  /** `argv` does not include the program. Throws `InvalidInput`, also for more than `operandsMax` operands. */
+  /**
+   * `argv` does not include the program. Throws `InvalidInput`, also for more than `operandsMax` operands.
+   */
   constructor(specs: readonly OptionSpec[], argv: readonly string[], operandsMax = 0) {
     this.#specs = specs;
     const operands: string[] = [];

@@ -1,16 +1,16 @@
-/** The exit codes of paxosctl. */
+/** The exit codes of paxosctl and the kubectl plugin. All programs share `ok` and `usage`. */
 export const EXIT = {
-  /** Success. */
+  /** The command succeeded. */
   ok: 0,
-  /** A negative result: no such key, a difference, damage, no leader. */
+  /** The result is negative: for example, the key does not exist, or the cluster has no leader. */
   no: 1,
-  /** Invalid arguments; nothing was tried. */
+  /** The arguments are invalid, and nothing was attempted. */
   usage: 2,
-  /** No answer. */
+  /** The server did not respond. */
   unreachable: 3,
-  /** A replica or paxosctl refused; nothing was changed. */
+  /** A replica or the program itself refused the request, and nothing was changed. */
   refused: 4,
-  /** It may have been done, or the result is unknown. */
+  /** The outcome is unknown: the request may have been executed. */
   unknown: 5,
 } as const;
 

@@ -1,13 +1,13 @@
-/** The failure of a command: a message, a hint and the exit code. */
+/** The failure of a command, with a message, a hint and an exit code. */
 import { NodeError } from '../errors.ts';
 import { EXIT, type ExitCode } from './exit-code.ts';
 
 export class CommandFailure extends NodeError {
   readonly code = 'COMMAND_FAILURE';
   readonly exitCode: ExitCode;
-  /** What to do next, in the imperative. */
+  /** What the user should do next, in the imperative. */
   readonly hint: string | undefined;
-  /** The name of the replica's problem. */
+  /** The name of the problem that the replica reported, if any. */
   readonly problem: string | undefined;
 
   constructor(
@@ -23,7 +23,7 @@ export class CommandFailure extends NodeError {
   }
 }
 
-/** Caused by input, a disk, a network or an interruption, not by a bug. */
+/** Returns whether an error comes from input, a disk, a network or an interruption rather than from a bug. */
 export function isExpected(error: unknown): error is Error {
   return (
     error instanceof NodeError ||
@@ -31,12 +31,12 @@ export function isExpected(error: unknown): error is Error {
   );
 }
 
-/** An endpoint did not answer, or not in time. */
+/** Returns the failure for an endpoint that did not respond in time. */
 export function unreachable(endpoint: string, reason: string, hint: string): CommandFailure {
   return new CommandFailure(EXIT.unreachable, `${endpoint} does not answer: ${reason}`, hint);
 }
 
-/** Nothing was changed. */
+/** Returns the failure for a request that was refused and changed nothing. */
 export function refused(message: string, hint?: string): CommandFailure {
   return new CommandFailure(EXIT.refused, message, hint);
 }

@@ -1,16 +1,20 @@
 /**
- * Detects options that npm has taken, as in `npm start --replicas=5` without `--`: npm only sets an environment variable for them. Ignoring
- * them would start a different cluster than the user wants, so they are refused, with the command that works.
+ * Detects options that npm has consumed, as in `npm start --replicas=5` without `--`. npm only sets an
+ * environment variable for them. Ignoring them would start a different cluster than the user wants, so they
+ * are refused with the correct command.
  */
 import type { OptionSpec } from './command-line.ts';
 import { InvalidInput } from '../errors.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Settings of npm itself, which may be set permanently. */
+/** These are also settings of npm, which the user may have configured permanently. */
 const NPM_SETTINGS: readonly string[] = ['force', 'only', 'prefix', 'yes'];
 
-/** `script`: by which `package.json` knows the program; `operands`: what stands before its options. Throws `InvalidInput`. */
+/**
+ * `script` is the program's name in `package.json`, and `operands` is the text that precedes its options in
+ * the suggested command. Throws `InvalidInput`.
+ */
 export function refuseOptionsOfNpm(
   script: string,
   specs: readonly OptionSpec[],
@@ -20,14 +24,14 @@ export function refuseOptionsOfNpm(
   if (environment['npm_lifecycle_event'] !== script) return;
   const options = specs.flatMap((spec) => asTyped(spec, environment) ?? []);
   if (options.length === 0) return;
-  const taken = [...new Set(options)].join(' ');
+  const consumed = [...new Set(options)].join(' ');
   const command = script === 'start' ? 'npm start' : `npm run ${script}`;
-  const right = `${command} -- ${operands}${taken}`;
-  const rule = `must have -- before its options, or npm takes them: ${right}`;
-  throw new InvalidInput(command, taken, rule);
+  const corrected = `${command} -- ${operands}${consumed}`;
+  const rule = `must have -- before its options, or npm takes them: ${corrected}`;
+  throw new InvalidInput(command, consumed, rule);
 }
 
-/** Undefined: npm has not taken this option. */
+/** Reconstructs an option as the user typed it. Returns undefined if npm has not consumed it. */
 function asTyped({ name, value: placeholder }: OptionSpec, environment: Environment): string | undefined {
   if (NPM_SETTINGS.includes(name)) return undefined;
   // npm stores `--no-restart` as `restart` with an empty value.

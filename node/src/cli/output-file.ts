@@ -1,6 +1,7 @@
 /**
- * The output of commands that export data: standard output, or a file that gets its name when it is complete and synced. Until then it is
- * `FILE.part`. One that an interrupted run has left is overwritten, unless another process still writes it.
+ * The destination of commands that export data: standard output, or a file. The file is named `FILE.part`
+ * until it is complete and synced. A partial file from an interrupted run is overwritten, unless another
+ * process is still writing it.
  */
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,15 +14,15 @@ import { refused } from './failure.ts';
 import type { Output, Row } from './output.ts';
 import { syncDirectory } from '../storage/sync-directory.ts';
 
-/** Standard output or input, instead of a file. */
-export const STANDARD = '-';
+/** The file name that stands for standard input or output. */
+export const STANDARD_STREAM = '-';
 
-/** It holds data: only its owner may read it. */
+/** The file contains user data, so only its owner may read it. */
 const FILE_MODE = 0o600;
-/** Exit status that tells "held by another" from the failures of flock itself. */
+/** The exit status that flock uses if another process holds the lock, as opposed to its own failures. */
 const STATUS_HELD = 11;
 
-export interface Target {
+export interface OutputFile {
   write(chunk: Uint8Array): Promise<void>;
   /** Completes the file. */
   finish(): Promise<void>;
@@ -29,9 +30,12 @@ export interface Target {
   discard(): Promise<void>;
 }
 
-/** Throws `InvalidInput` or `CommandFailure` when the file can't be created. To be called before any request. */
-export function requireTarget(file: string): void {
-  if (file === STANDARD) {
+/**
+ * Throws `InvalidInput` or `CommandFailure` if the file cannot be created. Call this before sending any
+ * request.
+ */
+export function checkOutputFile(file: string): void {
+  if (file === STANDARD_STREAM) {
     if (!process.stdout.isTTY) return;
     throw refused('standard output is a terminal', 'redirect it to a file or another program');
   }
@@ -47,17 +51,17 @@ export function requireTarget(file: string): void {
   if (existsSync(file)) throw refused(`${file} exists`, 'choose another name: no file is overwritten');
 }
 
-export async function openTarget(file: string): Promise<Target> {
-  return file === STANDARD ? new StandardOutput() : await NewFile.open(file);
+export async function openOutputFile(file: string): Promise<OutputFile> {
+  return file === STANDARD_STREAM ? new StandardOutput() : await NewFile.open(file);
 }
 
-/** What was done; beside the data itself when that has gone to standard output. */
-export function tellBeside(output: Output, file: string, value: Row, text: string): void {
-  if (file === STANDARD) output.streams.error(`${output.json ? JSON.stringify(value) : text}\n`);
+/** Prints the summary of an export. It goes to standard error if the data went to standard output. */
+export function printSummary(output: Output, file: string, value: Row, text: string): void {
+  if (file === STANDARD_STREAM) output.streams.error(`${output.json ? JSON.stringify(value) : text}\n`);
   else output.result(value, text);
 }
 
-class NewFile implements Target {
+class NewFile implements OutputFile {
   readonly #file: string;
   readonly #part: string;
   readonly #handle: FileHandle;
@@ -106,8 +110,9 @@ class NewFile implements Target {
 }
 
 /**
- * For as long as this process lives: the lock belongs to the open file, which the child shares. Where there is no flock nobody can
- * tell what was left from what is being written: then an empty file alone is ours.
+ * Locks the file until it is closed: the lock belongs to the open file description, which the child process
+ * shares. Without flock, an abandoned file cannot be distinguished from one in use, so only an empty file is
+ * accepted.
  */
 function lock(descriptor: number, file: string, part: string): void {
   const child = spawnSync('flock', ['-n', '-E', String(STATUS_HELD), '3'], {
@@ -125,11 +130,11 @@ function lock(descriptor: number, file: string, part: string): void {
   );
 }
 
-class StandardOutput implements Target {
+class StandardOutput implements OutputFile {
   #bytes = 0;
 
   constructor() {
-    // For other output, whoever reads no further has read enough. This has an end that was not reached.
+    // A closed pipe is normally not an error, but here it means that the exported data is incomplete.
     process.stdout.prependListener('error', (error: NodeJS.ErrnoException) => {
       process.stderr.write(
         `paxosctl: standard output broke off after ${this.#bytes} bytes: ${error.message}\n`,
@@ -150,6 +155,6 @@ class StandardOutput implements Target {
   }
 
   async discard(): Promise<void> {
-    // What has gone out can't be taken back: the exit code tells.
+    // Written data cannot be taken back. The exit code reports the failure.
   }
 }

@@ -1,14 +1,14 @@
-/** Prints results to standard output, as tables and sentences or as JSON. Progress and notes go to standard error. */
+/** Prints results to standard output, as text or as JSON. Notes and warnings go to standard error. */
 
 export type Row = Readonly<Record<string, unknown>>;
 
 export interface Column {
-  /** The member of the row. */
+  /** The property of the row that the column shows. */
   readonly field: string;
-  /** Its heading; the field in capitals when absent. */
+  /** The default is the name of the field in upper case. */
   readonly heading?: string;
   readonly align?: 'right';
-  /** What tables show instead of some values; JSON has the values. */
+  /** Maps values to the labels that a table shows for them. JSON keeps the values. */
   readonly names?: Readonly<Record<string, string>>;
 }
 
@@ -19,7 +19,7 @@ export interface Streams {
   readonly errorIsTerminal: boolean;
 }
 
-/** Between two columns. */
+/** The separator between two columns. */
 const GAP = '  ';
 
 export class Output {
@@ -31,35 +31,35 @@ export class Output {
     this.streams = streams;
   }
 
-  /** The result as rows: a table, or a JSON array. */
+  /** Prints rows as a table or as a JSON array. */
   rows(rows: readonly Row[], columns: readonly Column[]): void {
     if (this.json) this.value(rows);
     else this.streams.out(tableOf(rows, columns));
   }
 
-  /** One of many rows that arrive over time: a line of text or JSON. */
+  /** Prints one row of a stream, as a line of text or JSON. */
   row(row: Row, text: string): void {
     this.streams.out(this.json ? `${JSON.stringify(row)}\n` : `${text}\n`);
   }
 
-  /** A result that is no table. */
+  /** Prints a result that is not a table. */
   result(value: Row, text: string): void {
     if (this.json) this.value(value);
     else this.streams.out(text.endsWith('\n') ? text : `${text}\n`);
   }
 
-  /** A negative result: for people only a note, for programs an object. */
+  /** Prints a negative result: as a note on standard error, or as a JSON object. */
   no(value: Row, text: string): void {
     if (this.json) this.value(value);
     else this.note(text);
   }
 
-  /** Further information for people. */
+  /** Prints additional information, unless the output is JSON. */
   note(text: string): void {
     if (!this.json) this.streams.error(`${text}\n`);
   }
 
-  /** Unlike a note, it concerns scripts too. */
+  /** Prints a warning. Unlike a note, it is also printed when the output is JSON. */
   warn(message: string): void {
     this.streams.error(`${this.json ? JSON.stringify({ warning: { message } }) : `warning: ${message}`}\n`);
   }
@@ -96,7 +96,7 @@ function cellText(value: unknown, names: Readonly<Record<string, string>> = {}):
   return typeof value === 'number' ? String(value) : JSON.stringify(value);
 }
 
-/** `1.5 MiB`: three digits at most, binary units. */
+/** Formats a size in binary units, such as `1.5 MiB`. */
 export function bytesText(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
   let value = bytes;

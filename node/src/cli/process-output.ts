@@ -4,7 +4,7 @@ import { EXIT, type ExitCode } from './exit-code.ts';
 import { CommandFailure, isExpected, refused } from './failure.ts';
 import type { Streams } from './output.ts';
 
-/** In a URL that stands in the wrong place among the arguments, and is quoted as JSON. */
+/** Matches the credentials of a misplaced Redis URL, which an error message quotes as JSON. */
 const REDIS_LOGIN = /((?:redis|valkey)s?:\/\/)(?:[^"\\]|\\.)*@/;
 
 export const PROCESS_STREAMS: Streams = {
@@ -14,13 +14,13 @@ export const PROCESS_STREAMS: Streams = {
   errorIsTerminal: process.stderr.isTTY,
 };
 
-// The reader of the output has ended, as in `paxosctl log | head`.
+// EPIPE means that the reader has exited, as in `paxosctl log | head`.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error;
   process.exit(EXIT.ok);
 });
 
-/** Throws what is a bug. */
+/** Prints an expected error and returns its exit code. Any other error is a bug, and is rethrown. */
 export function reportFailure(program: string, error: unknown, json: boolean): ExitCode {
   if (!isExpected(error)) throw error;
   if (error instanceof NewerData) {

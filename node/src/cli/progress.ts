@@ -8,24 +8,24 @@ const CLEAR_LINE = '\r\u001b[K';
 
 export class Progress {
   readonly #streams: Streams;
-  readonly #what: string;
+  readonly #label: string;
   #drawnMs = Number.NEGATIVE_INFINITY;
   #isDrawn = false;
 
-  /** `what`: the text before the bar, such as `backup`. */
-  constructor(streams: Streams, what: string) {
+  /** `label` is the text before the bar, such as `backup`. */
+  constructor(streams: Streams, label: string) {
     this.#streams = streams;
-    this.#what = what;
+    this.#label = label;
   }
 
-  /** `share`: from 0 to 1; undefined when the total is unknown. */
-  show(share: number | undefined, text: string): void {
+  /** `fraction` is between 0 and 1, or undefined if the total is unknown. */
+  show(fraction: number | undefined, text: string): void {
     if (!this.#streams.errorIsTerminal) return;
     const now = performance.now();
     if (now - this.#drawnMs < REDRAW_MS) return;
     this.#drawnMs = now;
     this.#isDrawn = true;
-    this.#streams.error(`${CLEAR_LINE}${this.#what} ${barText(share)}${text}`);
+    this.#streams.error(`${CLEAR_LINE}${this.#label} ${barText(fraction)}${text}`);
   }
 
   /** Clears the line before the result is printed. */
@@ -35,9 +35,9 @@ export class Progress {
   }
 }
 
-function barText(share: number | undefined): string {
-  if (share === undefined) return '';
-  const filled = Math.round(Math.min(1, Math.max(0, share)) * WIDTH);
-  const percent = String(Math.floor(share * 100)).padStart(3);
+function barText(fraction: number | undefined): string {
+  if (fraction === undefined) return '';
+  const filled = Math.round(Math.min(1, Math.max(0, fraction)) * WIDTH);
+  const percent = String(Math.floor(fraction * 100)).padStart(3);
   return `[${'#'.repeat(filled)}${'.'.repeat(WIDTH - filled)}] ${percent}% `;
 }

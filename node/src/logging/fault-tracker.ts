@@ -1,6 +1,7 @@
 /**
- * Decides when a persistent fault, such as an unreachable peer, is logged: first after a grace period, then at
- * growing intervals, and once more on recovery. Unlike `LogThrottle`, it follows a state that begins and ends.
+ * Decides when a persistent fault, such as an unreachable peer, is logged: first after a grace period, then
+ * at growing intervals, and once more on recovery. Unlike `LogThrottle`, it follows a state that begins and
+ * ends.
  */
 
 /** A shorter fault, such as the restart of a peer, is not logged at all. */

@@ -1,6 +1,6 @@
 /**
- * Formats a log message as one line: JSON for programs, text for a terminal. A message may quote input from other programs, which must not forge
- * a second line, control a terminal or fill a disk.
+ * Formats a log message as one line: JSON for programs, text for a terminal. A message may quote input from
+ * other programs, which must not forge a second line, control a terminal or fill a disk.
  */
 import type { Level } from './level.ts';
 
@@ -12,26 +12,26 @@ export type LogFormat = (typeof LOG_FORMATS)[number];
 export type Fields = Readonly<Record<string, string | number | boolean | undefined>>;
 
 export interface Line {
-  /** Milliseconds since 1970. */
+  /** The Unix time. */
   readonly timeMs: number;
   readonly level: Level;
-  /** The event's name: words joined by hyphens. It never changes. */
+  /** The name of the event, as words joined by hyphens. It is stable across releases. */
   readonly event: string;
   readonly message: string;
   readonly fields: Fields;
 }
 
-/** Four times the longest message of this program, the stack of a bug. */
+/** This is four times the longest message of the program, which is a stack trace. */
 const MESSAGE_CHARACTERS_MAX = 8_192;
 
-/** Ends without a line break. */
+/** Returns the line without a line break. */
 export function lineText({ timeMs, level, event, message, fields }: Line, format: LogFormat): string {
   const time = new Date(timeMs).toISOString();
   const sentence = bounded(message);
-  // The message repeats the fields.
+  // The text format omits the fields, because the message contains the same information.
   if (format === 'text') return `${time} ${level.padEnd(5)} ${sentence.replaceAll(INVISIBLE, escapeByte)}`;
   const record = { time, level, event, message: sentence, ...fields };
-  // JSON escapes only the first 32.
+  // `JSON.stringify` escapes only the control characters below U+0020.
   return JSON.stringify(record).replaceAll(INVISIBLE, escapeUnit);
 }
 

@@ -1,6 +1,6 @@
 /**
- * Limits repeated log messages. For each key, it admits the first messages of an interval and counts the rest.
- * An interval begins with a message, so an idle throttle has no timer.
+ * Limits repeated log messages. For each key, it admits the first messages of an interval and counts the
+ * rest. An interval begins with a message, so an idle throttle has no timer.
  */
 
 /** Runs `action` once after the delay, without keeping the process alive. */
@@ -53,8 +53,8 @@ export class LogThrottle {
   }
 
   /**
-   * Counts events that get no message of their own. `onSuppressed` gets their total after a short grace period,
-   * and from then on at most once per interval.
+   * Counts events that get no message of their own. `onSuppressed` gets their total after a short grace
+   * period, and from then on at most once per interval.
    */
   count(key: string, events: number): void {
     const interval = this.#intervals.get(key) ?? this.#begin(key, GRACE_MS);

@@ -6,8 +6,8 @@ import { MOMENT, WrittenLines } from './testing/written-lines.ts';
 
 test('a line for a terminal is time, level and sentence', () => {
   const written = new WrittenLines('info');
-  written.logger.tell('info', 'started', 'it starts', { release: '1' });
-  written.logger.tell('error', 'ended', 'it ends');
+  written.logger.log('info', 'started', 'it starts', { release: '1' });
+  written.logger.log('error', 'ended', 'it ends');
   assert.deepEqual(written.lines, [`${MOMENT} info  it starts`, `${MOMENT} error it ends`]);
   assert.deepEqual(written.levels, ['info', 'error']);
 });
@@ -15,7 +15,7 @@ test('a line for a terminal is time, level and sentence', () => {
 test('a line for programs is one record: what all lines have, who writes, what the event has', () => {
   const written = new WrittenLines('info', 'json');
   written.logger.context = () => ({ cluster: 'c', replica: 'r', ballot: undefined });
-  written.logger.tell('warn', 'no-space', 'no space for it', { slot: 7 });
+  written.logger.log('warn', 'no-space', 'no space for it', { slot: 7 });
   assert.deepEqual(written.lines, [
     `{"time":"${MOMENT}","level":"warn","event":"no-space","message":"no space for it","cluster":"c","replica":"r","slot":7}`,
   ]);
@@ -24,7 +24,7 @@ test('a line for programs is one record: what all lines have, who writes, what t
 test('each level writes what those before it do, and more', () => {
   for (const [index, level] of LEVELS.entries()) {
     const written = new WrittenLines(level, 'json');
-    for (const each of LEVELS) written.logger.tell(each, 'event', 'text');
+    for (const each of LEVELS) written.logger.log(each, 'event', 'text');
     assert.deepEqual(
       written.records.map((record) => record['level']),
       LEVELS.slice(0, index + 1),
@@ -34,12 +34,12 @@ test('each level writes what those before it do, and more', () => {
 
 test('a change of the log level counts from the next line on and is logged once, whatever the level', () => {
   const written = new WrittenLines('error');
-  written.logger.tell('debug', 'a', 'unheard');
+  written.logger.log('debug', 'a', 'unheard');
   written.logger.setLevel('debug', 'a test');
   written.logger.setLevel('debug', 'a test');
-  written.logger.tell('debug', 'a', 'heard');
+  written.logger.log('debug', 'a', 'heard');
   written.logger.setLevel('error', 'a test');
-  written.logger.tell('debug', 'a', 'unheard');
+  written.logger.log('debug', 'a', 'unheard');
   assert.deepEqual(
     written.lines.map((line) => line.slice(MOMENT.length + 1)),
     [
@@ -52,8 +52,8 @@ test('a change of the log level counts from the next line on and is logged once,
 
 test('of a flood of one event 100 lines pass, the rest is counted, and other events are not delayed', () => {
   const written = new WrittenLines('info', 'json');
-  for (let lines = 0; lines < 1_000; lines += 1) written.logger.tell('warn', 'flood', `no. ${lines}`);
-  written.logger.tell('info', 'other', 'heard');
+  for (let lines = 0; lines < 1_000; lines += 1) written.logger.log('warn', 'flood', `no. ${lines}`);
+  written.logger.log('info', 'other', 'heard');
   assert.equal(written.lines.length, 101);
   written.windowEnds();
   const sum = written.records.at(-1);
@@ -62,13 +62,13 @@ test('of a flood of one event 100 lines pass, the rest is counted, and other eve
     ['lines-left-out', 'warn', 'flood', 900],
   );
   assert.equal(written.lines.length, 102);
-  written.logger.tell('warn', 'flood', 'again');
+  written.logger.log('warn', 'flood', 'again');
   assert.equal(written.lines.length, 103);
 });
 
 test('what was asked for with debug is bounded, too', () => {
   const written = new WrittenLines('trace');
-  for (let lines = 0; lines < 10_005; lines += 1) written.logger.tell('trace', 'sent', 'a message');
+  for (let lines = 0; lines < 10_005; lines += 1) written.logger.log('trace', 'sent', 'a message');
   assert.equal(written.lines.length, 10_000);
   written.logger.close();
   assert.match(written.lines.at(-1) ?? '', /omitted 5 more messages of sent$/);
@@ -76,9 +76,9 @@ test('what was asked for with debug is bounded, too', () => {
 
 test('a logger with nothing to say waits for nothing', () => {
   const written = new WrittenLines('info');
-  written.logger.tell('debug', 'a', 'unheard');
+  written.logger.log('debug', 'a', 'unheard');
   assert.equal(written.waiting, 0);
-  written.logger.tell('info', 'a', 'heard');
+  written.logger.log('info', 'a', 'heard');
   assert.equal(written.waiting, 1);
   written.windowEnds();
   assert.equal(written.waiting, 0);
@@ -91,7 +91,7 @@ test('whatever a sentence quotes, it stays one line that holds no control charac
       const message = text.repeat(times === 2 ? 1_000 : times);
       for (const format of ['text', 'json'] as const) {
         const written = new WrittenLines('info', format);
-        written.logger.tell('info', 'quote', message, { reason: text });
+        written.logger.log('info', 'quote', message, { reason: text });
         const [line = ''] = written.lines;
         // oxlint-disable-next-line no-control-regex -- control characters are what this is about
         assert.doesNotMatch(line, /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/);

@@ -1,4 +1,4 @@
-/** Writes log messages for people, with time, level, event, message and further fields; `docs/logs.md` lists them. */
+/** Writes log messages with a time, a level, an event name and fields. `docs/logs.md` lists the events. */
 import { type Fields, lineText, type LogFormat } from './log-format.ts';
 import { type Level, LEVELS, RANK } from './level.ts';
 import { LogThrottle, type Schedule } from './log-throttle.ts';
@@ -6,16 +6,19 @@ import { LogThrottle, type Schedule } from './log-throttle.ts';
 export interface LoggerOptions {
   readonly format: LogFormat;
   readonly level: Level;
-  /** Gets one line without its end. */
+  /** Receives each line, without a line break. */
   readonly write: (line: string, level: Level) => void;
-  /** Milliseconds since 1970. */
+  /** Returns the Unix time. */
   readonly clockMs: () => number;
   readonly schedule: Schedule;
 }
 
 /** The interval is short, so that the count of omitted messages follows soon. */
 const THROTTLE_INTERVAL_MS = 10_000;
-/** The limit for each event up to `info`. It suffices for all links of seven replicas, and is about 10 MB an hour. */
+/**
+ * The limit for each event up to `info`. It suffices for all links of seven replicas, and is about 10 MB an
+ * hour.
+ */
 const MESSAGES_MAX = 100;
 /** The limit for each event of `debug` and `trace`. Writing 1,000 messages a second takes little time. */
 const DETAIL_MESSAGES_MAX = 10_000;
@@ -26,10 +29,10 @@ export class Logger {
   readonly #options: LoggerOptions;
   /** One throttle for each level, indexed by rank. The keys are events. */
   readonly #throttles: readonly LogThrottle[];
-  /** Fields for every message, such as the replica's id. */
+  /** Returns the fields that every message has, such as the replica's id. */
   context: () => Fields = () => NO_FIELDS;
   #level: Level;
-  /** Of the present level: messages of a higher rank are not written. */
+  /** The rank of the current level. Messages of a higher rank are not written. */
   rank: number;
 
   constructor(options: LoggerOptions) {
@@ -54,7 +57,7 @@ export class Logger {
     return this.#level;
   }
 
-  /** Logs the change at any level. */
+  /** Changes the level. The change is logged regardless of the old and the new level. */
   setLevel(level: Level, who: string): void {
     const before = this.#level;
     if (level === before) return;
@@ -63,17 +66,19 @@ export class Logger {
     this.write('info', 'log-level', `${who} changed the log level from ${before} to ${level}`, { before });
   }
 
-  /** Whether such a message is written now. To be called once for each message, before it is made. */
+  /**
+   * Returns whether such a message may be written now. Call this once for each message, before building it.
+   */
   admits(level: Level, event: string): boolean {
     const rank = RANK[level];
     return rank <= this.rank && this.#throttles[rank]?.admits(event) === true;
   }
 
-  tell(level: Level, event: string, message: string, fields: Fields = NO_FIELDS): void {
+  log(level: Level, event: string, message: string, fields: Fields = NO_FIELDS): void {
     if (this.admits(level, event)) this.write(level, event, message, fields);
   }
 
-  /** Writes an admitted message. */
+  /** Writes a message without checking its level or the throttle. */
   write(level: Level, event: string, message: string, fields: Fields): void {
     const { write, format, clockMs } = this.#options;
     const all = { ...this.context(), ...fields };

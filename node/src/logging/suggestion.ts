@@ -1,33 +1,34 @@
 /** Suggests the right word for a misspelt one. */
 
-/** One typing error in three letters; with more it is another word. */
-const LETTERS_PER_SLIP = 3;
-/** Limits the time for long arguments. */
+/** One edit is tolerated for every three letters. A word that needs more edits is a different word. */
+const LETTERS_PER_EDIT = 3;
+/** This bounds the time that a very long argument takes. */
 const LETTERS_MAX = 100;
+/** A longer list of suggestions would not help. */
 const WORDS_MAX = 5;
 
-/** ` (did you mean --dir?)`, or an empty text. `before` is put before each word, such as two dashes. */
-export function suggestion(typed: string, words: readonly string[], before = ''): string {
-  const near = nearest(typed.slice(0, LETTERS_MAX).toLowerCase(), words).map((word) => `${before}${word}`);
+/** Returns a text such as ` (did you mean --dir?)`, or an empty string. `prefix` is put before each word. */
+export function suggestion(typed: string, words: readonly string[], prefix = ''): string {
+  const near = nearest(typed.slice(0, LETTERS_MAX).toLowerCase(), words).map((word) => `${prefix}${word}`);
   const last = near.pop();
   if (last === undefined) return '';
   return ` (did you mean ${near.length === 0 ? last : `${near.join(', ')} or ${last}`}?)`;
 }
 
 function nearest(typed: string, words: readonly string[]): string[] {
-  const slips = words.map((word) => slipsBetween(typed, word.toLowerCase()));
-  const fewest = Math.min(...slips);
-  if (fewest * LETTERS_PER_SLIP <= typed.length) {
-    const word = words[slips.indexOf(fewest)];
+  const distances = words.map((word) => editDistance(typed, word.toLowerCase()));
+  const smallest = Math.min(...distances);
+  if (smallest * LETTERS_PER_EDIT <= typed.length) {
+    const word = words[distances.indexOf(smallest)];
     if (word !== undefined) return [word];
   }
-  // `port` of `redis-port` and its like.
+  // Otherwise, suggests the words that have it as a part, such as `redis-port` for `port`.
   const longer = typed === '' ? [] : words.filter((word) => `-${word}-`.includes(`-${typed}-`));
   return longer.length > WORDS_MAX ? [] : longer;
 }
 
-/** The number of wrong, missing or extra letters; two swapped letters count once. */
-function slipsBetween(left: string, right: string): number {
+/** Counts substitutions, insertions, deletions and transpositions of adjacent letters. */
+function editDistance(left: string, right: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: right.length + 1 }, (_, index) => index);
   for (let row = 1; row <= left.length; row += 1) {

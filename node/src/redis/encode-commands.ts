@@ -1,4 +1,6 @@
-/** Encodes commands as a client sends them: as arrays of bulk strings, with one byte per character (latin1). */
+/**
+ * Encodes commands as a client sends them: as arrays of bulk strings, with one byte per character (latin1).
+ */
 export function encodeCommands(commands: readonly (readonly string[])[]): string {
   let text = '';
   for (const words of commands) {

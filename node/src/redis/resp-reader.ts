@@ -1,11 +1,14 @@
 /**
- * An incremental reader for RESP2 and RESP3. It keeps its state between chunks and never reads a byte again, so
- * its time is linear in the input, however the input is split. Strings hold one byte per character (latin1).
+ * An incremental reader for RESP2 and RESP3. It keeps its state between chunks and never reads a byte again,
+ * so its time is linear in the input, however the input is split. Strings hold one byte per character
+ * (latin1).
  *
  * A line may end with LF instead of CRLF, because files of commands are often written by hand or by scripts.
  */
 
-/** Redis limits a line to 64 KiB, but an inline command may hold our longest value with each byte as `\xHH`. */
+/**
+ * Redis limits a line to 64 KiB, but an inline command may hold our longest value with each byte as `\xHH`.
+ */
 export const LINE_BYTES_MAX = 33 * 1024 * 1024;
 /** The limit for lengths and element counts. It is slightly below the length of V8's longest string. */
 export const LENGTH_MAX = 500 * 1024 * 1024;
@@ -66,8 +69,8 @@ export class RespReader<Value> {
   }
 
   /**
-   * Returns the next value and leaves the cursor directly after it. If the chunk ends first, this consumes all
-   * of it and returns undefined, and the next call continues with the next chunk. Throws `InvalidResp`.
+   * Returns the next value and leaves the cursor directly after it. If the chunk ends first, this consumes
+   * all of it and returns undefined, and the next call continues with the next chunk. Throws `InvalidResp`.
    */
   read(cursor: ChunkCursor): Value | undefined {
     for (;;) {

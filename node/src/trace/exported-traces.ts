@@ -1,6 +1,7 @@
 /**
- * Stories of requests → spans, by OpenTelemetry's own SDK, to a collector. Nothing waits for it: what the collector does not take is
- * dropped, counted and told. Loaded only when traces are switched on.
+ * Converts request traces to spans and exports them with the OpenTelemetry SDK. Requests never wait for the
+ * export: spans that the collector does not accept are dropped and counted. This module is loaded only if
+ * tracing is enabled.
  */
 import {
   type Attributes,
@@ -30,9 +31,11 @@ import type { RequestTrace } from './traced-replica.ts';
 
 /** Which requests are traced. */
 export interface Sampling {
-  /** Share of the traces, from 0 to 1. */
+  /** The fraction of traces that is sampled, from 0 to 1. */
   readonly ratio: number;
-  /** A request that is part of a trace is traced if that one is, whatever the share. */
+  /**
+   * If true, a request with a parent span follows the parent's sampling decision, regardless of the ratio.
+   */
   readonly followsParent: boolean;
 }
 
@@ -41,13 +44,13 @@ export interface ExportOptions {
   /** This replica's id, as text. */
   readonly replica: string;
   readonly release: string;
-  /** What the user says of this process; it counts before what we say. */
+  /** Resource attributes from the user. They override the default ones. */
   readonly attributes: Readonly<Record<string, string>>;
-  /** Gets a sentence for the log when spans are lost, at most once a minute. */
+  /** Receives a log message about dropped spans or untraced requests, each at most once a minute. */
   readonly lost: (text: string) => void;
 }
 
-/** A process that ends waits so long for a collector. */
+/** At shutdown, the process waits this long for the collector. */
 const CLOSE_WAIT_MS = 1_000;
 
 export class ExportedTraces {
@@ -58,7 +61,7 @@ export class ExportedTraces {
 
   constructor({ url, replica, release, attributes, lost }: ExportOptions) {
     this.#losses = new LossReport(url, lost);
-    reportComplaints(this.#losses);
+    countRejectedSpans(this.#losses);
     const exporter = new OTLPTraceExporter({ url, concurrencyLimit: EXPORTS_MAX });
     this.#queue = new SpanQueue(exporter, (spans, reason) => this.#losses.addDroppedSpans(spans, reason));
     this.#provider = new TracerProvider({
@@ -68,52 +71,52 @@ export class ExportedTraces {
         'service.instance.id': replica,
         ...attributes,
       }),
-      // Sampling was decided when the request came.
+      // The sampling decision was already made when the request arrived.
       sampler: new AlwaysOnSampler(),
       spanProcessors: [this.#queue],
     });
     this.#tracer = this.#provider.getTracer('paxoskv', release);
   }
 
-  /** One span for the request, and one below it for each part of its way that is known. */
-  tell(story: RequestTrace): void {
+  /** Exports a span for the request, and a child span for each stage whose times are known. */
+  record(request: RequestTrace): void {
     const { kind, outcome, slot, arrivedMs, handedOverMs, acceptedMs, durableMs, chosenMs, answeredMs } =
-      story;
+      request;
     const attributes: Attributes = {
-      'paxoskv.command': story.command,
+      'paxoskv.command': request.command,
       'paxoskv.outcome': outcome,
-      'paxoskv.role': story.role,
-      'paxoskv.ballot': ballotText(story.ballot),
+      'paxoskv.role': request.role,
+      'paxoskv.ballot': ballotText(request.ballot),
       'paxoskv.slot': slot,
     };
     const span = this.#tracer.startSpan(
-      story.command,
+      request.command,
       { kind: SpanKind.SERVER, startTime: epochMs(arrivedMs), attributes },
-      parentOf(story.traceparent),
+      parentOf(request.traceparent),
     );
-    const below = trace.setSpan(ROOT_CONTEXT, span);
-    this.#part(below, 'parse', arrivedMs, handedOverMs, attributes);
-    if (kind === 'read') this.#part(below, 'read', handedOverMs, answeredMs, attributes);
+    const parent = trace.setSpan(ROOT_CONTEXT, span);
+    this.#childSpan(parent, 'parse', arrivedMs, handedOverMs, attributes);
+    if (kind === 'read') this.#childSpan(parent, 'read', handedOverMs, answeredMs, attributes);
     if (acceptedMs !== undefined) {
-      const proposed = story.role === 'leader' ? 'propose' : 'forward';
-      this.#part(below, proposed, handedOverMs, acceptedMs, attributes);
-      if (durableMs !== undefined) this.#part(below, 'durable', acceptedMs, durableMs, attributes);
+      const proposed = request.role === 'leader' ? 'propose' : 'forward';
+      this.#childSpan(parent, proposed, handedOverMs, acceptedMs, attributes);
+      if (durableMs !== undefined) this.#childSpan(parent, 'durable', acceptedMs, durableMs, attributes);
       if (chosenMs !== undefined) {
-        this.#part(below, 'chosen', acceptedMs, chosenMs, attributes);
-        this.#part(below, 'applied', chosenMs, answeredMs, attributes);
+        this.#childSpan(parent, 'chosen', acceptedMs, chosenMs, attributes);
+        this.#childSpan(parent, 'applied', chosenMs, answeredMs, attributes);
       }
     }
     if (outcome !== 'ok') span.setStatus({ code: SpanStatusCode.ERROR, message: outcome });
-    // A part may outlast the answer: the leader's own disk, when the others were quicker.
+    // A child span may end after its parent, for example if a quorum was faster than the leader's disk.
     span.end(epochMs(answeredMs));
   }
 
-  /** A request that has no story, and so no spans. */
-  passedOver(): void {
+  /** Counts a sampled request that could not be traced. */
+  countUntraced(): void {
     this.#losses.addUntracedRequest();
   }
 
-  /** Sends what waits, and completes soon whether or not the collector takes it. */
+  /** Flushes the queue. Completes within `CLOSE_WAIT_MS`, even if the collector does not respond. */
   close(done: () => void): void {
     let isDone = false;
     const once = (): void => {
@@ -131,14 +134,14 @@ export class ExportedTraces {
     });
   }
 
-  #part(below: Context, name: string, fromMs: number, toMs: number, attributes: Attributes): void {
-    const span = this.#tracer.startSpan(name, { startTime: epochMs(fromMs), attributes }, below);
-    // Turns are what time is told by: two things of one turn may come in either order.
+  #childSpan(parent: Context, name: string, fromMs: number, toMs: number, attributes: Attributes): void {
+    const span = this.#tracer.startSpan(name, { startTime: epochMs(fromMs), attributes }, parent);
+    // Times are taken once per turn of the event loop, so two events of one turn may be out of order.
     span.end(epochMs(Math.max(fromMs, toMs)));
   }
 }
 
-/** Whether to trace a request: as its client has decided, where that counts, else a share of the traces. */
+/** Decides whether to trace a request: by its parent's decision if that applies, otherwise by the ratio. */
 export function isSampled(
   traceparent: string | undefined,
   { ratio, followsParent }: Sampling,
@@ -147,7 +150,7 @@ export function isSampled(
   const parent = traceparent === undefined ? null : parseTraceParent(traceparent);
   if (parent === null) return random() < ratio;
   if (followsParent) return (parent.traceFlags & TraceFlags.SAMPLED) !== 0;
-  // By its id, so that all services choose the same traces.
+  // The decision depends on the trace id, so that all services sample the same traces.
   const { decision } = new TraceIdRatioBasedSampler(ratio).shouldSample(ROOT_CONTEXT, parent.traceId);
   return decision === SamplingDecision.RECORD_AND_SAMPLED;
 }
@@ -163,8 +166,10 @@ function epochMs(performanceMs: number): number {
 
 function ignore(): void {}
 
-/** What the SDK complains of by itself: above all, that a collector has refused some of the spans that it took. */
-function reportComplaints(losses: LossReport): void {
+/**
+ * The SDK reports a partial success, in which the collector rejects some spans, only to its diagnostic log.
+ */
+function countRejectedSpans(losses: LossReport): void {
   const report = (_message: string, detail?: unknown): void => {
     const [, rejected = '0'] = /"rejectedSpans":"?(\d+)/.exec(String(detail)) ?? [];
     if (Number(rejected) > 0) losses.addDroppedSpans(Number(rejected), new Error('it refuses them'));

@@ -1,7 +1,7 @@
 /** OpenTelemetry is most of an installation's size, so the package installs it only on request. */
 import { readFileSync } from 'node:fs';
 
-/** What to tell the user when the code for traces failed to load; undefined when no package is missing. */
+/** Explains why the tracing code failed to load. Returns undefined if the cause is not a missing package. */
 export function missingPackagesText(error: unknown): string | undefined {
   if ((error as NodeJS.ErrnoException).code !== 'ERR_MODULE_NOT_FOUND') return undefined;
   const manifest = readFileSync(new URL('../../../package.json', import.meta.url), 'utf8');

@@ -1,4 +1,4 @@
-/** The parts of tracing, put together: what looks at the replica, and what sends away what was seen. */
+/** Connects the recording of request traces to their export. */
 import { type ReplicaId, replicaText } from '../paxos/ballot.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import { ExportedTraces, isSampled, type Sampling } from './exported-traces.ts';
@@ -14,9 +14,9 @@ export interface OpenTracingOptions {
 }
 
 export interface TracingParts {
-  /** For `ReplicaOptions.traceHook`. */
+  /** The value for `ReplicaOptions.traceHook`. */
   readonly traceHook: Tracing['traceHook'];
-  /** The same replica, whose requests are traced; called once, when its id is known. */
+  /** Wraps the replica so that its requests are traced. Call this once, when its id is known. */
   around(replica: ReplicaApi, id: ReplicaId): ReplicaApi;
   close(done: () => void): void;
 }
@@ -26,8 +26,8 @@ export function openTracing(options: OpenTracingOptions): TracingParts {
   let exported: ExportedTraces | undefined;
   const tracing = new Tracing({
     isSampled: (traceparent) => isSampled(traceparent, sampling, random),
-    tell: (story) => exported?.tell(story),
-    passedOver: () => exported?.passedOver(),
+    onTrace: (trace) => exported?.record(trace),
+    onUntraced: () => exported?.countUntraced(),
     nowMs: () => performance.now(),
   });
   return {

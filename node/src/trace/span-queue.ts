@@ -1,61 +1,63 @@
 /**
- * Spans on their way to a collector: in batches, several of them at a time, so that an answer that takes its time holds up no other. What the
- * collector does not take is lost and counted; nothing waits for it but memory that has a bound.
+ * Exports spans in batches. Several batches can be in flight, so that a slow response does not delay the
+ * others. The queue is bounded, and spans that do not fit or that the collector does not accept are dropped
+ * and counted.
  */
 import { type ExportResult, ExportResultCode } from '@opentelemetry/core';
 import type { ReadableSpan, SpanExporter, SpanProcessor } from '@opentelemetry/sdk-trace';
 
 /**
- * About 1 KiB each. A thousand requests that are traced at a time, of six spans each, may be answered in one turn; this is a few such turns.
+ * A span takes about 1 KiB. One turn can complete 1,000 traced requests of six spans each, and the queue
+ * holds a few such turns.
  */
-const WAITING_MAX = 16_384;
+const QUEUED_MAX = 16_384;
 const BATCH_MAX = 512;
-/** Batches that wait for an answer: with one of 100 ms, 40,000 spans a second. */
+/** The limit for batches in flight. With a latency of 100 ms, it allows 40,000 spans a second. */
 export const EXPORTS_MAX = 8;
-/** A batch that is not full leaves after so long. */
+/** A partial batch is sent after this delay. */
 const DELAY_MS = 1_000;
 
-/** `reason`: undefined when they found no room here. */
-export type Lost = (spans: number, reason: Error | undefined) => void;
+/** `reason` is why the export failed, or undefined if the queue was full. */
+export type OnDropped = (spans: number, reason: Error | undefined) => void;
 
 export class SpanQueue implements SpanProcessor {
   readonly #exporter: SpanExporter;
-  readonly #lost: Lost;
-  #waiting: ReadableSpan[] = [];
-  #underWay = 0;
-  /** Spans of the batches that are under way. */
-  #sent = 0;
+  readonly #onDropped: OnDropped;
+  #queued: ReadableSpan[] = [];
+  #batchesInFlight = 0;
+  /** The number of spans in the batches that are in flight. */
+  #spansInFlight = 0;
   #timer: NodeJS.Timeout | undefined;
-  #isPlanned = false;
-  /** Called when all spans are sent. */
-  #emptied: (() => void)[] = [];
+  #isSendScheduled = false;
+  /** These callbacks run when no span is queued or in flight. */
+  #flushWaiters: (() => void)[] = [];
 
-  constructor(exporter: SpanExporter, lost: Lost) {
+  constructor(exporter: SpanExporter, onDropped: OnDropped) {
     this.#exporter = exporter;
-    this.#lost = lost;
+    this.#onDropped = onDropped;
   }
 
-  /** Those whose fate is not known yet. */
+  /** The number of spans that are queued or in flight. */
   get held(): number {
-    return this.#waiting.length + this.#sent;
+    return this.#queued.length + this.#spansInFlight;
   }
 
   onStart(): void {}
 
   onEnd(span: ReadableSpan): void {
-    if (this.#waiting.length >= WAITING_MAX) {
-      this.#lost(1, undefined);
+    if (this.#queued.length >= QUEUED_MAX) {
+      this.#onDropped(1, undefined);
       return;
     }
-    this.#waiting.push(span);
-    if (this.#waiting.length >= BATCH_MAX) this.#plan();
+    this.#queued.push(span);
+    if (this.#queued.length >= BATCH_MAX) this.#scheduleSend();
     else this.#timer ??= setTimeout(() => this.#sendOne(), DELAY_MS).unref();
   }
 
   async forceFlush(): Promise<void> {
-    const emptied = new Promise<void>((resolve) => this.#emptied.push(resolve));
-    this.#plan();
-    await emptied;
+    const flushed = new Promise<void>((resolve) => this.#flushWaiters.push(resolve));
+    this.#scheduleSend();
+    await flushed;
   }
 
   async shutdown(): Promise<void> {
@@ -63,38 +65,41 @@ export class SpanQueue implements SpanProcessor {
     await this.#exporter.shutdown();
   }
 
-  /** One batch a turn: to write it down takes milliseconds, in which the replica does nothing else. */
-  #plan(): void {
-    if (this.#isPlanned) return;
-    this.#isPlanned = true;
+  /** Sends at most one batch per turn, because serializing it blocks the replica for milliseconds. */
+  #scheduleSend(): void {
+    if (this.#isSendScheduled) return;
+    this.#isSendScheduled = true;
     setImmediate(() => {
-      this.#isPlanned = false;
-      const isFlushing = this.#emptied.length > 0;
-      if (this.#waiting.length >= (isFlushing ? 1 : BATCH_MAX)) this.#sendOne();
-      if (this.#waiting.length > 0 || this.#underWay > 0) return;
-      for (const wake of this.#emptied.splice(0)) wake();
+      this.#isSendScheduled = false;
+      const isFlushing = this.#flushWaiters.length > 0;
+      if (this.#queued.length >= (isFlushing ? 1 : BATCH_MAX)) this.#sendOne();
+      if (this.#queued.length > 0 || this.#batchesInFlight > 0) return;
+      for (const wake of this.#flushWaiters.splice(0)) wake();
     });
   }
 
-  /** Unless the collector is behind: its next answer goes on. */
+  /** Does nothing if too many batches are in flight. The next response resumes sending. */
   #sendOne(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (this.#underWay >= EXPORTS_MAX || this.#waiting.length === 0) return;
-    const batch = this.#waiting.splice(0, BATCH_MAX);
-    this.#underWay += 1;
-    this.#sent += batch.length;
-    this.#exporter.export(batch, (result) => this.#answered(batch.length, result));
-    if (this.#waiting.length >= BATCH_MAX || this.#emptied.length > 0) this.#plan();
-    else if (this.#waiting.length > 0) this.#timer = setTimeout(() => this.#sendOne(), DELAY_MS).unref();
+    if (this.#batchesInFlight >= EXPORTS_MAX || this.#queued.length === 0) return;
+    const batch = this.#queued.splice(0, BATCH_MAX);
+    this.#batchesInFlight += 1;
+    this.#spansInFlight += batch.length;
+    this.#exporter.export(batch, (result) => this.#onExported(batch.length, result));
+    if (this.#queued.length >= BATCH_MAX || this.#flushWaiters.length > 0) this.#scheduleSend();
+    else if (this.#queued.length > 0) this.#timer = setTimeout(() => this.#sendOne(), DELAY_MS).unref();
   }
 
-  /** What is left goes on in a later turn: in this one the exporter still counts the batch as under way. */
-  #answered(spans: number, { code, error }: ExportResult): void {
-    this.#underWay -= 1;
-    this.#sent -= spans;
-    if (code !== ExportResultCode.SUCCESS) this.#lost(spans, error ?? new Error('no reason is given'));
-    if (this.#waiting.length > 0) this.#timer ??= setTimeout(() => this.#sendOne(), DELAY_MS).unref();
-    this.#plan();
+  /**
+   * The next batch is sent in a later turn, because in this one the exporter still counts this batch as in
+   * flight.
+   */
+  #onExported(spans: number, { code, error }: ExportResult): void {
+    this.#batchesInFlight -= 1;
+    this.#spansInFlight -= spans;
+    if (code !== ExportResultCode.SUCCESS) this.#onDropped(spans, error ?? new Error('no reason is given'));
+    if (this.#queued.length > 0) this.#timer ??= setTimeout(() => this.#sendOne(), DELAY_MS).unref();
+    this.#scheduleSend();
   }
 }

@@ -27,11 +27,11 @@ class SlowReplica extends StoreReplica {
 
 function setUp() {
   const world = { nowMs: 100, sampled: true };
-  const stories: RequestTrace[] = [];
+  const traces: RequestTrace[] = [];
   const tracing = new Tracing({
     isSampled: () => world.sampled,
-    tell: (story) => stories.push(story),
-    passedOver: () => undefined,
+    onTrace: (trace) => traces.push(trace),
+    onUntraced: () => undefined,
     nowMs: () => world.nowMs,
   });
   const replica = new SlowReplica();
@@ -47,11 +47,11 @@ function setUp() {
       Tracing['traceHook']
     >[0]);
   look(4, 4, 4);
-  return { world, stories, tracing, replica, traced, answers, sink, look };
+  return { world, traces, tracing, replica, traced, answers, sink, look };
 }
 
 test('a traced request is answered with its own token, and its trace ends in the next turn', () => {
-  const { world, stories, replica, traced, answers, sink, look } = setUp();
+  const { world, traces, replica, traced, answers, sink, look } = setUp();
   traced.write(INTERNAL.put, ['key', 'value'], sink, 77);
   world.nowMs = 110;
   look(5, 4, 4);
@@ -62,10 +62,10 @@ test('a traced request is answered with its own token, and its trace ends in the
   world.nowMs = 131;
   replica.answer('done');
   assert.deepEqual(answers, [[77, 'done']]);
-  assert.deepEqual(stories, []);
+  assert.deepEqual(traces, []);
   look(5, 5, 5);
-  assert.equal(stories.length, 1);
-  assert.partialDeepStrictEqual(stories[0], {
+  assert.equal(traces.length, 1);
+  assert.partialDeepStrictEqual(traces[0], {
     command: commandByCode(INTERNAL.put)?.name,
     outcome: 'ok',
     slot: 5,
@@ -83,22 +83,22 @@ test("a story waits for the leader's own disk, and for no longer than a second",
     [20, 150],
     [1_001, undefined],
   ] as const) {
-    const { world, stories, replica, traced, sink, look } = setUp();
+    const { world, traces, replica, traced, sink, look } = setUp();
     traced.write(INTERNAL.put, ['key', 'value'], sink, 1);
     look(5, 4, 5);
     world.nowMs = 130;
     replica.answer('done');
     look(5, 4, 5);
-    assert.equal(stories.length, 0);
+    assert.equal(traces.length, 0);
     world.nowMs += waitedMs;
     look(5, durableMs === undefined ? 4 : 5, 5);
-    assert.equal(stories[0]?.durableMs, durableMs);
-    assert.equal(stories[0]?.chosenMs, 100);
+    assert.equal(traces[0]?.durableMs, durableMs);
+    assert.equal(traces[0]?.chosenMs, 100);
   }
 });
 
 test('what failed, or was refused before it got a slot, has no parts', () => {
-  const { stories, replica, traced, sink, look, world } = setUp();
+  const { traces, replica, traced, sink, look, world } = setUp();
   look(5, 5, 5);
   world.nowMs = 200;
   traced.write(INTERNAL.put, ['key', 'value'], sink, 1);
@@ -107,7 +107,7 @@ test('what failed, or was refused before it got a slot, has no parts', () => {
   replica.answer('refused at the replica');
   look(6, 6, 6);
   assert.deepEqual(
-    stories.map(({ outcome, acceptedMs }) => [outcome, acceptedMs]),
+    traces.map(({ outcome, acceptedMs }) => [outcome, acceptedMs]),
     [
       ['notDone', undefined],
       ['ok', undefined],
@@ -116,7 +116,7 @@ test('what failed, or was refused before it got a slot, has no parts', () => {
 });
 
 test('requests that are not sampled, or too many, pass untouched', () => {
-  const { world, tracing, replica, traced, sink, stories, look } = setUp();
+  const { world, tracing, replica, traced, sink, traces, look } = setUp();
   world.sampled = false;
   traced.write(INTERNAL.put, ['key', 'value'], sink, 1);
   assert.equal(replica.held[0]?.sink, sink);
@@ -126,6 +126,6 @@ test('requests that are not sampled, or too many, pass untouched', () => {
   assert.equal(replica.held.filter((each) => each.sink === sink).length, 2_999 - 1_000);
   while (replica.held.length > 0) replica.answer('done');
   look(5, 5, 5);
-  assert.equal(stories.length, 1_000);
+  assert.equal(traces.length, 1_000);
   assert.equal(tracing.held, 0);
 });

@@ -1,7 +1,7 @@
 /**
- * The replica as its servers call it while requests are traced. Of a request that is sampled it notes when it came, when it was
- * handed over and when it was answered, and finds out afterwards, from the slot that it was answered in, when that slot
- * got how far. So the driver knows nothing of traces, and requests that are not sampled cost one draw.
+ * Wraps the replica to trace the requests of its servers. For a sampled request, it records the times of
+ * arrival, submission and reply, and afterwards looks up when the request's slot reached each stage. The
+ * driver therefore knows nothing about traces, and a request that is not sampled costs one random number.
  */
 import { decodeAsUser } from '../kv/wrappers/as-user-command.ts';
 import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
@@ -20,19 +20,22 @@ import {
 import { SlotTimes } from './slot-times.ts';
 import type { PausedRead } from '../kv/execution/paused-command.ts';
 
-/** How far a replica's core is. */
+/** The progress of the consensus core. */
 type Progress = Pick<Paxos, 'window' | 'durableThrough' | 'chosen'>;
 
-/** A request from its arrival to its answer. Times are those of `performance.now()`; what is undefined did not happen or is not known. */
+/**
+ * A request from its arrival to its reply. Times come from `performance.now()`. An undefined time means that
+ * the stage did not occur or is unknown.
+ */
 export interface RequestTrace {
   readonly command: string;
   readonly kind: 'read' | 'write';
-  /** As the client sent it; undefined: the trace begins here. */
+  /** The client's trace context, or undefined if the trace begins here. */
   readonly traceparent: string | undefined;
   readonly outcome: 'ok' | 'error' | 'notDone' | 'unknown';
   readonly role: ReplicaStatus['role'];
   readonly ballot: ReplicaStatus['ballot'];
-  /** The slot that it was answered at. */
+  /** The last applied slot at the time of the reply. */
   readonly slot: number;
   readonly arrivedMs: number;
   readonly handedOverMs: number;
@@ -43,17 +46,22 @@ export interface RequestTrace {
 }
 
 export interface TracingOptions {
-  /** Whether a request is traced, by what its client says of it. */
+  /** Decides whether to trace a request, given the client's trace context. */
   readonly isSampled: (traceparent: string | undefined) => boolean;
-  readonly tell: (story: RequestTrace) => void;
-  /** A request that was to be traced is not: too many are under way. */
-  readonly passedOver: () => void;
+  readonly onTrace: (trace: RequestTrace) => void;
+  /** Called for a sampled request that is not traced because too many are in flight. */
+  readonly onUntraced: () => void;
   readonly nowMs: () => number;
 }
 
-/** Requests under way that are traced, 200 bytes each: over it, new ones are not. */
+/**
+ * The limit for traced requests in flight, which take about 200 bytes each. Further requests are not traced.
+ */
 const TRACED_MAX = 1_000;
-/** A leader answers when a quorum has it, and its own disk may be the last: so long its story waits for it. */
+/**
+ * A leader replies once a quorum has the entry, possibly before its own disk does. A trace waits this long
+ * for the disk.
+ */
 const DURABLE_WAIT_MS = 1_000;
 
 interface Request {
@@ -66,7 +74,7 @@ interface Request {
   readonly handedOverMs: number;
 }
 
-/** What stands between a replica and its servers. */
+/** Records the traces of the requests between the servers and the replica. */
 export class Tracing implements ReplySink {
   readonly #options: TracingOptions;
   readonly #times = new SlotTimes();
@@ -79,30 +87,33 @@ export class Tracing implements ReplySink {
     this.#options = options;
   }
 
-  /** Requests under way that are traced, and those whose stories are not told yet. */
+  /** The number of traced requests that are in flight or whose traces are not complete yet. */
   get held(): number {
     return this.#requests.size + this.#unfinished.length;
   }
 
-  /** For `ReplicaOptions.traceHook`. */
+  /** The value for `ReplicaOptions.traceHook`. */
   readonly traceHook = ({ window, durableThrough, chosen }: Progress): void => {
     const nowMs = this.#options.nowMs();
     this.#times.note({ accepted: window.last, durable: durableThrough, chosen }, nowMs);
     if (this.#unfinished.length > 0) this.#finish(nowMs);
   };
 
-  /** `server` itself answers; what it is asked is traced. */
+  /** Returns a wrapper of `replica` that traces the requests to it. */
   around(replica: ReplicaApi): ReplicaApi {
     this.#replica = replica;
     return new TracedReplica(replica, this);
   }
 
-  /** Takes the place of the sink and the token of a request that is to be traced; undefined for one that is not. */
+  /**
+   * For a sampled request, returns the token to submit it with, using this object as its sink. Otherwise
+   * returns undefined.
+   */
   begin(kind: 'read' | 'write', code: number, sink: ReplySink, token: number): number | undefined {
     const traceparent = sink.traceparent?.(token);
     if (!this.#options.isSampled(traceparent)) return undefined;
     if (this.held >= TRACED_MAX) {
-      this.#options.passedOver();
+      this.#options.onUntraced();
       return undefined;
     }
     const handedOverMs = this.#options.nowMs();
@@ -112,7 +123,7 @@ export class Tracing implements ReplySink {
     return this.#lastToken;
   }
 
-  /** As the server says it, where it does. */
+  /** Delegates to the server's sink. */
   readonly sinceMs = (token: number): number => {
     const request = this.#requests.get(token);
     return request?.sink.sinceMs?.(request.token) ?? Number.POSITIVE_INFINITY;
@@ -141,7 +152,7 @@ export class Tracing implements ReplySink {
       throw new Error('settled-once: the replica answers each request once');
     this.#requests.delete(token);
     const { role, applied: slot, ballot } = this.#replica.status();
-    const story = {
+    const trace = {
       command: commandByCode(request.code)?.name ?? String(request.code),
       kind: request.kind,
       traceparent: request.traceparent,
@@ -153,38 +164,39 @@ export class Tracing implements ReplySink {
       handedOverMs: request.handedOverMs,
       answeredMs: this.#options.nowMs(),
     };
-    this.#unfinished.push(this.#withTimes(story));
+    this.#unfinished.push(this.#withTimes(trace));
     request.sink.settle(request.token, outcome);
   }
 
-  #withTimes(story: Omit<RequestTrace, 'acceptedMs' | 'durableMs' | 'chosenMs'>): RequestTrace {
-    // What failed has no slot, and a read shares the one that it was made safe for with whoever wrote it.
-    const acceptedMs = this.#times.at('accepted', story.slot) ?? 0;
-    const settled = story.outcome === 'ok' || story.outcome === 'error';
-    // What the replica refuses by itself is answered at a slot that was there before.
-    const hasSlot = story.kind === 'write' && settled && acceptedMs >= story.handedOverMs;
+  #withTimes(trace: Omit<RequestTrace, 'acceptedMs' | 'durableMs' | 'chosenMs'>): RequestTrace {
+    // A failed request has no slot, and the slot of a read belongs to another client's write.
+    const acceptedMs = this.#times.at('accepted', trace.slot) ?? 0;
+    const settled = trace.outcome === 'ok' || trace.outcome === 'error';
+    // A write that the replica refuses locally is answered at a slot that was accepted before the write
+    // arrived.
+    const hasSlot = trace.kind === 'write' && settled && acceptedMs >= trace.handedOverMs;
     return {
-      ...story,
+      ...trace,
       acceptedMs: hasSlot ? acceptedMs : undefined,
-      durableMs: hasSlot ? this.#times.at('durable', story.slot) : undefined,
-      chosenMs: hasSlot ? this.#times.at('chosen', story.slot) : undefined,
+      durableMs: hasSlot ? this.#times.at('durable', trace.slot) : undefined,
+      chosenMs: hasSlot ? this.#times.at('chosen', trace.slot) : undefined,
     };
   }
 
-  /** Tells the stories that are whole, or have waited long enough. */
+  /** Emits the traces that are complete or have waited long enough. */
   #finish(nowMs: number): void {
     const unfinished = this.#unfinished;
     this.#unfinished = [];
     for (const each of unfinished) {
-      const story = this.#withTimes(each);
-      const waits = story.acceptedMs !== undefined && story.durableMs === undefined;
-      if (waits && nowMs - story.answeredMs < DURABLE_WAIT_MS) this.#unfinished.push(story);
-      else this.#options.tell(story);
+      const trace = this.#withTimes(each);
+      const waits = trace.acceptedMs !== undefined && trace.durableMs === undefined;
+      if (waits && nowMs - trace.answeredMs < DURABLE_WAIT_MS) this.#unfinished.push(trace);
+      else this.#options.onTrace(trace);
     }
   }
 }
 
-/** Passes everything on; sampled requests by way of the tracing. */
+/** Delegates every call to the replica, and routes sampled requests through `Tracing`. */
 class TracedReplica implements ReplicaApi {
   readonly #replica: ReplicaApi;
   readonly #tracing: Tracing;

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { EXIT, type ExitCode } from '../../../node/src/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../../node/src/cli/failure.ts';
-import { openTarget, requireTarget, tellBeside } from '../../../node/src/cli/output-file.ts';
+import { openOutputFile, checkOutputFile, printSummary } from '../../../node/src/cli/output-file.ts';
 import { bytesText } from '../../../node/src/cli/output.ts';
 import { BACKUP_ANNOTATION } from '../../src/resource/annotations.ts';
 import { AdminPorts } from '../admin-ports.ts';
@@ -68,11 +68,11 @@ async function toArchive(invocation: Invocation): Promise<ExitCode> {
 
 async function toFile(invocation: Invocation, file: string): Promise<ExitCode> {
   const { kubectl, name, output } = invocation;
-  requireTarget(file);
+  checkOutputFile(file);
   const admin = new AdminPorts(kubectl, await readAwakeCluster(kubectl, name));
   const { pod, upToDate } = await sourceOf(admin, name);
   if (!upToDate) output.note(`${name} has no leader: ${pod} may lack the last acknowledged writes`);
-  const target = await openTarget(file);
+  const target = await openOutputFile(file);
   try {
     const response = await admin.open(pod, '/v1/backup');
     const { header, bytes } = await checkBackup(`the backup from ${pod}`, response, output, target).catch(
@@ -82,7 +82,7 @@ async function toFile(invocation: Invocation, file: string): Promise<ExitCode> {
     );
     await target.finish();
     const { keys, revision } = header.store;
-    tellBeside(
+    printSummary(
       output,
       file,
       { file, pod, keys, revision, bytes, upToDate },

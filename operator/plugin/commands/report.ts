@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { EXIT } from '../../../node/src/cli/exit-code.ts';
 import { CommandFailure } from '../../../node/src/cli/failure.ts';
-import { openTarget, requireTarget, tellBeside } from '../../../node/src/cli/output-file.ts';
+import { openOutputFile, checkOutputFile, printSummary } from '../../../node/src/cli/output-file.ts';
 import { bytesText } from '../../../node/src/cli/output.ts';
 import { readCluster } from '../cluster.ts';
 import { CLUSTER_NAME, type Command } from '../command.ts';
@@ -24,14 +24,14 @@ export const REPORT: Command = {
   async run({ kubectl, name, line, output }) {
     const folder = `report-${name}-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}`;
     const file = line.text('file') ?? `${folder}.tar.gz`;
-    requireTarget(file);
+    checkOutputFile(file);
     const { files, missing } = await new Report(kubectl, await readCluster(kubectl, name)).collect();
     const archive = pack(folder, files);
-    const target = await openTarget(file);
+    const target = await openOutputFile(file);
     await target.write(archive);
     await target.finish();
     for (const each of missing) output.note(`could not read ${each}`);
-    tellBeside(
+    printSummary(
       output,
       file,
       { file, files: [...files.keys()], missing },

@@ -1,4 +1,6 @@
-/** A logger that keeps its lines, for tests: time stands at one moment, and a window ends when it is told to. */
+/**
+ * A logger for tests that records its lines. Its clock stands still, and the test ends throttle intervals.
+ */
 import type { Level } from '../level.ts';
 import type { LogFormat } from '../log-format.ts';
 import { Logger } from '../logger.ts';
@@ -24,17 +26,17 @@ export class WrittenLines {
     });
   }
 
-  /** How many actions wait for their time. */
+  /** The number of scheduled actions. */
   get waiting(): number {
     return this.#waiting.length;
   }
 
-  /** As if the time of every waiting action had come. */
+  /** Runs all scheduled actions. */
   windowEnds(): void {
     for (const action of this.#waiting.splice(0)) action();
   }
 
-  /** The lines as records; throws where one is no JSON. */
+  /** The parsed lines. Throws if a line is not JSON. */
   get records(): Readonly<Record<string, unknown>>[] {
     return this.lines.map((line) => JSON.parse(line) as Record<string, unknown>);
   }
