@@ -22,6 +22,7 @@ interface Member {
   readonly self: ReplicaId;
   readonly applier: Applier;
   readonly taker: SnapshotTaker;
+  readonly emptyStore: Store;
 }
 
 const observe = (): void => undefined;
@@ -73,7 +74,8 @@ class Cluster {
     const taker = new SnapshotTaker(parts, EVERY_BYTES, 0, () => {
       this.taken.get(self)?.push(this.#grownBytes);
     });
-    return { self, applier, taker };
+    // A new store for each step would take most of the time of these tests.
+    return { self, applier, taker, emptyStore: new Store() };
   }
 
   /** Grows the log equally on all replicas. If `isKept` is true, the data grows too. */
@@ -86,8 +88,8 @@ class Cluster {
         batchNumber: 1,
         stampMs: 1,
       };
-      for (const { applier, taker } of this.members) {
-        applier.takeOver(state, storeOf(isKept ? this.#grownBytes : 0));
+      for (const { applier, taker, emptyStore } of this.members) {
+        applier.takeOver(state, isKept ? storeOf(this.#grownBytes) : emptyStore);
         taker.noteApplied(STEP_BYTES);
         taker.takeIfDue(0);
       }
@@ -109,7 +111,7 @@ class Cluster {
 function storeOf(bytes: number): Store {
   const store = new Store();
   const { code, args } = queued(['SET', 'a', 'x'.repeat(bytes)]);
-  if (bytes > 0) store.execute(code, args, { nowMs: 1, random: 0.5 });
+  store.execute(code, args, { nowMs: 1, random: 0.5 });
   return store;
 }
 
