@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import { ANSWERS_MIN } from './run.ts';
 import { cleanRuns } from './testing/clean-runs.ts';
 
-/** Half a minute on two processors. `npm run simulate` runs as many as you like. */
-const SEEDS = 50;
+/** A seed takes about a second. `npm run test:simulation` runs this file with 50 seeds. */
+const SEEDS = Number(process.env['PAXOSKV_TEST_SEEDS'] ?? 10);
 const REPEATED = 3;
 
 test(`${SEEDS} seeds pass, each is hard, and a seed repeats exactly`, async (t) => {
@@ -25,10 +25,11 @@ test(`${SEEDS} seeds pass, each is hard, and a seed repeats exactly`, async (t) 
   });
 
   await t.test('the same seed gives the same trace, on whatever thread it runs', async () => {
-    const again = await cleanRuns(1, REPEATED);
+    // These ran after other seeds the first time, so state that a run leaves behind would show.
+    const again = await cleanRuns(SEEDS - REPEATED + 1, REPEATED);
     assert.deepEqual(
       again.map(({ hash }) => hash),
-      results.slice(0, REPEATED).map(({ hash }) => hash),
+      results.slice(-REPEATED).map(({ hash }) => hash),
     );
     assert.equal(new Set(results.map(({ hash }) => hash)).size, SEEDS);
   });
