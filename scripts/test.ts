@@ -8,14 +8,18 @@
  *     npm test -- paxos --test-name-pattern=quorum any other option goes to the process of each test file
  */
 import { globSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { run } from 'node:test';
 import { dot, junit, spec, tap } from 'node:test/reporters';
 import { slowestFirst } from './test-order.ts';
 import summaryReporter from './test-reporter.ts';
 
-/** Of files at a time. Those that start clusters and browsers starve each other if there are more; quick ones wait for sockets now and then. */
-const CONCURRENCY = { clusters: 2, quick: 3 } as const;
+/**
+ * The number of files that run at a time. Files that start clusters and browsers starve each other if there
+ * are more. Quick ones often wait for timers and sockets, so it takes more of them to keep the processors busy.
+ */
+const CONCURRENCY = { clusters: 2, quick: availableParallelism() + 2 } as const;
 /** A hung test must fail by name rather than hang the machine that runs it. */
 const TEST_TIMEOUT_MS = 600_000;
 
