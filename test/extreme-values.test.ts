@@ -38,7 +38,7 @@ test(
 
 test('under version 3, commands return what release 0.2.0 puts into its digest', () => {
   const caller = new Caller();
-  caller.store.agreedVersion = 3;
+  caller.store.state.agreedVersion = 3;
   caller.words('SET', 'counter', denseCounter(63), 'PXAT', LARGEST);
   assert.equal(caller.call('PFCOUNT counter'), Number.POSITIVE_INFINITY);
   assert.equal(caller.call('PEXPIRETIME counter'), 2n ** 63n);
@@ -65,5 +65,8 @@ test('a geospatial search with a million options finishes', () => {
   const search = 'found places FROMMEMBER here BYRADIUS 1 m'.split(' ');
   const options = Array.from({ length: 1_000_000 }, () => 'STOREDIST');
   const code = commandByName('GEOSEARCHSTORE')?.code ?? 0;
-  assert.equal(caller.store.execute(code, [...search, ...options], { nowMs: caller.nowMs, random: 0 }), 1);
+  assert.equal(
+    caller.store.executor.execute(code, [...search, ...options], { nowMs: caller.nowMs, random: 0 }),
+    1,
+  );
 });

@@ -34,7 +34,7 @@ class StoreUnderTest {
   ask([name = '', ...args]: Words, protocol: Protocol): string {
     const command = commandByName(name.toUpperCase());
     assert(command !== undefined, `there is no command ${name}`);
-    const reply = this.#store.execute(command.code, args, { nowMs: Date.now(), random: 0.5 });
+    const reply = this.#store.executor.execute(command.code, args, { nowMs: Date.now(), random: 0.5 });
     return encodeReply(reply, protocol);
   }
 }

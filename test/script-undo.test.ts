@@ -62,21 +62,30 @@ function upperCased([name = '', ...args]: Words): Words {
 function apply(caller: Caller, ...commands: Words[]): { replies: Reply[]; work: number } {
   const { store } = caller;
   caller.nowMs += 3;
-  store.timeMs = caller.nowMs;
-  store.mixBatch(1, 0);
-  store.expireDue(caller.nowMs, 1);
+  store.state.timeMs = caller.nowMs;
+  store.executor.beginBatch(1, 0);
+  store.expiry.expireDue(caller.nowMs, 1);
   const args = encodeTransaction([], 0, commands.map(queued));
-  const replies = store.execute(INTERNAL.exec, args, { nowMs: caller.nowMs, random: 0.3 }) as Reply[];
+  const replies = store.executor.execute(INTERNAL.exec, args, {
+    nowMs: caller.nowMs,
+    random: 0.3,
+  }) as Reply[];
   store.effects.release();
-  while (store.forgetSome());
-  return { replies, work: store.workCounted };
+  while (store.reclaimer.reclaim());
+  return { replies, work: store.work.counted };
 }
 
 /** Everything that watchers and subscribers get from now on. */
 function listen({ store }: Caller): unknown[] {
   const heard: unknown[] = [];
   const note = (...event: unknown[]): void => void heard.push(event);
-  store.tell({ put: note, removed: note, cleared: note, skipped: note, revisionBytesMax: Infinity });
+  store.changes.setListener({
+    put: note,
+    removed: note,
+    cleared: note,
+    skipped: note,
+    revisionBytesMax: Infinity,
+  });
   store.effects.recordsKeys = true;
   store.effects.listener = (effects) => note(effects.filter(({ kind }) => kind !== 'command'));
   return heard;
@@ -84,10 +93,10 @@ function listen({ store }: Caller): unknown[] {
 
 function assertSameState(left: Caller, right: Caller): void {
   const [first, second] = [left, right].map(({ store }) => [
-    store.bytes,
-    store.expiring,
-    store.keysByType,
-    store.earliestDeadlineMs(),
+    store.quota.usedBytes,
+    store.storage.records.expiring,
+    store.storage.records.sizeByType,
+    store.expiry.earliestDeadlineMs(),
   ]);
   assert.deepEqual(first, second);
   assert.ok(snapshotOf(left.store).equals(snapshotOf(right.store)), 'the snapshots are equal');
@@ -100,7 +109,7 @@ for (const [title, family] of Object.entries(FAMILIES)) {
   });
   const filled = (before: readonly Words[], version = 4): Caller => {
     const caller = new Caller();
-    caller.store.agreedVersion = version;
+    caller.store.state.agreedVersion = version;
     apply(caller, script([...(FILLINGS[title] ?? []), ['COPY', 'a', 'b'], ...before]));
     return caller;
   };

@@ -150,8 +150,8 @@ async function checkSeed(
   const before = state.active;
   assert.ok(before !== undefined);
   const seen = cluster.chosen.digest(certain);
-  if (seen !== undefined) assert.equal(state.applier.store.digest, seen);
-  const revisions = { certain: state.applier.store.revision, next: 10 ** 9 };
+  if (seen !== undefined) assert.equal(state.applier.store.state.digest.text, seen);
+  const revisions = { certain: state.applier.store.state.revision, next: 10 ** 9 };
   for (const entry of entries) state.apply(entry);
   const files = new MemoryFiles();
   const [member] = before.configuration.members;
@@ -171,11 +171,13 @@ async function checkSeed(
   assert.equal(made.highestBallot.round, 1_000);
   const again = new ReplicaState(cluster.options);
   await again.takeSnapshot(files, snapshotName(through));
-  assert.equal(again.applier.store.digest, state.applier.store.digest);
+  assert.equal(again.applier.store.state.digest.text, state.applier.store.state.digest.text);
   assert.equal(again.applier.applied, through);
-  assert.equal(again.applier.store.revision, revisions.next);
-  const records = new Map([...state.applier.store.recordsFrom('')].map((record) => [record.key, record]));
-  for (const copy of again.applier.store.recordsFrom('')) {
+  assert.equal(again.applier.store.state.revision, revisions.next);
+  const records = new Map(
+    [...state.applier.store.keyspace.recordsFrom('')].map((record) => [record.key, record]),
+  );
+  for (const copy of again.applier.store.keyspace.recordsFrom('')) {
     const { key, modifyRevision } = copy;
     const record = records.get(key);
     assert.ok(record !== undefined);
@@ -192,7 +194,7 @@ function contentOf(store: Store, { value }: KeyRecord): unknown {
   const places = elementPlaces(value);
   return places === undefined
     ? value
-    : places.roots.map((root) => [...store.collections.sequence(root).from(0)]);
+    : places.roots.map((root) => [...store.keyspace.collections.sequence(root).from(0)]);
 }
 
 test('a directory that was half made is refused, wherever the making broke off', async () => {

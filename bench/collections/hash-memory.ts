@@ -38,7 +38,7 @@ async function inStore(hashes: number): Promise<number> {
   const store = new Store();
   const code = codeOf('HSET');
   for (let index = 0; index < hashes; index += 1) {
-    store.execute(
+    store.executor.execute(
       code,
       WORDS.map((word) => word.replace('#', String(index))),
       CONTEXT,

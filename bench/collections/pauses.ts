@@ -101,12 +101,12 @@ async function measure(work: Work): Promise<Measured> {
 function* fill(store: Store, { add, element }: Life, key: string, elements: number): Work {
   const code = codeOf(add);
   for (let index = 1; index <= elements; index += 1) {
-    store.execute(code, [key, ...element(scattered(index))], CONTEXT);
+    store.executor.execute(code, [key, ...element(scattered(index))], CONTEXT);
     if (index % BATCH !== 0) continue;
-    store.forgetSome();
+    store.reclaimer.reclaim();
     yield;
   }
-  return megabytes(store.bytes);
+  return megabytes(store.quota.usedBytes);
 }
 
 function* transfer(store: Store): Work {
@@ -116,7 +116,7 @@ function* transfer(store: Store): Work {
     { cluster: '1'.repeat(32), applier, configurations: [], store: view.header },
     view,
   );
-  const restore = new SnapshotRestore(store.emptyOne());
+  const restore = new SnapshotRestore(store.createEmpty());
   for (let isOver = false; !isOver;) {
     const chunks: Buffer[] = [];
     for (const end = writer.bytes + SNAPSHOT_PIECE_BYTES; !isOver && writer.bytes < end;) {
@@ -135,7 +135,7 @@ function* transfer(store: Store): Work {
 
 function* execute(store: Store, line: string): Work {
   const [name = '', ...args] = line.split(' ');
-  const begun = store.begin(codeOf(name), args, CONTEXT);
+  const begun = store.executor.begin(codeOf(name), args, CONTEXT);
   yield;
   if (begun instanceof PausedRead) {
     const reply = new LongReply(begun, 2, () => undefined);
@@ -145,7 +145,7 @@ function* execute(store: Store, line: string): Work {
     return isError ? 'failed' : megabytes(bytes);
   }
   if (begun instanceof PausedWrite) while (begun.step() === undefined) yield;
-  while (store.forgetSome()) yield;
+  while (store.reclaimer.reclaim()) yield;
   return begun instanceof ErrorReply ? 'refused' : 'done';
 }
 

@@ -52,7 +52,7 @@ function microsecondsOf(
     // Flat strings, as a parser makes them.
     const batch = structuredClone(Array.from({ length: BATCH }, (_, index) => argumentsOf(first + index)));
     const beforeMs = threadMs();
-    for (const args of batch) store.execute(code, args, CONTEXT);
+    for (const args of batch) store.executor.execute(code, args, CONTEXT);
     totalUs += (threadMs() - beforeMs) * 1_000;
   }
   return Number((totalUs / count).toFixed(2));

@@ -65,7 +65,7 @@ test('a session that is gone is replaced, unless the write may have been done in
   assert.equal(await client.put('a', '2'), 2);
   proxy.responsesToLose = Infinity;
   const refused = assert.rejects(client.put('a', '3'), { code: 'session-gone', outcome: 'unknown' });
-  await eventually('it is done', () => replica.store.revision === 3);
+  await eventually('it is done', () => replica.store.state.revision === 3);
   await endSession();
   proxy.responsesToLose = 0;
   await refused;
@@ -95,7 +95,7 @@ test('close waits for a burst of more writes than there are sessions', async (t)
   const { client, replica } = await connect(t);
   const writes = Array.from({ length: 80 }, (_, index) => client.put(`k${index}`, ''));
   await client.close();
-  assert.equal(replica.store.size, 80);
+  assert.equal(replica.store.keyspace.size, 80);
   await Promise.all(writes);
 });
 
@@ -106,7 +106,7 @@ test('close leaves no session, lock or watch', async (t) => {
   const watching = Array.fromAsync(await client.watch({ key: 'quiet' }));
   const writes = Array.from({ length: 3 }, (_, index) => client.put(`k${index}`, ''));
   await client.close();
-  assert.deepEqual([replica.store.size, replica.store.sessions.size], [3, 0]);
+  assert.deepEqual([replica.store.keyspace.size, replica.store.state.sessions.size], [3, 0]);
   await Promise.all([waiting, watching, ...writes]);
   await assert.rejects(client.get('a'), { code: 'closed' });
 });
@@ -183,7 +183,7 @@ test('a signal ends the wait for a lock or a leader during an outage, too', asyn
 test('reading the leader needs no session, which a user who only reads may not open', async (t) => {
   const { client, replica } = await connect(t);
   assert.equal(await client.leader('job'), undefined);
-  assert.equal(replica.store.sessions.size, 0);
+  assert.equal(replica.store.state.sessions.size, 0);
 });
 
 test("a web server's page is not taken for a value", async (t) => {

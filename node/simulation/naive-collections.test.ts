@@ -16,11 +16,11 @@ test('the naive types answer, expire and count in the quota as those of the stor
     const store = new Store();
     const twin = new NaiveStore();
     for (let call = 0, nowMs = 1; call < 400; call += 1, nowMs += random.pick([0, 0, 0, 1, 200])) {
-      store.timeMs = nowMs;
+      store.state.timeMs = nowMs;
       twin.nowMs = nowMs;
       if (random.chance(0.03)) {
         const keysMax = random.integer(1, 5);
-        assert.equal(store.expireDue(nowMs, keysMax), twin.expireDue(nowMs, keysMax));
+        assert.equal(store.expiry.expireDue(nowMs, keysMax), twin.expireDue(nowMs, keysMax));
       }
       const key = random.pick(['a', 'b']);
       const value = 'v'.repeat(random.pick([1, 1, 110, 20_000]));
@@ -30,11 +30,16 @@ test('the naive types answer, expire and count in the quota as those of the stor
       unused.delete(code);
       const { name } = knownCommand(code);
       assert.deepEqual(
-        [name, store.execute(code, args, { nowMs, random: 0 }), store.bytes, store.revision],
+        [
+          name,
+          store.executor.execute(code, args, { nowMs, random: 0 }),
+          store.quota.usedBytes,
+          store.state.revision,
+        ],
         [name, twin.execute(code, args, nowMs), twin.bytes, twin.revision],
       );
     }
-    for (const { key, value } of twin.contents()) assert.equal(store.tryGetString(key) ?? '', value);
+    for (const { key, value } of twin.contents()) assert.equal(store.keyspace.tryGetString(key) ?? '', value);
   }
   assert.deepEqual([...unused.values()], []);
 });

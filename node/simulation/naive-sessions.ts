@@ -2,7 +2,7 @@
  * What a client may expect of sessions, written down as dumbly as possible and apart from the real table: a list, the
  * least recently named session first, searched from end to end.
  */
-import { isForWantOfRoom } from '../src/kv/error-replies.ts';
+import { isGrowthRefusal } from '../src/kv/error-replies.ts';
 import { ErrorReply, type Reply, Status } from '../src/redis/reply.ts';
 import type { SessionLimits } from '../src/kv/state/session-limits.ts';
 
@@ -54,7 +54,7 @@ export class NaiveSessions {
     }
     const reply = execute();
     // Nothing was done: the number may be used again.
-    if (isForWantOfRoom(reply)) return reply;
+    if (isGrowthRefusal(reply)) return reply;
     const bytes = textBytes(reply);
     Object.assign(session, { sequence, fingerprint, reply });
     session.replyBytes = bytes > this.#limits.replyBytesMax ? undefined : bytes;

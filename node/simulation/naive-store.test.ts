@@ -145,15 +145,15 @@ test('the naive store and the real one give the same replies and revisions', () 
       const naive = new NaiveStore();
       const real = new Store();
       naive.agreedVersion = version;
-      real.agreedVersion = version;
+      real.state.agreedVersion = version;
       let nowMs = NOW_START_MS;
       let watched: { keys: readonly string[]; revisions: readonly number[] } = { keys: [], revisions: [0] };
       for (const each of steps) {
         if (each.kind === 'expire') {
-          assert.equal(naive.expireDue(nowMs, each.keysMax), real.expireDue(nowMs, each.keysMax));
+          assert.equal(naive.expireDue(nowMs, each.keysMax), real.expiry.expireDue(nowMs, each.keysMax));
         } else if (each.kind === 'watch') {
           const reply = naive.perform({ name: 'kv.watch', args: each.keys }, nowMs);
-          assert.deepEqual(real.execute(INTERNAL.watch, each.keys, { nowMs, random: 0 }), reply);
+          assert.deepEqual(real.executor.execute(INTERNAL.watch, each.keys, { nowMs, random: 0 }), reply);
           watched = { keys: each.keys, revisions: reply as number[] };
         } else if (each.kind === 'exec') {
           const [storeRevision = 0, ...revisions] = watched.revisions;
@@ -162,24 +162,24 @@ test('the naive store and the real one give the same replies and revisions', () 
           const args = encodeTransaction(watches, storeRevision, queued);
           assert.deepEqual(
             naive.execute(INTERNAL.exec, args, nowMs),
-            real.execute(INTERNAL.exec, args, { nowMs, random: 0 }),
+            real.executor.execute(INTERNAL.exec, args, { nowMs, random: 0 }),
           );
         } else {
           nowMs += each.afterMs;
           naive.nowMs = nowMs;
-          real.timeMs = nowMs;
+          real.state.timeMs = nowMs;
           const { name, args } = each.command;
           assert.deepEqual(
             naive.execute(codeOf(name), args, nowMs),
-            real.execute(codeOf(name), args, { nowMs, random: 0 }),
+            real.executor.execute(codeOf(name), args, { nowMs, random: 0 }),
           );
         }
-        assert.equal(naive.revision, real.revision);
+        assert.equal(naive.revision, real.state.revision);
       }
       const found = naive
         .contents()
         .map((entry) => [entry.key, entry.value, entry.deadlineMs ?? 0, entry.revision]);
-      const expected = [...real.recordsFrom('')].map((r) => [
+      const expected = [...real.keyspace.recordsFrom('')].map((r) => [
         r.key,
         r.value,
         r.expiresAtMs,

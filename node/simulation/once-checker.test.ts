@@ -63,7 +63,7 @@ test('the naive sessions and the real ones answer alike, whatever is evicted', (
       const open = new Set<string>();
       const both = (code: number, args: readonly string[]): Reply => {
         const reply = naive.execute(code, args, NOW_MS);
-        assert.deepEqual(real.execute(code, args, { nowMs: NOW_MS, random: 0 }), reply);
+        assert.deepEqual(real.executor.execute(code, args, { nowMs: NOW_MS, random: 0 }), reply);
         return reply;
       };
       for (const [kind, session, sequence = 1, value = ''] of steps) {

@@ -4,7 +4,7 @@
  */
 import { INTERNAL } from '../src/kv/wrappers/internal-codes.ts';
 import { encodeOnce } from '../src/kv/wrappers/session-command.ts';
-import { isForWantOfRoom } from '../src/kv/error-replies.ts';
+import { isGrowthRefusal } from '../src/kv/error-replies.ts';
 import { ErrorReply, OK } from '../src/redis/reply.ts';
 import { Failure, type Outcome } from '../src/replica/replica-api.ts';
 import type { Random } from './random.ts';
@@ -66,7 +66,7 @@ export class SessionClient {
     if (code !== INTERNAL.once || args[0] !== this.#id) return;
     if (outcome instanceof ErrorReply && outcome.message.startsWith('NOSESSION')) this.#forget();
     else if (args === this.#open?.args) {
-      const refused = isForWantOfRoom(outcome);
+      const refused = isGrowthRefusal(outcome);
       if (refused && this.#random.chance(INSIST_SHARE)) return;
       if (!refused) this.#done = this.#open;
       this.#open = undefined;

@@ -155,7 +155,7 @@ async function blockedClientsIn(name: string): Promise<number> {
   const state = await ReplicaState.of(directory, () => {});
   for (const entry of directory.accepted) state.apply(entry);
   await directory.close();
-  return state.applier.store.waits.size;
+  return state.applier.store.state.waits.size;
 }
 
 async function assertTypesWork(cluster: RealCluster, release: Release, kept: string): Promise<void> {

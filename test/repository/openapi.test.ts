@@ -102,7 +102,7 @@ async function assertChangesFit(response: Response): Promise<void> {
 test('a server gives each response that it lists, with the fields that it describes', async (t) => {
   const { url, replica } = await runHttpServer(t);
   for (const [name = '', ...args] of COMMANDS.map((line) => line.split(' '))) {
-    replica.store.execute(commandByName(name)?.code ?? 0, args, { nowMs: replica.nowMs, random: 0 });
+    replica.store.executor.execute(commandByName(name)?.code ?? 0, args, { nowMs: replica.nowMs, random: 0 });
   }
   assertFits(TRANSACTION, named('Transaction'), 'transaction');
   const operations = Object.values(PATHS).flatMap((methods) => Object.values(methods));

@@ -75,13 +75,17 @@ function segmentStart(): Uint8Array {
 /** The chunks of a small snapshot. */
 function snapshotChunks(store = new Store()): Buffer[] {
   const context = { nowMs: STAMP_MS, random: 0 };
-  store.setGrowth({ quotaBytes: 1024 * MIB, diskFull: false });
-  store.execute(codeOf('SET'), ['gone', 'x'], context);
-  store.execute(codeOf('SET'), ['colour', 'blue', 'PX', '60000'], context);
-  store.execute(codeOf('DEL'), ['gone'], context);
+  store.state.growth = { quotaBytes: 1024 * MIB, diskFull: false };
+  store.executor.execute(codeOf('SET'), ['gone', 'x'], context);
+  store.executor.execute(codeOf('SET'), ['colour', 'blue', 'PX', '60000'], context);
+  store.executor.execute(codeOf('DEL'), ['gone'], context);
   const key = { session: '5f3a9c0e11d2b7a4', sequence: 7 };
-  store.execute(INTERNAL.openSession, [key.session], context);
-  store.execute(INTERNAL.once, encodeOnce(key, 'fingerprint', codeOf('EXISTS'), ['colour']), context);
+  store.executor.execute(INTERNAL.openSession, [key.session], context);
+  store.executor.execute(
+    INTERNAL.once,
+    encodeOnce(key, 'fingerprint', codeOf('EXISTS'), ['colour']),
+    context,
+  );
   const view = store.openView();
   const applier = { applied: 42, epoch: BALLOT, batchNumber: 3, stampMs: STAMP_MS };
   const chunks: Buffer[] = [];
@@ -201,9 +205,13 @@ test('docs/protocol.md lists every kind of record with its number and its length
 test('docs/protocol.md lists every kind of chunk with its number', () => {
   const store = new Store();
   const context = { nowMs: STAMP_MS, random: 0 };
-  store.execute(codeOf('RPUSH'), ['list', 'x'.repeat(2_000)], context);
-  store.execute(INTERNAL.beginWait, ['process', '1', '0', String(codeOf('BLPOP')), 'queue', '0'], context);
-  store.definitions.set('setting', 'name', 'text');
+  store.executor.execute(codeOf('RPUSH'), ['list', 'x'.repeat(2_000)], context);
+  store.executor.execute(
+    INTERNAL.beginWait,
+    ['process', '1', '0', String(codeOf('BLPOP')), 'queue', '0'],
+    context,
+  );
+  store.state.definitions.set('setting', 'name', 'text');
   const kinds = snapshotChunks(store).map((chunk) => String(chunk[8]));
   assert.deepEqual(
     tableOf('chunks').map(([number]) => number),

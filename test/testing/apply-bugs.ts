@@ -4,7 +4,7 @@
  */
 import type { RecordImage } from '../../node/src/kv/heap/key-record.ts';
 import { Records } from '../../node/src/kv/database/records.ts';
-import { Store } from '../../node/src/kv/store.ts';
+import { Database } from '../../node/src/kv/database/database.ts';
 
 const only = process.env['APPLY_BUGS_ONLY_IN'];
 
@@ -36,7 +36,7 @@ if (only === undefined || process.argv.some((argument) => argument.endsWith(`/${
   after(Records.prototype, 'remove', (_id: number, key: string) => {
     if (key.startsWith('bug:expiry')) throw new RangeError('injected bug');
   });
-  after(Store.prototype, 'tryGetString', (key: string) => {
+  after(Database.prototype, 'tryGetString', (key: string) => {
     if (key === 'bug:read') throw new TypeError('injected bug');
   });
 }

@@ -106,7 +106,7 @@ export const RECOVER: Command = {
           revision: made.revisions.next,
         },
         `${consequences.join('\n')}\n\n${into}: replica ${replicaText(made.replica)} of the new cluster ${made.cluster}, ` +
-          `${state.applier.store.size - found.omissions.omittedKeys.size} keys at slot ${plan.through}. Its revisions continue at ${made.revisions.next}, so that no revision known to clients is reused.\n` +
+          `${state.applier.store.keyspace.size - found.omissions.omittedKeys.size} keys at slot ${plan.through}. Its revisions continue at ${made.revisions.next}, so that no revision known to clients is reused.\n` +
           'Start it, check the data, take a backup, then add replicas with empty directories.',
       );
       return EXIT.ok;
@@ -144,7 +144,7 @@ export async function examine(
   const showSlot = (slot: number): void => progress.show(slot / Math.max(1, chosen), `slot ${slot}`);
   const replay = async (gate: Omissions) => {
     const replayed = await ReplicaState.of(plan.base, showSlot, { gate });
-    const certain = { active: replayed.active, revision: replayed.applier.store.revision };
+    const certain = { active: replayed.active, revision: replayed.applier.store.state.revision };
     for (const entry of plan.entries) replayed.apply(entry);
     gate.conclude(replayed);
     return { ...certain, state: replayed, omissions: gate };
@@ -208,7 +208,7 @@ export async function make(
   cluster = randomBytes(CLUSTER_ID_BYTES).toString('hex'),
 ): Promise<Seed> {
   const replica = newReplicaId();
-  const { revision } = state.applier.store;
+  const { revision } = state.applier.store.state;
   const seed = {
     replica,
     cluster,

@@ -82,7 +82,8 @@ export const RESTORE: Command = {
     const members = addresses.map((each): Member => ({ id: newReplicaId(), voter: true, addresses: each }));
     const configuration = bootstrapConfiguration(state, members);
     const { round } = state.applier.epoch;
-    const { size, revision } = state.applier.store;
+    const { size } = state.applier.store.keyspace;
+    const { revision } = state.applier.store.state;
     const omittedKeys = omissions?.omittedKeys;
     const keys = size - (omittedKeys?.size ?? 0);
     const certain = Math.min(revision, omissions?.intactRevision ?? revision);

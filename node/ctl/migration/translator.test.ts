@@ -15,7 +15,10 @@ const LATER_MS = Date.UTC(2100, 0, 1);
 async function copied(...lines: readonly string[]): Promise<(line: string) => Reply> {
   const store = new Store();
   const execute = ([name = '', ...args]: RedisCommand): Reply => {
-    const reply = store.execute(commandByName(name)?.code ?? 0, args, { nowMs: Date.now(), random: 0 });
+    const reply = store.executor.execute(commandByName(name)?.code ?? 0, args, {
+      nowMs: Date.now(),
+      random: 0,
+    });
     if (reply instanceof ErrorReply) throw refused(reply.message);
     return reply;
   };

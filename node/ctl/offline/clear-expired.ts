@@ -21,15 +21,15 @@ export function clearExpired(store: Store): ClearedKeys {
   const view = store.openView();
   for (let image = view.next(); image !== undefined; image = view.next()) {
     const fields = hashDeadlines(image.type, image.value);
-    if (isPast(image.expiresAtMs, store.timeMs)) omitted.add(image.key);
-    else if (fields !== undefined && isPast(fields.firstMs, store.timeMs)) hashes.push(image.key);
+    if (isPast(image.expiresAtMs, store.state.timeMs)) omitted.add(image.key);
+    else if (fields !== undefined && isPast(fields.firstMs, store.state.timeMs)) hashes.push(image.key);
   }
   view.close();
   const unreadable: string[] = [];
   for (const key of hashes) {
     try {
       // A hash whose fields have all expired counts as absent.
-      if (store.find(key) === undefined) omitted.add(key);
+      if (store.keyspace.find(key) === undefined) omitted.add(key);
       else if (!removeExpiredFields(store, key)) unreadable.push(key);
     } catch {
       unreadable.push(key);
@@ -40,8 +40,8 @@ export function clearExpired(store: Store): ClearedKeys {
 }
 
 function removeExpiredFields(store: Store, key: string): boolean {
-  const hash = openHash(store, key, store.timeMs);
-  const count = hash.removeEnded(Number.MAX_SAFE_INTEGER);
+  const hash = openHash(store.keyspace, key, store.state.timeMs);
+  const count = hash.removeExpired(Number.MAX_SAFE_INTEGER);
   hash.save();
   return count > 0;
 }

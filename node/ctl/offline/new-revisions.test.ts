@@ -23,7 +23,8 @@ test('revisionAfter() does not depend on a right clock, and refuses when no revi
 
 test('withRevisions() gives a new revision to what was changed above the certain one, and to nothing else', () => {
   const store = new Store();
-  const put = (key: string, value: string) => store.execute(INTERNAL.put, [key, value, '', '', ''], CONTEXT);
+  const put = (key: string, value: string) =>
+    store.executor.execute(INTERNAL.put, [key, value, '', '', ''], CONTEXT);
   put('certain', 'a');
   put('changed', 'a');
   put('changed', 'guess');

@@ -88,7 +88,7 @@ export class Omissions implements ApplyGate {
     const failure = this.#failures.size === 0 ? undefined : this.#failures.get(keyOf(step));
     if (!isNamed && failure === undefined) return this.#next?.admits(step, store) ?? true;
     this.dropped.push({ slot, position, command: stepLabel(step), error: failure?.error ?? null });
-    this.intactRevision = Math.min(this.intactRevision, store.revision);
+    this.intactRevision = Math.min(this.intactRevision, store.state.revision);
     this.#isExpirySuspended ||= isExpiry;
     this.hasStopped = isNamed
       ? this.#rules.skips.some((skip) => skip.option === 'stop-at' && names(skip, step))

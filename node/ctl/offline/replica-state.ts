@@ -65,7 +65,7 @@ export class ReplicaState {
     try {
       const { header, store } = await toPromise<RestoredSnapshot>((done) =>
         restoreSnapshot(
-          this.applier.store.emptyOne(),
+          this.applier.store.createEmpty(),
           // A nested call would grow the stack.
           (offset, target, then) => void setImmediate(() => file.readInto(offset, target, then)),
           done,

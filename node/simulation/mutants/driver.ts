@@ -106,14 +106,14 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'state machine that draws random numbers',
-    file: 'src/kv/store.ts',
+    file: 'src/kv/database/active-expiry.ts',
     replace: 'if (dueMs === undefined || dueMs > stampMs) break;',
     by: 'if (dueMs === undefined || dueMs > stampMs || Math.random() < 0.1) break;',
     why: 'the same entry must have the same effect everywhere',
   },
   {
     name: 'expiry by deletion alone',
-    file: 'src/kv/store.ts',
+    file: 'src/kv/state/cluster-state.ts',
     replace: 'return this.agreedVersion < SINCE.absentWhenExpired ? 0 : this.timeMs;',
     by: 'return 0;',
     why: 'when many keys end together, locks are held and values are read long after their time',
@@ -129,12 +129,12 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     name: 'expiry outside the log',
     file: 'src/replica/client-service.ts',
     replace: 'const context = { nowMs: timeKeeper.nowMs',
-    by: 'store.expireDue(Math.floor(this.#options.clock.clockMs()), 1_000);\n    const context = { nowMs: timeKeeper.nowMs',
+    by: 'store.expiry.expireDue(Math.floor(this.#options.clock.clockMs()), 1_000);\n    const context = { nowMs: timeKeeper.nowMs',
     why: 'a replica whose clock runs ahead deletes what the others still have',
   },
   {
     name: 'quota does not look into transactions',
-    file: 'src/kv/store.ts',
+    file: 'src/kv/execution/admission.ts',
     replace: 'refusal !== undefined && growsData(knownCommand(code), args) ? refusal : undefined',
     by: 'refusal !== undefined && knownCommand(code).grows ? refusal : undefined',
     why: 'a transaction grows the data beyond the quota, and where it was refused at a replica it is not',
@@ -142,13 +142,13 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'transaction goes on after a limit',
     file: 'src/kv/commands/internal/exec.ts',
-    replace: 'if (store.agreedVersion < SINCE.wholeUnits) return executeUntilLimit',
-    by: 'if (store.agreedVersion > 0) return executeUntilLimit',
+    replace: 'if (store.state.agreedVersion < SINCE.wholeUnits)\n    return executeUntilLimit',
+    by: 'if (store.state.agreedVersion > 0)\n    return executeUntilLimit',
     why: 'the commands before and after the one that reached a limit take effect without it',
   },
   {
     name: 'transaction not rolled back',
-    file: 'src/kv/store.ts',
+    file: 'src/kv/database/atomic-units.ts',
     replace: 'this.#withJournal(commands, isFailure)',
     by: 'this.#withJournal(commands, () => false)',
     why: 'a transaction that says it has changed nothing has done its first commands',
@@ -177,7 +177,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'deletion since WATCH not seen',
     file: 'src/kv/commands/internal/exec.ts',
-    replace: 'if (record === undefined && store.mayHaveBeenThereSince(key, storeRevision)) return false;',
+    replace:
+      'if (record === undefined && store.storage.mayHaveExistedSince(key, storeRevision)) return false;',
     by: '',
     why: 'a key that was made and deleted since it was watched as absent has changed',
   },

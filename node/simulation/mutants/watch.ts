@@ -69,9 +69,9 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'expiry not reported to watchers',
-    file: 'src/kv/store.ts',
-    replace: 'this.#changes.removed(key, text, this.#revision, expired, type);',
-    by: 'if (!expired) this.#changes.removed(key, text, this.#revision, expired, type);',
+    file: 'src/kv/database/record-writer.ts',
+    replace: 'this.#changes.sink?.removed(key, textFor(type, record.value), revision, expired, type);',
+    by: 'if (!expired) this.#changes.sink?.removed(key, textFor(type, record.value), revision, expired, type);',
     why: 'a cache keeps what is gone',
   },
   {

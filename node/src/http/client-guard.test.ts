@@ -9,7 +9,7 @@ const ANN = { Authorization: `Basic ${btoa('ann:open:sesame')}` };
 async function start(t: TestContext) {
   const { replica, url } = await runHttpServer(t);
   const setUser = (text: string): void => {
-    replica.store.execute(INTERNAL.setUser, ['SETUSER', ...text.split(' ').map(hashedRule)], {
+    replica.store.executor.execute(INTERNAL.setUser, ['SETUSER', ...text.split(' ').map(hashedRule)], {
       nowMs: 0,
       random: 0,
     });
@@ -38,7 +38,7 @@ test('every route keeps to the permissions of the user', async (t) => {
     'PUT /v1/kv/w 1',
   ];
   for (const line of allowed) assert((await statusOf(line, ANN)) < 300, line);
-  const { revision } = replica.store;
+  const { revision } = replica.store.state;
   for (const line of [
     'PUT /v1/kv/r 1',
     'DELETE /v1/kv/r',
@@ -56,7 +56,7 @@ test('every route keeps to the permissions of the user', async (t) => {
     'POST /v1/txn {"failure":[{"get":{"key":"w"}}]}',
   ])
     assert.equal(await statusOf(line, ANN), 403, line);
-  assert.equal(replica.store.revision, revision);
+  assert.equal(replica.store.state.revision, revision);
 });
 
 test('requests without a user name are those of default', async (t) => {

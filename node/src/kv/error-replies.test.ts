@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { queued } from './testing/commands.arbitrary.ts';
 import { INTERNAL } from './wrappers/internal-codes.ts';
-import { isForWantOfRoom } from './error-replies.ts';
+import { isGrowthRefusal } from './error-replies.ts';
 import { ErrorReply, OK } from '../redis/reply.ts';
 import type { Reply } from '../redis/reply.ts';
 import { Store } from './store.ts';
@@ -13,24 +13,24 @@ const CONTEXT = { nowMs: 1_000, random: 0.5 };
 
 function run(store: Store, ...words: string[]): Reply {
   const { code, args } = queued(words);
-  return store.execute(code, args, CONTEXT);
+  return store.executor.execute(code, args, CONTEXT);
 }
 
 /** What a store of that version says when its disk is full, and when a transaction reads too much. */
 function refusals(agreedVersion: number): readonly Reply[] {
   const store = new Store();
-  store.agreedVersion = agreedVersion;
+  store.state.agreedVersion = agreedVersion;
   assert.equal(run(store, 'SET', 'long', 'x'.repeat(8 * 1024 * 1024)), OK);
   const get = { code: INTERNAL.get, args: ['long'] };
   const reads = encodeTxn({ comparisons: [], success: [get, get, get], failure: [] });
-  const tooLarge = store.execute(INTERNAL.txn, reads, CONTEXT);
-  store.setGrowth({ quotaBytes: 0, diskFull: true });
+  const tooLarge = store.executor.execute(INTERNAL.txn, reads, CONTEXT);
+  store.state.growth = { quotaBytes: 0, diskFull: true };
   return [run(store, 'INCR', 'n'), tooLarge];
 }
 
 test('a refusal speaks of the present request alone', () => {
   const [full, tooLarge] = refusals(3);
-  assert.ok(isForWantOfRoom(full));
+  assert.ok(isGrowthRefusal(full));
   assert.deepEqual(
     full,
     new ErrorReply(
@@ -47,7 +47,7 @@ test('a refusal speaks of the present request alone', () => {
 
 test('below version 3 refusals are those of an older release, since replicas agree on replies, too', () => {
   const [full, tooLarge] = refusals(2);
-  assert.ok(isForWantOfRoom(full));
+  assert.ok(isGrowthRefusal(full));
   assert.deepEqual(
     full,
     new ErrorReply(

@@ -30,8 +30,8 @@ export const OLDER_DISK_FULL = limitError(
   'MISCONF the disk is full: nothing was done, only reads and commands that free memory are allowed',
 );
 
-/** Whether a command was refused for want of room: in a session its number is free again. */
-export function isForWantOfRoom(reply: unknown): boolean {
+/** Whether a command was refused because of the quota or a full disk. A session may then reuse its number. */
+export function isGrowthRefusal(reply: unknown): boolean {
   return reply === OUT_OF_MEMORY || reply === DISK_FULL || reply === OLDER_DISK_FULL;
 }
 

@@ -74,7 +74,7 @@ export const LOGGED_KEYS_MAX = 262_144;
 export const OLDER_LOGGED_KEYS_MAX = 10_000;
 
 /** Of what was kept for views that are closed so many records are given back in one turn: a fraction of a millisecond. */
-export const FORGOTTEN_PER_TURN = 500;
+export const RECLAIMED_PER_TURN = 500;
 
 /** A command with more keys takes them in key order, which the ordered index serves three times as fast. */
 export const KEYS_UNSORTED_MAX = 256;
@@ -82,7 +82,7 @@ export const KEYS_UNSORTED_MAX = 256;
 /** Commands of a transaction, which is applied in one piece, too. Over it: `ERR`, and `EXEC` fails. */
 export const TRANSACTION_COMMANDS_MAX = COMMAND_KEYS_MAX;
 
-/** The work (`Store.work`) that any transaction may do, whatever its size: 0.1 to 0.4 s. One that needs more than it may do is rolled back. */
+/** The work (`WorkMeter`) that any transaction may do, whatever its size: 0.1 to 0.4 s. One that needs more than it may do is rolled back. */
 export const TRANSACTION_WORK_MIN = 64_000;
 
 /** Scripts add this much, so that a transaction can go on after one that has used its whole budget. */

@@ -9,6 +9,7 @@ import type { RecordImage } from './heap/key-record.ts';
 import { NaiveStore } from './testing/naive-store.ts';
 import { OK } from '../redis/reply.ts';
 import type { Reply } from '../redis/reply.ts';
+import { StoreRestorer } from './store-restorer.ts';
 import { Store } from './store.ts';
 import { decodeTransaction, encodeTransaction } from './wrappers/multi-exec.ts';
 
@@ -16,13 +17,13 @@ const CONTEXT = { nowMs: START_MS, random: 0.5 };
 
 function run(store: Store, ...words: string[]): Reply {
   const { code, args } = queued(words);
-  return store.execute(code, args, CONTEXT);
+  return store.executor.execute(code, args, CONTEXT);
 }
 
 function perform(store: Store, step: LogStep): Reply {
-  store.timeMs = step.kind === 'expire' ? step.stampMs : step.nowMs;
-  if (step.kind === 'expire') return store.expireDue(step.stampMs, step.keysMax);
-  return store.execute(step.code, step.args, { nowMs: step.nowMs, random: 0.5 });
+  store.state.timeMs = step.kind === 'expire' ? step.stampMs : step.nowMs;
+  if (step.kind === 'expire') return store.expiry.expireDue(step.stampMs, step.keysMax);
+  return store.executor.execute(step.code, step.args, { nowMs: step.nowMs, random: 0.5 });
 }
 
 function contents(store: Store): RecordImage[] {
@@ -36,25 +37,25 @@ function contents(store: Store): RecordImage[] {
 test('Store gives each changing command one revision, and none to what changes nothing', () => {
   const store = new Store();
   run(store, 'SET', 'a', '1');
-  assert.equal(store.revision, 1);
+  assert.equal(store.state.revision, 1);
   run(store, 'MSET', 'a', '2', 'b', '3', 'c', '4');
-  assert.equal(store.revision, 2);
+  assert.equal(store.state.revision, 2);
   run(store, 'DEL', 'nothing');
   run(store, 'GET', 'a');
   run(store, 'PERSIST', 'a');
   run(store, 'INCRBY', 'a', 'text');
   run(store, 'GETEX', 'a');
-  assert.equal(store.revision, 2);
+  assert.equal(store.state.revision, 2);
   run(store, 'FLUSHALL');
   run(store, 'FLUSHALL');
-  assert.equal(store.revision, 3);
+  assert.equal(store.state.revision, 3);
 });
 
 test('Store gives a transaction as a whole one revision', () => {
   const store = new Store();
   const commands = [queued(['SET', 'a', '1']), queued(['INCR', 'a']), queued(['SET', 'b', '1'])];
-  store.execute(INTERNAL.exec, encodeTransaction([], 0, commands), CONTEXT);
-  assert.equal(store.revision, 1);
+  store.executor.execute(INTERNAL.exec, encodeTransaction([], 0, commands), CONTEXT);
+  assert.equal(store.state.revision, 1);
   assert.deepEqual(
     contents(store).map(({ key, createRevision, modifyRevision, version }) => [
       key,
@@ -75,27 +76,27 @@ test('Store expireDue() deletes by deadline, then key, each with its own revisio
   run(store, 'SET', 'b', '1', 'PX', '10');
   run(store, 'SET', 'a', '1', 'PX', '10');
   run(store, 'SET', 'stays', '1');
-  assert.equal(store.earliestDeadlineMs(), START_MS + 10);
-  assert.equal(store.expireDue(START_MS + 9, 10), 0);
-  assert.equal(store.expireDue(START_MS + 100, 1), 1);
+  assert.equal(store.expiry.earliestDeadlineMs(), START_MS + 10);
+  assert.equal(store.expiry.expireDue(START_MS + 9, 10), 0);
+  assert.equal(store.expiry.expireDue(START_MS + 100, 1), 1);
   assert.equal(run(store, 'EXISTS', 'a'), 0);
   assert.equal(run(store, 'EXISTS', 'b'), 1);
-  assert.equal(store.expireDue(START_MS + 100, 10), 2);
-  assert.equal(store.revision, 7);
-  assert.equal(store.size, 1);
-  assert.equal(store.earliestDeadlineMs(), undefined);
+  assert.equal(store.expiry.expireDue(START_MS + 100, 10), 2);
+  assert.equal(store.state.revision, 7);
+  assert.equal(store.keyspace.size, 1);
+  assert.equal(store.expiry.earliestDeadlineMs(), undefined);
 });
 
 test('a read finds a key until the log reaches its deadline, with a TTL of 0 if the clock is ahead', () => {
   const store = new Store();
   run(store, 'SET', 'a', '1', 'PX', '10');
-  store.timeMs = START_MS + 9;
+  store.state.timeMs = START_MS + 9;
   const later = { nowMs: START_MS + 1000, random: 0 };
-  assert.equal(store.execute(queued(['GET', 'a']).code, ['a'], later), '1');
-  assert.equal(store.execute(queued(['PTTL', 'a']).code, ['a'], later), 0);
-  store.timeMs = START_MS + 10;
-  assert.equal(store.execute(queued(['GET', 'a']).code, ['a'], later), null);
-  assert.equal(store.execute(queued(['PTTL', 'a']).code, ['a'], later), -2);
+  assert.equal(store.executor.execute(queued(['GET', 'a']).code, ['a'], later), '1');
+  assert.equal(store.executor.execute(queued(['PTTL', 'a']).code, ['a'], later), 0);
+  store.state.timeMs = START_MS + 10;
+  assert.equal(store.executor.execute(queued(['GET', 'a']).code, ['a'], later), null);
+  assert.equal(store.executor.execute(queued(['PTTL', 'a']).code, ['a'], later), -2);
 });
 
 /** Commands whose replies tell where a key lies among all records, those that have ended included. */
@@ -116,8 +117,8 @@ test('a key whose deadline the log has come to is absent for every command, as i
       const swept = new Store();
       for (const step of log) {
         if (tellsPlaces(step)) continue;
-        swept.timeMs = step.kind === 'expire' ? step.stampMs : step.nowMs;
-        swept.expireDue(swept.timeMs, Number.POSITIVE_INFINITY);
+        swept.state.timeMs = step.kind === 'expire' ? step.stampMs : step.nowMs;
+        swept.expiry.expireDue(swept.state.timeMs, Number.POSITIVE_INFINITY);
         assert.deepEqual(perform(store, step), perform(swept, step), JSON.stringify(step));
       }
     }),
@@ -130,10 +131,10 @@ test('of keys that end together none is seen any more, however many are left to 
   const heard: string[] = [];
   for (let index = 0; index < 500; index += 1) run(store, 'SET', `lock/${index}`, 'mine', 'PX', '10');
   run(store, 'SET', 'stays', '1');
-  store.timeMs = START_MS + 10;
-  store.expireDue(store.timeMs, 100);
-  assert.equal(store.size, 401);
-  store.tell({
+  store.state.timeMs = START_MS + 10;
+  store.expiry.expireDue(store.state.timeMs, 100);
+  assert.equal(store.keyspace.size, 401);
+  store.changes.setListener({
     put: (key, _value, previous, at) => heard.push(`put ${key} at ${at} over ${previous}`),
     removed: (key, _previous, at, expired) =>
       heard.push(`${expired ? 'expired' : 'deleted'} ${key} at ${at}`),
@@ -141,7 +142,7 @@ test('of keys that end together none is seen any more, however many are left to 
     skipped: () => heard.push('skipped'),
     revisionBytesMax: Infinity,
   });
-  const { revision } = store;
+  const { revision } = store.state;
   assert.equal(run(store, 'DEL', 'lock/499'), 0);
   assert.equal(run(store, 'SET', 'lock/499', 'yours', 'NX'), OK);
   assert.equal(run(store, 'INCR', 'lock/498'), 1);
@@ -156,10 +157,10 @@ test('of keys that end together none is seen any more, however many are left to 
   assert.deepEqual(run(store, 'SCAN', '0', 'COUNT', '1000'), ['0', ['lock/498', 'lock/499', 'stays']]);
   for (let index = 0; index < 10; index += 1) {
     const context = { nowMs: START_MS, random: index / 10 };
-    const key = store.execute(queued(['RANDOMKEY']).code, [], context);
+    const key = store.executor.execute(queued(['RANDOMKEY']).code, [], context);
     assert.ok(['lock/498', 'lock/499', 'stays'].includes(key as string));
   }
-  const [entries] = store.execute(INTERNAL.list, ['', '', '10', 'keys'], CONTEXT) as [[string][]];
+  const [entries] = store.executor.execute(INTERNAL.list, ['', '', '10', 'keys'], CONTEXT) as [[string][]];
   assert.deepEqual(
     entries.map(([key]) => key),
     ['lock/498', 'lock/499', 'stays'],
@@ -171,21 +172,21 @@ test('a key that was created and has expired since WATCH fails the transaction, 
     const store = new Store();
     run(store, 'SET', 'other', '1');
     const watches = [{ key: 'lock', revision: 0 }];
-    const args = encodeTransaction(watches, store.revision, [queued(['SET', 'done', '1'])]);
+    const args = encodeTransaction(watches, store.state.revision, [queued(['SET', 'done', '1'])]);
     run(store, 'SET', 'lock', 'mine', 'PX', '10');
-    store.timeMs = START_MS + 10;
-    if (isDeleted) store.expireDue(store.timeMs, 1);
-    assert.equal(store.execute(INTERNAL.exec, args, CONTEXT), null);
+    store.state.timeMs = START_MS + 10;
+    if (isDeleted) store.expiry.expireDue(store.state.timeMs, 1);
+    assert.equal(store.executor.execute(INTERNAL.exec, args, CONTEXT), null);
   }
 });
 
 test('below version 3 a key is there until it is deleted, as in an older release', () => {
   const store = new Store();
-  store.agreedVersion = 2;
+  store.state.agreedVersion = 2;
   run(store, 'SET', 'lock', 'mine', 'PX', '10');
-  store.timeMs = START_MS + 10;
+  store.state.timeMs = START_MS + 10;
   assert.equal(run(store, 'SET', 'lock', 'yours', 'NX'), null);
-  store.expireDue(store.timeMs, 1);
+  store.expiry.expireDue(store.state.timeMs, 1);
   assert.equal(run(store, 'SET', 'lock', 'yours', 'NX'), OK);
 });
 
@@ -194,10 +195,10 @@ test('Store counts bytes back to zero when everything is gone', () => {
   run(store, 'SET', 'a', 'value');
   run(store, 'APPEND', 'a', ' and more');
   run(store, 'SET', 'b', 'x', 'PX', '5');
-  assert.ok(store.bytes > 0);
+  assert.ok(store.quota.usedBytes > 0);
   run(store, 'GETDEL', 'a');
-  store.expireDue(START_MS + 5, 10);
-  assert.equal(store.bytes, 0);
+  store.expiry.expireDue(START_MS + 5, 10);
+  assert.equal(store.quota.usedBytes, 0);
 });
 
 test('Store behaves like a naive model: replies, revisions, deadlines, contents', () => {
@@ -209,12 +210,12 @@ test('Store behaves like a naive model: replies, revisions, deadlines, contents'
         const reply = perform(store, step);
         const expected = naive.perform(step);
         if (expected !== undefined) assert.deepEqual(reply, expected.reply, JSON.stringify(step));
-        assert.equal(store.revision, naive.revision, JSON.stringify(step));
-        assert.equal(store.size, naive.records.size);
-        assert.equal(store.earliestDeadlineMs(), naive.earliestDeadlineMs());
+        assert.equal(store.state.revision, naive.revision, JSON.stringify(step));
+        assert.equal(store.keyspace.size, naive.records.size);
+        assert.equal(store.expiry.earliestDeadlineMs(), naive.earliestDeadlineMs());
       }
       const sequences = new Map(
-        [...store.recordsFrom('')].map((record) => [record.key, record.createSequence]),
+        [...store.keyspace.recordsFrom('')].map((record) => [record.key, record.createSequence]),
       );
       const expected = naive
         .contents()
@@ -233,13 +234,13 @@ test('two Stores that apply the same log have the same digest, and one reply les
       for (const [slot, step] of log.entries()) {
         perform(left, step);
         perform(right, step);
-        left.mixBatch(slot, 7);
-        right.mixBatch(slot, 7);
-        assert.equal(left.digest, right.digest);
+        left.executor.beginBatch(slot, 7);
+        right.executor.beginBatch(slot, 7);
+        assert.equal(left.state.digest.text, right.state.digest.text);
       }
-      const before = left.digest;
+      const before = left.state.digest.text;
       run(left, 'SET', 'a', '1');
-      assert.notEqual(left.digest, before);
+      assert.notEqual(left.state.digest.text, before);
     }),
     { numRuns: 100 },
   );
@@ -252,15 +253,16 @@ test('a Store restored from a view goes on exactly as the original', () => {
       for (const step of before) perform(original, step);
       const view = original.openView();
       const restored = new Store();
-      restored.beginRestore(view.header);
-      for (const image of contents(original)) restored.restoreRecord(image);
-      restored.endRestore(view.header.keys);
+      const restorer = new StoreRestorer(restored);
+      restorer.begin(view.header);
+      for (const image of contents(original)) restorer.restoreRecord(image);
+      restorer.finish(view.header.keys);
       view.close();
-      assert.equal(restored.digest, original.digest);
-      assert.equal(restored.bytes, original.bytes);
+      assert.equal(restored.state.digest.text, original.state.digest.text);
+      assert.equal(restored.quota.usedBytes, original.quota.usedBytes);
       for (const step of after) {
         assert.deepEqual(perform(restored, step), perform(original, step));
-        assert.equal(restored.digest, original.digest);
+        assert.equal(restored.state.digest.text, original.state.digest.text);
       }
       assert.deepEqual(contents(restored), contents(original));
     }),
@@ -271,21 +273,21 @@ test('a Store restored from a view goes on exactly as the original', () => {
 test('reads do not change the digest', () => {
   const store = new Store();
   run(store, 'SET', 'a', '1');
-  const before = store.digest;
+  const before = store.state.digest.text;
   run(store, 'GET', 'a');
   run(store, 'SCAN', '0');
-  assert.equal(store.digest, before);
+  assert.equal(store.state.digest.text, before);
 });
 
 test('prefetching present, deleted and unknown keys changes no value while the index grows', () => {
   const store = new Store();
   const keys = Array.from({ length: 300 }, (_, index) => `key ${index}`);
   for (const [index, key] of keys.entries()) {
-    store.put(key, key, 0);
-    const record = store.find(key);
-    if (index % 3 === 0 && record !== undefined) store.remove(record);
-    store.prefetch(keys);
-    assert.equal(store.getString(key), index % 3 === 0 ? null : key);
+    store.keyspace.put(key, key, 0);
+    const record = store.keyspace.find(key);
+    if (index % 3 === 0 && record !== undefined) store.keyspace.remove(record);
+    store.storage.records.prefetch(keys);
+    assert.equal(store.keyspace.getString(key), index % 3 === 0 ? null : key);
   }
 });
 
@@ -297,20 +299,23 @@ test('Store answers alike whether or not it tidies up after mass deletes, and a 
     for (const key of keys) both('SET', key, `value of ${key}`);
     for (const [index, key] of keys.entries()) {
       if (index % kept !== 0) both('DEL', key);
-      if (index % 100 === 0) tidy.forgetSome();
+      if (index % 100 === 0) tidy.reclaimer.reclaim();
       if (index % 1_000 === 0) both('SCAN', String(index), 'COUNT', '200');
     }
     const expected = contents(untidy);
     const view = tidy.openView();
     for (const key of keys.slice(0, 10_000)) both('DEL', key);
     for (const image of expected) {
-      tidy.forgetSome();
+      tidy.reclaimer.reclaim();
       assert.deepEqual(view.next(), image);
     }
     view.close();
-    while (tidy.forgetSome());
+    while (tidy.reclaimer.reclaim());
     both('RANDOMKEY');
     assert.deepEqual(contents(tidy), contents(untidy));
-    assert.deepEqual([tidy.bytes, tidy.workCounted], [untidy.bytes, untidy.workCounted]);
+    assert.deepEqual(
+      [tidy.quota.usedBytes, tidy.work.counted],
+      [untidy.quota.usedBytes, untidy.work.counted],
+    );
   }
 });

@@ -131,7 +131,7 @@ test('clients, those that were cut, refused requests and sessions are counted, a
   observe({ kind: 'clientClosed', door: 'redis' });
   observe({ kind: 'clientCut', reason: 'memory' });
   observe({ kind: 'refusedForLimit', limit: 'bodies' });
-  replica.store.sessions.open('0011223344556677');
+  replica.store.state.sessions.open('0011223344556677');
   const samples = await scrape(metrics);
   assert.equal(samples.get('paxoskv_clients{door="redis"}'), 2);
   assert.equal(samples.get('paxoskv_clients_closed_total{reason="memory"}'), 1);

@@ -43,7 +43,7 @@ export class Broker {
     this.#log = log;
     this.exchange = new SubscriptionExchange(this.subscriptions, peers);
     this.redirects = new Redirects(this.subscriptions, this.exchange, peers);
-    store.definitions.onChange('setting', () => this.#review());
+    store.state.definitions.onChange('setting', () => this.#review());
     store.effects.listener = this.#takeEffects;
   }
 
@@ -101,12 +101,12 @@ export class Broker {
    */
   get #eventClasses(): string {
     const { channel, pattern } = this.subscriptions.localCounts;
-    return channel + pattern === 0 ? '' : eventClassesOf(this.#store.definitions);
+    return channel + pattern === 0 ? '' : eventClassesOf(this.#store.state.definitions);
   }
 
   #review(): void {
     this.tracking.keysMax =
-      Number(settingOf(this.#store.definitions, 'tracking-table-max-keys')) || Number.POSITIVE_INFINITY;
+      Number(settingOf(this.#store.state.definitions, 'tracking-table-max-keys')) || Number.POSITIVE_INFINITY;
     this.#store.effects.recordsKeys =
       this.#isMonitored || this.tracking.clients > 0 || this.#eventClasses !== '';
   }

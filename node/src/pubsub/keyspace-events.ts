@@ -5,6 +5,7 @@
 import type { Notification } from '../kv/declaration/notifications.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { Effect, KeyChange } from '../kv/database/effects.ts';
+import { knownCommand } from '../kv/execution/registry.ts';
 import { ErrorReply } from '../redis/reply.ts';
 import type { ValueType } from '../kv/heap/value-type.ts';
 
@@ -49,7 +50,8 @@ export function messagesOf(effects: readonly Effect[], classes: string): Channel
     if (effect.kind === 'message') messages.push(effect.message);
     else if (classes === '' || effect.kind === 'cleared') continue;
     else if (effect.kind === 'command') {
-      const { command, args, reply } = effect;
+      const { args, reply } = effect;
+      const command = knownCommand(effect.code);
       if (changes.size > 0) explain(command.notifications(args, reply, [...changes.keys()]));
       else if (command.notifiesWithoutChange && !(reply instanceof ErrorReply)) {
         // Only commands about hashes declare this.

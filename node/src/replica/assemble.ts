@@ -64,7 +64,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     installSnapshot: (header, store) => loop.installSnapshot(header, store),
     retire: (exit) => loop.retire(exit),
   };
-  applier.store.onScriptLog = (text) => observe({ kind: 'notice', name: 'script-log', text });
+  applier.store.scripts.onLog = (text) => observe({ kind: 'notice', name: 'script-log', text });
   const base = buildBase(options);
   const membership = buildMembership(options, turn, base);
   const requests = buildRequestPaths(options, turn, { ...base, ...membership });

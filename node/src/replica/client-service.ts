@@ -93,7 +93,7 @@ export class ClientService implements ReplicaApi {
   }
 
   get definitions(): ReadonlyDefinitions {
-    return this.#options.applier.store.definitions;
+    return this.#options.applier.store.state.definitions;
   }
 
   get congested(): boolean {
@@ -183,7 +183,7 @@ export class ClientService implements ReplicaApi {
     if (pendingReads.count === 0) return;
     const { store, applied } = applier;
     const context = { nowMs: timeKeeper.nowMs, random: random() };
-    if (pendingReads.run(applied, store, context, store.work + READ_WORK_MAX)) turn.wake();
+    if (pendingReads.run(applied, store, context, store.work.total + READ_WORK_MAX)) turn.wake();
   }
 
   /** Lets the servers read their sockets again once both queues are well below their limits. */

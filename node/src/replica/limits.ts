@@ -34,7 +34,7 @@ export const PENDING_READS_MAX = 200_000;
 export const PENDING_READS_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
- * The estimated work (`Store.work`) allowed in one batch. If only bytes were limited, a batch of tiny
+ * The estimated work (`WorkMeter`) allowed in one batch. If only bytes were limited, a batch of tiny
  * commands would take 0.2 s. A command that exceeds the limit by itself gets its own batch.
  */
 export const BATCH_WORK_MAX = 2_500;

@@ -1,7 +1,7 @@
 /**
  * The input of `assembleReplica`: the state recovered from disk, settings, and access to the outside world.
  */
-import type { StoreListener } from '../kv/database/change-listener.ts';
+import type { StoreListener } from '../kv/store.ts';
 import type { Links } from '../link/links.ts';
 import type { Restored } from '../paxos/acceptor.ts';
 import type { Addresses } from '../paxos/configuration.ts';

@@ -82,7 +82,7 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
         // restart.
         options.storeListener?.attach(applier.store);
         const largeScripts = new LargeScripts(applier, options);
-        applier.store.scriptHost = largeScripts;
+        applier.store.scripts.host = largeScripts;
         const configurations = new ConfigurationHistory(active);
         const replay = new Replay(log, applier, configurations);
         applier.gate = options.makeGate?.(recovered.entries.at(-1)?.slot ?? recovered.chosen);
@@ -166,7 +166,7 @@ function restore(
   if (slot === undefined) return done(undefined, []);
   const readInto: Parameters<typeof restoreSnapshot>[1] = (offset, target, then) =>
     snapshots.readInto(slot, offset, target, then);
-  restoreSnapshot(applier.store.emptyOne(), readInto, (error, restored) => {
+  restoreSnapshot(applier.store.createEmpty(), readInto, (error, restored) => {
     if (error !== undefined) return done(damaged(slot, error), []);
     const { header, store } = restored;
     if (header.applier.applied !== slot || header.cluster !== (recovered.cluster ?? header.cluster)) {

@@ -61,7 +61,7 @@ export class Backups implements BackupSource {
       stampMs: applier.state.stampMs,
       cluster,
       keys: view.header.keys,
-      estimatedBytes: applier.store.bytes,
+      estimatedBytes: applier.store.quota.usedBytes,
       next: () => writer.next(),
       close: () => view.close(),
     };

@@ -88,7 +88,7 @@ export class SnapshotFetcher {
       slot,
       bytes,
       startedAtMs: nowMs,
-      restore: new SnapshotRestore(this.#parts.applier.store.emptyOne()),
+      restore: new SnapshotRestore(this.#parts.applier.store.createEmpty()),
       isRestoring: false,
       part: undefined,
       resumedAt: 0,

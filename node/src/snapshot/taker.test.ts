@@ -111,7 +111,7 @@ class Cluster {
 function storeOf(bytes: number): Store {
   const store = new Store();
   const { code, args } = queued(['SET', 'a', 'x'.repeat(bytes)]);
-  store.execute(code, args, { nowMs: 1, random: 0.5 });
+  store.executor.execute(code, args, { nowMs: 1, random: 0.5 });
   return store;
 }
 
@@ -168,7 +168,7 @@ test('a snapshot rests while the log grows little, and no longer when the log ou
   const values = 40;
   for (let index = 0; index < values; index += 1) {
     const { code, args } = queued(['SET', `key:${index}`, 'x'.repeat(valueBytes)]);
-    store.execute(code, args, { nowMs: 1, random: 0.5 });
+    store.executor.execute(code, args, { nowMs: 1, random: 0.5 });
   }
   applier.takeOver({ applied: 1, epoch: { round: 1, replica: 1 }, batchNumber: 1, stampMs: 1 }, store);
   const resting: (() => void)[] = [];

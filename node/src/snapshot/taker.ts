@@ -131,7 +131,7 @@ export class SnapshotTaker {
    */
   #reserveSpace(): void {
     const { applier, log, snapshots } = this.#parts;
-    const nextBytes = applier.store.bytes + SNAPSHOT_MARGIN_BYTES;
+    const nextBytes = applier.store.quota.usedBytes + SNAPSHOT_MARGIN_BYTES;
     const missingBytes = this.#current === undefined ? 0 : nextBytes - this.#current.writer.bytes;
     const freedBytes = this.#current === undefined ? 0 : (snapshots.newest?.bytes ?? 0);
     log.holdBack(nextBytes + Math.max(0, missingBytes - freedBytes));
@@ -141,7 +141,10 @@ export class SnapshotTaker {
   #dueBytes(): number {
     const { applier, core, self, snapshots } = this.#parts;
     // Cap by the newest snapshot's size. Otherwise the log would never outgrow data that only grows.
-    const bytes = Math.max(this.#everyBytes, Math.min(applier.store.bytes, snapshots.newest?.bytes ?? 0));
+    const bytes = Math.max(
+      this.#everyBytes,
+      Math.min(applier.store.quota.usedBytes, snapshots.newest?.bytes ?? 0),
+    );
     if (!this.#isSynchronized) return bytes;
     const members = core.configurations.latest?.members ?? [];
     let rank = 0;

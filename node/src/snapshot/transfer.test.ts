@@ -98,7 +98,7 @@ class World {
     const parts = await this.partsOf(LAGGARD, this.files);
     this.snapshots = parts.snapshots;
     const fetcher = new SnapshotFetcher(parts, PIECE_BYTES, ({ applier }, store) => {
-      this.installed.push({ slot: applier.applied, digest: store.digest });
+      this.installed.push({ slot: applier.applied, digest: store.state.digest.text });
     });
     this.fetcher = fetcher;
     return fetcher;
@@ -147,7 +147,7 @@ function storeAt(slot: number): Store {
   const set = commandByName('SET');
   assert.ok(set);
   for (let key = 0; key < 40; key += 1) {
-    store.execute(set.code, [`key ${key}`, `${slot} `.repeat(80)], { nowMs: 0, random: 0 });
+    store.executor.execute(set.code, [`key ${key}`, `${slot} `.repeat(80)], { nowMs: 0, random: 0 });
   }
   return store;
 }
@@ -207,7 +207,7 @@ test('a snapshot arrives whole over links that lose, repeat and reorder frames',
         // The core asks again as long as it lags.
         if (world.frames.length === 0) world.servers.get(1)?.offer(LAGGARD, 1);
       }
-      assert.deepEqual(world.installed, [{ slot: 50, digest: storeAt(50).digest }]);
+      assert.deepEqual(world.installed, [{ slot: 50, digest: storeAt(50).state.digest.text }]);
       assert.deepEqual([...world.files.images().keys()], ['snapshot-000000000050']);
     }),
     { numRuns: 15 },
@@ -246,7 +246,7 @@ test('another member goes on where the first was lost, in a new process too', as
   assert.ok(Math.min(...offsets) >= bytes - (2 * SNAPSHOT_PIECES_IN_FLIGHT_MAX + 1) * PIECE_BYTES);
   assert.ok(Math.min(...offsets) > 0);
   await world.run();
-  assert.deepEqual(world.installed, [{ slot: 50, digest: storeAt(50).digest }]);
+  assert.deepEqual(world.installed, [{ slot: 50, digest: storeAt(50).state.digest.text }]);
 });
 
 test('a silent sender is given up, and a newer snapshot is begun only then', async () => {
@@ -264,7 +264,7 @@ test('a silent sender is given up, and a newer snapshot is begun only then', asy
   await world.later(SNAPSHOT_GIVE_UP_MS + 1);
   world.servers.get(2)?.offer(LAGGARD, 1);
   await world.run();
-  assert.deepEqual(world.installed, [{ slot: 60, digest: storeAt(60).digest }]);
+  assert.deepEqual(world.installed, [{ slot: 60, digest: storeAt(60).state.digest.text }]);
 });
 
 test('a sender that has removed its snapshot says so, and its newest one is taken', async () => {
@@ -280,7 +280,7 @@ test('a sender that has removed its snapshot says so, and its newest one is take
   assert.deepEqual(world.installed, []);
   world.servers.get(1)?.offer(LAGGARD, 1);
   await world.run();
-  assert.deepEqual(world.installed, [{ slot: 70, digest: storeAt(70).digest }]);
+  assert.deepEqual(world.installed, [{ slot: 70, digest: storeAt(70).state.digest.text }]);
 });
 
 test('a damaged snapshot, or one of another cluster, is dropped and leaves nothing behind', async () => {

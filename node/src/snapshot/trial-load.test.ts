@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { Corruption } from '../errors.ts';
 import { commandByName } from '../kv/execution/registry.ts';
 import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
+import { StoreRestorer } from '../kv/store-restorer.ts';
 import { Store } from '../kv/store.ts';
 import type { ViewContent } from '../kv/database/store-view.ts';
 import { Caller } from '../kv/testing/caller.ts';
@@ -60,9 +61,11 @@ function filled(elements: number, hashSeed = 0, edit = (line: string): string =>
   ];
   for (const line of lines) assert.ok(!(caller.call(edit(line)) instanceof ErrorReply), line);
   const { store } = caller;
-  store.definitions.set('script', 'name', edit('return 1'));
-  store.sessions.open(edit('00000000000000aa'));
-  store.restoreWaits([['1', '1', '1', String(commandByName('BLPOP')?.code), '', edit('queue'), '0']]);
+  store.state.definitions.set('script', 'name', edit('return 1'));
+  store.state.sessions.open(edit('00000000000000aa'));
+  new StoreRestorer(store).restoreWaits([
+    ['1', '1', '1', String(commandByName('BLPOP')?.code), '', edit('queue'), '0'],
+  ]);
   return caller;
 }
 
@@ -122,7 +125,7 @@ test('the content digest of version 4 stays the same, because replicas of differ
 test('the command that names the slot of a check does not change the contents', () => {
   const { store } = filled(1);
   const before = digestOf(store);
-  store.execute(INTERNAL.check, [], { nowMs: store.timeMs, random: 0 });
+  store.executor.execute(INTERNAL.check, [], { nowMs: store.state.timeMs, random: 0 });
   assert.equal(digestOf(store), before);
 });
 

@@ -9,6 +9,7 @@ import { Corruption, NodeError } from '../errors.ts';
 import { elementPlaces } from '../kv/collections/collection-value.ts';
 import type { SequenceRoot } from '../kv/collections/pages/sequence.ts';
 import type { RecordImage } from '../kv/heap/key-record.ts';
+import { StoreRestorer } from '../kv/store-restorer.ts';
 import { Store } from '../kv/store.ts';
 import type { StoreView, ViewContent } from '../kv/database/store-view.ts';
 import { ChunkBuffer, type SnapshotChunk } from './format/chunk.ts';
@@ -88,7 +89,7 @@ export class TrialLoad {
  * A store for consecutive chunks of one section. The record of a large collection and its elements are in
  * different sections, so they are never in the same part.
  */
-class Part extends Store {
+class Part extends StoreRestorer {
   readonly kind: number;
   loadedBytes = 0;
   /** The elements that its records announce, minus those that it holds. */
@@ -99,10 +100,9 @@ class Part extends Store {
   readonly #roots = new Map<string, SequenceRoot[]>();
 
   constructor(kind: number, header: SnapshotHeader) {
-    super();
+    super(new Store());
     this.kind = kind;
-    this.beginRestore({ ...header.store, keys: 0 });
-    this.agreedVersion = agreedVersionOf(header) ?? this.agreedVersion;
+    this.begin({ ...header.store, keys: 0 }, agreedVersionOf(header));
   }
 
   override restoreRecord(image: RecordImage): void {
@@ -116,8 +116,8 @@ class Part extends Store {
   override restoreElements(key: string, sequence: number, entries: string): void {
     const roots = this.#roots.get(key) ?? [];
     this.#roots.set(key, roots);
-    while (roots.length <= sequence) roots.push(this.sequence().root);
-    const loaded = this.sequence(roots[sequence]);
+    while (roots.length <= sequence) roots.push(this.store.storage.sequence().root);
+    const loaded = this.store.storage.sequence(roots[sequence]);
     const before = loaded.length;
     loaded.append(entries);
     this.elementBalance -= loaded.length - before;
@@ -125,7 +125,7 @@ class Part extends Store {
   }
 
   readBack(digest: ContentDigest): void {
-    const view = this.openView();
+    const view = this.store.openView();
     const collections = Array.from(this.#roots, ([key, roots]) => ({ key, roots }));
     const sections =
       this.kind === KIND_ELEMENTS

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { StoreRestorer } from '../kv/store-restorer.ts';
 import { Store } from '../kv/store.ts';
 import type { ChangeEvent } from './change-event.ts';
 import { CHANGES_PER_TURN_MAX } from './limits.ts';
@@ -31,7 +32,7 @@ test('a transaction is one change with ordered events, a new deadline is a put, 
   watched.run('RENAME', 'b', 'c');
   watched.run('PEXPIRE', 'c', '500');
   watched.settle();
-  watched.store.expireDue(2_000, 10);
+  watched.store.expiry.expireDue(2_000, 10);
   watched.settle();
   assert.deepEqual(recorder.story(), [
     '1:a=1 a=2(1) b=3 delete a(2)',
@@ -205,8 +206,9 @@ test('after a jump of the state only watches that missed changes end as compacte
   watched.watch(recorder, { tag: 2, from: 9 });
   const restored = new Store();
   const header = { ...watched.store.openView().header, revision: 5, keys: 0 };
-  restored.beginRestore(header);
-  restored.endRestore(0);
+  const restorer = new StoreRestorer(restored);
+  restorer.begin(header);
+  restorer.finish(0);
   watched.hub.attach(restored);
   assert.deepEqual(
     recorder.ends.map(({ tag, end }) => [tag, end.code, end.resumeFrom]),
@@ -216,7 +218,7 @@ test('after a jump of the state only watches that missed changes end as compacte
   assert.ok(!(refused instanceof Watch) && refused.code === 'compacted');
   watched.watch(recorder, { tag: 3, from: 6 });
   for (let revision = 6; revision <= 9; revision += 1) {
-    restored.execute(2, ['k', String(revision)], { nowMs: 1, random: 0 });
+    restored.executor.execute(2, ['k', String(revision)], { nowMs: 1, random: 0 });
   }
   watched.settle();
   assert.deepEqual(recorder.story(2), ['9:k=9(8)']);

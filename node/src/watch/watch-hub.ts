@@ -14,7 +14,8 @@
  * - Resumable: a watch can start at any revision that the history still has, here or on another replica.
  * - Bookmarkable: `sentThrough` reports the revision up to which everything has been delivered.
  */
-import type { ChangeListener, StoreListener } from '../kv/database/change-listener.ts';
+import type { ChangeListener } from '../kv/database/change-listener.ts';
+import type { StoreListener } from '../kv/store.ts';
 import type { ValueType } from '../kv/heap/value-type.ts';
 import type { Store } from '../kv/store.ts';
 import { ChangeEvent, type ChangeKind } from './change-event.ts';
@@ -85,8 +86,8 @@ export class WatchHub implements ChangeListener, StoreListener {
 
   /** Starts following a store, at startup and whenever a snapshot replaces the store. */
   attach(store: Store): void {
-    this.reset(store.revision);
-    store.tell(this);
+    this.reset(store.state.revision);
+    store.changes.setListener(this);
   }
 
   /**

@@ -31,7 +31,7 @@ export async function replyAt(
     () => {},
     () => {},
   );
-  return state.applier.store.execute(commandByName(name)?.code ?? 0, args, {
+  return state.applier.store.executor.execute(commandByName(name)?.code ?? 0, args, {
     nowMs: Date.parse(time),
     random: 0,
   });

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import type * as Batches from '../../../node/src/codec/command-batch.ts';
+import type { Store } from '../../../node/src/kv/store.ts';
 import type { Configuration } from '../../../node/src/paxos/configuration.ts';
 import type { Entry } from '../../../node/src/paxos/entry.ts';
 import type * as Appliers from '../../../node/src/replica/apply/applier.ts';
@@ -10,7 +11,7 @@ import type * as Snapshots from '../../../node/src/snapshot/format/snapshot.ts';
 import { modulePath } from '../../testing/module-path.ts';
 import { codeOf, isRead, multi, type Words } from './log-commands.ts';
 
-/** The modules of one release. What is used of them here has kept its types. */
+/** The modules of one release. What is used of them here has kept its types, except for the store. */
 export type Sources = typeof Batches & typeof Appliers & typeof Snapshots;
 
 export async function loadSources(root: string): Promise<Sources> {
@@ -37,6 +38,26 @@ interface Outcome {
   readonly bytes: number;
   readonly revision: number;
   readonly digest: string;
+}
+
+/** The store of release 0.3, which was a single class. */
+interface SingleClassStore {
+  readonly workCounted: number;
+  readonly bytes: number;
+  readonly revision: number;
+  readonly digest: string;
+  emptyOne(): Store;
+}
+
+function countersOf(store: Store | SingleClassStore): Omit<Outcome, 'reply'> {
+  if ('emptyOne' in store)
+    return { work: store.workCounted, bytes: store.bytes, revision: store.revision, digest: store.digest };
+  const { work, quota, state } = store;
+  return { work: work.counted, bytes: quota.usedBytes, revision: state.revision, digest: state.digest.text };
+}
+
+function emptyStoreLike(store: Store | SingleClassStore): Store {
+  return 'emptyOne' in store ? store.emptyOne() : store.createEmpty();
 }
 
 class StateMachine {
@@ -79,7 +100,7 @@ class StateMachine {
 
   restartFrom(snapshot: Buffer): void {
     this.#applier = this.#newApplier();
-    const store = this.#applier.store.emptyOne();
+    const store = emptyStoreLike(this.#applier.store);
     const reader = new this.#sources.SnapshotReader(store);
     reader.push(snapshot);
     while (reader.step());
@@ -88,8 +109,7 @@ class StateMachine {
 
   #newApplier(): Appliers.Applier {
     const settle = (_index: number, reply: unknown): void => {
-      const { workCounted: work, bytes, revision, digest } = this.#applier.store;
-      this.#outcomes.push({ reply: replyText(reply), work, bytes, revision, digest });
+      this.#outcomes.push({ reply: replyText(reply), ...countersOf(this.#applier.store) });
     };
     return new this.#sources.Applier(PROCESS, () => ({ settle }) as unknown as Pending);
   }

@@ -11,7 +11,7 @@ async function serve(t: TestContext) {
   const { replica, url } = await runHttpServer(t);
   const run = (line: string): void => {
     const [name = '', ...args] = line.split(' ');
-    const reply = replica.store.execute(commandByName(name)?.code ?? 0, args, {
+    const reply = replica.store.executor.execute(commandByName(name)?.code ?? 0, args, {
       nowMs: replica.nowMs,
       random: 0,
     });
@@ -139,7 +139,14 @@ test('keys are counted by type while they come, change their type and go', async
     'RENAME t b',
   ])
     run(line);
-  assert.deepEqual(store.keysByType, { string: 1, list: 0, set: 2, zset: 1, hash: 0, stream: 0 });
+  assert.deepEqual(store.storage.records.sizeByType, {
+    string: 1,
+    list: 0,
+    set: 2,
+    zset: 1,
+    hash: 0,
+    stream: 0,
+  });
   run('FLUSHALL');
-  assert.deepEqual(new Set(Object.values(store.keysByType)), new Set([0]));
+  assert.deepEqual(new Set(Object.values(store.storage.records.sizeByType)), new Set([0]));
 });

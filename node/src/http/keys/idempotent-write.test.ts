@@ -59,14 +59,14 @@ test('whatever is sent again with the same key is answered alike, marked, and no
     const send = () => fetch(server.url(path), { ...init, headers });
     const first = await send();
     assert.equal(first.headers.get('paxoskv-replayed'), null, path);
-    const { revision } = server.replica.store;
+    const { revision } = server.replica.store.state;
     const again = await send();
     assert.equal(again.headers.get('paxoskv-replayed'), 'true', path);
     assert.deepEqual(await seen(again), await seen(first), path);
-    assert.equal(server.replica.store.revision, revision, path);
+    assert.equal(server.replica.store.state.revision, revision, path);
   }
-  assert.equal(server.replica.store.find('a')?.value, 'four');
-  assert.equal(server.replica.store.find('d')?.value, 'f');
+  assert.equal(server.replica.store.keyspace.find('a')?.value, 'four');
+  assert.equal(server.replica.store.keyspace.find('d')?.value, 'f');
 });
 
 test('a key in double quotes, as the draft of the header has it, is the same key as without', async (t) => {
@@ -77,7 +77,7 @@ test('a key in double quotes, as the draft of the header has it, is the same key
   assert.equal((await put(`"${key}"`)).headers.get('paxoskv-replayed'), null);
   assert.equal((await put(key)).headers.get('paxoskv-replayed'), 'true');
   assert.equal((await put(`"${key}"`)).headers.get('paxoskv-replayed'), 'true');
-  assert.equal(server.replica.store.find('k')?.version, 1);
+  assert.equal(server.replica.store.keyspace.find('k')?.version, 1);
   for (const text of [`"${key}`, `${key}"`, `""${key}""`, `'${key}'`])
     assert.equal((await put(text)).status, 400, text);
 });
@@ -89,7 +89,7 @@ test('a change that fails its condition is remembered too, whatever the key is b
   assert.equal((await send()).status, 412);
   for (const value of ['1', '2']) await fetch(server.url('/v1/kv/k'), { method: 'PUT', body: value });
   assert.equal((await send()).status, 412);
-  assert.equal(server.replica.store.find('k')?.value, '2');
+  assert.equal(server.replica.store.keyspace.find('k')?.value, '2');
 });
 
 test('the truth after an unknown outcome: done once, if it was done at all', async (t) => {
@@ -121,7 +121,7 @@ test('another request under a used key is refused with 422, and changes nothing'
     assert.equal(response.status, 422);
     assert.equal((await problemOf(response))['outcome'], 'not-done');
   }
-  assert.equal(server.replica.store.revision, 1);
+  assert.equal(server.replica.store.state.revision, 1);
 });
 
 test('a session that is not there gets 410, and an older number 409, which say that the outcome is unknown', async (t) => {
@@ -165,7 +165,7 @@ test('a key that is none is refused by name, value and rule, before anything is 
 test('a reply that is too long to be kept is not given twice, and the client hears that it was done', async (t) => {
   const server = await runHttpServer(t);
   const context = { nowMs: 1, random: 0 };
-  server.replica.store.execute(INTERNAL.put, ['long', 'x'.repeat(70_000), '', '', ''], context);
+  server.replica.store.executor.execute(INTERNAL.put, ['long', 'x'.repeat(70_000), '', '', ''], context);
   const headers = { 'Idempotency-Key': `${await openSession(server)}/1` };
   const body = '{"success":[{"put":{"key":"n","value":"1"}},{"get":{"key":"long"}}]}';
   const send = () => fetch(server.url('/v1/txn'), { method: 'POST', body, headers });
@@ -175,5 +175,5 @@ test('a reply that is too long to be kept is not given twice, and the client hea
   const problem = await problemOf(again);
   assert.equal(problem['outcome'], 'done');
   assert.equal(problem['type'], 'https://paxoskv.dev/problems/reply-not-kept');
-  assert.equal(server.replica.store.find('n')?.version, 1);
+  assert.equal(server.replica.store.keyspace.find('n')?.version, 1);
 });

@@ -37,7 +37,7 @@ test('every key survives URL normalisation, as a parameter and, except for . and
     assert.equal(put.status, 201, JSON.stringify(key));
   }
   assert.deepEqual(
-    [...replica.store.recordsFrom('')].map(({ key }) => key),
+    [...replica.store.keyspace.recordsFrom('')].map(({ key }) => key),
     KEYS.toSorted(),
   );
   for (const key of KEYS) {
@@ -53,13 +53,13 @@ test('every key survives URL normalisation, as a parameter and, except for . and
     const deleted = await fetch(url(`/v1/kv?key=${percentEncode(key)}`), { method: 'DELETE' });
     assert.equal(deleted.status, 204, JSON.stringify(key));
   }
-  assert.equal(replica.store.size, 0);
+  assert.equal(replica.store.keyspace.size, 0);
 });
 
 test('the empty key, which Redis knows, can be reached as a parameter', async (t) => {
   const { url, replica } = await runHttpServer(t);
   assert.equal((await fetch(url('/v1/kv?key='), { method: 'PUT', body: 'x' })).status, 201);
-  assert.equal(replica.store.find('')?.value, 'x');
+  assert.equal(replica.store.keyspace.find('')?.value, 'x');
   assert.equal(await (await fetch(url('/v1/kv?key='))).text(), 'x');
 });
 
@@ -95,7 +95,7 @@ test('a client that sends a path as it is reaches . and .. there, too', async (t
         .end('x');
     });
     assert.equal(status, 201);
-    assert.equal(replica.store.find(key)?.value, 'x');
+    assert.equal(replica.store.keyspace.find(key)?.value, 'x');
   }
 });
 

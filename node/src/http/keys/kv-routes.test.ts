@@ -30,14 +30,14 @@ test('all 256 byte values come back as they went in, in the value and in the key
   assert.equal(found.headers.get('content-type'), 'application/octet-stream');
   assert.equal(found.headers.get('paxoskv-revision'), '1');
   assert.deepEqual(new Uint8Array(await found.arrayBuffer()), bytes);
-  assert.equal(replica.store.find(Buffer.from(bytes).toString('latin1'))?.version, 1);
+  assert.equal(replica.store.keyspace.find(Buffer.from(bytes).toString('latin1'))?.version, 1);
 });
 
 test('slashes belong to the key, and unescaped text is UTF-8', async (t) => {
   const { url, replica } = await runHttpServer(t);
   assert.equal((await put(url('/v1/kv/a/b//ü'), 'x')).status, 201);
   const key = Buffer.from('a/b//ü').toString('latin1');
-  assert.equal(replica.store.find(key)?.value, 'x');
+  assert.equal(replica.store.keyspace.find(key)?.value, 'x');
   assert.equal((await fetch(url('/v1/kv/a%2Fb%2F%2f%C3%BC'))).status, 200);
 });
 
@@ -122,7 +122,7 @@ test('conditions of a DELETE', async (t) => {
   await put(url('/v1/kv/k'), 'a');
   assert.equal(await remove({ 'If-Match': '"2"' }), 412);
   assert.equal(await remove({ 'If-None-Match': '*' }), 412);
-  assert.equal(replica.store.size, 1);
+  assert.equal(replica.store.keyspace.size, 1);
   assert.equal(await remove({ 'If-Match': '"3", "1"' }), 204);
   assert.equal(await remove({ 'If-Match': '"1"' }), 404);
   assert.equal(await remove({ 'If-None-Match': '"1"' }), 404);
@@ -143,7 +143,7 @@ test('a condition is judged when the change is applied, after all earlier change
   const { url, replica } = await runHttpServer(t);
   await put(url('/v1/kv/k'), 'a');
   const rival = () =>
-    replica.store.execute(INTERNAL.put, ['k', 'rival', '', '', ''], { nowMs: 1, random: 0 });
+    replica.store.executor.execute(INTERNAL.put, ['k', 'rival', '', '', ''], { nowMs: 1, random: 0 });
   replica.beforeWrite = rival;
   const overtaken = await put(url('/v1/kv/k'), 'b', { 'If-None-Match': '"9"' });
   assert.equal(overtaken.status, 204);

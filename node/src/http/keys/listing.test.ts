@@ -19,7 +19,7 @@ interface Page {
 }
 
 function put(server: RunningHttpServer, key: string, value: string): void {
-  server.replica.store.execute(INTERNAL.put, [key, value, '', '', ''], { nowMs: 1, random: 0 });
+  server.replica.store.executor.execute(INTERNAL.put, [key, value, '', '', ''], { nowMs: 1, random: 0 });
 }
 
 async function page(server: RunningHttpServer, path: string): Promise<Page> {
@@ -102,7 +102,7 @@ test('an empty store has an empty page', async (t) => {
 test('deadlines come with the values when they are asked for, on every page', async (t) => {
   const server = await runHttpServer(t);
   const execute = (...args: string[]) =>
-    server.replica.store.execute(INTERNAL.put, args, { nowMs: 1_000, random: 0 });
+    server.replica.store.executor.execute(INTERNAL.put, args, { nowMs: 1_000, random: 0 });
   execute('a', 'x', '', '', '500');
   execute('b', 'x', '', '', '');
   execute('c', 'x', '', '', '700');

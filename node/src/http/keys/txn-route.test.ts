@@ -68,7 +68,7 @@ test('bytes that are no text go in and come out as base64, and a lifetime is kep
   const reply = await done(server, {
     success: [{ put: { ...key, value: 'gP8=', valueEncoding: 'base64', ttl: '1500ms' } }, { get: key }],
   });
-  assert.equal(server.replica.store.find('\xff\x00')?.value, '\x80\xff');
+  assert.equal(server.replica.store.keyspace.find('\xff\x00')?.value, '\x80\xff');
   const expiresAtMs = server.replica.nowMs + 1500;
   assert.deepEqual((reply['results'] as unknown[])[1], {
     get: { ...key, revision: 1, value: 'gP8=', valueEncoding: 'base64', expiresAtMs },
@@ -134,12 +134,12 @@ test('errors of a transaction name field, value and rule', async (t) => {
 test('a transaction that would read too much is refused as a whole', async (t) => {
   const server = await runHttpServer(t);
   const half = 'x'.repeat(TXN_REPLY_BYTES_MAX / 2);
-  server.replica.store.execute(INTERNAL.put, ['long', half, '', '', ''], { nowMs: 1, random: 0 });
+  server.replica.store.executor.execute(INTERNAL.put, ['long', half, '', '', ''], { nowMs: 1, random: 0 });
   assert.equal((await txn(server, { success: [get('long'), get('long')] })).status, 200);
   const refused = await txn(server, { success: [put('a', '1'), get('long'), get('a'), get('long')] });
   assert.equal(refused.status, 413);
   assert.equal(((await refused.json()) as { outcome: string }).outcome, 'not-done');
-  assert.equal(server.replica.store.find('a'), undefined);
+  assert.equal(server.replica.store.keyspace.find('a'), undefined);
 });
 
 test('a deadline in the far future, as Redis allows, is returned like any other', async (t) => {
@@ -147,7 +147,7 @@ test('a deadline in the far future, as Redis allows, is returned like any other'
   const set = commandByName('SET');
   assert.ok(set !== undefined);
   const far = '9100000000000000000';
-  replica.store.execute(set.code, ['k', 'v', 'PXAT', far], { nowMs: 1, random: 0 });
+  replica.store.executor.execute(set.code, ['k', 'v', 'PXAT', far], { nowMs: 1, random: 0 });
   const response = await fetch(url('/v1/txn'), { method: 'POST', body: '{"success":[{"get":{"key":"k"}}]}' });
   assert.equal(response.status, 200);
   assert.match(await response.text(), new RegExp(`"expiresAtMs":${far}`));

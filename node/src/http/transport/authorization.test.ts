@@ -121,7 +121,7 @@ test('a watch ends when the password that opened it is gone, and the others go o
   assert.match(reason.toString(), /not in force any more/);
   assert.equal(hub.counts.watches, 2);
   const heard = once(sockets[1], 'message');
-  replica.store.execute(INTERNAL.put, ['a', '1', '', '', ''], { nowMs: 1, random: 0 });
+  replica.store.executor.execute(INTERNAL.put, ['a', '1', '', '', ''], { nowMs: 1, random: 0 });
   assert.match(String(await heard), /"changes"/);
   assert.equal((await kept.first(2))[1]?.event, 'change');
   kept.close();

@@ -23,7 +23,7 @@ test('compressed values are stored decompressed, and the JSON routes take compre
       body: new Uint8Array(compress(value)),
     });
     assert.ok(put.ok, coding);
-    assert.equal(replica.store.find('k')?.value, value.latin1Slice());
+    assert.equal(replica.store.keyspace.find('k')?.value, value.latin1Slice());
     for (const [path, content] of [
       ['/v1/txn', `{"success":[{"put":{"key":"t","value":"${coding}"}}]}`],
       ['/store/set', `{"key":"s","value":"${coding}"}`],
@@ -32,8 +32,8 @@ test('compressed values are stored decompressed, and the JSON routes take compre
       const posted = await fetch(url(path), { method: 'POST', headers, body });
       assert.equal(posted.status, 200, `${path} ${coding}`);
     }
-    assert.equal(replica.store.find('t')?.value, coding);
-    assert.equal(replica.store.find('s')?.value, coding);
+    assert.equal(replica.store.keyspace.find('t')?.value, coding);
+    assert.equal(replica.store.keyspace.find('s')?.value, coding);
   }
 });
 

@@ -72,10 +72,10 @@ test('a page of another site cannot change a key without a password, by POST or 
       assert.equal(await post(port, 'GET', path, headers), 403, path);
     }
   }
-  assert.equal(replica.store.size, 0);
+  assert.equal(replica.store.keyspace.size, 0);
   assert.equal(await post(port, 'GET', '/v1/kv', CROSS_SITE), 200, 'a browser lets no other site see it');
   assert.equal(await post(port, 'POST', '/v1/txn', { Origin: `http://127.0.0.1:${port}` }), 200);
-  assert.equal(replica.store.size, 1);
+  assert.equal(replica.store.keyspace.size, 1);
 });
 
 test('a request with a password is accepted from any origin', async (t) => {

@@ -9,7 +9,7 @@ import { eventually } from '../../testing/eventually.ts';
 import { type RunningHttpServer, runHttpServer } from '../testing/running-server.ts';
 
 function put(server: RunningHttpServer, key: string, value: string): void {
-  server.replica.store.execute(INTERNAL.put, [key, value, '', '', ''], { nowMs: 1_000, random: 0 });
+  server.replica.store.executor.execute(INTERNAL.put, [key, value, '', '', ''], { nowMs: 1_000, random: 0 });
 }
 
 async function problem(
@@ -30,9 +30,9 @@ test('a stream says from where it reports, then sends each change with its revis
   put(server, 'users/1', 'Ann "Ü"\n');
   put(server, 'else', 'x');
   put(server, 'users/1', Buffer.from('Jürgen').toString('latin1'));
-  server.replica.store.execute(30, ['users/1'], { nowMs: 1, random: 0 });
+  server.replica.store.executor.execute(30, ['users/1'], { nowMs: 1, random: 0 });
   put(server, 'users/\xff', '\xfe');
-  server.replica.store.execute(42, [], { nowMs: 1, random: 0 });
+  server.replica.store.executor.execute(42, [], { nowMs: 1, random: 0 });
   assert.deepEqual(await stream.first(6), [
     { id: '1', event: 'created', data: { from: 2, revision: 1 } },
     {
@@ -105,7 +105,7 @@ test('a transaction is one change', async (t) => {
   const stream = await EventStream.open(server.url('/v1/watch?prefix='));
   await stream.first(1);
   const commands = ['a', 'b', 'c'].map((key) => ({ code: 2, args: [key, '1', 'PX', '500'] }));
-  server.replica.store.execute(INTERNAL.exec, encodeTransaction([], 0, commands), {
+  server.replica.store.executor.execute(INTERNAL.exec, encodeTransaction([], 0, commands), {
     nowMs: 1_000,
     random: 0,
   });

@@ -43,7 +43,7 @@ class Client {
 }
 
 function put(server: RunningHttpServer, key: string, value: string): void {
-  server.replica.store.execute(INTERNAL.put, [key, value, '', '', ''], { nowMs: 1_000, random: 0 });
+  server.replica.store.executor.execute(INTERNAL.put, [key, value, '', '', ''], { nowMs: 1_000, random: 0 });
 }
 
 test('one connection has several watches, each with its own number, and bookmarks on request', async (t) => {

@@ -2,7 +2,7 @@
 import { spendSteps } from '../../lua/budget.ts';
 import type { Command, Permissions } from '../declaration/command.ts';
 import { ErrorReply, type Reply, Status } from '../../redis/reply.ts';
-import type { Store } from '../store.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
 import { type Denial, denialText } from './denial.ts';
 import { type Login, usersOf } from './users.ts';
 
@@ -15,12 +15,12 @@ const DENIED = new Status('DENIED');
 type ReplyWithDenials = [typeof DENIED, Reply, [Denial['reason'], string][]];
 
 export class ScriptPermissions implements Permissions {
-  readonly #store: Store;
+  readonly #state: ClusterState;
   readonly #login: Login;
   readonly #denials: ReplyWithDenials[2] = [];
 
-  constructor(store: Store, login: Login) {
-    this.#store = store;
+  constructor(state: ClusterState, login: Login) {
+    this.#state = state;
     this.#login = login;
   }
 
@@ -40,7 +40,7 @@ export class ScriptPermissions implements Permissions {
   }
 
   #denialOf({ name }: Command, args: readonly string[]): Denial | undefined {
-    return usersOf(this.#store).denialOf(this.#login, [
+    return usersOf(this.#state).denialOf(this.#login, [
       { name: name.toLowerCase(), args, spend: spendSteps },
     ]);
   }

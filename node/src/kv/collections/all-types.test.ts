@@ -55,7 +55,7 @@ for (const [type, { add, remove, read }] of Object.entries(TYPES)) {
               if (kind === 'COPY') client.words('COPY', key, other, 'REPLACE');
               else client.words('RESTORE', other, '0', client.words('DUMP', key) as string, 'REPLACE');
             }
-            client.store.forgetSome();
+            client.store.reclaimer.reclaim();
             for (const each of [key, other]) {
               const found = elementsOf(client.call(line(read, each)) as ReplyPart).map((element) =>
                 Number.parseInt([element].flat()[0] as string, 10),
@@ -67,7 +67,7 @@ for (const [type, { add, remove, read }] of Object.entries(TYPES)) {
             }
           }
           client.call('DEL a b');
-          assert.equal(client.store.bytes, 0);
+          assert.equal(client.store.quota.usedBytes, 0);
         }),
         { numRuns: 25 },
       );
@@ -75,7 +75,7 @@ for (const [type, { add, remove, read }] of Object.entries(TYPES)) {
 
     it('grows up to the quota, and again when elements are removed', () => {
       const client = new Caller();
-      client.store.setGrowth({ quotaBytes: 10_000, diskFull: false });
+      client.store.state.growth = { quotaBytes: 10_000, diskFull: false };
       let added = 0;
       while (added < 2_000 && client.call(line(add, 'a', added + 1)) !== OUT_OF_MEMORY) added += 1;
       assert.ok(added > 200 && added < 2_000);

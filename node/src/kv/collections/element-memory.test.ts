@@ -42,11 +42,11 @@ class MeasuredStore {
 
   constructor() {
     keptStores.push(this.#store);
-    this.#store.agreedVersion = VERSION;
+    this.#store.state.agreedVersion = VERSION;
   }
 
   get bytes(): number {
-    return this.#store.bytes;
+    return this.#store.quota.usedBytes;
   }
 
   execute(name: string, ...args: string[]): void {
@@ -56,9 +56,9 @@ class MeasuredStore {
   executeOn(key: string, name: string, ...args: string[]): void {
     const command = commandByName(name);
     assert.ok(command !== undefined);
-    this.#store.begin(command.code, [key, ...args], { nowMs: 1, random: 0 });
+    this.#store.executor.begin(command.code, [key, ...args], { nowMs: 1, random: 0 });
     this.#commands += 1;
-    if (this.#commands % COMMANDS_PER_TURN === 0) this.#store.forgetSome();
+    if (this.#commands % COMMANDS_PER_TURN === 0) this.#store.reclaimer.reclaim();
   }
 
   assertMemoryWithin(share: number): void {

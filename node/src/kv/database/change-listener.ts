@@ -1,7 +1,6 @@
 /**
  * Reports each change of the store as it is made, which is what watches need. No object is made for a change.
  */
-import type { Store } from '../store.ts';
 import type { ValueType } from '../heap/value-type.ts';
 
 /** Called in the middle of a command: a listener keeps what it needs, and does not touch the store. */
@@ -31,10 +30,4 @@ export interface ChangeListener extends ChangeSink {
   readonly revisionBytesMax: number;
   /** Reports a revision that exceeds that size, in the place of its changes. Undefined among the keys stands for a flush. */
   skipped(revision: number, keys: readonly (string | undefined)[]): void;
-}
-
-/** Gets the changes of the replica's store, also after a snapshot has replaced it. */
-export interface StoreListener {
-  /** The store is complete, and the listener's history begins at its revision. */
-  attach(store: Store): void;
 }

@@ -1,14 +1,15 @@
 /**
- * What a command means for clients other than its own: messages, keyspace notifications and invalidations are made of it. It is no part of
- * the state. Effects gather until the outermost command has ended and has been answered, so those of a script that is undone can be dropped.
+ * What a command means for clients other than its own. Messages, keyspace notifications and invalidations are
+ * derived from these effects, which are not part of the state. They are collected until the outermost command
+ * has been answered, so that those of a script or transaction that is rolled back can be dropped.
  */
-import type { Command } from '../declaration/command.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { ValueType } from '../heap/value-type.ts';
 import type { ChannelMessage } from '../keyspace/channel-message.ts';
+import type { EffectSink } from '../keyspace/keyspace.ts';
 
 export interface KeyChange {
-  /** `fieldsExpired`: a hash has ended with its last fields. */
+  /** `fieldsExpired` means that a hash was deleted because its last fields have expired. */
   readonly kind: 'created' | 'changed' | 'removed' | 'expired' | 'fieldsExpired';
   readonly key: string;
   readonly type: ValueType;
@@ -17,9 +18,9 @@ export interface KeyChange {
 /** It follows the changes that the command has made. */
 export interface ExecutedCommand {
   readonly kind: 'command';
-  readonly command: Command;
+  readonly code: number;
   readonly args: readonly string[];
-  /** Null for a read. */
+  /** It is null for a read. */
   readonly reply: Reply;
 }
 
@@ -30,57 +31,53 @@ export type Effect =
   | { readonly kind: 'streamEvent'; readonly name: string; readonly key: string }
   | { readonly kind: 'message'; readonly message: ChannelMessage };
 
-export class Effects {
-  /** Undefined while the log is replayed at a start: nothing is kept then. */
+export class Effects implements EffectSink {
+  /** It is undefined while the log is replayed at startup, and no effect is kept then. */
   listener: ((effects: readonly Effect[]) => void) | undefined;
-  /** Whether the store adds commands and changes of keys. Only while a client of this replica needs them. */
+  /** Whether commands and changes of keys are recorded. It is set while a client of this replica needs them. */
   recordsKeys = false;
   #gathered: Effect[] = [];
-  /** So many are of a write that has ended and is being answered. */
+  /** The number of effects that belong to a write that has ended and is being answered. */
   #kept = 0;
 
-  /** Of the present command, so far. */
+  /** The effects of the current command so far. */
   get gathered(): readonly Effect[] {
     return this.#gathered;
   }
 
   add(effect: Effect): void {
-    if (this.listener === undefined) return;
-    // Notifications need only the replies of writes. Those of a script's reads may point into large values.
-    const isRead = effect.kind === 'command' && effect.command.access === 'read';
-    this.#gathered.push(isRead ? { ...effect, reply: null } : effect);
+    if (this.listener !== undefined) this.#gathered.push(effect);
   }
 
   addMessage(message: ChannelMessage): void {
     this.add({ kind: 'message', message });
   }
 
-  /** A keyspace notification that does not follow from the command alone. */
   addStreamEvent(name: string, key: string): void {
     if (this.recordsKeys) this.add({ kind: 'streamEvent', name, key });
   }
 
-  /** For `dropFrom`. */
+  /** Returns a position for `dropFrom`. */
   mark(): number {
     return this.#gathered.length;
   }
 
-  /** What was done since the mark has been undone. */
+  /** Drops the effects since the mark, whose changes have been rolled back. */
   dropFrom(mark: number): void {
     this.#gathered.length = mark;
   }
 
-  /** A write has ended. Its effects stay until `release`, also if whoever gets its reply reads the store. */
+  /** Keeps the effects of a finished write until `release`, even if the receiver of its reply reads the store. */
   keep(): void {
     this.#kept = this.#gathered.length;
   }
 
-  /** Nobody releases what reads have left. */
+  /** Drops the effects of reads, which nobody releases. */
   dropReads(): void {
     this.dropFrom(this.#kept);
   }
 
-  /** A command of the log has ended, and its client has the reply. */
+  /** Passes the effects to the listener. It is called once the client of a logged command has its reply. */
   release(): void {
     if (this.#gathered.length === 0) return;
     const effects = this.#gathered;

@@ -14,7 +14,10 @@ import { CreationPlaces, KeyPlaces } from '../heap/record-places.ts';
 import type { ValueType } from '../heap/value-type.ts';
 
 /** What was kept for readers that are closed is given back in such parts: some microseconds with each change. */
-const FORGOTTEN_PER_CHANGE = 4;
+const RECLAIMED_PER_CHANGE = 4;
+
+/** The index of fewer keys stays in the processor's cache. */
+const PREFETCH_KEYS_MIN = 20_000;
 
 const NONE = -1;
 
@@ -107,6 +110,10 @@ export class Records {
     return this.#openValue;
   }
 
+  get gainsByPrefetch(): boolean {
+    return this.size >= PREFETCH_KEYS_MIN;
+  }
+
   /** See `KeyIndex.prefetch`. */
   prefetch(keys: readonly string[]): void {
     this.#index.prefetch(keys);
@@ -132,7 +139,7 @@ export class Records {
     if (type !== 'string') this.setType(id, type);
     const deadlines = hashDeadlines(type, value);
     if (deadlines !== undefined) this.#noteDue(id, image.expiresAtMs, deadlines.firstMs);
-    this.byKey.forgetSome(FORGOTTEN_PER_CHANGE);
+    this.byKey.reclaim(RECLAIMED_PER_CHANGE);
   }
 
   /** The same for many strings whose values lie in `source`. */
@@ -206,7 +213,7 @@ export class Records {
     this.byCreation.remove(this.heap.createSequenceOf(id), id);
     // The last one: it gives the id back.
     this.byKey.remove(key, id);
-    this.byKey.forgetSome(FORGOTTEN_PER_CHANGE);
+    this.byKey.reclaim(RECLAIMED_PER_CHANGE);
   }
 
   /** Keeps the bytes of a record that is about to be deleted readable until `release`. */

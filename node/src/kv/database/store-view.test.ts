@@ -11,17 +11,17 @@ import { Store } from '../store.ts';
 import type { StoreView } from './store-view.ts';
 
 function perform(store: Store, step: LogStep): void {
-  if (step.kind === 'expire') store.expireDue(step.stampMs, step.keysMax);
-  else store.execute(step.code, step.args, { nowMs: step.nowMs, random: 0.5 });
+  if (step.kind === 'expire') store.expiry.expireDue(step.stampMs, step.keysMax);
+  else store.executor.execute(step.code, step.args, { nowMs: step.nowMs, random: 0.5 });
 }
 
 function set(store: Store, key: string, value: string): void {
   const { code, args } = queued(['SET', key, value]);
-  store.execute(code, args, { nowMs: START_MS, random: 0 });
+  store.executor.execute(code, args, { nowMs: START_MS, random: 0 });
 }
 
 function copyOf(store: Store): RecordImage[] {
-  return [...store.recordsFrom('')].map((record) => imageOf(record));
+  return [...store.keyspace.recordsFrom('')].map((record) => imageOf(record));
 }
 
 test('StoreView shows what the store held when it was opened, in key order, whatever changes meanwhile', () => {
@@ -73,7 +73,7 @@ test('StoreView survives that every key is deleted', () => {
   for (let index = 0; index < 1000; index += 1) set(store, `key:${index}`, 'x');
   const view = store.openView();
   const { code } = queued(['FLUSHALL']);
-  store.execute(code, [], { nowMs: START_MS, random: 0 });
+  store.executor.execute(code, [], { nowMs: START_MS, random: 0 });
   set(store, 'key:1', 'y');
   let count = 0;
   for (let image = view.next(); image !== undefined; image = view.next()) {
@@ -97,8 +97,8 @@ test('KEYS closes its reader, whether it is answered, refused or given up', () =
   const store = new Store();
   for (let index = 0; index < 9_000; index += 1) set(store, `key:${index}`, 'x');
   const open = new Set<object>();
-  const openKeys = store.openKeys.bind(store);
-  store.openKeys = (key) => {
+  const openKeys = store.keyspace.openKeys.bind(store);
+  store.keyspace.openKeys = (key) => {
     const reader = openKeys(key);
     open.add(reader);
     const close = (): void => {
@@ -108,11 +108,11 @@ test('KEYS closes its reader, whether it is answered, refused or given up', () =
     return { next: () => reader.next(), close };
   };
   const { code } = queued(['KEYS', '*']);
-  const answered = store.walk(code, ['*']);
+  const answered = store.executor.walk(code, ['*']);
   while (answered.step() === undefined) assert.equal(open.size, 1);
-  assert.ok(store.walk(code, ['x'.repeat(5_000)]).step() instanceof ErrorReply);
-  store.execute(code, ['x'.repeat(5_000)], { nowMs: START_MS, random: 0 });
-  const givenUp = store.walk(code, ['*']);
+  assert.ok(store.executor.walk(code, ['x'.repeat(5_000)]).step() instanceof ErrorReply);
+  store.executor.execute(code, ['x'.repeat(5_000)], { nowMs: START_MS, random: 0 });
+  const givenUp = store.executor.walk(code, ['*']);
   givenUp.step();
   givenUp.close();
   assert.equal(open.size, 0);

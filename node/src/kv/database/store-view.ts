@@ -167,7 +167,7 @@ export class StoreView {
   }
 
   /** Gives back some of the copies of a view that is closed; false when there are none. */
-  forgetSome(copiesMax: number): boolean {
+  reclaim(copiesMax: number): boolean {
     let left = copiesMax;
     while (left > 0) {
       const copies = this.#copies.at(-1);

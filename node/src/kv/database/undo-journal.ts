@@ -1,12 +1,11 @@
 /**
- * Makes the changes of a transaction or a script reversible. The store changes in place. The journal keeps each record and page as it was before
- * its first change, and defers what cannot be reversed: freeing deleted records and pages, and notifying the listener.
+ * Makes the changes of a transaction or a script reversible. The store changes in place. The journal keeps each
+ * record and page as it was before its first change, and defers the freeing of deleted records and pages.
  *
- * Only values that are overwritten are copied, outside of the JavaScript heap. The journal lives within one command of the log, so no view is
- * opened or read in the meantime.
+ * Only values that are overwritten are copied, outside of the JavaScript heap. The journal lives within one
+ * command of the log, so no view is opened or read in the meantime.
  */
-import type { ChangeListener } from './change-listener.ts';
-import { DeferredChanges } from './deferred-changes.ts';
+import type { PageJournal } from '../collections/pages/pages.ts';
 import { type KeyRecord, withValue } from '../heap/key-record.ts';
 import type { RecordHeap } from '../heap/record-heap.ts';
 import type { Records } from './records.ts';
@@ -25,13 +24,11 @@ interface KeptPage {
   readonly value: ValueCopy;
 }
 
-export class UndoJournal {
+export class UndoJournal implements PageJournal {
   /** What scripts are charged for the values that are kept here. It is the same on every replica. */
   bytes = 0;
   /** What the old values of records take, about. It is the same on every replica, too. */
   keptBytes = 0;
-  /** Takes the place of the store's listener. */
-  readonly changes: DeferredChanges | undefined;
   /** Those that the store had at the beginning. After a flush it has new ones, which an undo drops as a whole. */
   readonly #records: Records;
   /** The store's revision at the beginning: a record with a higher one is in the journal already. */
@@ -45,17 +42,15 @@ export class UndoJournal {
   readonly #copies = new ValueCopies();
   readonly #onCommit: (() => void)[] = [];
 
-  constructor(records: Records, revision: number, listener: ChangeListener | undefined) {
+  constructor(records: Records, revision: number) {
     this.#records = records;
     this.#revision = revision;
-    this.changes = listener === undefined ? undefined : new DeferredChanges(listener);
   }
 
   commit(): void {
     for (const entry of this.#keys)
       if (typeof entry !== 'string' && entry.value === 'removal') this.#records.release(entry.head.id);
     for (const action of this.#onCommit) action();
-    this.changes?.deliver();
   }
 
   undo(): void {

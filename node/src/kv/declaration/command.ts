@@ -3,7 +3,6 @@ import { LOGGED_KEYS_MAX, OLDER_LOGGED_KEYS_MAX } from '../limits.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
-import type { Store } from '../store.ts';
 import type { PlanWait } from '../keyspace/wait-plan.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { LongWork } from '../work/long-work.ts';
@@ -31,8 +30,6 @@ export interface Permissions {
   /** The same without a trace in `ACL LOG`. */
   mayCall(target: Command, args: readonly string[]): boolean;
 }
-
-export type Execute = (store: Store, args: readonly string[], context: Context) => Reply | LongWork;
 
 /** A read that may take long, in steps; between two of them the store may change, and the reply does not. */
 export interface Walk {
@@ -66,7 +63,10 @@ export interface Command extends Subcommand {
   readonly flags: readonly string[];
   readonly subcommands: readonly Subcommand[];
   readonly keys: KeyRange;
-  readonly execute: Execute;
+  /** Whether `execute` takes the `Keyspace` or the `StoreScope`. */
+  readonly scope: 'keyspace' | 'store';
+  /** Only the executor can call it, because the type of the first parameter depends on `scope`. */
+  readonly execute: (scope: never, args: readonly string[], context: Context) => Reply | LongWork;
   /** Whether it has the flag `denyoom`. */
   readonly grows: boolean;
   readonly growsWith: ((args: readonly string[]) => boolean) | undefined;
@@ -115,7 +115,7 @@ export function workExpected(target: Command, argumentCount: number): number {
   return keysNamed(target, argumentCount);
 }
 
-/** What is wrong with the number of arguments, which is without the name; `agreedVersion`: see `Store`. */
+/** Returns the error if the number of arguments, which does not count the name, is wrong or too high. */
 export function refuseArguments(
   target: Command,
   argumentCount: number,

@@ -22,7 +22,6 @@ import type { LongWork } from '../work/long-work.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
-import type { Store } from '../store.ts';
 import { type Category, categoriesOfCommand, type CommandFlag, type CommandGroup } from './categories.ts';
 import type { Command, Context, Subcommand, Walk, WatchPlan } from './command.ts';
 import { type KeySpec, keyRangeOf } from './key-specs.ts';
@@ -49,7 +48,7 @@ export interface CommandTexts<Syntax extends string = string> {
   readonly difference?: string;
 }
 
-interface Declaration<
+export interface Declaration<
   Syntax extends string,
   Args extends readonly string[],
   Target,
@@ -111,25 +110,26 @@ interface Declaration<
   readonly scriptOverheadBytes?: number;
 }
 
-/** Declares a command that works on keys. */
+/** Declares a command that works on keys. For the others, see `storeCommand`. */
 export function command<const Syntax extends string>(
   declaration: Declaration<Syntax, ArgumentsOf<Syntax>, Keyspace>,
 ): Command {
-  return compile(declaration as unknown as AnyDeclaration);
+  return compileCommand(declaration, 'keyspace');
 }
 
-/** Declares a command that executes other commands or uses cluster-wide state, such as sessions or users. */
-export function storeCommand<const Syntax extends string>(
-  declaration: Declaration<Syntax, ArgumentsOf<Syntax>, Store>,
+/** `scope` must name the type that `declaration.run` takes. */
+export function compileCommand<Syntax extends string, Target>(
+  declaration: Declaration<Syntax, ArgumentsOf<Syntax>, Target>,
+  scope: Command['scope'],
 ): Command {
-  return compile(declaration as unknown as AnyDeclaration);
+  return compile(declaration as unknown as AnyDeclaration, scope);
 }
 
 /** The types of the arguments are erased here. Callers check the arity instead. */
-type AnyDeclaration = Declaration<string, readonly string[], Store>;
+type AnyDeclaration = Declaration<string, readonly string[], never>;
 
 /** Every command gets the same fields in the same order, which keeps property accesses monomorphic. */
-function compile(declaration: AnyDeclaration): Command {
+function compile(declaration: AnyDeclaration, scope: Command['scope']): Command {
   const { group, code, flags, keys: keySpecs = [], waiting } = declaration;
   const { name, parameters } = splitSyntax(declaration.syntax);
   const isWrite = flags.includes('write') || declaration.isLogged === true;
@@ -157,6 +157,7 @@ function compile(declaration: AnyDeclaration): Command {
     subcommands,
     keySpecs,
     keys: keyRangeOf(subcommands[0]?.keySpecs ?? keySpecs),
+    scope,
     execute: declaration.run,
     grows: flags.includes('denyoom'),
     growsWith: declaration.growsWith,

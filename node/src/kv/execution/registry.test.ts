@@ -18,10 +18,10 @@ class Client {
   call(line: string): Reply {
     const words = line.split(' ').map((word) => (word === "''" ? '' : word));
     const { code, args } = queued(words);
-    return this.store.execute(code, args, { nowMs: this.nowMs, random: 0.5 });
+    return this.store.executor.execute(code, args, { nowMs: this.nowMs, random: 0.5 });
   }
   internal(code: number, ...args: string[]): Reply {
-    return this.store.execute(code, args, { nowMs: this.nowMs, random: 0.5 });
+    return this.store.executor.execute(code, args, { nowMs: this.nowMs, random: 0.5 });
   }
 }
 
@@ -72,9 +72,9 @@ for (const [line, message] of ERRORS) {
   test(`${line} is refused: ${message}`, () => {
     const client = new Client();
     client.call('MSET s text n 5');
-    const { revision } = client.store;
+    const { revision } = client.store.state;
     assert.deepEqual(client.call(line), new ErrorReply(message));
-    assert.equal(client.store.revision, revision);
+    assert.equal(client.store.state.revision, revision);
   });
 }
 
@@ -145,7 +145,7 @@ test('SETBIT sets one bit, returns the bit before, and lets the value grow', () 
   const client = new Client();
   assert.equal(client.call('SETBIT a 7 1'), 0);
   assert.equal(client.call('SETBIT a 7 1'), 1);
-  assert.equal(client.store.revision, 1);
+  assert.equal(client.store.state.revision, 1);
   assert.equal(client.call('EXPIRE a 100'), 1);
   assert.equal(client.call('SETBIT a 16 1'), 0);
   assert.equal(client.call('GET a'), '\x01\0\x80');
@@ -217,7 +217,9 @@ test('kv.list gives every key of a prefix once, page by page', () => {
     }
     assert.deepEqual(
       found,
-      [...client.store.recordsFrom(prefix)].map(({ key }) => key).filter((key) => key.startsWith(prefix)),
+      [...client.store.keyspace.recordsFrom(prefix)]
+        .map(({ key }) => key)
+        .filter((key) => key.startsWith(prefix)),
     );
   }
   assert.deepEqual(client.internal(INTERNAL.list, 'q', '', '5', 'values'), [[['q', 'x', 27]], 27, 0]);
@@ -226,7 +228,7 @@ test('kv.list gives every key of a prefix once, page by page', () => {
 test('kv.nop changes nothing', () => {
   const client = new Client();
   client.internal(INTERNAL.nop);
-  assert.equal(client.store.revision, 0);
+  assert.equal(client.store.state.revision, 0);
 });
 
 test('commands are found by name and code, internal ones by code only', () => {

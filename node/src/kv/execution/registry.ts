@@ -39,7 +39,7 @@ const BY_CODE = indexByCode([
 
 /**
  * Looks up a client command by its upper-case name. Commands of a later cluster version than `version` are not found. Code that runs
- * while an entry is applied must call `Store.commandByName`, which passes the agreed version.
+ * while an entry is applied must call `AgreedCommands.byName`, which passes the agreed version.
  */
 export function commandByName(name: string, version: number = VERSION): Command | undefined {
   const command = BY_NAME.get(name);

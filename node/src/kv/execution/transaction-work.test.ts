@@ -13,18 +13,18 @@ const LONG = 'x'.repeat(4 * 1024 * 1024);
 
 function storeOfVersion3(): Store {
   const store = new Store();
-  store.agreedVersion = 3;
+  store.state.agreedVersion = 3;
   return store;
 }
 
 function run(store: Store, ...words: string[]): Reply {
   const { code, args } = queued(words);
-  return store.execute(code, args, CONTEXT);
+  return store.executor.execute(code, args, CONTEXT);
 }
 
 function execute(store: Store, commands: string[][]): Reply[] {
   const args = encodeTransaction([], 0, commands.map(queued));
-  return store.execute(INTERNAL.exec, args, CONTEXT) as Reply[];
+  return store.executor.execute(INTERNAL.exec, args, CONTEXT) as Reply[];
 }
 
 /** How many of a transaction's commands were executed before it had taken too long. */
@@ -55,9 +55,9 @@ test('a transaction that changes long values by a little is cut short', () => {
   ] as const) {
     const store = storeOfVersion3();
     run(store, 'SET', 'long', LONG);
-    const bytesBefore = store.bytes;
+    const bytesBefore = store.quota.usedBytes;
     assert.ok(executed(store, repeated(300, words)) < 50, name);
-    assert.ok(store.bytes - bytesBefore < 160 * 1024 * 1024, name);
+    assert.ok(store.quota.usedBytes - bytesBefore < 160 * 1024 * 1024, name);
   }
 });
 
@@ -97,7 +97,7 @@ test('a command that matches keys with a pattern for too long is refused', () =>
       words[0],
     );
   }
-  const walk = store.walk(queued(['KEYS', '*']).code, [SLOW_PATTERN]);
+  const walk = store.executor.walk(queued(['KEYS', '*']).code, [SLOW_PATTERN]);
   assert.ok(walk.step() instanceof ErrorReply);
 });
 
@@ -108,7 +108,7 @@ const PATIENT_KEYS = Array.from({ length: 20 }, (_, index) => `${'a'.repeat(2_00
 test('KEYS lets others run after some steps, and finds all the same', () => {
   const store = storeOfVersion3();
   for (const name of PATIENT_KEYS) run(store, 'SET', name, '1');
-  const walk = store.walk(queued(['KEYS', '*']).code, [PATIENT_PATTERN]);
+  const walk = store.executor.walk(queued(['KEYS', '*']).code, [PATIENT_PATTERN]);
   let reply = walk.step();
   let turns = 1;
   for (; reply === undefined; turns += 1) reply = walk.step();
@@ -146,7 +146,7 @@ test('a transaction with patterns that are costly to read is cut short', () => {
 
 test('an older release matches for as long as it takes, and so do we where it is a part of the state', () => {
   const store = storeOfVersion3();
-  store.agreedVersion = 1;
+  store.state.agreedVersion = 1;
   run(store, 'SET', 'a'.repeat(10_000), '1');
   assert.deepEqual(
     execute(store, [
@@ -182,30 +182,33 @@ test('a transaction that counts with extreme numbers is cut short', () => {
 test('a transaction passes the quota by one command at most, and what makes the data smaller goes on', () => {
   const store = storeOfVersion3();
   run(store, 'SET', 'long', 'x'.repeat(100_000));
-  store.setGrowth({ quotaBytes: 1_000_000, diskFull: false });
+  store.state.growth = { quotaBytes: 1_000_000, diskFull: false };
   const copies = repeated(50, (index) => ['COPY', 'long', `copy${index}`]);
   const replies = execute(store, [...copies, ['DEL', 'copy0'], ['DEL', 'copy1'], ['SET', 'small', '1']]);
-  assert.ok(store.bytes <= 1_100_000, `${store.bytes} bytes`);
+  assert.ok(store.quota.usedBytes <= 1_100_000, `${store.quota.usedBytes} bytes`);
   assert.ok(replies[49] instanceof ErrorReply && replies[49].message.startsWith('OOM '));
   assert.deepEqual(replies.slice(50), [1, 1, OK]);
-  store.agreedVersion = 1;
+  store.state.agreedVersion = 1;
   execute(store, copies);
-  assert.ok(store.bytes > 5_000_000, 'an older release looks at the quota before the transaction alone');
+  assert.ok(
+    store.quota.usedBytes > 5_000_000,
+    'an older release looks at the quota before the transaction alone',
+  );
 });
 
 test('a transaction is cut at the same command whatever a replica did before', () => {
   const stores = [storeOfVersion3(), storeOfVersion3()] as const;
   for (const store of stores) run(store, 'SET', 'long', LONG);
-  for (let index = 0; index < 1_000; index += 1) stores[1].chargeWork(0.1);
+  for (let index = 0; index < 1_000; index += 1) stores[1].work.charge(0.1);
   const commands = repeated(300, (index) => ['APPEND', 'long', 'x'.repeat(index)]);
   const counts = stores.map((store) => executed(store, commands));
   assert.equal(counts[0], counts[1]);
-  assert.equal(stores[0].digest, stores[1].digest);
+  assert.equal(stores[0].state.digest.text, stores[1].state.digest.text);
 });
 
 test('an older release cuts no transaction, and neither do we while the cluster has agreed on its version', () => {
   const store = storeOfVersion3();
-  store.agreedVersion = 1;
+  store.state.agreedVersion = 1;
   run(store, 'SET', 'long', LONG);
   assert.equal(
     executed(
@@ -220,7 +223,7 @@ test('a transaction of many small commands is done whole, and as in an older rel
   const sets = repeated(20_000, (index) => ['SET', `k${index}`, '1']);
   const store = storeOfVersion3();
   assert.ok(execute(store, sets).every((reply) => reply === OK));
-  store.agreedVersion = 2;
+  store.state.agreedVersion = 2;
   assert.deepEqual(
     execute(store, sets),
     new ErrorReply('ERR a transaction has at most 10000 commands, with at most 10000 keys in all'),
@@ -231,6 +234,6 @@ test('a transaction of many small commands is done whole, and as in an older rel
     new ErrorReply('ERR too many keys: a command or a transaction names at most 10000'),
   );
   assert.equal(executed(store, sets.slice(0, 10_000)), 8_000);
-  store.agreedVersion = 3;
+  store.state.agreedVersion = 3;
   assert.equal(run(store, 'DEL', ...names), 20_000);
 });

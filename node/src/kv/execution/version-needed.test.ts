@@ -73,7 +73,7 @@ for (const [name, own, wrap] of WRAPPERS) {
 
 function storeOfVersion(version: number) {
   const store = new Store();
-  store.agreedVersion = version;
+  store.state.agreedVersion = version;
   return store;
 }
 
@@ -81,21 +81,21 @@ test('a script finds a command of version 4 only when it is agreed, whatever oth
   const { code, args } = queued(['EVAL', "return redis.call('delifeq', 'lock', 'me')", '0']);
   for (const version of [3, 4, 3]) {
     const store = storeOfVersion(version);
-    store.execute(queued(['SET']).code, ['lock', 'me'], CONTEXT);
-    const reply = store.execute(code, args, CONTEXT);
+    store.executor.execute(queued(['SET']).code, ['lock', 'me'], CONTEXT);
+    const reply = store.executor.execute(code, args, CONTEXT);
     if (version === 4) assert.equal(reply, 1);
     else assert.match((reply as ErrorReply).message, /^ERR Unknown Redis command called from script/);
-    assert.equal(store.size, version === 4 ? 0 : 1);
+    assert.equal(store.keyspace.size, version === 4 ? 0 : 1);
   }
 });
 
 test('an ACL rule can name a command of version 4 only when it is agreed', () => {
   for (const rule of ['+delifeq', '-DELIFEQ', '+delifeq|lock', '(+delifeq ~a)']) {
     const args = ['SETUSER', 'ann', rule];
-    const refused = storeOfVersion(3).execute(INTERNAL.setUser, args, CONTEXT) as ErrorReply;
+    const refused = storeOfVersion(3).executor.execute(INTERNAL.setUser, args, CONTEXT) as ErrorReply;
     assert.match(refused.message, /Unknown command or category name in ACL$/);
     const store = storeOfVersion(4);
-    store.execute(INTERNAL.setUser, args, CONTEXT);
-    assert.match(store.definitions.get('user', 'ann') ?? '', /delifeq/);
+    store.executor.execute(INTERNAL.setUser, args, CONTEXT);
+    assert.match(store.state.definitions.get('user', 'ann') ?? '', /delifeq/);
   }
 });

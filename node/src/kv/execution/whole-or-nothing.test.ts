@@ -26,8 +26,8 @@ function transaction(commands: readonly (Words | QueuedCommand)[]): QueuedComman
 }
 
 function send({ store, nowMs }: Caller, { code, args }: QueuedCommand): Reply {
-  store.mixBatch(1, 0);
-  return store.execute(code, args, { nowMs, random: 0.5 });
+  store.executor.beginBatch(1, 0);
+  return store.executor.execute(code, args, { nowMs, random: 0.5 });
 }
 
 function library(name: string): string {
@@ -83,7 +83,8 @@ const OVER_A_LIMIT: readonly (readonly [Words, RegExp])[] = [
 
 test('a command over its own limit rolls back its transaction or script, also through pcall', () => {
   const caller = filled();
-  const { revision, bytes } = caller.store;
+  const { revision } = caller.store.state;
+  const bytes = caller.store.quota.usedBytes;
   for (const [words, limit] of OVER_A_LIMIT) {
     const whole = messageOf(send(caller, transaction([['DEL', 'live'], words, ['SET', 'after', '1']])));
     assert.match(whole, ROLLED_BACK);
@@ -95,8 +96,8 @@ test('a command over its own limit rolls back its transaction or script, also th
     }
     assert.deepEqual(caller.words('MGET', 'live', 'after'), ['old', null], words[0]);
   }
-  caller.store.definitions.clear('evaluated');
-  assert.deepEqual([caller.store.revision, caller.store.bytes], [revision, bytes]);
+  caller.store.state.definitions.clear('evaluated');
+  assert.deepEqual([caller.store.state.revision, caller.store.quota.usedBytes], [revision, bytes]);
 });
 
 test('errors that Redis gives too fail only their own command', () => {
@@ -238,7 +239,13 @@ test('deleting more than the JavaScript heap could hold is reversible, and watch
   for (const key of keys) caller.words('SET', key, key.padEnd(4 * MIB, '.'));
   const heard: unknown[] = [];
   const note = (...event: unknown[]): void => void heard.push(event);
-  caller.store.tell({ put: note, removed: note, cleared: note, skipped: note, revisionBytesMax: MIB });
+  caller.store.changes.setListener({
+    put: note,
+    removed: note,
+    cleared: note,
+    skipped: note,
+    revisionBytesMax: MIB,
+  });
   assert.match(messageOf(send(caller, transaction([['DEL', ...keys], RUNAWAY]))), ROLLED_BACK);
   assert.deepEqual([caller.call('GETRANGE k39 0 3'), heard], ['k39.', []]);
   assert.deepEqual(send(caller, transaction([['DEL', ...keys]])), [40]);
@@ -247,7 +254,7 @@ test('deleting more than the JavaScript heap could hold is reversible, and watch
 
 test('a rollback restores users, settings, scripts and functions, and their listeners hear nothing', () => {
   const caller = new Caller();
-  const { definitions } = caller.store;
+  const { definitions } = caller.store.state;
   let notified = 0;
   definitions.onChange('user', () => (notified += 1));
   assert.ok(Array.isArray(send(caller, transaction(changesOfDefinitions('ann')))));
@@ -264,7 +271,7 @@ test('a rollback restores users, settings, scripts and functions, and their list
 test('the quota is checked once: a transaction that starts below it runs whole', () => {
   const caller = new Caller();
   caller.words('SET', 'long', 'x'.repeat(100_000));
-  caller.store.setGrowth({ quotaBytes: 1_000_000, diskFull: false });
+  caller.store.state.growth = { quotaBytes: 1_000_000, diskFull: false };
   const copies = repeated(20, (index) => ['COPY', 'long', `copy${index}`]);
   const script = ['EVAL', "return redis.call('INCR', 'n')", '0'];
   assert.deepEqual(
@@ -300,10 +307,10 @@ test('in a session, a script that meets a full disk rolls back its transaction a
     ['EVAL', "return redis.pcall('INCR', 'n')", '0'],
   ]);
   const once = { code: INTERNAL.once, args: encodeOnce({ session: SESSION, sequence: 1 }, '', code, args) };
-  caller.store.setGrowth({ quotaBytes: 0, diskFull: true });
+  caller.store.state.growth = { quotaBytes: 0, diskFull: true };
   assert.match(messageOf(send(caller, once)), /^MISCONF /);
   assert.equal(caller.call('GET live'), 'old');
-  caller.store.setGrowth({ quotaBytes: 0, diskFull: false });
+  caller.store.state.growth = { quotaBytes: 0, diskFull: false };
   assert.deepEqual(
     [send(caller, once), send(caller, once)],
     [
@@ -318,8 +325,8 @@ test('an HTTP transaction passes the quota whole, and changes nothing if one ope
   const txn = (...success: QueuedCommand[]): Reply =>
     send(caller, { code: INTERNAL.txn, args: encodeTxn({ comparisons: [], success, failure: [] }) });
   assert.match(messageOf(txn(put('a', 1), put('b', 8 * MIB + 1))), /string exceeds maximum/);
-  assert.equal(caller.store.size, 0);
-  caller.store.setGrowth({ quotaBytes: 1_000, diskFull: false });
+  assert.equal(caller.store.keyspace.size, 0);
+  caller.store.state.growth = { quotaBytes: 1_000, diskFull: false };
   txn(put('a', 2_000), put('b', 1));
   assert.deepEqual(caller.call('KEYS *'), ['a', 'b']);
 });

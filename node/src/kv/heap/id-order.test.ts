@@ -100,7 +100,7 @@ test('IdOrder finds what a sorted list finds, and a reader what was there when i
             }
           }
         }
-        numbered.order.forgetSome(draw(300));
+        numbered.order.reclaim(draw(300));
         numbered.order.tidy();
       }
       const { sorted } = numbered;
@@ -117,7 +117,7 @@ test('IdOrder finds what a sorted list finds, and a reader what was there when i
         assert.deepEqual(placesOf(numbered, readAll(reader)), expected);
         reader.close();
       }
-      while (numbered.order.hasToForget) numbered.order.forgetSome(1_000);
+      while (numbered.order.hasGarbage) numbered.order.reclaim(1_000);
       assert.equal(numbered.places.size, sorted.length, 'every id that is gone is given back');
     }),
     { numRuns: 60 },
@@ -155,7 +155,7 @@ test('IdOrder stays right while it is swept between changes and readers, and giv
           order.tidy();
           assert.deepEqual(placesOf(numbered, readAll(reader)), expected);
           reader.close();
-          while (order.hasToForget) order.forgetSome(1_000);
+          while (order.hasGarbage) order.reclaim(1_000);
           isMore = true;
         }
         assert.deepEqual(placesOf(numbered, order.from(0)), numbered.sorted);

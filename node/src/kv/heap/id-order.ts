@@ -187,13 +187,13 @@ export class IdOrder<Place extends string | number> {
     return generation;
   }
 
-  /** Whether something is kept for readers that are closed: `forgetSome` gives it back. */
-  get hasToForget(): boolean {
+  /** Whether something is kept for readers that are closed: `reclaim` gives it back. */
+  get hasGarbage(): boolean {
     return this.#generations[0]?.isOpen === false;
   }
 
   /** Gives back what was kept for readers that are closed, so many ids at most. */
-  forgetSome(idsMax: number): void {
+  reclaim(idsMax: number): void {
     let left = idsMax;
     while (left > 0) {
       const oldest = this.#generations[0];

@@ -1,6 +1,5 @@
 /** What the store holds for one key. */
 import assert from 'node:assert/strict';
-import type { RecordHeap } from './record-heap.ts';
 import type { ValueType } from './value-type.ts';
 
 /** A record as it was at one moment: it never changes. Keys and values are latin1, one byte per character. */
@@ -31,12 +30,19 @@ export interface LocatedRecord extends RecordHead {
   readonly valueEnd: number;
 }
 
+/** The part of `RecordHeap` from which a `KeyRecord` reads its value. */
+interface ValueSource {
+  valueOf(id: number): string;
+  partOf(id: number, start: number, end: number): string;
+  isSame(id: number, createSequence: number, modifyRevision: number): boolean;
+}
+
 /**
  * A record as it was when it was found. Its value is read when somebody asks for it, which must be before the record
  * changes or is deleted.
  */
 export class KeyRecord implements RecordImage {
-  readonly #heap: RecordHeap;
+  readonly #heap: ValueSource;
   readonly id: number;
   readonly key: string;
   readonly type: ValueType;
@@ -48,7 +54,7 @@ export class KeyRecord implements RecordImage {
   readonly createSequence: number;
 
   constructor(
-    heap: RecordHeap,
+    heap: ValueSource,
     id: number,
     key: string,
     type: ValueType,
@@ -90,14 +96,9 @@ export class KeyRecord implements RecordImage {
   }
 }
 
-/** Whether a deadline has come by that time. There is none at 0, and by 0 none has come. */
+/** Whether a deadline is at or before `atMs`. A deadline of 0 means none. */
 export function isPast(expiresAtMs: number, atMs: number): boolean {
   return expiresAtMs !== 0 && expiresAtMs <= atMs;
-}
-
-/** The same of a record. */
-export function hasEnded({ expiresAtMs }: Pick<RecordImage, 'expiresAtMs'>, atMs: number): boolean {
-  return isPast(expiresAtMs, atMs);
 }
 
 export function imageOf(record: RecordImage): RecordImage {

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { type Chunk, compile } from '../../lua/compiler.ts';
 import { type ErrorReply, limitError } from '../../redis/reply.ts';
-import type { Store } from '../store.ts';
+import type { StoreScope } from '../scope/store-scope.ts';
 import { COMPILED_BYTES, SCRIPT_BYTES_MAX } from './limits.ts';
 import { footprintBytesMax } from './memory-budget.ts';
 import { withoutShebang } from './shebang.ts';
@@ -40,25 +40,25 @@ export class CompiledChunks {
   }
 
   /** Throws a `LuaError` if the text is not Lua, or `TooComplex`, whether or not the text is in the cache. */
-  get(store: Store, text: string): Compiled {
+  get(store: StoreScope, text: string): Compiled {
     const bytesMax = footprintBytesMax(store);
     const compiled = this.#byText.get(text) ?? this.#compile(store, text, bytesMax);
     if (compiled.compilingBytes > bytesMax) throw new TooComplex(bytesMax);
     return compiled;
   }
 
-  #compile(store: Store, text: string, bytesMax: number): Compiled {
-    store.spendLocally(text.length / COMPILED_BYTES);
+  #compile(store: StoreScope, text: string, bytesMax: number): Compiled {
+    store.work.chargeLocally(text.length / COMPILED_BYTES);
     let compilingBytes = 0;
     const chunk = compile(withoutShebang(text), this.#chunkName, false, (bytes) => {
       if ((compilingBytes += bytes) > bytesMax) throw new TooComplex(bytesMax);
-      if (!store.isReading) store.scriptHost.onFootprint?.(compilingBytes);
+      if (!store.scripts.isReading) store.scripts.host.onFootprint?.(compilingBytes);
     });
-    store.scriptHost.onGarbage?.(compilingBytes);
+    store.scripts.host.onGarbage?.(compilingBytes);
     const compiled = { chunk, compilingBytes };
     this.#byText.set(text, compiled);
     this.#bytes += keptBytes(text, compiled);
-    const cachedBytesMax = Math.min(store.scriptHost.affordableBytes / 2, CACHED_BYTES_MAX);
+    const cachedBytesMax = Math.min(store.scripts.host.affordableBytes / 2, CACHED_BYTES_MAX);
     for (const [oldest, entry] of this.#byText) {
       if (this.#bytes <= cachedBytesMax || entry === compiled) break;
       this.#byText.delete(oldest);

@@ -10,7 +10,7 @@ import type { Chunk } from '../../lua/compiler.ts';
 import { toText } from '../../lua/numbers.ts';
 import type { Context } from '../declaration/command.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
-import type { Store } from '../store.ts';
+import type { StoreScope } from '../scope/store-scope.ts';
 import { CompiledChunks, refuseLength, TooComplex } from './compiled-chunks.ts';
 import { FUNCTION_GLOBALS, type FunctionInfo, runBody } from './library-body.ts';
 import { COMPILED_BYTES, FUNCTIONS_MAX, LIBRARIES_BYTES_MAX } from './limits.ts';
@@ -34,9 +34,9 @@ const NO_ROOM = limitError(
 
 const chunks = new CompiledChunks('@user_function');
 
-export function allLibraries(store: Store): readonly Library[] {
-  const libraries = store.definitions.derived('library', decodeLibraries);
-  store.chargeWork(functionCount(libraries));
+export function allLibraries(store: StoreScope): readonly Library[] {
+  const libraries = store.state.definitions.derived('library', decodeLibraries);
+  store.work.charge(functionCount(libraries));
   return libraries;
 }
 
@@ -45,20 +45,20 @@ export function functionCount(libraries: readonly Library[]): number {
 }
 
 /** `name` in lower case. */
-export function findFunction(store: Store, name: string): Script | ErrorReply {
-  return store.definitions.derived('library', indexFunctions).get(name) ?? NOT_FOUND;
+export function findFunction(store: StoreScope, name: string): Script | ErrorReply {
+  return store.state.definitions.derived('library', indexFunctions).get(name) ?? NOT_FOUND;
 }
 
 /** Adds all of them or none. */
 export function addLibraries(
-  store: Store,
+  store: StoreScope,
   context: Context,
   codes: readonly string[],
   policy: LoadPolicy,
 ): Library[] | ErrorReply {
   const bytes = codes.reduce((sum, code) => sum + code.length, 0);
   if (codes.length > FUNCTIONS_MAX || bytes > LIBRARIES_BYTES_MAX) return NO_ROOM;
-  store.chargeWork(bytes / COMPILED_BYTES);
+  store.work.charge(bytes / COMPILED_BYTES);
   const client = new ScriptClient(store, context, true, undefined);
   const added = withinBudget(client, FUNCTION_GLOBALS, context.random, () => loadAll(codes));
   if (added instanceof BudgetExceeded)
@@ -68,8 +68,8 @@ export function addLibraries(
   const kept = policy === 'FLUSH' ? [] : allLibraries(store).filter(({ name }) => !replaced.has(name));
   const refusal = refuseTogether([...kept, ...added]);
   if (refusal !== undefined) return refusal;
-  if (policy === 'FLUSH') store.definitions.clear('library');
-  for (const library of added) store.definitions.set('library', library.name, encodeLibrary(library));
+  if (policy === 'FLUSH') store.state.definitions.clear('library');
+  for (const library of added) store.state.definitions.set('library', library.name, encodeLibrary(library));
   return added;
 }
 

@@ -14,7 +14,7 @@ export const SCRIPT_BUDGET_BYTES_DEFAULT = 32 * MIB;
 /** The highest memory budget: enough for `SCRIPT_MEMORY_BYTES_MAX` with its overhead, and to compile the longest script. */
 export const SCRIPT_BUDGET_BYTES_MAX = 1024 * MIB;
 
-/** A unit of `Store.work` takes as long as so many steps. */
+/** A unit of `WorkMeter` takes as long as so many steps. */
 export const STEPS_PER_WORK = 500;
 
 /** The text of a script or library, which is compiled in one piece. Over it: `ERR`. */

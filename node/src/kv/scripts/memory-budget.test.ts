@@ -16,7 +16,7 @@ const LONG_BODY = `local a ${'a=a '.repeat(4000)} return 1`;
 
 class BudgetCaller extends Caller {
   agree(mebibytes: number): this {
-    assert.equal(this.store.execute(INTERNAL.scriptMemory, [String(mebibytes * MIB)], this), OK);
+    assert.equal(this.store.executor.execute(INTERNAL.scriptMemory, [String(mebibytes * MIB)], this), OK);
     return this;
   }
 
@@ -25,7 +25,7 @@ class BudgetCaller extends Caller {
   }
 
   loadLibrary(body: string): Reply {
-    return this.store.execute(
+    return this.store.executor.execute(
       FUNCTION_SUBCOMMANDS.load.code,
       ['LOAD', 'REPLACE', `#!lua name=mine\n${body}`],
       this,
@@ -54,16 +54,16 @@ describe('the memory budget of scripts', () => {
 
   it('is part of the digest and of snapshots, but does not count as data', () => {
     const [one, other] = [new BudgetCaller().agree(64).store, new BudgetCaller().agree(65).store];
-    assert.notEqual(one.digest, other.digest);
-    assert.equal(one.bytes, 0);
-    const copy = one.emptyOne();
-    for (const image of one.openView().definitions) copy.definitions.restore(image);
-    assert.deepEqual([copy.scriptMemoryBytes, copy.bytes], [64 * MIB, 0]);
+    assert.notEqual(one.state.digest.text, other.state.digest.text);
+    assert.equal(one.quota.usedBytes, 0);
+    const copy = one.createEmpty();
+    for (const image of one.openView().definitions) copy.state.definitions.restore(image);
+    assert.deepEqual([copy.units.memoryBudgetBytes, copy.quota.usedBytes], [64 * MIB, 0]);
   });
 
   it('allows at its highest what version 3 allows, to the byte', () => {
     const older = new BudgetCaller();
-    older.store.agreedVersion = 3;
+    older.store.state.agreedVersion = 3;
     for (const caller of [older, new BudgetCaller().agree(1024)]) {
       // The string has a header of 32 bytes, and the result takes 24.
       assert.equal(typeof caller.run(fills(56)), 'number');
@@ -74,8 +74,8 @@ describe('the memory budget of scripts', () => {
   for (const version of [3, 4]) {
     it(`does not depend on the machine for an entry of version ${version}, but does for a read`, () => {
       const caller = new BudgetCaller().agree(64);
-      caller.store.agreedVersion = version;
-      caller.store.scriptHost = { affordableBytes: 16 * MIB };
+      caller.store.state.agreedVersion = version;
+      caller.store.scripts.host = { affordableBytes: 16 * MIB };
       assert.equal(caller.run(TAKES_40_MIB), 40 * MIB);
       assert.equal(caller.run(LONG_BODY), 1);
       assertError(caller.words('EVALSHA_RO', sha1(TAKES_40_MIB), '0'), /budget of 16777216 bytes/);
@@ -159,7 +159,7 @@ describe('the memory that a script holds', () => {
       store.effects.listener = () => undefined;
       store.effects.recordsKeys = true;
       const [held, charged]: [number[], number[]] = [[], []];
-      store.onScriptLog = () => {
+      store.scripts.onLog = () => {
         held.push(heldBytes());
         charged.push(footprintBytes());
       };
@@ -180,7 +180,7 @@ describe('the memory that a script holds', () => {
 
   it('for compiled scripts stays within what the process can afford', () => {
     const caller = new BudgetCaller().agree(32);
-    caller.store.scriptHost = { affordableBytes: 8 * MIB };
+    caller.store.scripts.host = { affordableBytes: 8 * MIB };
     caller.run('return 0');
     const before = heldBytes();
     for (let index = 0; index < 40; index += 1) {

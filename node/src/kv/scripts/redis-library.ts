@@ -128,6 +128,6 @@ function log([first, ...parts]: LuaValue[]): Results {
   spendSteps(LOG_STEPS * parts.length);
   const text = parts.flatMap((part) => toText(part)?.slice(0, LOG_BYTES_MAX) ?? []).join(' ');
   spendOverhead(LOG_LINE_BYTES + text.length);
-  runningClient().store.onScriptLog?.(text.slice(0, LOG_BYTES_MAX));
+  runningClient().store.scripts.onLog?.(text.slice(0, LOG_BYTES_MAX));
   return NO_RESULTS;
 }

@@ -7,9 +7,9 @@ import { runLua } from '../../lua/run.ts';
 import { firstResult, LuaTable, type Results, typeName } from '../../lua/values.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Context } from '../declaration/command.ts';
-import { isForWantOfRoom } from '../error-replies.ts';
+import { isGrowthRefusal } from '../error-replies.ts';
 import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
-import type { Store } from '../store.ts';
+import type { StoreScope } from '../scope/store-scope.ts';
 import { oneLine, replyOfLua } from './conversions.ts';
 import { SCRIPT_MEMORY_BYTES_MAX, SCRIPT_STEPS_MAX, STEPS_PER_WORK } from './limits.ts';
 import { footprintBytesMax } from './memory-budget.ts';
@@ -51,10 +51,15 @@ export function runningClient(): ScriptClient {
   return running;
 }
 
-export function runScript(store: Store, context: Context, script: Script, invocation: Invocation): Reply {
+export function runScript(
+  store: StoreScope,
+  context: Context,
+  script: Script,
+  invocation: Invocation,
+): Reply {
   const { flags } = script;
   const hasNoWrites = flags?.includes('no-writes') === true;
-  const growthRefusal = flags?.includes('allow-oom') === true ? undefined : store.growthRefusal;
+  const growthRefusal = flags?.includes('allow-oom') === true ? undefined : store.units.growthRefusal;
   if (flags !== undefined && !hasNoWrites) {
     if (invocation.isReadOnly) return MAY_WRITE;
     if (growthRefusal !== undefined) return growthRefusal;
@@ -62,10 +67,10 @@ export function runScript(store: Store, context: Context, script: Script, invoca
   const client = new ScriptClient(store, context, hasNoWrites || invocation.isReadOnly, growthRefusal);
   const outcome = withinBudget(client, script.globals, context.random, (): Reply => {
     const reply = replyOfRun(script, invocation, client);
-    if (!(reply instanceof ErrorReply) || store.agreedVersion < SINCE.wholeUnits) return reply;
+    if (!(reply instanceof ErrorReply) || store.state.agreedVersion < SINCE.wholeUnits) return reply;
     // A script may handle these errors. If it fails after one of them, a limit has cut it or its transaction short.
     if (limits.wasReached) throw new LimitReached(limitError(reply.message.replace(/\.$/, '')));
-    if (client.refusedGrowth !== undefined && store.isInTransaction)
+    if (client.refusedGrowth !== undefined && store.units.isInTransaction)
       throw new LimitReached(client.refusedGrowth);
     return reply;
   });
@@ -93,13 +98,13 @@ export function withinBudget<Result extends Reply | object>(
   body: () => Result,
 ): Result | ErrorReply | BudgetExceeded {
   const { store } = client;
-  const divisor = BUDGET_DIVISORS[Math.min(store.runawayScripts, BUDGET_DIVISORS.length - 1)] as number;
+  const divisor = BUDGET_DIVISORS[Math.min(store.scripts.runaways, BUDGET_DIVISORS.length - 1)] as number;
   const steps = SCRIPT_STEPS_MAX / divisor;
   const settings = {
     steps,
     bytes: SCRIPT_MEMORY_BYTES_MAX / divisor,
     footprintBytes: footprintBytesMax(store),
-    onFootprint: store.isReading ? undefined : store.scriptHost.onFootprint,
+    onFootprint: store.scripts.isReading ? undefined : store.scripts.host.onFootprint,
     seed: Math.floor(random * 2 ** 31),
     globals,
   };
@@ -107,11 +112,11 @@ export function withinBudget<Result extends Reply | object>(
   let stepsLeft = 0;
   let usedBytes = 0;
   running = client;
-  const outcome = store.attempt(() => {
+  const outcome = store.units.runScript(() => {
     try {
       return runLua(settings, () => {
         try {
-          spendOverhead(store.transactionBytes);
+          spendOverhead(store.units.heldBytes);
           return body();
         } finally {
           stepsLeft = Math.max(0, budget.steps);
@@ -125,16 +130,16 @@ export function withinBudget<Result extends Reply | object>(
     }
   });
   running = undefined;
-  store.scriptHost.onGarbage?.(usedBytes);
-  store.chargeWork(Math.max(0, steps - stepsLeft - client.storeSteps) / STEPS_PER_WORK);
+  store.scripts.host.onGarbage?.(usedBytes);
+  store.work.charge(Math.max(0, steps - stepsLeft - client.storeSteps) / STEPS_PER_WORK);
   if (exceeded === undefined) return outcome as Result;
   if (exceeded instanceof LimitReached) return rolledBack(exceeded.reply);
-  store.countRunawayScript();
+  store.scripts.countRunaway();
   return divisor === 1 ? exceeded : AFTER_RUNAWAY;
 }
 
 function rolledBack(error: ErrorReply): ErrorReply {
-  if (isForWantOfRoom(error)) return error;
+  if (isGrowthRefusal(error)) return error;
   return limitError(`${error.limitText}. The script was rolled back and has changed nothing.`);
 }
 

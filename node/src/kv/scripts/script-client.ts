@@ -8,7 +8,7 @@ import { doubleText } from '../../redis/double.ts';
 import { STRING_TOO_LONG } from '../error-replies.ts';
 import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from '../limits.ts';
 import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
-import type { Store } from '../store.ts';
+import type { StoreScope } from '../scope/store-scope.ts';
 import { commandOverheadBytes } from './command-overhead.ts';
 import { CONNECTION_COMMANDS, connectionReply, NO_CODE, NOT_ALLOWED } from './connection-commands.ts';
 import type { ScriptProtocol } from './conversions.ts';
@@ -61,13 +61,18 @@ export class ScriptClient {
   storeSteps = 0;
   /** Set when a command was refused because of the quota or a full disk. */
   refusedGrowth: ErrorReply | undefined;
-  readonly store: Store;
+  readonly store: StoreScope;
   readonly #context: Context;
   readonly #isReadOnly: boolean;
   /** For commands that make the data larger, until the first write: a script that has begun to write may finish. */
   #growthRefusal: ErrorReply | undefined;
 
-  constructor(store: Store, context: Context, isReadOnly: boolean, growthRefusal: ErrorReply | undefined) {
+  constructor(
+    store: StoreScope,
+    context: Context,
+    isReadOnly: boolean,
+    growthRefusal: ErrorReply | undefined,
+  ) {
     this.store = store;
     this.#context = {
       nowMs: context.nowMs,
@@ -86,7 +91,7 @@ export class ScriptClient {
     spendSteps(ERROR_STEPS);
     // As in Redis, a script may handle a lack of room, which it meets only before its first write.
     if (reply === this.#growthRefusal) this.refusedGrowth = reply;
-    else if (reply.isLimit && this.store.atomicUnit.rollsBackAtLimit) throw new LimitReached(reply);
+    else if (reply.isLimit && this.store.units.rollsBackAtLimit) throw new LimitReached(reply);
     return reply;
   }
 
@@ -132,9 +137,9 @@ export class ScriptClient {
   #find(name: string): Callable | undefined {
     const known = spellings.get(name);
     // The cache serves all stores of the process, whatever their versions are.
-    if (known !== undefined && known.command.since <= this.store.agreedVersion) return known;
+    if (known !== undefined && known.command.since <= this.store.state.agreedVersion) return known;
     const upper = name.toUpperCase();
-    const command = this.store.commandByName(upper) ?? CONNECTION_COMMANDS.get(upper);
+    const command = this.store.commands.byName(upper) ?? CONNECTION_COMMANDS.get(upper);
     if (command === undefined) return undefined;
     const callable = {
       command,
@@ -160,13 +165,15 @@ export class ScriptClient {
     if (command.code === NO_CODE) return connectionReply(command.name, args);
     if (this.#growthRefusal !== undefined && command.flags.includes('write')) this.#growthRefusal = undefined;
     context.random = nextRandom(context.random);
-    const { bytes, undoBytes, workCounted } = store;
-    const reply = store.executeWithin(command.code, args, context);
-    const work = store.workCounted - workCounted;
+    const bytes = store.quota.usedBytes;
+    const { undoBytes } = store.units;
+    const workBefore = store.work.counted;
+    const reply = store.executor.executeWithin(command.code, args, context);
+    const work = store.work.counted - workBefore;
     const steps = Math.ceil((work + 2 * Math.max(0, work - SIMPLE_WORK)) * STEPS_PER_WORK);
     this.storeSteps += work * STEPS_PER_WORK;
     spendSteps(steps * command.scriptStepFactor);
-    spendBytes(Math.max(0, store.bytes - bytes) + store.undoBytes - undoBytes);
+    spendBytes(Math.max(0, store.quota.usedBytes - bytes) + store.units.undoBytes - undoBytes);
     spendOverhead(commandOverheadBytes(command, work));
     return reply;
   }

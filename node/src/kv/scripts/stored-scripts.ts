@@ -9,7 +9,7 @@ import { createGlobals } from '../../lua/sandbox.ts';
 import { tableOf } from '../../lua/values.ts';
 import type { Definitions } from '../state/definitions.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
-import type { Store } from '../store.ts';
+import type { StoreScope } from '../scope/store-scope.ts';
 import { CompiledChunks, refuseLength, sha1, TooComplex } from './compiled-chunks.ts';
 import { COMPILED_BYTES, STORED_SCRIPTS_BYTES_MAX, STORED_SCRIPTS_MAX } from './limits.ts';
 import { footprintBytesMax } from './memory-budget.ts';
@@ -33,11 +33,12 @@ const chunks = new CompiledChunks('@user_script');
 let last: { readonly text: string; readonly script: Script; readonly compilingBytes: number } | undefined;
 
 /** `sha` in lower case. */
-export function scriptText({ definitions }: Store, sha: string): string | undefined {
+export function scriptText(store: StoreScope, sha: string): string | undefined {
+  const { definitions } = store.state;
   return definitions.get('script', sha) ?? definitions.get('evaluated', sha);
 }
 
-export function findScript(store: Store, sha: string): Script | ErrorReply {
+export function findScript(store: StoreScope, sha: string): Script | ErrorReply {
   // The same name as a string whose hash is known.
   const name = sha === last?.script.name ? last.script.name : sha;
   const text = scriptText(store, name);
@@ -45,15 +46,15 @@ export function findScript(store: Store, sha: string): Script | ErrorReply {
   return sha === sha.toLowerCase() ? NO_SCRIPT : findScript(store, sha.toLowerCase());
 }
 
-export function addScript(store: Store, kind: ScriptKind, text: string): Script | ErrorReply {
+export function addScript(store: StoreScope, kind: ScriptKind, text: string): Script | ErrorReply {
   const refusal = refuseLength(text);
   if (refusal !== undefined) return refusal;
-  const { definitions } = store;
+  const { definitions } = store.state;
   const sha = sha1(text);
   const known = definitions.get('script', sha) ?? definitions.get(kind, sha);
   if (known !== undefined) return scriptOf(store, sha, known);
   if (kind === 'script' && !hasRoom(definitions, kind, text)) return NO_ROOM;
-  store.chargeWork(text.length / COMPILED_BYTES);
+  store.work.charge(text.length / COMPILED_BYTES);
   // An argument may be a slice of its whole batch, which it would keep in memory.
   const copy = Buffer.from(text, 'latin1').toString('latin1');
   const script = scriptOf(store, sha, copy);
@@ -67,7 +68,8 @@ export function addScript(store: Store, kind: ScriptKind, text: string): Script 
   return script;
 }
 
-export function removeScripts({ definitions }: Store): void {
+export function removeScripts(store: StoreScope): void {
+  const { definitions } = store.state;
   definitions.clear('script');
   definitions.clear('evaluated');
 }
@@ -79,8 +81,8 @@ function hasRoom(definitions: Definitions, kind: ScriptKind, text: string): bool
   );
 }
 
-function scriptOf(store: Store, sha: string, text: string): Script | ErrorReply {
-  store.chargeWork((text.length - withoutShebang(text).length) / SHEBANG_BYTES_PER_WORK);
+function scriptOf(store: StoreScope, sha: string, text: string): Script | ErrorReply {
+  store.work.charge((text.length - withoutShebang(text).length) / SHEBANG_BYTES_PER_WORK);
   if (text === last?.text && last.compilingBytes <= footprintBytesMax(store)) return last.script;
   const flags = parseScriptFlags(text);
   if (flags instanceof ErrorReply) return flags;

@@ -8,6 +8,7 @@ import { encodeOnce } from '../wrappers/session-command.ts';
 import { ErrorReply, OK } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { SESSION_BYTES, SESSION_LIMITS, type SessionLimits } from './session-limits.ts';
+import { StoreRestorer } from '../store-restorer.ts';
 import { Store } from '../store.ts';
 import { encodeTransaction, type QueuedCommand } from '../wrappers/multi-exec.ts';
 import { encodeTxn } from '../wrappers/conditional-txn.ts';
@@ -20,15 +21,15 @@ class Client {
     this.store = new Store(limits);
   }
   open(id: string): Reply {
-    return this.store.execute(INTERNAL.openSession, [id], CONTEXT);
+    return this.store.executor.execute(INTERNAL.openSession, [id], CONTEXT);
   }
   end(id: string): Reply {
-    return this.store.execute(INTERNAL.endSession, [id], CONTEXT);
+    return this.store.executor.execute(INTERNAL.endSession, [id], CONTEXT);
   }
   once(session: string, sequence: number, line: string, fingerprint = line): Reply {
     const { code, args } = queued(line.split(' '));
     const once = encodeOnce({ session, sequence }, fingerprint, code, args);
-    return this.store.execute(INTERNAL.once, once, CONTEXT);
+    return this.store.executor.execute(INTERNAL.once, once, CONTEXT);
   }
 }
 
@@ -46,7 +47,7 @@ test('the same sequence is done once and answered alike; a higher one is done, a
   isError(client.once('s', 5, 'INCR m'), 'OTHERREQUEST');
   isError(client.once('t', 1, 'INCR n'), 'NOSESSION');
   assert.deepEqual(client.once('s', 5, 'INCR n'), [1, 2]);
-  assert.equal(client.store.revision, 2);
+  assert.equal(client.store.state.revision, 2);
 });
 
 test('a session that has ended is gone, and no session opens twice', () => {
@@ -56,7 +57,7 @@ test('a session that has ended is gone, and no session opens twice', () => {
   assert.equal(client.end('s'), 1);
   assert.equal(client.end('s'), 0);
   isError(client.once('s', 1, 'INCR n'), 'NOSESSION');
-  assert.equal(client.store.sessions.bytes, 0);
+  assert.equal(client.store.state.sessions.bytes, 0);
 });
 
 test('an error is a reply like any other, and uses its number', () => {
@@ -80,7 +81,7 @@ test('over the limit of sessions the one goes that was named least recently, by 
   assert.deepEqual(client.once('a', 1, 'INCR n'), [1, 1]);
   client.open('e');
   isError(client.once('b', 2, 'INCR n'), 'NOSESSION');
-  assert.equal(client.store.sessions.size, 3);
+  assert.equal(client.store.state.sessions.size, 3);
 });
 
 test('over the limit of bytes old sessions go, never the one that has just been used', () => {
@@ -89,11 +90,11 @@ test('over the limit of bytes old sessions go, never the one that has just been 
   for (const id of ['a', 'b', 'c']) client.open(id);
   client.once('c', 1, `SET k ${'x'.repeat(50)}`);
   client.once('a', 1, 'GET k');
-  assert.equal(client.store.sessions.size, 3);
+  assert.equal(client.store.state.sessions.size, 3);
   client.once('c', 2, 'GET k');
-  assert.equal(client.store.sessions.size, 2, 'b has gone');
+  assert.equal(client.store.state.sessions.size, 2, 'b has gone');
   isError(client.once('b', 1, 'GET k'), 'NOSESSION');
-  assert.ok(client.store.sessions.bytes <= limits.bytesMax);
+  assert.ok(client.store.state.sessions.bytes <= limits.bytesMax);
 });
 
 test('of a reply over its limit only that it was done is remembered', () => {
@@ -119,7 +120,7 @@ test('two stores that evict differently have different digests at once', () => {
   const small = new Client({ ...SESSION_LIMITS, sessionsMax: 1 });
   const large = new Client();
   for (const client of [small, large]) for (const id of ['a', 'b']) client.open(id);
-  assert.notEqual(small.store.digest, large.store.digest);
+  assert.notEqual(small.store.state.digest.text, large.store.state.digest.text);
 });
 
 test('a store that takes over an image goes on like the one that gave it, evictions and all', () => {
@@ -147,18 +148,19 @@ test('a store that takes over an image goes on like the one that gave it, evicti
       for (const each of before) perform(original, each);
       const copy = new Client(limits);
       const view = original.store.openView();
-      copy.store.beginRestore(view.header);
-      for (let image = view.next(); image !== undefined; image = view.next()) copy.store.restoreRecord(image);
-      copy.store.sessions.restore(view.sessions);
-      copy.store.endRestore(view.header.keys);
+      const restorer = new StoreRestorer(copy.store);
+      restorer.begin(view.header);
+      for (let image = view.next(); image !== undefined; image = view.next()) restorer.restoreRecord(image);
+      copy.store.state.sessions.restore(view.sessions);
+      restorer.finish(view.header.keys);
       view.close();
       for (const each of after) {
         assert.deepEqual(perform(copy, each), perform(original, each));
-        assert.equal(copy.store.digest, original.store.digest);
-        assert.equal(copy.store.sessions.bytes, original.store.sessions.bytes);
-        assert.ok(copy.store.sessions.size <= limits.sessionsMax);
+        assert.equal(copy.store.state.digest.text, original.store.state.digest.text);
+        assert.equal(copy.store.state.sessions.bytes, original.store.state.sessions.bytes);
+        assert.ok(copy.store.state.sessions.size <= limits.sessionsMax);
       }
-      assert.deepEqual(copy.store.sessions.image(), original.store.sessions.image());
+      assert.deepEqual(copy.store.state.sessions.image(), original.store.state.sessions.image());
     }),
   );
 });

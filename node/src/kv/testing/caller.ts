@@ -21,7 +21,7 @@ export class Caller {
   words(name: string, ...args: string[]): Reply {
     const command = commandByName(name);
     if (command === undefined) throw new Error(`there is no command ${name}`);
-    this.store.timeMs = this.nowMs;
-    return this.store.execute(command.code, args, { nowMs: this.nowMs, random: this.random });
+    this.store.state.timeMs = this.nowMs;
+    return this.store.executor.execute(command.code, args, { nowMs: this.nowMs, random: this.random });
   }
 }

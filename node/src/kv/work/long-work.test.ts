@@ -14,9 +14,9 @@ function filled(): Caller {
   return client;
 }
 
-function begin(client: Caller, line: string): ReturnType<Store['begin']> {
+function begin(client: Caller, line: string): ReturnType<Store['executor']['begin']> {
   const [name = '', ...args] = line.split(' ');
-  return client.store.begin(commandByName(name)?.code ?? 0, args, client);
+  return client.store.executor.begin(commandByName(name)?.code ?? 0, args, client);
 }
 
 function beginRead(client: Caller, line: string): PausedRead {
@@ -50,7 +50,7 @@ describe('commands in steps', () => {
       if (changes === 60) client.call('DEL hash list set even zset places stream');
       if (changes === 80) for (const words of FILLING) client.words(...words);
       if (changes === 150) client.call('FLUSHALL');
-      client.store.forgetSome();
+      client.store.reclaimer.reclaim();
     };
     const reads = [...ORDERED_READS, ...UNORDERED_READS, 'DUMP hash', 'DUMP stream'].map((line) => {
       change();
@@ -77,28 +77,28 @@ describe('commands in steps', () => {
       let reply = write.step();
       const during = reply === undefined ? begin(client, check) : before;
       for (let steps = 0; reply === undefined; reply = write.step(), steps += 1) {
-        client.store.forgetSome();
+        client.store.reclaimer.reclaim();
         if (steps % 4 === 0) assert.deepEqual(client.call(check), before, line);
       }
       assert.deepEqual(during instanceof PausedRead ? during.atOnce() : during, before, line);
       assert.deepEqual(reply, twin.call(line));
       assert.deepEqual(client.call(check), twin.call(check));
-      assert.equal(client.store.digest, twin.store.digest);
+      assert.equal(client.store.state.digest.text, twin.store.state.digest.text);
     }
     assert.deepEqual(client.call('LRANGE to 0 -1'), client.call('LRANGE long 0 -1'));
   });
 
   it('are refused before they begin when they cost too much, sooner in a transaction', () => {
     const client = filled();
-    const { revision } = client.store;
+    const { revision } = client.store.state;
     assertError(begin(client, `SUNIONSTORE to${' set'.repeat(100)}`), /^ERR too many elements.* 2097152;/);
     assertError(begin(client, `SUNION${' set'.repeat(400)}`), /^ERR too many elements.* 16777216;/);
     const code = commandByName('SUNIONSTORE')?.code ?? 0;
     assertError(
-      client.store.executeWithin(code, `to${' set'.repeat(12)}`.split(' '), client),
+      client.store.executor.executeWithin(code, `to${' set'.repeat(12)}`.split(' '), client),
       /^ERR too many elements.* 524288;/,
     );
-    assert.equal(client.store.revision, revision);
+    assert.equal(client.store.state.revision, revision);
   });
 
   it('give up the oldest read when too much is kept for it', () => {
@@ -109,7 +109,7 @@ describe('commands in steps', () => {
     for (let round = 0; round < 40; round += 1) {
       const newer = beginRead(client, 'LRANGE list 0 -1');
       client.words('LSET', 'list', '0', long);
-      client.store.forgetSome();
+      client.store.reclaimer.reclaim();
       assert.ok(Array.isArray(newer.atOnce()));
     }
     assertError(oldest.atOnce(), /^ERR too much data has changed/);

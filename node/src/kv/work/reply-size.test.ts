@@ -35,7 +35,7 @@ for (const [name, argsOf] of Object.entries({
 
 test('during an upgrade MGET answers as the older release does, with one copy of each value', () => {
   const client = filled();
-  client.store.agreedVersion = 2;
+  client.store.state.agreedVersion = 2;
   const before = process.memoryUsage.rss();
   const values = client.call(`MGET absent${' k'.repeat(100)}`) as Reply[];
   assert.ok(values[0] === null && values[100] === LONG);
@@ -45,17 +45,17 @@ test('during an upgrade MGET answers as the older release does, with one copy of
 for (const line of ['HSCAN h 0', 'XREAD STREAMS x 0', 'ZRANDMEMBER z 1 WITHSCORES', 'XINFO STREAM x']) {
   test(`a transaction counts the texts nested in the replies of ${line}`, () => {
     const client = filled();
-    client.store.agreedVersion = 3;
+    client.store.state.agreedVersion = 3;
     const commands = Array.from({ length: 40 }, () => queued(line.split(' ')));
-    const replies = client.store.execute(
+    const replies = client.store.executor.execute(
       INTERNAL.exec,
       encodeTransaction([], 0, commands),
       client,
     ) as Reply[];
     assert.ok(!(replies[0] instanceof ErrorReply));
     assert.ok(isRefused(replies.at(-1)));
-    client.store.agreedVersion = 4;
-    const outcome = client.store.execute(INTERNAL.exec, encodeTransaction([], 0, commands), client);
+    client.store.state.agreedVersion = 4;
+    const outcome = client.store.executor.execute(INTERNAL.exec, encodeTransaction([], 0, commands), client);
     assert.match((outcome as ErrorReply).message, /rolled back.*memory budget/);
   });
 }

@@ -12,16 +12,16 @@ const CONTEXT = { nowMs: 1_000, random: 0.5 };
 
 function run(store: Store, ...words: string[]): Reply {
   const { code, args } = queued(words);
-  return store.execute(code, args, CONTEXT);
+  return store.executor.execute(code, args, CONTEXT);
 }
 
 /** Watches a key, lets something happen, then sets `result` in a transaction; true when it went through. */
 function survives(store: Store, key: string, happen: () => void): boolean {
-  const [storeRevision, revision] = store.execute(INTERNAL.watch, [key], CONTEXT) as number[];
+  const [storeRevision, revision] = store.executor.execute(INTERNAL.watch, [key], CONTEXT) as number[];
   happen();
   const watches = [{ key, revision: revision ?? 0 }];
   const args = encodeTransaction(watches, storeRevision ?? 0, [queued(['SET', 'result', '1'])]);
-  return store.execute(INTERNAL.exec, args, CONTEXT) !== null;
+  return store.executor.execute(INTERNAL.exec, args, CONTEXT) !== null;
 }
 
 test('a transaction decodes to what was encoded', () => {
@@ -37,9 +37,9 @@ test('a transaction decodes to what was encoded', () => {
 test('EXEC answers each command, and an error of one leaves the others be', () => {
   const store = new Store();
   const commands = [queued(['SET', 'a', 'text']), queued(['INCR', 'a']), queued(['GET', 'a'])];
-  const reply = store.execute(INTERNAL.exec, encodeTransaction([], 0, commands), CONTEXT);
+  const reply = store.executor.execute(INTERNAL.exec, encodeTransaction([], 0, commands), CONTEXT);
   assert.deepEqual(reply, [OK, new ErrorReply('ERR value is not an integer or out of range'), 'text']);
-  assert.deepEqual(store.execute(INTERNAL.exec, encodeTransaction([], 0, []), CONTEXT), []);
+  assert.deepEqual(store.executor.execute(INTERNAL.exec, encodeTransaction([], 0, []), CONTEXT), []);
 });
 
 test('EXEC goes through when nothing watched has changed', () => {
@@ -55,16 +55,16 @@ test('EXEC fails when a watched key was written, even with the same value', () =
   run(store, 'SET', 'a', '1');
   assert.ok(!survives(store, 'a', () => run(store, 'SET', 'a', '1')));
   assert.ok(!survives(store, 'a', () => run(store, 'PEXPIRE', 'a', '100')));
-  assert.ok(!survives(store, 'a', () => store.expireDue(2_000, 1)));
+  assert.ok(!survives(store, 'a', () => store.expiry.expireDue(2_000, 1)));
 });
 
 test('EXEC goes through when a watched key had ended before, and is only deleted meanwhile', () => {
   const store = new Store();
   run(store, 'SET', 'lock', '1', 'PX', '10');
-  store.timeMs = CONTEXT.nowMs + 10;
-  assert.ok(survives(store, 'lock', () => store.expireDue(store.timeMs, 1)));
+  store.state.timeMs = CONTEXT.nowMs + 10;
+  assert.ok(survives(store, 'lock', () => store.expiry.expireDue(store.state.timeMs, 1)));
   run(store, 'SET', 'lock', '1', 'PX', '20');
-  assert.ok(!survives(store, 'lock', () => (store.timeMs = CONTEXT.nowMs + 20)));
+  assert.ok(!survives(store, 'lock', () => (store.state.timeMs = CONTEXT.nowMs + 20)));
 });
 
 test('EXEC fails when a watched key was deleted and created again, or created and deleted', () => {

@@ -47,7 +47,7 @@ function batch(slot: number, given: BatchGiven): Entry {
 }
 
 function get(applier: Applier, key: string): unknown {
-  return applier.store.execute(GET, [key], { nowMs: 0, random: 0 });
+  return applier.store.executor.execute(GET, [key], { nowMs: 0, random: 0 });
 }
 
 /** An applier of the process OURS, with its pending writes and a reply sink. */
@@ -91,14 +91,14 @@ test('a batch with a lower tag than one applied before is void (BatchesInOrder)'
   const { applier } = replica();
   applier.apply(batch(1, { tag: FIRST, bundles: [bundle(THEIRS, 1, [[SET, 'a', 'first']])] }));
   applier.apply(batch(2, { tag: SECOND, number: 1 }));
-  const digest = applier.store.digest;
+  const digest = applier.store.state.digest.text;
   const late = { tag: FIRST, stampMs: 500, bundles: [bundle(THEIRS, 2, [[SET, 'a', 'late']])] };
   assert.deepEqual(applier.apply(batch(3, late)), { commands: 0, opened: false });
   assert.equal(get(applier, 'a'), 'first');
   assert.equal(applier.applied, 3);
   assert.equal(applier.stampMs, 0);
   assert.deepEqual(applier.epoch, SECOND);
-  assert.equal(applier.store.digest, digest);
+  assert.equal(applier.store.state.digest.text, digest);
 });
 
 test('a batch after a lost one is void, and so is a leadership without its first batch (BatchesInOrder)', () => {
@@ -154,7 +154,7 @@ test('reads in the log are run by the replica whose replica waits for them, and 
   assert.equal(other.apply(entry).commands, 2);
   assert.deepEqual(ours.sink.take(), [[1, '"x"']]);
   assert.deepEqual(theirs.sink.take(), []);
-  assert.equal(other.store.digest, ours.applier.store.digest);
+  assert.equal(other.store.state.digest.text, ours.applier.store.state.digest.text);
 });
 
 test('keys expire by the stamp of the newest batch, and a batch that says so deletes them', () => {
@@ -162,18 +162,18 @@ test('keys expire by the stamp of the newest batch, and a batch that says so del
   applier.apply(batch(1, { stampMs: 1_000, bundles: [bundle(THEIRS, 1, [[PSETEX, 'a', '500', 'x']])] }));
   applier.apply(batch(2, { stampMs: 9_000 }));
   assert.equal(get(applier, 'a'), null);
-  assert.equal(applier.store.size, 1);
+  assert.equal(applier.store.keyspace.size, 1);
   applier.apply(batch(3, { stampMs: 1_499, expire: true }));
-  assert.equal(applier.store.size, 0, 'the stamp is never lower than the one before');
+  assert.equal(applier.store.keyspace.size, 0, 'the stamp is never lower than the one before');
 });
 
 test('in a cluster with an older release keys end when they are deleted, a thousand with each batch', () => {
   const { applier } = replica();
   const commands = Array.from({ length: 1_001 }, (_, index) => [PSETEX, `k${index}`, '500', 'x'] as const);
-  applier.store.agreedVersion = 2;
+  applier.store.state.agreedVersion = 2;
   applier.apply(batch(1, { stampMs: 1_000, bundles: [bundle(THEIRS, 1, commands)] }));
   applier.apply(batch(2, { stampMs: 1_500, expire: true }));
-  assert.equal(applier.store.size, 1);
+  assert.equal(applier.store.keyspace.size, 1);
   assert.equal(get(applier, 'k999'), 'x');
 });
 
@@ -190,10 +190,10 @@ test('a batch pauses between the keys that it deletes, with the same state and e
     const sizes: number[] = [];
     const entry = batch(2, { stampMs: 10, expire: true });
     while (applier.applyStep(entry, () => isTurnOver) === undefined) {
-      sizes.push(store.size);
+      sizes.push(store.keyspace.size);
       assert.deepEqual([applier.applied, get(applier, 'd')], [1, null]);
     }
-    return { sizes, expired, digest: applier.digest, revision: store.revision };
+    return { sizes, expired, digest: applier.digest, revision: store.state.revision };
   });
   assert.deepEqual([whole?.sizes, whole?.expired], [[], ['a', 'b', 'c', 'd']]);
   assert.deepEqual(paused, { ...whole, sizes: [3, 2, 1, 0] });
@@ -226,10 +226,10 @@ test('keys expire before the commands of the same batch are executed', () => {
 
 test('no-ops and configurations take a slot and change nothing', () => {
   const { applier } = replica();
-  const digest = applier.store.digest;
+  const digest = applier.store.state.digest.text;
   assert.deepEqual(applier.apply({ slot: 1, ballot: FIRST, value: NOOP }), { commands: 0, opened: false });
   assert.equal(applier.applied, 1);
-  assert.equal(applier.store.digest, digest);
+  assert.equal(applier.store.state.digest.text, digest);
 });
 
 test('slots are applied one after the other', () => {
@@ -306,8 +306,8 @@ test('replicas that apply the same log have the same state, whichever requests a
         const entry = batch(index + 1, { tag, stampMs, number, expire, bundles });
         if (applier.apply(entry).opened) requests.resubmit();
         other.apply(entry);
-        assert.equal(other.store.digest, applier.store.digest);
-        assert.equal(other.store.revision, applier.store.revision);
+        assert.equal(other.store.state.digest.text, applier.store.state.digest.text);
+        assert.equal(other.store.state.revision, applier.store.state.revision);
         assert.equal(other.stampMs, applier.stampMs);
       }
     }),

@@ -159,15 +159,16 @@ export class Applier {
     this.#epoch = state.epoch;
     this.#batchNumber = state.batchNumber;
     this.#stampMs = state.stampMs;
-    store.timeMs = state.stampMs;
-    store.onScriptLog = previous.onScriptLog;
-    store.scriptHost = previous.scriptHost;
-    store.definitions.replace(previous.definitions);
+    store.state.timeMs = state.stampMs;
+    store.scripts.onLog = previous.scripts.onLog;
+    store.scripts.host = previous.scripts.host;
+    store.state.definitions.replace(previous.state.definitions);
   }
 
   /** The digest of the applied slots, as this replica reports it. */
   get digest(): string {
-    const digest = this.#batch === undefined ? this.#store.digest : this.#store.digestBeforeBatch;
+    const digest =
+      this.#batch === undefined ? this.#store.state.digest.text : this.#store.state.digestBeforeBatch.text;
     return this.#digests?.told(digest) ?? digest;
   }
 
@@ -210,10 +211,10 @@ export class Applier {
 
   #continueWith(entry: Entry, isTurnOver: (() => boolean) | undefined): AppliedBatch | undefined {
     this.#applied = entry.slot;
-    this.#pauseAtWork = this.#store.work + UNPAUSED_WORK_MAX;
+    this.#pauseAtWork = this.#store.work.total + UNPAUSED_WORK_MAX;
     this.#isTurnOver = isTurnOver;
     const { value } = entry;
-    if (value.kind === 'configuration') this.#store.agreedVersion = value.configuration.version;
+    if (value.kind === 'configuration') this.#store.state.agreedVersion = value.configuration.version;
     const applying =
       value.kind === 'commands' ? (this.#applying ?? this.#applyBatch(entry.slot, value.bytes)) : undefined;
     const applied = applying === undefined ? EMPTY_BATCH : applying.next().value;
@@ -223,7 +224,7 @@ export class Applier {
       return undefined;
     }
     this.#batch = undefined;
-    if (this.#digests !== undefined) this.#store.noteDigest(entry.slot, this.#digests);
+    this.#digests?.note(entry.slot, this.#store.state.digest);
     if (this.gate?.finished(entry.slot) === false) this.gate = undefined;
     return applied;
   }
@@ -237,8 +238,8 @@ export class Applier {
     if (order < 0 || number !== (order === 0 ? this.#batchNumber + 1 : 1)) return EMPTY_BATCH;
     this.#batchNumber = number;
     this.#stampMs = Math.max(this.#stampMs, batch.header.stampMs);
-    this.#store.mixBatch(slot, batchChecksum(bytes));
-    this.#store.timeMs = this.#stampMs;
+    this.#store.executor.beginBatch(slot, batchChecksum(bytes));
+    this.#store.state.timeMs = this.#stampMs;
     this.#batch = batch;
     this.#position = EXPIRY_POSITION;
     if (batch.header.expire && this.#admits(slot)) yield* this.#expire();
@@ -257,7 +258,7 @@ export class Applier {
    * among a million of them each deletion takes ten times as long as a write.
    */
   *#expire(): Generator<undefined, void> {
-    const steps = this.#store.expireInSteps(this.#stampMs, this.#expireKeysMax);
+    const steps = this.#store.expiry.expireInSteps(this.#stampMs, this.#expireKeysMax);
     while (steps.next().done !== true) {
       if (this.#isTurnOver?.() !== true) continue;
       this.#store.effects.release();
@@ -267,7 +268,9 @@ export class Applier {
 
   get #expireKeysMax(): number {
     if (this.#expireKeysMaxOverride !== undefined) return this.#expireKeysMaxOverride;
-    return this.#store.agreedVersion < SINCE.absentWhenExpired ? EXPIRE_KEYS_MAX_BEFORE : EXPIRE_KEYS_MAX;
+    return this.#store.state.agreedVersion < SINCE.absentWhenExpired
+      ? EXPIRE_KEYS_MAX_BEFORE
+      : EXPIRE_KEYS_MAX;
   }
 
   *#applyBundle(slot: Slot, batch: BatchReader): Generator<undefined, number> {
@@ -279,7 +282,7 @@ export class Applier {
     try {
       while (this.#nextCommand(batch)) {
         this.#hasCommand = true;
-        if (this.#store.work > this.#pauseAtWork || this.#isTurnOver?.() === true)
+        if (this.#store.work.total > this.#pauseAtWork || this.#isTurnOver?.() === true)
           yield* this.#pause(pending, index);
         if (batch.code === INTERNAL.check) this.#checkSlot = slot;
         // A read is in the log only to stay ordered after the writes of its connection. Only the replica that
@@ -289,7 +292,7 @@ export class Applier {
           context.random = deterministicRandom(slot, index);
           let reply = isRead
             ? this.#readGuard.begin(this.#store, batch.code, batch.args, context)
-            : this.#store.begin(batch.code, batch.args, context);
+            : this.#store.executor.begin(batch.code, batch.args, context);
           if (reply instanceof PausedWrite) reply = yield* this.#complete(reply, pending, index);
           answered = index + 1;
           if (reply instanceof PausedRead) pending?.settleInSteps(index, reply);
@@ -308,8 +311,8 @@ export class Applier {
   }
 
   #nextCommand(batch: BatchReader): boolean {
-    if (this.#store.gainsByPrefetch && batch.hasUnseenKeys)
-      this.#store.prefetch(batch.likelyKeys(likelyKeyIndex));
+    if (this.#store.storage.records.gainsByPrefetch && batch.hasUnseenKeys)
+      this.#store.storage.records.prefetch(batch.likelyKeys(likelyKeyIndex));
     return batch.nextCommand();
   }
 

@@ -42,7 +42,7 @@ function follower(batches: number, values: readonly string[], changeMs: number) 
       applier,
       pendingWrites: new PendingWrites(1),
       deliveries: { deliverDue: () => undefined },
-      clock: { nowMs: () => applier.store.revision * changeMs, clockMs: () => 0 },
+      clock: { nowMs: () => applier.store.state.revision * changeMs, clockMs: () => 0 },
       observe: () => undefined,
     },
   );
@@ -55,7 +55,7 @@ test('a slow replica applies a batch in several turns, and comes to the state of
   assert.equal(fast.loop.run(), false);
   const slow = follower(1, values, APPLY_MS_MAX / 100);
   assert.equal(slow.loop.run(), true);
-  const { revision } = slow.applier.store;
+  const { revision } = slow.applier.store.state;
   assert.ok(revision >= 100 && revision <= 100 + UNTIMED_WORK_MAX, `${revision} commands`);
   while (slow.loop.run());
   assert.deepEqual([slow.applier.applied, slow.applier.digest], [2, fast.applier.digest]);

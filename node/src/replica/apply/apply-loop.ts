@@ -75,14 +75,14 @@ export class ApplyLoop {
     const { applier, applyWorkMax, clock, observe, traceHook } = this.#options;
     if (traceHook !== undefined) traceHook(this.#core);
     const { store } = applier;
-    const isMoreKept = store.forgetSome();
+    const isMoreKept = store.reclaimer.reclaim();
     const { chosen, window } = this.#core;
     if (applier.applied === chosen) return isMoreKept;
     const startMs = clock.nowMs();
     const turnMs = this.#timeSlice.beginTurn(startMs, applier.applied, chosen);
-    this.#endWork = store.work + (applyWorkMax ?? APPLY_WORK_MAX) * (turnMs / APPLY_MS_MAX);
+    this.#endWork = store.work.total + (applyWorkMax ?? APPLY_WORK_MAX) * (turnMs / APPLY_MS_MAX);
     this.#endMs = startMs + turnMs;
-    this.#workAtLastClockRead = store.work;
+    this.#workAtLastClockRead = store.work.total;
     this.#excessBytes = window.bytes - APPLY_BACKLOG_BYTES_MAX;
     let commands = 0;
     while (applier.applied < chosen && !this.#isTurnOver()) {
@@ -103,7 +103,7 @@ export class ApplyLoop {
 
   readonly #isTurnOver = (): boolean => {
     const { applier, clock } = this.#options;
-    const { work } = applier.store;
+    const work = applier.store.work.total;
     if (work - this.#workAtLastClockRead > UNTIMED_WORK_MAX) {
       this.#workAtLastClockRead = work;
       if (clock.nowMs() >= this.#endMs) this.#endWork = work;

@@ -46,7 +46,7 @@ class Waiting extends Caller {
     this.clients.work(this.clockMs, true);
     while (this.log.length > 0) {
       const { code, args, sink } = this.log.shift() as Written;
-      sink.settle(0, this.store.execute(code, args, { nowMs: 0, random: 0 }));
+      sink.settle(0, this.store.executor.execute(code, args, { nowMs: 0, random: 0 }));
       this.clients.work(this.clockMs, true);
     }
   }
@@ -65,7 +65,7 @@ describe('the clients of a replica that wait', () => {
     replica.clients.work(replica.clockMs, true);
     assert.deepEqual(replica.answers.at(-1), NULL_ARRAY);
     replica.apply();
-    assert.equal(replica.store.waits.size, 0);
+    assert.equal(replica.store.state.waits.size, 0);
   });
 
   it('take nothing with them when they go', () => {
@@ -77,7 +77,7 @@ describe('the clients of a replica that wait', () => {
     replica.apply();
     assert.deepEqual(replica.answers, []);
     assert.equal(replica.call('LLEN l'), 1);
-    assert.equal(replica.store.waits.size, 0);
+    assert.equal(replica.store.state.waits.size, 0);
   });
 
   it('are not told that their time is over while an element may be on its way', () => {
@@ -107,7 +107,7 @@ describe('the clients of a replica that wait', () => {
     // The command is still applied later.
     replica.clockMs = WAIT_RETRY_MS;
     replica.clients.work(replica.clockMs, true);
-    replica.store.execute(take.code, take.args, { nowMs: 0, random: 0 });
+    replica.store.executor.execute(take.code, take.args, { nowMs: 0, random: 0 });
     replica.apply();
     assert.deepEqual(replica.answers, [['l', '1']]);
     assert.equal(replica.call('LLEN l'), 1);
@@ -117,8 +117,8 @@ describe('the clients of a replica that wait', () => {
     const replica = new Waiting();
     replica.wait('BLPOP l 0');
     replica.apply();
-    replica.store.execute(INTERNAL.endWaitsOf, ['1-2'], { nowMs: 0, random: 0 });
-    assert.equal(replica.store.waits.size, 0);
+    replica.store.executor.execute(INTERNAL.endWaitsOf, ['1-2'], { nowMs: 0, random: 0 });
+    assert.equal(replica.store.state.waits.size, 0);
     replica.apply();
     replica.call('RPUSH l 1');
     replica.apply();
@@ -141,11 +141,14 @@ describe('the clients of a replica that wait', () => {
     const replica = new Waiting();
     const code = String(commandByName('BLPOP')?.code);
     for (const process of ['1-1', '7-1'])
-      replica.store.execute(INTERNAL.beginWait, [process, '1', '0', code, 'l', '0'], { nowMs: 0, random: 0 });
+      replica.store.executor.execute(INTERNAL.beginWait, [process, '1', '0', code, 'l', '0'], {
+        nowMs: 0,
+        random: 0,
+      });
     replica.wait('BLPOP l 0');
     replica.apply();
     // The wait of this replica's earlier process ended immediately. The other replica does not respond.
-    assert.equal(replica.store.waits.size, 2);
+    assert.equal(replica.store.state.waits.size, 2);
     replica.call('RPUSH l 1');
     replica.apply();
     assert.deepEqual(replica.answers, []);

@@ -80,14 +80,14 @@ export class WaitingClients implements WaitListener {
    * Switches to a store loaded from the disk or from a peer. The events that led to its state are unknown.
    */
   attach(store: Store): void {
-    store.waits.listener = this;
+    store.state.waits.listener = this;
     this.#offers.clear();
-    for (const wait of store.waits.all()) {
+    for (const wait of store.state.waits.all()) {
       this.began(wait);
       if (wait.offeredAt !== undefined) this.offered(wait);
     }
     for (const client of this.#clients.values()) {
-      if (client.ticket === 0 || store.waits.get(this.#process, client.number) !== undefined) continue;
+      if (client.ticket === 0 || store.state.waits.get(this.#process, client.number) !== undefined) continue;
       this.#answer(client, new Failure('unknown', 'this replica loaded a snapshot of a peer meanwhile'));
     }
   }

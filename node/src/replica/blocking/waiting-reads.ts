@@ -39,7 +39,7 @@ export class WaitingReads {
 
   /** Switches to the current store, after a snapshot has replaced the previous one. */
   attach(): void {
-    const { waits } = this.#store();
+    const { waits } = this.#store().state;
     waits.watched = this.#byKey;
     waits.onChange = (key) => {
       for (const read of this.#byKey.get(key) ?? []) this.#changed.add(read);
@@ -85,7 +85,14 @@ export class WaitingReads {
   /** Blocks a read that found nothing. The store has not changed since that read ran. */
   #begin(code: number, plan: WatchPlan, sink: ReplySink, token: number): void {
     const deadlineMs = plan.timeoutMs === 0 ? Number.POSITIVE_INFINITY : this.#nowMs() + plan.timeoutMs;
-    const read = { code, args: plan.argsFrom(this.#store()), keys: plan.keys, sink, token, deadlineMs };
+    const read = {
+      code,
+      args: plan.argsFrom(this.#store().keyspace),
+      keys: plan.keys,
+      sink,
+      token,
+      deadlineMs,
+    };
     this.#reads.add(read);
     this.#firstDeadlineMs = Math.min(this.#firstDeadlineMs, deadlineMs);
     for (const key of plan.keys) {

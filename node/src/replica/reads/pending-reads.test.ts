@@ -14,7 +14,7 @@ const CONTEXT = { nowMs: 0, random: 0 };
 
 function storeWith(key: string, value: string): Store {
   const store = new Store();
-  store.execute(SET, [key, value], CONTEXT);
+  store.executor.execute(SET, [key, value], CONTEXT);
   return store;
 }
 

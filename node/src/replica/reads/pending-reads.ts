@@ -131,7 +131,7 @@ export class PendingReads {
   run(applied: Slot, store: Store, context: Context, workEnd = Number.POSITIVE_INFINITY): boolean {
     if (this.#awaitingApply.length > 0) this.#release(applied, store);
     let next = 0;
-    for (; next < this.#runnable.length && store.work <= workEnd; next += 1) {
+    for (; next < this.#runnable.length && store.work.total <= workEnd; next += 1) {
       this.#runOne(this.#runnable[next] as Read, store, context);
     }
     this.#runnable = this.#runnable.slice(next);
@@ -147,8 +147,8 @@ export class PendingReads {
         continue;
       }
       for (const read of batch.reads) this.#runnable.push(read);
-      if (store.gainsByPrefetch && batch.reads.length > 1)
-        store.prefetch(batch.reads.slice(0, READ_WORK_MAX).map(({ args }) => args[0] ?? ''));
+      if (store.storage.records.gainsByPrefetch && batch.reads.length > 1)
+        store.storage.records.prefetch(batch.reads.slice(0, READ_WORK_MAX).map(({ args }) => args[0] ?? ''));
     }
     this.#awaitingApply = waiting;
   }

@@ -18,7 +18,7 @@ function bug(): never {
 test('an exception in a step of a long read becomes its reply, and later reads see later writes', (t) => {
   const store = new Store();
   const elements = Array.from({ length: 30_000 }, (_, index) => `${index}`);
-  store.execute(codeOf('RPUSH'), ['secret-key', ...elements], CONTEXT);
+  store.executor.execute(codeOf('RPUSH'), ['secret-key', ...elements], CONTEXT);
   const reports: string[] = [];
   const guard = new ReadGuard((command, { message }) => reports.push(`${command}: ${message}`));
   const read = guard.begin(store, codeOf('LRANGE'), ['secret-key', '0', '-1'], CONTEXT);
@@ -29,30 +29,34 @@ test('an exception in a step of a long read becomes its reply, and later reads s
   assert.ok(read.atOnce() instanceof ErrorReply);
   t.mock.restoreAll();
   assert.deepEqual(reports, ['LRANGE: cannot parse "***" of ***']);
-  store.execute(codeOf('LSET'), ['secret-key', '100', 'changed'], CONTEXT);
+  store.executor.execute(codeOf('LSET'), ['secret-key', '100', 'changed'], CONTEXT);
   assert.equal(guard.execute(store, codeOf('LINDEX'), ['secret-key', '100'], CONTEXT), 'changed');
 });
 
 test('an exception in KEYS becomes its reply', (t) => {
   const store = new Store();
-  t.mock.method(store, 'walk', bug);
+  t.mock.method(store.executor, 'walk', bug);
   assert.ok(new ReadGuard(() => {}).walk(store, codeOf('KEYS'), ['*']).step() instanceof ErrorReply);
 });
 
 test('without a reporter the exception propagates', (t) => {
   const store = new Store();
-  t.mock.method(store, 'tryGetString', bug);
+  t.mock.method(store.keyspace, 'tryGetString', bug);
   assert.throws(() => new ReadGuard().begin(store, codeOf('GET'), ['key'], CONTEXT), TypeError);
 });
 
 test('an exception in a read-only script becomes its reply, and later scripts run', (t) => {
   const store = new Store();
-  const sha = store.execute(SCRIPT_SUBCOMMANDS.load.code, ['LOAD', "return redis.call('GET', 'a')"], CONTEXT);
+  const sha = store.executor.execute(
+    SCRIPT_SUBCOMMANDS.load.code,
+    ['LOAD', "return redis.call('GET', 'a')"],
+    CONTEXT,
+  );
   const guard = new ReadGuard(() => {});
   const read = () => guard.execute(store, codeOf('EVALSHA_RO'), [sha as string, '0'], CONTEXT);
-  t.mock.method(store, 'tryGetString', bug);
+  t.mock.method(store.keyspace, 'tryGetString', bug);
   assert.ok(read() instanceof ErrorReply);
   t.mock.restoreAll();
-  store.execute(codeOf('EVAL'), ["redis.call('SET', 'a', 'written')", '0'], CONTEXT);
+  store.executor.execute(codeOf('EVAL'), ["redis.call('SET', 'a', 'written')", '0'], CONTEXT);
   assert.equal(read(), 'written');
 });

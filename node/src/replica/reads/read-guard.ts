@@ -22,7 +22,7 @@ export class ReadGuard {
 
   begin(store: Store, code: number, args: readonly string[], context: Context): Reply | PausedRead {
     try {
-      const reply = store.beginRead(code, args, context);
+      const reply = store.executor.beginRead(code, args, context);
       if (reply instanceof PausedRead) reply.onError = (error) => this.#fail(code, args, error);
       return reply;
     } catch (error) {
@@ -40,7 +40,7 @@ export class ReadGuard {
     return {
       step: () => {
         try {
-          walk ??= store.walk(code, args);
+          walk ??= store.executor.walk(code, args);
           return walk.step();
         } catch (error) {
           walk?.close();

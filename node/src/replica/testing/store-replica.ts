@@ -26,7 +26,7 @@ export function member(id: number, clusterPort: number): PeerStatus {
 export class StoreReplica implements ReplicaApi {
   readonly store = new Store();
   readonly handovers = new Handovers();
-  readonly definitions = this.store.definitions;
+  readonly definitions = this.store.state.definitions;
   readonly broker = new Broker(
     this.store,
     { send: () => false, nowMs: () => 0, wake: () => undefined },
@@ -103,16 +103,16 @@ export class StoreReplica implements ReplicaApi {
       members: [member(SELF, 5379)],
       removed: [],
       changeUnderWay: false,
-      revision: this.store.revision,
-      keys: this.store.size,
-      keysByType: this.store.keysByType,
-      expiredKeys: this.store.expiredKeys,
-      expiringKeys: this.store.expiring,
-      meanDeadlineMs: () => this.store.meanDeadlineMs,
-      data: { bytes: this.store.bytes, ...this.store.growth },
-      scriptMemory: { budgetBytes: this.store.scriptMemoryBytes, affordableBytes: 2 ** 30 },
-      sessions: { open: this.store.sessions.size, evicted: this.store.sessions.evicted },
-      digest: { slot: 11, value: this.store.digest },
+      revision: this.store.state.revision,
+      keys: this.store.keyspace.size,
+      keysByType: this.store.storage.records.sizeByType,
+      expiredKeys: this.store.storage.expiredKeys,
+      expiringKeys: this.store.storage.records.expiring,
+      meanDeadlineMs: () => this.store.storage.records.meanDeadlineMs,
+      data: { bytes: this.store.quota.usedBytes, ...this.store.state.growth },
+      scriptMemory: { budgetBytes: this.store.units.memoryBudgetBytes, affordableBytes: 2 ** 30 },
+      sessions: { open: this.store.state.sessions.size, evicted: this.store.state.sessions.evicted },
+      digest: { slot: 11, value: this.store.state.digest.text },
       ready: true,
       unreadyReasons: [],
       uptimeMs: 1234,
@@ -128,6 +128,6 @@ export class StoreReplica implements ReplicaApi {
   }
 
   #execute(code: number, args: readonly string[]): Outcome {
-    return this.failure ?? this.store.execute(code, args, { nowMs: this.nowMs, random: 0 });
+    return this.failure ?? this.store.executor.execute(code, args, { nowMs: this.nowMs, random: 0 });
   }
 }

@@ -8,7 +8,7 @@
  */
 import type { Observer } from '../../events/replica-events.ts';
 import { SCRIPT_BUDGET_BYTES_DEFAULT, SCRIPT_BUDGET_BYTES_MAX } from '../../kv/scripts/limits.ts';
-import type { ScriptHost } from '../../kv/scripts/memory-budget.ts';
+import type { ScriptHost } from '../../kv/scope/script-environment.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
 import type { Applier } from '../apply/applier.ts';
@@ -70,7 +70,7 @@ export class LargeScripts implements ScriptHost {
     if (!this.#wantsSnapshot || nowMs < this.#nextSnapshotAtMs || this.#snapshot === 'requested') return;
     this.#wantsSnapshot = false;
     this.#nextSnapshotAtMs = nowMs + SNAPSHOT_INTERVAL_MS;
-    if (this.#applier.store.bytes <= SNAPSHOT_DATA_BYTES_MAX) this.#request(snapshots);
+    if (this.#applier.store.quota.usedBytes <= SNAPSHOT_DATA_BYTES_MAX) this.#request(snapshots);
   }
 
   /** Returns the last slot that a peer with this budget should not apply, or 0 if there is none. */

@@ -227,11 +227,11 @@ export class Proposer {
   #spaceLimitsAreDue(): boolean {
     const { store, applied } = this.#applier;
     if (this.#core.configurations.version < SINCE.spaceLimits) return false;
-    return this.#spaceLimits.isDue(applied, store.growth, this.#diskFull);
+    return this.#spaceLimits.isDue(applied, store.state.growth, this.#diskFull);
   }
 
   #spaceLimitsBundle(leadership: Leader): Uint8Array {
-    return this.#spaceLimits.bundle(leadership.last + 1, this.#applier.store.growth, this.#diskFull);
+    return this.#spaceLimits.bundle(leadership.last + 1, this.#applier.store.state.growth, this.#diskFull);
   }
 
   #stamp(leadership: Leader): number {
@@ -239,14 +239,14 @@ export class Proposer {
   }
 
   #expiryIsDue(leadership: Leader): boolean {
-    const deadlineMs = this.#applier.store.earliestDeadlineMs();
+    const deadlineMs = this.#applier.store.expiry.earliestDeadlineMs();
     return deadlineMs !== undefined && deadlineMs <= this.#stamp(leadership);
   }
 
   #mayExpire(slot: Slot, work: number): boolean {
     const { applied, store } = this.#applier;
     // An older release treats an expired key as present until it is deleted, so deletion must not be delayed.
-    if (store.agreedVersion < SINCE.absentWhenExpired) return true;
+    if (store.state.agreedVersion < SINCE.absentWhenExpired) return true;
     return this.#expiryPace.admits(slot, work, applied);
   }
 

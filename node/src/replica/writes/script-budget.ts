@@ -9,7 +9,7 @@
 import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { SCRIPT_BUDGET_BYTES_DEFAULT, SCRIPT_BUDGET_BYTES_MAX } from '../../kv/scripts/limits.ts';
-import { loggedScriptMemory } from '../../kv/scripts/memory-budget.ts';
+import { loggedScriptMemory } from '../../kv/state/script-memory.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
@@ -64,7 +64,7 @@ export class ScriptBudget {
   constructor(core: Pick<Paxos, 'configurations'>, options: ScriptBudgetOptions) {
     this.#core = core;
     this.#options = options;
-    this.#affordable.set(options.self, options.applier.store.scriptHost.affordableBytes);
+    this.#affordable.set(options.self, options.applier.store.scripts.host.affordableBytes);
   }
 
   /** Records the budget that a peer's hello says it can afford. Release 0.2.0 does not send one. */
@@ -99,13 +99,13 @@ export class ScriptBudget {
   /** Warns once for each budget that is too large for this replica. */
   review(): void {
     const { store } = this.#options.applier;
-    const bytes = store.scriptMemoryBytes;
+    const bytes = store.units.memoryBudgetBytes;
     if (bytes === this.#reportedBytes || !this.#core.configurations.known) return;
     this.#reportedBytes = bytes;
-    const { affordableBytes } = store.scriptHost;
+    const { affordableBytes } = store.scripts.host;
     if (bytes <= affordableBytes) return;
     const remedy =
-      store.agreedVersion < SINCE.scriptMemory
+      store.state.agreedVersion < SINCE.scriptMemory
         ? 'The budget is lowered when all members run release 0.3.0 or later. Until then, a script can exhaust the memory of this replica'
         : 'The leader will lower the budget. To keep it, give this replica more memory';
     const text = `scripts may use ${mebibytesText(bytes)}, but this replica can afford only ${mebibytesText(affordableBytes)}. ${remedy}`;
@@ -113,7 +113,7 @@ export class ScriptBudget {
   }
 
   get #currentBytes(): number | undefined {
-    return this.#proposedBytes ?? loggedScriptMemory(this.#options.applier.store);
+    return this.#proposedBytes ?? loggedScriptMemory(this.#options.applier.store.state);
   }
 
   get #wantedBytes(): number {

@@ -68,9 +68,9 @@ export function growthRefusal(
   code: number,
   args: readonly string[],
 ): ErrorReply | Failure | undefined {
-  const { diskFull } = store.growth;
+  const { diskFull } = store.state.growth;
   if (!diskFull && !isSizeCurrent) return undefined;
-  const refusal = store.refuseGrowth(code, args);
+  const refusal = store.admission.refuseGrowth(code, args);
   if (refusal === undefined || code !== INTERNAL.once) return refusal;
   return diskFull && isNewInSession(store, args)
     ? new Failure('notDone', "the leader's disk is full")
@@ -83,6 +83,6 @@ export function growthRefusal(
  */
 function isNewInSession(store: Store, args: readonly string[]): boolean {
   const { session, sequence } = keyOfOnce(args);
-  const current = store.sessions.peek(session);
+  const current = store.state.sessions.peek(session);
   return current !== undefined && current.sequence < sequence;
 }

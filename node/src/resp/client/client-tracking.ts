@@ -1,6 +1,6 @@
 /** Client-side caching of one connection: which of its reads are tracked, and where its invalidations go. */
 import type { Command } from '../../kv/declaration/command.ts';
-import { commandByName } from '../../kv/execution/registry.ts';
+import { commandByName, knownCommand } from '../../kv/execution/registry.ts';
 import type { Effect } from '../../kv/database/effects.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import type { Broker } from '../../pubsub/broker.ts';
@@ -116,7 +116,9 @@ export class ClientTracking implements Cache, TrackingMode {
 
 /** A script that has read any key counts as having read all that it declares, too, as in Redis. */
 function keysReadWithin(effects: readonly Effect[]): string[] {
-  const executed = effects.filter((effect) => effect.kind === 'command');
+  const executed = effects
+    .filter((effect) => effect.kind === 'command')
+    .map(({ code, args }) => ({ command: knownCommand(code), args }));
   const read = executed.flatMap(({ command, args }) => keysRead(command, args));
   const scripts = read.length === 0 ? [] : executed.filter(({ command }) => runsScript(command.code));
   return [

@@ -114,7 +114,7 @@ test('a snapshot of a peer empties caches and disconnects subscribers', async (t
   const replica = new StoreReplica();
   const [client, subscriber] = await clientsOf(t, replica, 'client tracking on');
   await subscriber.ask('subscribe c\r\n', `*${SUBSCRIBED}`);
-  replica.broker.attach(replica.store.emptyOne());
+  replica.broker.attach(replica.store.createEmpty());
   await client.expect(INVALIDATION_OF_ALL);
   await subscriber.expectClosed();
 });

@@ -24,7 +24,10 @@ async function start(t: TestContext, rules: string, options: Partial<RespServerO
   const replica = new StoreReplica();
   const { port } = await runServer(t, replica, options);
   const setUser = (text: string): void => {
-    replica.store.execute(INTERNAL.setUser, ['SETUSER', ...text.split(' ')], { nowMs: 0, random: 0 });
+    replica.store.executor.execute(INTERNAL.setUser, ['SETUSER', ...text.split(' ')], {
+      nowMs: 0,
+      random: 0,
+    });
   };
   setUser(`ann on #${passwordHash('sesame')} ${rules}`);
   const [admin, ann] = await Promise.all([RawClient.open(port), RawClient.open(port)]);
@@ -78,7 +81,7 @@ test('nothing of a transaction is executed when a permission has gone since it w
   await ann.ask('MULTI\nSET a 1\nCLIENT LIST\n', `${OK}+QUEUED\r\n+QUEUED\r\n`);
   setUser('ann -client');
   await ask(ann, 'EXEC', /^-EXECABORT .*NOPERM/);
-  assert.equal(replica.store.size, 0);
+  assert.equal(replica.store.keyspace.size, 0);
 });
 
 test('the log refuses a write that a revocation has overtaken', async (t) => {
@@ -90,7 +93,7 @@ test('the log refuses a write that a revocation has overtaken', async (t) => {
   replica.beforeWrite = () => setUser('default off');
   admin.send('SET a 1\n');
   await admin.expectClosed();
-  assert.equal(replica.store.size, 0);
+  assert.equal(replica.store.keyspace.size, 0);
 });
 
 for (const change of ['DELUSER ann', 'SETUSER ann off', 'SETUSER ann <sesame']) {

@@ -56,7 +56,7 @@ test('MEMORY USAGE counts a key as the data quota does, and nil where there is n
   const { replica, client } = await connected(context);
   await client.ask('set key value\r\n', '+OK\r\n');
   await client.ask('memory usage key\r\nmemory usage key samples 0\r\n', ':120\r\n:120\r\n');
-  assert.equal(replica.store.bytes, 120);
+  assert.equal(replica.store.quota.usedBytes, 120);
   await client.ask('memory usage absent\r\n', '$-1\r\n');
 });
 

@@ -3,6 +3,7 @@ import { categoriesOf } from '../../kv/acl/catalog.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 import type { Client, ClientHandle } from '../client/client.ts';
 import { type Call, shownWords } from './call.ts';
+import { knownCommand } from '../../kv/execution/registry.ts';
 import { runsScript } from '../../kv/wrappers/internal-codes.ts';
 import { SCRIPT_NAMES } from '../../kv/commands/client-commands.ts';
 
@@ -64,9 +65,10 @@ export class Monitors {
   showCallsOfScript({ command }: Call): void {
     if (!SCRIPT_NAMES.has(command)) return;
     for (const effect of this.#replica.broker.effects) {
-      if (effect.kind !== 'command' || runsScript(effect.command.code) || effect.command.name.includes('.'))
-        continue;
-      this.#send('lua', [effect.command.name.toLowerCase(), ...effect.args]);
+      if (effect.kind !== 'command' || runsScript(effect.code)) continue;
+      const { name } = knownCommand(effect.code);
+      if (name.includes('.')) continue;
+      this.#send('lua', [name.toLowerCase(), ...effect.args]);
     }
   }
 

@@ -105,7 +105,7 @@ class CheckedStore {
     this.#sequence += 1;
     const begin = ['process', String(this.#sequence), '0', String(command.code), ...command.args];
     this.#check(words, () => ({ code: INTERNAL.beginWait, args: begin }));
-    for (const { process, number } of Array.from(this.store.waits.all())) {
+    for (const { process, number } of Array.from(this.store.state.waits.all())) {
       this.#check(words, () => ({ code: INTERNAL.takeForWait, args: [process, number] }));
     }
   }
@@ -132,15 +132,15 @@ class CheckedStore {
 
   pass(durationMs: number): void {
     this.#nowMs += durationMs;
-    this.store.timeMs = this.#nowMs;
-    this.store.expireDue(this.#nowMs, 1000);
+    this.store.state.timeMs = this.#nowMs;
+    this.store.expiry.expireDue(this.#nowMs, 1000);
   }
 
   /** A snapshot has each key as it is. */
   checkSnapshot(): void {
     const copy = restored(snapshotOf(this.store));
     copy.nowMs = this.#nowMs;
-    copy.store.agreedVersion = this.store.agreedVersion;
+    copy.store.state.agreedVersion = this.store.state.agreedVersion;
     for (const key of this.plainly(['KEYS', '*']) as string[]) {
       assert.deepEqual(copy.words('DUMP', key), this.plainly(['DUMP', key]), `seed ${this.#seed}: ${key}`);
     }
@@ -154,7 +154,7 @@ class CheckedStore {
       for (const protocol of [2, 3] as const) {
         assert.equal(splitReplies(encodeReply(reply, protocol), protocol).length, 1);
       }
-      if (this.store.agreedVersion >= SINCE.clampedIntegers) assertExactIntegers(reply);
+      if (this.store.state.agreedVersion >= SINCE.clampedIntegers) assertExactIntegers(reply);
       return reply;
     } catch (error) {
       throw new Error(`seed ${this.#seed}: ${shown(words)}`, { cause: error });
@@ -162,10 +162,10 @@ class CheckedStore {
   }
 
   #execute({ code, args }: QueuedCommand): Reply {
-    this.store.timeMs = this.#nowMs;
+    this.store.state.timeMs = this.#nowMs;
     // Each command is a batch of its own, with a full budget for scripts.
-    this.store.mixBatch(1, 0);
-    const reply = this.store.execute(code, args, { nowMs: this.#nowMs, random: 0.7 });
+    this.store.executor.beginBatch(1, 0);
+    const reply = this.store.executor.execute(code, args, { nowMs: this.#nowMs, random: 0.7 });
     this.store.effects.release();
     return reply;
   }
@@ -185,7 +185,7 @@ for (const version of [3, VERSION]) {
     for (const seed of SEEDS) {
       const random = new HostileRequests(seed * 10 + version);
       const checked = new CheckedStore(seed, new Store());
-      checked.store.agreedVersion = version;
+      checked.store.state.agreedVersion = version;
       const usages = STORE_USAGES.filter(
         ({ name }) => (COMMAND_TABLE.get(name[0] ?? '')?.data?.since ?? 0) <= version,
       );

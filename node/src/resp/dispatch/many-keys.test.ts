@@ -61,6 +61,6 @@ test(
       COUNT,
       said,
     );
-    assert.equal(replica.store.size, 0);
+    assert.equal(replica.store.keyspace.size, 0);
   },
 );

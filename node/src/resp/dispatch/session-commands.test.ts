@@ -34,7 +34,7 @@ test('a command that is sent again is executed once, and gets the same reply on 
   await client.ask(`pxkv.once ${session} 9 mget n s none\r\n`, '*3\r\n$1\r\n1\r\n$1\r\nx\r\n$-1\r\n');
   await client.ask('set n 100\r\n', '+OK\r\n');
   await client.ask(`pxkv.once ${session} 9 mget n s none\r\n`, '*3\r\n$1\r\n1\r\n$1\r\nx\r\n$-1\r\n');
-  assert.equal(replica.store.find('s')?.version, 1);
+  assert.equal(replica.store.keyspace.find('s')?.version, 1);
 });
 
 test('a command that fails uses up its number, and gets the same error again', async (context) => {
@@ -60,7 +60,7 @@ test('each misuse of a session has its own error, and executes nothing', async (
   await client.ask(`pxkv.session end ${session}\r\n`, ':0\r\n');
   client.send(`pxkv.once ${session} 6 incr n\r\n`);
   await client.expectMatch(/^-NOSESSION /);
-  assert.equal(replica.store.revision, 1);
+  assert.equal(replica.store.state.revision, 1);
 });
 
 test('the error for an invalid argument names it, its value and the rule, and uses up no number', async (context) => {
@@ -101,7 +101,7 @@ test('a transaction is executed once, and gets the same replies again', async (c
   const replies = `+OK\r\n${'+QUEUED\r\n'.repeat(3)}*3\r\n:1\r\n+PONG\r\n$1\r\n1\r\n`;
   await client.ask(lines, replies);
   await other.ask(lines, replies);
-  assert.equal(replica.store.revision, 1);
+  assert.equal(replica.store.state.revision, 1);
   other.send(lines.replace('incr n', 'incr m'));
   await other.expectMatch(/-OTHERREQUEST .*\r\n$/);
   await client.ask(`multi\r\npxkv.once ${session} 2 exec\r\n`.repeat(2), '+OK\r\n*0\r\n'.repeat(2));
@@ -121,7 +121,7 @@ test('inside MULTI other session commands are refused, and EXEC fails', async (c
   client.send(`pxkv.once ${session} 1 exec\r\n`);
   await client.expectMatch(/^-EXECABORT .*PXKV\.ONCE can not execute a transaction with watched keys/);
   await client.ask('exec\r\n', '-ERR EXEC without MULTI\r\n');
-  assert.equal(replica.store.revision, 0);
+  assert.equal(replica.store.state.revision, 0);
 });
 
 test('after a failure with unknown outcome, sending the command again returns its reply', async (context) => {

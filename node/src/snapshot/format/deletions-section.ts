@@ -7,7 +7,7 @@
  */
 import { Corruption } from '../../errors.ts';
 import type { DeletionsImage } from '../../kv/database/deletion-history.ts';
-import type { Store } from '../../kv/store.ts';
+import type { StoreRestorer } from '../../kv/store-restorer.ts';
 import { readUint32, readUint48, writeUint32, writeUint48 } from '../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';
@@ -45,13 +45,13 @@ export class DeletionsWriter implements SectionWriter {
   }
 }
 
-export function readDeletions(fields: Buffer, _header: SnapshotHeader, store: Store): void {
+export function readDeletions(fields: Buffer, _header: SnapshotHeader, restorer: StoreRestorer): void {
   const count = countOf(fields);
   if (fields.length !== COUNT_BYTES + count * DELETION_BYTES) {
     throw new Corruption(`a chunk of ${count} deletions has ${fields.length} bytes`);
   }
   for (let offset = COUNT_BYTES; offset < fields.length; offset += DELETION_BYTES) {
     const hash = readUint32(fields, offset) | 0;
-    store.restoreDeletion(hash, readUint48(fields, offset + 4), readUint48(fields, offset + 10));
+    restorer.restoreDeletion(hash, readUint48(fields, offset + 4), readUint48(fields, offset + 10));
   }
 }

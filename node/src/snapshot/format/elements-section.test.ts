@@ -60,10 +60,10 @@ function apply(caller: Caller, { key, kind, first, count, bytes }: Change): void
   else if (kind === 'SET') caller.words(kind, key, 'text');
   else caller.words(kind, ...(kind === 'DEL' ? [key] : []));
   // What a replica does in each of its turns.
-  caller.store.forgetSome();
+  caller.store.reclaimer.reclaim();
   caller.nowMs += 100;
-  caller.store.timeMs = caller.nowMs;
-  caller.store.expireDue(caller.nowMs, 50);
+  caller.store.state.timeMs = caller.nowMs;
+  caller.store.expiry.expireDue(caller.nowMs, 50);
 }
 
 describe('the elements of large collections in a snapshot', () => {
@@ -86,10 +86,10 @@ describe('the elements of large collections in a snapshot', () => {
           assert.deepEqual(bytes, snapshotOf(twin.store));
           const copy = restored(bytes);
           assert.deepEqual(snapshotOf(copy.store), bytes);
-          assert.equal(copy.store.bytes, twin.store.bytes);
-          assert.equal(copy.store.earliestDeadlineMs(), twin.store.earliestDeadlineMs());
+          assert.equal(copy.store.quota.usedBytes, twin.store.quota.usedBytes);
+          assert.equal(copy.store.expiry.earliestDeadlineMs(), twin.store.expiry.earliestDeadlineMs());
           copy.nowMs = twin.nowMs;
-          copy.store.timeMs = twin.store.timeMs;
+          copy.store.state.timeMs = twin.store.state.timeMs;
           // It goes on like one that was never restored.
           for (const each of during) {
             apply(copy, each);

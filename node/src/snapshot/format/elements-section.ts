@@ -8,7 +8,7 @@
  */
 import { Corruption } from '../../errors.ts';
 import { endIn } from '../../kv/collections/pages/entry-text.ts';
-import type { Store } from '../../kv/store.ts';
+import type { StoreRestorer } from '../../kv/store-restorer.ts';
 import type { ViewContent } from '../../kv/database/store-view.ts';
 import { readUint32, writeUint32 } from '../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
@@ -82,7 +82,7 @@ export class ElementsWriter implements SectionWriter {
   }
 }
 
-export function readElements(fields: Buffer, _header: SnapshotHeader, store: Store): void {
+export function readElements(fields: Buffer, _header: SnapshotHeader, restorer: StoreRestorer): void {
   const count = countOf(fields);
   let offset = COUNT_BYTES;
   for (let index = 0; index < count; index += 1) {
@@ -91,7 +91,7 @@ export function readElements(fields: Buffer, _header: SnapshotHeader, store: Sto
     const end = entriesOffset + readUint32(fields, offset + 4);
     if (end > fields.length) throw new Corruption(`item ${index} of a chunk does not end in it`);
     const key = fields.latin1Slice(keyOffset, entriesOffset);
-    store.restoreElements(key, fields[offset + 8] as number, fields.latin1Slice(entriesOffset, end));
+    restorer.restoreElements(key, fields[offset + 8] as number, fields.latin1Slice(entriesOffset, end));
     offset = end;
   }
   if (offset !== fields.length) throw new Corruption('a chunk of elements holds more than its items');

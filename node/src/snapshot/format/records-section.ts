@@ -17,7 +17,7 @@ import {
 } from '../../kv/heap/key-record.ts';
 import { VALUE_TYPES } from '../../kv/heap/value-type.ts';
 import type { SequenceRoot } from '../../kv/collections/pages/sequence.ts';
-import type { Store } from '../../kv/store.ts';
+import type { StoreRestorer } from '../../kv/store-restorer.ts';
 import type { ViewContent } from '../../kv/database/store-view.ts';
 import { readUint32, readUint48, writeUint32, writeUint48 } from '../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
@@ -86,7 +86,7 @@ function writeRecord(target: Buffer, offset: number, image: RecordImage): number
   return keyOffset + key.length + value.length;
 }
 
-export function readRecords(fields: Buffer, header: SnapshotHeader, store: Store): void {
+export function readRecords(fields: Buffer, header: SnapshotHeader, restorer: StoreRestorer): void {
   const count = countOf(fields);
   const strings: LocatedRecord[] = [];
   let offset = COUNT_BYTES;
@@ -114,13 +114,13 @@ export function readRecords(fields: Buffer, header: SnapshotHeader, store: Store
     if (type === 'string') strings.push(record);
     else {
       // In the order of the keys, which fills the blocks of that order.
-      if (strings.length > 0) store.restoreStrings(strings.splice(0), fields);
-      store.restoreRecord(withValue(record, fields.latin1Slice(valueOffset, end)));
+      if (strings.length > 0) restorer.restoreStrings(strings.splice(0), fields);
+      restorer.restoreRecord(withValue(record, fields.latin1Slice(valueOffset, end)));
     }
     offset = end;
   }
   if (offset !== fields.length) throw new Corruption('a chunk of records holds more than its records');
-  store.restoreStrings(strings, fields);
+  restorer.restoreStrings(strings, fields);
 }
 
 function isPlausible(image: RecordHead, { store }: SnapshotHeader): boolean {

@@ -3,7 +3,7 @@
  * begin with the number of its items, so that a snapshot can be counted without being decoded.
  */
 import { Corruption } from '../../errors.ts';
-import type { Store } from '../../kv/store.ts';
+import type { StoreRestorer } from '../../kv/store-restorer.ts';
 import { readUint32, writeUint32 } from '../../codec/bytes.ts';
 import { CHUNK_HEADER_BYTES, type ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';
@@ -20,7 +20,7 @@ export interface SectionWriter {
 }
 
 /** Takes over one chunk's items into the store. `fields` begin with the number of items. Throws `Corruption`. */
-export type SectionReader = (fields: Buffer, header: SnapshotHeader, store: Store) => void;
+export type SectionReader = (fields: Buffer, header: SnapshotHeader, restorer: StoreRestorer) => void;
 
 /** A chunk for `count` items of `itemsBytes` bytes together; they begin at `ITEMS_OFFSET`. */
 export function beginSectionChunk(

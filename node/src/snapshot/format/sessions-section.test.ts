@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { Corruption } from '../../errors.ts';
+import { StoreRestorer } from '../../kv/store-restorer.ts';
 import { Store } from '../../kv/store.ts';
 import type { SessionImage } from '../../kv/state/sessions.ts';
 import { CHUNK_HEADER_BYTES, ChunkBuffer } from './chunk.ts';
@@ -39,8 +40,8 @@ test('sessions come back from their chunks as they were, in their order', () => 
   fc.assert(
     fc.property(sessions, (images) => {
       const store = new Store();
-      for (const fields of write(images)) readSessions(fields, HEADER, store);
-      assert.deepEqual(store.sessions.image(), images);
+      for (const fields of write(images)) readSessions(fields, HEADER, new StoreRestorer(store));
+      assert.deepEqual(store.state.sessions.image(), images);
     }),
     { numRuns: 50 },
   );
@@ -57,9 +58,18 @@ test('a chunk that ends too early, or too late, is corrupt', () => {
   const [fields] = write([{ id: 'a', sequence: 3, fingerprint: 'f', reply: 'r' }]);
   assert(fields !== undefined);
   for (let length = 4; length < fields.length; length += 1) {
-    assert.throws(() => readSessions(fields.subarray(0, length), HEADER, new Store()), Corruption);
+    assert.throws(
+      () => readSessions(fields.subarray(0, length), HEADER, new StoreRestorer(new Store())),
+      Corruption,
+    );
   }
-  assert.throws(() => readSessions(Buffer.concat([fields, fields]), HEADER, new Store()), Corruption);
+  assert.throws(
+    () => readSessions(Buffer.concat([fields, fields]), HEADER, new StoreRestorer(new Store())),
+    Corruption,
+  );
   fields.writeDoubleLE(1.5, 4);
-  assert.throws(() => readSessions(fields, HEADER, new Store()), /session 0 of a chunk counts 1\.5/);
+  assert.throws(
+    () => readSessions(fields, HEADER, new StoreRestorer(new Store())),
+    /session 0 of a chunk counts 1\.5/,
+  );
 });

@@ -5,7 +5,7 @@
  */
 import { Corruption } from '../../errors.ts';
 import type { SessionImage } from '../../kv/state/sessions.ts';
-import type { Store } from '../../kv/store.ts';
+import type { StoreRestorer } from '../../kv/store-restorer.ts';
 import { readUint32, writeUint32 } from '../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';
@@ -54,7 +54,7 @@ function writeSession(target: Buffer, offset: number, session: SessionImage): nu
   return end;
 }
 
-export function readSessions(fields: Buffer, _header: SnapshotHeader, store: Store): void {
+export function readSessions(fields: Buffer, _header: SnapshotHeader, restorer: StoreRestorer): void {
   const count = countOf(fields);
   const sessions: SessionImage[] = [];
   let offset = COUNT_BYTES;
@@ -77,5 +77,5 @@ export function readSessions(fields: Buffer, _header: SnapshotHeader, store: Sto
     offset = end;
   }
   if (offset !== fields.length) throw new Corruption('a chunk of sessions holds more than its sessions');
-  store.sessions.restore(sessions);
+  restorer.restoreSessions(sessions);
 }

@@ -21,13 +21,13 @@ const DRAFT: SnapshotDraft = {
 };
 
 function perform(store: Store, step: LogStep): Reply {
-  if (step.kind === 'expire') return store.expireDue(step.stampMs, step.keysMax);
-  return store.execute(step.code, step.args, { nowMs: step.nowMs, random: 0.5 });
+  if (step.kind === 'expire') return store.expiry.expireDue(step.stampMs, step.keysMax);
+  return store.executor.execute(step.code, step.args, { nowMs: step.nowMs, random: 0.5 });
 }
 
 function run(store: Store, ...words: string[]): Reply {
   const { code, args } = queued(words);
-  return store.execute(code, args, { nowMs: START_MS, random: 0.5 });
+  return store.executor.execute(code, args, { nowMs: START_MS, random: 0.5 });
 }
 
 /** A snapshot's chunks, each a copy; `between` runs before each of them. */
@@ -82,18 +82,18 @@ function contents(store: Store): RecordImage[] {
 
 /** Everything that a command can find out about a store. */
 function assertSame(actual: Store, expected: Store): void {
-  assert.equal(actual.digest, expected.digest);
-  assert.equal(actual.revision, expected.revision);
-  assert.equal(actual.bytes, expected.bytes);
-  assert.equal(actual.earliestDeadlineMs(), expected.earliestDeadlineMs());
+  assert.equal(actual.state.digest.text, expected.state.digest.text);
+  assert.equal(actual.state.revision, expected.state.revision);
+  assert.equal(actual.quota.usedBytes, expected.quota.usedBytes);
+  assert.equal(actual.expiry.earliestDeadlineMs(), expected.expiry.earliestDeadlineMs());
   assert.deepEqual(contents(actual), contents(expected));
   const scan = ['SCAN', '0', 'COUNT', '1000'];
   assert.deepEqual(run(actual, ...scan), run(expected, ...scan));
-  for (let revision = 0; revision <= expected.revision; revision += 1) {
+  for (let revision = 0; revision <= expected.state.revision; revision += 1) {
     for (const key of KEYS) {
       const asked = [key, revision] as const;
-      const answer = expected.mayHaveBeenThereSince(...asked);
-      assert.equal(actual.mayHaveBeenThereSince(...asked), answer, `${key} ${revision}`);
+      const answer = expected.storage.mayHaveExistedSince(...asked);
+      assert.equal(actual.storage.mayHaveExistedSince(...asked), answer, `${key} ${revision}`);
     }
   }
 }
@@ -140,17 +140,17 @@ test('a snapshot restores the store of its moment, despite later writes and howe
         const summary = feed(reader, bytes, cuts);
         assert.equal(reader.ended, true);
         // The snapshot says which version is agreed on, and older ones execute some commands otherwise.
-        twin.agreedVersion = copy.agreedVersion;
+        twin.state.agreedVersion = copy.state.agreedVersion;
         const { store: storeHeader, ...header } = summary.header;
         assert.deepEqual(header, draft);
-        assert.equal(storeHeader.keys, twin.size);
+        assert.equal(storeHeader.keys, twin.keyspace.size);
         assert.equal(summary.bytes, bytes.length);
         assert.equal(summary.chunks, chunks.length);
         assertSame(copy, twin);
         assert.deepEqual(Buffer.concat(chunksOf(copy, draft)), bytes);
         for (const step of after) {
           assert.deepEqual(perform(copy, step), perform(twin, step));
-          assert.equal(copy.digest, twin.digest);
+          assert.equal(copy.state.digest.text, twin.state.digest.text);
         }
         assertSame(copy, twin);
       },
@@ -176,7 +176,7 @@ test('two snapshots may be under way at once, and all keys may go meanwhile', ()
   view.close();
   assertSame(restored(Buffer.concat(chunks)), earlier);
   assertSame(restored(inBetween), later);
-  assert.equal(later.size, 1_500);
+  assert.equal(later.keyspace.size, 1_500);
   assertSame(restored(bytesOf(store)), store);
 });
 
@@ -188,9 +188,9 @@ test('keys expire in the same order in a restored store', () => {
   run(store, 'SET', 'late', 'x', 'PXAT', '9223372036854775807');
   const copy = restored(bytesOf(store));
   assertSame(copy, store);
-  for (let stampMs = START_MS; copy.size > 1; stampMs += 1) {
-    assert.equal(copy.expireDue(stampMs, 3), store.expireDue(stampMs, 3));
-    assert.equal(copy.digest, store.digest);
+  for (let stampMs = START_MS; copy.keyspace.size > 1; stampMs += 1) {
+    assert.equal(copy.expiry.expireDue(stampMs, 3), store.expiry.expireDue(stampMs, 3));
+    assert.equal(copy.state.digest.text, store.state.digest.text);
   }
 });
 

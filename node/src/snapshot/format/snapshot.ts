@@ -11,6 +11,7 @@
  * others have the event loop in between.
  */
 import { Corruption, NewerData } from '../../errors.ts';
+import { StoreRestorer } from '../../kv/store-restorer.ts';
 import type { Store } from '../../kv/store.ts';
 import type { ViewContent } from '../../kv/database/store-view.ts';
 import { readUint48, writeUint48 } from '../../codec/bytes.ts';
@@ -222,11 +223,11 @@ export class SnapshotVerifier {
 
 /** Checks a snapshot and fills a new store with it. When it throws, the store is of no use. */
 export class SnapshotReader {
-  readonly #store: Store;
+  readonly #restorer: StoreRestorer;
   readonly #verifier = new SnapshotVerifier();
 
   constructor(store: Store) {
-    this.#store = store;
+    this.#restorer = new StoreRestorer(store);
   }
 
   get header(): SnapshotHeader | undefined {
@@ -247,11 +248,9 @@ export class SnapshotReader {
     const chunk = this.#verifier.next();
     if (chunk === undefined) return false;
     const header = this.#verifier.header as SnapshotHeader;
-    if (chunk.kind === KIND_HEADER) {
-      this.#store.beginRestore(header.store);
-      this.#store.agreedVersion = agreedVersionOf(header) ?? this.#store.agreedVersion;
-    } else if (chunk.kind === KIND_END) this.#store.endRestore(header.store.keys);
-    else readSection(chunk, header, this.#store);
+    if (chunk.kind === KIND_HEADER) this.#restorer.begin(header.store, agreedVersionOf(header));
+    else if (chunk.kind === KIND_END) this.#restorer.finish(header.store.keys);
+    else readSection(chunk, header, this.#restorer);
     return true;
   }
 
@@ -262,9 +261,9 @@ export class SnapshotReader {
 }
 
 /** Loads the items of a verified chunk into the store. Throws `Corruption`. */
-export function readSection(chunk: SnapshotChunk, header: SnapshotHeader, store: Store): void {
+export function readSection(chunk: SnapshotChunk, header: SnapshotHeader, restorer: StoreRestorer): void {
   const read = SECTION_READERS.get(chunk.kind) as SectionReader;
-  inChunk(chunk, () => read(chunk.fields, header, store));
+  inChunk(chunk, () => read(chunk.fields, header, restorer));
 }
 
 export function agreedVersionOf(header: SnapshotHeader): number | undefined {

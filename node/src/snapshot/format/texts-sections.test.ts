@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { DEFINITION_KINDS } from '../../kv/state/definitions.ts';
+import { StoreRestorer } from '../../kv/store-restorer.ts';
 import { Store } from '../../kv/store.ts';
 import { CHUNK_HEADER_BYTES, ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';
@@ -12,7 +13,7 @@ function restored(items: readonly (readonly string[])[]): Store {
   const writer = new TextsWriter(KIND_DEFINITIONS, items);
   const buffer = new ChunkBuffer();
   for (let chunk = writer.next(buffer); chunk !== undefined; chunk = writer.next(buffer)) {
-    readDefinitions(chunk.subarray(CHUNK_HEADER_BYTES), {} as SnapshotHeader, store);
+    readDefinitions(chunk.subarray(CHUNK_HEADER_BYTES), {} as SnapshotHeader, new StoreRestorer(store));
   }
   return store;
 }
@@ -27,12 +28,12 @@ test('definitions come back from their chunks in their order, and count as many 
     fc.property(fc.array(change, { size: 'medium' }), (changes) => {
       const store = new Store();
       for (const [kind, name, text] of changes) {
-        if (text === null) store.definitions.delete(kind, name);
-        else store.definitions.set(kind, name, text);
+        if (text === null) store.state.definitions.delete(kind, name);
+        else store.state.definitions.set(kind, name, text);
       }
       const copy = restored(store.openView().definitions);
-      assert.deepEqual(copy.definitions.image(), store.definitions.image());
-      assert.equal(copy.bytes, store.bytes);
+      assert.deepEqual(copy.state.definitions.image(), store.state.definitions.image());
+      assert.equal(copy.quota.usedBytes, store.quota.usedBytes);
     }),
     { numRuns: 30 },
   );

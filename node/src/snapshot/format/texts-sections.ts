@@ -6,7 +6,7 @@
  */
 import { Corruption, NewerData } from '../../errors.ts';
 import { textsIn, withLength } from '../../kv/collections/pages/entry-text.ts';
-import type { Store } from '../../kv/store.ts';
+import type { StoreRestorer } from '../../kv/store-restorer.ts';
 import { DEFINITION_KINDS } from '../../kv/state/definitions.ts';
 import { readUint32, writeUint32 } from '../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
@@ -50,16 +50,16 @@ export class TextsWriter implements SectionWriter {
   }
 }
 
-export function readWaits(fields: Buffer, _header: SnapshotHeader, store: Store): void {
-  store.restoreWaits(itemsOf(fields));
+export function readWaits(fields: Buffer, _header: SnapshotHeader, restorer: StoreRestorer): void {
+  restorer.restoreWaits(itemsOf(fields));
 }
 
-export function readDefinitions(fields: Buffer, _header: SnapshotHeader, store: Store): void {
+export function readDefinitions(fields: Buffer, _header: SnapshotHeader, restorer: StoreRestorer): void {
   for (const [written, name, text] of itemsOf(fields)) {
     const kind = DEFINITION_KINDS.find((each) => each === written);
     if (kind === undefined) throw new NewerData(`a snapshot has a definition of the unknown kind ${written}`);
     if (name === undefined || text === undefined) throw new Corruption('a definition lacks its text');
-    store.definitions.restore([kind, name, text]);
+    restorer.restoreDefinition([kind, name, text]);
   }
 }
 

@@ -26,13 +26,13 @@ export class WatchedStore {
   /** `SET key value` and the like. */
   run(...words: string[]): void {
     const [name = '', ...args] = words;
-    this.store.execute(codeOf(name), args, { nowMs: 1_000, random: 0 });
+    this.store.executor.execute(codeOf(name), args, { nowMs: 1_000, random: 0 });
   }
 
   /** Commands that share a revision. */
   transaction(...commands: string[][]): void {
     const queued = commands.map(([name = '', ...args]) => ({ code: codeOf(name), args }));
-    this.store.execute(INTERNAL.exec, encodeTransaction([], 0, queued), { nowMs: 1_000, random: 0 });
+    this.store.executor.execute(INTERNAL.exec, encodeTransaction([], 0, queued), { nowMs: 1_000, random: 0 });
   }
 
   /** Runs one turn of the hub, if it wants one. Returns whether it did. */

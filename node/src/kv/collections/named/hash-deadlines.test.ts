@@ -103,9 +103,9 @@ function perform(client: Caller, naive: NaiveHash, { kind, first, count, amount,
     assert.deepEqual(client.words('HPERSIST', 'h', ...fields), naive.persist(names));
   } else if (kind === 'advance') {
     client.nowMs += amount;
-    client.store.timeMs = client.nowMs;
+    client.store.state.timeMs = client.nowMs;
     naive.advance(client.nowMs);
-  } else client.store.expireDue(nowMs, count);
+  } else client.store.expiry.expireDue(nowMs, count);
 }
 
 function check(client: Caller, naive: NaiveHash): void {
@@ -134,12 +134,12 @@ it('a hash with deadlines answers like a map that forgets fields at once, delete
         perform(client, naive, each);
         check(client, naive);
       }
-      while (client.store.expireDue(client.nowMs, 7) > 0);
+      while (client.store.expiry.expireDue(client.nowMs, 7) > 0);
       check(client, naive);
       const next = Math.min(...[...naive.fields.values()].map(({ deadlineMs }) => deadlineMs));
-      assert.equal(client.store.earliestDeadlineMs() ?? Infinity, next);
+      assert.equal(client.store.expiry.earliestDeadlineMs() ?? Infinity, next);
       client.call('DEL h');
-      assert.equal(client.store.bytes, 0);
+      assert.equal(client.store.quota.usedBytes, 0);
     }),
     { numRuns: Number(process.env['PAXOSKV_TEST_RUNS'] ?? 25) },
   );

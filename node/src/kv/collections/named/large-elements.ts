@@ -21,9 +21,9 @@ export class LargeElements {
   #entryBytes = 0;
   /** Undefined while no element has one. */
   #deadlines: ManyMembers | undefined;
-  #endedCount = 0;
+  #expiredCount = 0;
   /** Where they stand among the others. */
-  #endedPositions: readonly number[] | undefined;
+  #expiredPositions: readonly number[] | undefined;
 
   /** Of a record without sequences there are none. What has ended at `atMs` is absent. */
   constructor(record: CollectionRecord, atMs: number) {
@@ -38,16 +38,16 @@ export class LargeElements {
     this.#entryBytes -= deadlines.bytes;
     const [order, byName] = places.roots.slice(1);
     this.#deadlines = new ManyMembers(record.sequence(order), record.sequence(byName), deadlines.bytes);
-    if (isPast(deadlines.firstMs, atMs)) this.#endedCount = this.#deadlines.countBelow(atMs, true);
+    if (isPast(deadlines.firstMs, atMs)) this.#expiredCount = this.#deadlines.countBelow(atMs, true);
   }
 
   get length(): number {
-    return this.#entries.length - this.#endedCount;
+    return this.#entries.length - this.#expiredCount;
   }
 
   /** Of those that have ended, and are not deleted yet. */
   get endedCount(): number {
-    return this.#endedCount;
+    return this.#expiredCount;
   }
 
   get bytes(): number {
@@ -68,50 +68,50 @@ export class LargeElements {
   }
 
   get(name: string): string | undefined {
-    return this.#hasEnded(name) ? undefined : this.#entries.get(name);
+    return this.#isExpired(name) ? undefined : this.#entries.get(name);
   }
 
   has(name: string): boolean {
-    return !this.#hasEnded(name) && this.#entries.has(name);
+    return !this.#isExpired(name) && this.#entries.has(name);
   }
 
   set(name: string, payload: string, keepsDeadline: boolean): string | undefined {
     const deadlineMs = this.#deadlines?.scoreOf(name) ?? 0;
-    const hasEnded = isPast(deadlineMs, this.#atMs);
+    const isExpired = isPast(deadlineMs, this.#atMs);
     const before = this.#entries.set(name, payload);
     if (before === undefined) this.#entryBytes += name.length + payload.length + ELEMENT_BYTES;
     else this.#entryBytes += payload.length - before.length;
     if (before !== payload) this.isChanged = true;
-    if (deadlineMs !== 0 && (hasEnded || !keepsDeadline)) this.setDeadline(name, 0);
-    return hasEnded ? undefined : before;
+    if (deadlineMs !== 0 && (isExpired || !keepsDeadline)) this.setDeadline(name, 0);
+    return isExpired ? undefined : before;
   }
 
   remove(name: string): string | undefined {
-    if (this.#hasEnded(name)) return undefined;
+    if (this.#isExpired(name)) return undefined;
     if (this.#deadlines !== undefined) this.setDeadline(name, 0);
     return this.#removeEntry(name);
   }
 
   at(position: number): NamedEntry {
-    return this.#entries.at(this.#endedCount === 0 ? position : this.#positionWithEnded(position));
+    return this.#entries.at(this.#expiredCount === 0 ? position : this.#positionWithExpired(position));
   }
 
   /** See `NamedElements.slice`. */
   slice(from: number, to: number): NamedEntry[] {
     const entries = this.#entries.slice(from, to);
-    return this.#endedCount === 0 ? entries : entries.filter(({ name }) => !this.#hasEnded(name));
+    return this.#expiredCount === 0 ? entries : entries.filter(({ name }) => !this.#isExpired(name));
   }
 
   all(): Iterable<NamedEntry> {
-    return this.#endedCount === 0 ? this.#entries.all() : this.#present();
+    return this.#expiredCount === 0 ? this.#entries.all() : this.#present();
   }
 
   /** See `NamedEntries.scan`. */
   scan(cursor: number, count: number): { readonly cursor: number; readonly entries: readonly NamedEntry[] } {
     if (!isScanCursor(cursor)) return { cursor: 0, entries: [] };
     const found = this.#entries.scan(cursor, count);
-    if (this.#endedCount === 0) return found;
-    return { ...found, entries: found.entries.filter(({ name }) => !this.#hasEnded(name)) };
+    if (this.#expiredCount === 0) return found;
+    return { ...found, entries: found.entries.filter(({ name }) => !this.#isExpired(name)) };
   }
 
   /** Of an element that is there. 0 for none. */
@@ -125,8 +125,8 @@ export class LargeElements {
     if ((before ?? 0) === deadlineMs) return;
     this.isChanged = true;
     if (before !== undefined && isPast(before, this.#atMs)) {
-      this.#endedCount -= 1;
-      this.#endedPositions = undefined;
+      this.#expiredCount -= 1;
+      this.#expiredPositions = undefined;
     }
     if (deadlineMs !== 0) {
       this.#deadlines ??= new ManyMembers(this.#record.sequence(), this.#record.sequence());
@@ -138,14 +138,14 @@ export class LargeElements {
   }
 
   /** Deletes elements that have ended, the earliest first; returns how many. */
-  removeEnded(countMax: number): number {
+  removeExpired(countMax: number): number {
     const deadlines = this.#deadlines;
-    const count = Math.min(this.#endedCount, countMax);
+    const count = Math.min(this.#expiredCount, countMax);
     if (deadlines === undefined || count === 0) return 0;
-    for (const name of this.#endedNames(count)) this.#removeEntry(name);
+    for (const name of this.#expiredNames(count)) this.#removeEntry(name);
     deadlines.removeRange(0, count);
-    this.#endedCount -= count;
-    this.#endedPositions = undefined;
+    this.#expiredCount -= count;
+    this.#expiredPositions = undefined;
     this.#forgetNoDeadlines();
     return count;
   }
@@ -170,16 +170,16 @@ export class LargeElements {
     this.#deadlines = undefined;
   }
 
-  #hasEnded(name: string): boolean {
-    return this.#endedCount > 0 && isPast(this.deadlineOf(name), this.#atMs);
+  #isExpired(name: string): boolean {
+    return this.#expiredCount > 0 && isPast(this.deadlineOf(name), this.#atMs);
   }
 
   *#present(): Generator<NamedEntry> {
-    for (const entry of this.#entries.all()) if (!this.#hasEnded(entry.name)) yield entry;
+    for (const entry of this.#entries.all()) if (!this.#isExpired(entry.name)) yield entry;
   }
 
   /** The first ones. */
-  #endedNames(count: number): string[] {
+  #expiredNames(count: number): string[] {
     const names: string[] = [];
     for (const { member } of this.#deadlines?.from(0, 1) ?? []) {
       if (names.length === count) break;
@@ -188,17 +188,17 @@ export class LargeElements {
     return names;
   }
 
-  /** Where an element stands among all when its position is counted without those that have ended. */
-  #positionWithEnded(position: number): number {
-    this.#endedPositions ??= this.#endedNames(this.#endedCount)
+  /** Where an element stands among all when its position is counted without those that have expired. */
+  #positionWithExpired(position: number): number {
+    this.#expiredPositions ??= this.#expiredNames(this.#expiredCount)
       .map((name) => this.#entries.positionOf(name))
       .toSorted((left, right) => left - right);
-    const ended = this.#endedPositions;
+    const expired = this.#expiredPositions;
     let low = 0;
-    let high = ended.length;
+    let high = expired.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((ended[middle] as number) - middle <= position) low = middle + 1;
+      if ((expired[middle] as number) - middle <= position) low = middle + 1;
       else high = middle;
     }
     return position + low;

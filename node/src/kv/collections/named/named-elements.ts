@@ -116,8 +116,8 @@ export class NamedElements {
   }
 
   /** Deletes fields whose deadline has come, at most `countMax` of a large hash; returns how many. */
-  removeEnded(countMax: number): number {
-    if (!(this.#elements instanceof PackedElements)) return this.#elements.removeEnded(countMax);
+  removeExpired(countMax: number): number {
+    if (!(this.#elements instanceof PackedElements)) return this.#elements.removeExpired(countMax);
     this.#elements.isChanged = true;
     return this.#elements.endedCount;
   }

@@ -90,7 +90,7 @@ export class PageHistory {
   }
 
   /** Gives back copies that no open moment needs; false when there are no more of them. */
-  forgetSome(copiesMax: number): boolean {
+  reclaim(copiesMax: number): boolean {
     const oldest = this.#open[0];
     if (this.#bytes > KEPT_PAGE_BYTES_MAX && this.#unused === undefined && oldest !== this.#beforeWrite) {
       this.#open.splice(0, this.#open.lastIndexOf(oldest as number) + 1);

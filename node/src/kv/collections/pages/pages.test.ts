@@ -129,7 +129,7 @@ test('after each change every page is sound and none is lost, and earlier moment
       history.at(moment, () => checkTree(pages, root, entries));
       history.close(moment);
     }
-    history.forgetSome(10);
+    history.reclaim(10);
   }
   assert.ok(heightMax >= 3);
 });

@@ -3,12 +3,19 @@
  * views get a copy before a page changes or goes.
  */
 import type { RecordHeap } from '../../heap/record-heap.ts';
-import type { UndoJournal } from '../../database/undo-journal.ts';
 import { PageHistory } from './page-history.ts';
 
+/** Records the changes of pages, so that they can be rolled back. */
+export interface PageJournal {
+  pageCreated(heap: RecordHeap, page: number): void;
+  /** Must be called before a page changes. */
+  keepPage(heap: RecordHeap, page: number): void;
+  afterCommit(action: () => void): void;
+}
+
 export class Pages {
-  /** While changes may be undone. */
-  journal: UndoJournal | undefined;
+  /** Defined while a transaction or a script runs. */
+  journal: PageJournal | undefined;
   readonly #heap: RecordHeap;
   readonly #history: PageHistory;
   /** Called before a page changes or goes. */

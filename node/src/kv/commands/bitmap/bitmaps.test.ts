@@ -80,9 +80,9 @@ describe('bitfields', () => {
   it('are no change when they hold what is written already', () => {
     const client = new Caller();
     client.call('BITFIELD f SET u8 0 250');
-    const { revision } = client.store;
+    const { revision } = client.store.state;
     client.call('BITFIELD f SET u8 0 250');
-    assert.equal(client.store.revision, revision);
+    assert.equal(client.store.state.revision, revision);
   });
 
   it('end where the longest value does', () => {

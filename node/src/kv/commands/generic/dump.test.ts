@@ -51,14 +51,14 @@ describe('RESTORE', () => {
   it('makes the value that was dumped, of each type and size, in the place of any other', () => {
     for (const length of [3, 1_500]) {
       const client = filled(length);
-      const { bytes } = client.store;
+      const bytes = client.store.quota.usedBytes;
       for (const [key, reads] of Object.entries(READS)) {
         assert.equal(client.words('RESTORE', 'to', '0', client.words('DUMP', key) as string, 'REPLACE'), OK);
         for (const read of [...reads, 'DUMP $'])
           assert.deepEqual(client.call(read.replace('$', 'to')), client.call(read.replace('$', key)));
       }
       client.call('DEL to');
-      assert.equal(client.store.bytes, bytes);
+      assert.equal(client.store.quota.usedBytes, bytes);
     }
   });
 
@@ -150,7 +150,7 @@ describe('RESTORE', () => {
             assert.equal(client.call('GET to'), 'before');
           }
           client.call('DEL to');
-          assert.equal(client.store.bytes, 0);
+          assert.equal(client.store.quota.usedBytes, 0);
         },
       ),
       { numRuns: Number(process.env['PAXOSKV_TEST_RUNS'] ?? 2_000) },

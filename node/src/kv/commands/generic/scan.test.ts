@@ -9,7 +9,7 @@ const CONTEXT = { nowMs: 1, random: 0 };
 
 function run(store: Store, words: readonly string[]): Reply {
   const { code, args } = queued(words);
-  return store.execute(code, args, CONTEXT);
+  return store.executor.execute(code, args, CONTEXT);
 }
 
 test('SCAN returns every key that is present throughout, and ends although keys are created all the time', () => {

@@ -59,7 +59,7 @@ describe('deadlines of fields', () => {
     assert.equal(client.call('HGET h a'), '1');
     client.nowMs += 1;
     for (const isDeleted of [false, true]) {
-      if (isDeleted) assert.equal(client.store.expireDue(client.nowMs, 10), 2);
+      if (isDeleted) assert.equal(client.store.expiry.expireDue(client.nowMs, 10), 2);
       assert.equal(client.call('HLEN h'), others + 2);
       assert.deepEqual(client.call('HMGET h a b c'), [null, null, '3']);
       assert.equal(client.call('HEXISTS h a'), 0);
@@ -72,7 +72,7 @@ describe('deadlines of fields', () => {
       assert.deepEqual(client.call('HTTL h FIELDS 2 a c'), [-2, -1]);
       assert.equal(client.call('HDEL h a'), 0);
     }
-    assert.equal(client.store.earliestDeadlineMs(), undefined);
+    assert.equal(client.store.expiry.earliestDeadlineMs(), undefined);
     assert.equal(client.call('HSET h a new'), 1);
     assert.deepEqual(client.call('HTTL h FIELDS 1 a'), [-1]);
   });
@@ -83,7 +83,7 @@ describe('deadlines of fields', () => {
     assert.equal(client.call('HINCRBY h a 5'), 5);
     assert.equal(client.call('HSETNX h b 7'), 1);
     assert.deepEqual(client.call('HTTL h FIELDS 2 a b'), [-1, -1]);
-    assert.equal(client.store.expireDue(client.nowMs, 10), 0);
+    assert.equal(client.store.expiry.expireDue(client.nowMs, 10), 0);
     assert.equal(client.call('HLEN h'), others + 4);
   });
 
@@ -110,7 +110,7 @@ describe('deadlines of fields', () => {
       assert.equal(client.call('RANDOMKEY'), 's');
       assert.equal(client.call('SADD h member'), 1);
       client.call('DEL h s');
-      assert.equal(client.store.bytes, 0);
+      assert.equal(client.store.quota.usedBytes, 0);
     }
   });
 
@@ -121,20 +121,20 @@ describe('deadlines of fields', () => {
     client.words('HPEXPIRE', 'h', '100', 'FIELDS', '500', ...fields);
     client.call('HPEXPIRE h 50 FIELDS 1 f7');
     client.call('EXPIRE h 100');
-    assert.equal(client.store.earliestDeadlineMs(), client.nowMs + 50);
-    assert.equal(client.store.expiring, 1);
+    assert.equal(client.store.expiry.earliestDeadlineMs(), client.nowMs + 50);
+    assert.equal(client.store.storage.records.expiring, 1);
     client.nowMs += 100;
-    assert.equal(client.store.expireDue(client.nowMs, 600), 200);
+    assert.equal(client.store.expiry.expireDue(client.nowMs, 600), 200);
     assert.equal(client.call('HLEN h'), 1);
-    assert.equal(client.store.expireDue(client.nowMs, 1_000), 300);
-    assert.equal(client.store.earliestDeadlineMs(), client.nowMs + 99_900);
+    assert.equal(client.store.expiry.expireDue(client.nowMs, 1_000), 300);
+    assert.equal(client.store.expiry.earliestDeadlineMs(), client.nowMs + 99_900);
     client.call('PERSIST h');
-    assert.equal(client.store.earliestDeadlineMs(), undefined);
+    assert.equal(client.store.expiry.earliestDeadlineMs(), undefined);
     client.call('HPEXPIRE h 10 FIELDS 1 permanent');
     client.nowMs += 10;
-    assert.equal(client.store.expireDue(client.nowMs, 1_000), 1);
-    assert.equal(client.store.size, 0);
-    assert.equal(client.store.bytes, 0);
+    assert.equal(client.store.expiry.expireDue(client.nowMs, 1_000), 1);
+    assert.equal(client.store.keyspace.size, 0);
+    assert.equal(client.store.quota.usedBytes, 0);
   });
 
   it('go along with RENAME and COPY', () => {
@@ -146,10 +146,10 @@ describe('deadlines of fields', () => {
       client.call('COPY h copied');
       client.call('RENAME h renamed');
       client.nowMs += 100;
-      assert.equal(client.store.expireDue(client.nowMs, 10), 2);
+      assert.equal(client.store.expiry.expireDue(client.nowMs, 10), 2);
       for (const key of ['copied', 'renamed']) assert.equal(client.words('HLEN', key), others + 1);
       client.call('DEL copied renamed');
-      assert.equal(client.store.bytes, 0);
+      assert.equal(client.store.quota.usedBytes, 0);
     }
   });
 

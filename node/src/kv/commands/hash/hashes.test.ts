@@ -47,10 +47,10 @@ describe('hashes', () => {
     for (const length of [1, 200]) {
       const fields = Array.from({ length }, (_, index) => `f${index}`);
       client.words('HSET', 'h', ...fields.flatMap((field) => [field, 'value']));
-      assert.ok(client.store.bytes > length * 5);
+      assert.ok(client.store.quota.usedBytes > length * 5);
       assert.equal(client.words('HDEL', 'h', ...fields), length);
       assert.equal(client.call('EXISTS h'), 0);
-      assert.equal(client.store.bytes, 0);
+      assert.equal(client.store.quota.usedBytes, 0);
     }
   });
 
@@ -122,6 +122,6 @@ describe('hashes', () => {
     assert.equal(client.call('HLEN target'), 500);
     assert.equal(client.call('EXISTS large'), 0);
     client.call('DEL target');
-    assert.equal(client.store.bytes, 0);
+    assert.equal(client.store.quota.usedBytes, 0);
   });
 });

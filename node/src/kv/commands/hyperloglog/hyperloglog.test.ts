@@ -29,9 +29,9 @@ describe('HyperLogLogs', () => {
     assert.equal(client.call('PFADD h'), 1);
     assert.equal(client.call('PFADD h'), 0);
     assert.equal(client.call('PFADD h a b'), 1);
-    const { revision } = client.store;
+    const { revision } = client.store.state;
     assert.equal(client.call('PFADD h b a'), 0);
-    assert.equal(client.store.revision, revision);
+    assert.equal(client.store.state.revision, revision);
   });
 
   it('are merged, and counted together', () => {

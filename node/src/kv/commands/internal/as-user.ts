@@ -5,8 +5,7 @@ import { ScriptPermissions } from '../../acl/script-permissions.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
-import { storeCommand } from '../../declaration/declaration.ts';
+import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 
 export function asUserCommands(commandOf: CommandOf): Command[] {
   const waiting: Command['waiting'] = (args) => {
@@ -37,8 +36,10 @@ export function asUserCommands(commandOf: CommandOf): Command[] {
   ];
 }
 
-function executeAsUser(store: Store, args: readonly string[], context: Context): Reply {
+function executeAsUser(store: StoreScope, args: readonly string[], context: Context): Reply {
   const inner = decodeAsUser(args);
-  const permissions = new ScriptPermissions(store, inner);
-  return permissions.withDenials(store.executeWithin(inner.code, inner.args, { ...context, permissions }));
+  const permissions = new ScriptPermissions(store.state, inner);
+  return permissions.withDenials(
+    store.executor.executeWithin(inner.code, inner.args, { ...context, permissions }),
+  );
 }

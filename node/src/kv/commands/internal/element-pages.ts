@@ -13,13 +13,14 @@ import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { COPIED_BYTES } from '../../limits.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
 import type { ValueType } from '../../heap/value-type.ts';
-import { storeCommand } from '../../declaration/declaration.ts';
+import { command } from '../../declaration/declaration.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 
 export const ELEMENT_PAGE_COMMANDS: readonly Command[] = [
-  storeCommand({
+  command({
     syntax: 'kv.elements key cursor limit',
     summary: 'Return a page of a collection',
     group: 'internal',
@@ -91,37 +92,37 @@ class Page {
   }
 }
 
-type Fill = (page: Page, store: Store, key: string, cursor: string) => Extent;
+type Fill = (page: Page, keyspace: Keyspace, key: string, cursor: string) => Extent;
 
 const FILL: Readonly<Record<ValueType, Fill>> = {
   string: () => [0, '', null],
-  list(page, store, key, cursor) {
-    const list = new ListElements(store, key);
+  list(page, keyspace, key, cursor) {
+    const list = new ListElements(keyspace, key);
     return fillByPosition(page, list.length, cursor, (position) => [list.get(position)]);
   },
-  zset(page, store, key, cursor) {
-    const set = new SortedSet(store, key);
+  zset(page, keyspace, key, cursor) {
+    const set = new SortedSet(keyspace, key);
     return fillByPosition(page, set.length, cursor, (position) => {
       const { member, score } = set.at(position);
       return [member, doubleText(score)];
     });
   },
-  set: (page, store, key, cursor) => fillByScan(page, openSet(store, key), cursor, (member) => [member]),
-  hash(page, store, key, cursor) {
-    const hash = openHash(store, key);
+  set: (page, keyspace, key, cursor) =>
+    fillByScan(page, openSet(keyspace, key), cursor, (member) => [member]),
+  hash(page, keyspace, key, cursor) {
+    const hash = openHash(keyspace, key);
     return fillByScan(page, hash, cursor, (field, value) => [field, value, String(hash.deadlineOf(field))]);
   },
   stream: fillByIds,
 };
 
 /** key, cursor (digits, or an id of a stream; 0 for the first page), limit → the page, nil when the key is absent. */
-function readPage(store: Store, args: readonly string[]): ElementsReply | null {
-  const [key, cursor, limit] = args as [string, string, string];
-  const record = store.find(key);
+function readPage(keyspace: Keyspace, [key, cursor, limit]: Arguments<3>): ElementsReply | null {
+  const record = keyspace.find(key);
   if (record === undefined) return null;
   const page = new Page(Number(limit));
-  const extent = FILL[record.type](page, store, key, cursor);
-  store.chargeWork(page.rows.length + page.bytes / COPIED_BYTES);
+  const extent = FILL[record.type](page, keyspace, key, cursor);
+  keyspace.chargeWork(page.rows.length + page.bytes / COPIED_BYTES);
   return [record.type, record.modifyRevision, integerOf(record.expiresAtMs), page.rows, ...extent];
 }
 
@@ -153,8 +154,8 @@ function fillByScan(
   return [elements.length, next === 0 ? '' : String(next), null];
 }
 
-function fillByIds(page: Page, store: Store, key: string, cursor: string): Extent {
-  const stream = new Stream(store, key);
+function fillByIds(page: Page, keyspace: Keyspace, key: string, cursor: string): Extent {
+  const stream = new Stream(keyspace, key);
   if (stream.groupCount > GROUP_LOOKUPS_MAX) throw TOO_LARGE;
   const groups = [...stream.groups()];
   const pending: ElementRow[] = [];
@@ -172,7 +173,7 @@ function fillByIds(page: Page, store: Store, key: string, cursor: string): Exten
       pending.push(page.counted([idText(id), group.name, group.ownerName(entry), ...delivery]));
     }
   }
-  store.chargeWork(page.rows.length * groups.length);
+  keyspace.chargeWork(page.rows.length * groups.length);
   const positions = groups.map(({ name, position }) =>
     page.counted([name, idText(position.lastId), String(position.entriesRead ?? '')]),
   );

@@ -1,16 +1,15 @@
 /** `kv.exec`, which is a whole `MULTI` … `EXEC` as one command of the log. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { type Command, type Context } from '../../declaration/command.ts';
-import { isForWantOfRoom } from '../../error-replies.ts';
+import { isGrowthRefusal } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { COPIED_BYTES, COST_AT_ONCE_MAX } from '../../limits.ts';
 import { COST_OF_WORK } from '../../work/long-work.ts';
 import { decodeTransaction, type QueuedCommand, type Transaction } from '../../wrappers/multi-exec.ts';
 import { ErrorReply, isLimitError, OK, type Reply } from '../../../redis/reply.ts';
 import { textBytes } from '../../work/reply-size.ts';
-import type { Store } from '../../store.ts';
 import { refuseTransaction, transactionWorkMax } from './transaction-bounds.ts';
-import { storeCommand } from '../../declaration/declaration.ts';
+import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 
 // Whether it grows depends on what is in it: see `growsData`.
 export const EXEC: Command = storeCommand({
@@ -59,38 +58,39 @@ export const TRANSACTION_TOO_LONG = new ErrorReply(
  * Returns the replies in order, or nil if a watched key has changed. The error of one command does not affect the others, except after
  * `STOP_ON_ERROR` or `ROLLBACK_ON_ERROR`. A single error means that nothing has changed.
  */
-function execute(store: Store, args: readonly string[], context: Context): Reply {
+function execute(store: StoreScope, args: readonly string[], context: Context): Reply {
   const transaction = decodeTransaction(args);
   const { watches, commands } = transaction;
-  const isBounded = store.agreedVersion >= SINCE.boundedCommands;
+  const isBounded = store.state.agreedVersion >= SINCE.boundedCommands;
   const refusal = isBounded ? refuseTransaction(store, watches.length, commands) : undefined;
   if (refusal !== undefined) return refusal;
   if (!watchesHold(store, transaction)) return null;
   const workMax = transactionWorkMax(store, commands, args.length);
-  store.countWork();
-  if (store.agreedVersion < SINCE.wholeUnits) return executeUntilLimit(store, commands, workMax, context);
-  return store.transact(() => executeWhole(store, commands, workMax, context));
+  store.work.restartCount();
+  if (store.state.agreedVersion < SINCE.wholeUnits)
+    return executeUntilLimit(store, commands, workMax, context);
+  return store.units.runTransaction(() => executeWhole(store, commands, workMax, context));
 }
 
-function watchesHold(store: Store, { watches, storeRevision }: Transaction): boolean {
+function watchesHold(store: StoreScope, { watches, storeRevision }: Transaction): boolean {
   for (const { key, revision } of watches) {
-    const record = store.find(key);
+    const record = store.keyspace.find(key);
     if ((record?.modifyRevision ?? 0) !== revision) return false;
-    if (record === undefined && store.mayHaveBeenThereSince(key, storeRevision)) return false;
+    if (record === undefined && store.storage.mayHaveExistedSince(key, storeRevision)) return false;
   }
   return true;
 }
 
 /** Returns an error as soon as any limit is reached, and leaves the rollback to the caller. */
 function executeWhole(
-  store: Store,
+  store: StoreScope,
   commands: readonly QueuedCommand[],
   workMax: number,
   context: Context,
 ): Reply[] | ErrorReply {
   const replies: Reply[] = [];
-  const budgetBytes = store.scriptMemoryBytes;
-  const bytesBefore = store.bytesWithCopies;
+  const budgetBytes = store.units.memoryBudgetBytes;
+  const bytesBefore = store.units.bytesWithCopies;
   let repliesBytes = 0;
   let mode: number | undefined;
   for (const { code, args } of commands) {
@@ -100,19 +100,19 @@ function executeWhole(
       mode = code;
       replies.push(OK);
     } else {
-      if (store.workCounted > workMax)
+      if (store.work.counted > workMax)
         return tooLarge(`it exceeded the work limit after ${replies.length} of ${commands.length} commands`);
-      store.holdInTransaction(repliesBytes + Math.max(0, store.bytesWithCopies - bytesBefore));
-      if (store.transactionBytes > budgetBytes) {
+      store.units.hold(repliesBytes + Math.max(0, store.units.bytesWithCopies - bytesBefore));
+      if (store.units.heldBytes > budgetBytes) {
         return tooLarge(
           `its replies and the values that it wrote exceeded the memory budget of ${budgetBytes} bytes`,
         );
       }
       // One long command may use all the work that is left.
-      const costMax = Math.max(COST_AT_ONCE_MAX, (workMax - store.workCounted) * COST_OF_WORK);
-      const reply = store.executeWithin(code, args, context, Math.floor(costMax));
+      const costMax = Math.max(COST_AT_ONCE_MAX, (workMax - store.work.counted) * COST_OF_WORK);
+      const reply = store.executor.executeWithin(code, args, context, Math.floor(costMax));
       if (isLimitError(reply)) {
-        return isForWantOfRoom(reply)
+        return isGrowthRefusal(reply)
           ? reply
           : rolledBack(`one of its commands exceeded a limit: ${reply.limitText}`);
       }
@@ -121,7 +121,7 @@ function executeWhole(
       // The texts are held until the whole reply has been sent, and are read for the digest.
       const bytes = textBytes(reply);
       repliesBytes += bytes;
-      store.chargeWork(bytes / COPIED_BYTES);
+      store.work.charge(bytes / COPIED_BYTES);
       replies.push(reply);
     }
   }
@@ -138,26 +138,26 @@ function rolledBack(reason: string): ErrorReply {
 
 /** The rules of versions 1 to 3, kept for their logs and for upgrades: a limit fails single commands, and the others take effect. */
 function executeUntilLimit(
-  store: Store,
+  store: StoreScope,
   commands: readonly QueuedCommand[],
   workMax: number,
   context: Context,
 ): Reply[] {
   const replies: Reply[] = [];
-  const isBounded = store.agreedVersion >= SINCE.boundedCommands;
-  const bytesOf = store.agreedVersion < SINCE.boundedReplies ? outerTextBytes : textBytes;
+  const isBounded = store.state.agreedVersion >= SINCE.boundedCommands;
+  const bytesOf = store.state.agreedVersion < SINCE.boundedReplies ? outerTextBytes : textBytes;
   let stopsOnError = false;
   for (const { code, args } of commands) {
     if (stopsOnError && replies.at(-1) instanceof ErrorReply) replies.push(STOPPED);
     else if (code === INTERNAL.exec) replies.push(NESTED);
-    else if (store.workCounted > workMax) replies.push(TRANSACTION_TOO_LONG);
+    else if (store.work.counted > workMax) replies.push(TRANSACTION_TOO_LONG);
     else if (code === STOP_ON_ERROR.code) {
       stopsOnError = true;
       replies.push(OK);
     } else {
-      const refused = isBounded ? store.refuseGrowth(code, args) : undefined;
-      const reply = refused ?? store.executeWithin(code, args, context);
-      store.chargeWork(bytesOf(reply) / COPIED_BYTES);
+      const refused = isBounded ? store.admission.refuseGrowth(code, args) : undefined;
+      const reply = refused ?? store.executor.executeWithin(code, args, context);
+      store.work.charge(bytesOf(reply) / COPIED_BYTES);
       replies.push(reply);
     }
   }

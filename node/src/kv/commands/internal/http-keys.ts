@@ -8,11 +8,10 @@ import { LIST_BYTES_MAX, LIST_KEYS_MAX, STRING_BYTES_MAX } from '../../limits.ts
 import { STRING_TOO_LONG, SYNTAX_ERROR } from '../../error-replies.ts';
 import { ErrorReply, OK } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import { setScriptMemory } from '../../scripts/memory-budget.ts';
-import type { Store } from '../../store.ts';
+import { setScriptMemory } from '../../state/script-memory.ts';
 import { DEADLINE_KINDS, positiveDeadlineMs } from '../support/deadline.ts';
 import { SINCE, VERSION_OLDEST } from '../../../paxos/cluster-version.ts';
-import { storeCommand } from '../../declaration/declaration.ts';
+import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
 import { setNotifications } from '../../declaration/notifications.ts';
 
@@ -103,7 +102,10 @@ export const INTERNAL_COMMANDS: readonly Command[] = [
     code: INTERNAL.scriptMemory,
     since: 4,
     flags: ['write'],
-    run: setScriptMemory,
+    run(store, [bytes]) {
+      setScriptMemory(store.state, Number(bytes));
+      return OK;
+    },
   }),
 ];
 
@@ -117,7 +119,7 @@ function versionOfCondition(kind: string | undefined): number {
  * key, value, condition, expected revision, lifetime in ms ('' for no deadline) → [done, revision, created]. Done is 1 or 0;
  * the revision is the key's last change, this one if done, 0 if it is absent.
  */
-function put(store: Store, args: readonly string[], context: Context): Reply {
+function put(store: StoreScope, args: readonly string[], context: Context): Reply {
   const [key, value, condition, expected, lifetime] = args as [string, string, string, string, string];
   if (value.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
   let deadline = 0;
@@ -126,36 +128,36 @@ function put(store: Store, args: readonly string[], context: Context): Reply {
     if (parsed instanceof ErrorReply) return parsed;
     deadline = parsed;
   }
-  const present = store.find(key);
+  const present = store.keyspace.find(key);
   const held = conditionHolds(present, condition, expected);
   if (held === undefined) return SYNTAX_ERROR;
   if (!held) return [0, present?.modifyRevision ?? 0, 0];
   const created = present === undefined ? 1 : 0;
-  store.put(key, value, deadline);
-  return [1, store.revision, created];
+  store.keyspace.put(key, value, deadline);
+  return [1, store.state.revision, created];
 }
 
 /**
  * key, condition, expected revision → [done, revision, deleted]. Deleting an absent key without a condition is done, and
  * changes nothing. The revision is that of the deletion, or the key's last change if it was not done, 0 if it is absent.
  */
-function remove(store: Store, args: readonly string[]): Reply {
+function remove(store: StoreScope, args: readonly string[]): Reply {
   const [key, condition, expected] = args as [string, string, string];
-  const present = store.find(key);
+  const present = store.keyspace.find(key);
   const held = conditionHolds(present, condition, expected);
   if (held === undefined) return SYNTAX_ERROR;
   if (!held) return [0, present?.modifyRevision ?? 0, 0];
   if (present === undefined) return [1, 0, 0];
-  store.remove(present);
-  return [1, store.revision, 1];
+  store.keyspace.remove(present);
+  return [1, store.state.revision, 1];
 }
 
 /**
  * key → [value, creation revision, modification revision, version, deadline in ms or 0], nil when absent. The value of a collection is nil, and its
  * type stands sixth.
  */
-function get(store: Store, args: readonly string[]): Reply {
-  const record = store.find(args[0] as string);
+function get(store: StoreScope, args: readonly string[]): Reply {
+  const record = store.keyspace.find(args[0] as string);
   if (record === undefined) return null;
   const { type, createRevision, modifyRevision, version, expiresAtMs } = record;
   const about = [createRevision, modifyRevision, version, integerOf(expiresAtMs)];
@@ -167,7 +169,7 @@ function get(store: Store, args: readonly string[]): Reply {
  * An entry is [key, value or nil, revision], and of a record its deadline in ms or 0. The value of a collection is nil, and its type stands fifth, behind
  * a deadline. More is 1 when keys are left: the next page starts after the last key.
  */
-function list(store: Store, args: readonly string[]): Reply {
+function list(store: StoreScope, args: readonly string[]): Reply {
   const [prefix, after, limitText, content] = args as [string, string, string, string];
   const limit = parseInteger(limitText);
   if (limit === undefined || limit < 1 || limit > LIST_KEYS_MAX) return LIST_LIMIT;
@@ -175,15 +177,15 @@ function list(store: Store, args: readonly string[]): Reply {
   const entries: Reply[] = [];
   let bytes = 0;
   let counted = 0;
-  for (const record of store.recordsFrom(after > prefix ? after : prefix)) {
+  for (const record of store.keyspace.recordsFrom(after > prefix ? after : prefix)) {
     const { key } = record;
     if (key === after && after !== '') continue;
     if (!key.startsWith(prefix)) break;
-    if (store.isExpired(record)) {
-      store.chargeWork(1 / 16);
+    if (store.keyspace.isExpired(record)) {
+      store.work.charge(1 / 16);
       continue;
     }
-    if (counted >= limit || bytes > LIST_BYTES_MAX) return [entries, store.revision, 1];
+    if (counted >= limit || bytes > LIST_BYTES_MAX) return [entries, store.state.revision, 1];
     const isString = record.type === 'string';
     const value = content === 'keys' || !isString ? null : record.value;
     const entry: Reply[] = [key, value, record.modifyRevision];
@@ -194,16 +196,16 @@ function list(store: Store, args: readonly string[]): Reply {
     // The empty key comes on top of the limit: a page that ended with it could not say where to go on.
     if (key !== '') counted += 1;
   }
-  return [entries, store.revision, 0];
+  return [entries, store.state.revision, 0];
 }
 
 /** keys → [store's revision, revision of each key's last change or 0]: what `EXEC` will compare with. */
-function watch(store: Store, args: readonly string[]): Reply {
-  return [store.revision, ...args.map((key) => store.find(key)?.modifyRevision ?? 0)];
+function watch(store: StoreScope, args: readonly string[]): Reply {
+  return [store.state.revision, ...args.map((key) => store.keyspace.find(key)?.modifyRevision ?? 0)];
 }
 
 /** quota in bytes (0: none), '1' when the leader's disk is full → nothing. */
-function setGrowth(store: Store, args: readonly string[]): Reply {
-  store.setGrowth(decodeGrowth(args));
+function setGrowth(store: StoreScope, args: readonly string[]): Reply {
+  store.state.growth = decodeGrowth(args);
   return OK;
 }

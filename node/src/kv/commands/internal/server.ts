@@ -4,8 +4,7 @@ import { type Command } from '../../declaration/command.ts';
 import { RECORD_BYTES } from '../../limits.ts';
 import { OK, type Reply } from '../../../redis/reply.ts';
 import { settingName, SETTINGS } from '../../state/settings.ts';
-import type { Store } from '../../store.ts';
-import { storeCommand } from '../../declaration/declaration.ts';
+import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 
 export const CONFIGURE: Command = storeCommand({
@@ -32,14 +31,14 @@ export const MEMORY_USAGE = storeCommand({
 export const SERVER_COMMANDS: readonly Command[] = [CONFIGURE, MEMORY_USAGE];
 
 /** The arguments are those of CONFIG, which the server has checked. Other parameters than settings stay as they are. */
-function configure(store: Store, args: readonly string[]): Reply {
+function configure(store: StoreScope, args: readonly string[]): Reply {
   for (let at = 1; at + 1 < args.length; at += 2) {
     const name = settingName(args[at] as string);
     const setting = SETTINGS.get(name);
     // An older replica may have logged the name as a parameter that it cannot change.
-    if (setting === undefined || setting.since > store.agreedVersion) continue;
+    if (setting === undefined || setting.since > store.state.agreedVersion) continue;
     const value = setting.parse(args[at + 1] as string);
-    if (typeof value === 'string') store.definitions.set('setting', name, value);
+    if (typeof value === 'string') store.state.definitions.set('setting', name, value);
   }
   return OK;
 }
@@ -51,8 +50,8 @@ function versionOfSettings(args: readonly string[]): number {
   return version;
 }
 
-function memoryUsage(store: Store, [key = '']: readonly string[]): Reply {
-  const record = store.find(key);
+function memoryUsage(store: StoreScope, [key = '']: readonly string[]): Reply {
+  const record = store.keyspace.find(key);
   if (record === undefined) return null;
   const elements = record.type === 'string' ? 0 : elementMemory(record.type, record.value);
   return RECORD_BYTES + key.length + record.valueBytes + elements;

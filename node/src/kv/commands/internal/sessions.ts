@@ -1,13 +1,12 @@
 /** Commands of sessions: to open one, to end it, and to do something in it exactly once. */
 import type { Command, Context } from '../../declaration/command.ts';
-import { isForWantOfRoom } from '../../error-replies.ts';
+import { isGrowthRefusal } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { commandOfOnce } from '../../wrappers/session-command.ts';
 import { ErrorReply, OK } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import { replyOfText, replyText } from '../../state/reply-text.ts';
-import type { Store } from '../../store.ts';
-import { storeCommand } from '../../declaration/declaration.ts';
+import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 
 export const SESSION_COMMANDS: readonly Command[] = [
   storeCommand({
@@ -50,22 +49,22 @@ const OTHER_REQUEST = new ErrorReply(
 );
 
 /** id → OK. */
-function open(store: Store, args: readonly string[]): Reply {
-  return store.sessions.open(args[0] as string) ? OK : EXISTS;
+function open(store: StoreScope, args: readonly string[]): Reply {
+  return store.state.sessions.open(args[0] as string) ? OK : EXISTS;
 }
 
 /** id → 1, or 0 when there is no such session. */
-function end(store: Store, args: readonly string[]): Reply {
-  return store.sessions.end(args[0] as string) ? 1 : 0;
+function end(store: StoreScope, args: readonly string[]): Reply {
+  return store.state.sessions.end(args[0] as string) ? 1 : 0;
 }
 
 /**
  * See `encodeOnce` → [replayed, reply]: 0 and the reply when it was done now, 1 and the same reply when it had been done
  * before. An error by itself says that nothing was done now.
  */
-function once(store: Store, args: readonly string[], context: Context): Reply {
+function once(store: StoreScope, args: readonly string[], context: Context): Reply {
   const [id, sequenceText, fingerprint] = args as [string, string, string];
-  const session = store.sessions.name(id);
+  const session = store.state.sessions.name(id);
   if (session === undefined) return NO_SESSION;
   const sequence = Number(sequenceText);
   if (sequence < session.sequence) return oldSequence(sequence, session.sequence);
@@ -75,14 +74,14 @@ function once(store: Store, args: readonly string[], context: Context): Reply {
   }
   const inner = commandOfOnce(args);
   // The sequence number stays free: what is refused for want of room may be sent again.
-  const refusal = store.refuseGrowth(inner.code, inner.args);
+  const refusal = store.admission.refuseGrowth(inner.code, inner.args);
   if (refusal !== undefined) return refusal;
-  const reply = store.executeWithin(inner.code, inner.args, context);
+  const reply = store.executor.executeWithin(inner.code, inner.args, context);
   // A transaction with a script finds out only while it runs that there is no room, and is rolled back.
-  if (inner.code === INTERNAL.exec && isForWantOfRoom(reply)) return reply;
+  if (inner.code === INTERNAL.exec && isGrowthRefusal(reply)) return reply;
   // A copy: the result of a script may be a slice of a far longer string, which it would keep in memory.
-  const kept = structuredClone(replyText(reply, store.sessions.limits.replyBytesMax));
-  store.sessions.replace({ id, sequence, fingerprint, reply: kept });
+  const kept = structuredClone(replyText(reply, store.state.sessions.limits.replyBytesMax));
+  store.state.sessions.replace({ id, sequence, fingerprint, reply: kept });
   return [0, reply];
 }
 
@@ -92,8 +91,8 @@ function oldSequence(sequence: number, last: number): ErrorReply {
   );
 }
 
-function replyNotKept(store: Store): ErrorReply {
-  const { replyBytesMax } = store.sessions.limits;
+function replyNotKept(store: StoreScope): ErrorReply {
+  const { replyBytesMax } = store.state.sessions.limits;
   return new ErrorReply(
     `REPLYNOTKEPT it was done, but its reply was over ${replyBytesMax} bytes and is not kept`,
   );

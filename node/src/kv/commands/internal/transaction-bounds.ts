@@ -1,5 +1,5 @@
 /** What a transaction may hold, whichever server it came through: it is applied in one piece, and others wait meanwhile. */
-import { loggedKeysMax } from '../../declaration/command.ts';
+import { keysNamed, loggedKeysMax } from '../../declaration/command.ts';
 import {
   OLDER_TRANSACTION_WORK_MAX,
   OLDER_WORK_OF_KEY,
@@ -11,18 +11,18 @@ import {
 import { ErrorReply } from '../../../redis/reply.ts';
 import { SCRIPT_STEPS_MAX, STEPS_PER_WORK, TRANSACTION_SCRIPTS_BYTES_MAX } from '../../scripts/limits.ts';
 import { scriptText } from '../../scripts/stored-scripts.ts';
-import type { Store } from '../../store.ts';
+import type { StoreScope } from '../../scope/store-scope.ts';
 import type { QueuedCommand } from '../../wrappers/multi-exec.ts';
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { runsScript } from '../../wrappers/internal-codes.ts';
 
 /** Undefined unless there are more commands, or keys or scripts in them, or keys that are compared, than are allowed: nothing is done then. */
 export function refuseTransaction(
-  store: Store,
+  store: StoreScope,
   keysCompared: number,
   commands: readonly QueuedCommand[],
 ): ErrorReply | undefined {
-  const keysMax = loggedKeysMax(store.agreedVersion);
+  const keysMax = loggedKeysMax(store.state.agreedVersion);
   const isTooMuch = commands.length > keysMax || keysCompared > keysMax || keysOf(store, commands) > keysMax;
   if (!isTooMuch) return refuseScripts(store, commands);
   // Replies are a part of what replicas agree on: an older release says just this.
@@ -31,7 +31,7 @@ export function refuseTransaction(
   );
 }
 
-function refuseScripts(store: Store, commands: readonly QueuedCommand[]): ErrorReply | undefined {
+function refuseScripts(store: StoreScope, commands: readonly QueuedCommand[]): ErrorReply | undefined {
   const seen = new Set<string>();
   let bytes = 0;
   for (const { code, args } of commands) {
@@ -50,11 +50,11 @@ function refuseScripts(store: Store, commands: readonly QueuedCommand[]): ErrorR
 
 /** How much work a transaction may do before its last command. `argumentCount` is that of the whole `kv.exec`. */
 export function transactionWorkMax(
-  store: Store,
+  store: StoreScope,
   commands: readonly QueuedCommand[],
   argumentCount: number,
 ): number {
-  const version = store.agreedVersion;
+  const version = store.state.agreedVersion;
   const hasScripts = commands.some(({ code }) => runsScript(code));
   if (version >= SINCE.wholeUnits) {
     const work = TRANSACTION_WORK_MIN + (hasScripts ? WORK_OF_SCRIPTS : 0) + WORK_OF_ARGUMENT * argumentCount;
@@ -66,8 +66,8 @@ export function transactionWorkMax(
   return OLDER_TRANSACTION_WORK_MAX + ofScripts + OLDER_WORK_OF_KEY * keysOf(store, commands);
 }
 
-function keysOf(store: Store, commands: readonly QueuedCommand[]): number {
+function keysOf(store: StoreScope, commands: readonly QueuedCommand[]): number {
   let keys = 0;
-  for (const { code, args } of commands) keys += store.keysNamed(code, args.length);
+  for (const { code, args } of commands) keys += keysNamed(store.commands.byCode(code), args.length);
   return keys;
 }

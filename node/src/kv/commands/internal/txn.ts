@@ -5,12 +5,11 @@ import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { TXN_REPLY_BYTES_MAX } from '../../limits.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
 import type { QueuedCommand } from '../../wrappers/multi-exec.ts';
 import { refuseTransaction } from './transaction-bounds.ts';
 import { decodeTxn } from '../../wrappers/conditional-txn.ts';
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import { storeCommand } from '../../declaration/declaration.ts';
+import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 
 export const TXN_COMMANDS: readonly Command[] = [
   // Whether it grows depends on what is in it: see `growsData`.
@@ -32,33 +31,34 @@ const REPLY_TOO_LARGE = new ErrorReply(`${TOO_LARGE}: this request was not execu
 const OLDER_REPLY_TOO_LARGE = new ErrorReply(`${TOO_LARGE}: nothing was done`);
 
 /** See `encodeTxn` → [1 for the first branch or 0 for the second, replies of its commands, the store's revision after it]. */
-function executeTxn(store: Store, args: readonly string[], context: Context): Reply {
+function executeTxn(store: StoreScope, args: readonly string[], context: Context): Reply {
   const { comparisons, success, failure } = decodeTxn(args);
   const refusal = refuseTransaction(store, comparisons.length, [...success, ...failure]);
   if (refusal !== undefined) return refusal;
   const holds = comparisons.every(
-    ({ key, condition }) => conditionHolds(store.find(key), condition.kind, condition.expected) === true,
+    ({ key, condition }) =>
+      conditionHolds(store.keyspace.find(key), condition.kind, condition.expected) === true,
   );
   const branch = holds ? success : failure;
   if (readBytesMax(store, branch) > TXN_REPLY_BYTES_MAX) {
-    return store.agreedVersion < SINCE.errorsAboutThisRequest ? OLDER_REPLY_TOO_LARGE : REPLY_TOO_LARGE;
+    return store.state.agreedVersion < SINCE.errorsAboutThisRequest ? OLDER_REPLY_TOO_LARGE : REPLY_TOO_LARGE;
   }
   const replies =
-    store.agreedVersion < SINCE.wholeUnits
-      ? branch.map(({ code, args: own }) => store.executeWithin(code, own, context))
-      : store.transact(() => executeWhole(store, branch, context));
-  return replies instanceof ErrorReply ? replies : [holds ? 1 : 0, replies, store.revision];
+    store.state.agreedVersion < SINCE.wholeUnits
+      ? branch.map(({ code, args: own }) => store.executor.executeWithin(code, own, context))
+      : store.units.runTransaction(() => executeWhole(store, branch, context));
+  return replies instanceof ErrorReply ? replies : [holds ? 1 : 0, replies, store.state.revision];
 }
 
 /** The server has validated the operations, so any error is one that the client cannot have expected. It fails the whole branch. */
 function executeWhole(
-  store: Store,
+  store: StoreScope,
   branch: readonly QueuedCommand[],
   context: Context,
 ): Reply[] | ErrorReply {
   const replies: Reply[] = [];
   for (const { code, args } of branch) {
-    const reply = store.executeWithin(code, args, context);
+    const reply = store.executor.executeWithin(code, args, context);
     if (reply instanceof ErrorReply) return reply;
     replies.push(reply);
   }
@@ -66,14 +66,14 @@ function executeWhole(
 }
 
 /** What the branch may read, at most: of a key that it also writes, the longest value that it may find. */
-function readBytesMax(store: Store, branch: readonly QueuedCommand[]): number {
+function readBytesMax(store: StoreScope, branch: readonly QueuedCommand[]): number {
   const written = new Map<string, number>();
   let bytes = 0;
   for (const { code, args } of branch) {
     const [key = '', value = ''] = args;
     if (code === INTERNAL.put) written.set(key, Math.max(written.get(key) ?? 0, value.length));
     if (code === INTERNAL.get) {
-      bytes += Math.max(store.find(key)?.valueBytes ?? 0, written.get(key) ?? 0);
+      bytes += Math.max(store.keyspace.find(key)?.valueBytes ?? 0, written.get(key) ?? 0);
     }
   }
   return bytes;

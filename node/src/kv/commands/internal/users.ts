@@ -6,8 +6,7 @@ import type { Command } from '../../declaration/command.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { ErrorReply, limitError, OK } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import type { Store } from '../../store.ts';
-import { storeCommand } from '../../declaration/declaration.ts';
+import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 
 export const USER_COMMANDS: readonly Command[] = [
   storeCommand({
@@ -55,35 +54,35 @@ export function refuseUserName(name: string): ErrorReply | undefined {
 }
 
 /** SETUSER, name, rules → OK. */
-function setUser(store: Store, [, name = '', ...rules]: readonly string[]): Reply {
+function setUser(store: StoreScope, [, name = '', ...rules]: readonly string[]): Reply {
   const isKnown: IsKnown = (ruleName) =>
-    isCommandName(ruleName) && !store.isLaterCommand(ruleName.replace(/\|.*/, '').toUpperCase());
+    isCommandName(ruleName) && !store.commands.isFromLaterVersion(ruleName.replace(/\|.*/, '').toUpperCase());
   const user: UserRecord | ErrorReply =
-    refuseUserName(name) ?? withRules(usersOf(store).get(name)?.record ?? newUser(), rules, isKnown);
+    refuseUserName(name) ?? withRules(usersOf(store.state).get(name)?.record ?? newUser(), rules, isKnown);
   return user instanceof ErrorReply ? user : keep(store, name, JSON.stringify(user));
 }
 
 /** DELUSER, names → how many there were. */
-function deleteUsers(store: Store, [, ...names]: readonly string[]): Reply {
+function deleteUsers(store: StoreScope, [, ...names]: readonly string[]): Reply {
   if (names.includes(DEFAULT_USER)) return new ErrorReply("ERR The 'default' user cannot be removed");
-  return names.filter((name) => store.definitions.delete('user', name)).length;
+  return names.filter((name) => store.state.definitions.delete('user', name)).length;
 }
 
 /** name, its record as JSON or '' to delete it → OK. For the admin port, which is no user. */
-function manageUser(store: Store, [name = '', text = '']: readonly string[]): Reply {
+function manageUser(store: StoreScope, [name = '', text = '']: readonly string[]): Reply {
   if (text !== '') return keep(store, name, text);
-  store.definitions.delete('user', name);
+  store.state.definitions.delete('user', name);
   return OK;
 }
 
-function keep(store: Store, name: string, text: string): Reply {
-  const { definitions } = store;
+function keep(store: StoreScope, name: string, text: string): Reply {
+  const { definitions } = store.state;
   const all = definitions.all('user');
   if (all.size >= USERS_MAX && !all.has(name)) return TOO_MANY;
   // `default` is never deleted. So the store, which checks nothing without users, still refuses the writes of the last user that was.
   if (all.size === 0)
-    definitions.set('user', DEFAULT_USER, JSON.stringify(usersOf(store).get(DEFAULT_USER)?.record));
-  store.chargeWork(text.length / BYTES_PER_WORK);
+    definitions.set('user', DEFAULT_USER, JSON.stringify(usersOf(store.state).get(DEFAULT_USER)?.record));
+  store.work.charge(text.length / BYTES_PER_WORK);
   definitions.set('user', name, text);
   return OK;
 }

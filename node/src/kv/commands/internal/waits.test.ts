@@ -18,7 +18,7 @@ class Waiters extends Caller {
 
   constructor() {
     super();
-    this.store.waits.listener = {
+    this.store.state.waits.listener = {
       began: () => undefined,
       offered: (wait) => this.heard.push(`offer ${nameOf(wait)}`),
       ended: (wait) => this.heard.push(`end ${nameOf(wait)}`),
@@ -50,7 +50,7 @@ class Waiters extends Caller {
   }
 
   #execute(code: number, ...args: string[]): Reply {
-    return this.store.execute(code, args, { nowMs: this.nowMs, random: 0 });
+    return this.store.executor.execute(code, args, { nowMs: this.nowMs, random: 0 });
   }
 }
 
@@ -60,7 +60,7 @@ describe('clients that wait', () => {
     store.call('RPUSH l 1 2');
     assert.deepEqual(store.begin('a1', 'BLPOP nothing l 0'), ['l', '1']);
     assert.deepEqual(store.begin('a2', 'BRPOP l 0'), ['l', '2']);
-    assert.equal(store.store.waits.size, 0);
+    assert.equal(store.store.state.waits.size, 0);
   });
 
   it('are offered elements in the order in which they came, whichever process they belong to', () => {
@@ -111,7 +111,7 @@ describe('clients that wait', () => {
   it('keep their place when they come again', () => {
     const store = new Waiters();
     store.begin('a1', 'BLPOP l 0');
-    const ticket = [...store.store.waits.all()][0]?.ticket;
+    const ticket = [...store.store.state.waits.all()][0]?.ticket;
     store.begin('b1', 'BLPOP l 0');
     store.endAllOf('a');
     for (const time of ['first', 'second'])
@@ -178,7 +178,7 @@ describe('clients that wait', () => {
     assert.deepEqual(store.begin('a1', 'BLPOP l -1'), new ErrorReply('ERR timeout is negative'));
     assert.equal(store.call('BLPOP l 0'), NULL_ARRAY);
     assert.equal(store.call('BLMOVE l m LEFT LEFT 0'), null);
-    assert.equal(store.store.waits.size, 0);
+    assert.equal(store.store.state.waits.size, 0);
   });
 });
 
@@ -210,7 +210,7 @@ describe('consumers that wait for an entry', () => {
     it(`get an error after ${line}`, () => {
       const waiters = waitingConsumers();
       waiters.call(line);
-      waiters.store.expireDue(waiters.nowMs + 1, 10);
+      waiters.store.expiry.expireDue(waiters.nowMs + 1, 10);
       assert.deepEqual(waiters.news().slice(0, 2), ['offer a1', 'offer a2']);
       assert.match(
         (waiters.take('a2') as ErrorReply).message,

@@ -94,7 +94,7 @@ describe('lists', () => {
         assert.deepEqual(client.call('LRANGE l 3 -4'), twin.slice(3, Math.max(0, twin.length - 3)));
         client.call('LTRIM l 1 0');
         assert.equal(client.call('EXISTS l'), 0);
-        assert.equal(client.store.bytes, 0);
+        assert.equal(client.store.quota.usedBytes, 0);
       }),
       { numRuns: 200 },
     );
@@ -133,7 +133,7 @@ describe('lists', () => {
     assert.deepEqual(client.call('LTRIM l 5 -6'), OK);
     assert.equal(client.call('LLEN l'), elements.length * 9 - 10);
     client.call('DEL l');
-    assert.equal(client.store.bytes, 0);
+    assert.equal(client.store.quota.usedBytes, 0);
   });
 
   it('are not sorted as numbers when a million digits end in a letter', () => {

@@ -8,9 +8,8 @@ import { COPIED_BYTES, MATCH_STEPS, MATCH_STEPS_MAX, PATTERN_BYTES_MAX } from '.
 import { ErrorReply, limitError, mapOf, OK, type Reply, SetReply, Status } from '../../../redis/reply.ts';
 import { addLibraries, allLibraries, functionCount, type Library } from '../../scripts/libraries.ts';
 import { FUNCTIONS_MAX } from '../../scripts/limits.ts';
-import type { Store } from '../../store.ts';
 import { isFlushMode } from './scripts.ts';
-import { storeCommand } from '../../declaration/declaration.ts';
+import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 
 export const FUNCTION_SUBCOMMANDS = {
   load: storeCommand({
@@ -84,7 +83,7 @@ const COSTLY_PATTERN = limitError(
   'ERR the pattern of LIBRARYNAME takes too long to match: use a simpler one',
 );
 
-function load(store: Store, args: readonly string[], context: Context): Reply {
+function load(store: StoreScope, args: readonly string[], context: Context): Reply {
   const options = args.slice(1, -1);
   const unknown = options.find((option) => option.toUpperCase() !== 'REPLACE');
   if (unknown !== undefined) return new ErrorReply(`ERR Unknown option given: ${quotable(unknown)}`);
@@ -92,20 +91,20 @@ function load(store: Store, args: readonly string[], context: Context): Reply {
   return added instanceof ErrorReply ? added : (added[0] as Library).name;
 }
 
-function remove(store: Store, args: readonly string[]): Reply {
-  return store.definitions.delete('library', args[1] as string)
+function remove(store: StoreScope, args: readonly string[]): Reply {
+  return store.state.definitions.delete('library', args[1] as string)
     ? OK
     : new ErrorReply('ERR Library not found');
 }
 
-function flush(store: Store, args: readonly string[]): Reply {
+function flush(store: StoreScope, args: readonly string[]): Reply {
   if (args.length > 2) return tooManyArguments(args);
   if (!isFlushMode(args[1])) return new ErrorReply('ERR FUNCTION FLUSH only supports SYNC|ASYNC option');
-  store.definitions.clear('library');
+  store.state.definitions.clear('library');
   return OK;
 }
 
-function list(store: Store, args: readonly string[]): Reply {
+function list(store: StoreScope, args: readonly string[]): Reply {
   let withCode = false;
   let pattern: string | undefined;
   for (let index = 1; index < args.length; index += 1) {
@@ -123,12 +122,12 @@ function list(store: Store, args: readonly string[]): Reply {
     : libraries.map((library) => describe(library, withCode));
 }
 
-function matching(store: Store, pattern: string): Library[] | ErrorReply {
+function matching(store: StoreScope, pattern: string): Library[] | ErrorReply {
   if (pattern.length > PATTERN_BYTES_MAX) return COSTLY_PATTERN;
   const glob = new Glob(pattern.toLowerCase());
   glob.stepsMax = MATCH_STEPS_MAX;
   const libraries = allLibraries(store).filter(({ name }) => glob.matches(name.toLowerCase()));
-  store.chargeWork(glob.steps / MATCH_STEPS);
+  store.work.charge(glob.steps / MATCH_STEPS);
   return glob.isSpent ? COSTLY_PATTERN : libraries;
 }
 
@@ -141,23 +140,23 @@ function describe(library: Library, withCode: boolean): Reply {
 }
 
 /** No script runs while another command does. */
-function stats(store: Store): Reply {
+function stats(store: StoreScope): Reply {
   const libraries = allLibraries(store);
   const counts = mapOf({ libraries_count: libraries.length, functions_count: functionCount(libraries) });
   return mapOf({ running_script: null, engines: mapOf({ LUA: counts }) });
 }
 
-function dump(store: Store): Reply {
+function dump(store: StoreScope): Reply {
   const payload = sealPayload(
     allLibraries(store)
       .map(({ code }) => withLength(code))
       .join(''),
   );
-  store.chargeWork(payload.length / COPIED_BYTES);
+  store.work.charge(payload.length / COPIED_BYTES);
   return payload;
 }
 
-function restore(store: Store, args: readonly string[], context: Context): Reply {
+function restore(store: StoreScope, args: readonly string[], context: Context): Reply {
   if (args.length > 3) return tooManyArguments(args);
   const policy = args[2]?.toUpperCase() ?? 'APPEND';
   if (policy !== 'APPEND' && policy !== 'REPLACE' && policy !== 'FLUSH') {

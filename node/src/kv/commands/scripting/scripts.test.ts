@@ -21,11 +21,15 @@ class ScriptCaller extends Caller {
   }
 
   load(text: string): Reply {
-    return this.store.execute(SCRIPT_SUBCOMMANDS.load.code, ['LOAD', text], this);
+    return this.store.executor.execute(SCRIPT_SUBCOMMANDS.load.code, ['LOAD', text], this);
   }
 
   loadLibrary(body: string): Reply {
-    return this.store.execute(FUNCTION_SUBCOMMANDS.load.code, ['LOAD', `#!lua name=mine\n${body}`], this);
+    return this.store.executor.execute(
+      FUNCTION_SUBCOMMANDS.load.code,
+      ['LOAD', `#!lua name=mine\n${body}`],
+      this,
+    );
   }
 }
 
@@ -38,7 +42,7 @@ describe('a script', () => {
   it('keeps the writes before an error, under one revision', () => {
     const caller = new ScriptCaller();
     assertError(caller.run("redis.call('SET', 'a', 1) redis.call('SET', 'b', 2) error('stop')"), /stop/);
-    assert.deepEqual([caller.call('MGET a b'), caller.store.revision], [['1', '2'], 1]);
+    assert.deepEqual([caller.call('MGET a b'), caller.store.state.revision], [['1', '2'], 1]);
   });
 
   for (const [title, text] of Object.entries({
@@ -52,7 +56,7 @@ describe('a script', () => {
       const caller = new ScriptCaller();
       caller.call('SET a 1');
       assertError(caller.run(`redis.call('DEL', 'a') ${text}`), /^ERR the script ran out of its budget/);
-      assert.deepEqual([caller.call('KEYS *'), caller.store.revision], [['a'], 1]);
+      assert.deepEqual([caller.call('KEYS *'), caller.store.state.revision], [['a'], 1]);
     });
   }
 
@@ -80,14 +84,14 @@ describe('a script', () => {
     for (let count = 0; count < 5; count += 1) caller.call(`EVALSHA ${sha} 0`);
     assertError(caller.run(long), /^BUSY/);
     assert.equal(caller.run("return redis.call('INCR', 'a')"), 1);
-    caller.store.mixBatch(2, 0);
+    caller.store.executor.beginBatch(2, 0);
     assert.equal(caller.run(long), 1);
   });
 
   it('may be one of thousands in a transaction', () => {
     const caller = new ScriptCaller();
     const each = queued(['EVAL', "for i = 1, 20 do redis.call('INCR', 'a') end", '0']);
-    caller.store.execute(
+    caller.store.executor.execute(
       INTERNAL.exec,
       encodeTransaction(
         [],
@@ -114,7 +118,7 @@ describe('a script', () => {
   it('over the quota may not begin to add data, but may finish', () => {
     const caller = new ScriptCaller();
     const set = "return redis.call('SET', 'a', 1)";
-    caller.store.setGrowth({ quotaBytes: 1, diskFull: false });
+    caller.store.state.growth = { quotaBytes: 1, diskFull: false };
     assertError(caller.run(set), /^OOM/);
     assertError(caller.run('#!lua\nreturn 1'), /^OOM/);
     assertError(caller.loadLibrary(''), /^OOM/);
@@ -126,10 +130,17 @@ describe('a script', () => {
   it("pays for matching its keys against its user's patterns", () => {
     const caller = new ScriptCaller();
     const patterns = Array.from({ length: 500 }, (_, index) => `~*:${index}`);
-    caller.store.execute(INTERNAL.setUser, ['SETUSER', 'ann', 'on', 'nopass', '+@all', ...patterns], caller);
+    caller.store.executor.execute(
+      INTERNAL.setUser,
+      ['SETUSER', 'ann', 'on', 'nopass', '+@all', ...patterns],
+      caller,
+    );
     const { code, args } = queued(['EVAL', "for i = 1, 100 do redis.pcall('GET', ('k'):rep(1000)) end", '0']);
     const asUser = encodeAsUser({ user: 'ann', proof: PROOF.none }, code, args);
-    const reply = withoutDenials(caller.store.execute(INTERNAL.asUser, asUser, caller), () => undefined);
+    const reply = withoutDenials(
+      caller.store.executor.execute(INTERNAL.asUser, asUser, caller),
+      () => undefined,
+    );
     assertError(reply, /ran out of its budget/);
   });
 
@@ -150,12 +161,12 @@ describe('stored scripts', () => {
   it('count compiling as work of this replica alone', () => {
     const caller = new ScriptCaller();
     const { store } = caller;
-    store.definitions.set('script', 'restored', 'return 1'.padEnd(10_000));
+    store.state.definitions.set('script', 'restored', 'return 1'.padEnd(10_000));
     const measure = (): { own: number; agreed: number } => {
-      const before = store.work;
-      store.countWork();
+      const before = store.work.total;
+      store.work.restartCount();
       caller.call('EVALSHA restored 0');
-      return { own: store.work - before, agreed: store.workCounted };
+      return { own: store.work.total - before, agreed: store.work.counted };
     };
     const [first, second] = [measure(), measure()];
     assert.ok(first.own > 100 * second.own);
@@ -165,9 +176,9 @@ describe('stored scripts', () => {
   it('count a long first line at each call', () => {
     const caller = new ScriptCaller();
     const sha = caller.load(`#!lua ${'flags= '.repeat(1000)}\nreturn 1`) as string;
-    caller.store.countWork();
+    caller.store.work.restartCount();
     assert.equal(caller.call(`EVALSHA ${sha} 0`), 1);
-    assert.ok(caller.store.workCounted > 100);
+    assert.ok(caller.store.work.counted > 100);
   });
 
   it('are refused in a transaction that could have too many of them to compile', () => {
@@ -177,7 +188,7 @@ describe('stored scripts', () => {
         (key) => caller.load(`return redis.call('INCR', '${key}')`.padEnd(SCRIPT_BYTES_MAX)) as string,
       );
       const commands = shas.map((sha) => queued(['EVALSHA', sha, '0']));
-      return caller.store.execute(INTERNAL.exec, encodeTransaction([], 0, commands), caller);
+      return caller.store.executor.execute(INTERNAL.exec, encodeTransaction([], 0, commands), caller);
     };
     assertError(run('a', 'b', 'c'), /different scripts/);
     assert.deepEqual(run('a', 'b', 'a'), [1, 1, 2]);
@@ -186,8 +197,8 @@ describe('stored scripts', () => {
   it('of EVAL make room for newer ones, and loaded ones never do', () => {
     const caller = new ScriptCaller();
     for (let index = 0; index < STORED_SCRIPTS_MAX; index += 1) {
-      caller.store.definitions.set('script', `s${index}`, 'return 1');
-      caller.store.definitions.set('evaluated', `e${index}`, 'return 2');
+      caller.store.state.definitions.set('script', `s${index}`, 'return 1');
+      caller.store.state.definitions.set('evaluated', `e${index}`, 'return 2');
     }
     assertError(caller.load('return 3'), /too many scripts/);
     assert.equal(caller.run('return 3'), 3);

@@ -1,18 +1,19 @@
 /** Commands that run scripts and functions, and the subcommands of `SCRIPT`. */
-import { type Command, type Execute } from '../../declaration/command.ts';
+import type { Command } from '../../declaration/command.ts';
+import type { Run } from '../../declaration/declaration.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
 import { NOT_AN_INTEGER } from '../../error-replies.ts';
 import { parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
 import { findFunction } from '../../scripts/libraries.ts';
 import { runScript, type Script } from '../../scripts/run-script.ts';
 import { addScript, findScript, removeScripts, scriptText } from '../../scripts/stored-scripts.ts';
-import type { Store } from '../../store.ts';
 import { SCRIPT_CODES } from '../../wrappers/internal-codes.ts';
-import { storeCommand } from '../../declaration/declaration.ts';
+import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { countedKeys } from '../../declaration/key-specs.ts';
 
 /** By the first argument of the command. */
-type Find = (store: Store, argument: string) => Script | ErrorReply;
+type Find = (store: StoreScope, argument: string) => Script | ErrorReply;
 
 const byText: Find = (store, text) => addScript(store, 'evaluated', text);
 const byName: Find = (store, name) => findFunction(store, name.toLowerCase());
@@ -134,14 +135,14 @@ export const SCRIPT_SUBCOMMANDS = {
   }),
 } as const;
 
-function running(find: Find, mode: 'read-write' | 'read-only'): Execute {
+function running(find: Find, mode: 'read-write' | 'read-only'): Run<Arguments<2>, StoreScope> {
   const isReadOnly = mode === 'read-only';
   return (store, args, context) => {
-    const keyCount = parseInteger(args[1] as string);
+    const keyCount = parseInteger(args[1]);
     if (keyCount === undefined) return find === byName ? BAD_KEY_COUNT : NOT_AN_INTEGER;
     if (keyCount > args.length - 2) return TOO_MANY_KEYS;
     if (keyCount < 0) return NEGATIVE_KEYS;
-    const script = find(store, args[0] as string);
+    const script = find(store, args[0]);
     if (script instanceof ErrorReply) return script;
     const keysEnd = 2 + Number(keyCount);
     return runScript(store, context, script, {
@@ -152,16 +153,16 @@ function running(find: Find, mode: 'read-write' | 'read-only'): Execute {
   };
 }
 
-function load(store: Store, args: readonly string[]): Reply {
-  const script = addScript(store, 'script', args[1] as string);
+function load(store: StoreScope, [, text]: Arguments<2>): Reply {
+  const script = addScript(store, 'script', text);
   return script instanceof ErrorReply ? script : script.name;
 }
 
-function exists(store: Store, args: readonly string[]): Reply {
+function exists(store: StoreScope, args: readonly string[]): Reply {
   return args.slice(1).map((sha) => Number(scriptText(store, sha.toLowerCase()) !== undefined));
 }
 
-function flush(store: Store, args: readonly string[]): Reply {
+function flush(store: StoreScope, args: readonly string[]): Reply {
   if (args.length > 2 || !isFlushMode(args[1]))
     return new ErrorReply('ERR SCRIPT FLUSH only support SYNC|ASYNC option');
   removeScripts(store);

@@ -36,7 +36,7 @@ describe('sets', () => {
       assert.equal(client.call('SCARD s'), expected.size);
       assert.deepEqual(new Set(membersOf(client, 's') as string[]), expected);
       assert.equal(client.words('SREM', 's', ...expected), expected.size);
-      assert.equal(client.store.bytes, 0);
+      assert.equal(client.store.quota.usedBytes, 0);
     }
   });
 
@@ -84,7 +84,7 @@ describe('sets', () => {
     client.words('SADD', 'large', ...Array.from({ length: 900 }, (_, index) => String(index)));
     assert.equal(client.call('SINTERSTORE large large text'), 3);
     client.call('DEL large text');
-    assert.equal(client.store.bytes, 0);
+    assert.equal(client.store.quota.usedBytes, 0);
   });
 
   it('refuse operations over too many members, and do nothing', () => {

@@ -76,7 +76,7 @@ describe('sorted sets', () => {
         assert.deepEqual(client.call('ZRANGEBYSCORE z 1 (3'), from1);
         assert.equal(client.call('ZCOUNT z 1 (3'), from1.length);
         client.call('DEL z');
-        assert.equal(client.store.bytes, 0);
+        assert.equal(client.store.quota.usedBytes, 0);
       }),
       { numRuns: 10 },
     );
@@ -106,7 +106,7 @@ describe('sorted sets', () => {
         }
         for (const question of ['ZRANGE z 0 -1 WITHSCORES', 'ZMSCORE z m1 m2 m3', 'OBJECT ENCODING z'])
           assert.deepEqual(together.call(question), single.call(question));
-        assert.equal(together.store.bytes, single.store.bytes);
+        assert.equal(together.store.quota.usedBytes, single.store.quota.usedBytes);
       }),
       { numRuns: 20 },
     );
@@ -128,7 +128,7 @@ describe('sorted sets', () => {
       assert.equal(client.call('ZSCORE z m7'), null);
       if (left > 0) client.words('ZREM', 'z', ...(client.call('ZRANGE z 0 -1') as string[]));
       assert.equal(client.call('EXISTS z'), 0);
-      assert.equal(client.store.bytes, 0);
+      assert.equal(client.store.quota.usedBytes, 0);
     }
   });
 
@@ -165,7 +165,7 @@ describe('sorted sets', () => {
       assert.equal(client.call('ZDIFFSTORE z 2 z to'), 0);
       assert.equal(client.call('EXISTS z'), 0);
       client.call('DEL to');
-      assert.equal(client.store.bytes, 0);
+      assert.equal(client.store.quota.usedBytes, 0);
     }
   });
 });

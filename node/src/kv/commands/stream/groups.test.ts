@@ -75,21 +75,21 @@ describe('consumer groups', () => {
   it('count in the size of the data until they are destroyed', () => {
     const client = withGroup(500);
     client.call('XGROUP DESTROY s g');
-    const { bytes } = client.store;
+    const bytes = client.store.quota.usedBytes;
     for (const group of ['g', 'h']) {
       client.call(`XGROUP CREATE s ${group} 0`);
       client.call(`XREADGROUP GROUP ${group} a STREAMS s >`);
     }
     client.call('XAUTOCLAIM s g b 0 -');
     client.call('XACK s g 1-7');
-    assert(client.store.bytes > bytes + 50_000);
+    assert(client.store.quota.usedBytes > bytes + 50_000);
     for (const group of ['g', 'h']) client.call(`XGROUP DESTROY s ${group}`);
-    assert.equal(client.store.bytes, bytes);
+    assert.equal(client.store.quota.usedBytes, bytes);
   });
 
   it('go on working over the quota, but no new ones are created', () => {
     const client = withGroup(1);
-    client.store.setGrowth({ ...client.store.growth, quotaBytes: 1 });
+    client.store.state.growth = { ...client.store.state.growth, quotaBytes: 1 };
     assert.equal(client.call('XGROUP create s h 0'), OUT_OF_MEMORY);
     assert.deepEqual(idsIn(client.call('XREADGROUP GROUP g a STREAMS s >')), ['1-0']);
     assert.equal(client.call('XACK s g 1-0'), 1);

@@ -92,15 +92,15 @@ describe('streams', () => {
   it('take no space for entries that are gone', () => {
     const client = new Caller();
     client.call('XADD empty MAXLEN 0 1 f v');
-    const { bytes } = client.store;
+    const bytes = client.store.quota.usedBytes;
     client.call('DEL empty');
     addMany(client, 'empty', 1, 5_001);
-    assert.ok(client.store.bytes > 5_000 * 20);
+    assert.ok(client.store.quota.usedBytes > 5_000 * 20);
     client.call('XTRIM empty MAXLEN 1200');
     client.call('XDEL empty 4000 4500');
     client.call('XTRIM empty MAXLEN 100');
     client.call('XTRIM empty MAXLEN 0');
-    assert.equal(client.store.bytes, bytes);
+    assert.equal(client.store.quota.usedBytes, bytes);
   });
 
   it('are copied with what they remember', () => {
@@ -112,7 +112,7 @@ describe('streams', () => {
     assert.equal(client.call('XLEN t'), 299);
     assert.equal(about(client, 't')['last-generated-id'], '300-0');
     client.call('DEL t');
-    assert.equal(client.store.bytes, 0);
+    assert.equal(client.store.quota.usedBytes, 0);
   });
 
   it('are read on from the last entry that a program has seen', () => {

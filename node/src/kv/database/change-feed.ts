@@ -1,0 +1,29 @@
+/** Routes the changes of keys to the listener that watches need, directly or through a buffer. */
+import type { ChangeListener, ChangeSink } from './change-listener.ts';
+import { DeferredChanges } from './deferred-changes.ts';
+
+export class ChangeFeed {
+  #listener: ChangeListener | undefined;
+  #sink: ChangeSink | undefined;
+
+  /** Receives each change when it is made. It is undefined while nobody listens. */
+  get sink(): ChangeSink | undefined {
+    return this.#sink;
+  }
+
+  /** Replaces the listener, which receives all changes from now on. */
+  setListener(listener: ChangeListener): void {
+    this.#sink = this.#listener = listener;
+  }
+
+  /** Buffers changes until `resume`. The caller delivers or drops the buffer. */
+  defer(): DeferredChanges | undefined {
+    const deferred = this.#listener === undefined ? undefined : new DeferredChanges(this.#listener);
+    this.#sink = deferred;
+    return deferred;
+  }
+
+  resume(): void {
+    this.#sink = this.#listener;
+  }
+}

@@ -1,0 +1,163 @@
+/** Implements `Keyspace` for one database: it hides expired keys, and charges the work of each operation. */
+import { isPast, type KeyRecord } from '../heap/key-record.ts';
+import type { ValueType } from '../heap/value-type.ts';
+import type { AtomicUnitLimits, CollectionStorage, KeysReader, Keyspace } from '../keyspace/keyspace.ts';
+import { COPIED_BYTES } from '../limits.ts';
+import { REFUSED_TYPE } from '../refused-command.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { settingOf } from '../state/settings.ts';
+import type { WorkMeter } from '../work/work-meter.ts';
+import type { Effects } from './effects.ts';
+import { isAbsent, isExpiredAt } from './record-expiry.ts';
+import type { RecordWriter } from './record-writer.ts';
+import type { SharedParts } from './shared-parts.ts';
+import type { DatabaseStorage } from './storage.ts';
+import { StoredCollections } from './stored-collections.ts';
+
+/** The work of a flush does not depend on the number of keys. */
+const FLUSH_WORK = 20;
+
+export class Database implements Keyspace {
+  readonly collections: CollectionStorage;
+  readonly effects: Effects;
+  readonly atomicUnit: AtomicUnitLimits;
+  readonly #state: ClusterState;
+  readonly #work: WorkMeter;
+  readonly #storage: DatabaseStorage;
+  readonly #writer: RecordWriter;
+
+  constructor(shared: SharedParts, storage: DatabaseStorage, writer: RecordWriter, limits: AtomicUnitLimits) {
+    this.collections = new StoredCollections(shared, storage, writer);
+    this.effects = shared.effects;
+    this.atomicUnit = limits;
+    this.#state = shared.state;
+    this.#work = shared.work;
+    this.#storage = storage;
+    this.#writer = writer;
+  }
+
+  get agreedVersion(): number {
+    return this.#state.agreedVersion;
+  }
+
+  chargeWork(units: number): void {
+    this.#work.charge(units);
+  }
+
+  setting(name: string): string {
+    return settingOf(this.#state.definitions, name);
+  }
+
+  find(key: string): KeyRecord | undefined {
+    const { records } = this.#storage;
+    const record = records.get(key);
+    return record === undefined || isAbsent(records, record, this.expiryCutoffMs) ? undefined : record;
+  }
+
+  findOf(type: ValueType, key: string): KeyRecord | undefined {
+    const record = this.find(key);
+    if (record !== undefined && record.type !== type) throw REFUSED_TYPE;
+    return record;
+  }
+
+  getString(key: string): string | null {
+    const value = this.tryGetString(key);
+    if (value === undefined) throw REFUSED_TYPE;
+    return value;
+  }
+
+  tryGetString(key: string): string | null | undefined {
+    const { records } = this.#storage;
+    const id = records.idOf(key);
+    if (id < 0) return null;
+    const { heap } = records;
+    if (isPast(heap.expiresAtMsOf(id), this.expiryCutoffMs)) return null;
+    if (heap.typeOf(id) === 'string') return heap.valueOf(id);
+    return this.find(key) === undefined ? null : undefined;
+  }
+
+  get size(): number {
+    return this.#storage.records.size;
+  }
+
+  get expiryCutoffMs(): number {
+    return this.#state.expiryCutoffMs;
+  }
+
+  isExpired(record: KeyRecord, cutoffMs = this.expiryCutoffMs): boolean {
+    return isExpiredAt(record, cutoffMs);
+  }
+
+  *recordsFrom(key: string): Generator<KeyRecord> {
+    const { byKey, heap } = this.#storage.records;
+    for (const id of byKey.from(key)) yield heap.read(id);
+  }
+
+  openKeys(key: string): KeysReader {
+    const { byKey, heap } = this.#storage.records;
+    const reader = byKey.open(key);
+    return {
+      next: () => {
+        const id = reader.next();
+        return id === undefined ? undefined : heap.read(id);
+      },
+      close: () => reader.close(),
+    };
+  }
+
+  createdBelow(sequence: number, count: number): KeyRecord[] {
+    const { byCreation, heap } = this.#storage.records;
+    this.#work.charge(Math.min(count, this.size) / 16);
+    return byCreation.before(sequence, count).map((id) => heap.read(id));
+  }
+
+  createdAt(position: number): KeyRecord | undefined {
+    const { byCreation, heap } = this.#storage.records;
+    // The search skips whole blocks of hundreds of records.
+    this.#work.charge(position / 50_000);
+    const id = byCreation.at(position);
+    return id === undefined ? undefined : heap.read(id);
+  }
+
+  put(key: string, value: string, expiresAtMs: number): void {
+    this.#work.charge(1 + value.length / COPIED_BYTES);
+    this.#writer.put(key, 'string', value, expiresAtMs);
+  }
+
+  setValue(record: KeyRecord, value: string): void {
+    this.#work.charge((value.length + record.valueBytes) / COPIED_BYTES);
+    this.#writer.overwrite(record, 'string', value, record.expiresAtMs);
+  }
+
+  append(record: KeyRecord, tail: string): void {
+    this.#work.charge((record.valueBytes + tail.length + record.valueBytes) / COPIED_BYTES);
+    this.#writer.append(record, tail);
+  }
+
+  setDeadline(record: KeyRecord, expiresAtMs: number): void {
+    this.#writer.setDeadline(record, expiresAtMs);
+  }
+
+  copy(record: KeyRecord, target: string): void {
+    this.#work.charge(1 + record.valueBytes / COPIED_BYTES);
+    this.#writer.put(target, record.type, record.value, record.expiresAtMs);
+  }
+
+  rename(record: KeyRecord, target: string): void {
+    this.#work.charge(1 + record.valueBytes / COPIED_BYTES);
+    this.#writer.put(target, record.type, record.value, record.expiresAtMs);
+    this.#writer.remove(record, 'detached');
+  }
+
+  remove(record: KeyRecord): void {
+    this.#work.charge(1);
+    this.#writer.remove(record, 'deleted');
+  }
+
+  clear(): void {
+    if (this.effects.recordsKeys) this.effects.add({ kind: 'cleared' });
+    if (this.size === 0) return;
+    this.#work.charge(FLUSH_WORK);
+    this.#writer.clear();
+  }
+}

@@ -1,0 +1,32 @@
+/** Measures the data, and decides whether it may grow under the bounds that the cluster has agreed on. */
+import { SINCE } from '../../paxos/cluster-version.ts';
+import type { ErrorReply } from '../../redis/reply.ts';
+import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../error-replies.ts';
+import { OLDER_RECORD_BYTES, RECORD_BYTES } from '../limits.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { DatabaseStorage } from './storage.ts';
+
+export class Quota {
+  readonly #state: ClusterState;
+  readonly #storage: DatabaseStorage;
+
+  constructor(state: ClusterState, storage: DatabaseStorage) {
+    this.#state = state;
+    this.#storage = storage;
+  }
+
+  /** An estimate of the memory that the data takes. It is the same on every replica. */
+  get usedBytes(): number {
+    const { agreedVersion, definitions } = this.#state;
+    const { records } = this.#storage;
+    const recordBytes = agreedVersion < SINCE.smallRecords ? OLDER_RECORD_BYTES : RECORD_BYTES;
+    return records.contentBytes + records.size * recordBytes + definitions.bytes;
+  }
+
+  /** The error for commands that may enlarge the data, or undefined while there is space. */
+  get refusal(): ErrorReply | undefined {
+    const { agreedVersion, growth } = this.#state;
+    if (growth.diskFull) return agreedVersion < SINCE.errorsAboutThisRequest ? OLDER_DISK_FULL : DISK_FULL;
+    return growth.quotaBytes !== 0 && this.usedBytes > growth.quotaBytes ? OUT_OF_MEMORY : undefined;
+  }
+}

@@ -1,0 +1,12 @@
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { WorkMeter } from '../work/work-meter.ts';
+import type { ChangeFeed } from './change-feed.ts';
+import type { Effects } from './effects.ts';
+
+/** The parts of a store that a database uses but does not own. */
+export interface SharedParts {
+  readonly state: ClusterState;
+  readonly work: WorkMeter;
+  readonly effects: Effects;
+  readonly changes: ChangeFeed;
+}

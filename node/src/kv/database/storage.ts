@@ -1,0 +1,104 @@
+/**
+ * The data of one database: its records, the pages of its large collections and its deletion history, together
+ * with the open views and the undo journal that need a copy before any of them changes.
+ *
+ *     key ──► KeyIndex ──────┐
+ *     IdOrder by key ────────┼──► id ──► RecordHeap: the bytes of one record per key, changed in place
+ *     IdOrder by creation ───┤
+ *     ExpiryHeap ────────────┘
+ */
+import { elementMemory, elementPlaces } from '../collections/collection-value.ts';
+import { Pages } from '../collections/pages/pages.ts';
+import { Sequence, type SequenceRoot } from '../collections/pages/sequence.ts';
+import { keyHash } from '../heap/key-hash.ts';
+import type { KeyRecord } from '../heap/key-record.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { DeletionHistory } from './deletion-history.ts';
+import { Records } from './records.ts';
+import type { StoreView } from './store-view.ts';
+import type { UndoJournal } from './undo-journal.ts';
+
+export class DatabaseStorage {
+  /** The number of keys that were deleted because they had expired. It is not part of the state. */
+  expiredKeys = 0;
+  readonly deletions = new DeletionHistory();
+  readonly openViews: StoreView[] = [];
+  /** Views that still hold copies, which `MemoryReclaimer` frees in steps. */
+  readonly closedViews: StoreView[] = [];
+  readonly #state: ClusterState;
+  readonly #hashSeed: number;
+  #records: Records;
+  #pages: Pages;
+  #journal: UndoJournal | undefined;
+
+  constructor(state: ClusterState, hashSeed: number) {
+    this.#state = state;
+    this.#hashSeed = hashSeed;
+    this.#records = new Records(hashSeed);
+    this.#pages = this.#pagesOf(this.#records);
+  }
+
+  /** A flush or a rollback replaces this object, so callers must not keep it. */
+  get records(): Records {
+    return this.#records;
+  }
+
+  /** Defined while a transaction or a script runs. */
+  get journal(): UndoJournal | undefined {
+    return this.#journal;
+  }
+
+  useJournal(journal: UndoJournal | undefined): void {
+    this.#journal = this.#pages.journal = journal;
+  }
+
+  /** Open views continue to read the previous records. */
+  replaceRecords(records = new Records(this.#hashSeed)): void {
+    this.#records = records;
+    this.#pages = this.#pagesOf(records);
+  }
+
+  /** Runs an irreversible action now, or when the current transaction or script commits. */
+  afterCommit(action: () => void): void {
+    if (this.#journal === undefined) action();
+    else this.#journal.afterCommit(action);
+  }
+
+  /** Opens the elements of a large collection. Without a root, it creates an empty sequence. */
+  sequence(root?: SequenceRoot): Sequence {
+    return new Sequence(this.#pages, this.#abandon, root);
+  }
+
+  /** Frees the elements that a collection holds outside of its value. */
+  releaseElements(record: KeyRecord): void {
+    const places = record.type === 'string' ? undefined : elementPlaces(record.value);
+    if (places === undefined) return;
+    this.#records.addElementBytes(-elementMemory(record.type, record.value));
+    for (const { page, height } of places.roots) this.#abandon(page, height);
+  }
+
+  /** Whether a key that is absent now may have existed since a revision. There are no false negatives. */
+  mayHaveExistedSince(key: string, revision: number): boolean {
+    // An expired key enters the deletion history only when its record is deleted.
+    const expired = this.#records.get(key);
+    if (expired !== undefined && expired.createRevision > revision) return true;
+    return this.deletions.mayFollow(keyHash(key), revision);
+  }
+
+  readonly #abandon = (page: number, height: number): void => {
+    const records = this.#records;
+    this.afterCommit(() => records.abandon(page, height));
+  };
+
+  #pagesOf(records: Records): Pages {
+    return new Pages(
+      records.heap,
+      () => this.#state.pendingRevision,
+      (page) => {
+        for (const view of this.openViews) view.keepPage(records, page);
+        this.#pages.journal?.keepPage(records.heap, page);
+      },
+      records.pageHistory,
+    );
+  }
+}

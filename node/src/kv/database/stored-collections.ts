@@ -1,0 +1,56 @@
+/** Loads and saves the collections of one database, and accounts for the memory of their elements. */
+import { elementMemory } from '../collections/collection-value.ts';
+import type { Sequence, SequenceRoot } from '../collections/pages/sequence.ts';
+import type { KeyRecord } from '../heap/key-record.ts';
+import type { ValueType } from '../heap/value-type.ts';
+import type { CollectionStorage } from '../keyspace/keyspace.ts';
+import { COPIED_BYTES } from '../limits.ts';
+import type { Waits } from '../state/waits.ts';
+import type { WorkMeter } from '../work/work-meter.ts';
+import type { RecordWriter } from './record-writer.ts';
+import type { SharedParts } from './shared-parts.ts';
+import type { DatabaseStorage } from './storage.ts';
+
+export class StoredCollections implements CollectionStorage {
+  readonly #waits: Waits;
+  readonly #work: WorkMeter;
+  readonly #storage: DatabaseStorage;
+  readonly #writer: RecordWriter;
+
+  constructor({ state, work }: SharedParts, storage: DatabaseStorage, writer: RecordWriter) {
+    this.#waits = state.waits;
+    this.#work = work;
+    this.#storage = storage;
+    this.#writer = writer;
+  }
+
+  read(record: KeyRecord): string {
+    return this.#storage.records.collectionValueOf(record.id);
+  }
+
+  sequence(root?: SequenceRoot): Sequence {
+    return this.#storage.sequence(root);
+  }
+
+  update(found: KeyRecord, value: string, grownBytes: number): void {
+    const { records } = this.#storage;
+    const { heap } = records;
+    const record = heap.versionOf(found.id) === found.version ? found : heap.read(found.id, found.key);
+    this.#work.charge(1 + value.length / COPIED_BYTES);
+    records.addElementBytes(grownBytes);
+    this.#waits.noteChange(record.key);
+    this.#writer.overwrite(record, record.type, value, record.expiresAtMs);
+  }
+
+  replace(key: string, type: ValueType, value: string, expiresAtMs = 0): void {
+    this.#work.charge(1 + value.length / COPIED_BYTES);
+    this.#storage.records.addElementBytes(elementMemory(type, value));
+    this.#writer.put(key, type, value, expiresAtMs);
+  }
+
+  removeEmptied(record: KeyRecord, grownBytes: number): void {
+    this.#work.charge(1);
+    this.#storage.records.addElementBytes(grownBytes);
+    this.#writer.remove(record, 'detached');
+  }
+}

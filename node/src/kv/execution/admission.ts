@@ -1,0 +1,28 @@
+/** Decides whether a write may be executed at its position in the log. */
+import type { ErrorReply } from '../../redis/reply.ts';
+import { refuseLogged } from '../acl/logged-requests.ts';
+import { usersOf } from '../acl/users.ts';
+import type { AtomicUnits } from '../database/atomic-units.ts';
+import type { AdmissionChecks } from '../scope/store-scope.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { growsData, knownCommand } from './registry.ts';
+
+export class Admission implements AdmissionChecks {
+  readonly #state: ClusterState;
+  readonly #units: AtomicUnits;
+
+  constructor(state: ClusterState, units: AtomicUnits) {
+    this.#state = state;
+    this.#units = units;
+  }
+
+  refuseAccess(code: number, args: readonly string[]): ErrorReply | undefined {
+    const state = this.#state;
+    return state.definitions.hasUsers ? refuseLogged(usersOf(state), knownCommand, code, args) : undefined;
+  }
+
+  refuseGrowth(code: number, args: readonly string[]): ErrorReply | undefined {
+    const refusal = this.#units.growthRefusal;
+    return refusal !== undefined && growsData(knownCommand(code), args) ? refusal : undefined;
+  }
+}

@@ -1,0 +1,170 @@
+/** Executes commands: it checks them, gives each the scope that it has declared, and pauses long ones. */
+import assert from 'node:assert/strict';
+import type { Reply } from '../../redis/reply.ts';
+import type { Effects } from '../database/effects.ts';
+import type { DatabaseStorage } from '../database/storage.ts';
+import { type Command, type Context, refuseArguments, type Walk } from '../declaration/command.ts';
+import { COST_AT_ONCE_MAX, READ_COST_MAX, STEP_COST, WRITE_COST_MAX } from '../limits.ts';
+import { RefusedCommand } from '../refused-command.ts';
+import type { NestedExecutor, StoreScope } from '../scope/store-scope.ts';
+import { LongWork, refuseCost, runAtOnce } from '../work/long-work.ts';
+import { decodeAsUser } from '../wrappers/as-user-command.ts';
+import { INTERNAL, runsScript } from '../wrappers/internal-codes.ts';
+import { PausedRead, PausedWrite } from './paused-command.ts';
+import { knownCommand } from './registry.ts';
+
+interface ExecutorScope extends StoreScope {
+  readonly storage: DatabaseStorage;
+  readonly effects: Effects;
+}
+
+type Begun = Reply | PausedRead | PausedWrite;
+
+export class Executor implements NestedExecutor {
+  readonly #store: ExecutorScope;
+
+  constructor(store: ExecutorScope) {
+    this.#store = store;
+  }
+
+  /** Must be called before the commands of a batch. `checksum` is that of its bytes. */
+  beginBatch(slot: number, checksum: number): void {
+    this.#store.scripts.beginBatch();
+    this.#store.state.mixBatch(slot, checksum);
+  }
+
+  /** Executes a command of the log or a read. Wrong arguments get an error reply, but an unknown code throws. */
+  execute(code: number, args: readonly string[], context: Context): Reply {
+    const begun = this.begin(code, args, context);
+    if (begun instanceof PausedRead) return begun.atOnce();
+    if (!(begun instanceof PausedWrite)) return begun;
+    let reply = begun.step();
+    while (reply === undefined) reply = begun.step();
+    return reply;
+  }
+
+  /** Like `execute`, but returns a long command before its first step. */
+  begin(code: number, args: readonly string[], context: Context): Begun {
+    const { state, work, effects, scripts, admission } = this.#store;
+    const command = knownCommand(code);
+    work.charge(1);
+    if (effects.recordsKeys) effects.dropReads();
+    const refusal = refuseArguments(command, args.length, state.agreedVersion);
+    if (refusal !== undefined) return refusal;
+    const isRead = command.access === 'read';
+    scripts.isReading = isRead;
+    if (isRead) return this.#perform(command, args, context, true);
+    state.beginChange();
+    // A session checks the growth of its command itself, once it knows that the request is not a repetition.
+    const growthRefusal = code === INTERNAL.once ? undefined : admission.refuseGrowth(code, args);
+    const reply =
+      admission.refuseAccess(code, args) ??
+      growthRefusal ??
+      (code === INTERNAL.asUser
+        ? this.#performAsUser(command, args, context)
+        : this.#perform(command, args, context, true));
+    return reply instanceof PausedWrite ? reply : this.#endWrite(reply as Reply);
+  }
+
+  /** Like `begin`, for a command that is known to be a read. */
+  beginRead(code: number, args: readonly string[], context: Context): Reply | PausedRead {
+    return this.begin(code, args, context) as Reply | PausedRead;
+  }
+
+  /** Starts a read that is executed in steps. The command must declare a `walk`. */
+  walk(code: number, args: readonly string[]): Walk {
+    const { walk } = knownCommand(code);
+    assert(walk !== undefined, 'command-is-known: only some commands are executed in steps');
+    return walk(this.#store.keyspace, args);
+  }
+
+  executeWithin(code: number, args: readonly string[], context: Context, costMax = COST_AT_ONCE_MAX): Reply {
+    const { state, work } = this.#store;
+    const command = knownCommand(code);
+    work.charge(1);
+    return (
+      refuseArguments(command, args.length, state.agreedVersion) ??
+      (this.#perform(command, args, context, false, costMax) as Reply)
+    );
+  }
+
+  noteServed(code: number, args: readonly string[], reply: Reply): void {
+    if (!this.#store.effects.recordsKeys) return;
+    const served = code === INTERNAL.asUser ? decodeAsUser(args) : { code, args };
+    this.#noteExecuted(knownCommand(served.code), served.args, reply);
+  }
+
+  #perform(
+    command: Command,
+    args: readonly string[],
+    context: Context,
+    mayPause: boolean,
+    costMax = COST_AT_ONCE_MAX,
+  ): Begun {
+    const store = this.#store;
+    // `command` and `storeCommand` guarantee that the function accepts the scope that they name.
+    const scope = (command.scope === 'keyspace' ? store.keyspace : store) as never;
+    try {
+      let reply = command.execute(scope, args, context);
+      if (reply instanceof LongWork) {
+        if (mayPause && reply.cost > STEP_COST) return this.#pause(command, args, reply);
+        reply = refuseCost(store.keyspace, reply.cost, costMax) ?? runAtOnce(reply.steps);
+      }
+      this.#noteExecuted(command, args, reply);
+      return reply;
+    } catch (error) {
+      if (error instanceof RefusedCommand) return error.reply;
+      throw error;
+    }
+  }
+
+  /** Only scripts need their user after admission. Other commands are unwrapped, so that long ones can pause. */
+  #performAsUser(outer: Command, outerArgs: readonly string[], context: Context): Begun {
+    const { code, args } = decodeAsUser(outerArgs);
+    if (runsScript(code) || code === INTERNAL.exec || code === INTERNAL.once)
+      return this.#perform(outer, outerArgs, context, false);
+    const command = knownCommand(code);
+    return (
+      refuseArguments(command, args.length, this.#store.state.agreedVersion) ??
+      this.#perform(command, args, context, true)
+    );
+  }
+
+  #pause(command: Command, args: readonly string[], work: LongWork): Begun {
+    const { keyspace, storage, state } = this.#store;
+    const isRead = command.access === 'read';
+    const refusal = refuseCost(keyspace, work.cost, isRead ? READ_COST_MAX : WRITE_COST_MAX);
+    if (refusal !== undefined) return refusal;
+    const { pageHistory } = storage.records;
+    if (isRead) {
+      // The keys count as read now, although the elements follow later.
+      this.#noteExecuted(command, args, null);
+      return new PausedRead(work, pageHistory, state.revision);
+    }
+    return new PausedWrite(work, pageHistory, state.revision, (reply) => {
+      this.#noteExecuted(command, args, reply);
+      return this.#endWrite(reply);
+    });
+  }
+
+  #noteExecuted(command: Command, args: readonly string[], reply: Reply): void {
+    const { effects } = this.#store;
+    if (!effects.recordsKeys) return;
+    // Notifications need only the replies of writes. Those of a script's reads may point into large values.
+    effects.add({
+      kind: 'command',
+      code: command.code,
+      args,
+      reply: command.access === 'read' ? null : reply,
+    });
+  }
+
+  #endWrite(reply: Reply): Reply {
+    const { keyspace, state, effects } = this.#store;
+    effects.keep();
+    state.waits.offer(keyspace);
+    state.digest.mixReply(reply);
+    state.digest.mix(state.revision);
+    return reply;
+  }
+}

@@ -1,0 +1,35 @@
+/** What scripts need to know about the process and the request in which they run. None of it is in snapshots. */
+import type { FootprintListener } from '../../lua/budget.ts';
+import { SCRIPT_BUDGET_BYTES_MAX } from '../scripts/limits.ts';
+
+/** The process in which a store runs its scripts. It never affects the result of an entry of the log. */
+export interface ScriptHost {
+  /** The largest budget that this process can afford. */
+  readonly affordableBytes: number;
+  /** Is told how much memory a script of the log is taking. */
+  readonly onFootprint?: FootprintListener;
+  /** A script has ended or has been compiled, and no longer needs this much memory. */
+  readonly onGarbage?: ((bytes: number) => void) | undefined;
+}
+
+export class ScriptEnvironment {
+  host: ScriptHost = { affordableBytes: SCRIPT_BUDGET_BYTES_MAX };
+  /** Receives what scripts pass to `redis.log`. */
+  onLog: ((text: string) => void) | undefined;
+  /** Whether the outermost command is a read, which only this replica executes. The executor sets it. */
+  isReading = true;
+  #runaways = 0;
+
+  /** The number of scripts in the current batch that have exhausted their budget. It does not apply to reads. */
+  get runaways(): number {
+    return this.isReading ? 0 : this.#runaways;
+  }
+
+  countRunaway(): void {
+    if (!this.isReading) this.#runaways += 1;
+  }
+
+  beginBatch(): void {
+    this.#runaways = 0;
+  }
+}

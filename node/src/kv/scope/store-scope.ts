@@ -1,0 +1,64 @@
+/**
+ * What a command sees if it executes other commands or uses cluster-wide state, such as sessions or users.
+ * Data commands get only the `Keyspace`. The parts in `kv/execution` import all commands, so they appear here
+ * as interfaces.
+ */
+import type { ErrorReply, Reply } from '../../redis/reply.ts';
+import type { AtomicUnits } from '../database/atomic-units.ts';
+import type { Quota } from '../database/quota.ts';
+import type { DatabaseStorage } from '../database/storage.ts';
+import type { Command, Context } from '../declaration/command.ts';
+import { compileCommand, type Declaration } from '../declaration/declaration.ts';
+import type { ArgumentsOf } from '../declaration/syntax.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
+import type { WaitPlan } from '../keyspace/wait-plan.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { WorkMeter } from '../work/work-meter.ts';
+import type { ScriptEnvironment } from './script-environment.ts';
+
+export interface StoreScope {
+  readonly keyspace: Keyspace;
+  readonly storage: Pick<DatabaseStorage, 'mayHaveExistedSince'>;
+  readonly state: ClusterState;
+  readonly work: WorkMeter;
+  readonly quota: Quota;
+  readonly units: AtomicUnits;
+  readonly scripts: ScriptEnvironment;
+  readonly commands: CommandLookup;
+  readonly admission: AdmissionChecks;
+  readonly executor: NestedExecutor;
+}
+
+/** The table of commands as the agreed version knows it. */
+export interface CommandLookup {
+  /** Finds a client command by its upper-case name, unless it belongs to a later version. */
+  byName(name: string): Command | undefined;
+  /** Whether the upper-case name belongs to a command of a later version than the agreed one. */
+  isFromLaterVersion(name: string): boolean;
+  /** The code must be that of a command. */
+  byCode(code: number): Command;
+  /** Returns what a blocking command waits for when it finds nothing. */
+  planWait(code: number, args: readonly string[]): WaitPlan | ErrorReply;
+}
+
+/** Each check returns the error with which a write is refused, or undefined if it may be executed. */
+export interface AdmissionChecks {
+  /** Checks the permissions of the user who sent the write. */
+  refuseAccess(code: number, args: readonly string[]): ErrorReply | undefined;
+  /** Checks the quota and the disk if the write may enlarge the data. */
+  refuseGrowth(code: number, args: readonly string[]): ErrorReply | undefined;
+}
+
+export interface NestedExecutor {
+  /** Executes a command as part of the current one, without pausing. Their changes share one revision. */
+  executeWithin(code: number, args: readonly string[], context: Context, costMax?: number): Reply;
+  /** Records that a blocking command has been served, so that it causes its keyspace notifications. */
+  noteServed(code: number, args: readonly string[], reply: Reply): void;
+}
+
+/** Declares a command that needs more than a `Keyspace`. */
+export function storeCommand<const Syntax extends string>(
+  declaration: Declaration<Syntax, ArgumentsOf<Syntax>, StoreScope>,
+): Command {
+  return compileCommand(declaration, 'store');
+}

@@ -1,0 +1,90 @@
+/** The replicated state that does not belong to one database. Only entries of the log change it. */
+import { SINCE, VERSION } from '../../paxos/cluster-version.ts';
+import { Definitions } from './definitions.ts';
+import { Digest } from './digest.ts';
+import type { SessionLimits } from './session-limits.ts';
+import { Sessions } from './sessions.ts';
+import { type GrowthBounds, NO_BOUNDS } from './space-limits.ts';
+import { Waits } from './waits.ts';
+
+export class ClusterState {
+  /** The cluster version at the current slot. Commands apply exactly as in the release that had it. */
+  agreedVersion = VERSION;
+  /** The log's time: the stamp of the newest batch that has been applied or is being applied. */
+  timeMs = 0;
+  growth: GrowthBounds = NO_BOUNDS;
+  /** Covers everything that has been applied so far. */
+  readonly digest = new Digest();
+  /** The digest as it was before the newest batch. */
+  readonly digestBeforeBatch = new Digest();
+  readonly definitions = new Definitions(this.digest);
+  readonly sessions: Sessions;
+  readonly waits = new Waits();
+  #revision = 0;
+  #pendingRevision = 0;
+  #createSequence = 0;
+
+  constructor(sessionLimits: SessionLimits) {
+    // The digest shows at once that replicas have evicted different sessions. A reply would show it only when
+    // the client returns.
+    this.sessions = new Sessions(sessionLimits, (id) => this.digest.mixString(id));
+  }
+
+  /** The number of changes so far. A command, a whole transaction and the expiry of a key each count as one. */
+  get revision(): number {
+    return this.#revision;
+  }
+
+  /** The revision that the current command gets if it changes something. */
+  get pendingRevision(): number {
+    return this.#pendingRevision;
+  }
+
+  /** The last number that `nextCreateSequence` has returned. */
+  get createSequence(): number {
+    return this.#createSequence;
+  }
+
+  /** A deadline at or before this time has passed. It is 0 in versions where a key exists until deleted. */
+  get expiryCutoffMs(): number {
+    return this.agreedVersion < SINCE.absentWhenExpired ? 0 : this.timeMs;
+  }
+
+  /** Adds a batch to the digest before its commands are executed. */
+  mixBatch(slot: number, checksum: number): void {
+    this.digestBeforeBatch.restore(this.digest.state);
+    this.digest.mixInteger(slot);
+    this.digest.mix(checksum);
+  }
+
+  /** Starts a write. All its changes share the next revision. */
+  beginChange(): void {
+    this.#pendingRevision = this.#revision + 1;
+  }
+
+  /** Records that the current write has changed something, and returns its revision. */
+  takeRevision(): number {
+    this.#revision = this.#pendingRevision;
+    return this.#revision;
+  }
+
+  /** Numbers new keys and newly blocked clients in the order of their arrival. */
+  nextCreateSequence(): number {
+    this.#createSequence += 1;
+    return this.#createSequence;
+  }
+
+  /** Resets the counters after a rollback. The current write keeps its pending revision. */
+  rollBackCounters(revision: number, createSequence: number): void {
+    this.#revision = revision;
+    this.#createSequence = createSequence;
+  }
+
+  /** Sets the counters of a new state to those of a snapshot. */
+  restoreCounters(revision: number, createSequence: number): void {
+    this.#revision = revision;
+    this.#createSequence = createSequence;
+    // Restored pages must not look newer than the snapshot, because the next view has to include them.
+    this.#pendingRevision = revision;
+  }
+}

@@ -1,0 +1,28 @@
+/**
+ * The memory budget of scripts and transactions. The leader proposes what the smallest member can afford
+ * (`replica/writes/script-budget.ts`). The budget is stored as a setting, so it is part of the digest, of
+ * snapshots and of backups.
+ */
+import { SINCE } from '../../paxos/cluster-version.ts';
+import { SCRIPT_BUDGET_BYTES_DEFAULT, SCRIPT_MEMORY_BYTES_MAX } from '../scripts/limits.ts';
+import type { ClusterState } from './cluster-state.ts';
+import { LIMIT_PREFIX } from './definitions.ts';
+
+/** This name is written in snapshots, so it must never change. */
+const SETTING = `${LIMIT_PREFIX}script-memory`;
+
+/** Returns undefined until the log has set a budget. */
+export function loggedScriptMemory({ definitions }: ClusterState): number | undefined {
+  const text = definitions.get('setting', SETTING);
+  return text === undefined ? undefined : Number(text);
+}
+
+/** The memory that one script may use. It is the same on every replica, and fixed in version 3. */
+export function agreedScriptMemory(state: ClusterState): number {
+  if (state.agreedVersion < SINCE.scriptMemory) return SCRIPT_MEMORY_BYTES_MAX;
+  return loggedScriptMemory(state) ?? SCRIPT_BUDGET_BYTES_DEFAULT;
+}
+
+export function setScriptMemory({ definitions }: ClusterState, bytes: number): void {
+  definitions.set('setting', SETTING, String(bytes));
+}

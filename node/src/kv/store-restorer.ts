@@ -1,0 +1,97 @@
+/** Fills a new store from the items of a snapshot, in small steps. The store is unusable before `finish`. */
+import assert from 'node:assert/strict';
+import { elementMemory, elementPlaces, placesValue } from './collections/collection-value.ts';
+import type { StoreHeader } from './database/store-view.ts';
+import type { LocatedRecord, RecordImage } from './heap/key-record.ts';
+import type { WaitPlan } from './keyspace/wait-plan.ts';
+import type { DefinitionImage } from './state/definitions.ts';
+import type { SessionImage } from './state/sessions.ts';
+import type { WaitImage } from './state/waits.ts';
+import type { Store } from './store.ts';
+
+export class StoreRestorer {
+  readonly store: Store;
+  /** The number of elements that records have announced and that have not arrived yet. */
+  #elementsMissing = 0;
+
+  constructor(store: Store) {
+    this.store = store;
+  }
+
+  /** Without an `agreedVersion`, the store keeps the newest version. */
+  begin(header: StoreHeader, agreedVersion?: number): void {
+    const { state, storage } = this.store;
+    assert(
+      state.revision === 0 && storage.records.size === 0,
+      'restore-into-new: only a new store is restored',
+    );
+    storage.records.reserve(header.keys);
+    storage.deletions.restoreAllAt(header.deletedAllAt);
+    state.restoreCounters(header.revision, header.createSequence);
+    state.digest.restore(header.digest);
+    state.growth = header.growth;
+    if (agreedVersion !== undefined) state.agreedVersion = agreedVersion;
+  }
+
+  /** Any order works, but key order is the fastest. The elements of a large collection follow later. */
+  restoreRecord(image: RecordImage): void {
+    const { storage } = this.store;
+    const places = image.type === 'string' ? undefined : elementPlaces(image.value);
+    if (places === undefined) return storage.records.add(image);
+    for (const { length } of places.roots) this.#elementsMissing += length;
+    storage.records.addElementBytes(elementMemory(image.type, image.value));
+    const value = placesValue({ ...places, roots: places.roots.map(() => storage.sequence().root) });
+    storage.records.add({ ...image, value });
+  }
+
+  /** Like `restoreRecord`, for many strings whose values are in `source`. */
+  restoreStrings(records: readonly LocatedRecord[], source: Buffer): void {
+    this.store.storage.records.addStrings(records, source);
+  }
+
+  /** Appends elements to one of the sequences of a collection. Each entry is prefixed with its length. */
+  restoreElements(key: string, sequence: number, entries: string): void {
+    const { storage } = this.store;
+    const record = storage.records.get(key);
+    const places = record === undefined ? undefined : elementPlaces(record.value);
+    const root = places?.roots[sequence];
+    assert(
+      record !== undefined && places !== undefined && root !== undefined,
+      'snapshot-is-whole: elements belong to a collection of the snapshot',
+    );
+    const restored = storage.sequence(root);
+    restored.append(entries);
+    this.#elementsMissing -= restored.length - root.length;
+    const roots = places.roots.with(sequence, restored.root);
+    storage.records.setValue(record.id, placesValue({ ...places, roots }));
+  }
+
+  /** Restores one bucket of a `DeletionsImage`. */
+  restoreDeletion(hash: number, newest: number, others: number): void {
+    this.store.storage.deletions.restore(hash, newest, others);
+  }
+
+  restoreSessions(images: readonly SessionImage[]): void {
+    this.store.state.sessions.restore(images);
+  }
+
+  restoreWaits(images: readonly WaitImage[]): void {
+    const { state, commands } = this.store;
+    state.waits.restore(images, (code, args) => commands.planWait(code, args) as WaitPlan);
+  }
+
+  restoreDefinition(image: DefinitionImage): void {
+    this.store.state.definitions.restore(image);
+  }
+
+  /** `keys` is the number of records that the header has announced. */
+  finish(keys: number): void {
+    const { size } = this.store.storage.records;
+    assert.equal(size, keys, 'snapshot-is-whole: a snapshot holds as many records as it says');
+    assert.equal(
+      this.#elementsMissing,
+      0,
+      'snapshot-is-whole: a snapshot holds the elements of each collection',
+    );
+  }
+}
