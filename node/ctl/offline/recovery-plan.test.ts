@@ -6,7 +6,7 @@ import type { Configuration } from '../../src/paxos/configuration.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import { consequencesOf, planRecovery, type RecoveryPlan, type Survivor } from './recovery-plan.ts';
 
-/** An acceptor as the paper has it, with the chosen mark that it has heard of. */
+/** An acceptor as in Lamport's paper, with the chosen mark that it has learned. */
 interface Acceptor {
   readonly id: ReplicaId;
   promised: Ballot;
@@ -14,7 +14,9 @@ interface Acceptor {
   chosen: Slot;
 }
 
-/** One leadership: who promises, and for each slot that it proposes who accepts; then who hears what is chosen. */
+/**
+ * One leadership: which acceptors promise, which accept each proposed slot, and which learn the chosen mark.
+ */
 interface Leadership {
   readonly leader: number;
   readonly promisers: readonly number[];
@@ -33,7 +35,7 @@ const leadership: fc.Arbitrary<Leadership> = fc.record({
   told: places,
 });
 
-/** Plays leaderships one after the other; answers with the acceptors and the value of each slot that was chosen. */
+/** Plays the leaderships in order. Returns the acceptors and the value of each chosen slot. */
 function play(leaderships: readonly Leadership[]): { acceptors: Acceptor[]; chosen: Map<Slot, Uint8Array> } {
   const acceptors = Array.from({ length: SIZE }, (_, place): Acceptor => ({
     id: place + 1,
@@ -71,7 +73,7 @@ function play(leaderships: readonly Leadership[]): { acceptors: Acceptor[]; chos
       }
       if (new Set(takers).size >= QUORUM && value.kind === 'commands') chosen.set(slot, value.bytes);
     }
-    // A chosen mark is believed up to the own mark in the ballot of whoever tells it.
+    // An acceptor adopts a chosen mark only up to its own mark in the sender's ballot.
     let mark = 0;
     while (chosen.has(mark + 1)) mark += 1;
     for (const place of [leader, ...told]) {
@@ -95,7 +97,7 @@ function bytesOf(entry: Entry | undefined): Uint8Array | undefined {
   return entry?.value.kind === 'commands' ? entry.value.bytes : undefined;
 }
 
-/** What the plan says of a slot: in the base's log up to the certain ones, in the plan above. */
+/** Returns the value of a slot: from the base's log if the slot is certain, and otherwise from the plan. */
 function valueIn(
   plan: RecoveryPlan<Survivor>,
   acceptors: readonly Acceptor[],

@@ -1,4 +1,4 @@
-/** Links between replicas that share a secret, and strangers who want one. */
+/** Links between replicas that share a cluster secret, and peers that do not know it. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -33,7 +33,7 @@ function secretFile(context: TestContext, ...lines: string[]): SecretFile {
   return secretsOf(context, lines).file;
 }
 
-/** Every text frame that comes, and a way to wait for them. */
+/** Collects the received text frames, and lets a test wait for them. */
 class Talk {
   readonly frames: string[] = [];
   readonly webSocket: WebSocket;
@@ -59,7 +59,7 @@ async function dialRaw(replica: Replica, text: string): Promise<Talk> {
   return new Talk(webSocket);
 }
 
-/** Who is there, or why nobody is. */
+/** Returns which replica answers, or the reason why none does. */
 async function probe(from: Replica, to: Replica): Promise<string> {
   return await new Promise((resolve) => {
     from.links.probe('127.0.0.1', to.port, (error, answer) =>
@@ -226,13 +226,13 @@ test('a peer without the secret gets no proof from its caller, and cannot use th
   const [webSocket] = (await called) as [WebSocket];
   const caller = new Talk(webSocket);
 
-  // The caller's own hello goes back to the caller's peer port, in the hope of a proof for it.
+  // Reflect the caller's own hello to its peer port, in an attempt to obtain a proof for it.
   const oracle = await dialRaw(one, await caller.frame(0));
   assert.match(await oracle.frame(0), /both ends have the replica id 000000000001/);
   await oracle.closed();
   assert.equal(oracle.frames.length, 1);
 
-  // Another hello gets a proof, but of another conversation.
+  // A different hello does get a proof, but that proof belongs to another handshake.
   const other = await dialRaw(one, hello());
   webSocket.send(helloOf(2, 1, { nonce: NONCE }));
   webSocket.send(await other.frame(1));
@@ -254,7 +254,7 @@ test('a peer that sends no proof, or sends it byte by byte, is disconnected at t
   context.after(() => clearInterval(drip));
   slow.on('error', () => undefined);
   await silent.closed();
-  // With a byte unread, the end is a reset, at which once() would reject.
+  // With a byte unread, the connection ends with a reset, which would make once() reject.
   await eventually('it is cut off', () => slow.closed);
   assert.deepEqual(one.story, []);
 });
@@ -263,7 +263,7 @@ test('frames before a proof are counted: a flood of them is cut off', async (con
   const one = await start(context, { id: 1, secrets: secretFile(context, SECRET) });
   const talk = await dialRaw(one, hello());
   await talk.frame(1);
-  // The announcement of 16 MiB, and some of it.
+  // A frame header that announces 16 MiB, and a part of the payload.
   const { _socket: socket } = talk.webSocket as unknown as { _socket: import('node:net').Socket };
   socket.write(Buffer.concat([Buffer.from('82ff000000000100000000000000', 'hex'), Buffer.alloc(200_000)]));
   await talk.closed();

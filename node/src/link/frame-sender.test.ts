@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { WebSocket, WebSocketServer } from 'ws';
 import { FrameSender } from './frame-sender.ts';
 
-/** Around each length at which the header or the way of a frame changes. */
+/** Lengths around each boundary at which the header format or the send path changes. */
 const LENGTHS = [0, 1, 125, 126, 127, 40_000, 40_000, 65_521, 65_522, 65_523, 3, 65_535, 65_536, 2];
 
 for (const isClient of [true, false]) {

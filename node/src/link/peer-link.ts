@@ -278,7 +278,7 @@ export class PeerLink implements ConnectionOwner {
     return this.#consensus?.open === true && this.#consensus.facts.process === hello.process;
   }
 
-  /** Whether the present connection is kept instead of a new one: see the top of this file. */
+  /** Whether the current connection is kept instead of a new one. The top of this file explains the rule. */
   #keepsInstead(hello: Hello, dialledHere: boolean): boolean {
     const present = this.#consensus;
     return (

@@ -67,14 +67,14 @@ async function open(context: TestContext, handshakeMsMax: number): Promise<Port>
   return { port, helloReceived, refused };
 }
 
-/** Connects, sends, and waits until the other side has closed; answers what it sent. */
+/** Connects, sends, and waits until the server has closed the connection. Returns what the server sent. */
 async function closedAfter(port: number, bytes: string | Buffer): Promise<string> {
   const socket = connect(port, '127.0.0.1');
   let received = '';
   socket.on('data', (chunk) => {
     received += chunk.toString('latin1');
   });
-  // Being cut off while still sending shows as an error: that is one of the ways to be closed.
+  // A disconnect during a write shows as an error, which counts as closed.
   socket.on('error', () => socket.destroy());
   if (bytes.length > 0) socket.write(bytes);
   await new Promise<void>((resolve) => {
@@ -156,7 +156,7 @@ test('PeerServer holds a bounded number of connections without a hello: the olde
   while (closedCount() < 11 && performance.now() < deadlineMs) {
     await new Promise((resolve) => setTimeout(resolve, 2));
   }
-  // Ten for the sockets past the limit, one for the peer that was greeted.
+  // Ten sockets were over the limit, and one made room for the peer that sent a hello.
   assert.equal(closedCount(), 11);
   assert.ok(sockets.slice(0, 11).every(({ closed }) => closed));
   for (const socket of sockets) socket.destroy();

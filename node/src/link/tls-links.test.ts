@@ -1,4 +1,4 @@
-/** Links over TLS: who is let in, who is not, and what is said to whom. */
+/** Links over TLS: which peers are admitted or refused, and what each end reports. */
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -23,7 +23,7 @@ function tlsOf(context: TestContext, names: TlsFileNames, reports: string[] = []
   return tls;
 }
 
-/** Everything that a replica has said about links that did not come to be. */
+/** Returns everything that a replica has reported about links that could not be established. */
 function complaints(replica: Replica): string {
   return replica.events
     .map((event) => (event.kind === 'refusedLink' ? event.reason : event.kind === 'notice' ? event.text : ''))
@@ -68,7 +68,7 @@ test('a TLS link on which only pings pass is not taken for a silent one', { skip
   assert.ok(one && two);
   introduce(one, two);
   const roundTrips = () => one.events.filter(({ kind }) => kind === 'peerRoundTrip').length;
-  // More than twice the pings that a silence may last.
+  // Wait for more than twice the number of pings that fit into the silence timeout.
   await eventually('enough pings', () => roundTrips() > 120);
   assert.deepEqual(
     [one, two].flatMap(({ story }) => story.filter((line) => line.startsWith('down'))),
@@ -90,7 +90,7 @@ test(
     assert.match(complaints(two), /the TLS handshake failed: /);
     assert.deepEqual([one.story, two.story], [[], []]);
 
-    // It believes us, but we don't believe it.
+    // The peer trusts our certificate, but we do not trust the peer's.
     const both = { ...theirs.replicaFiles(), authority: ours.file };
     const zero = await start(context, { id: 0xa, tls: tlsOf(context, both) });
     const last = await start(context, { id: 0xb, tls: tlsOf(context, ours.replicaFiles()) });
@@ -136,7 +136,7 @@ test('a certificate for another host is refused by the end that dials', { skip }
   one.links.setPeers([two.peer]);
   await eventually('said', () => /IP: 127\.0\.0\.1 is not in the cert's list/.test(complaints(one)));
   assert.deepEqual(one.story, []);
-  // The name that was asked for, not the address behind it, is what counts.
+  // The certificate is checked against the dialled name, not against the address that it resolves to.
   const zero = await start(context, { id: 0xa, tls: tlsOf(context, authority.replicaFiles()) });
   const last = await start(context, {
     id: 0xb,
@@ -209,7 +209,7 @@ test(
       copyFileSync(next.certificate, names.certificate);
       copyFileSync(next.key, names.key);
     }
-    // All authorities have one file here.
+    // In this test, all authorities share one file.
     copyFileSync(after.file, before.file);
     await eventually(
       'both reloaded',

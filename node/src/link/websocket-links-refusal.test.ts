@@ -1,4 +1,4 @@
-/** Who is taken in as a peer, who is not, and whose link is cut. */
+/** Which peers are admitted or refused, and when a link is closed. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
@@ -34,7 +34,7 @@ test('a replica of another cluster is refused, and both ends say why, once', asy
     refusals(one),
     /refused by the peer: 000000000001 belongs to cluster c1c1c1c1c1c1c1c1c1c1c1c1c1c1c1c1, 000000000002 to cluster c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2/,
   );
-  // The one end tries every 50 ms at most: let it be refused some times more.
+  // One end dials at least every 50 ms. Let it be refused a few more times.
   const attempts = await new Promise<number>((resolve) => {
     let seen = 0;
     const server = createServer((socket) => {
@@ -226,7 +226,7 @@ test('a removed peer keeps its link for a while, and learns when it returns that
   await eventually('linked again', () => linked(one, two));
 });
 
-/** What is found against every peer. */
+/** The objection that is raised against every peer. */
 function objection() {
   return { reason: 'your disk went back in time', ends: 'forgot' as const };
 }

@@ -1,4 +1,4 @@
-/** What an acceptor remembers, and what it may say. */
+/** What an acceptor remembers, and what it may report. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -45,7 +45,7 @@ test('what is accepted may be told only when the log says that it is durable, in
   acceptor.noteDurable(FIRST, 2);
   assert.equal(acceptor.durableThrough, 2);
   acceptor.promise(SECOND, new StepBuilder());
-  // The log tells late of what was accepted in the earlier ballot: it says nothing about this one.
+  // The log reports a write of the earlier ballot late. That must not affect the current ballot.
   acceptor.noteDurable(FIRST, 2);
   assert.equal(acceptor.durableThrough, 1);
 });
@@ -90,7 +90,7 @@ test('after a restart the mark counts only what was accepted in the promised bal
 });
 
 test('after a restart the ballot of an entry from catch-up counts as promised', () => {
-  // Catch-up had brought it in the ballot of its sender; the crash took away the news that it is chosen.
+  // Catch-up stored the entry with its sender's ballot, and the crash lost the mark that it is chosen.
   const acceptor = new Acceptor(restored({ promised: FIRST, entries: [entry(2, SECOND)] }));
   assert.deepEqual(acceptor.promised, SECOND);
   assert.equal(acceptor.acceptedThrough, 2);

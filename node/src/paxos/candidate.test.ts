@@ -1,4 +1,6 @@
-/** Phase 1's bookkeeping against a naive oracle, with parts that come in any order, twice, or anew. */
+/**
+ * Compares phase 1's bookkeeping with a naive oracle, for parts that are reordered, duplicated or restarted.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -24,7 +26,10 @@ interface Report {
   readonly entries: readonly Entry[];
 }
 
-/** What a few acceptors have accepted: at most one entry a slot each, same ballot same value. */
+/**
+ * What a few acceptors have accepted. Each has at most one entry per slot, and equal ballots have equal
+ * values.
+ */
 const someReports: fc.Arbitrary<Report[]> = fc
   .array(
     fc.record({

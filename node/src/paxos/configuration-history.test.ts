@@ -102,14 +102,14 @@ test('a snapshot carries the configurations of the slots within alpha of its own
   assert.deepEqual(from(9), [2]);
   assert.deepEqual(from(10), [2, 14]);
   assert.deepEqual(from(13), [2, 14]);
-  // Until slot 13, the last one that the old members rule, is settled by slot 17, they have a say.
+  // The old members apply through slot 13, and still count until slot 17 settles that slot.
   assert.deepEqual(from(16), [2, 14]);
   assert.deepEqual(from(17), [14]);
   assert.deepEqual(from(19), [14]);
   assert.deepEqual(from(20), [14, 24]);
   assert.deepEqual(from(26), [14, 24]);
   assert.deepEqual(from(27), [24]);
-  // Whoever takes it over needs the same quorums, from the first slot that is not settled.
+  // A replica that installs the snapshot needs the same quorums, from the first unsettled slot on.
   const restored = new ConfigurationHistory(configurations.through(16));
   for (const slot of [13, 14, 15, 16, 17, 18, 19, 20])
     assert.equal(restored.at(slot), configurations.at(slot));

@@ -22,7 +22,7 @@ const someConfiguration: fc.Arbitrary<Configuration> = fc
 
 const someIds = fc.uniqueArray(fc.integer({ min: 1, max: 30 }), { maxLength: 30 });
 
-/** All subsets of the voters, the slow way: a majority is one that its complement can't outnumber. */
+/** Counts naively: a set of voters is a majority if it outnumbers the other voters. */
 function isQuorumByCounting(configured: Configuration, granted: readonly number[]): boolean {
   const voters = configured.members.filter(({ voter }) => voter).map(({ id }) => id);
   const yes = voters.filter((id) => granted.includes(id));

@@ -1,4 +1,4 @@
-/** Who gets to lead, and who ceases to, at the edge of the core: one event in, one step out. */
+/** Elections and stepping down, tested through the core's interface: one event in, one step out. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BALLOT_NONE, type ReplicaId } from './ballot.ts';
@@ -171,7 +171,8 @@ test('a leader takes no notice of catch-up that comes too late', () => {
   const own = prepare(replica, [B]);
   replica.hear(B, { kind: 'promise', ballot: own, chosen: 1, part: 0, parts: 1, entries: [] });
   assert.equal(replica.core.role, 'leader');
-  // Asked for before the election, answered by the old leader, which had got slots 2 and 3 chosen.
+  // This answers a fetch from before the election. It comes from the old leader, which had slots 2 and 3
+  // chosen.
   replica.hear(C, { kind: 'chosen', entries: [entry(2, old)] });
   const reply = {
     kind: 'heartbeatReply',

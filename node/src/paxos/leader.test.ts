@@ -286,6 +286,6 @@ test('a leader knows what the clocks of a quorum have reached, and reckons on wi
   assert.equal(leadership.clocksMs(replica.nowMs + 70, 4_000), 4_000);
   replica.hear(C, reply(own, 1, 1, 8_000));
   assert.equal(leadership.clocksMs(replica.nowMs, 9_000_000), 8_000);
-  // Its own is far behind: the two others are a quorum.
+  // The leader's own clock is far behind, and the two others form a quorum.
   assert.equal(leadership.clocksMs(replica.nowMs, 1_000), 5_000);
 });

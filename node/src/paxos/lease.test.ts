@@ -22,7 +22,7 @@ function prepareOf(of: Ballot, handedOver: Ballot = BALLOT_NONE): Prepare {
   return { kind: 'prepare', ballot: of, first: 2, handedOver };
 }
 
-/** A leads with a lease wanted, and has chosen; every heartbeat so far is answered without a grant. */
+/** A leads, requests a lease, and has chosen a slot. No heartbeat reply has granted the lease yet. */
 function leader(): { replica: CoreUnderTest; own: Ballot } {
   const replica = new CoreUnderTest(A, restored(), () => 0, true);
   const own = lead(replica);
@@ -84,7 +84,7 @@ test('a read is judged by its own time, not by that of the last tick', () => {
   const { replica, own } = leader();
   const { round, sentAtMs } = beat(replica);
   replica.hear(B, reply(own, round));
-  // The process stood still after its last tick, for less than makes it step down.
+  // The process was paused after its last tick, but not for long enough to step down.
   assert.deepEqual(replica.step({ kind: 'read', id: 1, nowMs: sentAtMs + 550 }).reads, []);
   assert.equal(replica.core.role, 'leader');
 });
@@ -198,7 +198,7 @@ test('a replica that has just started waits one lease: what it granted it does n
   assert.equal(promises(replica, prepareOf(HIGHER)), false);
   replica.tick(TIMING.leaseMs);
   assert.equal(promises(replica, prepareOf(HIGHER)), true);
-  // One that never promised anything has granted nothing.
+  // A replica that has never promised anything cannot have granted a lease.
   assert.equal(promises(new CoreUnderTest(B, restored()), prepareOf(HIGHER)), true);
 });
 

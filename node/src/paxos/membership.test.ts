@@ -1,4 +1,7 @@
-/** Configurations at work in the core: from their proposal to the day on which their predecessor is needed no more. */
+/**
+ * Membership changes in the core, from the proposal of a configuration until its predecessor is no longer
+ * needed.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Ballot, ReplicaId, Slot } from './ballot.ts';
@@ -87,7 +90,7 @@ test('one change at a time: the next one waits until the first needs its predece
     replica.hear(B, accepted(own, mark));
     assert.equal(leadership.mayConfigure, false);
   }
-  // Slot 3 rules from slot 7 on, and slot 10 could only be proposed by who knew slot 6 to be chosen.
+  // The configuration of slot 3 applies from slot 7 on, and proposing slot 10 requires slot 6 to be chosen.
   replica.persist();
   replica.hear(B, accepted(own, 10));
   assert.equal(leadership.mayConfigure, true);
@@ -123,7 +126,7 @@ test('a removed replica knows that it is gone when it is needed no more, and not
     replica.hear(A, { kind: 'accept', ballot: ballot(1, A), from: 2, chosen: slot - 1, entries: through });
     assert.equal(replica.core.isRemoved, false, `slot ${slot}`);
   }
-  // It rules from slot 14 on; slot 17 is proposed by who knows slot 13 to be chosen.
+  // The configuration applies from slot 14 on, and proposing slot 17 requires slot 13 to be chosen.
   const last = {
     kind: 'heartbeat',
     ballot: ballot(1, A),
@@ -179,7 +182,8 @@ test('a configuration found in phase 1 extends it to a quorum of its voters, in 
   assert.equal(replica.core.role, 'candidate');
   replica.hear(E, promise(own, 1, [entry(6, ballot(1, B), 'theirs')]));
   assert.equal(replica.core.role, 'leader');
-  // What only they had accepted, in a slot that they rule, is proposed again, and the holes before it.
+  // A value that only the new members accepted, in a slot of theirs, is proposed again, after the holes
+  // before it.
   const proposed: string[] = [];
   for (const mark of [5, 6]) {
     replica.persist();

@@ -1,4 +1,4 @@
-/** Promises, following and reads at the edge of the core: one event in, one step out. */
+/** Promises, following and reads, tested through the core's interface: one event in, one step out. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BALLOT_NONE } from './ballot.ts';

@@ -50,7 +50,10 @@ export class Quarantine {
   readonly #heard = new Set<ReplicaId>();
   #needsNewSlot = true;
   #isForced = false;
-  /** The first chosen mark that the present leader has reported. Later marks could stay ahead for ever under load. */
+  /**
+   * The first chosen mark that the current leader has reported. Under load, later marks could stay ahead
+   * forever.
+   */
   #leader: { readonly ballot: Ballot; readonly chosen: Slot } | undefined;
   #startedMs: number | undefined;
   #askedAtMs = Number.NEGATIVE_INFINITY;

@@ -43,7 +43,7 @@ function round(leader: CoreUnderTest): Step {
   return step;
 }
 
-/** By message. */
+/** Returns the slots that are sent to a member, grouped by message. */
 function slotsFor(member: ReplicaId, { messages }: Step): Slot[][] {
   return ofKind(messages, 'accept')
     .filter(({ to }) => to === member)

@@ -17,7 +17,10 @@ export interface Timing {
    * delays no election, and spans several heartbeats, so that losing one does not end the lease.
    */
   readonly leaseMs: number;
-  /** After so many quick rounds in a row a leader defers proposals to members outside of the quorum: see `ReplicationStream`. */
+  /**
+   * After this many quick rounds in a row, a leader defers proposals to members outside of the quorum. See
+   * `ReplicationStream`.
+   */
   readonly quickRoundsMin: number;
 }
 

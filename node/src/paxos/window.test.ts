@@ -1,4 +1,4 @@
-/** What of the log is held in memory. */
+/** Which part of the log is held in memory. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';

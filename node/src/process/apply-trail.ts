@@ -114,7 +114,7 @@ export class TrailFile implements TrailStorage {
   #descriptor: number | undefined;
   #isBroken = false;
 
-  /** `unwritable` is called once if the file cannot be written; applying goes on without it. */
+  /** `unwritable` is called once if the file cannot be written. Applying then continues without the file. */
   constructor(file: string, unwritable: (error: Error) => void) {
     this.#file = file;
     this.#unwritable = unwritable;

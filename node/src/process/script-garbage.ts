@@ -16,7 +16,10 @@ export class ScriptGarbage {
   #bytes = 0;
   #collect: (() => void) | undefined;
 
-  /** A collection stops the event loop, so scripts must leave half of `affordableBytes` behind before the next one. */
+  /**
+   * A collection blocks the event loop, so one runs only after scripts have produced garbage of half of
+   * `affordableBytes`.
+   */
   constructor(memoryBytes: number, affordableBytes: number) {
     this.#memoryBytes = memoryBytes;
     this.#intervalBytes = affordableBytes / 2;

@@ -1,4 +1,4 @@
-/** The order of a replica's end, with parts that complete when the test says so. */
+/** The order of a replica's shutdown, with parts that complete when the test says so. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { IN_FLIGHT_MS_MAX, Shutdown } from './shutdown.ts';
@@ -75,7 +75,7 @@ test('a second request ends the drain at once, and only once', (t) => {
   shutdown.request();
   assert.deepEqual(events, ['leave', 'refuseRequests', 'closeServers', 'stop']);
   shutdown.request();
-  // What comes late changes nothing.
+  // Late completions change nothing.
   complete('leave');
   t.mock.timers.tick(10_000);
   complete('closeServers');

@@ -33,7 +33,7 @@ for (const [pattern, text, matches] of EXAMPLES) {
   });
 }
 
-/** Tries everything. Classes are left to the examples: here they are one of a few fixed words. */
+/** Matches by brute force. Classes are covered by the examples, so only a few fixed ones occur here. */
 function naive(tokens: readonly string[], text: string): boolean {
   const [token, ...rest] = tokens;
   if (token === undefined) return text === '';

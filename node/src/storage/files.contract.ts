@@ -1,4 +1,4 @@
-/** The obligations of `Files`, as tests that every implementation passes. */
+/** The contract of `Files`, as tests that every implementation must pass. */
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { toPromise } from './to-promise.ts';

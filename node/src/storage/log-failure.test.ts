@@ -138,7 +138,7 @@ for (const operation of ['write', 'sync'] as const) {
   });
 }
 
-/** Fails operations with the code that `fail` answers. */
+/** Fails operations with the code that `fail` returns. */
 class FaultyFiles implements Files {
   fail: (operation: 'write' | 'sync', name: string) => string | undefined = () => undefined;
   readonly #files: Files;

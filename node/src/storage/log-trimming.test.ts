@@ -15,7 +15,7 @@ import { MemoryFiles } from './memory-files.ts';
 
 const CLUSTER = '00112233445566778899aabbccddeeff';
 
-/** Slots from the one to the other, four to a segment. */
+/** Appends the slots from `from` through `through`, four to a segment. */
 async function fill(log: WriteAheadLog, from: number, through: number): Promise<void> {
   for (let slot = from; slot <= through; slot += 1) {
     await appended(log, [entry(slot, String(slot).padEnd(SEGMENT_BYTES / 5, '.'))]);
@@ -27,7 +27,7 @@ function segmentsIn(files: MemoryFiles): number[] {
   return names.map((name) => Number(name.slice(4))).toSorted((a, b) => a - b);
 }
 
-/** Until the log has nothing to do: it removes files in the background. */
+/** Waits until the log has finished removing files in the background. */
 async function settled(log: WriteAheadLog, files: MemoryFiles, first: number): Promise<void> {
   for (let turn = 0; segmentsIn(files)[0] !== first; turn += 1) {
     assert.ok(turn < 1_000, `the log begins with segment ${segmentsIn(files)[0]}`);

@@ -200,8 +200,8 @@ test('what was synced before a bad record can be read after the repair, from all
 });
 
 /**
- * The files of a log before and after its last batch; `writes` are all that were appended, the first
- * `factsBefore` of them before. They are entries of slots 1, 2, ….
+ * Returns the files of a log before and after its last batch. `writes` are all appended entries, of slots 1,
+ * 2 and so on. The first `factsBefore` of them precede the last batch.
  */
 async function logImages(
   synced: readonly (readonly (readonly [number, string])[])[],
@@ -243,7 +243,7 @@ function content(length: number, kind: string, seed: number): string {
   return kind === 'edge' && length > 0 ? `${zeros.slice(1)}~` : zeros;
 }
 
-/** `after`, with the sectors for which the coin says no as they were before. */
+/** Returns `after`, with the old content in each sector for which `coin` yields false. */
 function mixed(before: Images, after: Images, coin: Iterable<boolean>): Images {
   const toss = coin[Symbol.iterator]();
   const images: Images = new Map();

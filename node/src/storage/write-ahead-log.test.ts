@@ -50,7 +50,7 @@ test('WriteAheadLog open() formats an empty directory once', async () => {
 test('WriteAheadLog counts the starts of its replica, before anybody hears of them and over many segments', async () => {
   const files = new MemoryFiles();
   for (let start = 1; start <= 5; start += 1) {
-    // What was synced by now, since a process that is killed closes nothing.
+    // Reopen only what has been synced so far, since a killed process closes nothing.
     const { log, recovered } = await opened(new MemoryFiles(files.images()));
     assert.equal(recovered.start, start);
     await closed(log);
@@ -100,7 +100,7 @@ test('WriteAheadLog writes what gathers during a write with the next one: one sy
     log.flush();
   }
   assert.deepEqual(order, []);
-  // What gathers and what is being written: a hundred writes and one, with their records.
+  // A hundred writes are buffered and one is in flight, each with its record.
   assert.ok(log.unwrittenBytes > 101 * 600 && log.unwrittenBytes < 101 * 800, String(log.unwrittenBytes));
   await durable(log);
   assert.equal(log.unwrittenBytes, 0);
@@ -185,7 +185,7 @@ test('WriteAheadLog has its spare in time when each pass of the event loop bring
     log.append(entry(slot, value));
     log.flush();
     unwrittenBytesMax = Math.max(unwrittenBytesMax, log.unwrittenBytes);
-    // Files in memory complete one operation with each of these.
+    // The in-memory files complete one operation per microtask.
     await Promise.resolve();
     await Promise.resolve();
   }
@@ -221,7 +221,7 @@ test('WriteAheadLog read() takes a mebibyte of short entries in a few passes of 
   for (let slot = 1; slot <= 2_000; slot += 1) await appended(log, [entry(slot, `${slot}${value}`)]);
   let entries: Entry[] = [];
   log.read(100, 2_000, 1024 * 1024, (error, found) => (entries = error === undefined ? found : []));
-  // Files in memory complete one operation with each of these: to open, and to read once or twice.
+  // The in-memory files complete one operation per microtask: one open, and one or two reads.
   for (let pass = 0; pass < 3; pass += 1) await Promise.resolve();
   assert(entries.length > 1_000);
   assert.deepEqual(

@@ -111,7 +111,7 @@ test('it holds the end of a list, in whole revisions and within its limits, and 
           return { revision: event.revision, value: event.value };
         }),
       );
-      // The revision that went last went as a whole, however many events it had.
+      // The last revision to be dropped was dropped as a whole, however many events it had.
       const withLastGone = list.filter((one) => one.revision >= history.compactedThrough);
       assert.ok(withLastGone.length >= Math.min(list.length, Math.floor(eventsMax / 2), 20));
       for (let asked = 0; asked <= revision + 1; asked += 1) {

@@ -13,7 +13,7 @@ interface Node<Item> {
   /** The label of the edge from the parent. */
   label: string;
   readonly items: Set<Item>;
-  /** By the first character of their labels. */
+  /** The children, keyed by the first character of their labels. */
   readonly children: Map<number, Node<Item>>;
 }
 

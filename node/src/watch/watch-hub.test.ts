@@ -362,7 +362,7 @@ test('a revision that is too large ends its watches as compacted, and is never s
   assert.deepEqual(recorder.story(4), ['3:other=1']);
 });
 
-/** Whether others got it, too, is of no concern here. */
+/** Removes `isShared`, which does not matter here. */
 function alone(event: ChangeEvent): object {
   return Object.fromEntries(Object.entries(event).filter(([name]) => name !== 'isShared'));
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type RunningHttpServer, runHttpServer } from '../testing/running-server.ts';
 
-/** Of twenty years, and as `EXPIRE key 9223372036854775` leaves it: more than a `ttl` may say. */
+/** Twenty years from now, and the result of `EXPIRE key 9223372036854775`. Both exceed the limit of `ttl`. */
 const DEADLINES = [Date.now() + 20 * 365 * 24 * 3600 * 1000, 2 ** 63];
 
 async function put(
@@ -33,7 +33,7 @@ test('PUT gives a key the deadline that a listing tells, however far ahead, and 
   assert.equal((await put(server, `expiresAtMs=${soon}`, { 'If-Match': '"999"' })).status, 412);
   const changed = await put(server, `expiresAtMs=${soon}`, { 'If-Match': `"${currentRevision}"` });
   assert.equal(changed.status, 204);
-  // One that has passed leaves no key behind.
+  // An expiry time in the past leaves no key behind.
   assert.equal((await put(server, 'expiresAtMs=1')).status, 204);
   assert.deepEqual(await itemsOf(server), []);
 });

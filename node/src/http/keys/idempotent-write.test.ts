@@ -13,7 +13,7 @@ async function openSession({ url }: RunningHttpServer): Promise<string> {
   return id;
 }
 
-/** What a client can tell one response from another by. */
+/** Returns the parts of a response that a client can observe. */
 async function seen(response: Response): Promise<Record<string, unknown>> {
   return {
     status: response.status,
@@ -36,7 +36,7 @@ interface Init {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** Requests that change something, in an order in which each does something of its own. */
+/** Write requests, ordered so that each one has an effect. */
 const REQUESTS: readonly (readonly [path: string, init: Init])[] = [
   ['/v1/kv/a', { method: 'PUT', body: 'one' }],
   ['/v1/kv/a', { method: 'PUT', body: 'two', headers: { 'If-Match': '"1"' } }],

@@ -1,4 +1,4 @@
-/** Reads server-sent events as a client would: no more than the parts of the format that we send. */
+/** Reads server-sent events like a client. It supports only the parts of the format that the server uses. */
 import { eventually } from '../../testing/eventually.ts';
 
 export interface StreamEvent {

@@ -1,4 +1,4 @@
-/** Who may ask the HTTP ports, over which channel. */
+/** Authorization and TLS on the HTTP ports. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,11 +1,11 @@
-/** The end of the HTTP port: whoever has sent a request gets its answer, and nobody a connection that ends under it. */
+/** When the HTTP port closes, every request that was sent gets its response before its connection ends. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { test, type TestContext } from 'node:test';
 import { runHttpServer } from '../testing/running-server.ts';
 
-/** A client that keeps its one connection, as long as it may. */
+/** A client that keeps its single connection alive for as long as the server allows. */
 function client(t: TestContext, port: number): (path: string) => Promise<IncomingMessage> {
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   t.after(() => agent.destroy());

@@ -49,7 +49,7 @@ test('a refusal names the header, the value and the rule', () => {
   );
 });
 
-/** As a form of another site would: `fetch` here may not say `Origin`. */
+/** Sends a request like a form on another site. `fetch` cannot be used, because it may not set `Origin`. */
 function post(port: number, method: string, path: string, headers: Record<string, string>): Promise<number> {
   return new Promise((resolve, reject) => {
     const asked = request({ host: '127.0.0.1', port, method, path, headers }, (response) => {

@@ -110,7 +110,7 @@ test("an unknown path gets 404 as a problem, without a hint at the server's soft
 
 test('while too many responses are unread, requests get 503, but an EventSource gets its watch', async (t) => {
   const clients: Socket[] = [];
-  // Before the port closes, which would wait for them.
+  // Destroy the clients before the port closes, or closing would wait for them.
   t.after(() => clients.forEach((socket) => socket.destroy()));
   const { port, url } = await runHttpServer(t);
   await fetch(url('/v1/kv/k'), { method: 'PUT', body: Buffer.alloc(BODY_BYTES_MAX, 'v') });

@@ -40,7 +40,7 @@ const REFUSED_GRACE_MS = 1_000;
 /** When the port closes, idle connections stay open for this time, so that requests in flight can arrive. */
 const LINGER_MS = 100;
 /**
- * They stay open this long instead if a request arrived within this time, because more are likely to follow.
+ * Idle connections stay open this long instead if a request arrived within this time, since more are likely.
  */
 const ACTIVE_MS = 1_000;
 const FULL = 'this replica has reached its limit of connections: close some, or use another replica';

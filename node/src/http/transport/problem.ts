@@ -136,7 +136,7 @@ const REFUSALS: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([
   ['REPLYNOTKEPT', { status: 409, name: 'reply-not-kept', title: 'Done before', outcome: 'done' }],
 ]);
 
-/** For a request to end a session that does not exist. */
+/** The problem for a request to end a session that does not exist. */
 export function sessionGone(detail: string): Problem {
   return { ...SESSION_GONE, detail };
 }

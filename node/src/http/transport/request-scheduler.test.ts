@@ -30,7 +30,7 @@ function requests(count: number, path = '/'): string {
   return `GET ${path} HTTP/1.1\r\nHost: h\r\n\r\n`.repeat(count);
 }
 
-/** Completes when so many answers have come. */
+/** Resolves once `count` responses have arrived. */
 async function answers(socket: Socket, count: number): Promise<void> {
   let text = '';
   let seen = 0;
@@ -93,7 +93,7 @@ test('probes are answered before what waits', async (t) => {
   const connection = await run(t, handle, { first: new Set(['/probe']) });
   const others = await Promise.all(Array.from({ length: 50 }, connection));
   const probe = await connection();
-  // Connections are accepted one in a turn.
+  // The server accepts one connection per turn.
   for (const socket of [...others, probe]) {
     socket.write(requests(1, '/probe'));
     await answers(socket, 1);
@@ -115,7 +115,7 @@ test('requests of a connection that has gone are forgotten', async (t) => {
   while (open.length < UNANSWERED_MAX) await new Promise(setImmediate);
   const gone = new Promise((resolve) => open[0]?.socket?.once('close', resolve));
   socket.destroy();
-  // Whoever is not read is seen to be gone when something is written.
+  // The server notices that a paused connection has closed only when it writes to it.
   for (const response of open.splice(0)) response.end('x');
   await gone;
   for (let turn = 0; turn < 20; turn += 1) await new Promise(setImmediate);

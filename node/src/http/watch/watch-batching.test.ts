@@ -26,7 +26,7 @@ test('few connections write at once; when many have something, each writes once 
   assert.equal(written(), atOnce);
   await eventually('every connection was written to', () => written() === connections.length);
   await eventually('a connection with news writes at once again', () => {
-    // Once few have something again, they write at once again.
+    // Once few connections have output, writes are immediate again.
     const before = few.writes;
     batching.take(few);
     return few.writes === before + 1;

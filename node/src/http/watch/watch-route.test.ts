@@ -176,7 +176,7 @@ test('a watch from now on is refused without a linearizable read', async (t) => 
   stream.close();
 });
 
-/** As a browser's `EventSource` asks; the second time it says what it heard of last. */
+/** Sends a request like a browser's `EventSource`, which names the last event id when it reconnects. */
 async function asEventSource(
   server: RunningHttpServer,
   query: string,
@@ -207,7 +207,7 @@ test('an EventSource, which gives up on any status but 200, learns what it misse
       ['change', '5'],
     ],
   );
-  // The state jumps, as by a snapshot: the same is told within the stream.
+  // The state jumps, as after a snapshot. The same error is then reported within the stream.
   server.hub.reset(9);
   await resumed.over();
   const jumped = resumed.events.at(-1);

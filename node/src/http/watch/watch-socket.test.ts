@@ -208,7 +208,7 @@ test('repeated requests for bookmarks are answered now and then, and delay no ot
   for (let index = 0; index < 20_000; index += 1) client.say({ type: 'progress' });
   client.say({ type: 'cancel', watch: 1 });
   await eventually('the watch is cancelled', () => client.messages.some(({ type }) => type === 'cancelled'));
-  // 100 messages make one question about each watch; each question about all of them would be 2,000,000.
+  // 100 messages cause one lookup for each watch. A lookup of all watches per message would make 2,000,000.
   assert.ok(asked <= 200_000, `${asked} questions`);
   await eventually('a bookmark came', () => client.messages.at(-1)?.['type'] === 'bookmark');
 });

@@ -21,7 +21,7 @@ export const QUICK: LinkTiming = {
   silenceMsMax: 5_000,
   handshakeMsMax: 2_000,
   backoff: { initialMs: 5, maxMs: 50, jitter: 'full' },
-  // Never, in effect: with two ends that dial, a busy machine may replace a connection, and its frames with it.
+  // In effect only one end dials. If both did, a busy machine could replace a connection and lose its frames.
   yieldMs: 60_000,
   removalGraceMs: 50,
 };

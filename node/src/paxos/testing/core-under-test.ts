@@ -1,4 +1,6 @@
-/** A replica's core with a disk that obeys the test: nothing is durable, or said, before `persist`. */
+/**
+ * A replica's core with a disk that the test controls. Nothing is durable or acknowledged before `persist`.
+ */
 import assert from 'node:assert/strict';
 import type { Restored } from '../acceptor.ts';
 import { type Ballot, BALLOT_NONE, type ReplicaId } from '../ballot.ts';
@@ -7,7 +9,7 @@ import { Paxos } from '../paxos.ts';
 import { TIMING } from '../timing.ts';
 import { A, B, C, commands, configuration } from './members.ts';
 
-/** The core believes that it stood still when ticks are further apart than 600 ms. */
+/** The core assumes that it was paused if ticks are more than 600 ms apart. */
 const TICK_STEP_MS = 50;
 
 export class CoreUnderTest {
@@ -48,7 +50,7 @@ export class CoreUnderTest {
     return this.step({ kind: 'linkDown', peer });
   }
 
-  /** Time passes in small steps, unless the process is to stand still; all that happened, as one step. */
+  /** Advances time in small steps, or in a large one to simulate a pause. Returns all effects as one step. */
   tick(durationMs: number, stepMs = TICK_STEP_MS): Step {
     const steps: Step[] = [];
     for (let passedMs = 0; passedMs < durationMs; passedMs += stepMs) {
@@ -58,7 +60,10 @@ export class CoreUnderTest {
     return merged(steps);
   }
 
-  /** All writes are on disk. What speaks for them leaves, and comes back where it is to this replica itself. */
+  /**
+   * Makes all writes durable and sends the messages that waited for them, including those to this replica
+   * itself.
+   */
   persist(): Step {
     const held = this.#held;
     this.#held = [];
@@ -69,7 +74,7 @@ export class CoreUnderTest {
     return merged([{ messages: sent, writes: [], messagesAfterSync: [], reads: [] }, ...steps]);
   }
 
-  /** Any event; what is held back by it leaves with `persist`. */
+  /** Applies an event. Its messages that must wait for the disk are sent by `persist`. */
   step(event: Event): Step {
     const step = this.core.step(event);
     this.#held.push(...step.messagesAfterSync);
@@ -102,7 +107,7 @@ export function restored(given: Partial<Restored> = {}): Restored {
   };
 }
 
-/** What others are to hear: a replica also tells itself that its writes are durable. */
+/** Filters out the messages with which a replica notifies itself that its writes are durable. */
 export function toOthers(replica: CoreUnderTest, envelopes: readonly Envelope[]): Envelope[] {
   return envelopes.filter(({ to }) => to !== replica.self);
 }
@@ -118,7 +123,10 @@ export function ofKind<Kind extends Message['kind']>(
   );
 }
 
-/** Lets the replica preVote, be granted by `voters`, and write its own promise; the ballot it prepares in. */
+/**
+ * Runs a pre-vote that `voters` grant, and persists the replica's own promise. Returns the ballot it
+ * prepares.
+ */
 export function prepare(replica: CoreUnderTest, voters: readonly ReplicaId[]): Ballot {
   for (let passedMs = 0; passedMs < 2_000; passedMs += TICK_STEP_MS) {
     const preVote = ofKind(replica.tick(TICK_STEP_MS).messages, 'preVote')[0]?.message;
@@ -144,7 +152,7 @@ export function lead(replica: CoreUnderTest, voters: readonly ReplicaId[] = [B])
   return ballot;
 }
 
-/** Of the leader in that round. */
+/** Builds a heartbeat of `leader` in the ballot of that round. */
 export function heartbeat(round: number, leader: ReplicaId, chosen = 1, from = 2): Message {
   return { kind: 'heartbeat', ballot: { round, replica: leader }, from, chosen, round: 1, leaseMs: 0 };
 }

@@ -32,7 +32,10 @@ export class Pledge {
     return isFree;
   }
 
-  /** For a replica without a list: agrees to the members that the first probe names, for as long as it is probed for them. */
+  /**
+   * Lets a replica without `--peers` agree to the members that the first probe names, for as long as further
+   * probes name the same members.
+   */
   follow(members: readonly ReplicaId[], nowMs: number): void {
     const isSame = sameMembers(members, this.#named);
     if (!isSame && nowMs - this.#givenAtMs < BINDING_MS) return;

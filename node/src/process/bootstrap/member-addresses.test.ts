@@ -13,7 +13,10 @@ function at(host: string, peerPort = 7_379): Addresses {
   return { host, peerPort, redisPort: 1, clusterPort: 2, httpPort: 3, adminPort: 4 };
 }
 
-/** `answering`: whose process answers where, or that a port of clients is open. What the leader would change is the answer. */
+/**
+ * Returns the changes that the leader would make. `answering` says which process answers at each address, or
+ * that a client port is open.
+ */
 function changes(
   before: Addresses,
   now: Addresses,
@@ -73,9 +76,9 @@ test('a leader corrects the address of a member only when that very process answ
 test('a leader warns of a member that is neither where it was nor where it says that it is', () => {
   const cases: [Addresses, Record<string, string>][] = [
     [at('b'), {}],
-    // Another process of its id answers.
+    // Another process with the same replica id answers.
     [at('b'), { 'b:7379': 'old' }],
-    // Only its own machine reaches it there.
+    // The address is reachable only from the replica's own machine.
     [at('127.0.0.1'), { '127.0.0.1:7379': 'new' }],
   ];
   for (const [now, answering] of cases) {

@@ -40,7 +40,7 @@ export interface Options extends TracesSettings {
   readonly dataQuotaBytes: number | undefined;
   /** Inode numbers and birth times are used to detect a copy of the directory. */
   readonly checksMarks: boolean;
-  /** How often this replica starts a content check while it leads; 0: never. */
+  /** How often this replica starts a content check while it leads. 0 disables the checks. */
   readonly verifyIntervalMs: number;
   /** `GET /crash` ends the process. */
   readonly crashRoute: boolean;

@@ -29,7 +29,7 @@ export const TRACES_SPECS: readonly OptionSpec[] = [
 ];
 
 export interface TracesSettings {
-  /** Undefined: no traces. */
+  /** Undefined if tracing is off. */
   readonly traces: TracesChoice | undefined;
   /** A log message about invalid variables. */
   readonly tracesNotice: string | undefined;

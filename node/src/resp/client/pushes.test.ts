@@ -1,4 +1,4 @@
-/** What a client gets unasked, and where it stands among the replies. */
+/** Pushes, and their order relative to replies. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../pubsub/limits.ts';

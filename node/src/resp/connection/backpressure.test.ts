@@ -33,7 +33,7 @@ test('requests read as soon as a full replica has room count as waiting since it
     nowMs += 500;
     replica.relieve();
     assert.equal(calls, times);
-    // A busy replica comes to this connection late.
+    // A busy replica resumes this connection late.
     nowMs += 2 * RESUMED_MS_MAX;
     assert.ok(backpressure.mayTake());
     assert.equal(backpressure.waitingSinceMs, 2_000);

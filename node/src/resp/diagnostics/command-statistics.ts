@@ -29,7 +29,7 @@ export class CommandStatistics {
     return bounds;
   }
 
-  /** In microseconds, rounded up to a power of two. */
+  /** Returns the percentile in microseconds, rounded up to a power of two. */
   percentile(percent: number): number {
     return this.histogram().find(([, calls]) => calls >= (this.calls * percent) / 100)?.[0] ?? 0;
   }

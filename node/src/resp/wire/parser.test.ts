@@ -242,7 +242,7 @@ test('an unfinished request takes no more memory than its bytes, however slowly 
       parser.feed(Buffer.from(text));
       assert.equal(parser.next(), 'more');
       parser.release();
-      // What the rest of the process does meanwhile.
+      // Simulates other allocations of the process in the meantime.
       Buffer.allocUnsafe(30_000);
     }
   }

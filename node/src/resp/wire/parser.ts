@@ -70,7 +70,7 @@ export class RequestParser {
   #ownsChunk = true;
   /** Arguments still to come, the name included; 0 between requests. */
   #missing = 0;
-  /** True until the name of the present request is known. */
+  /** True until the name of the current request is known. */
   #nameMissing = false;
   #lastName = '';
   /** Length of the bulk string that comes next; -1 when its header comes first. */

@@ -1,4 +1,4 @@
-/** A directory for one test, which goes with it. */
+/** A directory for one test, which is removed when the test ends. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** A subscriber that writes down what it gets, and takes as much as it is told to. */
+/** A subscriber that records what it receives, and accepts as many changes as the test allows. */
 import type { ChangeEvent } from '../change-event.ts';
 import type { Subscriber } from '../subscriber.ts';
 import type { Watch, WatchEnd } from '../watch.ts';

@@ -1,4 +1,4 @@
-/** A store with a hub that hears of its changes, and turns that run when the test says so. */
+/** A store with a hub attached, whose turns run when the test says so. */
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { commandByName } from '../../kv/execution/registry.ts';
 import { Store } from '../../kv/store.ts';
@@ -46,7 +46,7 @@ export class WatchedStore {
     while (this.turn());
   }
 
-  /** A watch that must begin. */
+  /** Creates a watch, and throws if it is refused. */
   watch(subscriber: Subscriber, request: Partial<WatchRequest> = {}): Watch {
     const watch = this.ask(subscriber, request);
     if (!(watch instanceof Watch)) throw new Error(`refused: ${watch.detail}`);
