@@ -96,7 +96,7 @@ class World {
     this.time.schedule(this.random.between(0, slow), () => {
       const node = isLost ? undefined : this.nodes[place];
       const hello = node?.hello;
-      node?.bootstrap.hear(from);
+      node?.bootstrap.onProbed(from);
       const error = hello === undefined ? new Error('connect ECONNREFUSED') : undefined;
       this.time.schedule(this.random.between(0, slow), () => done(error, hello));
     });

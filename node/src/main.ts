@@ -186,12 +186,12 @@ function makeLinks(self: ReplicaId): WebSocketLinks {
         replica?.router.hello(peer, hello);
         memberAddresses?.note(peer, hello);
       },
-      probed: (hello) => bootstrap?.hear(hello),
-      judge: (peer, diskState) => {
+      probed: (hello) => bootstrap?.onProbed(hello),
+      checkDisk: (peer, diskState) => {
         const objection = replica?.peerRegistry.judge(peer, diskState);
         return objection && { reason: objection.reason, ends: objection.kind };
       },
-      mustEnd: (kind, reason) => replica?.loop.retire({ kind, reason }),
+      mustStop: (kind, reason) => replica?.loop.retire({ kind, reason }),
       up: (peer) => replica?.router.linkUp(peer),
       down: (peer) => replica?.router.linkDown(peer),
       frame: (peer, bytes) => replica?.router.frame(peer, bytes),

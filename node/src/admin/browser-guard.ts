@@ -5,7 +5,7 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
-import { foreignPage } from '../http/transport/cross-origin.ts';
+import { crossSiteProblem } from '../http/transport/cross-origin.ts';
 import type { Problem } from '../http/transport/problem.ts';
 
 export interface BrowserRequest {
@@ -37,7 +37,7 @@ export function refusedBrowser(
   { ownHost, hasSecret, nameless }: BrowserTerms,
 ): Problem | undefined {
   if (!READS.includes(method)) {
-    const problem = foreignPage(headers);
+    const problem = crossSiteProblem(headers);
     if (problem !== undefined) return problem;
   }
   const { host } = headers;

@@ -10,7 +10,7 @@ import { clientGuard, refuseRestricted } from './client-guard.ts';
 import { BodyReader } from './transport/body.ts';
 import { RequestQueue } from './request-queue.ts';
 import { addGoPaxosRoutes, GOPAXOS_ROUTES_CHANGING } from './compat/gopaxos-routes.ts';
-import { foreignPage, refuseWhere } from './transport/cross-origin.ts';
+import { crossSiteProblem, refuseWhere } from './transport/cross-origin.ts';
 import { keyMissing } from './keys/key.ts';
 import { KvRoutes } from './keys/kv-routes.ts';
 import { HttpListener, type Listened } from './transport/listener.ts';
@@ -112,5 +112,5 @@ export class HttpApiServer {
  */
 function refusedPage({ method, originalUrl, headers }: Request): Problem | undefined {
   const mayChange = method === 'POST' || GOPAXOS_ROUTES_CHANGING.test(originalUrl);
-  return mayChange ? foreignPage(headers) : undefined;
+  return mayChange ? crossSiteProblem(headers) : undefined;
 }

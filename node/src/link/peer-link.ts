@@ -33,9 +33,9 @@ export interface PeerListener extends LinkListener {
   /** Called when a replica has probed this one, and has proven the cluster secret if there is one. */
   probed?(hello: Hello): void;
   /** Returns the reason why a peer with this disk must not be linked, and whether it must stop. */
-  judge?(peer: ReplicaId, diskState: DiskState): Refusal | undefined;
+  checkDisk?(peer: ReplicaId, diskState: DiskState): Refusal | undefined;
   /** Called when a peer requires this replica to stop permanently. */
-  mustEnd?(ends: Ends, reason: string): void;
+  mustStop?(ends: Ends, reason: string): void;
 }
 
 export interface PeerTarget {

@@ -212,8 +212,8 @@ test('a frame over the limit ends the link', async (context) => {
 
 test('a removed peer keeps its link for a while, and learns when it returns that it must end', async (context) => {
   let removed = false;
-  const judge = () => (removed ? { reason: 'you were removed', ends: 'removed' as const } : undefined);
-  const [one, two] = [await start(context, { id: 1 }), await start(context, { id: 2, judge })];
+  const checkDisk = () => (removed ? { reason: 'you were removed', ends: 'removed' as const } : undefined);
+  const [one, two] = [await start(context, { id: 1 }), await start(context, { id: 2, checkDisk })];
   introduce(one, two);
   await eventually('linked', () => linked(one, two));
   removed = true;
@@ -236,7 +236,7 @@ test('a peer that is objected to hears of it whichever end has dialled', async (
     [1, 2],
     [2, 1],
   ] as const) {
-    const strict = await start(context, { id: judging, judge: objection });
+    const strict = await start(context, { id: judging, checkDisk: objection });
     const other = await start(context, { id: judged });
     introduce(strict, other);
     await eventually('told', () => other.story.includes('must end, forgot: your disk went back in time'));

@@ -320,14 +320,14 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     const isOfCluster = mine.cluster !== undefined && mine.cluster === theirs.cluster;
     const objection =
       (reason === undefined || isOfCluster) && theirs.start > 0
-        ? this.listener.judge?.(theirs.sender, theirs)
+        ? this.listener.checkDisk?.(theirs.sender, theirs)
         : undefined;
     return objection ?? (reason === undefined ? undefined : { reason });
   }
 
   refusedBy(peer: string, { reason, ends }: Refusal): void {
     this.reportRefusal(peer, `refused by the peer: ${reason}`);
-    if (ends !== undefined) this.listener.mustEnd?.(ends, reason);
+    if (ends !== undefined) this.listener.mustStop?.(ends, reason);
   }
 
   refused(from: string, reason: string): void {

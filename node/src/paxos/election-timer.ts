@@ -34,7 +34,7 @@ export class ElectionTimer {
    * Shortens the timeout after the link to the leader has broken, which strongly suggests that it has failed.
    * If it has not, the replicas that still hear the leader refuse the pre-vote.
    */
-  hasten(nowMs: number): void {
+  shorten(nowMs: number): void {
     this.#atMs = nowMs + this.#timing.heartbeatMs * (0.2 + this.#random());
   }
 }

@@ -250,7 +250,7 @@ export class Paxos {
     if (!this.#election.isDue(this.#nowMs)) return;
     // The lease binds this replica's promise to itself like any other promise.
     if (this.#leaderStickiness.boundUntilMs > this.#nowMs)
-      return this.#election.hasten(this.#leaderStickiness.boundUntilMs);
+      return this.#election.shorten(this.#leaderStickiness.boundUntilMs);
     this.#delayElection();
     if (this.#quarantine?.mayCampaign(this.#nowMs) === false) return;
     if (this.#acceptor.configurations.isVoterFrom(this.#acceptor.chosen + 1, this.#self)) this.#preVote(out);
@@ -506,7 +506,7 @@ export class Paxos {
     if (this.#role.kind !== 'following' || this.#role.leader !== peer) return;
     this.#role = { kind: 'following', leader: undefined };
     this.#leaderStickiness.lost();
-    this.#election.hasten(this.#nowMs);
+    this.#election.shorten(this.#nowMs);
   }
 
   /** Raises the promise, and sends itself a message that arrives once the promise is on disk. */

@@ -12,8 +12,8 @@ function diskState(given: Partial<DiskState> = {}): DiskState {
 
 function memoryOf(...told: readonly Message[]): RollbackDetector {
   const memory = new RollbackDetector();
-  assert.equal(memory.judge(B, diskState()), undefined);
-  for (const message of told) memory.hear(B, message);
+  assert.equal(memory.checkHello(B, diskState()), undefined);
+  for (const message of told) memory.noteMessage(B, message);
   return memory;
 }
 
@@ -22,7 +22,7 @@ const accepted: Message = { kind: 'accepted', ballot: ballot(3, A), mark: 9, gap
 test('a restarted replica that holds everything that it has reported is accepted', () => {
   const memory = memoryOf(accepted);
   assert.equal(
-    memory.judge(B, diskState({ process: 'p2', start: 2, promised: ballot(3, A), held: 9 })),
+    memory.checkHello(B, diskState({ process: 'p2', start: 2, promised: ballot(3, A), held: 9 })),
     undefined,
   );
 });
@@ -35,7 +35,7 @@ test('a disk that has lost a promise or a vote is detected as an older copy', ()
     { promised: ballot(9, A), held: 8 },
   ];
   for (const each of forgetful) {
-    const objection = memory.judge(B, diskState({ process: 'p2', start: 2, ...each }));
+    const objection = memory.checkHello(B, diskState({ process: 'p2', start: 2, ...each }));
     assert.equal(objection?.kind, 'forgot');
     assert.match(objection.reason, /the disk of 000000000002 is an older copy/);
   }
@@ -62,14 +62,14 @@ test("the mark in a heartbeat's answer is no evidence: it may count what only ot
 
 test('one process may link any number of times, whatever it has reported since its start', () => {
   const memory = memoryOf(accepted);
-  assert.equal(memory.judge(B, diskState()), undefined);
+  assert.equal(memory.checkHello(B, diskState()), undefined);
 });
 
 test('of two processes with one id the newer start wins, at each hello again', () => {
   const memory = memoryOf();
-  assert.equal(memory.judge(B, diskState({ process: 'p2', start: 2 })), undefined);
-  assert.equal(memory.judge(B, diskState())?.kind, 'superseded');
-  assert.equal(memory.judge(B, diskState({ process: 'p2', start: 2 })), undefined);
+  assert.equal(memory.checkHello(B, diskState({ process: 'p2', start: 2 })), undefined);
+  assert.equal(memory.checkHello(B, diskState())?.kind, 'superseded');
+  assert.equal(memory.checkHello(B, diskState({ process: 'p2', start: 2 })), undefined);
 });
 
 test('two copies of one disk have the same number of starts: one of them wins, the same one everywhere', () => {
@@ -79,9 +79,9 @@ test('two copies of one disk have the same number of starts: one of them wins, t
     [other, one],
   ]) {
     const memory = new RollbackDetector();
-    for (const each of order) memory.judge(B, each);
-    assert.equal(memory.judge(B, one)?.kind, 'superseded');
-    assert.equal(memory.judge(B, other), undefined);
+    for (const each of order) memory.checkHello(B, each);
+    assert.equal(memory.checkHello(B, one)?.kind, 'superseded');
+    assert.equal(memory.checkHello(B, other), undefined);
   }
 });
 
@@ -92,7 +92,7 @@ test('reports that do not come from a disk are not remembered, and neither are r
     { kind: 'fetch', from: 30 },
   );
   assert.equal(memory.contradicts(B, { promised: BALLOT_NONE, held: 0 }), false);
-  memory.hear(B, accepted);
+  memory.noteMessage(B, accepted);
   memory.forget([B]);
   assert.equal(memory.contradicts(B, { promised: BALLOT_NONE, held: 0 }), false);
 });

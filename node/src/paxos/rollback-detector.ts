@@ -38,7 +38,7 @@ export class RollbackDetector {
   readonly #peers = new Map<ReplicaId, PeerState>();
 
   /** Checks a hello, and remembers it if there is no objection. */
-  judge(peer: ReplicaId, diskState: DiskState): Objection | undefined {
+  checkHello(peer: ReplicaId, diskState: DiskState): Objection | undefined {
     const known = this.#peers.get(peer);
     if (known === undefined) {
       this.#peers.set(peer, { ...diskState });
@@ -59,7 +59,7 @@ export class RollbackDetector {
   }
 
   /** Records what a message from the peer's current process reveals about its disk. */
-  hear(peer: ReplicaId, message: Message): void {
+  noteMessage(peer: ReplicaId, message: Message): void {
     const known = this.#peers.get(peer);
     if (known === undefined) return;
     switch (message.kind) {

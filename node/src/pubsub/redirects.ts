@@ -29,14 +29,14 @@ export class Redirects {
   send(client: number, keys: readonly string[]): boolean {
     const peer = this.#exchange.peerWith('redirect', String(client));
     if (peer === undefined) {
-      this.hear(client, keys);
+      this.receive(client, keys);
       return this.has(client);
     }
     const fits = keys.reduce((bytes, key) => bytes + ELEMENT_BYTES + key.length, 0) <= FRAME_LIST_BYTES;
     return this.#peers.send(peer, { kind: 'invalidate', client, keys: fits ? keys : [] });
   }
 
-  hear(client: number, keys: readonly string[]): void {
+  receive(client: number, keys: readonly string[]): void {
     for (const target of this.#subscriptions.local('redirect', String(client)))
       target.invalidate(keys.length === 0 ? null : keys);
   }

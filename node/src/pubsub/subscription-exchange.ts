@@ -84,7 +84,7 @@ export class SubscriptionExchange {
     return undefined;
   }
 
-  hear(id: ReplicaId, number: number, counts: readonly SubscriberCount[]): void {
+  receive(id: ReplicaId, number: number, counts: readonly SubscriberCount[]): void {
     const peer = this.#peers.get(id);
     if (peer === undefined) return;
     this.#links.send(id, { kind: 'subscriptionsAck', number });

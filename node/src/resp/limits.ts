@@ -117,7 +117,7 @@ export const SENDING_MS_MAX = 10;
 export const WHOLE_REPLY_BYTES_MAX = 256 * KIB;
 
 /** How many replies of incremental reads are built concurrently. Each may reach `REPLY_BYTES_MAX`. */
-export const LONG_REPLIES_MADE_MAX = 4;
+export const LONG_REPLIES_BUILT_MAX = 4;
 
 /** The size of one reply, which is held in memory until it is sent. */
 export const REPLY_BYTES_MAX = 64 * MIB;

@@ -18,7 +18,7 @@ const header = fc.option(
   { nil: undefined },
 );
 
-test('the store judges a condition as judge() does, in every state of a key', () => {
+test('the store evaluates a condition as failedPrecondition() does, in every state of a key', () => {
   fc.assert(
     fc.property(header, header, fc.integer({ min: 0, max: 5 }), (ifMatch, ifNoneMatch, revision) => {
       const preconditions = parsePreconditions(ifMatch, ifNoneMatch);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { request } from 'node:http';
 import { test } from 'node:test';
-import { foreignPage } from './cross-origin.ts';
+import { crossSiteProblem } from './cross-origin.ts';
 import { secretsOf } from '../../auth/testing/secret-files.ts';
 import { httpServerFor, listening, runHttpServer } from '../testing/running-server.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
@@ -19,7 +19,7 @@ test('programs and pages of the port itself may change things, pages of other si
     { host: 'db.example', origin: 'https://db.example:443' },
     { host: '[::1]:8379', origin: 'http://[::1]:8379' },
   ];
-  for (const headers of own) assert.equal(foreignPage({ host: HOST, ...headers }), undefined);
+  for (const headers of own) assert.equal(crossSiteProblem({ host: HOST, ...headers }), undefined);
   const others = [
     { 'sec-fetch-site': 'cross-site' },
     { 'sec-fetch-site': 'same-site', origin: 'http://db.example:8379' },
@@ -34,17 +34,17 @@ test('programs and pages of the port itself may change things, pages of other si
     { 'sec-fetch-site': 'none', origin: 'http://evil.example' },
   ];
   for (const headers of others) {
-    assert.equal(foreignPage({ host: HOST, ...headers })?.status, 403, JSON.stringify(headers));
+    assert.equal(crossSiteProblem({ host: HOST, ...headers })?.status, 403, JSON.stringify(headers));
   }
 });
 
 test('a refusal names the header, the value and the rule', () => {
   assert.match(
-    foreignPage({ host: HOST, 'sec-fetch-site': 'cross-site' })?.detail ?? '',
+    crossSiteProblem({ host: HOST, 'sec-fetch-site': 'cross-site' })?.detail ?? '',
     /Sec-Fetch-Site must be same-origin or none: it is "cross-site"$/,
   );
   assert.match(
-    foreignPage({ host: HOST, origin: 'http://evil.example' })?.detail ?? '',
+    crossSiteProblem({ host: HOST, origin: 'http://evil.example' })?.detail ?? '',
     /Origin must name the host that the Host header names, which is "db\.example:8379": it is "http:\/\/evil\.example"$/,
   );
 });

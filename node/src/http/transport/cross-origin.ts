@@ -14,7 +14,7 @@ const OWN_SITES: readonly unknown[] = [undefined, 'same-origin', 'none'];
  * Returns the problem for a cross-site request. Returns undefined if the request comes from a page of this
  * port or from no page at all.
  */
-export function foreignPage(headers: IncomingHttpHeaders): Problem | undefined {
+export function crossSiteProblem(headers: IncomingHttpHeaders): Problem | undefined {
   const { origin, host } = headers;
   const site = headers['sec-fetch-site'];
   if (!OWN_SITES.includes(site)) {

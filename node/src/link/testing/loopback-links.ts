@@ -52,7 +52,7 @@ interface Given {
   readonly process?: string;
   readonly secrets?: SecretFile;
   readonly tls?: Tls;
-  readonly judge?: (peer: ReplicaId) => Refusal | undefined;
+  readonly checkDisk?: (peer: ReplicaId) => Refusal | undefined;
 }
 
 export async function start(context: TestContext, given: Given): Promise<Replica> {
@@ -94,8 +94,8 @@ export async function start(context: TestContext, given: Given): Promise<Replica
       up: (peer) => story.push(`up ${peer}`),
       down: (peer) => story.push(`down ${peer}`),
       frame: (peer, bytes) => frames.push({ peer, bytes }),
-      judge: (peer) => given.judge?.(peer),
-      mustEnd: (ends, reason) => story.push(`must end, ${ends}: ${reason}`),
+      checkDisk: (peer) => given.checkDisk?.(peer),
+      mustStop: (ends, reason) => story.push(`must end, ${ends}: ${reason}`),
     },
   );
   const port = await new Promise<number>((resolve, reject) => {

@@ -80,7 +80,7 @@ export class Bootstrap {
   }
 
   /** Called when another replica has probed this one. */
-  hear({ intent }: Hello): void {
+  onProbed({ intent }: Hello): void {
     if (!this.#joins || intent?.joins !== false || !intent.initialMembers.includes(this.#options.self))
       return;
     this.#pledge.follow(intent.initialMembers, this.#options.clock.nowMs());

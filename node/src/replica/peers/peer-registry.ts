@@ -126,14 +126,14 @@ export class PeerRegistry {
       const reason = `${replicaText(peer)} was removed from the cluster, and ids are never used again`;
       return { kind: 'removed', reason };
     }
-    return this.#rollbackDetector.judge(peer, diskState);
+    return this.#rollbackDetector.checkHello(peer, diskState);
   }
 
   /**
    * Records what a message of an accepted peer reveals about its disk, in order to detect a later rollback.
    */
   noteMessage(peer: ReplicaId, message: Message): void {
-    this.#rollbackDetector.hear(peer, message);
+    this.#rollbackDetector.noteMessage(peer, message);
   }
 
   /**

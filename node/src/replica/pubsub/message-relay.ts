@@ -99,11 +99,11 @@ export class MessageRelay {
         if (this.deliveries.take(message)) this.#pending.placed(message);
         return;
       case 'subscriptions':
-        return this.broker.exchange.hear(peer, message.number, message.counts);
+        return this.broker.exchange.receive(peer, message.number, message.counts);
       case 'subscriptionsAck':
         return this.broker.exchange.confirm(peer, message.number);
       case 'invalidate':
-        return this.broker.redirects.hear(message.client, message.keys);
+        return this.broker.redirects.receive(message.client, message.keys);
     }
   }
 

@@ -24,7 +24,7 @@ import type { Transaction } from '../dispatch/transaction.ts';
 const SHOWS_USERS: ReadonlySet<string> = new Set(['acl|list', 'acl|users', 'acl|getuser', 'acl|dryrun']);
 
 export class ClientAccess {
-  /** False for `default` while that user may do everything. Only `guarded` commands need `judge` then. */
+  /** False for `default` while that user may do everything. Only `guarded` commands need `check` then. */
   needsChecks = false;
   /** Where the requests of this client go. */
   replica: RequestTarget;
@@ -83,7 +83,7 @@ export class ClientAccess {
    * Returns undefined if the request may proceed, and `later` if it must be checked again once `isCatchingUp`
    * is false.
    */
-  judge(
+  check(
     entry: CommandEntry,
     args: readonly string[],
     arrivedMs: number,

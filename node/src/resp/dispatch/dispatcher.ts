@@ -110,7 +110,7 @@ export class Dispatcher implements ReplySink, Caller {
     if (entry.isPubSub && this.#mustCatchUp(entry)) return false;
     this.client.lastCommand = fullName(entry, args);
     if (this.access.needsChecks || entry.guarded) {
-      const verdict = this.access.judge(entry, args, this.arrivedMs);
+      const verdict = this.access.check(entry, args, this.arrivedMs);
       if (verdict !== undefined) return verdict !== 'later' && this.#refuseAccess(entry, verdict);
     }
     this.server.statistics.commandsProcessed += 1;

@@ -9,7 +9,7 @@ import { ErrorReply, type Reply } from '../../redis/reply.ts';
 import { REPLY_TOO_LARGE } from '../../kv/work/reply-size.ts';
 import type { Protocol } from './client-reply.ts';
 import { encodeElement } from './encoder.ts';
-import { LONG_REPLIES_MADE_MAX, REPLIES_AHEAD_BYTES_MAX, REPLY_BYTES_MAX } from '../limits.ts';
+import { LONG_REPLIES_BUILT_MAX, REPLIES_AHEAD_BYTES_MAX, REPLY_BYTES_MAX } from '../limits.ts';
 
 /** The estimated size of an element on the wire. */
 const ELEMENT_BYTES = 16;
@@ -24,7 +24,7 @@ function stepOne(): void {
   const reply = building[0] as LongReply;
   const isMore = reply.step();
   building.shift();
-  if (isMore) building.splice(LONG_REPLIES_MADE_MAX - 1, 0, reply);
+  if (isMore) building.splice(LONG_REPLIES_BUILT_MAX - 1, 0, reply);
   if (building.length > 0) setImmediate(stepOne);
 }
 
