@@ -9,10 +9,12 @@ const root = path.join(import.meta.dirname, '../..');
 const FOLDERS = [
   'auth',
   'http',
+  'kv',
   'link',
   'logging',
   'observe',
   'paxos',
+  'redis',
   'replica',
   'resp',
   'storage',

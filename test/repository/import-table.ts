@@ -1,3 +1,29 @@
+/** What nearly every layer of `node/src/kv` may import. */
+const KV_BASICS = [
+  'node/src/redis/',
+  'node/src/paxos/cluster-version.ts',
+  'node/src/kv/limits.ts',
+  'node/src/kv/error-replies.ts',
+  'node/src/kv/refused-command.ts',
+];
+const KV_COMMAND_IMPORTS = [
+  ...KV_BASICS,
+  'node/src/kv/heap/key-record.ts',
+  'node/src/kv/heap/value-type.ts',
+  'node/src/kv/keyspace/',
+  'node/src/kv/work/',
+  'node/src/kv/collections/',
+  'node/src/kv/dump/',
+  'node/src/kv/declaration/',
+];
+const KV_STORE_COMMAND_IMPORTS = [
+  ...KV_COMMAND_IMPORTS,
+  'node/src/kv/state/',
+  'node/src/kv/wrappers/',
+  'node/src/kv/scope/',
+  'node/src/kv/scripts/',
+];
+
 /**
  * The architecture as a table: folder → what its files may import besides their own folder. Arrows
  * point one way; `docs/architecture.md` says why. Tests and contract suites are free of it.
@@ -13,12 +39,96 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/lua': [],
   // What Redis defines, and both servers and clients need: replies, numbers, patterns.
   'node/src/redis': [],
-  'node/src/kv': [
-    'node/src/lua/',
+  'node/src/kv': ['node/src/kv/', 'node/src/redis/'],
+  // The layers of kv, from the bottom up. The row above applies to the store, which assembles them.
+  'node/src/kv/heap': [],
+  'node/src/kv/keyspace': [
+    'type node/src/kv/heap/',
+    'type node/src/kv/collections/pages/sequence.ts',
     'node/src/redis/',
-    'node/src/paxos/cluster-version.ts',
-    'node:crypto',
+  ],
+  'node/src/kv/work': [...KV_BASICS, 'node/src/kv/keyspace/'],
+  'node/src/kv/collections': [
+    ...KV_BASICS,
+    'node/src/kv/heap/',
+    'node/src/kv/keyspace/',
+    'node/src/kv/work/',
+  ],
+  'node/src/kv/dump': [
+    ...KV_BASICS,
+    'node/src/kv/heap/key-record.ts',
+    'node/src/kv/heap/value-type.ts',
+    'node/src/kv/keyspace/',
+    'node/src/kv/collections/',
     'node:zlib',
+  ],
+  'node/src/kv/state': [...KV_BASICS, 'node/src/kv/keyspace/', 'node/src/kv/scripts/limits.ts'],
+  'node/src/kv/database': [
+    ...KV_BASICS,
+    'node/src/kv/heap/',
+    'node/src/kv/keyspace/',
+    'node/src/kv/work/',
+    'node/src/kv/collections/',
+    'node/src/kv/state/',
+  ],
+  'node/src/kv/wrappers': [...KV_BASICS, 'type node/src/kv/heap/key-record.ts'],
+  'node/src/kv/declaration': [
+    ...KV_BASICS,
+    'node/src/kv/keyspace/',
+    'node/src/kv/work/',
+    'node/src/kv/wrappers/',
+  ],
+  // Data commands see a `Keyspace` and nothing behind it. Only the list of all commands needs the last two files.
+  'node/src/kv/commands': [
+    ...KV_COMMAND_IMPORTS,
+    'node/src/kv/commands/internal/exec.ts',
+    'node/src/kv/commands/scripting/scripts.ts',
+  ],
+  'node/src/kv/scope': [
+    ...KV_BASICS,
+    'type node/src/kv/keyspace/',
+    'type node/src/kv/work/',
+    'type node/src/kv/state/',
+    'type node/src/kv/database/',
+    'node/src/kv/declaration/',
+    'node/src/kv/scripts/limits.ts',
+    'type node/src/lua/',
+  ],
+  'node/src/kv/scripts': [
+    ...KV_BASICS,
+    'node/src/kv/state/',
+    'node/src/kv/declaration/',
+    'node/src/kv/scope/',
+    'node/src/kv/commands/support/random-choice.ts',
+    'node/src/lua/',
+    'node:crypto',
+  ],
+  'node/src/kv/acl': [
+    ...KV_BASICS,
+    'node/src/kv/state/',
+    'node/src/kv/wrappers/',
+    'node/src/kv/declaration/',
+    'node/src/kv/commands/client-commands.ts',
+    'node/src/lua/budget.ts',
+  ],
+  'node/src/kv/commands/scripting': KV_STORE_COMMAND_IMPORTS,
+  'node/src/kv/commands/internal': [
+    ...KV_STORE_COMMAND_IMPORTS,
+    'node/src/kv/acl/',
+    'node/src/kv/commands/support/',
+  ],
+  'node/src/kv/execution': [
+    ...KV_BASICS,
+    'node/src/kv/keyspace/',
+    'node/src/kv/work/',
+    'type node/src/kv/collections/',
+    'type node/src/kv/state/',
+    'type node/src/kv/database/',
+    'node/src/kv/wrappers/',
+    'node/src/kv/declaration/',
+    'node/src/kv/scope/',
+    'node/src/kv/acl/',
+    'node/src/kv/commands/',
   ],
   'node/src/codec': [
     'type node/src/kv/keyspace/channel-message.ts',

@@ -79,7 +79,7 @@ test('faultsOfSource() lets pass what the table allows', () => {
     faultsOfSource('node/src/paxos/a.ts', "// import x from 'node:fs'\nimport './b.ts';\n"),
     [],
   );
-  assert.deepEqual(faultsOfSource('node/src/kv/commands/a.ts', "import { b } from '../b.ts';\n"), []);
+  assert.deepEqual(faultsOfSource('node/src/lua/library/a.ts', "import { b } from '../b.ts';\n"), []);
   assert.deepEqual(faultsOfSource('node/src/link/a.test.ts', "import fc from 'fast-check';\n"), []);
 });
 

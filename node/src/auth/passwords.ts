@@ -1,6 +1,7 @@
 /** Passwords of users. They become hashes here, before anything enters the log. */
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { DEFAULT_USER, type Login, PROOF, PROOF_DIGITS, type Users } from '../kv/acl/users.ts';
+import { DEFAULT_USER, PROOF, PROOF_DIGITS, type Users } from '../kv/acl/users.ts';
+import type { Login } from '../kv/wrappers/as-user-command.ts';
 import type { Secret } from './secret.ts';
 import type { SecretFile } from './secret-file.ts';
 

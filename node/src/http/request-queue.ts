@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { ReplicaAsUser } from '../auth/replica-as-user.ts';
-import type { Login } from '../kv/acl/users.ts';
+import type { Login } from '../kv/wrappers/as-user-command.ts';
 import { commandByCode } from '../kv/execution/registry.ts';
 import { ErrorReply } from '../redis/reply.ts';
 import type { Observer } from '../events/replica-events.ts';

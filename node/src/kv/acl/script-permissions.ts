@@ -4,7 +4,8 @@ import type { Command, Permissions } from '../declaration/command.ts';
 import { ErrorReply, type Reply, Status } from '../../redis/reply.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { type Denial, denialText } from './denial.ts';
-import { type Login, usersOf } from './users.ts';
+import { usersOf } from './users.ts';
+import type { Login } from '../wrappers/as-user-command.ts';
 
 /** A script can be denied in a loop. */
 const REPORTED_MAX = 16;

@@ -3,18 +3,12 @@ import type { ReadonlyDefinitions } from '../state/definitions.ts';
 import { type Denial, NOT_AUTHENTICATED } from './denial.ts';
 import { newUser, type UserRecord, withRules } from './rules.ts';
 import { type RankedDenial, type Request, Selector } from './selector.ts';
+import type { Login } from '../wrappers/as-user-command.ts';
 
 export const DEFAULT_USER = 'default';
 
 /** `ACL LIST` answers with all of them in one turn. */
 export const USERS_MAX = 1000;
-
-/** Who a client is. It travels with each write, and holds only while the user accepts its proof. */
-export interface Login {
-  readonly user: string;
-  /** The beginning of the hash of its password, one of `PROOF`, or `proofOfAuthor`. */
-  readonly proof: string;
-}
 
 /** Enough to tell the passwords of one user apart. Servers compare whole hashes. */
 export const PROOF_DIGITS = 12;

@@ -4,7 +4,13 @@
  *     user, proof, code, then the command's own arguments
  */
 import type { QueuedCommand } from './multi-exec.ts';
-import type { Login } from '../acl/users.ts';
+
+/** Identifies a client. It accompanies each write, and is valid only while the user accepts the proof. */
+export interface Login {
+  readonly user: string;
+  /** A prefix of the password's hash, one of `PROOF`, or the result of `proofOfAuthor` (`acl/users.ts`). */
+  readonly proof: string;
+}
 
 export function encodeAsUser({ user, proof }: Login, code: number, args: readonly string[]): string[] {
   return [user, proof, String(code), ...args];

@@ -8,7 +8,8 @@
 import { keyHash } from '../../heap/key-hash.ts';
 import { LIST_BYTES_MAX } from '../../limits.ts';
 import { EntryReader, lengthAt, lengthBytes, withLength } from '../pages/entry-text.ts';
-import type { CompareEntry, Sequence } from '../pages/sequence.ts';
+import type { Sequence } from '../pages/sequence.ts';
+import type { CompareEntry } from '../pages/sequence-cursor.ts';
 import type { SequenceCursor } from '../pages/sequence-cursor.ts';
 import { prefixOf, wordIn, wordText } from '../pages/page-layout.ts';
 

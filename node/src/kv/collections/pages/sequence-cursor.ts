@@ -2,7 +2,12 @@
 import { lengthAt, lengthBytes } from './entry-text.ts';
 import { CHILD_BYTES, COUNT, entryAt, FIRST_LEAF, PREFIX, prefixAt, prefixOf } from './page-layout.ts';
 import type { Pages } from './pages.ts';
-import type { CompareEntry } from './sequence.ts';
+
+/**
+ * Compares the entry in `bytes` from `start` to `end` with the search target. The result is negative if the
+ * entry comes first, 0 if they are equal, and positive otherwise.
+ */
+export type CompareEntry = (bytes: Buffer, start: number, end: number) => number;
 
 /** A node on the way, and where the next page stands in it. */
 interface Parent {

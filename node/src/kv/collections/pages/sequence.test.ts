@@ -4,7 +4,8 @@ import * as fc from 'fast-check';
 import { RecordHeap } from '../../heap/record-heap.ts';
 import { withLength } from './entry-text.ts';
 import { Pages } from './pages.ts';
-import { type CompareEntry, Sequence } from './sequence.ts';
+import { Sequence } from './sequence.ts';
+import type { CompareEntry } from './sequence-cursor.ts';
 import { childPages } from './page-layout.ts';
 
 /** Small ones, so that few entries make a tall tree. */

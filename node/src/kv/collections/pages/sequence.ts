@@ -16,7 +16,7 @@ import {
   wordText,
 } from './page-layout.ts';
 import type { Pages } from './pages.ts';
-import { SequenceCursor } from './sequence-cursor.ts';
+import { type CompareEntry, SequenceCursor } from './sequence-cursor.ts';
 
 /** Where a sequence begins: all that its owner keeps of it. */
 export interface SequenceRoot {
@@ -25,9 +25,6 @@ export interface SequenceRoot {
   readonly height: number;
   readonly length: number;
 }
-
-/** Negative, 0 or positive as the entry, which lies in `bytes` from `start` to `end`, comes before what is looked for, is it, or comes after it. */
-export type CompareEntry = (bytes: Buffer, start: number, end: number) => number;
 
 export interface PageSizes {
   readonly leafBytes: number;

@@ -5,7 +5,8 @@
  *     row    key, with its length in front · value
  */
 import { EntryReader, lengthAt, lengthBytes, withLength } from '../pages/entry-text.ts';
-import type { CompareEntry, Sequence } from '../pages/sequence.ts';
+import type { Sequence } from '../pages/sequence.ts';
+import type { CompareEntry } from '../pages/sequence-cursor.ts';
 
 /** What a row takes besides its bytes and their length: its share of the page. */
 const ROW_BYTES = 4;
