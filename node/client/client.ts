@@ -1,10 +1,11 @@
-/** `paxoskv/client`: what Redis clients lack, over HTTP. It uses only what both Node.js and browsers have. */
-import { type Answer, type ClientOptions, Endpoints, jsonOf, type ReplicaStatus } from './endpoints.ts';
-import { type Bytes, bytesOf, type Entry, type EntryJson, entryOf, inUrl, makeEntry } from './entry.ts';
+/** `paxoskv/client` offers over HTTP what Redis clients lack. It runs in both Node.js and browsers. */
+import { type ClientOptions, Endpoints, type ReplicaStatus } from './endpoints.ts';
+import { type Bytes, copyBytes, type Entry, makeEntry, parseEntry } from './entry.ts';
 import { hasCode, PaxosKVError } from './error.ts';
+import { KeyApi } from './key-api.ts';
 import {
   type Holder,
-  holderChanged,
+  waitForHolderChange,
   type Lock,
   type LockOptions,
   type LockStore,
@@ -40,71 +41,69 @@ export type EndpointStatus = { readonly endpoint: string } & (
 export class Client {
   readonly #endpoints: Endpoints;
   readonly #sessions: Sessions;
-  /** Apart, so that a renewal does not wait behind a burst of writes. */
+  readonly #keys: KeyApi;
+  /** Locks have their own sessions, so that a renewal does not wait behind a burst of writes. */
   readonly #lockSessions: Sessions;
   readonly #closed = new AbortController();
   readonly #locks = new Set<Lock>();
-  /** Works while the client closes, so that locks can be released. */
+  /** This keeps working while the client closes, so that locks can be released. */
   readonly #store: LockStore = {
-    transaction: (transaction, attemptMs) => transact(this.#lockSessions, transaction, attemptMs),
+    transaction: (transaction, attemptTimeoutMs) =>
+      transact(this.#lockSessions, transaction, attemptTimeoutMs),
     watch: (options) => watch(this.#endpoints, options),
   };
 
-  /** Connects with the first request. */
+  /** The client does not connect until the first request. */
   constructor(options: ClientOptions) {
     this.#endpoints = new Endpoints(options);
     this.#sessions = new Sessions(this.#endpoints);
+    this.#keys = new KeyApi(this.#sessions);
     this.#lockSessions = new Sessions(this.#endpoints);
   }
 
-  /** A string; undefined when the key does not exist. */
+  /** Reads a key that holds a string. Returns undefined if the key does not exist. */
   async get(key: Bytes): Promise<Entry | undefined> {
     this.#requireOpen();
-    const answer = await unlessAbsent(this.#endpoints.ask({ path: pathOf(key) }));
-    if (answer === undefined) return undefined;
-    const deadline = answer.headers.get('PaxosKV-Expires-At');
-    const expiresAtMs = deadline === null ? undefined : Number(deadline);
-    return makeEntry(bytesOf(key), answer.body, { revision: revisionOf(answer), expiresAtMs });
+    const stored = await unlessAbsent(this.#keys.get(key));
+    return stored && makeEntry(copyBytes(key), stored.value, stored);
   }
 
   /** Returns the revision of the change. */
   async put(key: Bytes, value: Bytes, { ttlMs }: { readonly ttlMs?: number } = {}): Promise<number> {
     this.#requireOpen();
-    const path = pathOf(key) + (ttlMs === undefined ? '' : `&ttl=${ttlMs}ms`);
-    return revisionOf(await this.#sessions.write({ method: 'PUT', path, body: bytesOf(value) }));
+    return (await this.#keys.put(key, value, { ttlMs })).revision;
   }
 
   /** Returns whether the key existed. */
   async delete(key: Bytes): Promise<boolean> {
     this.#requireOpen();
-    return (await unlessAbsent(this.#sessions.write({ method: 'DELETE', path: pathOf(key) }))) !== undefined;
+    return (await unlessAbsent(this.#keys.delete(key))) !== undefined;
   }
 
-  /** All keys with a prefix, in byte order. None is older than `revision`, so a watch from `revision + 1` misses no change. */
+  /**
+   * Returns all keys with a prefix, in byte order. No entry is older than `revision`, so a watch from
+   * `revision + 1` misses no change.
+   */
   async list(prefix: Bytes): Promise<{ readonly entries: Entry[]; readonly revision: number }> {
     this.#requireOpen();
     const entries: Entry[] = [];
     let revision: number | undefined;
-    let path: string | undefined = `/v1/kv?prefix=${inUrl(prefix)}&limit=1000&values=true&deadlines=true`;
-    do {
-      const page = jsonOf(await this.#endpoints.ask({ path })) as {
-        revision: number;
-        items: EntryJson[];
-        next?: string;
-      };
+    for await (const page of this.#keys.pages(prefix, { values: true })) {
       revision ??= page.revision;
-      entries.push(...page.items.map(entryOf));
-      path = page.next;
-    } while (path !== undefined);
-    return { entries, revision };
+      entries.push(...page.items.map(parseEntry));
+    }
+    return { entries, revision: revision as number };
   }
 
   async transaction(transaction: Transaction): Promise<TransactionResult> {
     this.#requireOpen();
-    return await transact(this.#sessions, transaction);
+    return await this.#keys.transaction(transaction);
   }
 
-  /** Resolves when the watch has begun. Each change comes once and in order; when no replica has the next one, it throws `compacted`. */
+  /**
+   * Resolves when the watch has started. The iterator yields each change once and in order, and throws
+   * `compacted` if no replica has the next one.
+   */
   async watch(options: WatchOptions): Promise<AsyncIterableIterator<Change>> {
     return await this.#store.watch(this.#untilClosed(options));
   }
@@ -115,11 +114,11 @@ export class Client {
     for (;;) {
       const taken = await this.#take(name, own);
       if (typeof taken !== 'number') return taken;
-      await holderChanged(this.#store, name, taken, own.signal);
+      await waitForHolderChange(this.#store, name, taken, own.signal);
     }
   }
 
-  /** Undefined when the lock is held. */
+  /** Returns undefined if the lock is already held. */
   async tryLock(name: string, options: LockOptions = {}): Promise<Lock | undefined> {
     const taken = await this.#take(name, this.#untilClosed(options));
     return typeof taken === 'number' ? undefined : taken;
@@ -130,12 +129,12 @@ export class Client {
     return await this.lock(election, { ...options, value });
   }
 
-  /** The leader of an election, or the holder of a lock; undefined when there is none. */
+  /** Returns the leader of an election or the holder of a lock, or undefined if there is none. */
   async leader(election: string): Promise<Holder | undefined> {
     return (await readHolder(this, election)).holder;
   }
 
-  /** The same now, and whenever it has changed. A very short leadership may be skipped. */
+  /** Yields the current leader, and then each new one. A very short leadership may be skipped. */
   async *observe(
     election: string,
     options: Pick<LockOptions, 'signal'> = {},
@@ -148,23 +147,26 @@ export class Client {
       const { holder, revision } = found;
       if (holder?.token !== reported) yield holder;
       reported = holder?.token;
-      await holderChanged(this.#store, election, revision, signal);
+      await waitForHolderChange(this.#store, election, revision, signal);
     }
   }
 
-  /** What each endpoint says about itself. Needs no quorum. */
+  /** Returns the status that each endpoint reports. This needs no quorum. */
   async status(): Promise<EndpointStatus[]> {
     this.#requireOpen();
-    const asking = this.#endpoints.urls.map(async (endpoint): Promise<EndpointStatus> => {
+    const statuses = this.#endpoints.urls.map(async (endpoint): Promise<EndpointStatus> => {
       const status = await this.#endpoints.status(endpoint);
       return status instanceof PaxosKVError
         ? { endpoint, ready: false, error: status }
         : { endpoint, ...status };
     });
-    return await Promise.all(asking);
+    return await Promise.all(statuses);
   }
 
-  /** Ends watches, waits for writes, releases locks, and ends the sessions. A lock that can't be released expires. */
+  /**
+   * Ends watches, waits for writes, releases locks and ends the sessions. A lock that cannot be released
+   * expires.
+   */
   async close(): Promise<void> {
     this.#closed.abort(new PaxosKVError('closed', 'the client is closed'));
     await this.#sessions.close();
@@ -184,7 +186,7 @@ export class Client {
     return { ...options, signal: AbortSignal.any([this.#closed.signal, ...signals]) };
   }
 
-  /** `takeLock` releases a lock that it gets after the signal. */
+  /** If the signal aborts first, `takeLock` releases the lock that it acquires afterwards. */
   async #take(name: string, options: LockOptions & { readonly signal: AbortSignal }): Promise<Lock | number> {
     const lock = await unlessAborted(takeLock(this.#store, name, options), options.signal);
     if (lock === undefined) throw options.signal.reason;
@@ -195,26 +197,17 @@ export class Client {
   }
 }
 
-/** As a parameter, since `fetch` takes `.` and `..` out of a path. */
-function pathOf(key: Bytes): string {
-  return `/v1/kv?key=${inUrl(key)}`;
-}
-
-function revisionOf({ headers }: Answer): number {
-  return Number(headers.get('PaxosKV-Revision'));
-}
-
-async function unlessAbsent(asking: Promise<Answer>): Promise<Answer | undefined> {
+async function unlessAbsent<Result>(request: Promise<Result>): Promise<Result | undefined> {
   try {
-    return await asking;
+    return await request;
   } catch (error) {
-    // Another port of a replica answers 404, too: it has no such route.
+    // The other ports of a replica also respond with 404, because they have no such route.
     if (hasCode(error, 'not-found') && error.message.endsWith('no such key')) return undefined;
     throw error;
   }
 }
 
-/** Undefined as soon as the signal aborts. The work goes on. */
+/** Resolves with undefined as soon as the signal aborts. The work itself continues. */
 async function unlessAborted<Result>(
   work: Promise<Result>,
   signal: AbortSignal,

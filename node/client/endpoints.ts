@@ -1,46 +1,37 @@
-/** The HTTP ports of a cluster. Requests go to the one that answered last, and to the next one when it fails. */
-import { base64Of, byteText } from './entry.ts';
+/**
+ * The HTTP ports of a cluster, reached with `fetch`. Requests stay with one endpoint until it fails, and then
+ * move on to the next.
+ */
+import { toBase64, toLatin1 } from './entry.ts';
 import { checkDuration, type Outcome, PaxosKVError } from './error.ts';
+import { type FailoverPolicy, withFailover } from './failover.ts';
+import { type ApiRequest, type ApiResponse, parseJson } from './transport.ts';
 
 export interface ClientOptions {
-  /** Such as `http://10.0.0.1:8379`. A path is kept, for replicas behind a proxy. */
+  /** URLs such as `http://10.0.0.1:8379`. They may have a path, for replicas behind a proxy. */
   readonly endpoints: readonly string[];
   readonly user?: string;
   readonly password?: string;
-  /** For how long a request is repeated while the cluster is unavailable; 30 s by default. */
+  /** How long a request is retried while the cluster is unavailable. The default is 30 s. */
   readonly timeoutMs?: number;
 }
 
-export interface Question {
-  readonly method?: string;
-  readonly path: string;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: Uint8Array<ArrayBuffer> | string;
-  /** When to try the next endpoint, if that is to be sooner than usual. */
-  readonly attemptMs?: number | undefined;
-}
-
-export interface Answer {
-  readonly headers: Headers;
-  readonly body: Uint8Array;
-}
-
-/** What `GET /v1/replica` answers. */
+/** The response to `GET /v1/replica`. */
 export interface ReplicaStatus {
   readonly id: string;
   readonly release: string;
   readonly role: string;
-  /** The id of the leader that it knows. */
+  /** The ID of the leader, if this replica knows one. */
   readonly leader: string | null;
   readonly ready: boolean;
   readonly revision: number;
 }
 
 const TIMEOUT_MS = 30_000;
-/** A replica answers within 1.8 s, even without a quorum. The rest is for long values. */
-export const ATTEMPT_MS = 5_000;
-/** A fraction of an election. */
-const PAUSE_MS = 100;
+/** A replica responds within 1.8 s, even without a quorum. The rest of the time is for large values. */
+const ATTEMPT_TIMEOUT_MS = 5_000;
+/** This is a fraction of the time that an election takes. */
+const RETRY_DELAY_MS = 100;
 
 export class Endpoints {
   readonly urls: readonly string[];
@@ -49,7 +40,7 @@ export class Endpoints {
   #current = 0;
 
   constructor({ endpoints, user, password, timeoutMs = TIMEOUT_MS }: ClientOptions) {
-    // `fetch` would refuse both, with the password in its error.
+    // `fetch` would reject both of these with an error that reveals the password.
     if (/\/\/[^/]*@/.test(String(endpoints)))
       throw new TypeError('endpoints must have no user or password: give these as options');
     if (user === undefined && /[\r\n]./.test(password ?? ''))
@@ -64,71 +55,95 @@ export class Endpoints {
       );
     this.urls = [...new Set(endpoints.map((url: string) => url.replace(/\/$/, '')))];
     this.timeoutMs = checkDuration('timeoutMs', timeoutMs, 1);
-    if (user !== undefined) this.#headers['Authorization'] = `Basic ${base64Of(`${user}:${password ?? ''}`)}`;
-    else if (password !== undefined) this.#headers['Authorization'] = `Bearer ${byteText(password)}`;
+    if (user !== undefined) this.#headers['Authorization'] = `Basic ${toBase64(`${user}:${password ?? ''}`)}`;
+    else if (password !== undefined) this.#headers['Authorization'] = `Bearer ${toLatin1(password)}`;
   }
 
   get current(): string {
     return this.urls[this.#current] as string;
   }
 
-  /** Pauses, and returns the endpoint to try after this one. */
-  async after(url: string): Promise<string> {
-    const next = this.#leave(url);
-    await new Promise((resolve) => setTimeout(resolve, PAUSE_MS * (0.5 + Math.random())));
-    return next;
+  /** A policy that takes the endpoints in turn, starting with the current one, until `check` throws. */
+  roundRobin(
+    check: (failure: PaxosKVError, url: string) => void,
+    signal?: AbortSignal,
+  ): FailoverPolicy<string> {
+    let url = this.current;
+    return {
+      signal,
+      select: () => url,
+      onFailure: (error) => {
+        check(asFailure(url, error), url);
+        url = this.#advancePast(url);
+        return RETRY_DELAY_MS * (0.5 + Math.random());
+      },
+    };
   }
 
-  /** Returns the next endpoint, at which later requests begin. */
-  #leave(url: string): string {
+  /**
+   * Retries a read, or a write with an `Idempotency-Key`, until the cluster responds or the deadline passes.
+   * The outcome of its error covers all attempts.
+   */
+  async send(request: ApiRequest, deadlineMs = performance.now() + this.timeoutMs): Promise<ApiResponse> {
+    const isWrite = request.headers?.['Idempotency-Key'] !== undefined;
+    let outcome: Outcome = 'not-done';
+    const policy = this.roundRobin((failure, url) => {
+      if (failure.outcome === 'done') throw failure;
+      if (failure.code === 'unavailable') {
+        if (isWrite && failure.outcome === 'unknown') outcome = 'unknown';
+        if (performance.now() < deadlineMs) return;
+        // The next request must not start at this endpoint either.
+        this.#advancePast(url);
+      }
+      throw new PaxosKVError(failure.code, failure.message, outcome);
+    });
+    return await withFailover(policy, (url) => this.#fetchWhole(url, request));
+  }
+
+  /** Makes one attempt at one endpoint, and returns its failure instead of throwing it. */
+  async attempt(url: string, request: ApiRequest): Promise<ApiResponse | PaxosKVError> {
+    return await this.#fetchWhole(url, request).catch((error: unknown) => asFailure(url, error));
+  }
+
+  async status(url: string): Promise<ReplicaStatus | PaxosKVError> {
+    const response = await this.attempt(url, { path: '/v1/replica' });
+    return response instanceof PaxosKVError ? response : (parseJson(response) as ReplicaStatus);
+  }
+
+  /** Resolves with the body of a successful GET request. Only the headers have a time limit. */
+  async stream(url: string, path: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>> {
+    const connection = new AbortController();
+    signal.addEventListener('abort', () => connection.abort());
+    const timer = setTimeout(() => connection.abort(), ATTEMPT_TIMEOUT_MS);
+    try {
+      return chunksOf(await this.#fetch(url, { path }, connection.signal));
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  /** Returns the endpoint after `url`. If `url` is the current endpoint, later requests start there too. */
+  #advancePast(url: string): string {
     const next = (this.urls.indexOf(url) + 1) % this.urls.length;
     if (this.current === url) this.#current = next;
     return this.urls[next] as string;
   }
 
-  /** Repeats a read, or a write with an `Idempotency-Key`, until it is answered. The outcome of its error is that of all attempts. */
-  async ask(question: Question, deadlineMs = performance.now() + this.timeoutMs): Promise<Answer> {
-    let outcome: Outcome = 'not-done';
-    for (let url = this.current; ; url = await this.after(url)) {
-      const answer = await this.attempt(url, question);
-      if (!(answer instanceof PaxosKVError)) return answer;
-      if (answer.outcome === 'done') throw answer;
-      const isUnavailable = answer.code === 'unavailable';
-      if (isUnavailable) this.#leave(url);
-      if (
-        isUnavailable &&
-        answer.outcome === 'unknown' &&
-        question.headers?.['Idempotency-Key'] !== undefined
-      )
-        outcome = 'unknown';
-      if (!isUnavailable || performance.now() >= deadlineMs)
-        throw new PaxosKVError(answer.code, answer.message, outcome);
-    }
-  }
-
-  async attempt(
+  async #fetchWhole(
     url: string,
-    { attemptMs = ATTEMPT_MS, ...question }: Question,
-  ): Promise<Answer | PaxosKVError> {
-    try {
-      const response = await this.open(
-        url,
-        question,
-        AbortSignal.timeout(Math.min(ATTEMPT_MS, this.timeoutMs, attemptMs)),
-      );
-      return { headers: response.headers, body: new Uint8Array(await response.arrayBuffer()) };
-    } catch (error) {
-      return failureAt(url, error);
-    }
+    { attemptTimeoutMs = ATTEMPT_TIMEOUT_MS, ...request }: ApiRequest,
+  ): Promise<ApiResponse> {
+    const timeout = AbortSignal.timeout(Math.min(ATTEMPT_TIMEOUT_MS, this.timeoutMs, attemptTimeoutMs));
+    const response = await this.#fetch(url, request, timeout);
+    return {
+      status: response.status,
+      header: (name) => response.headers.get(name) ?? undefined,
+      body: new Uint8Array(await response.arrayBuffer()),
+    };
   }
 
-  async status(url: string): Promise<ReplicaStatus | PaxosKVError> {
-    const answer = await this.attempt(url, { path: '/v1/replica' });
-    return answer instanceof PaxosKVError ? answer : (jsonOf(answer) as ReplicaStatus);
-  }
-
-  /** Resolves when the head of a successful response has come. */
-  async open(url: string, { path, headers, ...rest }: Question, signal: AbortSignal): Promise<Response> {
+  /** Resolves when the headers of a successful response have arrived. */
+  async #fetch(url: string, { path, headers, ...rest }: ApiRequest, signal: AbortSignal): Promise<Response> {
     const response = await fetch(url + path, { ...rest, headers: { ...this.#headers, ...headers }, signal });
     // A web server may answer every unknown path with its start page.
     if (response.ok && response.headers.get('Content-Type')?.startsWith('text/html') !== true)
@@ -145,15 +160,18 @@ export class Endpoints {
   }
 }
 
-/** For what `open`, or reading its response, has thrown. */
-export function failureAt(url: string, error: unknown): PaxosKVError {
+/** In some browsers, a `ReadableStream` is not iterable. */
+async function* chunksOf({ body }: Response): AsyncGenerator<Uint8Array> {
+  if (body === null) return;
+  const reader = body.getReader();
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) yield chunk.value;
+}
+
+/** Converts an error of `fetch`, or of reading its response. */
+function asFailure(url: string, error: unknown): PaxosKVError {
   if (error instanceof PaxosKVError) return error;
-  // Node.js tells the reason in the cause, browsers not at all.
+  // Node.js gives the reason as the cause. Browsers give none.
   const { cause } = error as { cause?: Error & { code?: string } };
   const outcome = cause?.code === 'ECONNREFUSED' ? 'not-done' : 'unknown';
   return new PaxosKVError('unavailable', `${url} does not answer: ${String(cause ?? error)}`, outcome);
-}
-
-export function jsonOf({ body }: Answer): unknown {
-  return JSON.parse(new TextDecoder().decode(body));
 }

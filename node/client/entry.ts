@@ -1,24 +1,24 @@
-/** Keys and values, as programs have them and as the HTTP API writes them. */
+/** Converts keys and values between the types of the library and the encodings of the HTTP API. */
 
-/** A string stands for its UTF-8. */
+/** A string is encoded as UTF-8. */
 export type Bytes = string | Uint8Array;
 
 export type ValueType = 'string' | 'list' | 'set' | 'zset' | 'hash' | 'stream';
 
 export interface Entry {
-  /** Decoded as UTF-8; `keyBytes` and `valueBytes` are exact. */
+  /** `key` and `value` are decoded as UTF-8, while `keyBytes` and `valueBytes` are exact. */
   readonly key: string;
   readonly keyBytes: Uint8Array;
   readonly type: ValueType;
-  /** Undefined for a collection, whose elements a Redis client reads. */
+  /** The value is undefined for a collection. Use a Redis client to read its elements. */
   readonly value: string | undefined;
   readonly valueBytes: Uint8Array | undefined;
-  /** Of its last change. */
+  /** The revision of the key's last change. */
   readonly revision: number;
   readonly expiresAtMs: number | undefined;
 }
 
-/** A key in a response. */
+/** An entry as it appears in a JSON response. */
 export interface EntryJson {
   readonly key: string;
   readonly keyEncoding?: 'base64';
@@ -31,11 +31,11 @@ export interface EntryJson {
 
 const DECODER = new TextDecoder('utf-8', { ignoreBOM: true });
 
-export function entryOf(json: EntryJson): Entry {
+export function parseEntry(json: EntryJson): Entry {
   const { key, keyEncoding, value, valueEncoding } = json;
   return makeEntry(
-    decode(key, keyEncoding),
-    typeof value === 'string' ? decode(value, valueEncoding) : undefined,
+    decodeBytes(key, keyEncoding),
+    typeof value === 'string' ? decodeBytes(value, valueEncoding) : undefined,
     json,
   );
 }
@@ -49,35 +49,36 @@ export function makeEntry(
   return { key: DECODER.decode(keyBytes), keyBytes, type, value, valueBytes, revision, expiresAtMs };
 }
 
-/** A copy, so that a request that is repeated stays the same. */
-export function bytesOf(bytes: Bytes): Uint8Array<ArrayBuffer> {
+/** Returns a copy, so that a retry sends the same bytes even if the caller has changed its array. */
+export function copyBytes(bytes: Bytes): Uint8Array<ArrayBuffer> {
   if (typeof bytes === 'string') return new TextEncoder().encode(bytes);
   if (bytes instanceof Uint8Array) return new Uint8Array(bytes);
   throw new TypeError(`a key or value must be a string or a Uint8Array: it is ${String(bytes)}`);
 }
 
-export function base64Of(bytes: Bytes): string {
-  return btoa(byteText(bytes));
+export function toBase64(bytes: Bytes): string {
+  return btoa(toLatin1(bytes));
 }
 
-/** One character per byte. */
-export function byteText(bytes: Bytes): string {
-  return Array.from(bytesOf(bytes), (byte) => String.fromCharCode(byte)).join('');
+/** Returns a string with one character per byte. */
+export function toLatin1(bytes: Bytes): string {
+  return Array.from(copyBytes(bytes), (byte) => String.fromCharCode(byte)).join('');
 }
 
-export function inJson(name: 'key' | 'value', bytes: Bytes): Record<string, string> {
+export function jsonFields(name: 'key' | 'value', bytes: Bytes): Record<string, string> {
   return typeof bytes === 'string'
     ? { [name]: bytes }
-    : { [name]: base64Of(bytes), [`${name}Encoding`]: 'base64' };
+    : { [name]: toBase64(bytes), [`${name}Encoding`]: 'base64' };
 }
 
-export function inUrl(bytes: Bytes): string {
-  return byteText(bytes).replaceAll(
+export function percentEncode(bytes: Bytes): string {
+  return toLatin1(bytes).replaceAll(
     /[^\w.~/:-]/g,
     (byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`,
   );
 }
 
-function decode(text: string, encoding: 'base64' | undefined): Uint8Array {
-  return encoding === undefined ? bytesOf(text) : Uint8Array.from(atob(text), (byte) => byte.charCodeAt(0));
+/** Decodes a key or a value of a JSON response. */
+export function decodeBytes(text: string, encoding: 'base64' | undefined): Uint8Array {
+  return encoding === undefined ? copyBytes(text) : Uint8Array.from(atob(text), (byte) => byte.charCodeAt(0));
 }

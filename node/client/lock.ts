@@ -1,50 +1,51 @@
 /**
- * A lock is two keys. `NAME` has the holder's value and expires unless it is renewed. `NAME:token` is written only when the lock is taken, so its
- * revision names this holder through all renewals: it is the fencing token.
+ * A lock consists of two keys. `NAME` holds the holder's value and expires unless it is renewed. `NAME:token`
+ * is written only when the lock is acquired, so its revision identifies the holder across all renewals. That
+ * revision is the fencing token.
  */
 import { checkDuration, hasCode, PaxosKVError } from './error.ts';
 import type { Condition, Operation, Transaction, TransactionResult } from './transaction.ts';
 import type { Change, WatchOptions } from './watch.ts';
 
 export interface LockOptions {
-  /** For how long the lock outlives a holder that died: at least 1 s, 10 s by default. */
+  /** How long the lock outlives a holder that has died. The minimum is 1 s, and the default is 10 s. */
   readonly ttlMs?: number;
-  /** What others see of the holder, such as its address. */
+  /** Information about the holder that other clients can read, such as its address. */
   readonly value?: string;
-  /** Gives up waiting. */
+  /** Aborts the wait for the lock. */
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface Holder {
   readonly value: string;
-  /** Higher than that of every earlier holder. */
+  /** The fencing token, which is higher than that of every earlier holder. */
   readonly token: number;
 }
 
-/** What locks need of a client. */
+/** The operations of a client that locks need. */
 export interface LockStore {
-  transaction(transaction: Transaction, attemptMs?: number): Promise<TransactionResult>;
+  transaction(transaction: Transaction, attemptTimeoutMs?: number): Promise<TransactionResult>;
   watch(options: WatchOptions): Promise<AsyncIterableIterator<Change>>;
 }
 
 type Lease = Required<Extract<Operation, { put: unknown }>> & { readonly put: string };
 
 const TTL_MS = 10_000;
-/** A shorter one would not outlast an election. */
+/** A lock with a shorter TTL would not survive a leader election. */
 const TTL_MS_MIN = 1_000;
-/** The holder gives up after this share of the lifetime: its clock may be slower than the cluster's. */
-const TRUSTED_SHARE = 0.9;
+/** The holder gives up after this fraction of the TTL, because its clock may be slower than the cluster's. */
+const VALID_FRACTION = 0.9;
 
 export class Lock {
   readonly token: number;
-  /** As `compare` of a transaction, they let it succeed only while this lock is held. */
+  /** A transaction with these conditions as `compare` succeeds only while this lock is held. */
   readonly conditions: readonly Condition[];
   readonly #store: LockStore;
   readonly #lease: Lease;
   readonly #ended = new AbortController();
   #timers: ReturnType<typeof setTimeout>[] = [];
 
-  constructor(store: LockStore, lease: Lease, token: number, askedAtMs: number) {
+  constructor(store: LockStore, lease: Lease, token: number, sentAtMs: number) {
     this.#store = store;
     this.#lease = lease;
     this.token = token;
@@ -52,7 +53,7 @@ export class Lock {
       { key: tokenKey(lease.put), revision: token },
       { key: lease.put, exists: true },
     ];
-    this.#holdFrom(askedAtMs);
+    this.#holdFrom(sentAtMs);
   }
 
   /** Aborts when the lock is released, is lost, or may have expired. */
@@ -68,31 +69,31 @@ export class Lock {
     return (await this.#store.transaction({ compare: this.conditions, success })).succeeded;
   }
 
-  /** Counts from the request, since the cluster can't have begun to count earlier. */
-  #holdFrom(askedAtMs: number): void {
-    const untilMs = (share: number): number =>
-      Math.max(0, askedAtMs + share * this.#lease.ttlMs - performance.now());
+  /** Times the lease from when the request was sent, because the cluster cannot have started it earlier. */
+  #holdFrom(sentAtMs: number): void {
+    const untilMs = (fraction: number): number =>
+      Math.max(0, sentAtMs + fraction * this.#lease.ttlMs - performance.now());
     for (const timer of this.#timers) clearTimeout(timer);
     this.#timers = [
       setTimeout(() => void this.#renew(), untilMs(1 / 3)),
-      setTimeout(() => this.#end('it could not be renewed in time'), untilMs(TRUSTED_SHARE)),
+      setTimeout(() => this.#end('it could not be renewed in time'), untilMs(VALID_FRACTION)),
     ];
   }
 
   async #renew(): Promise<void> {
-    const askedAtMs = performance.now();
-    // Leaves time for another replica if this one is silent.
-    const attemptMs = Math.max(TTL_MS_MIN, Math.round(this.#lease.ttlMs / 4));
+    const sentAtMs = performance.now();
+    // This leaves time to try another replica if the first one does not respond.
+    const attemptTimeoutMs = Math.max(TTL_MS_MIN, Math.round(this.#lease.ttlMs / 4));
     try {
       const { succeeded } = await this.#store.transaction(
         {
           compare: this.conditions,
           success: [this.#lease],
         },
-        attemptMs,
+        attemptTimeoutMs,
       );
       if (!succeeded) this.#end('it has expired or was deleted');
-      else if (!this.signal.aborted) this.#holdFrom(askedAtMs);
+      else if (!this.signal.aborted) this.#holdFrom(sentAtMs);
     } catch (error) {
       if (hasCode(error, 'unavailable') && !this.signal.aborted) void this.#renew();
       else this.#end(String(error));
@@ -107,7 +108,7 @@ export class Lock {
   }
 }
 
-/** The lock, or the revision at which another client held it. */
+/** Returns the lock, or the revision at which another client held it. */
 export async function takeLock(
   store: LockStore,
   name: string,
@@ -116,15 +117,15 @@ export async function takeLock(
   const lease = { put: name, value, ttlMs: checkDuration('ttlMs', ttlMs, TTL_MS_MIN) };
   for (;;) {
     signal?.throwIfAborted();
-    const askedAtMs = performance.now();
+    const sentAtMs = performance.now();
     const { succeeded, revision } = await store.transaction({
       compare: [{ key: name, exists: false }],
       success: [lease, { put: tokenKey(name), value: '' }],
     });
     if (!succeeded) return revision;
-    const lock = new Lock(store, lease, revision, askedAtMs);
-    // An answer that was repeated after an outage may be older than the lock's lifetime.
-    if (performance.now() - askedAtMs < TRUSTED_SHARE * ttlMs && signal?.aborted !== true) return lock;
+    const lock = new Lock(store, lease, revision, sentAtMs);
+    // After an outage, the response to a retry may describe a lock that has already expired.
+    if (performance.now() - sentAtMs < VALID_FRACTION * ttlMs && signal?.aborted !== true) return lock;
     await lock.release();
   }
 }
@@ -141,8 +142,8 @@ export async function readHolder(
   return { holder: isHeld ? { value: lease.value, token: token.revision } : undefined, revision };
 }
 
-/** Resolves when the holder may be another one than at that revision, or the signal aborts. */
-export async function holderChanged(
+/** Resolves when the holder may have changed since that revision, or when the signal aborts. */
+export async function waitForHolderChange(
   store: LockStore,
   name: string,
   revision: number,

@@ -1,19 +1,23 @@
-/** Executes each write exactly once. A session has one request under way, so there is one for each concurrent write. */
-import { type Answer, type Endpoints, jsonOf, type Question } from './endpoints.ts';
+/**
+ * The transport of `Client`, which executes each write exactly once. A session allows one request in flight,
+ * so each concurrent write takes its own session from a pool.
+ */
+import type { Endpoints } from './endpoints.ts';
 import { hasCode, PaxosKVError } from './error.ts';
+import { type ApiRequest, type ApiResponse, parseJson, type Transport } from './transport.ts';
 
-/** Further writes wait: a burst must not evict the sessions of other clients. */
+/** Further writes wait, so that a burst does not evict the sessions of other clients. */
 const SESSIONS_MAX = 64;
 
 interface Session {
-  /** Undefined until it is opened. */
+  /** The ID is undefined until the session is opened. */
   id: string | undefined;
   sequence: number;
 }
 
-export class Sessions {
+export class Sessions implements Transport {
   readonly #endpoints: Endpoints;
-  /** A stack, so that few are ever opened. */
+  /** This is a stack, so that only as many sessions are opened as are needed at the same time. */
   readonly #idle: Session[] = Array.from({ length: SESSIONS_MAX }, () => ({ id: undefined, sequence: 0 }));
   readonly #waiting: ((session: Session) => void)[] = [];
 
@@ -21,55 +25,53 @@ export class Sessions {
     this.#endpoints = endpoints;
   }
 
-  /** Can be repeated without a session. */
-  async read(question: Question): Promise<Answer> {
-    return await this.#endpoints.ask(question);
+  /** A read needs no session, because it is safe to retry. */
+  async read(request: ApiRequest): Promise<ApiResponse> {
+    return await this.#endpoints.send(request);
   }
 
-  async write(question: Question): Promise<Answer> {
+  async write(request: ApiRequest): Promise<ApiResponse> {
     const deadlineMs = performance.now() + this.#endpoints.timeoutMs;
-    const session = await this.#take();
+    const session = await this.#acquire();
     try {
       while (performance.now() < deadlineMs) {
-        const answer = await this.#writeIn(session, question, deadlineMs);
-        if (answer !== undefined) return answer;
+        const response = await this.#writeIn(session, request, deadlineMs);
+        if (response !== undefined) return response;
       }
       throw new PaxosKVError('unavailable', `no session was free within ${this.#endpoints.timeoutMs} ms`);
     } finally {
-      this.#giveBack(session);
+      this.#release(session);
     }
   }
 
-  /** Waits for all writes. Each session gets one attempt to end it, since the cluster evicts unused ones anyway. */
+  /** Waits for all writes, and then tries once to end each session. The cluster evicts unused ones anyway. */
   async close(): Promise<void> {
-    const sessions = await Promise.all(Array.from({ length: SESSIONS_MAX }, () => this.#take()));
+    const sessions = await Promise.all(Array.from({ length: SESSIONS_MAX }, () => this.#acquire()));
     const ending = sessions.map(async ({ id }) => {
       if (id !== undefined)
         await this.#endpoints.attempt(this.#endpoints.current, {
           method: 'DELETE',
           path: `/v1/sessions/${id}`,
         });
-      this.#giveBack({ id: undefined, sequence: 0 });
+      this.#release({ id: undefined, sequence: 0 });
     });
     await Promise.all(ending);
   }
 
-  /** Undefined when the session was gone before any attempt could have been executed. */
-  async #writeIn(session: Session, question: Question, deadlineMs: number): Promise<Answer | undefined> {
-    session.id ??= (
-      jsonOf(
-        await this.#endpoints.ask(
-          { method: 'POST', path: '/v1/sessions', attemptMs: question.attemptMs },
-          deadlineMs,
-        ),
-      ) as {
-        id: string;
-      }
-    ).id;
+  /** Returns undefined if the session was gone before any attempt could have been executed. */
+  async #writeIn(
+    session: Session,
+    request: ApiRequest,
+    deadlineMs: number,
+  ): Promise<ApiResponse | undefined> {
+    if (session.id === undefined) {
+      const open = { method: 'POST', path: '/v1/sessions', attemptTimeoutMs: request.attemptTimeoutMs };
+      session.id = (parseJson(await this.#endpoints.send(open, deadlineMs)) as { id: string }).id;
+    }
     session.sequence += 1;
-    const headers = { ...question.headers, 'Idempotency-Key': `${session.id}/${session.sequence}` };
+    const headers = { ...request.headers, 'Idempotency-Key': `${session.id}/${session.sequence}` };
     try {
-      return await this.#endpoints.ask({ ...question, headers }, deadlineMs);
+      return await this.#endpoints.send({ ...request, headers }, deadlineMs);
     } catch (error) {
       if (!hasCode(error, 'session-gone') || error.outcome !== 'not-done') throw error;
       session.id = undefined;
@@ -77,11 +79,11 @@ export class Sessions {
     }
   }
 
-  async #take(): Promise<Session> {
+  async #acquire(): Promise<Session> {
     return this.#idle.pop() ?? (await new Promise((resolve) => this.#waiting.push(resolve)));
   }
 
-  #giveBack(session: Session): void {
+  #release(session: Session): void {
     const next = this.#waiting.shift();
     if (next === undefined) this.#idle.push(session);
     else next(session);

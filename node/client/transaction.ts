@@ -1,7 +1,6 @@
-/** Conditions on several keys, then one of two lists of operations, all at one revision. */
-import { jsonOf } from './endpoints.ts';
-import { type Bytes, type Entry, type EntryJson, entryOf, inJson } from './entry.ts';
-import type { Sessions } from './sessions.ts';
+/** A transaction checks conditions on keys and then runs one of two lists of operations, at one revision. */
+import { type Bytes, type Entry, type EntryJson, parseEntry, jsonFields } from './entry.ts';
+import { parseJson, type Transport } from './transport.ts';
 
 /** `revision` is that of the key's last change; 0 means that the key does not exist. */
 export type Condition = { readonly key: Bytes } & (
@@ -16,7 +15,7 @@ export type Operation =
 
 export interface Transaction {
   readonly compare?: readonly Condition[];
-  /** If all conditions hold. */
+  /** These operations run if all conditions hold, and those of `failure` run otherwise. */
   readonly success?: readonly Operation[];
   readonly failure?: readonly Operation[];
 }
@@ -24,7 +23,7 @@ export interface Transaction {
 export interface TransactionResult {
   readonly succeeded: boolean;
   readonly revision: number;
-  /** What each `get` found, in order; undefined for a key that does not exist. */
+  /** The result of each `get`, in order. It is undefined for a key that does not exist. */
   readonly entries: readonly (Entry | undefined)[];
 }
 
@@ -33,38 +32,42 @@ interface ResultJson extends Omit<TransactionResult, 'entries'> {
 }
 
 export async function transact(
-  sessions: Sessions,
+  transport: Transport,
   transaction: Transaction,
-  attemptMs?: number,
+  attemptTimeoutMs?: number,
 ): Promise<TransactionResult> {
-  // Unknown fields go along, for the replica to refuse: a mistyped `compare` must not make a write unconditional.
+  // Unknown fields are sent too, so that the replica rejects them. Otherwise a misspelled `compare` would make
+  // a write unconditional.
   const body = JSON.stringify({
     ...transaction,
     compare: transaction.compare?.map(conditionJson),
     success: transaction.success?.map(operationJson),
     failure: transaction.failure?.map(operationJson),
   });
-  const question = { method: 'POST', path: '/v1/txn', body, attemptMs };
+  const request = { method: 'POST', path: '/v1/txn', body, attemptTimeoutMs };
   const onlyReads = [...(transaction.success ?? []), ...(transaction.failure ?? [])].every(
     (operation) => 'get' in operation,
   );
-  const { succeeded, revision, results } = jsonOf(
-    await (onlyReads ? sessions.read(question) : sessions.write(question)),
+  const { succeeded, revision, results } = parseJson(
+    await (onlyReads ? transport.read(request) : transport.write(request)),
   ) as ResultJson;
   const entries = results
     .flatMap(({ get }) => get ?? [])
-    .map((json) => (json.revision === null ? undefined : entryOf(json)));
+    .map((json) => (json.revision === null ? undefined : parseEntry(json)));
   return { succeeded, revision, entries };
 }
 
 function conditionJson({ key, ...test }: Condition): object {
-  return { ...inJson('key', key), ...('revision' in test && test.revision === 0 ? { exists: false } : test) };
+  return {
+    ...jsonFields('key', key),
+    ...('revision' in test && test.revision === 0 ? { exists: false } : test),
+  };
 }
 
 function operationJson(operation: Operation): object {
-  if ('get' in operation) return { get: inJson('key', operation.get) };
-  if ('delete' in operation) return { delete: inJson('key', operation.delete) };
+  if ('get' in operation) return { get: jsonFields('key', operation.get) };
+  if ('delete' in operation) return { delete: jsonFields('key', operation.delete) };
   const { put, value, ttlMs, ...others } = operation;
   const ttl = ttlMs === undefined ? undefined : `${ttlMs}ms`;
-  return { put: { ...inJson('key', put), ...inJson('value', value), ttl, ...others } };
+  return { put: { ...jsonFields('key', put), ...jsonFields('value', value), ttl, ...others } };
 }

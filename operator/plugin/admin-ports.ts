@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { CommandFailure } from '../../node/src/cli/failure.ts';
-import { failureOf, jsonObject, problemOf } from '../../node/ctl/client/problem.ts';
+import { jsonObject, problemOf, Refusal } from '../../node/ctl/client/problem.ts';
 import { readBody } from '../../node/src/admin-api/response-body.ts';
 import { MalformedAnswer } from '../../node/src/admin-api/answer-fields.ts';
 import { HttpClient } from '../../node/src/admin-api/http-client.ts';
@@ -76,7 +76,7 @@ export class AdminPorts {
         },
       );
       if (response.statusCode === 200) return response;
-      const { exitCode, message } = failureOf(
+      const { exitCode, message } = new Refusal(
         pod,
         problemOf(response.statusCode ?? 0, await readBody(response)),
       );

@@ -400,7 +400,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/simulation': ['node/src/', 'node:'],
   // Programs of their own, shipped with the replica.
   'node/local': ['node/src/', 'node:'],
-  'node/ctl': ['node/src/', 'aws4', 'croner', 'prom-client', 'node:'],
+  'node/ctl': ['node/src/', 'node/client/', 'aws4', 'croner', 'prom-client', 'node:'],
   // It also runs in browsers.
   'node/client': [],
   // Stand-ins that the operator's tests run against.

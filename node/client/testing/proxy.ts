@@ -23,7 +23,7 @@ export async function runProxy(t: TestContext, ports: readonly number[]): Promis
     const { url = '', method, headers } = request;
     if (proxy.ignores?.test(url) === true) return;
     const port = ports[Number(url[1])];
-    if (/^\/\w+\.ts$/.test(url)) {
+    if (/^\/[\w-]+\.ts$/.test(url)) {
       const source = readFileSync(new URL(`..${url}`, import.meta.url), 'utf8');
       response.setHeader('Content-Type', 'text/javascript').end(stripTypeScriptTypes(source));
     } else if (port === undefined) response.setHeader('Content-Type', 'text/html').end();

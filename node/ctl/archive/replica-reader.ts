@@ -7,7 +7,7 @@ import type { Connections } from '../client/connections.ts';
 import { type ContentAnswer, contentDigestAt } from '../cluster/content-check.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { type CommandFailure, refused } from '../../src/cli/failure.ts';
-import { failureOf, problemOf } from '../client/problem.ts';
+import { problemOf, Refusal } from '../client/problem.ts';
 import { readBody } from '../../src/admin-api/response-body.ts';
 import type { LogPosition } from './catalog.ts';
 import { decodeEntries } from './format.ts';
@@ -68,7 +68,7 @@ export class ReplicaReader {
     });
     if (status === 404)
       throw refused(`${this.endpoint} runs a release that does not send its log`, 'upgrade it');
-    if (status !== 200 && status !== 410) throw failureOf(this.endpoint, problemOf(status, body));
+    if (status !== 200 && status !== 410) throw new Refusal(this.endpoint, problemOf(status, body));
     this.#requireCluster(headers);
     if (status === 410) return undefined;
     const time = headers['paxoskv-time'];
@@ -102,7 +102,7 @@ export class ReplicaReader {
     response.setTimeout(SILENCE_MS, () => response.destroy(new Error(`silent for ${SILENCE_MS} ms`)));
     try {
       if (response.statusCode !== 200)
-        throw failureOf(this.endpoint, problemOf(response.statusCode ?? 0, await readBody(response)));
+        throw new Refusal(this.endpoint, problemOf(response.statusCode ?? 0, await readBody(response)));
       this.#requireCluster(response.headers);
       return response;
     } catch (error) {

@@ -7,14 +7,14 @@ import { unreadable } from '../../src/config-files/small-files.ts';
 import { certificatesOf, keyOf, type NamedBytes, requirePair } from '../../src/tls/pem.ts';
 
 export interface FileName {
-  /** The option or the variable. */
+  /** The option or environment variable that names the file. */
   readonly field: string;
   readonly value: string;
 }
 
 /**
- * The first secret of a file, one character per byte. Keeps a byte order mark: older releases take it for a part of the secret, and newer ones
- * ignore it. Throws `InvalidInput`.
+ * Returns the first secret in a file, with one character per byte. A byte order mark is kept, because older
+ * releases treat it as part of the secret and newer ones ignore it. Throws `InvalidInput`.
  */
 export function readSecret(named: FileName | undefined, noun: string): string | undefined {
   if (named === undefined) return undefined;
@@ -33,19 +33,19 @@ export function readTls(names: {
   const [authority, certificate, key] = [names.authority, names.certificate, names.key].map(
     (named) => named && read(named),
   );
-  const shown = certificate && certificatesOf(certificate);
-  const own = key && keyOf(key);
-  const leaf = shown?.certificates[0];
-  if (certificate !== undefined && key !== undefined && own !== undefined && leaf !== undefined)
-    requirePair(key, own.key, leaf, certificate.field);
+  const chain = certificate && certificatesOf(certificate);
+  const privateKey = key && keyOf(key);
+  const leaf = chain?.certificates[0];
+  if (certificate !== undefined && key !== undefined && privateKey !== undefined && leaf !== undefined)
+    requirePair(key, privateKey.key, leaf, certificate.field);
   return {
     ...(authority === undefined ? {} : { ca: certificatesOf(authority).pem }),
-    ...(shown === undefined ? {} : { cert: shown.pem }),
-    ...(own === undefined ? {} : { key: own.pem }),
+    ...(chain === undefined ? {} : { cert: chain.pem }),
+    ...(privateKey === undefined ? {} : { key: privateKey.pem }),
   };
 }
 
-/** Also reads pipes, such as `<(pass show cluster)`. */
+/** The file may also be a pipe, such as `<(pass show cluster)`. */
 function read({ field, value: name }: FileName): NamedBytes {
   try {
     return { field, name, bytes: readFileSync(name) };

@@ -1,55 +1,58 @@
-/** Sends an operation to the leader. Another replica answers with status 421 and names the leader; the operation then goes there. */
+/**
+ * Sends an admin request to the leader. Any other replica responds with status 421 and names the leader, and
+ * the request is then sent there.
+ */
 import type { HttpRequest } from '../../src/admin-api/http-client.ts';
-import type { Connections } from './connections.ts';
+import { type Connections, isConnectionRefused } from './connections.ts';
 import type { Endpoint } from './endpoint.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
-import { failureOf, jsonObject, problemOf } from './problem.ts';
+import { jsonObject, problemOf, Refusal } from './problem.ts';
 import { survey } from '../cluster/cluster-status.ts';
 
-/** During an election, replicas may name each other. */
-const REDIRECTIONS_MAX = 5;
+/** During an election, replicas may redirect to each other in a loop. */
+const REDIRECTS_MAX = 5;
 const STATUS_MISDIRECTED = 421;
 
-export interface Done {
-  /** The leader that did it. */
+export interface LeaderResponse {
+  /** The leader that executed the request. */
   readonly endpoint: Endpoint;
   readonly body: Readonly<Record<string, unknown>>;
 }
 
-/** Asks the leader, wherever it is. Throws `CommandFailure`. */
-export async function askLeader(connections: Connections, question: HttpRequest): Promise<Done> {
-  const { leader, reached } = await survey(connections, question.signal);
+/** Finds the leader and sends the request to it. Throws `CommandFailure`. */
+export async function askLeader(connections: Connections, request: HttpRequest): Promise<LeaderResponse> {
+  const { leader, reached } = await survey(connections, request.signal);
   const first = leader ?? reached[0];
   if (first === undefined) throw noLeader();
-  return await askFollowing(connections, first.endpoint, question);
+  return await askFollowing(connections, first.endpoint, request);
 }
 
-/** Asks this endpoint, or the leader that it names. Throws `CommandFailure`. */
+/** Sends the request to this endpoint, and follows redirects to the leader. Throws `CommandFailure`. */
 export async function askFollowing(
   connections: Connections,
   endpoint: Endpoint,
-  question: HttpRequest,
-): Promise<Done> {
-  let asked = endpoint;
-  for (let redirections = 0; redirections <= REDIRECTIONS_MAX; redirections += 1) {
-    const { status, headers, body } = await askOnce(connections, asked, question);
-    if (status >= 200 && status < 300) return { endpoint: asked, body: jsonObject(body) ?? {} };
+  request: HttpRequest,
+): Promise<LeaderResponse> {
+  let target = endpoint;
+  for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects += 1) {
+    const { status, headers, body } = await sendOnce(connections, target, request);
+    if (status >= 200 && status < 300) return { endpoint: target, body: jsonObject(body) ?? {} };
     const leader = URL.parse(headers.location ?? '');
-    if (status !== STATUS_MISDIRECTED || leader === null) throw failureOf(asked, problemOf(status, body));
-    // With the scheme of the first endpoint: behind a TLS proxy, a replica does not know that it is reached by TLS.
-    asked = `${asked.slice(0, asked.indexOf(':'))}://${leader.host}`;
+    if (status !== STATUS_MISDIRECTED || leader === null) throw new Refusal(target, problemOf(status, body));
+    // The scheme is kept, because a replica behind a TLS proxy does not know that its clients use TLS.
+    target = `${target.slice(0, target.indexOf(':'))}://${leader.host}`;
   }
   throw noLeader();
 }
 
 /** If the connection breaks, the operation may have been done. */
-async function askOnce(connections: Connections, endpoint: Endpoint, question: HttpRequest) {
+async function sendOnce(connections: Connections, endpoint: Endpoint, request: HttpRequest) {
   try {
-    return await connections.send('admin', endpoint, question);
+    return await connections.send('admin', endpoint, request);
   } catch (error) {
-    const changes = (question.method ?? 'GET') !== 'GET';
-    if (!(error instanceof CommandFailure) || !changes || error.message.includes('ECONNREFUSED')) throw error;
+    const isWrite = (request.method ?? 'GET') !== 'GET';
+    if (!(error instanceof CommandFailure) || !isWrite || isConnectionRefused(error)) throw error;
     throw new CommandFailure(
       EXIT.unknown,
       `${error.message}; the operation may have been done`,

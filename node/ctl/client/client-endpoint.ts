@@ -1,6 +1,5 @@
-/** Finds the client ports of the replicas by their admin ports. Any replica accepts any request. */
+/** Discovers the client ports of the replicas through their admin ports. Any replica accepts any request. */
 import type { Addresses } from '../../src/paxos/configuration.ts';
-import type { HttpRequest, HttpResponse } from '../../src/admin-api/http-client.ts';
 import type { Connections } from './connections.ts';
 import { type Endpoint, endpointOf } from './endpoint.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
@@ -12,7 +11,10 @@ export interface ClientEndpoint {
   readonly http: Endpoint;
 }
 
-/** The leader's first, since it does not forward requests, then those of ready replicas. Throws `CommandFailure`. */
+/**
+ * Returns the ready replicas first, starting with the leader because it does not have to forward requests.
+ * Throws `CommandFailure`.
+ */
 export async function clientEndpoints(connections: Connections): Promise<ClientEndpoint[]> {
   const found = await survey(connections);
   const endpoints = found.reached
@@ -35,34 +37,4 @@ export async function clientEndpoints(connections: Connections): Promise<ClientE
 
 function rank({ status }: { readonly status: { readonly role: string; readonly ready: boolean } }): number {
   return (status.ready ? 2 : 0) + (status.role === 'leader' ? 1 : 0);
-}
-
-/** Asks one of them; a read is repeated at the next one if that does not answer. Throws `CommandFailure`. */
-export async function askClientEndpoint(
-  connections: Connections,
-  question: HttpRequest,
-): Promise<HttpResponse & { endpoint: Endpoint }> {
-  const endpoints = await clientEndpoints(connections);
-  const isRead = (question.method ?? 'GET') === 'GET';
-  let failure: unknown;
-  for (const { http } of endpoints) {
-    try {
-      return { ...(await connections.send('client', http, question)), endpoint: http };
-    } catch (error) {
-      failure = error;
-      if (!isRead) throw unlessRefused(error);
-    }
-  }
-  throw failure;
-}
-
-/** If the connection breaks, the change may have been made. */
-function unlessRefused(error: unknown): unknown {
-  if (!(error instanceof CommandFailure) || error.message.includes('ECONNREFUSED')) return error;
-  return new CommandFailure(
-    EXIT.unknown,
-    `${error.message}; the change may have been made`,
-    'read the key before you repeat the command',
-    { cause: error },
-  );
 }

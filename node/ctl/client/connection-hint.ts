@@ -1,7 +1,7 @@
-/** Suggests what to do when a connection fails, by the code of the error. */
+/** Suggests what to do about a failed connection, based on the error code. */
 import type { Endpoint } from './endpoint.ts';
 
-/** `code` is the error's; empty when it has none. */
+/** `code` is empty if the error has none. */
 export function connectionHint(endpoint: Endpoint, code: string, message: string): string {
   if (code === 'ECONNREFUSED') {
     return 'start the replica, or pass the right admin port by --endpoints';

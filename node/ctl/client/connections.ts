@@ -129,6 +129,11 @@ export class Connections {
   }
 }
 
+/** If the connection was refused, the request was certainly not executed. */
+export function isConnectionRefused(failure: CommandFailure): boolean {
+  return failure.message.includes('ECONNREFUSED');
+}
+
 function connectionFailure(endpoint: Endpoint, error: unknown): CommandFailure {
   if (error instanceof RequestTimeout)
     return unreachable(

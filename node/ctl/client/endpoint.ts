@@ -1,21 +1,22 @@
-/** Endpoints of replicas, from users and from the addresses of members. */
+/** Parses the endpoints that users give, and derives endpoints from the addresses of members. */
 import { isIPv6 } from 'node:net';
 import { parseInteger } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
 
-/** The origin of a URL: `http://127.0.0.1:9379`. */
+/** An endpoint is the origin of a URL, such as `http://127.0.0.1:9379`. */
 export type Endpoint = string;
 
-/** The maximum of a configuration. */
+/** A cluster has at most this many members. */
 const ENDPOINTS_MAX = 64;
 
 /** The default admin port. */
 const ADMIN_PORT = 9_379;
 
 /**
- * A list separated by commas or spaces, such as `http://127.0.0.1:9379,10.0.0.2`. The default port is that of admin ports, not 80 or 443: the
- * secret must not go to another program. Throws `InvalidInput`.
+ * Parses a list separated by commas or spaces, such as `http://127.0.0.1:9379,10.0.0.2`. The default port is
+ * the admin port rather than 80 or 443, so that the secret is not sent to another program. Throws
+ * `InvalidInput`.
  */
 export function parseEndpoints(field: string, list: string, scheme: 'http' | 'https' = 'http'): Endpoint[] {
   const texts = list.trim().split(/\s*,\s*|\s+/);
@@ -25,7 +26,7 @@ export function parseEndpoints(field: string, list: string, scheme: 'http' | 'ht
   return [...new Set(texts.map((text) => parseEndpoint(field, text, scheme)))];
 }
 
-function parseEndpoint(field: string, text: string, schemeAssumed: string): Endpoint {
+function parseEndpoint(field: string, text: string, defaultScheme: string): Endpoint {
   const refuse = (reason: string): never => {
     throw new InvalidInput(
       field,
@@ -33,19 +34,19 @@ function parseEndpoint(field: string, text: string, schemeAssumed: string): Endp
       `must name endpoints such as http://127.0.0.1:${ADMIN_PORT}${reason}`,
     );
   };
-  const [, scheme = schemeAssumed, authority = '', rest = ''] =
+  const [, scheme = defaultScheme, authority = '', rest = ''] =
     /^(?:([^:/?#]+):\/\/)?([^/?#]*)(.*)$/s.exec(text) ?? [];
   if (!/^https?$/i.test(scheme)) refuse(', with http:// or https://');
   if (authority.includes('@')) refuse(', without a user: pass secrets as files');
   if (!/^\/*$/.test(rest)) refuse(', without a path');
-  const { host, port = String(ADMIN_PORT) } = placeOf(authority, refuse);
+  const { host, port = String(ADMIN_PORT) } = splitAuthority(authority, refuse);
   const url = URL.parse(`${scheme}://${host}`);
   if (url === null || url.hostname === '') return refuse('');
   return `${url.protocol}//${url.hostname}:${parseInteger(`${field} (port of ${host})`, port, 1, 65_535)}`;
 }
 
-/** `host` as in a URL. */
-function placeOf(
+/** An IPv6 host is returned in brackets, as in a URL. */
+function splitAuthority(
   authority: string,
   refuse: (reason: string) => never,
 ): { readonly host: string; readonly port?: string | undefined } {
@@ -58,7 +59,7 @@ function placeOf(
   return { host: `[${authority}]` };
 }
 
-/** The endpoint of a member, with the scheme of `like`. */
+/** Returns the endpoint of a member's port, with the same scheme as `like`. */
 export function endpointOf(like: Endpoint, { host }: Pick<Addresses, 'host'>, port: number): Endpoint {
   const scheme = like.slice(0, like.indexOf(':'));
   return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`;

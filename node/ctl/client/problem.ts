@@ -1,4 +1,4 @@
-/** Turns the problem that a replica answers into the failure of a command, with its exit code and a hint. */
+/** Converts an error response into the failure of a command, with an exit code and a hint. */
 import { parseProblem, type Problem } from '../../src/admin-api/problem.ts';
 import { parseJsonBody } from '../../src/admin-api/response-body.ts';
 import type { Endpoint } from './endpoint.ts';
@@ -9,14 +9,24 @@ export function problemOf(status: number, body: Buffer): Problem {
   return parseProblem(status, jsonObject(body));
 }
 
-export function failureOf(endpoint: Endpoint, { status, name, detail, members }: Problem): CommandFailure {
-  const [exitCode, hint] = exitCodeAndHint(status, members['outcome']);
-  return new CommandFailure(exitCode, `${endpoint} refused: ${detail}`, HINTS.get(name) ?? hint, {
-    problem: name,
-  });
+/** A replica, or a proxy in front of it, responded with an error status. */
+export class Refusal extends CommandFailure {
+  readonly status: number;
+  readonly detail: string;
+
+  constructor(endpoint: Endpoint, { status, name, detail, members }: Problem) {
+    const [exitCode, hint] = exitCodeAndHint(status, members['outcome']);
+    super(exitCode, `${endpoint} refused: ${detail}`, HINTS.get(name) ?? hint, { problem: name });
+    this.status = status;
+    this.detail = detail;
+  }
 }
 
-/** By the name of the problem. */
+export function isRefusal(error: unknown, ...statuses: readonly number[]): error is Refusal {
+  return error instanceof Refusal && statuses.includes(error.status);
+}
+
+/** The hints for particular problems, which take precedence over those for the status. */
 const HINTS: ReadonlyMap<string, string> = new Map([
   ['not-caught-up', 'wait until paxosctl status shows a LAG of 0, then repeat the command'],
   ['change-under-way', 'wait a second and repeat the command'],

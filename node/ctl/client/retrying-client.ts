@@ -1,94 +1,83 @@
-/** Repeats requests until they succeed, for commands with many of them. Only for requests that may be executed twice. */
-import { setTimeout as pause } from 'node:timers/promises';
+/**
+ * The transport of commands that make many requests. It retries through an election or a restart, without a
+ * session, so it suits only requests that may be executed twice.
+ */
+import { type FailoverPolicy, withFailover } from '../../client/failover.ts';
+import type { ApiRequest, ApiResponse, Transport } from '../../client/transport.ts';
 import { type ClientEndpoint, clientEndpoints } from './client-endpoint.ts';
-import type { HttpRequest, HttpResponse } from '../../src/admin-api/http-client.ts';
 import type { Connections } from './connections.ts';
-import type { Endpoint } from './endpoint.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
-import { failureOf, jsonObject, problemOf } from './problem.ts';
+import { sendToReplica } from './key-transport.ts';
+import { isRefusal } from './problem.ts';
 
-/** Longer than an election or the restart of a cluster. */
-const RETRY_MS_MAX = 30_000;
-const PAUSE_MS = 200;
-/** The maximum of a page of keys or elements. */
-export const PAGE_ITEMS = 1_000;
+/** This is longer than an election or the restart of a cluster. */
+const RETRY_TIMEOUT_MS = 30_000;
+const RETRY_DELAY_MS = 200;
 
-export interface ListedItem {
-  readonly key: string;
-  readonly keyEncoding?: string;
-  readonly revision: number;
-  /** Of a collection, which has no value here. */
-  readonly type?: string;
-  readonly value?: string;
-  readonly valueEncoding?: string;
-  readonly expiresAtMs?: number;
-}
+/** An attempt returns a failure that is worth a retry. Of those that it throws, only "unreachable" is retried. */
+type Attempt<Result> = (endpoint: ClientEndpoint) => Promise<Result | CommandFailure>;
 
-/** Returns a failure that is worth another attempt, and throws any other. */
-type Attempt<Result> = (place: ClientEndpoint) => Promise<Result | CommandFailure>;
-
-export class RetryingClient {
+export class RetryingClient implements Transport {
   readonly #connections: Connections;
   readonly #signal: AbortSignal;
-  /** Determined again after each failure. */
+  /** The replicas are discovered again after each failure. */
   #endpoints: Promise<readonly ClientEndpoint[]> | undefined;
-  #failures = 0;
+  #failovers = 0;
 
   constructor(connections: Connections, signal: AbortSignal) {
     this.#connections = connections;
     this.#signal = signal;
   }
 
-  /** Throws `CommandFailure` when no replica answers for a while, or after Ctrl-C. */
-  async ask(question: HttpRequest): Promise<HttpResponse & { readonly endpoint: Endpoint }> {
-    return await this.repeat(async ({ http }) => {
-      const answer = await this.#connections.send('client', http, { ...question, signal: this.#signal });
-      if (answer.status !== 503 && answer.status !== 504) return { ...answer, endpoint: http };
-      return failureOf(http, problemOf(answer.status, answer.body));
-    });
+  /** Throws `Refusal`, or `CommandFailure` if the cluster stays unavailable or the user interrupts. */
+  async read(request: ApiRequest): Promise<ApiResponse> {
+    return await withFailover(
+      this.#policy((failure) => isRefusal(failure, 503, 504)),
+      ({ http }) => sendToReplica(this.#connections, http, request, this.#signal),
+    );
   }
 
-  /** The same for a request to any port. */
+  async write(request: ApiRequest): Promise<ApiResponse> {
+    return await this.read(request);
+  }
+
+  /** Retries an operation on any port of the replicas, such as the Redis port. */
   async repeat<Result>(attempt: Attempt<Result>): Promise<Result> {
-    const deadline = performance.now() + RETRY_MS_MAX;
-    for (;;) {
-      const endpoints = (this.#endpoints ??= clientEndpoints(this.#connections));
-      const answer = await this.#try(endpoints, attempt);
-      if (!(answer instanceof CommandFailure)) return answer;
-      throwIfInterrupted(this.#signal);
-      if (performance.now() > deadline) throw answer;
-      if (this.#endpoints === endpoints) {
-        this.#endpoints = undefined;
-        this.#failures += 1;
-      }
-      // An aborted pause is the normal end: the next attempt tells.
-      await pause(PAUSE_MS, undefined, { signal: this.#signal }).catch(() => undefined);
-    }
+    let returned: CommandFailure | undefined;
+    return await withFailover(
+      this.#policy((failure) => failure === returned),
+      async (endpoint) => {
+        const result = await attempt(endpoint);
+        if (!(result instanceof CommandFailure)) return result;
+        returned = result;
+        throw result;
+      },
+    );
   }
 
-  async #try<Result>(
-    endpoints: Promise<readonly ClientEndpoint[]>,
-    attempt: Attempt<Result>,
-  ): Promise<Result | CommandFailure> {
-    try {
-      const found = await endpoints;
-      return await attempt(found[this.#failures % found.length] as ClientEndpoint);
-    } catch (error) {
-      if (error instanceof CommandFailure && error.exitCode === EXIT.unreachable) return error;
-      throw error;
-    }
-  }
-
-  /** Keys that begin with `prefix`, encoded for a URL, page by page in byte order; `content`: further parameters, `&values=true`. */
-  async *pages(prefix: string, content = ''): AsyncGenerator<readonly ListedItem[]> {
-    let next: unknown = `/v1/kv?prefix=${prefix}&limit=${PAGE_ITEMS}${content}`;
-    while (typeof next === 'string') {
-      const answer = await this.ask({ path: next });
-      if (answer.status !== 200) throw failureOf(answer.endpoint, problemOf(answer.status, answer.body));
-      const page = jsonObject(answer.body) ?? {};
-      yield page['items'] as readonly ListedItem[];
-      next = page['next'];
-    }
+  #policy(isTransient: (failure: CommandFailure) => boolean): FailoverPolicy<ClientEndpoint> {
+    const deadlineMs = performance.now() + RETRY_TIMEOUT_MS;
+    let discovery: Promise<readonly ClientEndpoint[]> | undefined;
+    return {
+      signal: this.#signal,
+      select: async () => {
+        discovery = this.#endpoints ??= clientEndpoints(this.#connections);
+        const endpoints = await discovery;
+        return endpoints[this.#failovers % endpoints.length] as ClientEndpoint;
+      },
+      onFailure: (error) => {
+        if (!(error instanceof CommandFailure)) throw error;
+        if (error.exitCode !== EXIT.unreachable && !isTransient(error)) throw error;
+        throwIfInterrupted(this.#signal);
+        if (performance.now() > deadlineMs) throw error;
+        // Concurrent requests fail together, and only the first of them moves on to the next replica.
+        if (this.#endpoints === discovery) {
+          this.#endpoints = undefined;
+          this.#failovers += 1;
+        }
+        return RETRY_DELAY_MS;
+      },
+    };
   }
 }

@@ -10,7 +10,7 @@ import type { Connections } from '../client/connections.ts';
 import { type Endpoint, endpointOf, isSameEndpoint } from '../client/endpoint.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
-import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
+import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 
 export interface Reached {
   readonly endpoint: Endpoint;
@@ -76,7 +76,7 @@ export async function statusOf(
   });
   // The other ports have no such route.
   if ([400, 404, 426].includes(answer.status)) throw noAdminPort(endpoint, `status ${answer.status}`);
-  if (answer.status !== 200) throw failureOf(endpoint, problemOf(answer.status, answer.body));
+  if (answer.status !== 200) throw new Refusal(endpoint, problemOf(answer.status, answer.body));
   try {
     return parseReplicaStatus(jsonObject(answer.body));
   } catch (error) {

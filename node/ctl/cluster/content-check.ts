@@ -6,7 +6,7 @@ import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Connections } from '../client/connections.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { CommandFailure, refused } from '../../src/cli/failure.ts';
-import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
+import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 
 const PATH = '/v1/content-checks';
 const POLL_MS = 100;
@@ -35,7 +35,7 @@ export async function startContentCheck(
   signal: AbortSignal,
 ): Promise<Slot> {
   const { status, body } = await connections.send('admin', endpoint, { method: 'POST', path: PATH, signal });
-  if (status !== 202) throw failureOf(endpoint, problemOf(status, body));
+  if (status !== 202) throw new Refusal(endpoint, problemOf(status, body));
   const slot = jsonObject(body)?.['slot'];
   if (typeof slot !== 'number') throw refused(`${endpoint} did not name the slot of the content check`);
   return slot;
@@ -78,6 +78,6 @@ async function checksOf(
   signal: AbortSignal,
 ): Promise<ContentChecksStatus> {
   const { status, body } = await connections.send('admin', endpoint, { path: PATH, signal });
-  if (status !== 200) throw failureOf(endpoint, problemOf(status, body));
+  if (status !== 200) throw new Refusal(endpoint, problemOf(status, body));
   return parseContentChecks(jsonObject(body));
 }

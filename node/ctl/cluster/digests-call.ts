@@ -2,7 +2,7 @@
 import type { Connections } from '../client/connections.ts';
 import type { SlotDigest } from './digest-comparison.ts';
 import type { Endpoint } from '../client/endpoint.ts';
-import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
+import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 
 /** Throws `CommandFailure`. */
 export async function digestsOf(
@@ -11,7 +11,7 @@ export async function digestsOf(
   signal: AbortSignal,
 ): Promise<readonly SlotDigest[]> {
   const answer = await connections.send('admin', endpoint, { path: '/v1/digests', signal });
-  if (answer.status !== 200) throw failureOf(endpoint, problemOf(answer.status, answer.body));
+  if (answer.status !== 200) throw new Refusal(endpoint, problemOf(answer.status, answer.body));
   const digests = jsonObject(answer.body)?.['digests'];
   return Array.isArray(digests) ? (digests as readonly SlotDigest[]) : [];
 }

@@ -4,7 +4,7 @@ import { ballotText } from '../../src/paxos/ballot.ts';
 import type { Connections } from '../client/connections.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import type { ReplicaDirectory } from '../offline/replica-directory.ts';
-import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
+import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 
 export interface SlotValue {
   readonly slot: number;
@@ -37,7 +37,7 @@ export async function runningSource(
 ): Promise<SlotSource> {
   const page = async (query: string) => {
     const answer = await connections.send('admin', endpoint, { path: `/v1/log?${query}`, signal });
-    if (answer.status !== 200) throw failureOf(endpoint, problemOf(answer.status, answer.body));
+    if (answer.status !== 200) throw new Refusal(endpoint, problemOf(answer.status, answer.body));
     return (jsonObject(answer.body) ?? {}) as {
       readonly firstSlot: number;
       readonly entries: readonly SlotValue[];

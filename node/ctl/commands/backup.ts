@@ -8,7 +8,7 @@ import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure, refused, throwIfInterrupted } from '../../src/cli/failure.ts';
 import { openOutputFile, checkOutputFile, type OutputFile, printSummary } from '../../src/cli/output-file.ts';
 import { bytesText } from '../../src/cli/output.ts';
-import { failureOf, problemOf } from '../client/problem.ts';
+import { problemOf, Refusal } from '../client/problem.ts';
 import { Progress } from '../../src/cli/progress.ts';
 import { readBody } from '../../src/admin-api/response-body.ts';
 import { type Reached, survey } from '../cluster/cluster-status.ts';
@@ -41,7 +41,7 @@ export const BACKUP: Command = {
     const response = await open(invocation, source, target);
     if (response.statusCode !== 200) {
       await target.discard();
-      throw failureOf(source.endpoint, problemOf(response.statusCode ?? 0, await readBody(response)));
+      throw new Refusal(source.endpoint, problemOf(response.statusCode ?? 0, await readBody(response)));
     }
     const summary = await receive(response, target, source, invocation);
     const { header, bytes } = summary;

@@ -1,6 +1,7 @@
 /** `paxosctl export`: writes keys, values and expiry times as JSON lines or Redis commands. */
+import { decodeBytes, type EntryJson } from '../../client/entry.ts';
+import { KeyApi } from '../../client/key-api.ts';
 import { InvalidInput } from '../../src/errors.ts';
-import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
 import type { CollectionPage } from '../../src/http/keys/collection-page.ts';
 import { CollectionReader } from '../keys/collection-reader.ts';
 import type { Command } from '../cli/command.ts';
@@ -8,16 +9,16 @@ import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { parseRecord } from '../import/import-lines.ts';
 import { KeyCommands } from '../import/key-commands.ts';
 import { encodeCommands } from '../../src/redis/encode-commands.ts';
-import { bytesIn, printable } from '../keys/json-bytes.ts';
-import { BASE64, keyOf } from '../keys/key-argument.ts';
+import { printable } from '../keys/json-bytes.ts';
+import { BASE64, parseKey } from '../keys/key-argument.ts';
 import { openOutputFile, checkOutputFile, STANDARD_STREAM, printSummary } from '../../src/cli/output-file.ts';
-import { type ListedItem, RetryingClient } from '../client/retrying-client.ts';
+import { RetryingClient } from '../client/retrying-client.ts';
 import { Progress } from '../../src/cli/progress.ts';
 
-/** Collections whose first pages are read at the same time. Most have only one. */
-const READS_MAX = 32;
-/** Lines are written together, up to about this length. */
-const UNWRITTEN_CHARS_MAX = 1024 * 1024;
+/** The first pages of this many collections are read concurrently. Most collections have only one page. */
+const CONCURRENT_READS_MAX = 32;
+/** Output is buffered up to about this many characters. */
+const BUFFER_LENGTH_MAX = 1024 * 1024;
 
 interface Format {
   readonly encoding: BufferEncoding;
@@ -27,31 +28,28 @@ interface Format {
 
 class Exporter {
   keys = 0;
-  /** See `CollectionReader.isTorn`. */
+  /** The keys that changed while they were read. See `CollectionReader.isTorn`. */
   readonly torn: string[] = [];
-  readonly #server: RetryingClient;
+  readonly #client: RetryingClient;
   readonly #format: Format;
   readonly #write: (bytes: Buffer) => Promise<void>;
-  #unwritten = '';
+  #buffer = '';
 
-  constructor(server: RetryingClient, format: Format, write: (bytes: Buffer) => Promise<void>) {
+  constructor(client: RetryingClient, format: Format, write: (bytes: Buffer) => Promise<void>) {
     this.#format = format;
-    this.#server = server;
+    this.#client = client;
     this.#write = write;
   }
 
-  async add(items: readonly ListedItem[]): Promise<void> {
-    for (let start = 0; start < items.length; start += READS_MAX) {
-      const begun = items.slice(start, start + READS_MAX).map(async (item) => {
+  async add(items: readonly EntryJson[]): Promise<void> {
+    for (let start = 0; start < items.length; start += CONCURRENT_READS_MAX) {
+      const reads = items.slice(start, start + CONCURRENT_READS_MAX).map(async (item) => {
         if (item.type === undefined) return { item };
-        const reader = new CollectionReader(
-          this.#server,
-          (bytesIn({ ...item }, 'key') as Buffer).latin1Slice(),
-        );
+        const reader = new CollectionReader(this.#client, decodeBytes(item.key, item.keyEncoding));
         return { item, reader, first: await reader.next() };
       });
-      for (const { item, reader, first } of await Promise.all(begun)) {
-        if (reader === undefined) this.#unwritten += this.#format.textOf(recordOf(item));
+      for (const { item, reader, first } of await Promise.all(reads)) {
+        if (reader === undefined) this.#buffer += this.#format.textOf(recordOf(item));
         else await this.#addCollection(item, reader, first);
         if (reader === undefined || first !== undefined) this.keys += 1;
       }
@@ -60,7 +58,7 @@ class Exporter {
   }
 
   async #addCollection(
-    { key, keyEncoding }: ListedItem,
+    { key, keyEncoding }: EntryJson,
     reader: CollectionReader,
     first: CollectionPage | undefined,
   ): Promise<void> {
@@ -68,15 +66,15 @@ class Exporter {
       const { type, elements, stream, expiresAtMs } = page;
       page = await reader.next();
       const more = page === undefined ? undefined : true;
-      this.#unwritten += this.#format.textOf({ key, keyEncoding, type, elements, stream, expiresAtMs, more });
-      if (this.#unwritten.length > UNWRITTEN_CHARS_MAX) await this.#flush();
+      this.#buffer += this.#format.textOf({ key, keyEncoding, type, elements, stream, expiresAtMs, more });
+      if (this.#buffer.length > BUFFER_LENGTH_MAX) await this.#flush();
     }
     if (reader.isTorn) this.torn.push(printable({ key, keyEncoding }, 'key'));
   }
 
   async #flush(): Promise<void> {
-    if (this.#unwritten !== '') await this.#write(Buffer.from(this.#unwritten, this.#format.encoding));
-    this.#unwritten = '';
+    if (this.#buffer !== '') await this.#write(Buffer.from(this.#buffer, this.#format.encoding));
+    this.#buffer = '';
   }
 }
 
@@ -95,13 +93,13 @@ export const EXPORT: Command = {
   async run({ operands: [file = STANDARD_STREAM], line, output, connections, signal }): Promise<ExitCode> {
     const format = formatNamed(line.text('format'));
     checkOutputFile(file);
-    const prefix = percentEncode(keyOf(line, line.text('prefix') ?? ''));
-    const server = new RetryingClient(connections, signal);
+    const prefix = parseKey(line, line.text('prefix') ?? '');
+    const client = new RetryingClient(connections, signal);
     const target = await openOutputFile(file);
     const progress = new Progress(output.streams, 'export');
-    const exporter = new Exporter(server, format, (bytes) => target.write(bytes));
+    const exporter = new Exporter(client, format, (bytes) => target.write(bytes));
     try {
-      for await (const items of server.pages(prefix, '&values=true&deadlines=true')) {
+      for await (const { items } of new KeyApi(client).pages(prefix, { values: true })) {
         await exporter.add(items);
         progress.show(undefined, `${exporter.keys} keys`);
       }
@@ -123,7 +121,7 @@ export const EXPORT: Command = {
   },
 };
 
-function recordOf({ key, keyEncoding, value, valueEncoding, expiresAtMs }: ListedItem): object {
+function recordOf({ key, keyEncoding, value, valueEncoding, expiresAtMs }: EntryJson): object {
   return { key, keyEncoding, value, valueEncoding, expiresAtMs };
 }
 

@@ -1,11 +1,10 @@
-/** `paxosctl get` of a key that holds a collection: one element per line. */
+/** `paxosctl get` for a key that holds a collection. It prints one element per line. */
 import type { CollectionPage } from '../../src/http/keys/collection-page.ts';
-import { bytesInJson } from '../../src/http/keys/bytes-in-json.ts';
 import { CollectionReader } from '../keys/collection-reader.ts';
 import type { Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
-import { printable } from '../keys/json-bytes.ts';
+import { bytesFields, printable } from '../keys/json-bytes.ts';
 import type { Row } from '../../src/cli/output.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 
@@ -19,7 +18,7 @@ const COLUMNS: Readonly<Record<CollectionPage['type'], (element: Row) => string[
 
 export async function printCollection(
   { connections, signal, output }: Invocation,
-  key: string,
+  key: Buffer,
   limit: number,
 ): Promise<ExitCode> {
   const reader = new CollectionReader(new RetryingClient(connections, signal), key, limit);
@@ -29,7 +28,7 @@ export async function printCollection(
     const elements = page.elements.slice(0, limit - printed);
     const lines = elements.map(COLUMNS[page.type]).map((columns) => columns.join('\t'));
     if (output.json || lines.length > 0)
-      output.row({ ...bytesInJson({ key }), ...page, elements, next: undefined }, lines.join('\n'));
+      output.row({ ...bytesFields('key', key), ...page, elements, next: undefined }, lines.join('\n'));
     printed += elements.length;
   }
   if (first === undefined || reader.isTorn) {

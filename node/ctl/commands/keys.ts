@@ -1,16 +1,17 @@
 /** `paxosctl get`, `put` and `del`. */
 import { readFileSync } from 'node:fs';
+import { KeyApi, type StoredValue } from '../../client/key-api.ts';
 import type { CommandLine, OptionSpec } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
 import { parseTtl } from '../../src/http/transport/query.ts';
-import { askClientEndpoint } from '../client/client-endpoint.ts';
+import { FailFastTransport } from '../client/key-transport.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { deletePrefix } from './del-prefix.ts';
 import { printCollection } from './get-collection.ts';
 import { bytesFields } from '../keys/json-bytes.ts';
-import { BASE64, keyAddress, keyOf } from '../keys/key-argument.ts';
-import { failureOf, problemOf } from '../client/problem.ts';
+import { BASE64, parseKey } from '../keys/key-argument.ts';
+import { isRefusal } from '../client/problem.ts';
 
 const IF_REVISION: OptionSpec = {
   name: 'if-revision',
@@ -18,8 +19,8 @@ const IF_REVISION: OptionSpec = {
   help: 'only if the key is at this revision; 0: only if it does not exist',
 };
 
-/** As VALUE: read it from standard input. */
-const FROM_INPUT = '-';
+/** If VALUE is this, the value is read from standard input. */
+const FROM_STDIN = '-';
 
 export const GET: Command = {
   name: 'get',
@@ -30,31 +31,33 @@ export const GET: Command = {
     'Prints a collection with one element per line, its parts separated by tabs and quoted as in list; with --output json, one page of elements per line. Exits with 1 if a change between two pages may have moved elements.',
   options: [{ name: 'limit', value: 'N', help: 'print at most N elements of a collection' }, BASE64],
   async run(invocation: Invocation): Promise<ExitCode> {
-    const { operands, line, connections, output, signal } = invocation;
+    const { operands, line, output } = invocation;
     const limit = line.has('limit') ? line.integer('limit', 1, 2 ** 32) : Number.POSITIVE_INFINITY;
-    const key = keyIn(line, operands);
-    const answer = await askClientEndpoint(connections, { path: keyAddress(key), signal });
-    if (answer.status === 404) {
+    const key = keyOperand(line, operands);
+    let stored: StoredValue;
+    try {
+      stored = await keyApi(invocation).get(key);
+    } catch (error) {
+      if (!isRefusal(error, 404, 409)) throw error;
+      if (error.status === 409) return await printCollection(invocation, key, limit);
       output.no(
-        { ...fieldsOf(key), value: null, revision: null },
+        { ...bytesFields('key', key), value: null, revision: null },
         `key ${JSON.stringify(operands[0])} does not exist`,
       );
       return EXIT.no;
     }
-    if (answer.status === 409) return await printCollection(invocation, key, limit);
-    if (answer.status !== 200) throw failureOf(answer.endpoint, problemOf(answer.status, answer.body));
-    if (!output.json) {
-      output.streams.out(answer.body);
+    const { value, revision, expiresAtMs } = stored;
+    if (output.json) {
+      output.value({
+        ...bytesFields('key', key),
+        ...bytesFields('value', Buffer.from(value)),
+        revision,
+        expiresAtMs,
+      });
+    } else {
+      output.streams.out(value);
       if (output.streams.outIsTerminal) output.streams.out('\n');
-      return EXIT.ok;
     }
-    const expiresAt = answer.headers['paxoskv-expires-at'];
-    output.value({
-      ...fieldsOf(key),
-      ...bytesFields('value', answer.body),
-      revision: revisionOf(answer.headers),
-      ...(expiresAt === undefined ? {} : { expiresAtMs: Number(expiresAt) }),
-    });
     return EXIT.ok;
   },
 };
@@ -69,21 +72,15 @@ export const PUT: Command = {
     IF_REVISION,
     BASE64,
   ],
-  async run({ operands, line, connections, output, signal }): Promise<ExitCode> {
-    const key = keyIn(line, operands);
-    const [, value = ''] = operands;
-    const body = value === FROM_INPUT ? readFileSync(0) : Buffer.from(value, 'utf8');
+  async run(invocation: Invocation): Promise<ExitCode> {
+    const { operands, line } = invocation;
+    const key = keyOperand(line, operands);
+    const [, text = ''] = operands;
+    const value = text === FROM_STDIN ? readFileSync(0) : text;
     const ttl = line.text('ttl');
-    const parameter = ttl === undefined ? undefined : `ttl=${parseTtl('--ttl', ttl)}ms`;
-    const headers = conditionOf(line.text('if-revision'));
-    const answer = await askClientEndpoint(connections, {
-      method: 'PUT',
-      path: keyAddress(key, parameter),
-      headers,
-      body,
-      signal,
-    });
-    return changed({ key, answer, output });
+    const ttlMs = ttl === undefined ? undefined : parseTtl('--ttl', ttl);
+    const options = { ttlMs, ifRevision: expectedRevision(line) };
+    return await reportWrite(invocation, key, async (api) => (await api.put(key, value, options)).revision);
   },
 };
 
@@ -100,8 +97,8 @@ export const DEL: Command = {
     BASE64,
   ],
   async run(invocation): Promise<ExitCode> {
-    const { operands, line, connections, output, signal } = invocation;
-    const headers = conditionOf(line.text('if-revision'));
+    const { operands, line } = invocation;
+    const ifRevision = expectedRevision(line);
     if (line.has('prefix')) {
       if (line.has('if-revision'))
         throw new InvalidInput(
@@ -110,59 +107,49 @@ export const DEL: Command = {
           'must not be given together with --prefix',
         );
       const [text = ''] = operands;
-      return await deletePrefix(invocation, keyOf(line, text), text);
+      return await deletePrefix(invocation, parseKey(line, text), text);
     }
     if (line.has('yes')) throw new InvalidInput('--yes', undefined, 'must be given together with --prefix');
-    const key = keyIn(line, operands);
-    const answer = await askClientEndpoint(connections, {
-      method: 'DELETE',
-      path: keyAddress(key),
-      headers,
-      signal,
-    });
-    return changed({ key, answer, output });
+    const key = keyOperand(line, operands);
+    return await reportWrite(invocation, key, (api) => api.delete(key, { ifRevision }));
   },
 };
 
-function changed({
-  key,
-  answer,
-  output,
-}: Pick<Invocation, 'output'> & {
-  readonly key: string;
-  readonly answer: Awaited<ReturnType<typeof askClientEndpoint>>;
-}): ExitCode {
-  if (answer.status >= 200 && answer.status < 300) {
-    const revision = revisionOf(answer.headers);
-    output.result({ ...fieldsOf(key), changed: true, revision }, `revision ${revision}`);
+function keyApi({ connections, signal }: Invocation): KeyApi {
+  return new KeyApi(new FailFastTransport(connections, signal));
+}
+
+/** `write` returns the revision of its change. A missing key or a failed condition is a negative result. */
+async function reportWrite(
+  invocation: Invocation,
+  key: Buffer,
+  write: (api: KeyApi) => Promise<number>,
+): Promise<ExitCode> {
+  const { output } = invocation;
+  try {
+    const revision = await write(keyApi(invocation));
+    output.result({ ...bytesFields('key', key), changed: true, revision }, `revision ${revision}`);
     return EXIT.ok;
-  }
-  if (answer.status === 404 || answer.status === 412) {
-    const reason = problemOf(answer.status, answer.body).detail;
-    output.no({ ...fieldsOf(key), changed: false, reason }, `not changed: ${reason}`);
+  } catch (error) {
+    if (!isRefusal(error, 404, 412)) throw error;
+    output.no(
+      { ...bytesFields('key', key), changed: false, reason: error.detail },
+      `not changed: ${error.detail}`,
+    );
     return EXIT.no;
   }
-  throw failureOf(answer.endpoint, problemOf(answer.status, answer.body));
 }
 
 /** Throws `InvalidInput` for an empty key, which is usually an unset variable of a script. */
-function keyIn(line: CommandLine, [text = '']: readonly string[]): string {
+function keyOperand(line: CommandLine, [text = '']: readonly string[]): Buffer {
   if (text === '') throw new InvalidInput('KEY', text, 'must not be empty');
-  return keyOf(line, text);
+  return parseKey(line, text);
 }
 
-function fieldsOf(key: string): Record<string, string> {
-  return bytesFields('key', Buffer.from(key, 'latin1'));
-}
-
-function conditionOf(revision: string | undefined): Record<string, string> {
-  if (revision === undefined) return {};
+function expectedRevision(line: CommandLine): number | undefined {
+  const revision = line.text(IF_REVISION.name);
+  if (revision === undefined) return undefined;
   if (!/^\d{1,15}$/.test(revision))
     throw new InvalidInput('--if-revision', revision, 'must be a revision, or 0');
-  return Number(revision) === 0 ? { 'If-None-Match': '*' } : { 'If-Match': `"${Number(revision)}"` };
-}
-
-function revisionOf(headers: Readonly<Record<string, unknown>>): number | null {
-  const revision = headers['paxoskv-revision'];
-  return revision === undefined ? null : Number(revision);
+  return Number(revision);
 }

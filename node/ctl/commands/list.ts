@@ -1,9 +1,9 @@
 /** `paxosctl list`: lists keys, page by page. */
-import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
+import { KeyApi } from '../../client/key-api.ts';
 import type { Command } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { printable } from '../keys/json-bytes.ts';
-import { BASE64, keyOf } from '../keys/key-argument.ts';
+import { BASE64, parseKey } from '../keys/key-argument.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
 
 const LIMIT_MAX = 10 ** 15 - 1;
@@ -20,15 +20,15 @@ export const LIST: Command = {
     BASE64,
   ],
   async run({ operands: [prefix = ''], line, output, connections, signal }): Promise<ExitCode> {
-    let left = line.has('limit') ? line.integer('limit', 1, LIMIT_MAX) : Number.POSITIVE_INFINITY;
-    const client = new RetryingClient(connections, signal);
-    for await (const items of client.pages(percentEncode(keyOf(line, prefix)))) {
-      for (const item of items.slice(0, left)) {
+    let remaining = line.has('limit') ? line.integer('limit', 1, LIMIT_MAX) : Number.POSITIVE_INFINITY;
+    const keys = new KeyApi(new RetryingClient(connections, signal));
+    for await (const { items } of keys.pages(parseKey(line, prefix))) {
+      for (const item of items.slice(0, remaining)) {
         const type = line.has('types') ? `${item.type ?? 'string'}\t` : '';
         output.row({ ...item }, type + printable({ ...item }, 'key'));
       }
-      left -= items.length;
-      if (left <= 0) break;
+      remaining -= items.length;
+      if (remaining <= 0) break;
     }
     return EXIT.ok;
   },

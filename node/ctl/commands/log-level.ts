@@ -5,7 +5,7 @@ import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import type { Row } from '../../src/cli/output.ts';
-import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
+import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 import { survey } from '../cluster/cluster-status.ts';
 
 export const LOG_LEVEL: Command = {
@@ -38,7 +38,7 @@ export const LOG_LEVEL: Command = {
           path: '/v1/log-level',
           signal,
         });
-        if (answer.status !== 200) throw failureOf(endpoint, problemOf(answer.status, answer.body));
+        if (answer.status !== 200) throw new Refusal(endpoint, problemOf(answer.status, answer.body));
         rows.push({ id: status.id, level: jsonObject(answer.body)?.['level'] ?? null, reason: '' });
       } catch (error) {
         if (!(error instanceof CommandFailure)) throw error;

@@ -13,7 +13,7 @@ import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import { readRecords } from '../offline/log-records.ts';
 import { requireDirectory } from '../offline/read-only-files.ts';
 import type { Row } from '../../src/cli/output.ts';
-import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
+import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 import { type Reached, survey } from '../cluster/cluster-status.ts';
 
 const KINDS = [
@@ -171,6 +171,6 @@ async function askHttp(
   }
   const http = endpointOf(endpoint, member.addresses, member.addresses.httpPort);
   const answer = await connections.send('client', http, { path, signal });
-  if (answer.status !== 200) throw failureOf(http, problemOf(answer.status, answer.body));
+  if (answer.status !== 200) throw new Refusal(http, problemOf(answer.status, answer.body));
   return answer.body;
 }

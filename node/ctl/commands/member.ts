@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { OptionSpec } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
-import { type Done, askLeader } from '../client/admin-call.ts';
+import { type LeaderResponse, askLeader } from '../client/admin-call.ts';
 import type { OperandSpec } from '../../src/cli/program.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { endpointOf } from '../client/endpoint.ts';
@@ -96,7 +96,7 @@ export const TRANSFER: Command = {
   },
 };
 
-export function report({ output }: Invocation, { endpoint, body }: Done): ExitCode {
+export function report({ output }: Invocation, { endpoint, body }: LeaderResponse): ExitCode {
   const { detail } = body;
   output.result({ ...body, endpoint }, typeof detail === 'string' ? detail : 'done');
   return EXIT.ok;
@@ -107,7 +107,7 @@ export function changeTimeoutMs({ connections }: Invocation): number {
 }
 
 /** Retries until the learner has caught up. */
-async function promote(invocation: Invocation, id: string): Promise<Done> {
+async function promote(invocation: Invocation, id: string): Promise<LeaderResponse> {
   const { connections, line, output, signal } = invocation;
   const deadline = performance.now() + (line.durationMs('wait') ?? 0);
   const progress = new Progress(output.streams, 'promote');

@@ -3,7 +3,7 @@ import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import type { Row } from '../../src/cli/output.ts';
-import { failureOf, jsonObject, problemOf } from '../client/problem.ts';
+import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 import { survey } from '../cluster/cluster-status.ts';
 
 /** A gigabyte takes seconds, and much longer on a busy machine. */
@@ -30,7 +30,7 @@ export const SNAPSHOT: Command = {
       try {
         const question = { method: 'POST', path: '/v1/snapshot', timeoutMs: SNAPSHOT_TIMEOUT_MS, signal };
         const answer = await connections.send('admin', endpoint, question);
-        if (answer.status !== 200) throw failureOf(endpoint, problemOf(answer.status, answer.body));
+        if (answer.status !== 200) throw new Refusal(endpoint, problemOf(answer.status, answer.body));
         rows.push({
           id: status.id,
           slot: jsonObject(answer.body)?.['slot'] ?? null,

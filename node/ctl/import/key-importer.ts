@@ -1,4 +1,5 @@
 /** Imports the keys of a file or of a Redis server, each atomically, and keeps the cluster's other keys. */
+import { KeyApi } from '../../client/key-api.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import { executeAll } from '../redis/batch-execution.ts';
 import { checkReply, CollectionImporter, type ImportCounts } from './collection-importer.ts';
@@ -7,12 +8,11 @@ import type { Invocation } from '../cli/command.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
 import type { ImportedKey } from './import-lines.ts';
-import { keyAddress } from '../keys/key-argument.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import { loadCommand, setCommand } from './key-commands.ts';
 import { RedisSession } from '../redis/redis-session.ts';
 import { RetryingClient } from '../client/retrying-client.ts';
-import { failureOf, problemOf } from '../client/problem.ts';
+import { Refusal } from '../client/problem.ts';
 import { Progress } from '../../src/cli/progress.ts';
 
 /** The limit for requests in flight. Concurrent requests share disk writes. */
@@ -32,7 +32,7 @@ export interface ImportedData {
 /** Sets strings over HTTP, so that they need no Redis port. */
 class JsonImporter {
   readonly #counts: ImportCounts;
-  readonly #server: RetryingClient;
+  readonly #api: KeyApi;
   readonly #collections: CollectionImporter;
   readonly #replaces: boolean;
   /**
@@ -44,7 +44,7 @@ class JsonImporter {
   #failure: unknown;
 
   constructor(server: RetryingClient, session: RedisSession, replaces: boolean, counts: ImportCounts) {
-    this.#server = server;
+    this.#api = new KeyApi(server);
     this.#collections = new CollectionImporter(session, replaces, counts);
     this.#counts = counts;
     this.#replaces = replaces;
@@ -103,18 +103,24 @@ class JsonImporter {
       this.#counts.expired += 1;
       return;
     }
-    const { status, endpoint, body } = await this.#server.ask({
-      method: 'PUT',
-      path: keyAddress(key, expiresAtMs === undefined ? undefined : `expiresAtMs=${expiresAtMs}`),
-      headers: this.#replaces ? {} : { 'If-None-Match': '*' },
-      body: Buffer.from(value, 'latin1'),
-    });
-    if (status === 201) this.#counts.created += 1;
-    else if (status === 204) this.#counts.replaced += 1;
-    else if (status === 412 && !this.#replaces) this.#counts.skipped += 1;
-    else {
-      const { exitCode, message, hint } = failureOf(endpoint, problemOf(status, body));
-      throw new CommandFailure(exitCode, `line ${line} can't be imported: ${message}`, hint);
+    const options = { expiresAtMs, ifRevision: this.#replaces ? undefined : 0 };
+    try {
+      const { created } = await this.#api.put(
+        Buffer.from(key, 'latin1'),
+        Buffer.from(value, 'latin1'),
+        options,
+      );
+      this.#counts[created ? 'created' : 'replaced'] += 1;
+    } catch (error) {
+      // After 503 or 504, the cluster is unavailable and the line is not at fault.
+      if (!(error instanceof Refusal) || error.status === 503 || error.status === 504) throw error;
+      if (error.status !== 412 || this.#replaces)
+        throw new CommandFailure(
+          error.exitCode,
+          `line ${line} can't be imported: ${error.message}`,
+          error.hint,
+        );
+      this.#counts.skipped += 1;
     }
   }
 }

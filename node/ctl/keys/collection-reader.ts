@@ -1,38 +1,46 @@
-/** Reads a collection page by page, and notices when the pages do not add up to it. */
+/** Reads a collection page by page, and detects changes that make the pages inconsistent. */
+import type { Bytes } from '../../client/entry.ts';
+import { keyPath, PAGE_ITEMS_MAX } from '../../client/key-api.ts';
+import { parseJson, type Transport } from '../../client/transport.ts';
 import type { CollectionPage } from '../../src/http/keys/collection-page.ts';
-import { keyAddress } from './key-argument.ts';
-import { failureOf, problemOf } from '../client/problem.ts';
-import { PAGE_ITEMS, type RetryingClient } from '../client/retrying-client.ts';
+import { isRefusal } from '../client/problem.ts';
 
-/** Their pages begin at a position, which a change may give to another element. */
-const BY_POSITION: readonly string[] = ['list', 'zset'];
+/** The pages of these types start at an index, and a concurrent change can shift elements across it. */
+const PAGED_BY_INDEX: readonly string[] = ['list', 'zset'];
 
 export class CollectionReader {
-  /** The key changed meanwhile, in a way that may have hidden elements or repeated them. */
+  /** True if the key changed during the read in a way that may have skipped or repeated elements. */
   isTorn = false;
-  readonly #client: RetryingClient;
-  #address: string | undefined;
+  readonly #transport: Transport;
+  #path: string | undefined;
   #first: CollectionPage | undefined;
 
-  constructor(client: RetryingClient, key: string, limit = PAGE_ITEMS) {
-    this.#client = client;
-    this.#address = keyAddress(key, `elements=true&limit=${Math.min(limit, PAGE_ITEMS)}`);
+  constructor(transport: Transport, key: Bytes, limit = PAGE_ITEMS_MAX) {
+    this.#transport = transport;
+    this.#path = `${keyPath(key)}&elements=true&limit=${Math.min(limit, PAGE_ITEMS_MAX)}`;
   }
 
-  /** Undefined after the last page, and when the collection is gone. Throws `CommandFailure`. */
+  /** Returns undefined after the last page, or if the collection is gone. Throws `CommandFailure`. */
   async next(): Promise<CollectionPage | undefined> {
-    if (this.#address === undefined) return undefined;
-    const { status, endpoint, body } = await this.#client.ask({ path: this.#address });
-    if (![200, 404, 409].includes(status)) throw failureOf(endpoint, problemOf(status, body));
-    const page = status === 200 ? (JSON.parse(body.toString('utf8')) as CollectionPage) : undefined;
-    this.#first ??= page;
-    if (page === undefined || page.type !== this.#first?.type) {
-      this.isTorn = status !== 404 || this.#first !== undefined;
-      this.#address = undefined;
+    const path = this.#path;
+    if (path === undefined) return undefined;
+    this.#path = undefined;
+    let page: CollectionPage;
+    try {
+      page = parseJson(await this.#transport.read({ path })) as CollectionPage;
+    } catch (error) {
+      // The key was deleted (404), or it now holds a string (409).
+      if (!isRefusal(error, 404, 409)) throw error;
+      this.isTorn = error.status === 409 || this.#first !== undefined;
       return undefined;
     }
-    this.isTorn ||= BY_POSITION.includes(page.type) && page.revision !== this.#first.revision;
-    this.#address = page.next;
+    this.#first ??= page;
+    if (page.type !== this.#first.type) {
+      this.isTorn = true;
+      return undefined;
+    }
+    this.isTorn ||= PAGED_BY_INDEX.includes(page.type) && page.revision !== this.#first.revision;
+    this.#path = page.next;
     return page;
   }
 }

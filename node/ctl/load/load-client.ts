@@ -2,7 +2,7 @@
 import { percentEncode } from '../../src/http/transport/percent-encoding.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import type { ClientEndpoint } from '../client/client-endpoint.ts';
-import type { Connections } from '../client/connections.ts';
+import { type Connections, isConnectionRefused } from '../client/connections.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
 import { RedisConnection } from '../redis/redis-connection.ts';
 
@@ -67,7 +67,7 @@ class HttpClient implements LoadClient {
       return { kind: answer.status === 504 ? 'unknown' : 'notDone', reason: `status ${answer.status}` };
     } catch (error) {
       if (!(error instanceof CommandFailure)) throw error;
-      const isRefused = error.message.includes('ECONNREFUSED');
+      const isRefused = isConnectionRefused(error);
       return {
         kind: isRefused ? 'notDone' : 'unknown',
         reason: isRefused ? 'no connection' : 'connection lost',

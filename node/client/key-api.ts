@@ -1,0 +1,103 @@
+/**
+ * The operations of the HTTP API on keys. Both `Client` and paxosctl use them, each with its own transport.
+ * A missing key or a failed condition is an error of the transport, like any other unsuccessful response.
+ */
+import { type Bytes, copyBytes, type EntryJson, percentEncode } from './entry.ts';
+import { transact, type Transaction, type TransactionResult } from './transaction.ts';
+import { type ApiResponse, parseJson, type Transport } from './transport.ts';
+
+/** The most keys or elements that a replica returns in one page. */
+export const PAGE_ITEMS_MAX = 1_000;
+
+export interface StoredValue {
+  readonly value: Uint8Array;
+  readonly revision: number;
+  readonly expiresAtMs: number | undefined;
+}
+
+export interface WriteOptions {
+  /** The write fails unless the key is at this revision. With 0, it fails if the key exists. */
+  readonly ifRevision?: number | undefined;
+}
+
+export interface PutOptions extends WriteOptions {
+  readonly ttlMs?: number | undefined;
+  /** The alternative to `ttlMs`, as a Unix time. */
+  readonly expiresAtMs?: number | undefined;
+}
+
+export interface KeyPage {
+  readonly revision: number;
+  readonly items: readonly EntryJson[];
+  /** The path of the next page, unless this is the last one. */
+  readonly next?: string;
+}
+
+export class KeyApi {
+  readonly #transport: Transport;
+
+  constructor(transport: Transport) {
+    this.#transport = transport;
+  }
+
+  async get(key: Bytes): Promise<StoredValue> {
+    const response = await this.#transport.read({ path: keyPath(key) });
+    const expiresAt = response.header('paxoskv-expires-at');
+    const expiresAtMs = expiresAt === undefined ? undefined : Number(expiresAt);
+    return { value: response.body, revision: revisionOf(response), expiresAtMs };
+  }
+
+  async put(
+    key: Bytes,
+    value: Bytes,
+    { ttlMs, expiresAtMs, ifRevision }: PutOptions = {},
+  ): Promise<{ readonly revision: number; readonly created: boolean }> {
+    const ttl = ttlMs === undefined ? '' : `&ttl=${ttlMs}ms`;
+    const expiry = expiresAtMs === undefined ? '' : `&expiresAtMs=${expiresAtMs}`;
+    const response = await this.#transport.write({
+      method: 'PUT',
+      path: `${keyPath(key)}${ttl}${expiry}`,
+      headers: preconditionHeader(ifRevision),
+      body: copyBytes(value),
+    });
+    return { revision: revisionOf(response), created: response.status === 201 };
+  }
+
+  /** Returns the revision of the deletion. */
+  async delete(key: Bytes, { ifRevision }: WriteOptions = {}): Promise<number> {
+    const headers = preconditionHeader(ifRevision);
+    return revisionOf(await this.#transport.write({ method: 'DELETE', path: keyPath(key), headers }));
+  }
+
+  /**
+   * Yields the keys with a prefix in byte order, and requests each page only when it is needed. With `values`,
+   * the items include their values and expiry times.
+   */
+  async *pages(prefix: Bytes, { values = false } = {}): AsyncGenerator<KeyPage> {
+    const content = values ? '&values=true&deadlines=true' : '';
+    let path: string | undefined = `/v1/kv?prefix=${percentEncode(prefix)}&limit=${PAGE_ITEMS_MAX}${content}`;
+    while (path !== undefined) {
+      const page = parseJson(await this.#transport.read({ path })) as KeyPage;
+      yield page;
+      path = page.next;
+    }
+  }
+
+  async transaction(transaction: Transaction): Promise<TransactionResult> {
+    return await transact(this.#transport, transaction);
+  }
+}
+
+/** The key is a query parameter, because URL parsers remove `.` and `..` from a path. */
+export function keyPath(key: Bytes): string {
+  return `/v1/kv?key=${percentEncode(key)}`;
+}
+
+function preconditionHeader(revision: number | undefined): Record<string, string> {
+  if (revision === undefined) return {};
+  return revision === 0 ? { 'If-None-Match': '*' } : { 'If-Match': `"${revision}"` };
+}
+
+function revisionOf(response: ApiResponse): number {
+  return Number(response.header('paxoskv-revision') ?? 0);
+}

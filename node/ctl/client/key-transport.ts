@@ -1,0 +1,66 @@
+/** Carries the requests of the client library over the connections of paxosctl, with its TLS files and password. */
+import { withFailover } from '../../client/failover.ts';
+import type { ApiRequest, ApiResponse, Transport } from '../../client/transport.ts';
+import { clientEndpoints, type ClientEndpoint } from './client-endpoint.ts';
+import { type Connections, isConnectionRefused } from './connections.ts';
+import type { Endpoint } from './endpoint.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
+import { problemOf, Refusal } from './problem.ts';
+
+/** Sends a request to the HTTP port of one replica. Throws `Refusal`, or `CommandFailure` without a response. */
+export async function sendToReplica(
+  connections: Connections,
+  endpoint: Endpoint,
+  request: ApiRequest,
+  signal: AbortSignal,
+): Promise<ApiResponse> {
+  const { status, headers, body } = await connections.send('client', endpoint, { ...request, signal });
+  if (status >= 300) throw new Refusal(endpoint, problemOf(status, body));
+  return { status, body, header: (name) => headers[name]?.toString() };
+}
+
+/** The transport of commands that make a single request. It reports an outage at once instead of waiting. */
+export class FailFastTransport implements Transport {
+  readonly #connections: Connections;
+  readonly #signal: AbortSignal;
+
+  constructor(connections: Connections, signal: AbortSignal) {
+    this.#connections = connections;
+    this.#signal = signal;
+  }
+
+  /** Tries each replica once, until one of them responds. Throws `CommandFailure`. */
+  async read(request: ApiRequest): Promise<ApiResponse> {
+    const endpoints = await clientEndpoints(this.#connections);
+    let index = 0;
+    const onFailure = (error: unknown): number => {
+      index += 1;
+      if (error instanceof Refusal || index === endpoints.length) throw error;
+      return 0;
+    };
+    const select = (): ClientEndpoint => endpoints[index] as ClientEndpoint;
+    return await withFailover({ select, onFailure }, (endpoint) => this.#send(endpoint, request));
+  }
+
+  /** Makes only one attempt, because a write without a session could be applied twice. Throws `CommandFailure`. */
+  async write(request: ApiRequest): Promise<ApiResponse> {
+    const [endpoint] = await clientEndpoints(this.#connections);
+    try {
+      return await this.#send(endpoint as ClientEndpoint, request);
+    } catch (error) {
+      if (!(error instanceof CommandFailure) || error instanceof Refusal || isConnectionRefused(error))
+        throw error;
+      throw new CommandFailure(
+        EXIT.unknown,
+        `${error.message}; the change may have been made`,
+        'read the key before you repeat the command',
+        { cause: error },
+      );
+    }
+  }
+
+  async #send({ http }: ClientEndpoint, request: ApiRequest): Promise<ApiResponse> {
+    return await sendToReplica(this.#connections, http, request, this.#signal);
+  }
+}

@@ -1,0 +1,129 @@
+/**
+ * The failover policy of `paxosctl watch`. Unlike the client library, it discovers the replicas before each
+ * attempt, tells the user when it reconnects, and continues after changes that were compacted.
+ */
+import { streamWithFailover } from '../../client/failover.ts';
+import { type ChangeJson, IdleTimeout, WatchStream, type WatchTarget } from '../../client/watch-stream.ts';
+import { readBody } from '../../src/admin-api/response-body.ts';
+import type { Invocation } from '../cli/command.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure } from '../../src/cli/failure.ts';
+import { type ClientEndpoint, clientEndpoints } from '../client/client-endpoint.ts';
+import type { Endpoint } from '../client/endpoint.ts';
+import { isRefusal, problemOf, Refusal } from '../client/problem.ts';
+
+const RETRY_DELAY_MS = 500;
+/** This limits only the start of a watch. Once it has started, it is resumed indefinitely. */
+const START_RETRIES_MAX = 20;
+/** This is more than one transaction can write. */
+const EVENT_LENGTH_MAX = 64 * 1024 * 1024;
+
+export interface WatcherOptions {
+  readonly from: number | undefined;
+  readonly previous: boolean;
+  readonly idleTimeoutMs: number;
+}
+
+export class Watcher {
+  readonly #invocation: Invocation;
+  readonly #stream: WatchStream;
+  #hasStarted = false;
+  /** The number of failures since a replica last accepted the watch. */
+  #failures = 0;
+  /** The replicas that no longer have the next change, each with the revision at which it can resume. */
+  readonly #compacted = new Map<Endpoint, number>();
+
+  constructor(invocation: Invocation, target: WatchTarget, options: WatcherOptions) {
+    const { signal } = invocation;
+    this.#invocation = invocation;
+    this.#stream = new WatchStream(target, { ...options, eventLengthMax: EVENT_LENGTH_MAX, signal });
+  }
+
+  /** Yields changes until the user interrupts. Throws `CommandFailure`. */
+  async *changes(): AsyncGenerator<ChangeJson> {
+    const { signal } = this.#invocation;
+    try {
+      yield* streamWithFailover(
+        { select: () => this.#select(), onFailure: (error) => this.#onFailure(error), signal },
+        (endpoint) => this.#changesAt(endpoint),
+      );
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+  }
+
+  /** Takes the replicas in turn, except for those that no longer have the next change. */
+  async #select(): Promise<Endpoint> {
+    const { connections, signal } = this.#invocation;
+    signal.throwIfAborted();
+    const endpoints = await clientEndpoints(connections);
+    if (endpoints.every(({ http }) => this.#compacted.has(http))) this.#skipGap();
+    const candidates = endpoints.filter(({ http }) => !this.#compacted.has(http));
+    return (candidates[this.#failures % candidates.length] as ClientEndpoint).http;
+  }
+
+  #onFailure(error: unknown): number {
+    const { output, signal } = this.#invocation;
+    if (signal.aborted || (error instanceof CommandFailure && this.#isFatal(error))) throw error;
+    const reason = error instanceof Error ? error.message : String(error);
+    this.#failures += 1;
+    if (!this.#hasStarted && this.#failures > START_RETRIES_MAX)
+      throw new CommandFailure(EXIT.unreachable, `the watch can't begin: ${reason}`, 'paxosctl status');
+    const { from } = this.#stream;
+    if (this.#failures === 1)
+      output.note(`${reason}; resuming from ${from === undefined ? 'now' : `revision ${from}`}`);
+    return RETRY_DELAY_MS;
+  }
+
+  /** Once a watch has started, only a rejected secret ends it. */
+  #isFatal({ exitCode, problem }: CommandFailure): boolean {
+    return this.#hasStarted ? problem === 'unauthorized' : exitCode !== EXIT.unreachable;
+  }
+
+  async *#changesAt(endpoint: Endpoint): AsyncGenerator<ChangeJson> {
+    try {
+      const messages = this.#stream.connect((path, signal) => this.#open(endpoint, path, signal));
+      for await (const { event, data } of messages) {
+        if (event === 'change') yield data;
+        else if (event === 'created') {
+          this.#hasStarted = true;
+          this.#failures = 0;
+          this.#compacted.clear();
+        } else if (event === 'ended' && data.code === 'compacted')
+          this.#compacted.set(endpoint, data.resumeFrom);
+      }
+    } catch (error) {
+      throw error instanceof IdleTimeout ? new Error(`${endpoint} has sent ${error.message}`) : error;
+    }
+    throw new Error(`${endpoint} ended the watch`);
+  }
+
+  async #open(endpoint: Endpoint, path: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>> {
+    const response = await this.#invocation.connections.open('client', endpoint, { path, signal });
+    if (response.statusCode === 200) return response;
+    const problem = problemOf(response.statusCode ?? 0, await readBody(response));
+    const refusal = new Refusal(endpoint, problem);
+    const { resumeFrom } = problem.members;
+    if (problem.status === 410 && typeof resumeFrom === 'number') this.#compacted.set(endpoint, resumeFrom);
+    else if (!isRefusal(refusal, 503, 504)) throw refusal;
+    // Another attempt may succeed, so this must not be a failure of the command.
+    throw new Error(refusal.message);
+  }
+
+  /** Reports the changes that no reachable replica has, and skips them. Throws if the watch has not started. */
+  #skipGap(): void {
+    const next = Math.min(...this.#compacted.values());
+    const from = this.#stream.from ?? next;
+    this.#compacted.clear();
+    const gap =
+      next > from
+        ? `the changes of revisions ${from} to ${next - 1}`
+        : `the changes from revision ${from} on`;
+    const hint = `read the keys again, then use --from ${next}`;
+    if (!this.#hasStarted) throw new CommandFailure(EXIT.refused, `${gap} are no longer available`, hint);
+    const { output } = this.#invocation;
+    if (output.json) output.row({ revision: next - 1, missedFrom: from, events: [] }, '');
+    else output.note(`${gap} may be missing: no replica has them any more. Read the keys again`);
+    this.#stream.from = next;
+  }
+}
