@@ -55,6 +55,13 @@ test("the operator's image contains every source file that the operator imports"
   );
 });
 
+test("the replica's image contains every folder that paxosctl imports from", () => {
+  const folders = new Set([...importedFiles('node/ctl/main.ts')].map((file) => file.split('/', 2).join('/')));
+  assert.ok(folders.has('node/client'));
+  const rules = read('.dockerignore').split('\n');
+  for (const folder of folders) assert.ok(rules.includes(`!${folder}/`), folder);
+});
+
 test('the build and the compose file are of this release, and Renovate finds the digest of the base', () => {
   const bake = read('docker-bake.hcl');
   assert.ok(bake.includes(`:${VERSION}"`));

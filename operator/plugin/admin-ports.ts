@@ -4,7 +4,7 @@ import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { CommandFailure } from '../../node/src/cli/failure.ts';
 import { jsonObject, problemOf, Refusal } from '../../node/ctl/client/problem.ts';
 import { readBody } from '../../node/src/admin-api/response-body.ts';
-import { MalformedAnswer } from '../../node/src/admin-api/answer-fields.ts';
+import { MalformedResponse } from '../../node/src/admin-api/response-fields.ts';
 import { HttpClient } from '../../node/src/admin-api/http-client.ts';
 import { parseReplicaStatus } from '../../node/src/admin-api/replica-status.ts';
 import { CLUSTER_SECRET_KEY } from '../src/desired/cluster-secret.ts';
@@ -43,7 +43,7 @@ export class AdminPorts {
       return {
         name,
         pod,
-        failure: error instanceof MalformedAnswer ? noAnswer(name, error) : asFailure(error),
+        failure: error instanceof MalformedResponse ? noAnswer(name, error) : asFailure(error),
       };
     }
   }

@@ -1,6 +1,6 @@
 /** The names and bytes of an archive's files: see docs/backups.md. */
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { AnswerFields, MalformedAnswer } from '../../src/admin-api/answer-fields.ts';
+import { ResponseFields, MalformedResponse } from '../../src/admin-api/response-fields.ts';
 import { type ArchivedBackup, parseArchivedBackup } from '../../src/admin-api/archive-status.ts';
 import { bodyLength, decodeRecord, isIntact, recordBytes } from '../../src/codec/wal-record.ts';
 import { Corruption } from '../../src/errors.ts';
@@ -49,13 +49,13 @@ export function encodeManifest(cluster: string, backup: ArchivedBackup): Buffer 
 /** Throws `Corruption`. */
 export function decodeManifest(cluster: string, name: string, bytes: Buffer): ArchivedBackup {
   try {
-    const backup = parseArchivedBackup(new AnswerFields(checkedHeader(cluster, name, bytes)));
+    const backup = parseArchivedBackup(new ResponseFields(checkedHeader(cluster, name, bytes)));
     const timeMs = Date.parse(backup.time);
     if (Number.isNaN(timeMs) || backupName(timeMs, backup.slot) !== name)
       throw new Corruption('its time or slot is not that of its name');
     return backup;
   } catch (cause) {
-    throw cause instanceof MalformedAnswer ? new Corruption(cause.message, { cause }) : cause;
+    throw cause instanceof MalformedResponse ? new Corruption(cause.message, { cause }) : cause;
   }
 }
 

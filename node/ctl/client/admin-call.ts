@@ -21,15 +21,15 @@ export interface LeaderResponse {
 }
 
 /** Finds the leader and sends the request to it. Throws `CommandFailure`. */
-export async function askLeader(connections: Connections, request: HttpRequest): Promise<LeaderResponse> {
+export async function sendToLeader(connections: Connections, request: HttpRequest): Promise<LeaderResponse> {
   const { leader, reached } = await survey(connections, request.signal);
   const first = leader ?? reached[0];
   if (first === undefined) throw noLeader();
-  return await askFollowing(connections, first.endpoint, request);
+  return await sendWithRedirects(connections, first.endpoint, request);
 }
 
 /** Sends the request to this endpoint, and follows redirects to the leader. Throws `CommandFailure`. */
-export async function askFollowing(
+export async function sendWithRedirects(
   connections: Connections,
   endpoint: Endpoint,
   request: HttpRequest,

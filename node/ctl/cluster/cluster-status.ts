@@ -1,5 +1,5 @@
 /** Collects the status of a whole cluster from the given endpoints, and from all members that they name. */
-import { MalformedAnswer } from '../../src/admin-api/answer-fields.ts';
+import { MalformedResponse } from '../../src/admin-api/response-fields.ts';
 import {
   compareBallotTexts,
   type MemberStatus,
@@ -80,7 +80,7 @@ export async function statusOf(
   try {
     return parseReplicaStatus(jsonObject(answer.body));
   } catch (error) {
-    if (!(error instanceof MalformedAnswer)) throw error;
+    if (!(error instanceof MalformedResponse)) throw error;
     throw noAdminPort(endpoint, `an invalid status (${error.message})`);
   }
 }

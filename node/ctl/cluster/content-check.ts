@@ -1,6 +1,6 @@
 /** Starts a content check, and collects the content digests that the replicas compute at its slot. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { MalformedAnswer } from '../../src/admin-api/answer-fields.ts';
+import { MalformedResponse } from '../../src/admin-api/response-fields.ts';
 import { type ContentChecksStatus, parseContentChecks } from '../../src/admin-api/content-checks.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Connections } from '../client/connections.ts';
@@ -53,7 +53,7 @@ export async function contentDigestAt(
     try {
       status = await checksOf(connections, endpoint, signal);
     } catch (error) {
-      if (!(error instanceof CommandFailure || error instanceof MalformedAnswer)) throw error;
+      if (!(error instanceof CommandFailure || error instanceof MalformedResponse)) throw error;
       return { digest: undefined, reason: error.message };
     }
     const check = status.checks.find((each) => each.slot === slot);

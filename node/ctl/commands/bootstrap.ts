@@ -1,7 +1,7 @@
 /** `paxosctl bootstrap`: creates a cluster from unjoined replicas. */
 import { randomBytes } from 'node:crypto';
 import { InvalidInput } from '../../src/errors.ts';
-import { askFollowing } from '../client/admin-call.ts';
+import { sendWithRedirects } from '../client/admin-call.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
@@ -42,7 +42,7 @@ export const BOOTSTRAP: Command = {
         'paxosctl status shows its members; a new cluster needs empty directories',
       );
     }
-    const { body } = await askFollowing(connections, endpoint, {
+    const { body } = await sendWithRedirects(connections, endpoint, {
       method: 'POST',
       path: '/v1/bootstrap',
       headers: { 'Content-Type': 'application/json' },

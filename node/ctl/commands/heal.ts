@@ -1,7 +1,7 @@
 /** `paxosctl heal`: replaces members that have lost their disk, where no operator does it. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { haltAdvice } from '../../src/admin-api/halt.ts';
-import { askFollowing } from '../client/admin-call.ts';
+import { sendWithRedirects } from '../client/admin-call.ts';
 import { survey } from '../cluster/cluster-status.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { endpointOf, isSameEndpoint } from '../client/endpoint.ts';
@@ -88,7 +88,7 @@ async function takeStep(invocation: Invocation): Promise<string> {
       : step.kind === 'remove'
         ? removal(step.id)
         : promotion(step.id);
-  const { body } = await askFollowing(connections, leader.endpoint, {
+  const { body } = await sendWithRedirects(connections, leader.endpoint, {
     ...question,
     timeoutMs: changeTimeoutMs(invocation),
     signal,

@@ -1,5 +1,5 @@
 /** `paxosctl member trust`: ends the quarantine of a replica that started from a copy of its directory. */
-import { askFollowing } from '../client/admin-call.ts';
+import { sendWithRedirects } from '../client/admin-call.ts';
 import { survey } from '../cluster/cluster-status.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
@@ -37,6 +37,6 @@ export const MEMBER_TRUST: Command = {
     }
     const path = `/v1/members/${id}/trust`;
     const question = { method: 'POST', path, timeoutMs: changeTimeoutMs(invocation), signal };
-    return report(invocation, await askFollowing(connections, endpoint, question));
+    return report(invocation, await sendWithRedirects(connections, endpoint, question));
   },
 };

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { OptionSpec } from '../../src/cli/command-line.ts';
 import { InvalidInput } from '../../src/errors.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
-import { type LeaderResponse, askLeader } from '../client/admin-call.ts';
+import { type LeaderResponse, sendToLeader } from '../client/admin-call.ts';
 import type { OperandSpec } from '../../src/cli/program.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { endpointOf } from '../client/endpoint.ts';
@@ -41,7 +41,7 @@ export const MEMBER_ADD: Command = {
     const id = parseId(operands[0]);
     const addresses = parseMemberAddress('ADDRESS', operands[1] ?? '');
     await requireIdentity(invocation, id, addresses);
-    const done = await askLeader(connections, {
+    const done = await sendToLeader(connections, {
       ...addition(id, addresses),
       timeoutMs: changeTimeoutMs(invocation),
       signal,
@@ -68,7 +68,7 @@ export const MEMBER_REMOVE: Command = {
   options: [],
   async run(invocation: Invocation): Promise<ExitCode> {
     const { connections, operands, signal } = invocation;
-    const done = await askLeader(connections, {
+    const done = await sendToLeader(connections, {
       ...removal(parseId(operands[0])),
       timeoutMs: changeTimeoutMs(invocation),
       signal,
@@ -84,7 +84,7 @@ export const TRANSFER: Command = {
   options: [],
   async run(invocation: Invocation): Promise<ExitCode> {
     const { connections, operands, signal } = invocation;
-    const done = await askLeader(connections, {
+    const done = await sendToLeader(connections, {
       method: 'POST',
       path: '/v1/transfer',
       headers: { 'Content-Type': 'application/json' },
@@ -114,7 +114,7 @@ async function promote(invocation: Invocation, id: string): Promise<LeaderRespon
   try {
     for (;;) {
       try {
-        return await askLeader(connections, {
+        return await sendToLeader(connections, {
           ...promotion(id),
           timeoutMs: changeTimeoutMs(invocation),
           signal,

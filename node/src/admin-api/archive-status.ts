@@ -1,19 +1,24 @@
-/** What `paxosctl archive` answers at `/v1/status`. Times are RFC 3339, with milliseconds. */
-import { AnswerFields } from './answer-fields.ts';
+/**
+ * The response of `paxosctl archive` to `GET /v1/status`. Times are in RFC 3339 format, with milliseconds.
+ */
+import { ResponseFields } from './response-fields.ts';
 
-/** A backup that was read back and loaded. */
+/** A backup that was verified by reading it back and loading it. */
 export interface ArchivedBackup {
   readonly name: string;
-  /** It has every write that was acknowledged before this time of the log. */
+  /** The backup contains every write that was acknowledged before this time, by the clock of the log. */
   readonly time: string;
   readonly slot: number;
   readonly revision: number;
   readonly keys: number;
   readonly bytes: number;
   readonly durationMs: number;
-  /** The ids of the requests that it answers. */
+  /** The IDs of the backup requests that it fulfills. */
   readonly requests: readonly string[];
-  /** Of the data that was loaded from it. Archivers before 0.3.0 did not load backups, and wrote neither this field nor the next. */
+  /**
+   * The digest of the data that was loaded from the backup. Archivers before 0.3.0 did not load backups, and
+   * wrote neither this field nor the next.
+   */
   readonly contentDigest?: string;
   /** How many replicas had the same content digest at its slot. */
   readonly confirmedBy?: number;
@@ -22,13 +27,13 @@ export interface ArchivedBackup {
 export interface RunningBackup {
   readonly phase: 'writing' | 'verifying';
   readonly startedAt: string;
-  /** Of this phase. */
+  /** The number of bytes processed in this phase. */
   readonly bytes: number;
-  /** An estimate while it is written. */
+  /** This is an estimate while the backup is being written. */
   readonly totalBytes: number;
 }
 
-/** Any moment in it can be restored. */
+/** A period in which any point in time can be restored. */
 export interface RestorableWindow {
   readonly from: string;
   readonly to: string;
@@ -38,28 +43,28 @@ export type ArchiveTask = 'backup' | 'log' | 'retention';
 
 export interface ArchiveStatus {
   readonly destination: string;
-  /** Null until both the cluster and the destination have answered. */
+  /** This is null until both the cluster and the destination have responded. */
   readonly cluster: string | null;
-  /** With archives at the same destination. */
+  /** Other clusters that have archives at the same destination. */
   readonly otherClusters: readonly string[];
-  /** Oldest first. */
+  /** The backups, oldest first. */
   readonly backups: readonly ArchivedBackup[];
   readonly running: RunningBackup | null;
-  /** In the past while a backup is due. */
+  /** This time is in the past while a backup is due. */
   readonly nextBackupAt: string | null;
-  /** How far the log is archived. */
+  /** The position up to which the log is archived. */
   readonly log: { readonly slot: number; readonly time: string } | null;
-  /** Oldest first; more than one after a gap. */
+  /** The windows, oldest first. There are several if the archived log has gaps. */
   readonly windows: readonly RestorableWindow[];
-  /** Why the last attempt of each task failed. */
+  /** The error of the last attempt at each task, or null if it succeeded. */
   readonly errors: Readonly<Record<ArchiveTask, string | null>>;
 }
 
 const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/;
 
-/** @throws {MalformedAnswer} */
-export function parseArchiveStatus(answer: unknown): ArchiveStatus {
-  const fields = new AnswerFields(answer);
+/** @throws {MalformedResponse} */
+export function parseArchiveStatus(response: unknown): ArchiveStatus {
+  const fields = new ResponseFields(response);
   const log = fields.has('log') ? fields.object('log') : null;
   const error = (task: ArchiveTask): string | null => fields.object('errors').textOrNull(task) ?? null;
   return {
@@ -77,8 +82,8 @@ export function parseArchiveStatus(answer: unknown): ArchiveStatus {
   };
 }
 
-/** @throws {MalformedAnswer} */
-export function parseArchivedBackup(fields: AnswerFields): ArchivedBackup {
+/** @throws {MalformedResponse} */
+export function parseArchivedBackup(fields: ResponseFields): ArchivedBackup {
   return {
     name: fields.text('name'),
     time: fields.text('time', TIME),
@@ -94,7 +99,7 @@ export function parseArchivedBackup(fields: AnswerFields): ArchivedBackup {
   };
 }
 
-function parseRunning(fields: AnswerFields): RunningBackup {
+function parseRunning(fields: ResponseFields): RunningBackup {
   return {
     phase: fields.text('phase', /^(?:writing|verifying)$/) as RunningBackup['phase'],
     startedAt: fields.text('startedAt', TIME),

@@ -1,11 +1,11 @@
-/** The answer to `GET /v1/content-checks`. */
-import { AnswerFields } from './answer-fields.ts';
+/** The response to `GET /v1/content-checks`. */
+import { ResponseFields } from './response-fields.ts';
 
 export interface ContentCheckStatus {
   readonly slot: number;
-  /** Null while the check is running or waiting for an earlier one. */
+  /** The digest is null while the check is running or waiting for an earlier one. */
   readonly digest: string | null;
-  /** How much has been hashed so far. */
+  /** The number of bytes hashed so far. */
   readonly bytes: number;
   readonly estimatedBytes: number;
 }
@@ -13,13 +13,13 @@ export interface ContentCheckStatus {
 export interface ContentChecksStatus {
   /** A check at or below this slot that is not listed was skipped, or is too old. */
   readonly applied: number;
-  /** Oldest first. */
+  /** The checks, oldest first. */
   readonly checks: readonly ContentCheckStatus[];
 }
 
-/** @throws {MalformedAnswer} */
-export function parseContentChecks(answer: unknown): ContentChecksStatus {
-  const fields = new AnswerFields(answer);
+/** @throws {MalformedResponse} */
+export function parseContentChecks(response: unknown): ContentChecksStatus {
+  const fields = new ResponseFields(response);
   return {
     applied: fields.number('applied'),
     checks: fields.objects('checks').map((check) => ({

@@ -1,15 +1,18 @@
-/** A replica halts when it cannot apply an entry of the log. This file describes where it halted and what to do about it. */
-import type { AnswerFields } from './answer-fields.ts';
+/** A replica halts if it cannot apply an entry of the log. This file describes where, and what to do. */
+import type { ResponseFields } from './response-fields.ts';
 
 /** One step of applying the log. */
 export interface Place {
   readonly slot: number;
-  /** The commands of a slot are numbered from 1. Position 0 is the deletion of expired keys that precedes them. */
+  /**
+   * The commands of a slot are numbered from 1. Position 0 is the deletion of expired keys that precedes
+   * them.
+   */
   readonly position: number;
 }
 
 export interface Halt extends Place {
-  /** Command names only, never arguments. */
+  /** This contains only command names, never arguments. */
   readonly command: string;
   /** The class of the exception, or `ProcessDied`. The message is only in the replica's log. */
   readonly error: string;
@@ -21,8 +24,8 @@ export const PROCESS_DIED = 'ProcessDied';
 
 const RUNBOOK = 'See the runbook PaxosKVReplicaHalted';
 
-/** @throws {MalformedAnswer} */
-export function parseHalt(fields: AnswerFields): Halt {
+/** @throws {MalformedResponse} */
+export function parseHalt(fields: ResponseFields): Halt {
   return {
     slot: fields.number('slot'),
     position: fields.number('position'),
@@ -31,12 +34,12 @@ export function parseHalt(fields: AnswerFields): Halt {
   };
 }
 
-/** Negative if `left` comes first in the log. */
+/** The result is negative if `left` comes first in the log. */
 export function comparePlaces(left: Place, right: Place): number {
   return left.slot - right.slot || left.position - right.position;
 }
 
-/** For example `slot 517, command 3 (EXEC(SET, INCR))`. */
+/** Returns a text such as `slot 517, command 3 (EXEC(SET, INCR))`. */
 export function stepText({ slot, position, command }: Omit<Halt, 'error'>): string {
   return position === EXPIRY_POSITION
     ? `slot ${slot} (${command})`
@@ -55,12 +58,15 @@ export function haltText(halt: Halt): string {
 export interface Progress {
   readonly name: string;
   readonly applied: number;
-  /** Decides between replicas that halted at the same place. */
+  /** Breaks the tie between replicas that halted at the same step. */
   readonly chosen?: number | undefined;
   readonly halt?: Halt | undefined;
 }
 
-/** The remedy for the replicas of one cluster, or undefined if none has halted. `silent` counts members that did not answer. */
+/**
+ * Returns the remedy for the replicas of one cluster, or undefined if none has halted. `silent` is the number
+ * of members that did not respond.
+ */
 export function haltAdvice(replicas: readonly Progress[], silent: number): string | undefined {
   const halted = replicas.flatMap(({ name, halt, chosen = 0 }) =>
     halt === undefined ? [] : [{ name, halt, chosen }],

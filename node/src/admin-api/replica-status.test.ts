@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MalformedAnswer } from './answer-fields.ts';
+import { MalformedResponse } from './response-fields.ts';
 import { parseReplicaStatus } from './replica-status.ts';
 
 const ID = '3f9a00c1d2e4';
@@ -74,7 +74,7 @@ test('parseReplicaStatus() refuses an answer that lacks a field, and names the f
     assert.throws(
       () => parseReplicaStatus(rest),
       (error: Error) => {
-        assert.ok(error instanceof MalformedAnswer);
+        assert.ok(error instanceof MalformedResponse);
         assert.match(error.message, new RegExp(`\\b${name}\\b`));
         return true;
       },

@@ -1,8 +1,8 @@
 /**
- * What a replica answers at `/v1/status` of its admin port. `paxosctl`, the console, `npm start` and the operator read it with the
- * parser below. The replica may run an older or a newer release than its reader.
+ * The response to `GET /v1/status` on the admin port. paxosctl, the console, `npm start` and the operator all
+ * use this parser. The replica may run an older or a newer release than they do.
  */
-import { AnswerFields } from './answer-fields.ts';
+import { ResponseFields } from './response-fields.ts';
 import { type Halt, parseHalt } from './halt.ts';
 
 /** A `stranger` has not joined a cluster yet. */
@@ -17,54 +17,62 @@ export interface MemberAddresses {
   readonly adminPort: number;
 }
 
-/** A member of the cluster, as the replica that answers sees it. */
+/** A member of the cluster, as the responding replica sees it. */
 export interface MemberStatus {
-  /** Twelve hexadecimal digits, like all ids of replicas. */
+  /** A replica ID has twelve hexadecimal digits. */
   readonly id: string;
-  /** False: a learner. */
+  /** This is false for a learner. */
   readonly voter: boolean;
   readonly addresses: MemberAddresses;
   readonly connected: boolean;
-  /** Slots behind the leader; only the leader knows it. */
+  /** How many slots the member is behind the leader. Only the leader reports this. */
   readonly lagSlots: number | undefined;
   readonly roundTripMs: number | undefined;
 }
 
 export interface ReplicaStatus {
   readonly release: string;
-  /** The feature level that the cluster has agreed on; undefined while the replica knows no configuration. */
+  /** The feature level that the cluster has agreed on, or undefined until the replica has a configuration. */
   readonly version: number | undefined;
   readonly id: string;
-  /** Undefined while the replica belongs to no cluster. */
+  /** The cluster ID, or undefined while the replica belongs to no cluster. */
   readonly cluster: string | undefined;
   readonly role: Role;
-  /** The leader that the replica knows. */
+  /** The ID of the leader, if the replica knows one. */
   readonly leader: string | undefined;
-  /** In which the replica leads or follows: `7.3f9a00c1d2e4`, round and replica. */
+  /** The ballot in which the replica leads or follows, as round and replica ID: `7.3f9a00c1d2e4`. */
   readonly ballot: string;
   /** The highest ballot that the replica has promised. */
   readonly promised: string;
   readonly chosen: number;
   readonly applied: number;
-  /** The highest slot that the replica has accepted in the present ballot and has on disk, or knows to be chosen. */
+  /**
+   * The highest slot that the replica either knows to be chosen, or has accepted in the current ballot and
+   * written to disk.
+   */
   readonly durable: number;
   readonly revision: number;
   readonly keys: number;
   readonly digest: { readonly slot: number; readonly value: string };
-  /** Its votes are limited because its data directory is a copy. Releases before 0.3.0 do not report this. */
+  /**
+   * True if the replica's votes are limited because its data directory is a copy. Releases before 0.3.0 do
+   * not report this.
+   */
   readonly quarantined?: boolean;
-  /** The digest of the newest content check. Absent before the first check, and in releases before 0.3.0. */
+  /**
+   * The digest of the newest content check. It is absent before the first check, and before release 0.3.0.
+   */
   readonly contents?: ReplicaStatus['digest'];
   /** Set if the replica has stopped because it cannot apply an entry. */
   readonly halt?: Halt;
   readonly ready: boolean;
   readonly unreadyReasons: readonly string[];
   readonly uptimeMs: number;
-  /** Of the newest configuration that the replica knows. */
+  /** The members in the newest configuration that the replica knows. */
   readonly members: readonly MemberStatus[];
-  /** Ids of members that were removed. */
+  /** The IDs of the members that were removed. */
   readonly removed: readonly string[];
-  /** A change of the members is not complete; only the leader knows it. */
+  /** Whether a membership change is in progress. Only the leader reports this. */
   readonly changeUnderWay: boolean | undefined;
 }
 
@@ -74,13 +82,13 @@ const CLUSTER_ID = /^[0-9a-f]{32}$/;
 const BALLOT = /^\d+\.[0-9a-f]{12}$/;
 
 /**
- * Requires all fields that release 0.1.0 sends: the operator must not act on half an answer. Read a field that is added later only if
- * the answer `has` it.
+ * Requires all fields that release 0.1.0 sends, because the operator must not act on a partial response. A
+ * field that was added later must be read only if the response `has` it.
  *
- * @throws {MalformedAnswer}
+ * @throws {MalformedResponse}
  */
-export function parseReplicaStatus(answer: unknown): ReplicaStatus {
-  const fields = new AnswerFields(answer);
+export function parseReplicaStatus(response: unknown): ReplicaStatus {
+  const fields = new ResponseFields(response);
   return {
     release: fields.text('release'),
     version: fields.numberOrNull('version'),
@@ -108,11 +116,11 @@ export function parseReplicaStatus(answer: unknown): ReplicaStatus {
   };
 }
 
-function parseDigest(fields: AnswerFields): ReplicaStatus['digest'] {
+function parseDigest(fields: ResponseFields): ReplicaStatus['digest'] {
   return { slot: fields.number('slot'), value: fields.text('value') };
 }
 
-function parseMember(fields: AnswerFields): MemberStatus {
+function parseMember(fields: ResponseFields): MemberStatus {
   const addresses = fields.object('addresses');
   return {
     id: fields.text('id', REPLICA_ID),
@@ -131,7 +139,7 @@ function parseMember(fields: AnswerFields): MemberStatus {
   };
 }
 
-/** Negative when `left` is the lower ballot. */
+/** The result is negative if `left` is the lower ballot. */
 export function compareBallotTexts(left: string, right: string): number {
   const [leftRound = '', leftReplica = ''] = left.split('.');
   const [rightRound = '', rightReplica = ''] = right.split('.');

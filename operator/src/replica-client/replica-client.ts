@@ -1,5 +1,5 @@
 /** The operator's requests to the admin ports of replicas and archivers. */
-import { AnswerFields, MalformedAnswer } from '../../../node/src/admin-api/answer-fields.ts';
+import { ResponseFields, MalformedResponse } from '../../../node/src/admin-api/response-fields.ts';
 import { parseArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
 import { HttpClient, type HttpTarget } from '../../../node/src/admin-api/http-client.ts';
 import { parseProblem } from '../../../node/src/admin-api/problem.ts';
@@ -109,7 +109,7 @@ export class ReplicaClient {
       const { status, body } = await this.#send(endpoint, 'GET', '/v1/status', undefined, STATUS_TIMEOUT_MS);
       return status === 200 ? parse(body) : undefined;
     } catch (error) {
-      if (error instanceof ReplicaFailure || error instanceof MalformedAnswer) return undefined;
+      if (error instanceof ReplicaFailure || error instanceof MalformedResponse) return undefined;
       throw error;
     }
   }
@@ -149,7 +149,7 @@ export class ReplicaClient {
    * @throws {ReplicaFailure | MayNotAct}
    */
   async setUsers(endpoint: ReplicaEndpoint, users: readonly ManagedUser[]): Promise<Map<string, string>> {
-    const answer = new AnswerFields(await this.#change(endpoint, 'PUT', '/v1/users', { users }));
+    const answer = new ResponseFields(await this.#change(endpoint, 'PUT', '/v1/users', { users }));
     return new Map(answer.objects('refused').map((user) => [user.text('name'), user.text('detail')]));
   }
 

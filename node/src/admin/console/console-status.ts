@@ -2,7 +2,7 @@
  * What a replica answers at `/console/self`: its status, and what only the console shows. The replica that serves the page asks the other
  * members for theirs.
  */
-import { AnswerFields } from '../../admin-api/answer-fields.ts';
+import { ResponseFields } from '../../admin-api/response-fields.ts';
 import { parseReplicaStatus, type ReplicaStatus } from '../../admin-api/replica-status.ts';
 import type { DataStatus, ReplicaStatus as OwnStatus } from '../../replica/replica-api.ts';
 import { statusRecord } from '../status.ts';
@@ -35,9 +35,9 @@ export function consoleStatusRecord(status: OwnStatus, figures: ConsoleFigures):
   };
 }
 
-/** @throws {MalformedAnswer} */
+/** @throws {MalformedResponse} */
 export function parseConsoleStatus(answer: unknown): ConsoleStatus {
-  const fields = new AnswerFields(answer);
+  const fields = new ResponseFields(answer);
   const data = fields.object('data');
   return {
     ...parseReplicaStatus(answer),
@@ -54,7 +54,7 @@ export function parseConsoleStatus(answer: unknown): ConsoleStatus {
   };
 }
 
-function parseLatencies(fields: AnswerFields): Latencies {
+function parseLatencies(fields: ResponseFields): Latencies {
   return {
     round: parseLatency(fields.object('round')),
     fsync: parseLatency(fields.object('fsync')),
@@ -62,7 +62,7 @@ function parseLatencies(fields: AnswerFields): Latencies {
   };
 }
 
-function parseLatency(fields: AnswerFields): Latency {
+function parseLatency(fields: ResponseFields): Latency {
   return {
     rate: fields.number('rate'),
     meanMs: fields.has('meanMs') ? fields.number('meanMs') : undefined,

@@ -1,27 +1,27 @@
-/** Reads the fields of a JSON object that another program sent, and checks each of them. Unknown fields are ignored. */
+/** Reads and validates the fields of a JSON object that another program sent. Unknown fields are ignored. */
 
-/** The answer has another form than it has in any release; the message names the field and the rule. */
-export class MalformedAnswer extends Error {
-  override readonly name = 'MalformedAnswer';
+/** No release sends a response of this form. The message names the field and the rule that it breaks. */
+export class MalformedResponse extends Error {
+  override readonly name = 'MalformedResponse';
 }
 
 const ANY_TEXT = /^/;
 
-export class AnswerFields {
+export class ResponseFields {
   readonly #record: Readonly<Record<string, unknown>>;
-  /** Where the object is in the answer, for messages: `members.2.`, or empty for the answer itself. */
+  /** The path of this object in the response, such as `members.2.`. It is empty at the top level. */
   readonly #path: string;
 
-  /** @throws {MalformedAnswer} */
+  /** @throws {MalformedResponse} */
   constructor(value: unknown, path = '') {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-      throw new MalformedAnswer(`${path === '' ? 'the answer' : path.slice(0, -1)} is no JSON object`);
+      throw new MalformedResponse(`${path === '' ? 'the answer' : path.slice(0, -1)} is no JSON object`);
     }
     this.#record = value as Readonly<Record<string, unknown>>;
     this.#path = path;
   }
 
-  /** Neither missing nor null. */
+  /** Returns whether the field is present and not null. */
   has(name: string): boolean {
     return (this.#record[name] ?? null) !== null;
   }
@@ -44,7 +44,7 @@ export class AnswerFields {
     throw this.#malformed(name, 'true or false');
   }
 
-  /** Null says that the field does not apply; a missing field says nothing, and is refused. */
+  /** Null means that the field does not apply. A missing field is an error. */
   textOrNull(name: string, pattern = ANY_TEXT): string | undefined {
     return this.#record[name] === null ? undefined : this.text(name, pattern);
   }
@@ -63,12 +63,12 @@ export class AnswerFields {
     throw this.#malformed(name, `a list of strings${pattern === ANY_TEXT ? '' : ` that match ${pattern}`}`);
   }
 
-  object(name: string): AnswerFields {
-    return new AnswerFields(this.#record[name], `${this.#path}${name}.`);
+  object(name: string): ResponseFields {
+    return new ResponseFields(this.#record[name], `${this.#path}${name}.`);
   }
 
-  objects(name: string): readonly AnswerFields[] {
-    return this.#list(name).map((each, index) => new AnswerFields(each, `${this.#path}${name}.${index}.`));
+  objects(name: string): readonly ResponseFields[] {
+    return this.#list(name).map((each, index) => new ResponseFields(each, `${this.#path}${name}.${index}.`));
   }
 
   #list(name: string): readonly unknown[] {
@@ -77,8 +77,8 @@ export class AnswerFields {
     throw this.#malformed(name, 'a list');
   }
 
-  #malformed(name: string, rule: string): MalformedAnswer {
+  #malformed(name: string, rule: string): MalformedResponse {
     const value = name in this.#record ? JSON.stringify(this.#record[name]).slice(0, 100) : 'missing';
-    return new MalformedAnswer(`field "${this.#path}${name}" must be ${rule}: it is ${value}`);
+    return new MalformedResponse(`field "${this.#path}${name}" must be ${rule}: it is ${value}`);
   }
 }
