@@ -126,6 +126,17 @@ test('a watch resumes after a broken connection, and throws when the changes are
   await assert.rejects(client.watch({ key: 'a', from: 1_000 }), { code: 'compacted' });
 });
 
+test('a watch ends without an error when its signal aborts, even if its connection breaks', async (t) => {
+  const { client, proxy } = await connect(t);
+  for (const isCut of [false, true]) {
+    const abort = new AbortController();
+    const changes = Array.fromAsync(await client.watch({ key: 'quiet', signal: abort.signal }));
+    if (isCut) proxy.cut();
+    abort.abort();
+    assert.deepEqual(await changes, []);
+  }
+});
+
 test('a lock keeps its token through renewals, and a former holder can neither write nor release', async (t) => {
   const { client } = await connect(t);
   const first = await client.lock('job', { ttlMs: 3_000 });

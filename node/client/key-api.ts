@@ -70,8 +70,8 @@ export class KeyApi {
   }
 
   /**
-   * Yields the keys with a prefix in byte order, and requests each page only when it is needed. With `values`,
-   * the items include their values and expiry times.
+   * Yields the keys with a prefix in byte order, and requests each page only when it is needed. With
+   * `values`, the items include their values and expiry times.
    */
   async *pages(prefix: Bytes, { values = false } = {}): AsyncGenerator<KeyPage> {
     const content = values ? '&values=true&deadlines=true' : '';

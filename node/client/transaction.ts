@@ -36,8 +36,8 @@ export async function transact(
   transaction: Transaction,
   attemptTimeoutMs?: number,
 ): Promise<TransactionResult> {
-  // Unknown fields are sent too, so that the replica rejects them. Otherwise a misspelled `compare` would make
-  // a write unconditional.
+  // Unknown fields are sent too, so that the replica rejects them. Otherwise a misspelled `compare` would
+  // make a write unconditional.
   const body = JSON.stringify({
     ...transaction,
     compare: transaction.compare?.map(conditionJson),

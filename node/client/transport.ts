@@ -1,4 +1,6 @@
-/** Requests and responses of the HTTP API, independent of what carries them: `fetch`, or the client of paxosctl. */
+/**
+ * The requests and responses of the HTTP API, whether `fetch` or the HTTP client of paxosctl carries them.
+ */
 
 export interface ApiRequest {
   /** The default is `GET`. */

@@ -50,7 +50,7 @@ export class WatchStream {
     this.from = options.from;
   }
 
-  /** Yields the messages of one connection. Returns if the replica ends the watch, and throws on any failure. */
+  /** Yields the messages of one connection. Returns if the replica ends the watch, and throws on failure. */
   async *connect(open: OpenStream): AsyncGenerator<WatchMessage> {
     const { idleTimeoutMs, eventLengthMax, signal } = this.#options;
     signal?.throwIfAborted();
@@ -79,7 +79,7 @@ export class IdleTimeout extends Error {
   override readonly name = 'IdleTimeout';
 }
 
-/** Only the wait for a chunk counts, so a slow consumer causes no timeout. `abort` must make the stream fail. */
+/** Only the wait for a chunk is timed, so a slow consumer causes no timeout. `abort` must fail the stream. */
 async function* withIdleTimeout(
   chunks: AsyncIterable<Uint8Array>,
   timeoutMs: number,

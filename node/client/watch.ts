@@ -1,4 +1,4 @@
-/** A watch that outlives its connections. It resumes at the next endpoint, after the last revision it has seen. */
+/** The watch of `Client`. When a connection fails, it resumes at the next endpoint without a gap. */
 import type { Endpoints } from './endpoints.ts';
 import { type Entry, parseEntry } from './entry.ts';
 import { PaxosKVError } from './error.ts';

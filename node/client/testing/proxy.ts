@@ -1,4 +1,7 @@
-/** A site's web server: `/0/`, `/1/` and so on lead to replicas, and `/client.ts` is the client for a browser. It can lose responses. */
+/**
+ * The web server of a site, for tests. It proxies `/0/`, `/1/` and so on to replicas, and serves the library
+ * to browsers at `/client.ts`. It can drop responses.
+ */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, request as forward } from 'node:http';

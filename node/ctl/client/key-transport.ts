@@ -1,4 +1,4 @@
-/** Carries the requests of the client library over the connections of paxosctl, with its TLS files and password. */
+/** Carries requests of the client library over the connections of paxosctl, with its TLS and password. */
 import { withFailover } from '../../client/failover.ts';
 import type { ApiRequest, ApiResponse, Transport } from '../../client/transport.ts';
 import { clientEndpoints, type ClientEndpoint } from './client-endpoint.ts';
@@ -8,7 +8,7 @@ import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
 import { problemOf, Refusal } from './problem.ts';
 
-/** Sends a request to the HTTP port of one replica. Throws `Refusal`, or `CommandFailure` without a response. */
+/** Sends a request to one HTTP port. Throws `Refusal`, or `CommandFailure` if there is no response. */
 export async function sendToReplica(
   connections: Connections,
   endpoint: Endpoint,
@@ -43,7 +43,7 @@ export class FailFastTransport implements Transport {
     return await withFailover({ select, onFailure }, (endpoint) => this.#send(endpoint, request));
   }
 
-  /** Makes only one attempt, because a write without a session could be applied twice. Throws `CommandFailure`. */
+  /** Makes one attempt, because a write without a session could be applied twice. Throws `CommandFailure`. */
   async write(request: ApiRequest): Promise<ApiResponse> {
     const [endpoint] = await clientEndpoints(this.#connections);
     try {

@@ -15,7 +15,10 @@ import { isRefusal } from './problem.ts';
 const RETRY_TIMEOUT_MS = 30_000;
 const RETRY_DELAY_MS = 200;
 
-/** An attempt returns a failure that is worth a retry. Of those that it throws, only "unreachable" is retried. */
+/**
+ * An attempt returns a failure that is worth a retry. One that it throws is retried only if its exit code is
+ * `unreachable`.
+ */
 type Attempt<Result> = (endpoint: ClientEndpoint) => Promise<Result | CommandFailure>;
 
 export class RetryingClient implements Transport {

@@ -110,7 +110,7 @@ export class Watcher {
     throw new Error(refusal.message);
   }
 
-  /** Reports the changes that no reachable replica has, and skips them. Throws if the watch has not started. */
+  /** Reports and skips the changes that no reachable replica has. Throws if the watch has not started. */
   #skipGap(): void {
     const next = Math.min(...this.#compacted.values());
     const from = this.#stream.from ?? next;

@@ -39,6 +39,11 @@ function clientFor(t: TestContext, options: Partial<HttpClientOptions> = {}): Ht
   return client;
 }
 
+/** A target that is reached through a socket of the caller. */
+function through({ port }: HttpTarget): HttpTarget & { readonly socket: net.Socket } {
+  return { host: HOST, port, socket: net.connect(port, HOST) };
+}
+
 const echo: RequestListener = (request, response) => {
   const { method, url, headers } = request;
   void text(request).then((body) =>
@@ -136,7 +141,6 @@ test('a refused connection, a truncated body and a switch of protocols are error
 
 test("the caller's socket carries the request, passes on its error, and is closed with the response", async (t) => {
   const client = clientFor(t);
-  const through = ({ port }: HttpTarget) => ({ host: HOST, port, socket: net.connect(port, HOST) });
   const server = await serve(t, echo);
   const complete = through(server);
   assert.equal((await client.send(complete, GET)).status, 418);

@@ -28,8 +28,8 @@ export interface HttpTarget {
   /** Sent as a bearer token. */
   readonly secret?: string | undefined;
   /**
-   * An established connection to use instead of a new one, such as a forwarded port. The caller is responsible
-   * for its TLS. It carries one request, and is closed with the response.
+   * An established connection to use instead of a new one, such as a forwarded port. The caller is
+   * responsible for its TLS. It carries one request, and is closed with the response.
    */
   readonly socket?: Duplex;
 }
@@ -43,7 +43,7 @@ export interface HttpRequest {
   readonly body?: Uint8Array | string;
   /** The time limit for the whole response with `send`, and for its headers with `open`. */
   readonly timeoutMs?: number;
-  /** A separate time limit for the TCP connection. If it is set, `timeoutMs` starts once that is established. */
+  /** A separate time limit for the TCP connection. If it is set, `timeoutMs` starts once connected. */
   readonly connectTimeoutMs?: number;
   /** Aborts the request, and also a response that is being read. */
   readonly signal?: AbortSignal;
@@ -73,7 +73,7 @@ export class HttpClient {
     this.#bodyBytesMax = bodyBytesMax;
   }
 
-  /** Returns the whole response, whatever its status. Throws `RequestTimeout` or the error of the connection. */
+  /** Returns the whole response, whatever its status. Throws `RequestTimeout` or the connection's error. */
   async send(target: HttpTarget, request: HttpRequest): Promise<HttpResponse> {
     return await this.#exchange(target, request, async (response) => ({
       status: response.statusCode ?? 0,
