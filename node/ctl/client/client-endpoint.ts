@@ -4,6 +4,7 @@ import type { Connections } from './connections.ts';
 import { type Endpoint, endpointOf } from './endpoint.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
+import { Refusal } from './problem.ts';
 import { survey } from '../cluster/cluster-status.ts';
 
 export interface ClientEndpoint {
@@ -16,7 +17,15 @@ export interface ClientEndpoint {
  * Throws `CommandFailure`.
  */
 export async function clientEndpoints(connections: Connections): Promise<ClientEndpoint[]> {
-  const found = await survey(connections);
+  const found = await survey(connections).catch((error: unknown) => {
+    if (!(error instanceof Refusal)) throw error;
+    // Callers interpret the status of a `Refusal` as the response to their own request.
+    const { exitCode, message, hint, problem } = error;
+    throw new CommandFailure(exitCode, message, hint, {
+      cause: error,
+      ...(problem === undefined ? {} : { problem }),
+    });
+  });
   const endpoints = found.reached
     .filter(({ status }) => status.role !== 'stranger')
     .toSorted((a, b) => rank(b) - rank(a))

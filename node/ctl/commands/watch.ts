@@ -1,6 +1,4 @@
-/**
- * `paxosctl watch` prints changes as they happen. If the connection is lost, it resumes at another replica.
- */
+/** `paxosctl watch` prints changes as they happen, and resumes at another replica if a connection fails. */
 import type { ChangeJson } from '../../client/watch-stream.ts';
 import { InvalidInput } from '../../src/errors.ts';
 import type { Command, Invocation } from '../cli/command.ts';
