@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { secretsOf } from '../auth/testing/secret-files.ts';
-import { listening } from '../http/testing/running-server.ts';
+import { listeningDuring } from '../http/testing/running-server.ts';
 import { SELF, StoreReplica } from '../replica/testing/store-replica.ts';
 import { DigestCheckpoints } from '../observe/digest-checkpoints.ts';
 import { ReplicaMetrics } from '../observe/metrics.ts';
@@ -112,8 +112,7 @@ async function runAdmin(
     console: consoleParts(replica),
     ...changes,
   });
-  const port = await listening(server);
-  context.after(() => new Promise<void>((resolve) => server.close(resolve)));
+  const port = await listeningDuring(context, server);
   return {
     replica,
     admin,

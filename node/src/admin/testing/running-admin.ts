@@ -1,6 +1,6 @@
 /** An admin port under test. Requests that change members throw. */
 import type { TestContext } from 'node:test';
-import { listening } from '../../http/testing/running-server.ts';
+import { listeningDuring } from '../../http/testing/running-server.ts';
 import { DigestHistory } from '../../kv/state/digest-history.ts';
 import type { ReplicaAdmin } from '../../replica/admin-api.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
@@ -40,7 +40,6 @@ export async function runningAdmin(
     console: consoleParts(replica),
     ...changes,
   });
-  const port = await listening(server);
-  t.after(() => new Promise<void>((resolve) => server.close(resolve)));
+  const port = await listeningDuring(t, server);
   return { server, port };
 }

@@ -1,4 +1,6 @@
 /** An HTTP server on a random port of the loopback interface, for one test. */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import type { Socket } from 'node:net';
 import type { TestContext } from 'node:test';
 import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
@@ -40,8 +42,7 @@ export async function runHttpServer(
   const hub = new WatchHub({ defer: setImmediate, limits: { ...WATCH_LIMITS, ...limits } });
   hub.attach(replica.store);
   const server = httpServerFor(replica, observer === undefined ? { hub } : { hub, observer });
-  const port = await listening(server);
-  context.after(() => new Promise<void>((resolve) => server.close(resolve)));
+  const port = await listeningDuring(context, server);
   return { replica, hub, server, port, url: (path) => `http://127.0.0.1:${port}${path}` };
 }
 
@@ -65,4 +66,34 @@ export function listening(server: { listen(done: Listened): void }): Promise<num
   return new Promise((resolve, reject) => {
     server.listen((error, port) => (error === undefined ? resolve(port) : reject(error)));
   });
+}
+
+/**
+ * Listens until the test ends, and returns the port. The remaining connections are then closed at once: a
+ * closing server would wait a second or more for those that `fetch` keeps alive.
+ */
+export async function listeningDuring(
+  context: TestContext,
+  server: { listen(done: Listened): void; close(done: () => void): void },
+): Promise<number> {
+  const port = await listening(server);
+  const sockets = new Set<Socket>();
+  let hasEnded = false;
+  const onAccepted = (message: unknown): void => {
+    const { socket } = message as { readonly socket: Socket };
+    if (socket.localPort !== port) return;
+    sockets.add(socket);
+    socket.once('close', () => sockets.delete(socket));
+    if (hasEnded) socket.destroy();
+  };
+  subscribe('net.server.socket', onAccepted);
+  context.after(async () => {
+    hasEnded = true;
+    await new Promise<void>((resolve) => {
+      server.close(resolve);
+      for (const socket of sockets) socket.destroy();
+    });
+    unsubscribe('net.server.socket', onAccepted);
+  });
+  return port;
 }

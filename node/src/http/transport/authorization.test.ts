@@ -16,7 +16,7 @@ import { WATCH_LIMITS } from '../../watch/limits.ts';
 import { WatchHub } from '../../watch/watch-hub.ts';
 import { EventStream } from '../testing/event-stream.ts';
 import type { HttpApiServerOptions } from '../server.ts';
-import { httpServerFor, listening } from '../testing/running-server.ts';
+import { httpServerFor, listeningDuring } from '../testing/running-server.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 
 const CURL = '/usr/bin/curl';
@@ -28,8 +28,7 @@ function header(password: string) {
 
 async function runHttpServer(t: TestContext, changes: Partial<HttpApiServerOptions>): Promise<number> {
   const server = httpServerFor(new StoreReplica('later'), changes);
-  const port = await listening(server);
-  t.after(() => new Promise<void>((resolve) => server.close(resolve)));
+  const port = await listeningDuring(t, server);
   return port;
 }
 
@@ -96,8 +95,7 @@ test('a watch ends when the password that opened it is gone, and the others go o
   const hub = new WatchHub({ defer: setImmediate, limits: WATCH_LIMITS });
   hub.attach(replica.store);
   const server = httpServerFor(replica, { passwords, hub });
-  const port = await listening(server);
-  t.after(() => new Promise<void>((resolve) => server.close(resolve)));
+  const port = await listeningDuring(t, server);
   const url = `127.0.0.1:${port}/v1/watch`;
   const streamOf = (password: string) => EventStream.open(`http://${url}?key=a&from=1`, header(password));
   const [lost, kept] = [await streamOf('first'), await streamOf('second')];

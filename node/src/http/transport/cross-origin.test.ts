@@ -3,7 +3,7 @@ import { request } from 'node:http';
 import { test } from 'node:test';
 import { crossSiteProblem } from './cross-origin.ts';
 import { secretsOf } from '../../auth/testing/secret-files.ts';
-import { httpServerFor, listening, runHttpServer } from '../testing/running-server.ts';
+import { httpServerFor, listeningDuring, runHttpServer } from '../testing/running-server.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 
 const HOST = 'db.example:8379';
@@ -81,8 +81,7 @@ test('a page of another site cannot change a key without a password, by POST or 
 test('a request with a password is accepted from any origin', async (t) => {
   const { file } = secretsOf(t, ['open-sesame']);
   const replica = httpServerFor(new StoreReplica('later'), { passwords: file });
-  const port = await listening(replica);
-  t.after(() => new Promise<void>((resolve) => replica.close(resolve)));
+  const port = await listeningDuring(t, replica);
   const shown = { ...CROSS_SITE, Authorization: 'Bearer open-sesame' };
   assert.equal(await post(port, 'POST', '/v1/txn', shown), 200);
   assert.equal(await post(port, 'POST', '/v1/txn', CROSS_SITE), 401);

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { ConnectionLimiter } from '../../net/connection-limits.ts';
 import { BODY_BYTES_MAX } from './body.ts';
 import { KEY_BYTES_MAX } from '../keys/key.ts';
-import { httpServerFor, listening, runHttpServer } from '../testing/running-server.ts';
+import { httpServerFor, listeningDuring, runHttpServer } from '../testing/running-server.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 import { UNREAD_BYTES_MAX } from './response-memory.ts';
 
@@ -135,8 +135,7 @@ test('while too many responses are unread, requests get 503, but an EventSource 
 
 test('a connection over the limit gets 503; an EventSource is disconnected, after which it retries', async (t) => {
   const replica = httpServerFor(new StoreReplica('later'), { limiter: new ConnectionLimiter(0) });
-  const port = await listening(replica);
-  t.after(() => new Promise<void>((resolve) => replica.close(resolve)));
+  const port = await listeningDuring(t, replica);
   const head = 'GET /v1/watch?key=k HTTP/1.1\r\nHost: x\r\n';
   assert.match(await exchange(port, `${head}\r\n`), /^HTTP\/1\.1 503 [^]*reached its limit of connections/);
   assert.equal(await exchange(port, `${head}Accept: text/event-stream\r\n\r\n`), '');
