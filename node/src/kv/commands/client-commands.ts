@@ -1,5 +1,6 @@
 /** The commands of the state machine that Redis clients can call. A new file of commands is listed here. */
 import type { Command } from '../declaration/command.ts';
+import { BIT_OPERATION_COMMANDS } from './bitmap/bit-operations.ts';
 import { BITFIELD_COMMANDS } from './bitmap/bitfields.ts';
 import { BITMAP_COMMANDS } from './bitmap/bitmaps.ts';
 import { DUMP_COMMANDS } from './generic/dump.ts';
@@ -16,8 +17,12 @@ import { HYPERLOGLOG_COMMANDS } from './hyperloglog/hyperloglog.ts';
 import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from './internal/exec.ts';
 import { BLOCKING_LIST_COMMANDS } from './list/blocking-lists.ts';
 import { LIST_COMMANDS } from './list/lists.ts';
+import { LIST_POP_COMMANDS } from './list/pops.ts';
+import { LIST_SEARCH_COMMANDS } from './list/searches.ts';
 import { PUBLISH_COMMANDS } from './pubsub/publish.ts';
 import { SCRIPT_COMMANDS } from './scripting/scripts.ts';
+import { DATABASE_COMMANDS } from './server/database.ts';
+import { SET_OPERATION_COMMANDS } from './set/set-operations.ts';
 import { SET_COMMANDS } from './set/sets.ts';
 import { SORTED_SET_AGGREGATE_COMMANDS } from './sorted-set/aggregates.ts';
 import { BLOCKING_SORTED_SET_COMMANDS } from './sorted-set/blocking-sorted-sets.ts';
@@ -34,19 +39,24 @@ export const COMMANDS: readonly Command[] = [
   ...STRING_COMMANDS,
   ...SUBSTRING_COMMANDS,
   ...COUNTER_COMMANDS,
-  ...KEY_COMMANDS,
-  ...DUMP_COMMANDS,
   ...SUBSEQUENCE_COMMANDS,
+  ...KEY_COMMANDS,
+  ...DATABASE_COMMANDS,
+  ...DUMP_COMMANDS,
   ...SCAN_COMMANDS,
   ...OBJECT_COMMANDS,
   ...EXPIRY_COMMANDS,
   ...HASH_COMMANDS,
   ...FIELD_DEADLINE_COMMANDS,
   ...SET_COMMANDS,
+  ...SET_OPERATION_COMMANDS,
   ...BITMAP_COMMANDS,
+  ...BIT_OPERATION_COMMANDS,
   ...BITFIELD_COMMANDS,
   ...HYPERLOGLOG_COMMANDS,
   ...LIST_COMMANDS,
+  ...LIST_SEARCH_COMMANDS,
+  ...LIST_POP_COMMANDS,
   ...BLOCKING_LIST_COMMANDS,
   ...SORT_COMMANDS,
   ...SORTED_SET_COMMANDS,

@@ -1,22 +1,26 @@
-/** Integers of any width at any bit of a string: `BITFIELD`, `BITFIELD_RO`. */
+/** Commands that treat a string as integers of any width at any bit offset. */
+import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import {
+  ArgumentReader,
+  countArgument,
+  integerArgument,
+  keywordArgument,
+  refuse,
+} from '../../declaration/argument-reader.ts';
+import { hasOption } from '../../declaration/command-keys.ts';
 import type { Command } from '../../declaration/command.ts';
-import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../error-replies.ts';
-import { multiplyIntegers, parseInteger } from '../../../redis/integer.ts';
-import type { KeyRecord } from '../../heap/key-record.ts';
-import { COPIED_BYTES, STRING_BYTES_MAX, COPY_WORK_MAX } from '../../limits.ts';
-import { ErrorReply } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { BIT_OFFSET_MAX, BIT_OFFSET_TOO_HIGH, NOT_A_BIT_OFFSET } from '../string/substrings.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
-import { hasOption } from '../../declaration/command-keys.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { COPIED_BYTES, COPY_WORK_MAX } from '../../limits.ts';
+import { saveString } from '../support/string-values.ts';
+import { bitOffsetArgument, requireWritable } from './bit-offsets.ts';
 
 export const BITFIELD_COMMANDS: readonly Command[] = [
   command({
     syntax:
       'BITFIELD key [GET type offset|SET type offset value|INCRBY type offset increment|OVERFLOW (WRAP|SAT|FAIL)] ...',
-    summary: 'Read and change integers within a value',
+    summary: 'Read and change integers within a string',
     group: 'bitmap',
     code: 435,
     since: 3,
@@ -29,17 +33,27 @@ export const BITFIELD_COMMANDS: readonly Command[] = [
     ],
     event: 'setbit',
     expectedWork: COPY_WORK_MAX,
-    run: readAndWrite,
+    run(keyspace, args) {
+      const [key] = args;
+      const operations = readOperations(new ArgumentReader(args, 1));
+      return operations.some(isWrite)
+        ? changeFields(keyspace, key, operations)
+        : readFields(keyspace, key, operations);
+    },
   }),
   command({
     syntax: 'BITFIELD_RO key [GET type offset] ...',
-    summary: 'Read integers within a value',
+    summary: 'Read integers within a string',
     group: 'bitmap',
     code: 436,
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: readOnly,
+    run(keyspace, args) {
+      const [key] = args;
+      const operations = readOperations(new ArgumentReader(args, 1));
+      return operations.some(isWrite) ? ONLY_GET : readFields(keyspace, key, operations);
+    },
   }),
 ];
 
@@ -50,71 +64,60 @@ const NOT_AN_OVERFLOW = new ErrorReply('ERR Invalid OVERFLOW type specified');
 const ONLY_GET = new ErrorReply('ERR BITFIELD_RO only supports the GET subcommand');
 
 type Overflow = 'WRAP' | 'SAT' | 'FAIL';
-const OVERFLOWS: ReadonlySet<string> = new Set(['WRAP', 'SAT', 'FAIL']);
 
 interface Field {
   readonly isSigned: boolean;
   readonly bits: number;
-  /** Of its highest bit. */
+  /** The offset of its most significant bit. */
   readonly offset: number;
 }
 
 interface Operation extends Field {
   readonly name: 'GET' | 'SET' | 'INCRBY';
-  /** What is set or added. */
+  /** The value of `SET`, or the increment of `INCRBY`. */
   readonly amount: bigint;
   readonly overflow: Overflow;
 }
 
-/** How many words an operation has. */
-const WORDS: Readonly<Record<string, number>> = { GET: 3, SET: 4, INCRBY: 4 };
-
-function readAndWrite(keyspace: Keyspace, args: readonly string[]): Reply {
-  const operations = parseOperations(args);
-  if (operations instanceof ErrorReply) return operations;
-  const writes = operations.filter(({ name }) => name !== 'GET');
-  const record = keyspace.findOf('string', args[0] as string);
-  if (writes.length === 0) return readFields(keyspace, record, operations);
-  const lengthBefore = record?.valueBytes ?? 0;
-  const length = writes.reduce(
-    (longest, { offset, bits }) => Math.max(longest, Math.ceil((offset + bits) / 8)),
-    lengthBefore,
-  );
-  keyspace.chargeWork(length / COPIED_BYTES + operations.length / 4);
-  const bytes = Buffer.alloc(length);
-  if (record !== undefined) bytes.latin1Write(record.value);
-  let isChanged = length !== lengthBefore;
-  const replies = operations.map((operation) => {
-    const before = readField(bytes, operation);
-    if (operation.name === 'GET') return integerReply(before);
-    const now = fitted(
-      operation,
-      operation.name === 'SET' ? valueToSet(operation) : before + operation.amount,
-    );
-    if (now === undefined) return null;
-    if (now !== before) writeField(bytes, operation, now);
-    isChanged ||= now !== before;
-    return integerReply(operation.name === 'SET' ? before : now);
-  });
-  if (!isChanged) return replies;
-  if (record === undefined) keyspace.put(args[0] as string, bytes.latin1Slice(), 0);
-  else keyspace.setValue(record, bytes.latin1Slice());
-  return replies;
+/** `OVERFLOW` applies to the operations that follow it. */
+function readOperations(reader: ArgumentReader): Operation[] {
+  const operations: Operation[] = [];
+  let overflow: Overflow = 'WRAP';
+  while (reader.remaining > 0) {
+    const name = reader.keyword(['GET', 'SET', 'INCRBY', 'OVERFLOW']);
+    if (name === 'OVERFLOW') {
+      overflow = keywordArgument(reader.next(), ['WRAP', 'SAT', 'FAIL'], NOT_AN_OVERFLOW);
+    } else if (name === 'GET') {
+      const [type, offset] = reader.take(2);
+      operations.push({ ...parseField(type, offset), name, amount: 0n, overflow });
+    } else {
+      const [type, offset, amount] = reader.take(3);
+      const field = parseField(type, offset);
+      requireWritable(field.offset, field.bits);
+      operations.push({ ...field, name, amount: BigInt(integerArgument(amount)), overflow });
+    }
+  }
+  return operations;
 }
 
-function readOnly(keyspace: Keyspace, args: readonly string[]): Reply {
-  const operations = parseOperations(args);
-  if (operations instanceof ErrorReply) return operations;
-  if (operations.some(({ name }) => name !== 'GET')) return ONLY_GET;
-  return readFields(keyspace, keyspace.findOf('string', args[0] as string), operations);
+/** An offset that begins with `#` is multiplied by the width of the field. */
+function parseField(type: string, offsetText: string): Field {
+  const isSigned = type.startsWith('i');
+  const bits = countArgument(type.slice(1), 1, NOT_A_FIELD_TYPE);
+  if ((!isSigned && !type.startsWith('u')) || bits > (isSigned ? 64 : 63)) refuse(NOT_A_FIELD_TYPE);
+  const offset = offsetText.startsWith('#')
+    ? bitOffsetArgument(offsetText.slice(1), bits)
+    : bitOffsetArgument(offsetText);
+  return { isSigned, bits, offset };
 }
 
-/** Of a long value only the bytes of the fields are read. */
-function readFields(
-  keyspace: Keyspace,
-  record: KeyRecord | undefined,
-  operations: readonly Operation[],
-): Reply {
+function isWrite({ name }: Operation): boolean {
+  return name !== 'GET';
+}
+
+/** Copies only the bytes of the fields, since the value may be long. */
+function readFields(keyspace: Keyspace, key: string, operations: readonly Operation[]): Reply {
+  const record = keyspace.findOf('string', key);
   keyspace.chargeWork(operations.length / 4);
   return operations.map((operation) => {
     const { offset, bits } = operation;
@@ -126,58 +129,43 @@ function readFields(
   });
 }
 
-function parseOperations(args: readonly string[]): Operation[] | ErrorReply {
-  const operations: Operation[] = [];
-  let overflow: Overflow = 'WRAP';
-  for (let index = 1; index < args.length;) {
-    const name = (args[index] as string).toUpperCase();
-    const left = args.length - index;
-    if (name === 'OVERFLOW' && left >= 2) {
-      const kind = (args[index + 1] as string).toUpperCase();
-      if (!OVERFLOWS.has(kind)) return NOT_AN_OVERFLOW;
-      overflow = kind as Overflow;
-      index += 2;
-      continue;
-    }
-    const words = WORDS[name];
-    if (words === undefined || left < words) return SYNTAX_ERROR;
-    const field = parseField(args[index + 1] as string, args[index + 2] as string, name !== 'GET');
-    if (field instanceof ErrorReply) return field;
-    const amount = name === 'GET' ? 0 : parseInteger(args[index + 3] as string);
-    if (amount === undefined) return NOT_AN_INTEGER;
-    operations.push({ ...field, name: name as Operation['name'], amount: BigInt(amount), overflow });
-    index += words;
-  }
-  return operations;
+function changeFields(keyspace: Keyspace, key: string, operations: readonly Operation[]): Reply {
+  const record = keyspace.findOf('string', key);
+  const previousLength = record?.valueBytes ?? 0;
+  const length = operations
+    .filter(isWrite)
+    .reduce((longest, { offset, bits }) => Math.max(longest, Math.ceil((offset + bits) / 8)), previousLength);
+  keyspace.chargeWork(length / COPIED_BYTES + operations.length / 4);
+  const bytes = Buffer.alloc(length);
+  if (record !== undefined) bytes.latin1Write(record.value);
+  let isChanged = length !== previousLength;
+  const replies = operations.map((operation) => {
+    const previous = readField(bytes, operation);
+    if (operation.name === 'GET') return integerReply(previous);
+    const result = operation.name === 'SET' ? valueToSet(operation) : previous + operation.amount;
+    const stored = applyOverflow(operation, result);
+    if (stored === undefined) return null;
+    if (stored !== previous) writeField(bytes, operation, stored);
+    isChanged ||= stored !== previous;
+    return integerReply(operation.name === 'SET' ? previous : stored);
+  });
+  if (isChanged) saveString(keyspace, key, record, bytes.latin1Slice());
+  return replies;
 }
 
-/** An offset behind `#` counts fields of that width. */
-function parseField(type: string, offsetText: string, isWritten: boolean): Field | ErrorReply {
-  const isSigned = type.startsWith('i');
-  const bits = parseInteger(type.slice(1));
-  if (!isSigned && !type.startsWith('u')) return NOT_A_FIELD_TYPE;
-  if (typeof bits !== 'number' || bits < 1 || bits > (isSigned ? 64 : 63)) return NOT_A_FIELD_TYPE;
-  const isCounted = offsetText.startsWith('#');
-  const number = parseInteger(isCounted ? offsetText.slice(1) : offsetText);
-  const offset = number === undefined ? undefined : multiplyIntegers(number, isCounted ? bits : 1);
-  if (typeof offset !== 'number' || offset < 0 || offset > BIT_OFFSET_MAX) return NOT_A_BIT_OFFSET;
-  if (isWritten && offset + bits > 8 * STRING_BYTES_MAX) return BIT_OFFSET_TOO_HIGH;
-  return { isSigned, bits, offset };
-}
-
-/** As in Redis, a negative amount is too large for an unsigned field, not too small. */
+/** As in Redis, a negative amount overflows an unsigned field instead of underflowing it. */
 function valueToSet({ isSigned, amount }: Operation): bigint {
   return isSigned ? amount : BigInt.asUintN(64, amount);
 }
 
-/** What is stored for a result that may be too large or too small; undefined for nothing. */
-function fitted({ isSigned, bits, overflow }: Operation, result: bigint): bigint | undefined {
-  const most = 2n ** BigInt(isSigned ? bits - 1 : bits) - 1n;
-  const least = isSigned ? -most - 1n : 0n;
-  if (result >= least && result <= most) return result;
+/** Returns the value to store for a result that may be out of range, or undefined if the operation fails. */
+function applyOverflow({ isSigned, bits, overflow }: Operation, result: bigint): bigint | undefined {
+  const max = 2n ** BigInt(isSigned ? bits - 1 : bits) - 1n;
+  const min = isSigned ? -max - 1n : 0n;
+  if (result >= min && result <= max) return result;
   if (overflow === 'FAIL') return undefined;
   if (overflow === 'WRAP') return isSigned ? BigInt.asIntN(bits, result) : BigInt.asUintN(bits, result);
-  return result > most ? most : least;
+  return result > max ? max : min;
 }
 
 function readField(bytes: Buffer, field: Field): bigint {
@@ -194,7 +182,7 @@ function writeField(bytes: Buffer, field: Field, value: bigint): void {
     bytes[at] = Number(left & 0xffn);
 }
 
-/** The bytes that a field touches as one integer, with the bits behind the field. */
+/** Returns the bytes that a field touches as one integer. `shift` is the number of its bits after the field. */
 function bytesOf(
   bytes: Buffer,
   { offset, bits }: Field,

@@ -1,30 +1,60 @@
-/** Strings as rows of bits: `BITCOUNT`, `BITPOS`, `BITOP`. Bit 0 is the highest of the first byte. See also `bitfields.ts`. */
+/** Commands that read, set, count and find the bits of a string. */
+import type { Integer } from '../../../redis/integer.ts';
+import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { integerArgument, keywordArgument } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
-import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../error-replies.ts';
-import { type Integer, parseInteger } from '../../../redis/integer.ts';
-import type { KeyRecord } from '../../heap/key-record.ts';
-import { COMBINED_BYTES_MAX, COPIED_BYTES, COPY_WORK_MAX } from '../../limits.ts';
-import { ErrorReply, limitError } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { fromStart } from '../string/substrings.ts';
 import { command } from '../../declaration/declaration.ts';
-import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
+import { SYNTAX_ERROR } from '../../error-replies.ts';
+import type { KeyRecord } from '../../heap/key-record.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { COPIED_BYTES, COPY_WORK_MAX } from '../../limits.ts';
+import { offsetFromStart, saveString } from '../support/string-values.ts';
+import { bitOffsetArgument, requireWritable } from './bit-offsets.ts';
 
 export const BITMAP_COMMANDS: readonly Command[] = [
   command({
+    syntax: 'GETBIT key offset',
+    summary: 'Return the bit at an offset',
+    group: 'bitmap',
+    code: 17,
+    since: 3,
+    flags: ['readonly', 'fast'],
+    keys: [keyAt(1, 'RO access')],
+    run(keyspace, [key, offsetText]) {
+      const offset = bitOffsetArgument(offsetText);
+      const record = keyspace.findOf('string', key);
+      const position = Math.floor(offset / 8);
+      if (record === undefined || position >= record.valueBytes) return 0;
+      const byte = record.part(position, position + 1).charCodeAt(0);
+      return (byte >> (7 - (offset % 8))) & 1;
+    },
+  }),
+  command({
+    syntax: 'SETBIT key offset bit',
+    summary: 'Set or clear the bit at an offset',
+    group: 'bitmap',
+    code: 18,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'RW access update')],
+    expectedWork: COPY_WORK_MAX,
+    run: setBit,
+  }),
+  command({
     syntax: 'BITCOUNT key [start end [BYTE|BIT]]',
-    summary: 'Count the ones',
+    summary: 'Count the set bits',
     group: 'bitmap',
     code: 432,
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
-    run: countOnes,
+    run: countBits,
   }),
   command({
     syntax: 'BITPOS key bit [start [end [BYTE|BIT]]]',
-    summary: 'Find the first one or zero',
+    summary: 'Find the first set or clear bit',
     group: 'bitmap',
     code: 433,
     since: 3,
@@ -32,93 +62,94 @@ export const BITMAP_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RO access')],
     run: findBit,
   }),
-  command({
-    syntax: 'BITOP (AND|OR|XOR|NOT) destination key ...',
-    summary: 'Combine values bit by bit',
-    group: 'bitmap',
-    code: 434,
-    since: 3,
-    flags: ['write', 'denyoom'],
-    keys: [keyAt(2, 'OW update'), keysFrom(3, 'RO access')],
-    event: 'set',
-    expectedWork: COPY_WORK_MAX,
-    run: combine,
-  }),
 ];
 
-const NOT_A_BIT = new ErrorReply('ERR The bit argument must be 1 or 0.');
-const ONE_SOURCE = new ErrorReply('ERR BITOP NOT must be called with a single source key.');
-const TOO_LONG_TOGETHER = limitError(
-  `ERR the source values are too long: the limit is ${COMBINED_BYTES_MAX} bytes together`,
-);
+const INVALID_BIT_TO_SET = new ErrorReply('ERR bit is not an integer or out of range');
+const INVALID_BIT_TO_FIND = new ErrorReply('ERR The bit argument must be 1 or 0.');
 
-/** A long value is looked at in parts of this length. */
+/** A long value is read in parts of this size. */
 const PART_BYTES = 64 * 1024;
 
-/** Both bits are included; `last` is below `first` where there are none. */
+/** Both ends are inclusive. In an empty range, `last` is less than `first`. */
 interface BitRange {
   readonly first: number;
   readonly last: number;
 }
 
-function countOnes(keyspace: Keyspace, args: readonly string[]): Reply {
-  const record = keyspace.findOf('string', args[0] as string);
-  if (record === undefined) return 0;
-  if (args.length === 1) return onesIn(keyspace, record, { first: 0, last: record.valueBytes * 8 - 1 });
-  if (args.length !== 3 && args.length !== 4) return SYNTAX_ERROR;
-  const first = parseInteger(args[1] as string);
-  const last = parseInteger(args[2] as string);
-  if (first === undefined || last === undefined) return NOT_AN_INTEGER;
-  if (first < 0 && last < 0 && first > last) return 0;
-  const unit = unitBits(args[3]);
-  return unit === undefined
-    ? SYNTAX_ERROR
-    : onesIn(keyspace, record, rangeOf(first, last, unit, record.valueBytes));
+/** Returns the previous bit. */
+function setBit(keyspace: Keyspace, [key, offsetText, bit]: Arguments<3>): Reply {
+  const offset = bitOffsetArgument(offsetText);
+  requireWritable(offset, 1);
+  if (bit !== '0' && bit !== '1') return INVALID_BIT_TO_SET;
+  const position = Math.floor(offset / 8);
+  const mask = 0x80 >> (offset % 8);
+  const record = keyspace.findOf('string', key);
+  const value = record?.value ?? '';
+  const isInside = position < value.length;
+  const previousByte = isInside ? value.charCodeAt(position) : 0;
+  const previousBit = (previousByte & mask) === 0 ? 0 : 1;
+  keyspace.chargeWork(Math.max(value.length, position + 1) / COPIED_BYTES);
+  // As in Redis, setting a bit to its current value does not count as a change for WATCH.
+  if (isInside && Number(bit) === previousBit) return previousBit;
+  const byte = String.fromCharCode(bit === '1' ? previousByte | mask : previousByte & ~mask);
+  const head = value.slice(0, position).padEnd(position, '\0');
+  saveString(keyspace, key, record, head + byte + value.slice(position + 1));
+  return previousBit;
 }
 
-function findBit(keyspace: Keyspace, args: readonly string[]): Reply {
-  const bit = parseInteger(args[1] as string);
-  if (bit === undefined) return NOT_AN_INTEGER;
-  if (bit !== 0 && bit !== 1) return NOT_A_BIT;
-  const record = keyspace.findOf('string', args[0] as string);
+/** Redis checks the range only if the key exists. */
+function countBits(keyspace: Keyspace, args: Arguments<1>): Reply {
+  const [key, startText, endText, unit] = args;
+  const record = keyspace.findOf('string', key);
+  if (record === undefined) return 0;
+  if (startText === undefined)
+    return countSetBits(keyspace, record, { first: 0, last: record.valueBytes * 8 - 1 });
+  if (endText === undefined || args.length > 4) return SYNTAX_ERROR;
+  const start = integerArgument(startText);
+  const end = integerArgument(endText);
+  if (start < 0 && end < 0 && start > end) return 0;
+  return countSetBits(keyspace, record, rangeOf(start, end, bitsPerUnit(unit), record.valueBytes));
+}
+
+/** Redis checks the range only if the key exists, and it checks the unit before the end. */
+function findBit(keyspace: Keyspace, args: Arguments<2>): Reply {
+  const [key, bitText, startText, endText, unit] = args;
+  const bit = integerArgument(bitText);
+  if (bit !== 0 && bit !== 1) return INVALID_BIT_TO_FIND;
+  const record = keyspace.findOf('string', key);
   if (record === undefined) return bit === 1 ? -1 : 0;
   if (args.length > 5) return SYNTAX_ERROR;
-  const first = parseInteger(args[2] ?? '0');
-  if (first === undefined) return NOT_AN_INTEGER;
-  const unit = unitBits(args[4]);
-  if (unit === undefined) return SYNTAX_ERROR;
-  const last = parseInteger(args[3] ?? '-1');
-  if (last === undefined) return NOT_AN_INTEGER;
-  const range = rangeOf(first, last, unit, record.valueBytes);
+  const start = startText === undefined ? 0 : integerArgument(startText);
+  const unitBits = bitsPerUnit(unit);
+  const end = endText === undefined ? -1 : integerArgument(endText);
+  const range = rangeOf(start, end, unitBits, record.valueBytes);
   if (range.first > range.last) return -1;
-  const found = firstIn(keyspace, record, range, bit);
+  const found = firstOffsetOf(keyspace, record, range, bit);
   if (found !== undefined) return found;
-  // Behind the end of a value all bits are 0. A request that names an end does not ask for those.
-  return bit === 0 && args[3] === undefined ? record.valueBytes * 8 : -1;
+  // The bits beyond the value are 0. They count only if the request has no end.
+  return bit === 0 && endText === undefined ? record.valueBytes * 8 : -1;
 }
 
-/** Undefined for an unknown unit. */
-function unitBits(name = 'BYTE'): number | undefined {
-  const unit = name.toUpperCase();
-  return unit === 'BYTE' ? 8 : unit === 'BIT' ? 1 : undefined;
+function bitsPerUnit(unit = 'BYTE'): number {
+  return keywordArgument(unit, ['BYTE', 'BIT']) === 'BYTE' ? 8 : 1;
 }
 
-/** Negative positions count from the end. */
-function rangeOf(first: Integer, last: Integer, unit: number, valueBytes: number): BitRange {
-  const length = (valueBytes * 8) / unit;
-  const end = Math.min(fromStart(Number(last), length), length - 1);
-  const start = Math.min(fromStart(Number(first), length), length);
-  return { first: start * unit, last: (end + 1) * unit - 1 };
+/** Negative offsets count from the end. */
+function rangeOf(start: Integer, end: Integer, unitBits: number, valueBytes: number): BitRange {
+  const length = (valueBytes * 8) / unitBits;
+  const first = Math.min(offsetFromStart(start, length), length);
+  const last = Math.min(offsetFromStart(end, length), length - 1);
+  return { first: first * unitBits, last: (last + 1) * unitBits - 1 };
 }
 
-/** Bits of a value as words of 32, its first byte lowest in the first word: a part of a range, whose other bits are 0. */
+/** A part of a range as little-endian 32-bit words. The bits outside of the range are 0. */
 interface Part {
-  /** The position of its first byte. */
+  /** The offset of its first byte in the value. */
   readonly at: number;
   readonly words: Uint32Array;
 }
 
-/** What is looked for is 1 in the parts, whichever it is in the value. */
+/** If `bit` is 0 the parts are inverted, so that callers always look for set bits. */
 function* partsOf(
   keyspace: Keyspace,
   record: KeyRecord,
@@ -142,23 +173,28 @@ function* partsOf(
   }
 }
 
-function onesIn(keyspace: Keyspace, record: KeyRecord, range: BitRange): number {
+function countSetBits(keyspace: Keyspace, record: KeyRecord, range: BitRange): number {
   let ones = 0;
   for (const { words } of partsOf(keyspace, record, range, 1)) {
-    for (let index = 0; index < words.length; index += 1) ones += onesOf(words[index] as number);
+    for (let index = 0; index < words.length; index += 1) ones += populationCount(words[index] as number);
   }
   return ones;
 }
 
-/** In 32 bits. */
-function onesOf(word: number): number {
+/** Counts the set bits of a 32-bit word. */
+function populationCount(word: number): number {
   const pairs = word - ((word >>> 1) & 0x5555_5555);
   const nibbles = (pairs & 0x3333_3333) + ((pairs >>> 2) & 0x3333_3333);
   return Math.imul((nibbles + (nibbles >>> 4)) & 0x0f0f_0f0f, 0x0101_0101) >>> 24;
 }
 
-/** Undefined when no bit of the range is like that. */
-function firstIn(keyspace: Keyspace, record: KeyRecord, range: BitRange, bit: number): number | undefined {
+/** Returns the offset of the first bit in the range that equals `bit`, if there is one. */
+function firstOffsetOf(
+  keyspace: Keyspace,
+  record: KeyRecord,
+  range: BitRange,
+  bit: number,
+): number | undefined {
   for (const { at, words } of partsOf(keyspace, record, range, bit)) {
     for (let index = 0; index < words.length; index += 1) {
       const word = words[index] as number;
@@ -168,61 +204,4 @@ function firstIn(keyspace: Keyspace, record: KeyRecord, range: BitRange, bit: nu
     }
   }
   return undefined;
-}
-
-interface Operation {
-  /** What the values are joined with, one after the other. */
-  readonly initial: number;
-  /** Of 32 bits. */
-  readonly join: (left: number, right: number) => number;
-}
-
-const ALL_ONES = 0xffff_ffff;
-const OPERATIONS: ReadonlyMap<string, Operation> = new Map([
-  ['AND', { initial: ALL_ONES, join: (left, right) => left & right }],
-  ['OR', { initial: 0, join: (left, right) => left | right }],
-  ['XOR', { initial: 0, join: (left, right) => left ^ right }],
-  ['NOT', { initial: ALL_ONES, join: (left, right) => left ^ right }],
-]);
-
-function combine(keyspace: Keyspace, args: readonly string[]): Reply {
-  const name = (args[0] as string).toUpperCase();
-  const operation = OPERATIONS.get(name);
-  if (operation === undefined) return SYNTAX_ERROR;
-  if (name === 'NOT' && args.length !== 3) return ONE_SOURCE;
-  const target = args[1] as string;
-  const sources = args.slice(2).map((key) => keyspace.findOf('string', key));
-  const lengths = sources.map((source) => source?.valueBytes ?? 0);
-  if (lengths.reduce((sum, length) => sum + length, 0) > COMBINED_BYTES_MAX) return TOO_LONG_TOGETHER;
-  const length = lengths.reduce((longest, each) => Math.max(longest, each), 0);
-  keyspace.chargeWork((length * sources.length) / COPIED_BYTES + sources.length / 8);
-  if (length > 0) keyspace.put(target, combined(operation, sources, length), 0);
-  else {
-    const present = keyspace.find(target);
-    if (present !== undefined) keyspace.remove(present);
-  }
-  return length;
-}
-
-/** Where a value has ended its bits count as 0. */
-function combined(
-  { initial, join }: Operation,
-  sources: readonly (KeyRecord | undefined)[],
-  length: number,
-): string {
-  const words = new Uint32Array(Math.ceil(length / 4)).fill(initial);
-  const part = new Uint32Array(Math.min(words.length, PART_BYTES / 4));
-  const bytes = Buffer.from(part.buffer);
-  for (const source of sources) {
-    const end = source?.valueBytes ?? 0;
-    for (let at = 0; at < length; at += PART_BYTES) {
-      const text = source === undefined || at >= end ? '' : source.part(at, Math.min(end, at + PART_BYTES));
-      bytes.fill(0, bytes.latin1Write(text));
-      const first = at / 4;
-      const count = Math.min(part.length, words.length - first);
-      for (let index = 0; index < count; index += 1)
-        words[first + index] = join(words[first + index] as number, part[index] as number);
-    }
-  }
-  return Buffer.from(words.buffer).latin1Slice(0, length);
 }

@@ -1,21 +1,25 @@
-/** `DUMP` and `RESTORE`. The content of a payload is the name of the type, the number of rows, and the rows, all with their lengths in front. */
+/**
+ * `DUMP` and `RESTORE`. A payload contains the name of the type, the number of rows, and the rows. Each of these
+ * is prefixed with its length.
+ */
+import { ErrorReply, limitError, OK, type Reply } from '../../../redis/reply.ts';
 import { elementPlaces } from '../../collections/collection-value.ts';
 import { withLength } from '../../collections/pages/entry-text.ts';
-import { type Command, type Context } from '../../declaration/command.ts';
+import { ArgumentReader, flag, integerArgument, refuse } from '../../declaration/argument-reader.ts';
+import type { Command, Context } from '../../declaration/command.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
 import { BAD_FORMAT, checkedTexts, openPayload, sealPayload } from '../../dump/payload.ts';
 import { isCount, type Row } from '../../dump/row-format.ts';
 import { ROW_FORMATS } from '../../dump/value-rows.ts';
-import { invalidExpireTime, NOT_AN_INTEGER, SYNTAX_ERROR } from '../../error-replies.ts';
-import { parseInteger } from '../../../redis/integer.ts';
-import { isPast } from '../../heap/key-record.ts';
-import { DUMP_ROWS_MAX, STRING_BYTES_MAX } from '../../limits.ts';
+import { invalidExpireTime } from '../../error-replies.ts';
 import { COST, inBatches, LongWork, type Steps } from '../../work/long-work.ts';
-import { ErrorReply, limitError, OK, type Reply } from '../../../redis/reply.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { isPast } from '../../heap/key-record.ts';
 import { VALUE_TYPES, type ValueType } from '../../heap/value-type.ts';
-import { deadlineMs } from '../support/deadline.ts';
-import { command } from '../../declaration/declaration.ts';
-import { keyAt } from '../../declaration/key-specs.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { DUMP_ROWS_MAX, STRING_BYTES_MAX } from '../../limits.ts';
+import { DEADLINE_KINDS, deadlineMs } from '../support/deadline.ts';
 
 export const DUMP_COMMANDS: readonly Command[] = [
   command({
@@ -27,12 +31,21 @@ export const DUMP_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
-    run: dump,
+    run(keyspace, [key]) {
+      const record = keyspace.find(key);
+      if (record === undefined) return null;
+      const { type } = record;
+      const places = type === 'string' ? undefined : elementPlaces(record.value);
+      const lengths = places?.roots.map(({ length }) => length) ?? [];
+      if ((lengths[0] ?? 0) > DUMP_ROWS_MAX) return TOO_LARGE;
+      const cost = Math.max(0, ...lengths) * COST.lookup + (places?.bytes ?? record.valueBytes) * COST.byte;
+      return new LongWork(cost, writePayload(type, ROW_FORMATS[type].read(keyspace, key)));
+    },
   }),
   command({
     syntax: 'RESTORE key ttl payload [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]',
-    summary: 'Create a key from a dump',
-    difference: 'Takes dumps of PaxosKV only',
+    summary: 'Create a key from a serialized value',
+    difference: 'Accepts only payloads of PaxosKV',
     group: 'generic',
     code: 481,
     since: 3,
@@ -52,16 +65,19 @@ const NEGATIVE_IDLE_TIME = new ErrorReply('ERR Invalid IDLETIME value, must be >
 const NOT_A_FREQUENCY = new ErrorReply('ERR Invalid FREQ value, must be >= 0 and <= 255');
 const NOT_A_PAYLOAD = new ErrorReply('ERR DUMP payload version or checksum are wrong');
 
-function dump(keyspace: Keyspace, [key = '']: readonly string[]): Reply | LongWork {
-  const record = keyspace.find(key);
-  if (record === undefined) return null;
-  const { type } = record;
-  const places = type === 'string' ? undefined : elementPlaces(record.value);
-  const lengths = places?.roots.map(({ length }) => length) ?? [];
-  if ((lengths[0] ?? 0) > DUMP_ROWS_MAX) return TOO_LARGE;
-  const cost = Math.max(0, ...lengths) * COST.lookup + (places?.bytes ?? record.valueBytes) * COST.byte;
-  return new LongWork(cost, writePayload(type, ROW_FORMATS[type].read(keyspace, key)));
-}
+/** `IDLETIME` and `FREQ` concern eviction. They are checked, but have no effect. */
+const RESTORE_OPTIONS = {
+  REPLACE: flag,
+  ABSTTL: flag,
+  IDLETIME(reader: ArgumentReader): void {
+    if (reader.integer() < 0) refuse(NEGATIVE_IDLE_TIME);
+  },
+  FREQ(reader: ArgumentReader): void {
+    const frequency = reader.integer();
+    if (frequency < 0 || frequency > 255) refuse(NOT_A_FREQUENCY);
+  },
+};
+const RESTORE_RULES = { exclusive: [['IDLETIME', 'FREQ']] } as const;
 
 function* writePayload(type: ValueType, rows: Iterable<Row>): Steps {
   let content = '';
@@ -83,7 +99,7 @@ function rowCost(row: string): number {
   return COST.sortedChange + row.length * COST.hashedByte;
 }
 
-interface Restoring {
+interface RestoreRequest {
   readonly key: string;
   readonly type: ValueType;
   readonly rows: number;
@@ -91,19 +107,17 @@ interface Restoring {
   readonly expiresAtMs: number;
 }
 
-function restore(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): Reply | LongWork {
-  const [key, lifetime, payload] = args as [string, string, string];
-  const options = parseOptions(args);
-  if (options instanceof ErrorReply) return options;
-  if (!options.has('REPLACE') && keyspace.find(key) !== undefined) return KEY_EXISTS;
-  const amount = parseInteger(lifetime);
-  if (amount === undefined) return NOT_AN_INTEGER;
-  if (amount < 0) return NEGATIVE_TTL;
+function restore(keyspace: Keyspace, args: Arguments<3>, { nowMs }: Context): Reply | LongWork {
+  const [key, ttlText, payload] = args;
+  const options = new ArgumentReader(args, 3).options(RESTORE_OPTIONS, RESTORE_RULES);
+  if (options.REPLACE !== true && keyspace.find(key) !== undefined) return KEY_EXISTS;
+  const ttl = integerArgument(ttlText);
+  if (ttl < 0) return NEGATIVE_TTL;
   if (payload.length > STRING_BYTES_MAX) return TOO_LARGE;
   const content = openPayload(payload);
   if (content === undefined) return NOT_A_PAYLOAD;
-  const expiresAtMs =
-    amount === 0 ? 0 : deadlineMs(amount, { unitMs: 1, absolute: options.has('ABSTTL') }, nowMs);
+  const kind = options.ABSTTL === true ? DEADLINE_KINDS.PXAT : DEADLINE_KINDS.PX;
+  const expiresAtMs = ttl === 0 ? 0 : deadlineMs(ttl, kind, nowMs);
   if (expiresAtMs === undefined) return invalidExpireTime('restore');
   const [name, count] = checkedTexts(content);
   const type = VALUE_TYPES.find((each) => each === name);
@@ -113,38 +127,20 @@ function restore(keyspace: Keyspace, args: readonly string[], { nowMs }: Context
   return new LongWork(cost, build(keyspace, { key, type, rows, content, expiresAtMs }, nowMs));
 }
 
-/** `IDLETIME` and `FREQ` are for eviction: they are checked, and have no effect. */
-function parseOptions(args: readonly string[]): ReadonlySet<string> | ErrorReply {
-  const words = new Set<string>();
-  for (let index = 3; index < args.length; index += 1) {
-    const word = (args[index] as string).toUpperCase();
-    words.add(word);
-    if (word === 'REPLACE' || word === 'ABSTTL') continue;
-    index += 1;
-    if ((word !== 'IDLETIME' && word !== 'FREQ') || index === args.length) return SYNTAX_ERROR;
-    if (words.has('IDLETIME') && words.has('FREQ')) return SYNTAX_ERROR;
-    const value = parseInteger(args[index] as string);
-    if (value === undefined) return NOT_AN_INTEGER;
-    if (word === 'FREQ' && (value < 0 || value > 255)) return NOT_A_FREQUENCY;
-    if (value < 0) return NEGATIVE_IDLE_TIME;
-  }
-  return words;
-}
-
-/** All rows are checked before the first is taken, so a wrong one leaves nothing to undo. */
+/** All rows are validated before the first is added, so that an invalid row leaves nothing to undo. */
 function* build(
   keyspace: Keyspace,
-  { key, type, rows, content, expiresAtMs }: Restoring,
+  { key, type, rows, content, expiresAtMs }: RestoreRequest,
   nowMs: number,
 ): Steps {
-  const isRight = ROW_FORMATS[type].checker();
-  let left = rows;
+  const isValid = ROW_FORMATS[type].checker();
+  let remaining = rows;
   for (const batch of batchesOf(content)) {
-    left -= batch.length;
-    if (left < 0 || !batch.every(isRight)) return BAD_FORMAT.reply;
+    remaining -= batch.length;
+    if (remaining < 0 || !batch.every(isValid)) return BAD_FORMAT.reply;
     yield;
   }
-  if (left > 0) return BAD_FORMAT.reply;
+  if (remaining > 0) return BAD_FORMAT.reply;
   if (isPast(expiresAtMs, nowMs)) {
     const replaced = keyspace.find(key);
     if (replaced !== undefined) keyspace.remove(replaced);

@@ -1,21 +1,27 @@
-/** Deadlines of keys: setting, asking, taking them away. */
+/** Commands that set, return and remove the expiry time of a key. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import type { Command } from '../../declaration/command.ts';
-import { clampedInteger, integerOf, parseInteger } from '../../../redis/integer.ts';
-import type { KeyRecord } from '../../heap/key-record.ts';
-import { NOT_AN_INTEGER, invalidExpireTime, quotable } from '../../error-replies.ts';
+import { clampedInteger, integerOf } from '../../../redis/integer.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { DEADLINE_KINDS, deadlineMs } from '../support/deadline.ts';
-import type { DeadlineKind } from '../support/deadline.ts';
+import { ArgumentReader, flag, integerArgument, refuse } from '../../declaration/argument-reader.ts';
+import type { Command } from '../../declaration/command.ts';
 import { command, type Run } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
+import { invalidExpireTime, quotable } from '../../error-replies.ts';
+import {
+  DEADLINE_KINDS,
+  type DeadlineKind,
+  deadlineMs,
+  EXPIRE_CONDITIONS,
+  type ExpireCondition,
+  meetsCondition,
+  ttlMs,
+} from '../support/deadline.ts';
 
 export const EXPIRY_COMMANDS: readonly Command[] = [
   command({
     syntax: 'EXPIRE key seconds [NX|XX|GT|LT]',
-    summary: 'Set a lifetime',
+    summary: 'Set the TTL of a key in seconds',
     group: 'generic',
     code: 50,
     since: 1,
@@ -25,7 +31,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax: 'PEXPIRE key milliseconds [NX|XX|GT|LT]',
-    summary: 'Set a lifetime',
+    summary: 'Set the TTL of a key in milliseconds',
     group: 'generic',
     code: 51,
     since: 1,
@@ -36,7 +42,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax: 'EXPIREAT key unix-seconds [NX|XX|GT|LT]',
-    summary: 'Set a deadline',
+    summary: 'Set the expiry time of a key in seconds',
     group: 'generic',
     code: 52,
     since: 1,
@@ -47,7 +53,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax: 'PEXPIREAT key unix-milliseconds [NX|XX|GT|LT]',
-    summary: 'Set a deadline',
+    summary: 'Set the expiry time of a key in milliseconds',
     group: 'generic',
     code: 53,
     since: 1,
@@ -58,55 +64,58 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax: 'TTL key',
-    summary: 'Return the seconds that are left',
+    summary: 'Return the TTL of a key in seconds',
     group: 'generic',
     code: 54,
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: (keyspace, args, context) =>
-      answer(keyspace, args, (record) => Math.floor((leftMs(record, context.nowMs) + 500) / 1000)),
+    run: reportDeadline((deadline, nowMs) => nearestSecond(ttlMs(deadline, nowMs))),
   }),
   command({
     syntax: 'PTTL key',
-    summary: 'Return the milliseconds that are left',
+    summary: 'Return the TTL of a key in milliseconds',
     group: 'generic',
     code: 55,
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: (keyspace, args, context) => answer(keyspace, args, (record) => leftMs(record, context.nowMs)),
+    run: reportDeadline(ttlMs),
   }),
   command({
     syntax: 'EXPIRETIME key',
-    summary: 'Return the deadline in seconds',
+    summary: 'Return the expiry time of a key in seconds',
     group: 'generic',
     code: 56,
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: (keyspace, args) =>
-      answer(keyspace, args, (record) => Math.floor((record.expiresAtMs + 500) / 1000)),
+    run: reportDeadline(nearestSecond),
   }),
   command({
     syntax: 'PEXPIRETIME key',
-    summary: 'Return the deadline in milliseconds',
+    summary: 'Return the expiry time of a key in milliseconds',
     group: 'generic',
     code: 57,
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: (keyspace, args) => answer(keyspace, args, (record) => record.expiresAtMs),
+    run: reportDeadline((deadline) => deadline),
   }),
   command({
     syntax: 'PERSIST key',
-    summary: 'Remove the deadline',
+    summary: 'Remove the expiry time of a key',
     group: 'generic',
     code: 58,
     since: 1,
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW update')],
-    run: persist,
+    run(keyspace, [key]) {
+      const record = keyspace.find(key);
+      if (record === undefined || record.expiresAtMs === 0) return 0;
+      keyspace.setDeadline(record, 0);
+      return 1;
+    },
   }),
 ];
 
@@ -116,83 +125,47 @@ const NO_DEADLINE = -1;
 const NX_WITH_OTHERS = new ErrorReply('ERR NX and XX, GT or LT options at the same time are not compatible');
 const GT_WITH_LT = new ErrorReply('ERR GT and LT options at the same time are not compatible');
 
-/** A read may be a little later than the log's time, by which keys end: such a key has 0 ms left. */
-function leftMs(record: KeyRecord, nowMs: number): number {
-  return Math.max(0, record.expiresAtMs - nowMs);
-}
+const EXPIRE_OPTIONS = { NX: flag, XX: flag, GT: flag, LT: flag };
+const EXPIRE_RULES = {
+  unknown: (word: string) => new ErrorReply(`ERR Unsupported option ${quotable(word)}`),
+};
 
-function answer(keyspace: Keyspace, args: readonly string[], read: (record: KeyRecord) => number): Reply {
-  const record = keyspace.find(args[0] as string);
-  if (record === undefined) return NO_SUCH_KEY;
-  if (record.expiresAtMs === 0) return NO_DEADLINE;
-  // Expiry times are doubles, so the highest ones are rounded up to 2^63.
-  return keyspace.agreedVersion >= SINCE.clampedIntegers
-    ? clampedInteger(read(record))
-    : integerOf(read(record));
-}
-
-function persist(keyspace: Keyspace, args: readonly string[]): Reply {
-  const record = keyspace.find(args[0] as string);
-  if (record === undefined || record.expiresAtMs === 0) return 0;
-  keyspace.setDeadline(record, 0);
-  return 1;
-}
-
-function expire(name: string, kind: DeadlineKind): Run {
-  return (keyspace, args, context) => {
-    const condition = parseCondition(args);
-    if (condition instanceof ErrorReply) return condition;
-    const amount = parseInteger(args[1] as string);
-    if (amount === undefined) return NOT_AN_INTEGER;
-    const deadline = deadlineMs(amount, kind, context.nowMs);
+function expire(name: string, kind: DeadlineKind): Run<Arguments<2>> {
+  return (keyspace, args, { nowMs }) => {
+    const [key, amount] = args;
+    const conditions = args.length > 2 ? readConditions(new ArgumentReader(args, 2)) : [];
+    const deadline = deadlineMs(integerArgument(amount), kind, nowMs);
     if (deadline === undefined) return invalidExpireTime(name);
-    const record = keyspace.find(args[0] as string);
-    if (record === undefined || !holds(condition, record.expiresAtMs, deadline)) return 0;
-    if (deadline <= context.nowMs) keyspace.remove(record);
+    const record = keyspace.find(key);
+    if (record === undefined) return 0;
+    if (!conditions.every((condition) => meetsCondition(condition, record.expiresAtMs, deadline))) return 0;
+    if (deadline <= nowMs) keyspace.remove(record);
     else keyspace.setDeadline(record, deadline);
     return 1;
   };
 }
 
-interface Condition {
-  nx: boolean;
-  xx: boolean;
-  gt: boolean;
-  lt: boolean;
+/** `XX` may be combined with `GT` or `LT`. */
+function readConditions(reader: ArgumentReader): ExpireCondition[] {
+  const options = reader.options(EXPIRE_OPTIONS, EXPIRE_RULES);
+  const conditions = EXPIRE_CONDITIONS.filter((condition) => options[condition] === true);
+  if (options.NX === true && conditions.length > 1) refuse(NX_WITH_OTHERS);
+  if (options.GT === true && options.LT === true) refuse(GT_WITH_LT);
+  return conditions;
 }
 
-const ALWAYS: Condition = { nx: false, xx: false, gt: false, lt: false };
-
-function parseCondition(args: readonly string[]): Condition | ErrorReply {
-  if (args.length === 2) return ALWAYS;
-  const condition = { ...ALWAYS };
-  for (const word of args.slice(2)) {
-    switch (word.toUpperCase()) {
-      case 'NX':
-        condition.nx = true;
-        break;
-      case 'XX':
-        condition.xx = true;
-        break;
-      case 'GT':
-        condition.gt = true;
-        break;
-      case 'LT':
-        condition.lt = true;
-        break;
-      default:
-        return new ErrorReply(`ERR Unsupported option ${quotable(word)}`);
-    }
-  }
-  if (condition.nx && (condition.xx || condition.gt || condition.lt)) return NX_WITH_OTHERS;
-  return condition.gt && condition.lt ? GT_WITH_LT : condition;
+/** `convert` computes the reply for a key that has a deadline. */
+function reportDeadline(convert: (deadline: number, nowMs: number) => number): Run<Arguments<1>> {
+  return (keyspace, [key], { nowMs }) => {
+    const record = keyspace.find(key);
+    if (record === undefined) return NO_SUCH_KEY;
+    if (record.expiresAtMs === 0) return NO_DEADLINE;
+    const amount = convert(record.expiresAtMs, nowMs);
+    // Deadlines are doubles, so the highest ones are rounded up to 2^63.
+    return keyspace.agreedVersion >= SINCE.clampedIntegers ? clampedInteger(amount) : integerOf(amount);
+  };
 }
 
-/** No deadline counts as one that never comes: later than any other. */
-function holds(condition: Condition, presentMs: number, deadline: number): boolean {
-  const present = presentMs === 0 ? Number.POSITIVE_INFINITY : presentMs;
-  if (condition.nx && presentMs !== 0) return false;
-  if (condition.xx && presentMs === 0) return false;
-  if (condition.gt && deadline <= present) return false;
-  return !(condition.lt && deadline >= present);
+function nearestSecond(milliseconds: number): number {
+  return Math.floor((milliseconds + 500) / 1000);
 }

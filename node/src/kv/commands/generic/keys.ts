@@ -1,24 +1,21 @@
-/** Keys as such: whether they are there, their names, removing them. */
-import type { Command, Context } from '../../declaration/command.ts';
-import { parseInteger } from '../../../redis/integer.ts';
-import { KEYS_UNSORTED_MAX, STEP_COST } from '../../limits.ts';
-import { NOT_AN_INTEGER, NO_SUCH_KEY, SYNTAX_ERROR } from '../../error-replies.ts';
-import { ErrorReply, OK, Status } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
+/** Commands that test, delete, rename and copy keys of any type. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
+import { ErrorReply, OK, type Reply, Status } from '../../../redis/reply.ts';
 import { type ElementPlaces, elementPlaces, placesValue } from '../../collections/collection-value.ts';
 import type { SequenceRoot } from '../../collections/pages/sequence.ts';
-import type { KeyRecord } from '../../heap/key-record.ts';
-import { COST, LongWork, type Steps } from '../../work/long-work.ts';
-import { nextRandom } from '../support/random-choice.ts';
+import { ArgumentReader, flag } from '../../declaration/argument-reader.ts';
+import type { Command, Context } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
-import { type Notification } from '../../declaration/notifications.ts';
-import { type Arguments } from '../../declaration/syntax.ts';
-
-/** A flush creates empty indexes, and the undo journal of a script keeps the previous ones. */
-const FLUSH_OVERHEAD_BYTES = 128 * 1024;
+import type { Notification } from '../../declaration/notifications.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
+import { NO_SUCH_KEY } from '../../error-replies.ts';
+import { COST, LongWork, type Steps } from '../../work/long-work.ts';
+import type { KeyRecord } from '../../heap/key-record.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { KEYS_UNSORTED_MAX, STEP_COST } from '../../limits.ts';
+import { databaseArgument, requireDatabase } from '../support/databases.ts';
+import { nextRandom } from '../support/random-choice.ts';
 
 export const KEY_COMMANDS: readonly Command[] = [
   command({
@@ -29,7 +26,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write'],
     keys: [keysFrom(1, 'RM delete')],
-    run: remove,
+    run: deleteKeys,
   }),
   command({
     syntax: 'UNLINK key ...',
@@ -40,7 +37,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write', 'fast'],
     keys: [keysFrom(1, 'RM delete')],
-    run: remove,
+    run: deleteKeys,
   }),
   command({
     syntax: 'EXISTS key ...',
@@ -50,7 +47,18 @@ export const KEY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keysFrom(1, 'RO')],
-    run: countPresent,
+    run: countExisting,
+  }),
+  command({
+    syntax: 'TOUCH key ...',
+    summary: 'Count the keys that exist',
+    difference: 'Keys have no access time',
+    group: 'generic',
+    code: 37,
+    since: 1,
+    flags: ['readonly', 'fast'],
+    keys: [keysFrom(1, 'RO')],
+    run: countExisting,
   }),
   command({
     syntax: 'TYPE key',
@@ -60,7 +68,10 @@ export const KEY_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO')],
-    run: type,
+    run(keyspace, [key]) {
+      const record = keyspace.find(key);
+      return record === undefined ? TYPE_NONE : new Status(record.type);
+    },
   }),
   command({
     syntax: 'RENAME key newkey',
@@ -71,18 +82,29 @@ export const KEY_COMMANDS: readonly Command[] = [
     flags: ['write'],
     keys: [keyAt(1, 'RW access delete'), keyAt(2, 'OW update')],
     notifications: renameNotifications,
-    run: rename,
+    run(keyspace, [key, newKey]) {
+      const record = keyspace.find(key);
+      if (record === undefined) return NO_SUCH_KEY;
+      if (key !== newKey) keyspace.rename(record, newKey);
+      return OK;
+    },
   }),
   command({
     syntax: 'RENAMENX key newkey',
-    summary: 'Rename a key if the new name is free',
+    summary: 'Rename a key if the new key does not exist',
     group: 'generic',
     code: 35,
     since: 1,
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW access delete'), keyAt(2, 'OW insert')],
     notifications: renameNotifications,
-    run: renameIfAbsent,
+    run(keyspace, [key, newKey]) {
+      const record = keyspace.find(key);
+      if (record === undefined) return NO_SUCH_KEY;
+      if (keyspace.find(newKey) !== undefined) return 0;
+      keyspace.rename(record, newKey);
+      return 1;
+    },
   }),
   command({
     syntax: 'COPY source destination [DB db] [REPLACE]',
@@ -98,69 +120,6 @@ export const KEY_COMMANDS: readonly Command[] = [
     run: copy,
   }),
   command({
-    syntax: 'TOUCH key ...',
-    summary: 'Count the keys that exist',
-    difference: 'Keys have no access time',
-    group: 'generic',
-    code: 37,
-    since: 1,
-    flags: ['readonly', 'fast'],
-    keys: [keysFrom(1, 'RO')],
-    run: countPresent,
-  }),
-  command({
-    syntax: 'RANDOMKEY',
-    summary: 'Return any key',
-    group: 'generic',
-    code: 38,
-    since: 1,
-    flags: ['readonly'],
-    run: randomKey,
-  }),
-  command({
-    syntax: 'DBSIZE',
-    summary: 'Count the keys',
-    difference: 'Counts expired keys until they are deleted',
-    group: 'server',
-    code: 41,
-    since: 1,
-    flags: ['readonly', 'fast'],
-    categories: ['keyspace'],
-    run: (keyspace) => keyspace.size,
-  }),
-  command({
-    syntax: 'FLUSHALL [ASYNC|SYNC]',
-    summary: 'Delete all keys',
-    group: 'server',
-    code: 42,
-    since: 1,
-    flags: ['write'],
-    categories: ['keyspace', 'dangerous'],
-    scriptOverheadBytes: FLUSH_OVERHEAD_BYTES,
-    run: flush,
-  }),
-  command({
-    syntax: 'FLUSHDB [ASYNC|SYNC]',
-    summary: 'Delete all keys',
-    group: 'server',
-    code: 43,
-    since: 1,
-    flags: ['write'],
-    categories: ['keyspace', 'dangerous'],
-    scriptOverheadBytes: FLUSH_OVERHEAD_BYTES,
-    run: flush,
-  }),
-  command({
-    syntax: 'TIME',
-    summary: 'Return the time',
-    difference: 'That of the cluster, which deadlines follow',
-    group: 'server',
-    code: 45,
-    since: 1,
-    flags: ['loading', 'stale', 'fast'],
-    run: time,
-  }),
-  command({
     syntax: 'MOVE key db',
     summary: 'Move a key to another database',
     difference: 'Refused: there is only one',
@@ -169,35 +128,38 @@ export const KEY_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW access update')],
-    run: (_keyspace, args) => refuseDatabase(args[1] as string) ?? SAME_KEY,
+    run(_keyspace, [, database]) {
+      requireDatabase(databaseArgument(database));
+      return SAME_KEY;
+    },
   }),
   command({
-    syntax: 'SWAPDB index1 index2',
-    summary: 'Swap two databases',
-    difference: 'Database 0 only',
-    group: 'server',
-    code: 484,
-    since: 3,
-    flags: ['write', 'fast'],
-    categories: ['keyspace', 'dangerous'],
-    run: swapDatabases,
+    syntax: 'RANDOMKEY',
+    summary: 'Return a random key',
+    group: 'generic',
+    code: 38,
+    since: 1,
+    flags: ['readonly'],
+    run: randomKey,
   }),
 ];
 
-/** Positions that `RANDOMKEY` looks at, each far from those before it, until it finds a key that has not ended. */
+const COPY_OPTIONS = {
+  DB: (reader: ArgumentReader) => requireDatabase(databaseArgument(reader.next())),
+  REPLACE: flag,
+};
+
+/** `RANDOMKEY` tries this many positions to find a key that has not expired. */
 const RANDOM_KEY_ATTEMPTS = 100;
 
 const TYPE_NONE = new Status('none');
-const NO_SUCH_DATABASE = new ErrorReply('ERR DB index is out of range');
-const DATABASE_NOT_AN_INT = new ErrorReply(
-  'ERR value is out of range, value must between -2147483648 and 2147483647',
-);
 const SAME_KEY = new ErrorReply('ERR source and destination objects are the same');
 
-function remove(keyspace: Keyspace, args: readonly string[]): Reply {
+/** Many keys are deleted faster in key order. */
+function deleteKeys(keyspace: Keyspace, keys: readonly string[]): Reply {
+  const sorts = keys.length > KEYS_UNSORTED_MAX && keyspace.agreedVersion >= SINCE.sortedKeys;
   let count = 0;
-  const isSorted = args.length > KEYS_UNSORTED_MAX && keyspace.agreedVersion >= SINCE.sortedKeys;
-  for (const key of isSorted ? args.toSorted() : args) {
+  for (const key of sorts ? keys.toSorted() : keys) {
     const record = keyspace.find(key);
     if (record === undefined) continue;
     keyspace.remove(record);
@@ -207,62 +169,33 @@ function remove(keyspace: Keyspace, args: readonly string[]): Reply {
 }
 
 /** A key that is named twice counts twice, as in Redis. */
-function countPresent(keyspace: Keyspace, args: readonly string[]): Reply {
-  keyspace.chargeWork(args.length / 4);
+function countExisting(keyspace: Keyspace, keys: readonly string[]): Reply {
+  keyspace.chargeWork(keys.length / 4);
   let count = 0;
-  for (const key of args) if (keyspace.find(key) !== undefined) count += 1;
+  for (const key of keys) if (keyspace.find(key) !== undefined) count += 1;
   return count;
 }
 
-function type(keyspace: Keyspace, args: readonly string[]): Reply {
-  const record = keyspace.find(args[0] as string);
-  return record === undefined ? TYPE_NONE : new Status(record.type);
-}
-
-function rename(keyspace: Keyspace, args: readonly string[]): Reply {
-  const [source, target] = args as [string, string];
-  const record = keyspace.find(source);
-  if (record === undefined) return NO_SUCH_KEY;
-  if (source === target) return OK;
-  keyspace.rename(record, target);
-  return OK;
-}
-
-function renameIfAbsent(keyspace: Keyspace, args: readonly string[]): Reply {
-  const [source, target] = args as [string, string];
-  if (keyspace.find(source) === undefined) return NO_SUCH_KEY;
-  if (keyspace.find(target) !== undefined) return 0;
-  rename(keyspace, args);
-  return 1;
-}
-
-function copy(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
-  const [source, target] = args as [string, string];
-  let replace = false;
-  for (let index = 2; index < args.length; index += 1) {
-    const word = (args[index] as string).toUpperCase();
-    if (word === 'REPLACE') {
-      replace = true;
-    } else if (word === 'DB' && index + 1 < args.length) {
-      index += 1;
-      const refusal = refuseDatabase(args[index] as string);
-      if (refusal !== undefined) return refusal;
-    } else {
-      return SYNTAX_ERROR;
-    }
-  }
-  if (source === target) return SAME_KEY;
+function copy(keyspace: Keyspace, args: Arguments<2>): Reply | LongWork {
+  const [source, destination] = args;
+  const { REPLACE: replaces = false } = new ArgumentReader(args, 2).options(COPY_OPTIONS);
+  if (source === destination) return SAME_KEY;
   const record = keyspace.find(source);
   if (record === undefined) return 0;
-  if (!replace && keyspace.find(target) !== undefined) return 0;
+  if (!replaces && keyspace.find(destination) !== undefined) return 0;
   const places = record.type === 'string' ? undefined : elementPlaces(record.value);
   if (places !== undefined)
-    return new LongWork(places.bytes * COST.byte, copyPages(keyspace, record, places, target));
-  keyspace.copy(record, target);
+    return new LongWork(places.bytes * COST.byte, copyPages(keyspace, record, places, destination));
+  keyspace.copy(record, destination);
   return 1;
 }
 
-function* copyPages(keyspace: Keyspace, record: KeyRecord, places: ElementPlaces, target: string): Steps {
+function* copyPages(
+  keyspace: Keyspace,
+  record: KeyRecord,
+  places: ElementPlaces,
+  destination: string,
+): Steps {
   const roots: SequenceRoot[] = [];
   for (const root of places.roots) {
     const copying = keyspace.collections.sequence(root).copy();
@@ -275,24 +208,13 @@ function* copyPages(keyspace: Keyspace, record: KeyRecord, places: ElementPlaces
     }
     roots.push(copied.value);
   }
-  keyspace.collections.replace(target, record.type, placesValue({ ...places, roots }), record.expiresAtMs);
+  keyspace.collections.replace(
+    destination,
+    record.type,
+    placesValue({ ...places, roots }),
+    record.expiresAtMs,
+  );
   return 1;
-}
-
-function swapDatabases(_keyspace: Keyspace, args: readonly string[]): Reply {
-  const [first, second] = args.map(refuseDatabase);
-  if (first !== undefined && first !== NO_SUCH_DATABASE) return new ErrorReply('ERR invalid first DB index');
-  if (second !== undefined && second !== NO_SUCH_DATABASE)
-    return new ErrorReply('ERR invalid second DB index');
-  return first ?? second ?? OK;
-}
-
-/** There is one database, number 0. */
-function refuseDatabase(text: string): ErrorReply | undefined {
-  const database = parseInteger(text);
-  if (database === undefined) return NOT_AN_INTEGER;
-  if (database < -(2 ** 31) || database > 2 ** 31 - 1) return DATABASE_NOT_AN_INT;
-  return database === 0 ? undefined : NO_SUCH_DATABASE;
 }
 
 function randomKey(keyspace: Keyspace, _args: readonly string[], context: Context): Reply {
@@ -303,24 +225,12 @@ function randomKey(keyspace: Keyspace, _args: readonly string[], context: Contex
     if (!keyspace.isExpired(record)) return record.key;
     random = nextRandom(random);
   }
-  // Nearly all have ended together, and are deleted within a second or so.
+  // Nearly all keys have expired at once. They are deleted within about a second, so this search is rare.
   for (const record of keyspace.recordsFrom('')) {
     keyspace.chargeWork(1 / 16);
     if (!keyspace.isExpired(record)) return record.key;
   }
   return null;
-}
-
-function flush(keyspace: Keyspace, args: readonly string[]): Reply {
-  const mode = args[0]?.toUpperCase();
-  if (args.length > 1 || (mode !== undefined && mode !== 'ASYNC' && mode !== 'SYNC')) return SYNTAX_ERROR;
-  keyspace.clear();
-  return OK;
-}
-
-/** Seconds, and the microseconds beside them. */
-function time(_keyspace: Keyspace, _args: readonly string[], context: Context): Reply {
-  return [String(Math.floor(context.nowMs / 1000)), String((context.nowMs % 1000) * 1000)];
 }
 
 function renameNotifications([key, newKey]: Arguments<2>): Notification[] {

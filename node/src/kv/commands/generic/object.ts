@@ -1,18 +1,16 @@
-/** `OBJECT`: how Redis stores a value. PaxosKV stores all values alike, and answers what Redis would. */
-import { wrongArity } from '../../declaration/command.ts';
-import type { Command } from '../../declaration/command.ts';
-import { openHash } from '../../collections/hash.ts';
-import { openSet } from '../../collections/set.ts';
-import { listEncoding, ListElements } from '../../collections/list.ts';
-import { SortedSet } from '../../collections/sorted-set.ts';
+/** `OBJECT` reports how Redis would store a value. PaxosKV does not use Redis's encodings itself. */
 import { parseInteger } from '../../../redis/integer.ts';
-import { quotable } from '../../error-replies.ts';
-import { ErrorReply, Status } from '../../../redis/reply.ts';
-import type { KeyRecord } from '../../heap/key-record.ts';
-import type { Reply } from '../../../redis/reply.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { ErrorReply, type Reply, Status } from '../../../redis/reply.ts';
+import { openHash } from '../../collections/hash.ts';
+import { ListElements, listEncoding } from '../../collections/list.ts';
+import { openSet } from '../../collections/set.ts';
+import { SortedSet } from '../../collections/sorted-set.ts';
+import { type Command, wrongArity } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
+import { quotable } from '../../error-replies.ts';
+import type { KeyRecord } from '../../heap/key-record.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 
 export const OBJECT_COMMANDS: readonly Command[] = [
   command({
@@ -49,9 +47,26 @@ export const OBJECT_COMMANDS: readonly Command[] = [
         keys: [keyAt(2, 'RO')],
       },
     ],
-    run: object,
+    run(keyspace, args) {
+      const [subcommand, key] = args;
+      const name = subcommand.toLowerCase();
+      if (name === 'help') return args.length === 1 ? HELP : wrongArity('object|help');
+      const inspect = SUBCOMMANDS.get(name);
+      if (inspect === undefined)
+        return new ErrorReply(`ERR unknown subcommand '${quotable(subcommand)}'. Try OBJECT HELP.`);
+      if (key === undefined || args.length > 2) return wrongArity(`object|${name}`);
+      const record = keyspace.find(key);
+      return record === undefined ? null : inspect(keyspace, record);
+    },
   }),
 ];
+
+const SUBCOMMANDS = new Map<string, (keyspace: Keyspace, record: KeyRecord) => Reply>([
+  ['encoding', encodingOf],
+  ['refcount', () => 1],
+  ['idletime', () => 0],
+  ['freq', () => NO_FREQUENCY],
+]);
 
 /** The longest string that Redis allocates together with its object. */
 const EMBEDDED_BYTES_MAX = 44;
@@ -78,35 +93,6 @@ const HELP = [
   'HELP',
   '    Prints this help.',
 ].map((line) => new Status(line));
-
-function object(keyspace: Keyspace, args: readonly string[]): Reply {
-  const subcommand = (args[0] as string).toLowerCase();
-  switch (subcommand) {
-    case 'help':
-      return args.length === 1 ? HELP : wrongArity('object|help');
-    case 'encoding':
-      return aboutValue(keyspace, args, subcommand, (record) => encodingOf(keyspace, record));
-    case 'refcount':
-      return aboutValue(keyspace, args, subcommand, () => 1);
-    case 'idletime':
-      return aboutValue(keyspace, args, subcommand, () => 0);
-    case 'freq':
-      return aboutValue(keyspace, args, subcommand, () => NO_FREQUENCY);
-    default:
-      return new ErrorReply(`ERR unknown subcommand '${quotable(args[0] as string)}'. Try OBJECT HELP.`);
-  }
-}
-
-function aboutValue(
-  keyspace: Keyspace,
-  args: readonly string[],
-  subcommand: string,
-  tell: (record: KeyRecord) => Reply,
-): Reply {
-  if (args.length !== 2) return wrongArity(`object|${subcommand}`);
-  const record = keyspace.find(args[1] as string);
-  return record === undefined ? null : tell(record);
-}
 
 function encodingOf(keyspace: Keyspace, record: KeyRecord): Reply {
   if (record.type === 'list') return listEncoding(new ListElements(keyspace, record.key));

@@ -1,6 +1,11 @@
-/** Going through keys: `SCAN` in steps, `KEYS` at once. */
-import type { Command, Walk } from '../../declaration/command.ts';
+/** Commands that list keys: `SCAN` incrementally, and `KEYS` in one reply. */
+import { SINCE } from '../../../paxos/cluster-version.ts';
 import { Glob } from '../../../redis/glob.ts';
+import { limitError, type Reply } from '../../../redis/reply.ts';
+import { ArgumentReader } from '../../declaration/argument-reader.ts';
+import type { Command, Walk } from '../../declaration/command.ts';
+import { command } from '../../declaration/declaration.ts';
+import type { Keyspace, KeysReader } from '../../keyspace/keyspace.ts';
 import {
   KEYS_BYTES_MAX,
   KEYS_IN_TRANSACTION_MAX,
@@ -10,18 +15,20 @@ import {
   MATCH_STEPS_MAX,
   PATTERN_BYTES_MAX,
 } from '../../limits.ts';
-import { ErrorReply, limitError } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
-import type { KeysReader, Keyspace } from '../../keyspace/keyspace.ts';
-import { SINCE } from '../../../paxos/cluster-version.ts';
-import { parseScan, PATTERN_TOO_LONG, TOO_MANY_STEPS, workOf } from '../support/scan-options.ts';
-import { command } from '../../declaration/declaration.ts';
+import {
+  cursorArgument,
+  DEFAULT_SCAN_COUNT,
+  matchingWork,
+  PATTERN_TOO_LONG,
+  SCAN_OPTIONS,
+  TOO_MANY_STEPS,
+} from '../support/scan-options.ts';
 
 export const SCAN_COMMANDS: readonly Command[] = [
   command({
     syntax: 'SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]',
-    summary: 'List keys in parts',
-    difference: 'The newest first; none twice, and none that is created meanwhile',
+    summary: 'List keys incrementally',
+    difference: 'Newest first; returns no key twice, and none that is created during the scan',
     group: 'generic',
     code: 39,
     since: 1,
@@ -31,97 +38,92 @@ export const SCAN_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax: 'KEYS pattern',
-    summary: 'List the keys that match',
-    difference: 'In byte order, without holding up other clients',
+    summary: 'List the keys that match a pattern',
+    difference: 'In byte order, without blocking other clients',
     group: 'generic',
     code: 40,
     since: 1,
     flags: ['readonly'],
     categories: ['keyspace', 'dangerous'],
-    walk: (keyspace, args) => new KeysWalk(keyspace, args, 'in slices'),
-    run: keys,
+    walk: (keyspace, [pattern]) => new KeysWalk(keyspace, pattern, 'in slices'),
+    run(keyspace, [pattern]) {
+      const walk = new KeysWalk(keyspace, pattern, 'at once');
+      for (let visited = 0; visited < KEYS_IN_TRANSACTION_MAX; visited += KEYS_SLICE) {
+        const reply = walk.step();
+        if (reply !== undefined) return reply;
+      }
+      walk.close();
+      return TOO_MANY_IN_TRANSACTION;
+    },
   }),
 ];
 
+const KEY_SCAN_OPTIONS = { ...SCAN_OPTIONS, TYPE: (reader: ArgumentReader) => reader.next().toLowerCase() };
+
 const KEYS_TOO_LARGE = limitError(`ERR the names are over the limit of ${KEYS_BYTES_MAX} bytes, use SCAN`);
-const KEYS_IN_ONE_PIECE = limitError(
+const TOO_MANY_IN_TRANSACTION = limitError(
   `ERR KEYS in a transaction visits at most ${KEYS_IN_TRANSACTION_MAX} keys, use SCAN`,
 );
 
-/** The cursor is the creation sequence of the record visited last; 0 begins, and says that a scan has ended. */
+/** The cursor is the creation sequence number of the last visited record. A scan begins and ends with 0. */
 function scan(keyspace: Keyspace, args: readonly string[]): Reply {
-  const options = parseScan(args, 0);
-  if (options instanceof ErrorReply) return options;
-  const { cursor } = options;
-  const visited = keyspace.createdBelow(cursor > 0 ? cursor : Number.POSITIVE_INFINITY, options.count + 1);
-  let isLast = visited.length <= options.count;
-  if (!isLast) visited.pop();
-  const { glob } = options;
+  const reader = new ArgumentReader(args);
+  const cursor = cursorArgument(reader.next());
+  const { MATCH: glob, COUNT: count = DEFAULT_SCAN_COUNT, TYPE: type } = reader.options(KEY_SCAN_OPTIONS);
+  const records = keyspace.createdBelow(cursor > 0 ? cursor : Number.POSITIVE_INFINITY, count + 1);
+  let isComplete = records.length <= count;
+  if (!isComplete) records.pop();
+  const stepsMax =
+    keyspace.agreedVersion >= SINCE.boundedCommands ? MATCH_SLICE_STEPS : Number.POSITIVE_INFINITY;
   const found: string[] = [];
   let last = 0;
-  for (const record of visited) {
-    const { key, type, createSequence } = record;
-    last = createSequence;
-    const hasType = options.type === undefined || options.type === type;
-    if (!hasType || keyspace.isExpired(record)) continue;
+  for (const record of records) {
+    last = record.createSequence;
+    if ((type !== undefined && type !== record.type) || keyspace.isExpired(record)) continue;
+    const { key } = record;
     const isMatch = glob === undefined || matchesInTime(keyspace, glob, key);
     if (isMatch === undefined) return TOO_MANY_STEPS;
     if (isMatch) found.push(key);
-    if (
-      glob === undefined ||
-      glob.steps <= MATCH_SLICE_STEPS ||
-      keyspace.agreedVersion < SINCE.boundedCommands
-    )
-      continue;
-    isLast &&= createSequence === visited.at(-1)?.createSequence;
-    break;
+    if (glob !== undefined && glob.steps > stepsMax) {
+      // Matching has taken long, so the remaining records are left to the next call.
+      isComplete &&= last === records.at(-1)?.createSequence;
+      break;
+    }
   }
-  if (glob !== undefined) keyspace.chargeWork(workOf(glob));
-  return [isLast ? '0' : String(last), found];
+  if (glob !== undefined) keyspace.chargeWork(matchingWork(glob));
+  return [isComplete ? '0' : String(last), found];
 }
 
-/** Undefined when it takes too long. An older release goes on, and so does every replica of a cluster with one. */
+/** Returns undefined if the match takes too many steps. Older versions have no such limit. */
 function matchesInTime(keyspace: Keyspace, glob: Glob, key: string): boolean | undefined {
   glob.stepsMax =
     keyspace.agreedVersion >= SINCE.boundedCommands ? glob.steps + MATCH_STEPS_MAX : Number.POSITIVE_INFINITY;
   const isMatch = glob.matches(key);
   if (!glob.isSpent) return isMatch;
-  keyspace.chargeWork(workOf(glob));
+  keyspace.chargeWork(matchingWork(glob));
   return undefined;
 }
 
-/** At once, as a transaction needs it. */
-function keys(keyspace: Keyspace, args: readonly string[]): Reply {
-  const walk = new KeysWalk(keyspace, args, 'at once');
-  for (let visited = 0; visited < KEYS_IN_TRANSACTION_MAX; visited += KEYS_SLICE) {
-    const reply = walk.step();
-    if (reply !== undefined) return reply;
-  }
-  walk.close();
-  return KEYS_IN_ONE_PIECE;
-}
-
-/** In key order. A pattern that begins with plain characters looks only at the keys that begin with them. */
+/** Visits keys in key order. If the pattern has a literal prefix, it visits only the keys with that prefix. */
 class KeysWalk implements Walk {
   readonly #keyspace: Keyspace;
   readonly #glob: Glob | undefined;
-  /** Undefined when the pattern is refused. */
+  /** It is undefined if the pattern is too long. */
   readonly #keys: KeysReader | undefined;
   readonly #found: string[] = [];
   readonly #inSlices: boolean;
-  /** The reply is that of the moment at which it begins. */
+  /** The reply reflects the moment at which the walk began. */
   readonly #expiryCutoffMs: number;
   #bytes = 0;
 
-  constructor(keyspace: Keyspace, args: readonly string[], manner: 'in slices' | 'at once') {
-    const pattern = args[0] as string;
+  constructor(keyspace: Keyspace, pattern: string, mode: 'in slices' | 'at once') {
     this.#keyspace = keyspace;
     this.#expiryCutoffMs = keyspace.expiryCutoffMs;
-    this.#inSlices = manner === 'in slices';
+    this.#inSlices = mode === 'in slices';
     this.#glob = pattern.length > PATTERN_BYTES_MAX ? undefined : new Glob(pattern);
     if (this.#glob !== undefined) {
-      keyspace.chargeWork(workOf(this.#glob));
-      // At once means as a part of the log, where all do as has been agreed on.
+      keyspace.chargeWork(matchingWork(this.#glob));
+      // A walk at once is part of the log, so its limit depends on the agreed version.
       if (!this.#inSlices && keyspace.agreedVersion >= SINCE.boundedCommands)
         this.#glob.stepsMax = MATCH_STEPS_MAX;
     }
@@ -145,7 +147,7 @@ class KeysWalk implements Walk {
     this.#keys?.close();
   }
 
-  /** Visits so many keys, or until so many steps have been done. */
+  /** Visits one slice of keys, or fewer if matching reaches `stepsEnd` steps. */
   #visit(glob: Glob, stepsEnd: number): Reply | undefined {
     for (let visited = 0; visited <= KEYS_SLICE && glob.steps < stepsEnd; visited += 1) {
       const record = this.#keys?.next();

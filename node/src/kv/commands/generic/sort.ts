@@ -1,30 +1,30 @@
-/** `SORT`: the elements of a list, a set or a sorted set, by their own value or by that of a key named after each. */
-import type { Command, Context } from '../../declaration/command.ts';
+/** `SORT` orders the elements of a list, set or sorted set by their own value, or by keys that a pattern names. */
+import { ErrorReply, limitError, type Reply } from '../../../redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
 import { ListElements } from '../../collections/list.ts';
-import { SortedSet } from '../../collections/sorted-set.ts';
 import { openSet } from '../../collections/set.ts';
-import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../error-replies.ts';
-import { parseInteger } from '../../../redis/integer.ts';
-import { LIST_ELEMENTS_MAX, REPLY_BYTES_MAX, SORT_ELEMENTS_MAX } from '../../limits.ts';
-import { ErrorReply, limitError } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
-import type { ValueType } from '../../heap/value-type.ts';
+import { SortedSet } from '../../collections/sorted-set.ts';
+import { ArgumentReader, integerArgument, refuse } from '../../declaration/argument-reader.ts';
+import { optionValuePositions } from '../../declaration/command-keys.ts';
+import type { Command, Context } from '../../declaration/command.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAfter, keyAt } from '../../declaration/key-specs.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
+import { SYNTAX_ERROR, WRONG_TYPE } from '../../error-replies.ts';
 import {
   COST,
   inBatches,
   LongWork,
-  REPLY_TOO_LONG,
   refuseCost,
+  REPLY_TOO_LONG,
   runAtOnce,
   type Steps,
 } from '../../work/long-work.ts';
-import { sortInSteps } from '../../work/sort-in-steps.ts';
 import { RefusedCommand } from '../../refused-command.ts';
-import { command } from '../../declaration/declaration.ts';
-import { keyAfter, keyAt } from '../../declaration/key-specs.ts';
-import { optionValuePositions } from '../../declaration/command-keys.ts';
+import { sortInSteps } from '../../work/sort-in-steps.ts';
+import type { ValueType } from '../../heap/value-type.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { LIST_ELEMENTS_MAX, REPLY_BYTES_MAX, SORT_ELEMENTS_MAX } from '../../limits.ts';
 
 export const SORT_COMMANDS: readonly Command[] = [
   command({
@@ -40,11 +40,11 @@ export const SORT_COMMANDS: readonly Command[] = [
     event: 'sortstore',
     returnsValues: true,
     optionWithKeyPattern,
-    run: (keyspace, args, context) => sort(keyspace, args, context, true),
+    run: (keyspace, args, context) => sort(keyspace, args, context, 'may store'),
   }),
   command({
     syntax: 'SORT_RO key [BY pattern] [LIMIT offset count] [GET pattern] ... [ASC|DESC] [ALPHA]',
-    summary: 'Sort without storing',
+    summary: 'Sort the elements of a collection, read-only',
     group: 'generic',
     code: 311,
     since: 3,
@@ -52,18 +52,19 @@ export const SORT_COMMANDS: readonly Command[] = [
     categories: ['set', 'sortedset', 'list', 'dangerous'],
     keys: [keyAt(1, 'RO access')],
     optionWithKeyPattern,
-    run: (keyspace, args, context) => sort(keyspace, args, context, false),
+    run: (keyspace, args, context) => sort(keyspace, args, context, 'read-only'),
   }),
 ];
 
-/** What is sorted: a collection as each type opens it. */
+type Mode = 'may store' | 'read-only';
+
 interface Sortable {
   readonly length: number;
-  /** In its own order, or the other way round; with `BY nosort` that order stays. */
+  /** Iterates in the collection's own order or in reverse. `BY nosort` keeps this order. */
   elements(isReversed: boolean): Iterable<string>;
 }
 
-/** The types whose elements can be sorted. */
+/** Opens a collection of each type whose elements can be sorted. */
 const SORTABLE: Readonly<Partial<Record<ValueType, (keyspace: Keyspace, key: string) => Sortable>>> = {
   list: (keyspace, key) => {
     const list = new ListElements(keyspace, key);
@@ -84,7 +85,7 @@ const SORTABLE: Readonly<Partial<Record<ValueType, (keyspace: Keyspace, key: str
   },
 };
 
-const NO_NUMBER = new ErrorReply("ERR One or more scores can't be converted into double");
+const INVALID_WEIGHT = new ErrorReply("ERR One or more scores can't be converted into double");
 const TOO_MANY = limitError(`ERR too many elements: SORT sorts at most ${SORT_ELEMENTS_MAX}`);
 const TOO_LONG = limitError(`ERR SORT answers with at most ${LIST_ELEMENTS_MAX} values: use LIMIT`);
 
@@ -92,33 +93,56 @@ interface SortOptions {
   isDescending: boolean;
   isAlphabetic: boolean;
   offset: number;
-  /** Negative: all. */
+  /** A negative count selects all elements. */
   count: number;
   by: string | undefined;
-  /** A pattern without a place for the element was given: it is the same for all, and leaves them in their order. */
+  /** A `BY` pattern without `*` gives all elements the same weight, so they keep their order. */
   isUnsorted: boolean;
+  /** The patterns of `GET`. */
   readonly patterns: string[];
-  target: string | undefined;
+  destination: string | undefined;
 }
 
-function sort(
-  keyspace: Keyspace,
-  args: readonly string[],
-  context: Context,
-  mayStore: boolean,
-): Reply | LongWork {
-  const options = parseSort(args, mayStore);
-  if (options instanceof ErrorReply) return options;
-  const key = args[0] as string;
+/** `GET` and `BY` accumulate and `ASC` undoes `DESC`, so a table of options would not do. */
+function readSortOptions(reader: ArgumentReader, mode: Mode): SortOptions {
+  const options: SortOptions = {
+    isDescending: false,
+    isAlphabetic: false,
+    offset: 0,
+    count: -1,
+    by: undefined,
+    isUnsorted: false,
+    patterns: [],
+    destination: undefined,
+  };
+  while (reader.remaining > 0) {
+    if (reader.accept('ASC')) options.isDescending = false;
+    else if (reader.accept('DESC')) options.isDescending = true;
+    else if (reader.accept('ALPHA')) options.isAlphabetic = true;
+    else if (reader.accept('GET')) options.patterns.push(reader.next());
+    else if (mode === 'may store' && reader.accept('STORE')) options.destination = reader.next();
+    else if (reader.accept('LIMIT')) {
+      const [offset, count] = reader.take(2);
+      options.offset = Math.max(0, Number(integerArgument(offset)));
+      options.count = Number(integerArgument(count));
+    } else if (reader.accept('BY')) {
+      options.by = reader.next();
+      // As in Redis, a later pattern does not turn sorting back on.
+      options.isUnsorted ||= !options.by.includes('*');
+    } else refuse(SYNTAX_ERROR);
+  }
+  return options;
+}
+
+function sort(keyspace: Keyspace, args: Arguments<1>, context: Context, mode: Mode): Reply | LongWork {
+  const [key] = args;
+  const options = readSortOptions(new ArgumentReader(args, 1), mode);
   const record = keyspace.find(key);
   const open = record === undefined ? undefined : SORTABLE[record.type];
   if (record !== undefined && open === undefined) return WRONG_TYPE;
-  if (
-    record?.type === 'set' &&
-    options.isUnsorted &&
-    (options.target !== undefined || context.isInScript === true)
-  ) {
-    // What is stored has to have an order.
+  const needsOrder = options.destination !== undefined || context.isInScript === true;
+  if (record?.type === 'set' && options.isUnsorted && needsOrder) {
+    // A set has no order of its own, so Redis sorts it anyway if the result is stored or passed to a script.
     options.by = undefined;
     options.isUnsorted = false;
     options.isAlphabetic = true;
@@ -131,15 +155,15 @@ function sort(
   if (!isUnsorted && length > SORT_ELEMENTS_MAX) return TOO_MANY;
   if (Math.max(end, lookups) > LIST_ELEMENTS_MAX) return TOO_LONG;
   const cost = (isUnsorted ? end * COST.read : length * COST.change) + lookups * COST.lookup;
-  const steps = answer(keyspace, sortable, end, options);
-  // Keys that are found later are those of one moment only while the log waits.
-  const mayPause = mayStore || (lookups === 0 && (by === undefined || isUnsorted));
+  const steps = replyOrStore(keyspace, sortable, end, options);
+  // The log waits for a paused write but not for a paused read, which could see other keys at a later time.
+  const mayPause = mode === 'may store' || (lookups === 0 && (by === undefined || isUnsorted));
   return mayPause ? new LongWork(cost, steps) : (refuseCost(keyspace, cost) ?? runAtOnce(steps));
 }
 
-/** `end`: the position behind the last element that is wanted. */
-function* answer(keyspace: Keyspace, sortable: Sortable, end: number, options: SortOptions): Steps {
-  const { offset, isDescending, isUnsorted, patterns, target } = options;
+/** `end` is the position after the last selected element. */
+function* replyOrStore(keyspace: Keyspace, sortable: Sortable, end: number, options: SortOptions): Steps {
+  const { offset, isDescending, isUnsorted, patterns, destination } = options;
   const ordered = isUnsorted ? sortable.elements(isDescending) : yield* sorted(keyspace, sortable, options);
   if (ordered instanceof ErrorReply) return ordered;
   const elements = yield* gather(Iterator.from(ordered).take(end));
@@ -154,8 +178,8 @@ function* answer(keyspace: Keyspace, sortable: Sortable, end: number, options: S
               patterns.values().map((pattern) => valueFor(keyspace, pattern, element) ?? null),
             ),
         );
-  if (target === undefined) return values;
-  const list = new ListElements(keyspace, target, 'new');
+  if (destination === undefined) return values;
+  const list = new ListElements(keyspace, destination, 'new');
   for (const batch of inBatches(values, textCost)) {
     for (const value of batch) list.insert(list.length, value ?? '');
     yield;
@@ -168,7 +192,7 @@ function textCost(text: string | null): number {
   return COST.lookup + (text?.length ?? 0) * COST.byte;
 }
 
-/** Refuses the command when the texts take too much of the JavaScript heap. */
+/** Collects the texts, and refuses the command if they take too much of the JavaScript heap. */
 function* gather<Text extends string | null>(texts: Iterable<Text>): Steps<Text[]> {
   const gathered: Text[] = [];
   let bytes = 0;
@@ -179,45 +203,6 @@ function* gather<Text extends string | null>(texts: Iterable<Text>): Steps<Text[
     yield;
   }
   return gathered;
-}
-
-function parseSort(args: readonly string[], mayStore: boolean): SortOptions | ErrorReply {
-  const options: SortOptions = {
-    isDescending: false,
-    isAlphabetic: false,
-    offset: 0,
-    count: -1,
-    by: undefined,
-    isUnsorted: false,
-    patterns: [],
-    target: undefined,
-  };
-  for (let index = 1; index < args.length; index += 1) {
-    const word = (args[index] as string).toUpperCase();
-    const value = args[index + 1];
-    if (word === 'ASC') options.isDescending = false;
-    else if (word === 'DESC') options.isDescending = true;
-    else if (word === 'ALPHA') options.isAlphabetic = true;
-    else if (value === undefined) return SYNTAX_ERROR;
-    else if (word === 'LIMIT' && index + 2 < args.length) {
-      const offset = parseInteger(value);
-      const count = parseInteger(args[index + 2] as string);
-      if (offset === undefined || count === undefined) return NOT_AN_INTEGER;
-      options.offset = Math.max(0, Number(offset));
-      options.count = Number(count);
-      index += 2;
-    } else {
-      if (word === 'BY') {
-        options.by = value;
-        // As in Redis, a later pattern does not change that.
-        options.isUnsorted ||= !value.includes('*');
-      } else if (word === 'GET') options.patterns.push(value);
-      else if (word === 'STORE' && mayStore) options.target = value;
-      else return SYNTAX_ERROR;
-      index += 1;
-    }
-  }
-  return options;
 }
 
 function* sorted(
@@ -233,8 +218,8 @@ function* sorted(
   const weights: number[] = [];
   for (const batch of inBatches(isAlphabetic ? [] : texts, textCost)) {
     for (const text of batch) {
-      const weight = parseDouble(text ?? '0');
-      if (weight === undefined) return NO_NUMBER;
+      const weight = parseWeight(text ?? '0');
+      if (weight === undefined) return INVALID_WEIGHT;
       weights.push(weight);
     }
     yield;
@@ -249,7 +234,7 @@ function* sorted(
   return order.map((position) => elements[position] as string);
 }
 
-/** An element without a key of its own comes first. */
+/** An element whose key is absent sorts first. */
 function compareTexts(left: string | null, right: string | null): number {
   if (left === right) return 0;
   if (left === null || right === null) return left === null ? -1 : 1;
@@ -257,8 +242,8 @@ function compareTexts(left: string | null, right: string | null): number {
 }
 
 /**
- * What a pattern names for an element: `#` the element itself, `weight_*` the string of a key, `user_*->age` the field of a hash. Undefined when
- * it is not there.
+ * Returns what a pattern names for an element, if it exists. `#` names the element itself, `weight_*` a string,
+ * and `user_*->age` a field of a hash.
  */
 function valueFor(keyspace: Keyspace, pattern: string, element: string): string | undefined {
   if (pattern === '#') return element;
@@ -276,8 +261,8 @@ function valueFor(keyspace: Keyspace, pattern: string, element: string): string 
 const DECIMAL = /^\s*[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 const INFINITE = /^\s*([+-]?)inf(?:inity)?$/i;
 
-/** What C's `strtod` takes whole, apart from hexadecimal numbers; an empty text counts as 0. */
-function parseDouble(text: string): number | undefined {
+/** Accepts what C's `strtod` consumes completely, except hexadecimal numbers. An empty text counts as 0. */
+function parseWeight(text: string): number | undefined {
   if (text === '') return 0;
   if (DECIMAL.test(text)) {
     const value = Number(text);

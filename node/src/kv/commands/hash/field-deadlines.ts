@@ -1,21 +1,28 @@
-/** Deadlines of the fields of a hash, as since Redis 7.4. Each command answers with one number for each field. */
+/**
+ * Commands that set, return and remove the expiry times of hash fields. Each replies with one number for each
+ * field. As in Redis 7.4, they check the type of the key before their other arguments.
+ */
+import { ErrorReply, type Reply } from '../../../redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
-import type { Command } from '../../declaration/command.ts';
-import { invalidExpireTime, NOT_AN_INTEGER } from '../../error-replies.ts';
-import { type Integer, parseInteger } from '../../../redis/integer.ts';
-import { ErrorReply } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { DEADLINE_KINDS, deadlineMs } from '../support/deadline.ts';
-import type { DeadlineKind } from '../support/deadline.ts';
 import { FIELD_DEADLINE_MS_MAX } from '../../collections/named/hash-deadlines.ts';
+import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
+import type { Command } from '../../declaration/command.ts';
 import { command, type Run } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
+import { invalidExpireTime } from '../../error-replies.ts';
+import {
+  DEADLINE_KINDS,
+  type DeadlineKind,
+  deadlineMs,
+  EXPIRE_CONDITIONS,
+  meetsCondition,
+  ttlMs,
+} from '../support/deadline.ts';
 
 export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
   command({
     syntax: 'HEXPIRE key seconds [NX|XX|GT|LT] FIELDS numfields field ...',
-    summary: 'Set the lifetime of fields',
+    summary: 'Set the TTL of fields in seconds',
     difference: 'From Redis 7.4',
     group: 'hash',
     code: 272,
@@ -28,7 +35,7 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax: 'HPEXPIRE key milliseconds [NX|XX|GT|LT] FIELDS numfields field ...',
-    summary: 'Set the lifetime of fields',
+    summary: 'Set the TTL of fields in milliseconds',
     difference: 'From Redis 7.4',
     group: 'hash',
     code: 273,
@@ -41,7 +48,7 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax: 'HEXPIREAT key unix-seconds [NX|XX|GT|LT] FIELDS numfields field ...',
-    summary: 'Set the deadline of fields',
+    summary: 'Set the expiry time of fields in seconds',
     difference: 'From Redis 7.4',
     group: 'hash',
     code: 274,
@@ -54,7 +61,7 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax: 'HPEXPIREAT key unix-milliseconds [NX|XX|GT|LT] FIELDS numfields field ...',
-    summary: 'Set the deadline of fields',
+    summary: 'Set the expiry time of fields in milliseconds',
     difference: 'From Redis 7.4',
     group: 'hash',
     code: 275,
@@ -67,62 +74,75 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax: 'HTTL key FIELDS numfields field ...',
-    summary: 'Return the seconds that fields have left',
+    summary: 'Return the TTL of fields in seconds',
     difference: 'From Redis 7.4',
     group: 'hash',
     code: 276,
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: ask(secondsLeft),
+    run: reportDeadlines((deadline, nowMs) => secondsRoundedUp(ttlMs(deadline, nowMs))),
   }),
   command({
     syntax: 'HPTTL key FIELDS numfields field ...',
-    summary: 'Return the milliseconds that fields have left',
+    summary: 'Return the TTL of fields in milliseconds',
     difference: 'From Redis 7.4',
     group: 'hash',
     code: 277,
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: ask(millisecondsLeft),
+    run: reportDeadlines(ttlMs),
   }),
   command({
     syntax: 'HEXPIRETIME key FIELDS numfields field ...',
-    summary: 'Return deadlines in seconds',
+    summary: 'Return the expiry time of fields in seconds',
     difference: 'From Redis 7.4',
     group: 'hash',
     code: 278,
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: ask(wholeSeconds),
+    run: reportDeadlines(secondsRoundedUp),
   }),
   command({
     syntax: 'HPEXPIRETIME key FIELDS numfields field ...',
-    summary: 'Return deadlines in milliseconds',
+    summary: 'Return the expiry time of fields in milliseconds',
     difference: 'From Redis 7.4',
     group: 'hash',
     code: 279,
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: ask((deadline) => deadline),
+    run: reportDeadlines((deadline) => deadline),
   }),
   command({
     syntax: 'HPERSIST key FIELDS numfields field ...',
-    summary: 'Remove the deadlines of fields',
+    summary: 'Remove the expiry time of fields',
     difference: 'From Redis 7.4',
     group: 'hash',
     code: 280,
     since: 3,
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW update')],
-    run: persist,
+    run(keyspace, args) {
+      const reader = new ArgumentReader(args);
+      const hash = openHash(keyspace, reader.next());
+      const fields = readFields(reader, NO_FIELDS);
+      const results = fields.map((field) => {
+        if (!hash.has(field)) return NO_SUCH_FIELD;
+        if (hash.deadlineOf(field) === 0) return NO_DEADLINE;
+        hash.setDeadline(field, 0);
+        return DONE;
+      });
+      keyspace.chargeWork(fields.length / 2);
+      hash.save();
+      return results;
+    },
   }),
 ];
 
-/** What the commands say of a field. */
+/** The results for a field. */
 const NO_SUCH_FIELD = -2;
 const NO_DEADLINE = -1;
 const CONDITION_NOT_MET = 0;
@@ -130,32 +150,28 @@ const DONE = 1;
 const DELETED = 2;
 
 const NEGATIVE_TIME = new ErrorReply('ERR invalid expire time, must be >= 0');
-const NO_FIELDS_WORD = new ErrorReply(
+const FIELDS_MISSING = new ErrorReply(
   'ERR Mandatory argument FIELDS is missing or not at the right position',
 );
 const NO_FIELDS_TO_EXPIRE = new ErrorReply('ERR Parameter `numFields` should be greater than 0');
 const NO_FIELDS = new ErrorReply('ERR Number of fields must be a positive integer');
-const WRONG_NUMBER = new ErrorReply('ERR The `numfields` parameter must match the number of arguments');
+const WRONG_FIELD_COUNT = new ErrorReply('ERR The `numfields` parameter must match the number of arguments');
 
-const CONDITIONS: ReadonlySet<string> = new Set(['NX', 'XX', 'GT', 'LT']);
-
-/** key, time, `NX`, `XX`, `GT` or `LT`, `FIELDS`, number of fields, fields */
 function expire(name: string, kind: DeadlineKind): Run {
-  return (keyspace, args, context) => {
-    const hash = openHash(keyspace, args[0] as string);
-    const amount = parseInteger(args[1] as string);
-    if (amount === undefined) return NOT_AN_INTEGER;
+  return (keyspace, args, { nowMs }) => {
+    const reader = new ArgumentReader(args);
+    const hash = openHash(keyspace, reader.next());
+    const amount = reader.integer();
     if (amount < 0) return NEGATIVE_TIME;
-    const deadline = fieldDeadlineMs(amount, kind, context.nowMs);
-    if (deadline === undefined) return invalidExpireTime(name);
-    const word = (args[2] as string).toUpperCase();
-    const condition = CONDITIONS.has(word) ? word : undefined;
-    const fields = parseFields(args, condition === undefined ? 2 : 3, NO_FIELDS_TO_EXPIRE);
-    if (fields instanceof ErrorReply) return fields;
+    const deadline = deadlineMs(amount, kind, nowMs);
+    if (deadline === undefined || deadline > FIELD_DEADLINE_MS_MAX) return invalidExpireTime(name);
+    const condition = EXPIRE_CONDITIONS.find((keyword) => reader.accept(keyword));
+    const fields = readFields(reader, NO_FIELDS_TO_EXPIRE);
     const results = fields.map((field) => {
       if (!hash.has(field)) return NO_SUCH_FIELD;
-      if (!holds(condition, hash.deadlineOf(field), deadline)) return CONDITION_NOT_MET;
-      if (deadline <= context.nowMs) {
+      if (condition !== undefined && !meetsCondition(condition, hash.deadlineOf(field), deadline))
+        return CONDITION_NOT_MET;
+      if (deadline <= nowMs) {
         hash.remove(field);
         return DELETED;
       }
@@ -168,85 +184,34 @@ function expire(name: string, kind: DeadlineKind): Run {
   };
 }
 
-function fieldDeadlineMs(amount: Integer, kind: DeadlineKind, nowMs: number): number | undefined {
-  const deadline = deadlineMs(amount, kind, nowMs);
-  return deadline === undefined || deadline > FIELD_DEADLINE_MS_MAX ? undefined : deadline;
-}
-
-/** A field without a deadline counts as one that never ends. */
-function holds(condition: string | undefined, presentMs: number, deadline: number): boolean {
-  switch (condition) {
-    case 'NX':
-      return presentMs === 0;
-    case 'XX':
-      return presentMs !== 0;
-    case 'GT':
-      return presentMs !== 0 && deadline > presentMs;
-    case 'LT':
-      return presentMs === 0 || deadline < presentMs;
-    default:
-      return true;
-  }
-}
-
-/** key, `FIELDS`, number of fields, fields. `read` makes the answer for a field that has a deadline. */
-function ask(read: (deadline: number, nowMs: number) => number): Run {
+/** `convert` computes the result for a field that has a deadline. */
+function reportDeadlines(convert: (deadline: number, nowMs: number) => number): Run {
   return (keyspace, args, { nowMs }) => {
-    const hash = openHash(keyspace, args[0] as string);
-    const fields = parseFields(args, 1, NO_FIELDS);
-    if (fields instanceof ErrorReply) return fields;
+    const reader = new ArgumentReader(args);
+    const hash = openHash(keyspace, reader.next());
+    const fields = readFields(reader, NO_FIELDS);
     keyspace.chargeWork(fields.length / 4);
     return fields.map((field) => {
       if (!hash.has(field)) return NO_SUCH_FIELD;
       const deadline = hash.deadlineOf(field);
-      return deadline === 0 ? NO_DEADLINE : read(deadline, nowMs);
+      return deadline === 0 ? NO_DEADLINE : convert(deadline, nowMs);
     });
   };
 }
 
-/** A read may be a little later than the log's time, by which fields end: such a field has 0 ms left. */
-function millisecondsLeft(deadline: number, nowMs: number): number {
-  return Math.max(0, deadline - nowMs);
-}
-
-function secondsLeft(deadline: number, nowMs: number): number {
-  return wholeSeconds(millisecondsLeft(deadline, nowMs));
-}
-
-/** As Redis does for fields, though not for keys: a second that has begun counts. */
-function wholeSeconds(milliseconds: number): number {
+/** Redis rounds up for fields, although it rounds to the nearest second for keys. */
+function secondsRoundedUp(milliseconds: number): number {
   return Math.ceil(milliseconds / 1000);
 }
 
-function persist(keyspace: Keyspace, args: readonly string[]): Reply {
-  const hash = openHash(keyspace, args[0] as string);
-  const fields = parseFields(args, 1, NO_FIELDS);
-  if (fields instanceof ErrorReply) return fields;
-  const results = fields.map((field) => {
-    if (!hash.has(field)) return NO_SUCH_FIELD;
-    if (hash.deadlineOf(field) === 0) return NO_DEADLINE;
-    hash.setDeadline(field, 0);
-    return DONE;
-  });
-  keyspace.chargeWork(fields.length / 2);
-  hash.save();
-  return results;
+/** Reads `FIELDS numfields field ...`. The commands differ in their error for an invalid `numfields`. */
+function readFields(reader: ArgumentReader, invalidCount: ErrorReply): readonly string[] {
+  reader.keyword(['FIELDS'], FIELDS_MISSING);
+  const count = reader.count(1, invalidCount);
+  return count === reader.remaining ? reader.rest() : refuse(WRONG_FIELD_COUNT);
 }
 
-/** The fields behind `FIELDS`, which stands at `at`. `noFields`: what the command says to a number that is none. */
-function parseFields(
-  args: readonly string[],
-  at: number,
-  noFields: ErrorReply,
-): readonly string[] | ErrorReply {
-  if (args[at]?.toUpperCase() !== 'FIELDS') return NO_FIELDS_WORD;
-  const count = parseInteger(args[at + 1] ?? '');
-  if (count === undefined || count < 1) return noFields;
-  const fields = args.slice(at + 2);
-  return fields.length === Number(count) ? fields : WRONG_NUMBER;
-}
-
-/** An expiry time in the past deletes the field, for which the reply has a 2. */
+/** An expiry time in the past deletes the field. */
 function expireEvent(_args: readonly string[], reply: Reply): string {
-  return Array.isArray(reply) && reply.includes(2) ? 'hdel' : 'hexpire';
+  return Array.isArray(reply) && reply.includes(DELETED) ? 'hdel' : 'hexpire';
 }

@@ -1,29 +1,42 @@
-/** Counts of different elements: `PFADD`, `PFCOUNT`, `PFMERGE`, and what Redis has to test them. */
+/** Commands that estimate the number of distinct elements. A HyperLogLog is a string in Redis's format. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import type { Command } from '../../declaration/command.ts';
-import { quotable } from '../../error-replies.ts';
-import { countOf, HyperLogLog, isHyperLogLog, REGISTERS, type Run } from './registers.ts';
 import { clampedInteger, type Integer } from '../../../redis/integer.ts';
-import { MERGED_COUNTERS_MAX } from '../../limits.ts';
-import { RefusedCommand } from '../../refused-command.ts';
-import { ErrorReply, limitError, OK, Status } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { ErrorReply, limitError, OK, type Reply, Status } from '../../../redis/reply.ts';
+import { ArgumentReader } from '../../declaration/argument-reader.ts';
+import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
 import { noNotifications } from '../../declaration/notifications.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
+import { quotable } from '../../error-replies.ts';
+import { RefusedCommand } from '../../refused-command.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { MERGED_COUNTERS_MAX } from '../../limits.ts';
+import { saveString } from '../support/string-values.ts';
+import { countOf, HyperLogLog, isHyperLogLog, REGISTERS, type Run } from './registers.ts';
 
 export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
   command({
     syntax: 'PFADD key [element ...]',
-    summary: 'Add elements',
+    summary: 'Add elements to a HyperLogLog',
     group: 'hyperloglog',
     code: 437,
     since: 3,
     flags: ['write', 'denyoom', 'fast'],
     keys: [keyAt(1, 'RW insert')],
     scriptStepFactor: 2,
-    run: add,
+    run(keyspace, args) {
+      const reader = new ArgumentReader(args);
+      const key = reader.next();
+      const existing = open(keyspace, key);
+      const counter = existing ?? new HyperLogLog();
+      keyspace.chargeWork(args.length / 4);
+      let isChanged = existing === undefined;
+      if (isChanged) counter.noteChange();
+      while (reader.remaining > 0) if (counter.add(reader.next())) isChanged = true;
+      if (isChanged) save(keyspace, key, counter);
+      return isChanged ? 1 : 0;
+    },
   }),
   command({
     syntax: 'PFCOUNT key ...',
@@ -36,11 +49,17 @@ export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
     flags: ['readonly'],
     keys: [keysFrom(1, 'RW access')],
     scriptStepFactor: 2,
-    run: count,
+    run(keyspace, keys) {
+      if (keys.length > MERGED_COUNTERS_MAX) return TOO_MANY;
+      keyspace.chargeWork(keys.length * REGISTERS_WORK);
+      const estimate = estimateOf(keyspace, keys);
+      // Registers that were overwritten can give any estimate, up to infinity.
+      return keyspace.agreedVersion >= SINCE.clampedIntegers ? clampedInteger(estimate) : estimate;
+    },
   }),
   command({
     syntax: 'PFMERGE destination [source ...]',
-    summary: 'Store the union',
+    summary: 'Store the union of HyperLogLogs',
     group: 'hyperloglog',
     code: 439,
     since: 3,
@@ -52,7 +71,7 @@ export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax: 'PFDEBUG subcommand key',
-    summary: 'Inspect the registers',
+    summary: 'Inspect the registers of a HyperLogLog',
     group: 'hyperloglog',
     code: 440,
     since: 3,
@@ -63,12 +82,12 @@ export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax: 'PFSELFTEST',
-    summary: 'Check the estimates',
+    summary: 'Test the accuracy of the estimates',
     group: 'hyperloglog',
     code: 441,
     since: 3,
     flags: ['admin'],
-    run: testItself,
+    run: selfTest,
   }),
 ];
 
@@ -79,10 +98,10 @@ const TOO_MANY = limitError(`ERR too many keys: at most ${MERGED_COUNTERS_MAX} a
 const NO_KEY = new ErrorReply('ERR The specified key does not exist');
 const NOT_SPARSE = new ErrorReply('ERR HLL encoding is not sparse');
 
-/** To read all registers: some tens of microseconds. */
-const WORK_OF_REGISTERS = 20;
+/** The work of reading all registers, which takes some tens of microseconds. */
+const REGISTERS_WORK = 20;
 
-/** Undefined when the key is absent. */
+/** Returns undefined if the key is absent. */
 function open(keyspace: Keyspace, key: string): HyperLogLog | undefined {
   const value = keyspace.getString(key);
   if (value === null) return undefined;
@@ -90,60 +109,36 @@ function open(keyspace: Keyspace, key: string): HyperLogLog | undefined {
   return new HyperLogLog(value);
 }
 
-/** The deadline of the key stays. */
 function save(keyspace: Keyspace, key: string, { value }: HyperLogLog): void {
-  const present = keyspace.find(key);
-  if (present === undefined) keyspace.put(key, value, 0);
-  else keyspace.setValue(present, value);
+  saveString(keyspace, key, keyspace.find(key), value);
 }
 
-function add(keyspace: Keyspace, args: readonly string[]): Reply {
-  const key = args[0] as string;
-  const present = open(keyspace, key);
-  const counter = present ?? new HyperLogLog();
-  keyspace.chargeWork(args.length / 4);
-  let isChanged = present === undefined;
-  if (isChanged) counter.noteChange();
-  for (let index = 1; index < args.length; index += 1) {
-    if (counter.add(args[index] as string)) isChanged = true;
-  }
-  if (isChanged) save(keyspace, key, counter);
-  return isChanged ? 1 : 0;
-}
-
-/** A read changes nothing, so the count is not noted in the value, as Redis does. */
-function count(keyspace: Keyspace, args: readonly string[]): Reply {
-  if (args.length > MERGED_COUNTERS_MAX) return TOO_MANY;
-  keyspace.chargeWork(args.length * WORK_OF_REGISTERS);
-  const estimate = estimateOf(keyspace, args);
-  // Registers that were overwritten can give any estimate, up to infinity.
-  return keyspace.agreedVersion >= SINCE.clampedIntegers ? clampedInteger(estimate) : estimate;
-}
-
-function estimateOf(keyspace: Keyspace, keys: readonly string[]): Integer {
-  if (keys.length === 1) return open(keyspace, keys[0] as string)?.count() ?? 0;
+/** A read must not change anything, so the estimate is not cached in the value as it is in Redis. */
+function estimateOf(keyspace: Keyspace, keys: Arguments<1>): Integer {
+  if (keys.length === 1) return open(keyspace, keys[0])?.count() ?? 0;
   const registers = new Uint8Array(REGISTERS);
   for (const key of keys) open(keyspace, key)?.mergeInto(registers);
   return countOf(registers);
 }
 
-function merge(keyspace: Keyspace, args: readonly string[]): Reply {
-  if (args.length > MERGED_COUNTERS_MAX) return TOO_MANY;
-  keyspace.chargeWork((args.length + 1) * WORK_OF_REGISTERS);
+/** The destination is also one of the sources. */
+function merge(keyspace: Keyspace, keys: Arguments<1>): Reply {
+  const [destination] = keys;
+  if (keys.length > MERGED_COUNTERS_MAX) return TOO_MANY;
+  keyspace.chargeWork((keys.length + 1) * REGISTERS_WORK);
   const registers = new Uint8Array(REGISTERS);
-  const counters = args.map((key) => open(keyspace, key));
+  const counters = keys.map((key) => open(keyspace, key));
   for (const counter of counters) counter?.mergeInto(registers);
-  const target = counters[0] ?? new HyperLogLog();
-  if (counters.some((counter) => counter?.isSparse === false)) target.makeDense();
+  const merged = counters[0] ?? new HyperLogLog();
+  if (counters.some((counter) => counter?.isSparse === false)) merged.makeDense();
   for (const [register, value] of registers.entries())
-    if (value > 0) target.raise({ register, count: value });
-  target.noteChange();
-  save(keyspace, args[0] as string, target);
+    if (value > 0) merged.raise({ register, count: value });
+  merged.noteChange();
+  save(keyspace, destination, merged);
   return OK;
 }
 
-function debug(keyspace: Keyspace, args: readonly string[]): Reply {
-  const [subcommand, key] = args as [string, string];
+function debug(keyspace: Keyspace, [subcommand, key]: Arguments<2>): Reply {
   const counter = open(keyspace, key);
   if (counter === undefined) return NO_KEY;
   const { isSparse } = counter;
@@ -151,7 +146,7 @@ function debug(keyspace: Keyspace, args: readonly string[]): Reply {
     case 'getreg': {
       const registers = new Uint8Array(REGISTERS);
       counter.mergeInto(registers);
-      keyspace.chargeWork(WORK_OF_REGISTERS);
+      keyspace.chargeWork(REGISTERS_WORK);
       makeDense(keyspace, key, counter);
       return [...registers];
     }
@@ -177,13 +172,13 @@ function runText({ length, value, isLong }: Run): string {
   return value > 0 ? `v:${value},${length}` : `${isLong ? 'Z' : 'z'}:${length}`;
 }
 
-/** Redis adds ten million elements, which takes seconds. These take a few milliseconds. */
+/** Redis adds ten million elements, which takes seconds. This many take a few milliseconds. */
 const TESTED_ELEMENTS = 1_000;
 const TESTED_WORK = 500;
-/** Six times the standard error. */
+/** The test tolerates six times the standard error. */
 const ERROR_MAX = 6 * (1.04 / Math.sqrt(REGISTERS));
 
-function testItself(keyspace: Keyspace): Reply {
+function selfTest(keyspace: Keyspace): Reply {
   keyspace.chargeWork(TESTED_WORK);
   const sparse = new HyperLogLog();
   const dense = new HyperLogLog();

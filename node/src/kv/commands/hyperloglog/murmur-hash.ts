@@ -1,9 +1,9 @@
 /**
- * The hash by which a HyperLogLog counts: MurmurHash64A with Redis's seed, so that values copied from a Redis go on there and here. Products of
- * 64 bits are made of halves, which takes a tenth of the time of a bigint.
+ * MurmurHash64A with Redis's seed, so that a HyperLogLog can be copied between Redis and PaxosKV. The 64-bit
+ * products are computed from 32-bit halves, which is ten times as fast as using bigints.
  */
 
-/** 2^14 registers: the lowest bits of a hash choose one. */
+/** The lowest 14 bits of a hash select the register. */
 export const REGISTER_BITS = 14;
 const REGISTERS_MASK = 2 ** REGISTER_BITS - 1;
 
@@ -15,7 +15,7 @@ const FACTOR_LOW_LOWER = FACTOR_LOW & 0xffff;
 /** The hash is mixed with itself, shifted by 47 bits. */
 const SHIFT_OF_HIGH = 47 - 32;
 
-/** What an element says: which register, and how far the other bits of its hash go to the first 1. */
+/** The register of an element, and the position of the lowest set bit in the rest of its hash. */
 export interface Observation {
   readonly register: number;
   readonly count: number;
@@ -52,7 +52,7 @@ export function observe(element: string): Observation {
   return { register: low & REGISTERS_MASK, count: zerosFromLowest(high, low >>> REGISTER_BITS) + 1 };
 }
 
-/** Of the 50 bits above those that choose a register. */
+/** Counts the trailing zeros of the 50 bits above those that select the register. */
 function zerosFromLowest(high: number, low: number): number {
   if (low !== 0) return lowestOne(low);
   return 32 - REGISTER_BITS + (high === 0 ? 32 : lowestOne(high));
@@ -62,7 +62,7 @@ function lowestOne(bits: number): number {
   return 31 - Math.clz32(bits & -bits);
 }
 
-/** The upper half of a product with the factor; the lower one is `Math.imul(low, FACTOR_LOW)`. */
+/** Returns the upper half of the product with the factor. The lower half is `Math.imul(low, FACTOR_LOW)`. */
 function timesHigh(high: number, low: number): number {
   const upper = low >>> 16;
   const lower = low & 0xffff;

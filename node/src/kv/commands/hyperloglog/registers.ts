@@ -1,54 +1,57 @@
 /**
- * A HyperLogLog counts different elements, within about a percent, in 12 KiB: 16,384 registers of 6 bits. It lies in a string, byte for byte
- * as in Redis, so that values can be copied from one to the other:
+ * A HyperLogLog estimates the number of distinct elements to within about one percent, using 16,384 registers of
+ * 6 bits. It is stored in a string in exactly Redis's format, so that values can be copied between the two.
  *
- *     value     HYLL 4 · encoding 1 · 0 3 · the last count, whose highest bit is set when it is out of date 8 · registers
- *     dense     6 bits for each register, from the lowest bit of a byte on
- *     sparse    00nnnnnn: n + 1 registers are 0 · 01nnnnnn nnnnnnnn: the same for longer runs · 1vvvvvnn: n + 1 registers are v + 1
+ *     header    "HYLL", the encoding (1 byte), zeros (3 bytes), and the cached estimate (8 bytes), whose
+ *               highest bit is set when it is stale
+ *     dense     6 bits for each register, starting at the lowest bit of a byte
+ *     sparse    00nnnnnn             n + 1 registers are 0
+ *               01nnnnnn nnnnnnnn    the same, for longer runs
+ *               1vvvvvnn             n + 1 registers are v + 1
  */
 import { ErrorReply } from '../../../redis/reply.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import { type Observation, observe, REGISTER_BITS } from './murmur-hash.ts';
 
 export const REGISTERS = 2 ** REGISTER_BITS;
-/** The header. */
+/** The size of the header, and the offsets of its fields. */
 const HEADER_BYTES = 16;
 const ENCODING = 4;
 const COUNT = 8;
-/** With the highest bit of the count. */
+/** The byte that contains the highest bit of the cached estimate. */
 const OUT_OF_DATE = 15;
 const DENSE = 0;
 const SPARSE = 1;
 const DENSE_BYTES = HEADER_BYTES + (REGISTERS * 6) / 8;
-/** A sparse value that would be longer becomes dense: Redis's default. */
+/** A sparse value that would grow beyond this size becomes dense. It is Redis's default. */
 export const SPARSE_BYTES_MAX = 3000;
-/** What an insertion adds to a sparse value at most. */
+/** An insertion adds at most this many bytes to a sparse value. */
 const GROWTH_BYTES_MAX = 3;
 
-/** What the bits of a sparse run can say: the highest value, and lengths. */
+/** The highest value and the longest runs that the sparse encoding can express. */
 const VALUE_MAX = 32;
 const VALUE_RUN_MAX = 4;
 const SHORT_RUN_MAX = 64;
-/** Redis looks at so many runs for two that can be joined. */
+/** Redis examines this many runs for neighbors that can be merged. */
 const JOINED_RUNS = 5;
 
-/** All registers are 0, and so is the count. */
+/** All registers are 0, and so is the cached estimate. */
 const EMPTY = `HYLL\u0001${'\0'.repeat(11)}\u007f\u00ff`;
 const CORRUPTED = new RefusedCommand(new ErrorReply('INVALIDOBJ Corrupted HLL object detected'));
 
-/** Registers with the same value, one behind the other. */
+/** Consecutive registers that have the same value. */
 export interface Run {
   readonly first: number;
   readonly length: number;
   readonly value: number;
-  /** Written in two bytes. */
+  /** The run is encoded in two bytes. */
   readonly isLong: boolean;
 }
 
-/** Counts of register values. */
+/** The number of registers that have each value. */
 type Histogram = Float64Array;
 const HISTOGRAM_LENGTH = 64;
-/** The most that a hash can say. */
+/** The highest value that a hash can give a register. */
 const COUNT_MAX = 64 - REGISTER_BITS + 1;
 const HALF_BY_LOG_2 = 0.5 / Math.LN2;
 
@@ -58,15 +61,15 @@ export function isHyperLogLog(value: string): boolean {
   return encoding === SPARSE || (encoding === DENSE && value.length === DENSE_BYTES);
 }
 
-/** A copy of a value to work with. A corrupted one ends the command with Redis's error, so the store must not have changed yet. */
+/** A working copy of a value. If it is corrupted, its methods refuse the command, so change no key before. */
 export class HyperLogLog {
   #bytes: Buffer;
   #length: number;
-  /** A sparse run and its first register: the search for one behind it can begin there. */
+  /** A sparse run and its first register. The search for a later register can start there. */
   #knownAt = HEADER_BYTES;
   #knownFirst = 0;
 
-  /** Wants a value for which `isHyperLogLog` holds. */
+  /** The value must satisfy `isHyperLogLog`. */
   constructor(value = EMPTY) {
     this.#bytes = Buffer.allocUnsafe(Math.max(value.length, SPARSE_BYTES_MAX) + GROWTH_BYTES_MAX);
     this.#length = this.#bytes.latin1Write(value);
@@ -92,7 +95,7 @@ export class HyperLogLog {
     return isChanged;
   }
 
-  /** The last count is out of date. */
+  /** Marks the cached estimate as stale. */
   noteChange(): void {
     this.#bytes[OUT_OF_DATE] = this.#byte(OUT_OF_DATE) | 0x80;
   }
@@ -112,7 +115,7 @@ export class HyperLogLog {
     }
   }
 
-  /** Raises each register to what it is here. */
+  /** Raises each of the given registers to at least its value in this HyperLogLog. */
   mergeInto(registers: Uint8Array): void {
     if (this.isSparse) {
       for (const { first, length, value } of this.runs()) {
@@ -128,7 +131,7 @@ export class HyperLogLog {
     }
   }
 
-  /** Of a sparse value; together they are all registers. */
+  /** Returns the runs of a sparse value, which cover all registers. */
   runs(): Run[] {
     const runs: Run[] = [];
     let first = 0;
@@ -141,7 +144,7 @@ export class HyperLogLog {
     return runs;
   }
 
-  /** About how many different elements were added. */
+  /** Estimates the number of distinct elements that were added. */
   count(): number | bigint {
     if ((this.#byte(OUT_OF_DATE) & 0x80) === 0) {
       const count = this.#bytes.readBigUInt64LE(COUNT);
@@ -183,7 +186,7 @@ export class HyperLogLog {
     return ((this.#byte(at) | (this.#byte(at + 1) << 8)) >>> ((register * 6) & 7)) & 63;
   }
 
-  /** Divides the run that holds the register, and then joins equal neighbours, as Redis does it: the bytes are the same. */
+  /** Splits the register's run and then merges equal neighbors, in a way that gives the same bytes as Redis. */
   #raiseSparse(observation: Observation): boolean {
     const { register, count } = observation;
     const bytes = this.#bytes;
@@ -220,7 +223,7 @@ export class HyperLogLog {
     return true;
   }
 
-  /** False when the value would be too long. */
+  /** Returns false if the value would become too long. */
   #replaceRun(at: number, runs: readonly number[]): boolean {
     const end = at + this.#runBytes(at);
     const length = this.#length + runs.length - (end - at);
@@ -266,21 +269,24 @@ export class HyperLogLog {
   }
 }
 
-/** About how many different elements have led to these registers. */
+/** Estimates the number of distinct elements that produced these registers. */
 export function countOf(registers: Uint8Array): number {
   const histogram: Histogram = new Float64Array(HISTOGRAM_LENGTH);
   for (const value of registers) histogram[value] = (histogram[value] as number) + 1;
   return estimate(histogram);
 }
 
-/** The bytes of a run in a sparse value; none for an empty one. */
+/** Encodes a run of a sparse value. An empty run has no bytes. */
 function runOf(value: number, length: number): number[] {
   if (length === 0) return [];
   if (value > 0) return [0x80 | ((value - 1) << 2) | (length - 1)];
   return length <= SHORT_RUN_MAX ? [length - 1] : [0x40 | ((length - 1) >>> 8), (length - 1) & 0xff];
 }
 
-/** Otmar Ertl, New cardinality estimation algorithms for HyperLogLog sketches, arXiv:1702.01284. Redis takes the same. */
+/**
+ * Redis uses the same estimator: Otmar Ertl, "New cardinality estimation algorithms for HyperLogLog sketches",
+ * arXiv:1702.01284.
+ */
 function estimate(histogram: Histogram): number {
   let sum = REGISTERS * tau((REGISTERS - (histogram[COUNT_MAX] as number)) / REGISTERS);
   for (let value = COUNT_MAX - 1; value >= 1; value -= 1) sum = (sum + (histogram[value] as number)) * 0.5;

@@ -1,12 +1,14 @@
 /**
- * `PUBLISH` as a command of the log: in a transaction, in a script, or behind a write of its connection. Each replica delivers the message to
- * its own subscribers. These are no part of the state, so the reply that all replicas agree on is 0.
+ * `PUBLISH` as a command of the log, which it is in a transaction, in a script, or after an unanswered write of
+ * its connection. Each replica delivers the message to its own subscribers. They are not part of the replicated
+ * state, so the reply in the log is always 0.
  */
-import { type Command } from '../../declaration/command.ts';
-import type { ChannelMessage } from '../../keyspace/channel-message.ts';
-import { COPIED_BYTES } from '../../limits.ts';
+import { ArgumentReader } from '../../declaration/argument-reader.ts';
+import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
-import { type Keyspace } from '../../keyspace/keyspace.ts';
+import type { ChannelMessage } from '../../keyspace/channel-message.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { COPIED_BYTES } from '../../limits.ts';
 
 const PUBLISH = 608;
 const SPUBLISH = 609;
@@ -14,8 +16,8 @@ const SPUBLISH = 609;
 export const PUBLISH_COMMANDS: readonly Command[] = [
   command({
     syntax: 'PUBLISH channel message',
-    summary: 'Send a message',
-    difference: 'returns 0 in a script',
+    summary: 'Publish a message to a channel',
+    difference: 'Returns 0 in a script',
     group: 'pubsub',
     code: PUBLISH,
     since: 3,
@@ -26,8 +28,8 @@ export const PUBLISH_COMMANDS: readonly Command[] = [
   }),
   command({
     syntax: 'SPUBLISH shardchannel message',
-    summary: 'Send a message to a shard channel',
-    difference: 'returns 0 in a script',
+    summary: 'Publish a message to a shard channel',
+    difference: 'Returns 0 in a script',
     group: 'pubsub',
     code: SPUBLISH,
     since: 3,
@@ -42,11 +44,12 @@ export function isPublish(code: number): boolean {
   return code === PUBLISH || code === SPUBLISH;
 }
 
+/** The number of arguments must have been checked. */
 export function messageOf(code: number, args: readonly string[]): ChannelMessage {
-  return { isSharded: code === SPUBLISH, channel: args[0] as string, payload: args[1] as string };
+  const reader = new ArgumentReader(args);
+  return { isSharded: code === SPUBLISH, channel: reader.next(), payload: reader.next() };
 }
 
-/** It changes no key, but is logged so that every replica executes it. */
 function publish(keyspace: Keyspace, message: ChannelMessage): number {
   keyspace.chargeWork((message.channel.length + message.payload.length) / COPIED_BYTES);
   keyspace.effects.addMessage(message);

@@ -1,82 +1,143 @@
-/** What several sets have together: their intersection, union and difference, as a reply, a number, or a new set. */
-import type { Run } from '../../declaration/declaration.ts';
-import type { NamedElements } from '../../collections/named/named-elements.ts';
-import { openSet } from '../../collections/set.ts';
-import { SYNTAX_ERROR } from '../../error-replies.ts';
+/** Commands that return, count or store the intersection, union or difference of sets. */
 import { parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply, SetReply } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
+import type { NamedElements } from '../../collections/named/named-elements.ts';
+import { openSet } from '../../collections/set.ts';
+import { ArgumentReader } from '../../declaration/argument-reader.ts';
+import type { Command } from '../../declaration/command.ts';
+import { command, type Run } from '../../declaration/declaration.ts';
+import { countedKeys, keyAt, keysFrom } from '../../declaration/key-specs.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
 import { COST, inBatches, LongWork, readInParts, type Steps } from '../../work/long-work.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 
-/** The members of `sources` that are kept, in Redis's order where that is one. To decide on one takes so many lookups at most. */
+export const SET_OPERATION_COMMANDS: readonly Command[] = [
+  command({
+    syntax: 'SINTER key ...',
+    summary: 'Return the intersection of sets',
+    group: 'set',
+    code: 329,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keysFrom(1, 'RO access')],
+    run: returnResult(intersection),
+  }),
+  command({
+    syntax: 'SINTERSTORE destination key ...',
+    summary: 'Store the intersection of sets',
+    group: 'set',
+    code: 330,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'RW update'), keysFrom(2, 'RO access')],
+    run: storeResult(intersection),
+  }),
+  command({
+    syntax: 'SINTERCARD numkeys key ... [LIMIT count]',
+    summary: 'Count the members of an intersection',
+    group: 'set',
+    code: 331,
+    since: 3,
+    flags: ['readonly'],
+    keys: [countedKeys(1, 'RO access')],
+    run(keyspace, args) {
+      const reader = new ArgumentReader(args);
+      const keys = reader.take(reader.count(1, NO_KEYS), TOO_FEW_KEYS);
+      const { LIMIT: limit = 0 } = reader.options(SINTERCARD_OPTIONS);
+      const selection = intersection(openAll(keyspace, keys));
+      return new LongWork(costOf(selection, COST.read), countMembers(select(selection), limit));
+    },
+  }),
+  command({
+    syntax: 'SUNION key ...',
+    summary: 'Return the union of sets',
+    group: 'set',
+    code: 332,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keysFrom(1, 'RO access')],
+    run: returnResult(union),
+  }),
+  command({
+    syntax: 'SUNIONSTORE destination key ...',
+    summary: 'Store the union of sets',
+    group: 'set',
+    code: 333,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'OW update'), keysFrom(2, 'RO access')],
+    run: storeResult(union),
+  }),
+  command({
+    syntax: 'SDIFF key ...',
+    summary: 'Return the difference of sets',
+    group: 'set',
+    code: 334,
+    since: 3,
+    flags: ['readonly'],
+    keys: [keysFrom(1, 'RO access')],
+    run: returnResult(difference),
+  }),
+  command({
+    syntax: 'SDIFFSTORE destination key ...',
+    summary: 'Store the difference of sets',
+    group: 'set',
+    code: 335,
+    since: 3,
+    flags: ['write', 'denyoom'],
+    keys: [keyAt(1, 'OW update'), keysFrom(2, 'RO access')],
+    run: storeResult(difference),
+  }),
+];
+
+const NO_KEYS = new ErrorReply('ERR numkeys should be greater than 0');
+const TOO_FEW_KEYS = new ErrorReply("ERR Number of keys can't be greater than number of args");
+const NEGATIVE_LIMIT = new ErrorReply("ERR LIMIT can't be negative");
+
+const SINTERCARD_OPTIONS = { LIMIT: (reader: ArgumentReader) => reader.count(0, NEGATIVE_LIMIT) };
+
+/** The result of an operation: those members of `sources` that are kept, in Redis's order if it has one. */
 interface Selection {
   readonly sources: readonly NamedElements[];
+  /** The maximum number of lookups that `isKept` needs for one member. */
   readonly lookups: number;
   readonly isKept: (member: string) => boolean;
 }
 
 type Operation = (sets: readonly NamedElements[]) => Selection;
 
-const NO_KEYS = new ErrorReply('ERR numkeys should be greater than 0');
-const TOO_FEW_KEYS = new ErrorReply("ERR Number of keys can't be greater than number of args");
-const NEGATIVE_LIMIT = new ErrorReply("ERR LIMIT can't be negative");
-
-/** keys → members */
-export function answer(operation: Operation): Run {
-  return (keyspace, args) => {
-    const selection = operation(openAll(keyspace, args));
+function returnResult(operation: Operation): Run {
+  return (keyspace, keys) => {
+    const selection = operation(openAll(keyspace, keys));
     if (selection.sources.length === 1)
       return new LongWork(costOf(selection, COST.read), readSelected(selection));
-    return new LongWork(
-      costOf(selection, COST.change),
-      readDistinct(selection, openSet(keyspace, '', 'temporary')),
-    );
+    const distinct = openSet(keyspace, '', 'temporary');
+    return new LongWork(costOf(selection, COST.change), readDistinct(selection, distinct));
   };
 }
 
-/** target, keys → number of members. The target may be among the keys, and may have had any type. */
-export function keep(operation: Operation): Run {
-  return (keyspace, args) => {
-    const [target, ...keys] = args as [string, ...string[]];
+/** The destination may be one of the sources, and it is overwritten whatever its type. */
+function storeResult(operation: Operation): Run<Arguments<2>> {
+  return (keyspace, [destination, ...keys]) => {
     const selection = operation(openAll(keyspace, keys));
-    return new LongWork(
-      costOf(selection, COST.change),
-      save(selection, openSet(keyspace, target, 'new'), operation === intersection),
-    );
+    const result = openSet(keyspace, destination, 'new');
+    return new LongWork(costOf(selection, COST.change), save(selection, result, operation === intersection));
   };
 }
 
-/** number of keys, keys, `LIMIT` → number of members */
-export function countIntersection(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
-  const keyCount = parseInteger(args[0] as string);
-  if (keyCount === undefined || keyCount < 1) return NO_KEYS;
-  if (keyCount > args.length - 1) return TOO_FEW_KEYS;
-  const optionsAt = 1 + Number(keyCount);
-  let limit = 0;
-  for (let index = optionsAt; index < args.length; index += 2) {
-    if (args[index]?.toUpperCase() !== 'LIMIT' || index + 1 === args.length) return SYNTAX_ERROR;
-    const given = parseInteger(args[index + 1] as string);
-    if (given === undefined || given < 0) return NEGATIVE_LIMIT;
-    limit = Number(given);
-  }
-  const selection = intersection(openAll(keyspace, args.slice(1, optionsAt)));
-  return new LongWork(costOf(selection, COST.read), countMembers(select(selection), limit));
-}
-
-/** In the order of the smallest set. */
-export function intersection(sets: readonly NamedElements[]): Selection {
+/** The result has the order of the smallest set. */
+function intersection(sets: readonly NamedElements[]): Selection {
   const others = sets.toSorted((left, right) => left.length - right.length);
   const sources = others.splice(0, 1);
   return { sources, lookups: others.length, isKept: (member) => others.every((other) => other.has(member)) };
 }
 
-export function union(sets: readonly NamedElements[]): Selection {
+function union(sets: readonly NamedElements[]): Selection {
   return { sources: sets, lookups: 0, isKept: () => true };
 }
 
-/** What the first set has and none of the others, in its order. */
-export function difference(sets: readonly NamedElements[]): Selection {
+/** The result has the order of the first set. */
+function difference(sets: readonly NamedElements[]): Selection {
   const others = sets.slice(1);
   return {
     sources: sets.slice(0, 1),
@@ -89,7 +150,7 @@ export function membersBetween(set: NamedElements, from: number, to: number): Se
   return new SetReply(set.slice(from, to).map(({ name }) => name));
 }
 
-/** `memberCost`: of what is done with each member that is kept. */
+/** `memberCost` is the cost of processing one member of the result. */
 function costOf({ sources, lookups }: Selection, memberCost: number): number {
   let cost = 0;
   for (const { length, bytes } of sources)
@@ -97,7 +158,7 @@ function costOf({ sources, lookups }: Selection, memberCost: number): number {
   return cost;
 }
 
-/** The members that each step keeps. */
+/** Yields the members that are kept, in one batch for each step. */
 function* select({ sources, lookups, isKept }: Selection): Generator<string[]> {
   const members = sources.values().flatMap((set) => set.names());
   const cost = (member: string): number => (2 + lookups) * (COST.lookup + member.length * COST.hashedByte);
@@ -122,7 +183,7 @@ function* save(selection: Selection, set: NamedElements, keepsOrder: boolean): S
   return set.length;
 }
 
-/** Redis fills unions and differences as `SADD` would; an intersection keeps the order of the set that it was taken from. */
+/** Redis builds a union or difference as `SADD` would, but an intersection keeps the order of its source. */
 function* gather(selection: Selection, set: NamedElements, keepsOrder: boolean): Steps<void> {
   for (const members of select(selection)) {
     if (keepsOrder && !areIntegers(members)) set.keepOrder();
@@ -131,7 +192,7 @@ function* gather(selection: Selection, set: NamedElements, keepsOrder: boolean):
   }
 }
 
-/** Up to `limit`, unless that is 0. */
+/** Stops counting at `limit`, unless that is 0. */
 export function* countMembers(batches: Iterable<readonly unknown[]>, limit: number): Steps {
   let found = 0;
   for (const { length } of batches) {

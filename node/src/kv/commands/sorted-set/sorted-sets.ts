@@ -12,7 +12,8 @@ import type { Reply } from '../../../redis/reply.ts';
 import { poppedBytesMax } from '../../work/reply-size.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { answerChoice, parseChoice } from '../support/random-choice.ts';
-import { NOTHING_FOUND, parseScan, refuseCursor, refuseSteps, workOf } from '../support/scan-options.ts';
+import { cursorArgument, EMPTY_SCAN, SCAN_OPTIONS, scanCollection } from '../support/scan-options.ts';
+import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import { changeEach, COST, type LongWork, refuseCost, REPLY_TOO_LONG } from '../../work/long-work.ts';
 import { command } from '../../declaration/declaration.ts';
 import { countedKeys, keyAt } from '../../declaration/key-specs.ts';
@@ -367,7 +368,6 @@ function choose(keyspace: Keyspace, args: readonly string[], context: Context): 
     return set.length === 0 ? null : set.at(Math.floor(context.random * set.length)).member;
   }
   const choice = parseChoice(args, 'WITHSCORES');
-  if (choice instanceof ErrorReply) return choice;
   const set = openSorted(keyspace, args);
   return answerChoice(
     {
@@ -383,20 +383,11 @@ function choose(keyspace: Keyspace, args: readonly string[], context: Context): 
 }
 
 function scan(keyspace: Keyspace, args: readonly string[]): Reply {
-  const refusal = refuseCursor(args[1] as string);
-  if (refusal !== undefined) return refusal;
+  const cursor = cursorArgument(args[1] as string);
   const set = openSorted(keyspace, args);
-  if (set.length === 0) return NOTHING_FOUND;
-  const options = parseScan(args, 1);
-  if (options instanceof ErrorReply) return options;
-  const { cursor, entries } = set.scan(options.cursor, options.count);
-  const found: string[] = [];
-  for (const entry of entries) {
-    if (options.glob !== undefined && !options.glob.matches(entry.member)) continue;
-    found.push(entry.member, doubleText(entry.score));
-  }
-  keyspace.chargeWork(entries.length / 16 + workOf(options.glob));
-  return refuseSteps(options.glob) ?? [String(cursor), found];
+  if (set.length === 0) return EMPTY_SCAN;
+  const options = new ArgumentReader(args, 2).options(SCAN_OPTIONS);
+  return scanCollection(keyspace, set, cursor, options, ({ member, score }) => [member, doubleText(score)]);
 }
 
 function addEvent(args: readonly string[]): string {

@@ -1,26 +1,42 @@
-/** `LCS`: the longest common subsequence of two strings. */
-import { type Command } from '../../declaration/command.ts';
-import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../error-replies.ts';
-import { parseInteger } from '../../../redis/integer.ts';
-import { COMPARED_PAIRS_MAX, STEP_COST } from '../../limits.ts';
-import { LongWork, type Steps } from '../../work/long-work.ts';
-import { ErrorReply, MapReply, type Reply } from '../../../redis/reply.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
+/** `LCS` finds the longest common subsequence of two strings. */
+import { ErrorReply, MapReply } from '../../../redis/reply.ts';
+import {
+  ArgumentReader,
+  flag,
+  type Options,
+  readInteger,
+  refuse,
+} from '../../declaration/argument-reader.ts';
+import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keysFrom } from '../../declaration/key-specs.ts';
+import { LongWork, type Steps } from '../../work/long-work.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { COMPARED_PAIRS_MAX, STEP_COST } from '../../limits.ts';
 
 export const SUBSEQUENCE_COMMANDS: readonly Command[] = [
   command({
     syntax: 'LCS key1 key2 [LEN] [IDX] [MINMATCHLEN length] [WITHMATCHLEN]',
-    summary: 'Find the longest common subsequence',
+    summary: 'Find the longest common subsequence of two strings',
     group: 'string',
     code: 483,
     since: 3,
     flags: ['readonly'],
     keys: [keysFrom(1, 'RO access', { last: 1 })],
-    run: compare,
+    run(keyspace, args) {
+      const [firstKey, secondKey] = args;
+      const first = stringOrEmpty(keyspace, firstKey);
+      const second = stringOrEmpty(keyspace, secondKey);
+      const options = new ArgumentReader(args, 2).options(LCS_OPTIONS);
+      if (options.LEN === true && options.IDX === true) return LENGTH_AND_INDEXES;
+      const pairs = (first.length + 1) * (second.length + 1);
+      if (pairs > COMPARED_PAIRS_MAX) return TOO_LONG;
+      return new LongWork(pairs / PAIRS_PER_COST, compare(first, second, options));
+    },
   }),
 ];
+
+const LCS_OPTIONS = { LEN: flag, IDX: flag, MINMATCHLEN: readInteger, WITHMATCHLEN: flag };
 
 const NOT_STRINGS = new ErrorReply('ERR The specified keys must contain string values');
 const LENGTH_AND_INDEXES = new ErrorReply(
@@ -30,48 +46,32 @@ const TOO_LONG = new ErrorReply(
   `ERR Insufficient memory, the product of the lengths for LCS is at most ${COMPARED_PAIRS_MAX}`,
 );
 
-/** To compare so many pairs of bytes costs as much as to read an element. */
-const PAIRS_OF_COST = 32;
-const PAIRS_PER_STEP = PAIRS_OF_COST * STEP_COST;
+/** Comparing this many pairs of bytes costs as much as reading one element. */
+const PAIRS_PER_COST = 32;
+const PAIRS_PER_STEP = PAIRS_PER_COST * STEP_COST;
 
-/** Bytes that both strings have side by side, and where they begin in each. */
+/** A run of bytes that both strings contain. `left` and `right` are its offsets in the first and the second. */
 interface Match {
   left: number;
   right: number;
   length: number;
 }
 
-function compare(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
-  const [left, right] = args.slice(0, 2).map((key) => keyspace.tryGetString(key));
-  if (left === undefined || right === undefined) return NOT_STRINGS;
-  const words = new Set<string>();
-  let lengthMin = 0;
-  for (let index = 2; index < args.length; index += 1) {
-    const word = (args[index] as string).toUpperCase();
-    if (word === 'MINMATCHLEN' && index + 1 < args.length) {
-      index += 1;
-      const given = parseInteger(args[index] as string);
-      if (given === undefined) return NOT_AN_INTEGER;
-      lengthMin = Number(given);
-    } else if (word === 'LEN' || word === 'IDX' || word === 'WITHMATCHLEN') words.add(word);
-    else return SYNTAX_ERROR;
-  }
-  if (words.has('LEN') && words.has('IDX')) return LENGTH_AND_INDEXES;
-  const pairs = ((left?.length ?? 0) + 1) * ((right?.length ?? 0) + 1);
-  if (pairs > COMPARED_PAIRS_MAX) return TOO_LONG;
-  return new LongWork(pairs / PAIRS_OF_COST, answer(left ?? '', right ?? '', words, lengthMin));
+function stringOrEmpty(keyspace: Keyspace, key: string): string {
+  const value = keyspace.tryGetString(key);
+  return value === undefined ? refuse(NOT_STRINGS) : (value ?? '');
 }
 
-function* answer(first: string, second: string, words: ReadonlySet<string>, lengthMin: number): Steps {
+function* compare(first: string, second: string, options: Options<typeof LCS_OPTIONS>): Steps {
   const matches = yield* matchesOf(first, second);
   const common = matches.reduce((rest, { left, length }) => first.slice(left, left + length) + rest, '');
-  if (!words.has('IDX')) return words.has('LEN') ? common.length : common;
+  if (options.IDX !== true) return options.LEN === true ? common.length : common;
   const ranges = matches
-    .filter(({ length }) => length >= lengthMin)
+    .filter(({ length }) => length >= (options.MINMATCHLEN ?? 0))
     .map(({ left, right, length }) => [
       [left, left + length - 1],
       [right, right + length - 1],
-      ...(words.has('WITHMATCHLEN') ? [length] : []),
+      ...(options.WITHMATCHLEN === true ? [length] : []),
     ]);
   return new MapReply([
     ['matches', ranges],
@@ -79,7 +79,7 @@ function* answer(first: string, second: string, words: ReadonlySet<string>, leng
   ]);
 }
 
-/** The last one first. Of several longest subsequences it is the one that Redis finds. */
+/** Returns the matches from last to first. Of several longest subsequences, it finds the same one as Redis. */
 function* matchesOf(first: string, second: string): Steps<Match[]> {
   const skipsFirst = yield* directionsOf(first, second);
   const matches: Match[] = [];
@@ -100,10 +100,13 @@ function* matchesOf(first: string, second: string): Steps<Match[]> {
   return matches;
 }
 
-/** A bit for each pair of beginnings: whether they have more in common without the last byte of the first than without that of the second. */
+/**
+ * Returns one bit for each pair of prefixes. It is set if dropping the last byte of the first prefix leaves a
+ * longer common subsequence than dropping the last byte of the second.
+ */
 function* directionsOf(first: string, second: string): Steps<Uint8Array> {
   const bits = new Uint8Array(Math.ceil((first.length * second.length) / 8));
-  // One row of the usual table. The shorter string has less than 2^16 bytes.
+  // This is one row of the dynamic programming table. The shorter string has fewer than 2^16 bytes.
   const lengths = new Uint16Array(second.length);
   for (let left = 0, pair = 0; left < first.length; left += 1) {
     const byte = first.charCodeAt(left);

@@ -1,10 +1,10 @@
 /**
- * The arithmetic of `INCRBYFLOAT`. Redis computes in the x86's extended precision (64 bits of mantissa) and prints 17
- * decimals, so that 10.5 + 0.1 is 10.6. JavaScript's doubles have 53 bits and print differently; so the values
- * here are big integers times a power of two, rounded as the x86 rounds: the same digits as Redis, on any machine.
+ * The arithmetic of `INCRBYFLOAT`. Redis computes in x86 extended precision, with a 64-bit mantissa, and prints
+ * 17 decimals, so that 10.5 + 0.1 is 10.6. JavaScript's doubles have 53 bits and print differently. The values
+ * here are bigints times a power of two, rounded as on x86, which gives Redis's digits on any machine.
  */
 
-/** mantissa × 2^exponent, the mantissa within 64 bits. */
+/** The value is mantissa × 2^exponent. The mantissa has at most 64 bits. */
 interface Finite {
   readonly mantissa: bigint;
   readonly exponent: number;
@@ -13,16 +13,16 @@ interface Finite {
 export type Extended = Finite | 'infinite';
 
 const MANTISSA_BITS = 64;
-/** Values from 2^16384 on are out of range; below 2^-16446 nothing is left of them. */
+/** Values of 2^16384 and above overflow. Those below 2^-16446 underflow to zero. */
 const MAGNITUDE_BITS_MAX = 16_384;
 const MAGNITUDE_BITS_MIN = -16_445;
-/** Redis refuses longer texts: it copies them into a buffer of 5 KiB. */
+/** Redis refuses longer texts, because it copies them into a buffer of 5 KiB. */
 const TEXT_BYTES_MAX = 5 * 1024 - 1;
-/** Decimal magnitudes past these are out of range; checked first, so that no text makes huge integers. */
+/** Larger decimal exponents are out of range. They are refused early, so that no text creates a huge bigint. */
 const DECIMAL_MAGNITUDE_MAX = 5000;
 const DECIMALS = 17;
 
-/** So many bytes of a text, or bits before or behind the point, are one unit of work. */
+/** This many bytes of a text, or bits on either side of the point, are one unit of work. */
 const TEXT_BYTES_OF_WORK = 64;
 const BITS_OF_WORK = 128;
 const UNREADABLE_WORK = 64;
@@ -33,7 +33,7 @@ const INFINITE = /^[+-]?inf(?:inity)?$/i;
 
 const ZERO: Finite = { mantissa: 0n, exponent: 0 };
 
-/** What C's `strtold` takes, less what Redis refuses: spaces around it, NaN, out of range. Undefined otherwise. */
+/** Parses like C's `strtold`. As in Redis, surrounding spaces, NaN and values out of range are invalid. */
 export function parseExtended(text: string): Extended | undefined {
   if (text.length > TEXT_BYTES_MAX) return undefined;
   if (INFINITE.test(text)) return 'infinite';
@@ -44,17 +44,17 @@ export function parseExtended(text: string): Extended | undefined {
 }
 
 /**
- * What reading a text, adding and printing cost with it, in units of work: large and tiny numbers are integers of thousands of
- * digits on the way. Measured: about 0.4 ms with the extremes on both sides, 4 µs without.
+ * Returns the work of parsing, adding and printing a number. Very large and very small numbers become integers
+ * with thousands of digits: an addition takes about 0.4 ms with extremes on both sides, and otherwise 4 µs.
  */
 export function extendedWork(text: string, value: Extended | undefined): number {
-  // Out of range is found out late.
+  // A number may turn out to be out of range only after most of the work is done.
   if (value === undefined) return /^[+-]?\d/.test(text) ? UNREADABLE_WORK : 0;
   const textWork = Math.min(text.length, TEXT_BYTES_MAX) / TEXT_BYTES_OF_WORK;
   return value === 'infinite' ? 0 : textWork + Math.abs(value.exponent) / BITS_OF_WORK;
 }
 
-/** Infinite when the sum is out of range. */
+/** Returns `infinite` if the sum overflows. */
 export function addExtended(left: Extended, right: Extended): Extended {
   if (left === 'infinite' || right === 'infinite') return 'infinite';
   const exponent = Math.min(left.exponent, right.exponent);
@@ -66,7 +66,7 @@ export function addExtended(left: Extended, right: Extended): Extended {
   return rounded === 'too small' ? ZERO : rounded;
 }
 
-/** As `printf("%.17Lf")` prints it, without the trailing zeros. */
+/** Formats like `printf("%.17Lf")`, but without trailing zeros. */
 export function formatExtended(value: Finite): string {
   const negative = value.mantissa < 0n;
   const magnitude = negative ? -value.mantissa : value.mantissa;
@@ -98,13 +98,13 @@ function parseDigits(match: RegExpExecArray, base: 10 | 16): Finite | undefined 
   return typeof rounded === 'string' ? undefined : rounded;
 }
 
-/** numerator / denominator × 2^exponent to 64 bits of mantissa, ties to even. */
+/** Rounds numerator / denominator × 2^exponent to a 64-bit mantissa, with ties to even. */
 function round(numerator: bigint, denominator: bigint, exponent: number): Finite | 'too large' | 'too small' {
   if (numerator === 0n) return ZERO;
   const negative = numerator < 0n;
   const magnitude = negative ? -numerator : numerator;
   let shift = MANTISSA_BITS - (bitLength(magnitude) - bitLength(denominator));
-  // The quotient has 64 or 65 bits after this shift; with 65 it is one too long.
+  // The quotient has 64 or 65 bits after this shift. If it has 65, the shift is one too large.
   if (shifted(magnitude, shift) >= denominator << BigInt(MANTISSA_BITS + Math.max(0, -shift))) shift -= 1;
   const mantissa =
     shift >= 0

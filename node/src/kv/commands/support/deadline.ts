@@ -1,28 +1,23 @@
-/** Deadlines as clients write them: an amount in seconds or milliseconds, absolute or from now. */
-import { addIntegers, multiplyIntegers, parseInteger } from '../../../redis/integer.ts';
-import type { Integer } from '../../../redis/integer.ts';
-import { ErrorReply } from '../../../redis/reply.ts';
-import { NOT_AN_INTEGER, invalidExpireTime } from '../../error-replies.ts';
+/** Converts the TTLs and expiry times that clients send into deadlines, which are Unix times in milliseconds. */
+import { addIntegers, type Integer, multiplyIntegers, parseInteger } from '../../../redis/integer.ts';
+import type { ErrorReply } from '../../../redis/reply.ts';
+import { invalidExpireTime, NOT_AN_INTEGER } from '../../error-replies.ts';
 
 export interface DeadlineKind {
   readonly unitMs: 1 | 1000;
-  /** Whether the amount counts from 1970 rather than from now. */
+  /** The amount is a Unix time instead of a TTL. */
   readonly absolute: boolean;
 }
 
-const SECONDS_FROM_NOW: DeadlineKind = { unitMs: 1000, absolute: false };
-const MILLISECONDS_FROM_NOW: DeadlineKind = { unitMs: 1, absolute: false };
-const SECONDS_SINCE_1970: DeadlineKind = { unitMs: 1000, absolute: true };
-const MILLISECONDS_SINCE_1970: DeadlineKind = { unitMs: 1, absolute: true };
-
+/** The kinds by the keyword that `SET` has for them. */
 export const DEADLINE_KINDS = {
-  EX: SECONDS_FROM_NOW,
-  PX: MILLISECONDS_FROM_NOW,
-  EXAT: SECONDS_SINCE_1970,
-  PXAT: MILLISECONDS_SINCE_1970,
-} as const;
+  EX: { unitMs: 1000, absolute: false },
+  PX: { unitMs: 1, absolute: false },
+  EXAT: { unitMs: 1000, absolute: true },
+  PXAT: { unitMs: 1, absolute: true },
+} as const satisfies Record<string, DeadlineKind>;
 
-/** Milliseconds since 1970; undefined when that leaves 64 bits. Past deadlines and negative amounts are allowed. */
+/** Returns undefined if the deadline overflows 64 bits. The amount may be negative or lie in the past. */
 export function deadlineMs(amount: Integer, kind: DeadlineKind, nowMs: number): number | undefined {
   const milliseconds = multiplyIntegers(amount, kind.unitMs);
   if (milliseconds === undefined) return undefined;
@@ -30,7 +25,7 @@ export function deadlineMs(amount: Integer, kind: DeadlineKind, nowMs: number): 
   return deadline === undefined ? undefined : Number(deadline);
 }
 
-/** The deadline of `SET` and its like, which must be above zero. `name` is the command's, in lower case. */
+/** Parses the amount of `SET` and similar commands, which must be positive. `name` is in lower case. */
 export function positiveDeadlineMs(
   text: string,
   kind: DeadlineKind,
@@ -41,4 +36,26 @@ export function positiveDeadlineMs(
   if (amount === undefined) return NOT_AN_INTEGER;
   if (amount <= 0) return invalidExpireTime(name);
   return deadlineMs(amount, kind, nowMs) ?? invalidExpireTime(name);
+}
+
+/** A read's clock may be ahead of the log's time, which decides on expiry. The TTL is then 0. */
+export function ttlMs(deadline: number, nowMs: number): number {
+  return Math.max(0, deadline - nowMs);
+}
+
+export const EXPIRE_CONDITIONS = ['NX', 'XX', 'GT', 'LT'] as const;
+export type ExpireCondition = (typeof EXPIRE_CONDITIONS)[number];
+
+/** `current` is 0 if there is no deadline, which counts as later than any other. */
+export function meetsCondition(condition: ExpireCondition, current: number, proposed: number): boolean {
+  switch (condition) {
+    case 'NX':
+      return current === 0;
+    case 'XX':
+      return current !== 0;
+    case 'GT':
+      return current !== 0 && proposed > current;
+    case 'LT':
+      return current === 0 || proposed < current;
+  }
 }

@@ -1,14 +1,14 @@
-/** Commands that are done at once are refused before they begin, when they would hold up others for too long. */
-import { COST, refuseCost } from '../../work/long-work.ts';
+/** A command that cannot pause is refused before it begins if it would delay other clients for too long. */
 import type { ErrorReply } from '../../../redis/reply.ts';
+import { COST, refuseCost } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 
-/** Accounts for looking up so many elements by name; an error when they are too many. */
+/** Charges the work of looking up `count` elements by name, or returns an error if they are too many. */
 export function refuseLookups(keyspace: Keyspace, count: number): ErrorReply | undefined {
   return refuseCost(keyspace, count * COST.lookup);
 }
 
-/** The same for finding and removing so many. */
+/** Like `refuseLookups`, but for elements that are also removed. */
 export function refuseChanges(keyspace: Keyspace, count: number): ErrorReply | undefined {
   return refuseCost(keyspace, count * COST.sortedChange);
 }

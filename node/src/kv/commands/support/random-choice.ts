@@ -1,11 +1,10 @@
 /**
- * Positions by chance, for `SRANDMEMBER`, `SPOP`, `HRANDFIELD`, `ZRANDMEMBER`. All chance comes from the one number that the log gives, so that all
- * replicas choose alike.
+ * Chooses random positions for `SRANDMEMBER`, `SPOP`, `HRANDFIELD` and `ZRANDMEMBER`. All randomness is derived
+ * from the one number that the log supplies, so that all replicas make the same choice.
  */
-import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../error-replies.ts';
-import { type Integer, parseInteger } from '../../../redis/integer.ts';
-import { RANDOM_ELEMENTS_MAX, REPLY_BYTES_MAX, STEP_COST } from '../../limits.ts';
+import type { Integer } from '../../../redis/integer.ts';
 import { ErrorReply, limitError } from '../../../redis/reply.ts';
+import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
 import {
   COST,
   inBatches,
@@ -14,6 +13,7 @@ import {
   type ReplyPart,
   type Steps,
 } from '../../work/long-work.ts';
+import { RANDOM_ELEMENTS_MAX, REPLY_BYTES_MAX, STEP_COST } from '../../limits.ts';
 
 /** Redis's `LONG_MAX`. */
 const COUNT_MAX = 2n ** 63n - 1n;
@@ -23,32 +23,33 @@ const OUT_OF_RANGE = new ErrorReply(
 const TOO_LARGE_FOR_PAIRS = new ErrorReply('ERR value is out of range');
 const TOO_MANY = limitError(`ERR value is out of range, at most ${RANDOM_ELEMENTS_MAX} elements at a time`);
 
-/** Its multiples spread evenly over [0, 1). */
+/** The multiples of this number are spread evenly over [0, 1). */
 const GOLDEN_RATIO = 0.618_033_988_749_895;
 
-/** Another number in [0, 1), for a further attempt or the next command of a script. */
+/** Derives another number in [0, 1), for a further attempt or for the next command of a script. */
 export function nextRandom(random: number): number {
   return (random + GOLDEN_RATIO) % 1;
 }
 
 export interface Choice {
-  /** Below 0 elements may come more than once. */
+  /** A negative count allows an element to be chosen more than once. */
   readonly count: Integer;
-  /** Whether each comes with its value or score. */
+  /** The reply contains the value or the score of each element. */
   readonly isInPairs: boolean;
 }
 
-/** The count of such a command, and behind it perhaps `pairsWord`: checked before the key is looked at. */
-export function parseChoice(args: readonly string[], pairsWord?: string): Choice | ErrorReply {
-  const count = parseInteger(args[1] as string);
-  if (count === undefined) return NOT_AN_INTEGER;
-  if (count < -COUNT_MAX) return OUT_OF_RANGE;
-  if (args.length === 2) return { count, isInPairs: false };
-  if (args.length > 3 || args[2]?.toUpperCase() !== pairsWord) return SYNTAX_ERROR;
-  return count < -COUNT_MAX / 2n || count > COUNT_MAX / 2n ? TOO_LARGE_FOR_PAIRS : { count, isInPairs: true };
+/** Parses `key count [pairsKeyword]`. Redis does so before it looks up the key. */
+export function parseChoice(args: readonly string[], pairsKeyword?: string): Choice {
+  const reader = new ArgumentReader(args, 1);
+  const count = reader.integer();
+  if (count < -COUNT_MAX) refuse(OUT_OF_RANGE);
+  const isInPairs = pairsKeyword !== undefined && reader.accept(pairsKeyword);
+  reader.end();
+  if (isInPairs && (count < -COUNT_MAX / 2n || count > COUNT_MAX / 2n)) refuse(TOO_LARGE_FOR_PAIRS);
+  return { count, isInPairs };
 }
 
-/** What elements are chosen from, and how they are answered. */
+/** The collection to choose from, and the form of the reply. */
 interface Choosable<Element> {
   readonly length: number;
   readonly at: (position: number) => Element;
@@ -56,7 +57,7 @@ interface Choosable<Element> {
   readonly reply: (elements: Element[]) => ReplyPart;
 }
 
-/** The reply for a count as clients give it. */
+/** `count` is that of `Choice`. */
 export function answerChoice<Element>(
   source: Choosable<Element>,
   count: Integer,
@@ -87,7 +88,10 @@ function* readChosen<Element>(
   return reply([]);
 }
 
-/** All positions below `length` in a random order, without memory: each round maps the numbers of so many bits one to one. */
+/**
+ * Yields all positions below `length` in random order, using constant memory. Each round is a bijection on the
+ * integers that have as many bits as `length`.
+ */
 function* permutation(length: number, random: number): Generator<number> {
   const bits = 32 - Math.clz32(length);
   const mask = 2 ** bits - 1;
@@ -103,11 +107,11 @@ function* permutation(length: number, random: number): Generator<number> {
   }
 }
 
-/** Different positions below `length`, at most `count`. When all are wanted they come in their order. */
+/** Returns up to `count` distinct positions below `length`. If that is all of them, they are in ascending order. */
 export function chosenPositions(length: number, count: number, random: number): number[] {
   if (count >= length) return Array.from({ length }, (_, position) => position);
   const next = generator(random);
-  // Floyd's choice: each step takes a position, or the newest one where that is taken.
+  // Floyd's sampling: each step takes a random position, or the highest one if that is already taken.
   const chosen = new Set<number>();
   for (let end = length - count; end < length; end += 1) {
     const position = Math.floor(next() * (end + 1));
@@ -116,7 +120,7 @@ export function chosenPositions(length: number, count: number, random: number): 
   return shuffled([...chosen], next);
 }
 
-/** Positions below `length`, each by itself. */
+/** Yields independent random positions below `length`. */
 function* positionsWithRepeats(length: number, random: number): Generator<number> {
   const next = generator(random);
   for (;;) yield Math.floor(next() * length);
@@ -132,7 +136,7 @@ function shuffled(positions: number[], next: () => number): number[] {
   return positions;
 }
 
-/** Mulberry32: even enough for a choice, and the same wherever it runs. */
+/** Mulberry32 is uniform enough for this purpose, and gives the same numbers on every platform. */
 function generator(random: number): () => number {
   let state = Math.floor(random * 0x1_0000_0000) | 0;
   return () => {
