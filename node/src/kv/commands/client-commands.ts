@@ -24,8 +24,10 @@ import { SCRIPT_COMMANDS } from './scripting/scripts.ts';
 import { DATABASE_COMMANDS } from './server/database.ts';
 import { SET_OPERATION_COMMANDS } from './set/set-operations.ts';
 import { SET_COMMANDS } from './set/sets.ts';
+import { SORTED_SET_ADD_COMMANDS } from './sorted-set/additions.ts';
 import { SORTED_SET_AGGREGATE_COMMANDS } from './sorted-set/aggregates.ts';
 import { BLOCKING_SORTED_SET_COMMANDS } from './sorted-set/blocking-sorted-sets.ts';
+import { SORTED_SET_POP_COMMANDS } from './sorted-set/pops.ts';
 import { SORTED_SET_RANGE_COMMANDS } from './sorted-set/ranges.ts';
 import { SORTED_SET_COMMANDS } from './sorted-set/sorted-sets.ts';
 import { STREAM_GROUP_COMMANDS } from './stream/groups.ts';
@@ -59,7 +61,9 @@ export const COMMANDS: readonly Command[] = [
   ...LIST_POP_COMMANDS,
   ...BLOCKING_LIST_COMMANDS,
   ...SORT_COMMANDS,
+  ...SORTED_SET_ADD_COMMANDS,
   ...SORTED_SET_COMMANDS,
+  ...SORTED_SET_POP_COMMANDS,
   ...BLOCKING_SORTED_SET_COMMANDS,
   ...SORTED_SET_RANGE_COMMANDS,
   ...SORTED_SET_AGGREGATE_COMMANDS,

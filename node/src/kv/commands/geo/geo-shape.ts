@@ -1,4 +1,4 @@
-/** Circles and boxes on earth: what lies in them, and which cells to look at for that. */
+/** Tests whether a position lies in a circle or a box, and finds the cells that cover such a shape. */
 import { areaOf, type Cell, cellOf, neighbor, type Place, STEPS } from './geohash.ts';
 import { arcsine, cosine, sine } from './trigonometry.ts';
 
@@ -9,11 +9,11 @@ export type Shape = { readonly center: Place; readonly meters: number } & (
 );
 
 const EARTH_RADIUS = 6_372_797.560856;
-/** Half of the equator on a map. */
+/** Half the length of the equator in the Mercator projection. */
 const MAP_HALF = 20_037_726.37;
 const RADIAN = Math.PI / 180;
 
-/** In meters, along the surface. */
+/** Returns the great-circle distance in meters. */
 export function distance(from: Place, to: Place): number {
   const eastward = sine((to.longitude * RADIAN - from.longitude * RADIAN) / 2);
   if (eastward === 0) return northwardDistance(from, to);
@@ -27,7 +27,7 @@ function northwardDistance(from: Place, to: Place): number {
   return EARTH_RADIUS * Math.abs(to.latitude * RADIAN - from.latitude * RADIAN);
 }
 
-/** How far a place is from the center of a shape; undefined when it lies outside. */
+/** Returns the distance of a position from the center of a shape, or undefined if it lies outside. */
 export function distanceWithin(shape: Shape, place: Place): number | undefined {
   const { center, meters } = shape;
   if ('radius' in shape) {
@@ -40,14 +40,14 @@ export function distanceWithin(shape: Shape, place: Place): number | undefined {
   return distance(center, place);
 }
 
-/** Up to nine cells that cover a shape: that of its center first, then those around it. */
+/** Returns up to nine cells that cover a shape: first that of its center, and then its neighbors. */
 export function cellsOf(shape: Shape): Cell[] {
   const bounds = boundsOf(shape);
   let step = stepFor(shape);
   if (step > 1 && !reachesAround(cellOf(shape.center, step), bounds)) step -= 1;
   const middle = cellOf(shape.center, step);
   const area = areaOf(middle);
-  // With a single step the cells around are also those on the other side.
+  // At step 1, the neighbors on opposite sides are the same cell.
   const mayLeaveOut = step >= 2;
   const isNeeded = (north: number, east: number): boolean =>
     !mayLeaveOut ||
@@ -61,7 +61,7 @@ export function cellsOf(shape: Shape): Cell[] {
   for (const [north, east] of AROUND) {
     if (!isNeeded(north, east)) continue;
     const cell = neighbor(middle, north, east);
-    // Of a large shape they may meet on the other side of the earth.
+    // For a large shape, the neighbors may meet on the other side of the earth.
     if (!cells.some((other) => other.latitude === cell.latitude && other.longitude === cell.longitude))
       cells.push(cell);
   }
@@ -92,7 +92,7 @@ function boundsOf(shape: Shape): Bounds {
   const [height, width] =
     'radius' in shape ? [shape.radius, shape.radius] : [shape.height / 2, shape.width / 2];
   const northward = (meters * height) / EARTH_RADIUS / RADIAN;
-  // The same length spans more degrees where the earth is narrower: on the side of the pole.
+  // The same length spans more degrees of longitude on the side that is nearer to the pole.
   const widest = (latitude < 0 ? latitude - northward : latitude + northward) * RADIAN;
   const eastward = (meters * width) / EARTH_RADIUS / cosine(widest) / RADIAN;
   return {
@@ -103,7 +103,7 @@ function boundsOf(shape: Shape): Bounds {
   };
 }
 
-/** The smallest cells of which nine cover such a shape nearly everywhere. */
+/** Estimates the step of the smallest cells of which nine cover the shape. */
 function stepFor(shape: Shape): number {
   const length =
     'radius' in shape ? shape.radius : Math.sqrt((shape.width / 2) ** 2 + (shape.height / 2) ** 2);
@@ -112,14 +112,14 @@ function stepFor(shape: Shape): number {
   let step = 1;
   for (; reach < MAP_HALF; reach *= 2) step += 1;
   step -= 2;
-  // Towards the poles the earth is narrower than on a map.
+  // Cells become narrower toward the poles.
   const latitude = Math.abs(shape.center.latitude);
   if (latitude > 66) step -= 1;
   if (latitude > 80) step -= 1;
   return Math.min(Math.max(step, 1), STEPS);
 }
 
-/** Whether the cells around one go beyond the bounds on all sides. */
+/** Whether the neighbors of a cell extend to the bounds on all sides. */
 function reachesAround(cell: Cell, bounds: Bounds): boolean {
   return (
     areaOf(neighbor(cell, 1, 0)).north >= bounds.north &&

@@ -1,6 +1,7 @@
 /**
- * Places on earth as numbers: latitude and longitude are divided into 2^step parts each, and the bits of both numbers take turns, the longitude's
- * first. Places that are close to each other mostly have numbers that are close, too. With 26 steps such a number is the score of a member.
+ * Encodes positions as integers. Latitude and longitude are each divided into 2^step intervals, and the bits of
+ * the two indexes are interleaved, starting with the longitude. Nearby positions therefore typically have nearby
+ * numbers. The score of a member is this number at 26 steps.
  */
 
 export interface Place {
@@ -8,14 +9,14 @@ export interface Place {
   readonly latitude: number;
 }
 
-/** One part of latitude by one part of longitude. */
+/** An interval of latitude and an interval of longitude, by their indexes. */
 export interface Cell {
   readonly step: number;
   readonly latitude: number;
   readonly longitude: number;
 }
 
-/** What a cell spans. */
+/** The bounds of a cell in degrees. */
 export interface Area {
   readonly south: number;
   readonly north: number;
@@ -26,12 +27,12 @@ export interface Area {
 export const STEPS = 26;
 /** Degrees east and west of Greenwich. */
 export const LONGITUDE_MAX = 180;
-/** Behind it the projection of maps has no place. */
+/** The Web Mercator projection ends at this latitude. */
 export const LATITUDE_MAX = 85.05112878;
 const SCORE_BITS = 52;
 
 const ALPHABET = '0123456789bcdefghjkmnpqrstuvwxyz';
-/** Interleaving works with halves of a number: the bits of so many are one integer of JavaScript. */
+/** Indexes are interleaved in halves, so that each result fits into JavaScript's 32-bit operations. */
 const HALF_BITS = 13;
 const HALF = 2 ** HALF_BITS;
 
@@ -54,7 +55,7 @@ export function areaOf({ step, latitude, longitude }: Cell): Area {
   };
 }
 
-/** The next cell in a direction; behind the last one comes the first. */
+/** Returns the adjacent cell in a direction. The indexes wrap around. */
 export function neighbor({ step, latitude, longitude }: Cell, north: number, east: number): Cell {
   const parts = 2 ** step;
   return {
@@ -68,14 +69,14 @@ export function scoreOf(place: Place): number {
   return interleaved(cellOf(place, STEPS));
 }
 
-/** The scores of the places in a cell: from the first up to the last, which is not among them. */
+/** Returns the range of the scores in a cell. The upper bound is exclusive. */
 export function scoresIn(cell: Cell): readonly [number, number] {
   const bits = interleaved(cell);
   const places = 2 ** (SCORE_BITS - cell.step * 2);
   return [bits * places, (bits + 1) * places];
 }
 
-/** The middle of the smallest cell. */
+/** Returns the center of the cell that a score denotes. */
 export function placeOf(score: number): Place {
   const bits = Math.min(Math.max(0, Math.trunc(score)), 2 ** (SCORE_BITS + 2) - 1);
   const high = Math.floor(bits / HALF ** 2);
@@ -92,11 +93,11 @@ export function placeOf(score: number): Place {
   };
 }
 
-/** The text that other systems know, such as `sqc8b49rny0`: it divides latitudes from pole to pole. */
+/** Returns the standard geohash, such as `sqc8b49rny0`. Unlike a score, it covers latitudes up to the poles. */
 export function geohashText(place: Place): string {
   const bits = interleaved(cellOf(place, STEPS, 90));
   let text = '';
-  // Ten letters take 50 of the 52 bits. Redis has always given eleven, the last one without a meaning.
+  // Ten characters hold 50 of the 52 bits. Redis adds an eleventh that has no meaning.
   for (let left = SCORE_BITS - 5; left > 0; left -= 5)
     text += ALPHABET.charAt(Math.floor(bits / 2 ** left) % 32);
   return `${text}0`;
@@ -107,7 +108,7 @@ function interleaved({ latitude, longitude }: Cell): number {
   return high * HALF ** 2 + (spread(latitude % HALF) + 2 * spread(longitude % HALF));
 }
 
-/** Puts a 0 in front of each of the lower bits. */
+/** Inserts a 0 before each of the lower bits. */
 function spread(value: number): number {
   let bits = (value | (value << 8)) & 0x00ff00ff;
   bits = (bits | (bits << 4)) & 0x0f0f0f0f;

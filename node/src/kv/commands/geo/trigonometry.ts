@@ -1,6 +1,7 @@
 /**
- * Sine, cosine and arcsine from additions, multiplications and roots alone, which are the same on every machine. `Math.sin` is not: its last digit
- * may depend on the release of Node.js and on the processor, and what replicas store must not. The polynomials are those of FreeBSD's `msun`.
+ * Sine, cosine and arcsine, computed only with operations whose results IEEE 754 defines exactly. The last digit
+ * of `Math.sin` may depend on the Node.js release and on the processor, but replicas must store identical values.
+ * The polynomials are those of FreeBSD's `msun`.
  */
 
 const HALF_PI = Math.PI / 2;
@@ -8,7 +9,7 @@ const HALF_PI = Math.PI / 2;
 const HALF_PI_PARTS = [
   1.57079632673412561417, 6.0771005063039659766e-11, 2.02226624879595063154e-21,
 ] as const;
-/** Beyond it the parts are too short. */
+/** For larger angles, these parts are not precise enough. */
 const REDUCED_MAX = 100_000;
 
 const SINE = [
@@ -35,10 +36,10 @@ export function cosine(angle: number): number {
   return quarterTurned(angle, 1);
 }
 
-/** Of 0 to 1. */
+/** The value must be between 0 and 1. */
 export function arcsine(value: number): number {
   if (value <= 0.5) return value + value * arcsineTail(value * value);
-  // Near 1 the arcsine is steep: half of the angle that is missing to a right one is not.
+  // The arcsine is steep near 1, so this computes half of the complementary angle instead.
   const square = (1 - value) / 2;
   const root = Math.sqrt(square);
   return HALF_PI - 2 * (root + root * arcsineTail(square));
@@ -48,7 +49,7 @@ function arcsineTail(square: number): number {
   return (square * polynomial(ARCSINE_ABOVE, square)) / polynomial(ARCSINE_BELOW, square);
 }
 
-/** The sine of an angle and so many right ones. */
+/** Returns the sine of `angle` plus `turns` right angles. */
 function quarterTurned(angle: number, turns: number): number {
   const near = Math.abs(angle) > REDUCED_MAX ? angle % (2 * Math.PI) : angle;
   const quarters = Math.round(near / HALF_PI);

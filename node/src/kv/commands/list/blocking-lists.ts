@@ -10,7 +10,7 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { PopPlan } from '../../keyspace/wait-plan.ts';
 import { blockingPop, popPlan } from '../support/blocking-pop.ts';
-import { readMultiPop } from '../support/multi-pop.ts';
+import { readMultiPop } from '../support/pop-arguments.ts';
 import { type End, ENDS, moveElement, moveNotifications, popElements, popEvent } from './pops.ts';
 
 export const BLOCKING_LIST_COMMANDS: readonly Command[] = [

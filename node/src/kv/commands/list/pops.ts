@@ -1,12 +1,7 @@
 /** Commands that pop elements from a list, or move them to another list. */
 import { ErrorReply, NULL_ARRAY, type Reply } from '../../../redis/reply.ts';
 import { ListElements } from '../../collections/list.ts';
-import {
-  ArgumentReader,
-  countArgument,
-  keywordArgument,
-  orRefuse,
-} from '../../declaration/argument-reader.ts';
+import { ArgumentReader, keywordArgument, orRefuse } from '../../declaration/argument-reader.ts';
 import { wordAfterCountedKeys } from '../../declaration/command-keys.ts';
 import { type Command, wrongArity } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
@@ -17,7 +12,7 @@ import { REPLY_TOO_LONG } from '../../work/long-work.ts';
 import { poppedBytesMax } from '../../work/reply-size.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { LIST_ELEMENTS_MAX } from '../../limits.ts';
-import { readMultiPop } from '../support/multi-pop.ts';
+import { popCountArgument, readMultiPop } from '../support/pop-arguments.ts';
 import { ELEMENTS_PER_WORK, TOO_MANY_ELEMENTS } from './list-limits.ts';
 
 export const ENDS = ['LEFT', 'RIGHT'] as const;
@@ -93,13 +88,11 @@ export const LIST_POP_COMMANDS: readonly Command[] = [
   }),
 ];
 
-const NOT_POSITIVE = new ErrorReply('ERR value is out of range, must be positive');
-
 /** With a count the reply is an array. Without one, it is an element or nil. */
 function pop(keyspace: Keyspace, args: Arguments<1>, end: End): Reply {
   if (args.length > 2) return wrongArity(end === 'LEFT' ? 'lpop' : 'rpop');
   const [key, countText] = args;
-  const count = countText === undefined ? undefined : countArgument(countText, 0, NOT_POSITIVE);
+  const count = countText === undefined ? undefined : popCountArgument(countText);
   const list = new ListElements(keyspace, key);
   if (count === undefined) return list.length === 0 ? null : popOne(list, end);
   return list.length === 0 ? NULL_ARRAY : popElements(keyspace, list, end, count);

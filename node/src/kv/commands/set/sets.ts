@@ -1,7 +1,7 @@
 /** Commands that read and write the members of a set. */
-import { ErrorReply, type Reply, SetReply } from '../../../redis/reply.ts';
+import { type Reply, SetReply } from '../../../redis/reply.ts';
 import { openSet } from '../../collections/set.ts';
-import { ArgumentReader, countArgument, orRefuse } from '../../declaration/argument-reader.ts';
+import { ArgumentReader, orRefuse } from '../../declaration/argument-reader.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
@@ -11,6 +11,7 @@ import { answerRange, changeEach, COST, type LongWork } from '../../work/long-wo
 import { poppedBytesMax, readTexts } from '../../work/reply-size.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { refuseChanges } from '../support/element-limits.ts';
+import { popCountArgument } from '../support/pop-arguments.ts';
 import { answerChoice, chosenPositions, parseChoice } from '../support/random-choice.ts';
 import { cursorArgument, EMPTY_SCAN, SCAN_OPTIONS, scanCollection } from '../support/scan-options.ts';
 import { isTooLong } from '../support/string-values.ts';
@@ -161,13 +162,11 @@ export const SET_COMMANDS: readonly Command[] = [
   }),
 ];
 
-const NOT_POSITIVE = new ErrorReply('ERR value is out of range, must be positive');
-
 /** With a count the reply is a set. Without one, it is a member or nil. */
 function popMembers(keyspace: Keyspace, args: Arguments<1>, { random }: Context): Reply {
   if (args.length > 2) return SYNTAX_ERROR;
   const [key, countText] = args;
-  const count = countText === undefined ? 1 : countArgument(countText, 0, NOT_POSITIVE);
+  const count = countText === undefined ? 1 : popCountArgument(countText);
   const set = openSet(keyspace, key);
   const refusal = refuseChanges(keyspace, Math.min(set.length, count));
   if (refusal !== undefined) return refusal;

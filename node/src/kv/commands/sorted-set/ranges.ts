@@ -1,47 +1,53 @@
-/** Ranges of sorted sets: by position, by score, or by member where all scores are equal. */
-import type { Command } from '../../declaration/command.ts';
+/** Commands that return, store, count or remove a range of a sorted set. */
+import { ErrorReply } from '../../../redis/reply.ts';
 import { SortedSet, storeSorted } from '../../collections/sorted-set.ts';
-import { parseAnyDouble } from '../../../redis/double.ts';
-import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../error-replies.ts';
-import { parseInteger } from '../../../redis/integer.ts';
-import { answerRange, COST, LongWork, type ReplyPart, type Steps } from '../../work/long-work.ts';
-import { ErrorReply, PairsReply } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { pairReply } from './sorted-sets.ts';
-import { command } from '../../declaration/declaration.ts';
+import { ArgumentReader, integerArgument, refuse } from '../../declaration/argument-reader.ts';
+import type { Command } from '../../declaration/command.ts';
+import { command, type Run } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
+import { SYNTAX_ERROR } from '../../error-replies.ts';
+import { answerRange, COST, LongWork, type ReplyPart, type Steps } from '../../work/long-work.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { rangeReply } from './member-replies.ts';
+import { parseBounds, type RangeKind, type Ranks } from './range-bounds.ts';
 
 export const SORTED_SET_RANGE_COMMANDS: readonly Command[] = [
   command({
     syntax: 'ZRANGE key start stop [BYSCORE|BYLEX] [REV] [LIMIT offset count] [WITHSCORES]',
-    summary: 'Return a range',
+    summary: 'Return a range of members',
     group: 'sorted-set',
     code: 368,
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
-    run: (keyspace, args) => range(keyspace, args, {}),
+    run: returnRange(),
   }),
   command({
     syntax: 'ZRANGESTORE destination source start stop [BYSCORE|BYLEX] [REV] [LIMIT offset count]',
-    summary: 'Store a range',
+    summary: 'Store a range of members',
     group: 'sorted-set',
     code: 369,
     since: 3,
     flags: ['write', 'denyoom'],
     keys: [keyAt(1, 'OW update'), keyAt(2, 'RO access')],
-    run: storeRange,
+    run(keyspace, args) {
+      const [destination, source, start, stop] = args;
+      const options = readRangeOptions(new ArgumentReader(args, 4), { allowsScores: false });
+      const { set, from, to } = openRange(keyspace, source, start, stop, options);
+      const cost = (to - from) * COST.sortedChange + set.bytesBetween(from, to) * COST.hashedByte;
+      return new LongWork(cost, storeSorted(keyspace, destination, set.between(from, to)));
+    },
   }),
   command({
     syntax: 'ZREVRANGE key start stop [WITHSCORES]',
-    summary: 'Return a range of ranks, backwards',
+    summary: 'Return a range of ranks, in descending order',
     group: 'sorted-set',
     code: 370,
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
-    run: (keyspace, args) => range(keyspace, args, { by: 'rank', isReverse: true }),
+    run: returnRange({ kind: 'rank', isReverse: true }),
   }),
   command({
     syntax: 'ZRANGEBYSCORE key min max [WITHSCORES] [LIMIT offset count]',
@@ -51,282 +57,189 @@ export const SORTED_SET_RANGE_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
-    run: (keyspace, args) => range(keyspace, args, { by: 'score', isReverse: false }),
+    run: returnRange({ kind: 'score', isReverse: false }),
   }),
   command({
     syntax: 'ZREVRANGEBYSCORE key max min [WITHSCORES] [LIMIT offset count]',
-    summary: 'Return a range of scores, backwards',
+    summary: 'Return a range of scores, in descending order',
     group: 'sorted-set',
     code: 372,
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
-    run: (keyspace, args) => range(keyspace, args, { by: 'score', isReverse: true }),
+    run: returnRange({ kind: 'score', isReverse: true }),
   }),
   command({
     syntax: 'ZRANGEBYLEX key min max [LIMIT offset count]',
-    summary: 'Return a range of names',
+    summary: 'Return a lexicographical range',
     group: 'sorted-set',
     code: 373,
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
-    run: (keyspace, args) => range(keyspace, args, { by: 'lex', isReverse: false }),
+    run: returnRange({ kind: 'lex', isReverse: false }),
   }),
   command({
     syntax: 'ZREVRANGEBYLEX key max min [LIMIT offset count]',
-    summary: 'Return a range of names, backwards',
+    summary: 'Return a lexicographical range, in descending order',
     group: 'sorted-set',
     code: 374,
     since: 3,
     flags: ['readonly'],
     keys: [keyAt(1, 'RO access')],
-    run: (keyspace, args) => range(keyspace, args, { by: 'lex', isReverse: true }),
+    run: returnRange({ kind: 'lex', isReverse: true }),
   }),
   command({
     syntax: 'ZCOUNT key min max',
-    summary: 'Count a range of scores',
+    summary: 'Count the members in a range of scores',
     group: 'sorted-set',
     code: 375,
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: (keyspace, args) => count(keyspace, args, 'score'),
+    run: countRange('score'),
   }),
   command({
     syntax: 'ZLEXCOUNT key min max',
-    summary: 'Count a range of names',
+    summary: 'Count the members in a lexicographical range',
     group: 'sorted-set',
     code: 376,
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: (keyspace, args) => count(keyspace, args, 'lex'),
+    run: countRange('lex'),
   }),
   command({
     syntax: 'ZREMRANGEBYRANK key start stop',
-    summary: 'Delete a range of ranks',
+    summary: 'Remove a range of ranks',
     group: 'sorted-set',
     code: 377,
     since: 3,
     flags: ['write'],
     keys: [keyAt(1, 'RW delete')],
-    run: (keyspace, args) => remove(keyspace, args, 'rank'),
+    run: removeRange('rank'),
   }),
   command({
     syntax: 'ZREMRANGEBYSCORE key min max',
-    summary: 'Delete a range of scores',
+    summary: 'Remove a range of scores',
     group: 'sorted-set',
     code: 378,
     since: 3,
     flags: ['write'],
     keys: [keyAt(1, 'RW delete')],
-    run: (keyspace, args) => remove(keyspace, args, 'score'),
+    run: removeRange('score'),
   }),
   command({
     syntax: 'ZREMRANGEBYLEX key min max',
-    summary: 'Delete a range of names',
+    summary: 'Remove a lexicographical range',
     group: 'sorted-set',
     code: 379,
     since: 3,
     flags: ['write'],
     keys: [keyAt(1, 'RW delete')],
-    run: (keyspace, args) => remove(keyspace, args, 'lex'),
+    run: removeRange('lex'),
   }),
 ];
 
-const NOT_A_SCORE = new ErrorReply('ERR min or max is not a float');
-const NOT_A_MEMBER = new ErrorReply('ERR min or max not valid string range item');
 const LIMIT_BY_RANK = new ErrorReply(
   'ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX',
 );
 const SCORES_BY_LEX = new ErrorReply('ERR syntax error, WITHSCORES not supported in combination with BYLEX');
 
-type By = 'rank' | 'score' | 'lex';
-
-/** What the name of a command says already, so that no option may. */
-interface Fixed {
-  readonly by?: By;
+/** If the name of a command implies the kind or the direction, an option must not give it again. */
+interface Variant {
+  readonly kind?: RangeKind;
   readonly isReverse?: boolean;
+  readonly allowsScores?: boolean;
 }
 
 interface RangeOptions {
-  by: By;
-  isReverse: boolean;
-  withScores: boolean;
-  offset: number;
-  /** Negative for all. */
-  limit: number;
+  readonly kind: RangeKind;
+  readonly isReverse: boolean;
+  readonly withScores: boolean;
+  readonly offset: number;
+  /** A negative count selects all members. */
+  readonly count: number;
 }
 
-/** Positions in the order of the set, the last one not among them. */
-interface Positions {
-  readonly from: number;
-  readonly to: number;
+function returnRange(variant: Variant = {}): Run<Arguments<3>> {
+  return (keyspace, args) => {
+    const [key, start, stop] = args;
+    const options = readRangeOptions(new ArgumentReader(args, 3), variant);
+    const { set, from, to } = openRange(keyspace, key, start, stop, options);
+    const { isReverse, withScores } = options;
+    const read = (first: number, end: number): ReplyPart =>
+      isReverse
+        ? rangeReply(set, to - end, to - first, -1, withScores)
+        : rangeReply(set, from + first, from + end, 1, withScores);
+    const memberCost = withScores ? 2 * COST.read : COST.read;
+    return answerRange(keyspace, to - from, set.bytesBetween(from, to), read, memberCost);
+  };
 }
 
-/** Finds a range whose limits are right. */
-type Find = (set: SortedSet, isReverse: boolean) => Positions;
-
-function range(keyspace: Keyspace, args: readonly string[], fixed: Fixed): Reply | LongWork {
-  const options = parseOptions(args, 3, fixed, 'WITHSCORES');
-  if (options instanceof ErrorReply) return options;
-  const find = parseRange(options, args[1] as string, args[2] as string);
-  if (find instanceof ErrorReply) return find;
-  const set = new SortedSet(keyspace, args[0] as string);
-  const { from, to } = limited(find(set, options.isReverse), options);
-  const { isReverse, withScores } = options;
-  const read = (first: number, end: number): ReplyPart =>
-    isReverse
-      ? rangeReply(set, to - end, to - first, -1, withScores)
-      : rangeReply(set, from + first, from + end, 1, withScores);
-  return answerRange(
-    keyspace,
-    to - from,
-    set.bytesBetween(from, to),
-    read,
-    withScores ? 2 * COST.read : COST.read,
-  );
+function countRange(kind: RangeKind): Run<Arguments<3>> {
+  return (keyspace, [key, min, max]) => {
+    const resolve = parseBounds(kind, min, max);
+    const { from, to } = resolve(new SortedSet(keyspace, key));
+    return Math.max(0, to - from);
+  };
 }
 
-export function rangeReply(
-  set: SortedSet,
-  from: number,
-  to: number,
-  direction: 1 | -1,
-  withScores: boolean,
-): ReplyPart {
-  return withScores
-    ? new PairsReply(set.slice(from, to, direction).map(pairReply))
-    : set.names(from, to, direction);
+function removeRange(kind: RangeKind): Run<Arguments<3>> {
+  return (keyspace, [key, min, max]) => {
+    const resolve = parseBounds(kind, min, max);
+    const set = new SortedSet(keyspace, key);
+    const { from, to } = resolve(set);
+    if (from >= to) return 0;
+    return new LongWork(set.removalSize(from, to) * COST.sortedChange, removeAndSave(set, from, to));
+  };
 }
 
-/** `ZRANGESTORE destination source start stop` and options. */
-function storeRange(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
-  const options = parseOptions(args, 4, {});
-  if (options instanceof ErrorReply) return options;
-  const find = parseRange(options, args[2] as string, args[3] as string);
-  if (find instanceof ErrorReply) return find;
-  const set = new SortedSet(keyspace, args[1] as string);
-  const { from, to } = limited(find(set, options.isReverse), options);
-  const cost = (to - from) * COST.sortedChange + set.bytesBetween(from, to) * COST.hashedByte;
-  return new LongWork(cost, storeSorted(keyspace, args[0] as string, set.between(from, to)));
-}
-
-function count(keyspace: Keyspace, args: readonly string[], by: By): Reply {
-  const find = parseLimits(by, args[1] as string, args[2] as string);
-  if (find instanceof ErrorReply) return find;
-  const { from, to } = find(new SortedSet(keyspace, args[0] as string), false);
-  return Math.max(0, to - from);
-}
-
-function remove(keyspace: Keyspace, args: readonly string[], by: By): Reply | LongWork {
-  const find = parseLimits(by, args[1] as string, args[2] as string);
-  if (find instanceof ErrorReply) return find;
-  const set = new SortedSet(keyspace, args[0] as string);
-  const { from, to } = find(set, false);
-  if (from >= to) return 0;
-  return new LongWork(set.removalSize(from, to) * COST.sortedChange, removeRange(set, from, to));
-}
-
-function* removeRange(set: SortedSet, from: number, to: number): Steps {
+function* removeAndSave(set: SortedSet, from: number, to: number): Steps {
   yield* set.removeInSteps(from, to);
   set.save();
   return to - from;
 }
 
-function parseOptions(
-  args: readonly string[],
-  first: number,
-  fixed: Fixed,
-  scoresWord?: 'WITHSCORES',
-): RangeOptions | ErrorReply {
-  const { by, isReverse } = fixed;
-  let chosen = by;
-  const options: RangeOptions = {
-    by: 'rank',
-    isReverse: isReverse ?? false,
-    withScores: false,
-    offset: 0,
-    limit: -1,
-  };
-  for (let index = first; index < args.length; index += 1) {
-    const word = (args[index] as string).toUpperCase();
-    if (word === scoresWord) options.withScores = true;
-    else if (word === 'LIMIT' && index + 2 < args.length) {
-      const offset = parseInteger(args[index + 1] as string);
-      const limit = parseInteger(args[index + 2] as string);
-      if (offset === undefined || limit === undefined) return NOT_AN_INTEGER;
-      options.offset = Number(offset);
-      options.limit = Number(limit);
-      index += 2;
-    } else if (word === 'REV' && isReverse === undefined && !options.isReverse) options.isReverse = true;
-    else if (word === 'BYLEX' && chosen === undefined) chosen = 'lex';
-    else if (word === 'BYSCORE' && chosen === undefined) chosen = 'score';
-    else return SYNTAX_ERROR;
+/** Redis allows the kind and the direction to be given only once, so a table of options would not do. */
+function readRangeOptions(reader: ArgumentReader, variant: Variant): RangeOptions {
+  let { kind, isReverse } = variant;
+  let withScores = false;
+  let offset = 0;
+  let count = -1;
+  while (reader.remaining > 0) {
+    const keyword = reader.next().toUpperCase();
+    if (keyword === 'WITHSCORES' && variant.allowsScores !== false) withScores = true;
+    else if (keyword === 'REV' && isReverse === undefined) isReverse = true;
+    else if (keyword === 'BYSCORE' && kind === undefined) kind = 'score';
+    else if (keyword === 'BYLEX' && kind === undefined) kind = 'lex';
+    else if (keyword === 'LIMIT') {
+      const [offsetText, countText] = reader.take(2);
+      offset = Number(integerArgument(offsetText));
+      count = Number(integerArgument(countText));
+    } else refuse(SYNTAX_ERROR);
   }
-  options.by = chosen ?? 'rank';
-  if (options.limit !== -1 && options.by === 'rank') return LIMIT_BY_RANK;
-  // A limit of all is no limit to Redis, whatever its offset.
-  if (options.by === 'rank') options.offset = 0;
-  if (options.withScores && options.by === 'lex') return SCORES_BY_LEX;
-  return options;
+  kind ??= 'rank';
+  if (kind === 'rank' && count !== -1) refuse(LIMIT_BY_RANK);
+  if (kind === 'lex' && withScores) refuse(SCORES_BY_LEX);
+  // For ranks, Redis takes a count of -1 for the absence of LIMIT, and ignores the offset.
+  return { kind, isReverse: isReverse ?? false, withScores, offset: kind === 'rank' ? 0 : offset, count };
 }
 
-/** Backwards, scores and members come with the higher one first. */
-function parseRange({ by, isReverse }: RangeOptions, first: string, second: string): Find | ErrorReply {
-  return isReverse && by !== 'rank' ? parseLimits(by, second, first) : parseLimits(by, first, second);
-}
-
-function parseLimits(by: By, low: string, high: string): Find | ErrorReply {
-  if (by === 'rank') return parseRanks(low, high);
-  if (by === 'score') {
-    const [min, max] = [parseScore(low), parseScore(high)];
-    if (min === undefined || max === undefined) return NOT_A_SCORE;
-    return (set) => ({
-      from: set.countBelow(min.score, min.isOpen),
-      to: set.countBelow(max.score, !max.isOpen),
-    });
-  }
-  const [min, max] = [parseMember(low), parseMember(high)];
-  if (min === undefined || max === undefined) return NOT_A_MEMBER;
-  return (set) => ({ from: min(set, 'from'), to: max(set, 'to') });
-}
-
-function parseRanks(startText: string, stopText: string): Find | ErrorReply {
-  const [first, last] = [parseInteger(startText), parseInteger(stopText)];
-  if (first === undefined || last === undefined) return NOT_AN_INTEGER;
-  return ({ length }, isReverse) => {
-    const start = Math.max(0, first < 0 ? length + Number(first) : Number(first));
-    const end = Math.min(length, (last < 0 ? length + Number(last) : Number(last)) + 1);
-    if (start >= end) return { from: 0, to: 0 };
-    return isReverse ? { from: length - end, to: length - start } : { from: start, to: end };
-  };
-}
-
-/** `(1.5` is without 1.5 itself. Redis takes spaces in front here, and nothing at all for 0. */
-function parseScore(text: string): { readonly score: number; readonly isOpen: boolean } | undefined {
-  const isOpen = text.startsWith('(');
-  const numberText = isOpen ? text.slice(1) : text;
-  const score = numberText === '' ? 0 : parseAnyDouble(numberText.replace(/^[ \t\n\v\f\r]+/, ''));
-  return score === undefined ? undefined : { score, isOpen };
-}
-
-/** `[a` is with `a` itself, `(a` without; `-` and `+` come before and behind all members. */
-function parseMember(text: string): ((set: SortedSet, side: 'from' | 'to') => number) | undefined {
-  if (text === '-') return () => 0;
-  if (text === '+') return (set) => set.length;
-  const isOpen = text.startsWith('(');
-  if (!isOpen && !text.startsWith('[')) return undefined;
-  const member = text.slice(1);
-  return (set, side) => set.countBefore(member, (side === 'from') === isOpen);
-}
-
-/** `LIMIT` counts from where the range begins, which is its upper end when it goes down. */
-function limited({ from, to }: Positions, { isReverse, offset, limit }: RangeOptions): Positions {
-  if (offset < 0 || from >= to) return { from: 0, to: 0 };
-  const taken = Math.min(limit < 0 ? Number.POSITIVE_INFINITY : limit, Math.max(0, to - from - offset));
+/** `LIMIT` counts from the start of the range, which is its upper end in a reverse range. */
+function openRange(
+  keyspace: Keyspace,
+  key: string,
+  start: string,
+  stop: string,
+  { kind, isReverse, offset, count }: RangeOptions,
+): Ranks & { readonly set: SortedSet } {
+  const resolve = parseBounds(kind, start, stop, isReverse);
+  const set = new SortedSet(keyspace, key);
+  const { from, to } = resolve(set);
+  if (offset < 0 || from >= to) return { set, from: 0, to: 0 };
+  const selected = Math.min(count < 0 ? Number.POSITIVE_INFINITY : count, Math.max(0, to - from - offset));
   return isReverse
-    ? { from: to - offset - taken, to: to - offset }
-    : { from: from + offset, to: from + offset + taken };
+    ? { set, from: to - offset - selected, to: to - offset }
+    : { set, from: from + offset, to: from + offset + selected };
 }

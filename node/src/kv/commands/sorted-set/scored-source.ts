@@ -1,4 +1,4 @@
-/** What commands about several sorted sets take: sorted sets, and sets, whose members all have the score 1. */
+/** An input of `ZUNION` and similar commands: a sorted set, or a set whose members all have the score 1. */
 import { openSet } from '../../collections/set.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
 import type { ScoredMember } from '../../collections/sorted/sorted-members.ts';
@@ -11,7 +11,7 @@ export interface ScoredSource {
   all(): Iterable<ScoredMember>;
 }
 
-/** An absent key is an empty one. Refuses the command if the value has another type. */
+/** An absent key counts as empty. A key of any other type refuses the command. */
 export function openScored(keyspace: Keyspace, key: string): ScoredSource {
   if (keyspace.find(key)?.type === 'set') return openUnscored(keyspace, key);
   const set = new SortedSet(keyspace, key);

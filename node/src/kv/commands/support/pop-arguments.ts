@@ -1,9 +1,15 @@
-/** The arguments that `LMPOP`, `ZMPOP` and their blocking variants have in common. */
+/** The arguments that the pop commands of lists, sets and sorted sets have in common. */
 import { ErrorReply } from '../../../redis/reply.ts';
-import type { ArgumentReader } from '../../declaration/argument-reader.ts';
+import { type ArgumentReader, countArgument } from '../../declaration/argument-reader.ts';
 
+const NOT_POSITIVE = new ErrorReply('ERR value is out of range, must be positive');
 const NO_KEYS = new ErrorReply('ERR numkeys should be greater than 0');
 const NO_COUNT = new ErrorReply('ERR count should be greater than 0');
+
+/** Parses the count of `LPOP` and similar commands. Despite the text of the error, it may be 0. */
+export function popCountArgument(text: string): number {
+  return countArgument(text, 0, NOT_POSITIVE);
+}
 
 export interface MultiPop<End extends string> {
   readonly keys: readonly string[];
@@ -11,7 +17,7 @@ export interface MultiPop<End extends string> {
   readonly count: number;
 }
 
-/** Reads `numkeys key ... end [COUNT count]`. Unlike most options, `COUNT` must not be repeated. */
+/** Reads `numkeys key ... end [COUNT count]` for `LMPOP` and `ZMPOP`. Here `COUNT` must not be repeated. */
 export function readMultiPop<const End extends string>(
   reader: ArgumentReader,
   ends: readonly End[],

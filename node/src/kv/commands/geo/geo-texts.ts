@@ -1,0 +1,50 @@
+/** Parses and formats the units, coordinates and distances of geospatial commands. */
+import { doubleText } from '../../../redis/double.ts';
+import { Double, ErrorReply, type Reply } from '../../../redis/reply.ts';
+import { type ArgumentReader, doubleArgument, refuse } from '../../declaration/argument-reader.ts';
+import { LATITUDE_MAX, LONGITUDE_MAX, type Place } from './geohash.ts';
+
+const UNKNOWN_UNIT = new ErrorReply('ERR unsupported unit provided. please use M, KM, FT, MI');
+const METERS_PER_UNIT: ReadonlyMap<string, number> = new Map([
+  ['m', 1],
+  ['km', 1000],
+  ['ft', 0.3048],
+  ['mi', 1609.34],
+]);
+
+/** Returns the length of a unit in meters. */
+export function unitArgument(text: string): number {
+  return METERS_PER_UNIT.get(text.toLowerCase()) ?? refuse(UNKNOWN_UNIT);
+}
+
+/** Reads a longitude and a latitude. */
+export function readPosition(reader: ArgumentReader): Place {
+  const [longitudeText, latitudeText] = reader.take(2);
+  const longitude = doubleArgument(longitudeText);
+  const latitude = doubleArgument(latitudeText);
+  if (Math.abs(longitude) <= LONGITUDE_MAX && Math.abs(latitude) <= LATITUDE_MAX)
+    return { longitude, latitude };
+  const pair = `${sixDecimals(longitude)},${sixDecimals(latitude)}`;
+  return refuse(new ErrorReply(`ERR invalid longitude,latitude pair ${pair}`));
+}
+
+/** Formats like C's `%f`. */
+function sixDecimals(value: number): string {
+  if (!Number.isFinite(value)) return doubleText(value);
+  if (Object.is(value, -0)) return '-0.000000';
+  return Math.abs(value) < 1e21 ? value.toFixed(6) : `${BigInt(value)}.000000`;
+}
+
+export function placeReply({ longitude, latitude }: Place): Reply {
+  return [new Double(longitude, true), new Double(latitude, true)];
+}
+
+/** Rounds to four decimals, with ties to even. */
+export function distanceReply(value: number): string {
+  const scaled = value * 10_000;
+  const low = Math.floor(scaled);
+  const rest = scaled - low;
+  const rounded = rest > 0.5 || (rest === 0.5 && low % 2 === 1) ? low + 1 : low;
+  const digits = String(rounded).padStart(5, '0');
+  return `${digits.slice(0, -4)}.${digits.slice(-4)}`;
+}
