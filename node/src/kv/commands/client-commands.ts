@@ -30,7 +30,12 @@ import { BLOCKING_SORTED_SET_COMMANDS } from './sorted-set/blocking-sorted-sets.
 import { SORTED_SET_POP_COMMANDS } from './sorted-set/pops.ts';
 import { SORTED_SET_RANGE_COMMANDS } from './sorted-set/ranges.ts';
 import { SORTED_SET_COMMANDS } from './sorted-set/sorted-sets.ts';
+import { CLAIM_COMMANDS } from './stream/claims.ts';
+import { GROUP_READ_COMMANDS } from './stream/group-reads.ts';
 import { STREAM_GROUP_COMMANDS } from './stream/groups.ts';
+import { STREAM_INFO_COMMANDS } from './stream/info.ts';
+import { PENDING_ENTRY_COMMANDS } from './stream/pending.ts';
+import { STREAM_READ_COMMANDS } from './stream/reads.ts';
 import { STREAM_COMMANDS } from './stream/streams.ts';
 import { SUBSEQUENCE_COMMANDS } from './string/common-subsequence.ts';
 import { COUNTER_COMMANDS } from './string/counters.ts';
@@ -72,7 +77,12 @@ export const COMMANDS: readonly Command[] = [
   ...GEO_COMMANDS,
   ...GEO_SEARCH_COMMANDS,
   ...STREAM_COMMANDS,
+  ...STREAM_READ_COMMANDS,
+  ...STREAM_INFO_COMMANDS,
   ...STREAM_GROUP_COMMANDS,
+  ...GROUP_READ_COMMANDS,
+  ...PENDING_ENTRY_COMMANDS,
+  ...CLAIM_COMMANDS,
   STOP_ON_ERROR,
   ROLLBACK_ON_ERROR,
 ];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorReply } from '../../redis/reply.ts';
-import { ArgumentReader, flag, readInteger, readText } from './argument-reader.ts';
+import { ArgumentReader, catchRefusal, flag, readInteger, readText } from './argument-reader.ts';
 
 const OPTIONS = { NX: flag, XX: flag, COUNT: readInteger, MATCH: readText };
 const SYNTAX = { message: 'ERR syntax error' };
@@ -84,4 +84,17 @@ test('pairs take all remaining arguments, whose number must be even', () => {
   ]);
   assert.equal(reader.peek(), undefined);
   assert.throws(() => readerOf('a 1 b').pairs(), SYNTAX);
+});
+
+test('catchRefusal returns a refusal as its error reply, and lets other exceptions pass', () => {
+  const missing = new ErrorReply('ERR missing');
+  assert.equal(
+    catchRefusal(() => readerOf('a').next(missing)),
+    'a',
+  );
+  assert.equal(
+    catchRefusal(() => new ArgumentReader([]).next(missing)),
+    missing,
+  );
+  assert.throws(() => catchRefusal(() => BigInt('x')), SyntaxError);
 });

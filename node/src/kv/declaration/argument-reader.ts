@@ -183,3 +183,13 @@ export function refuse(error: ErrorReply): never {
 export function orRefuse<Value>(value: Value | ErrorReply): Value {
   return value instanceof ErrorReply ? refuse(value) : value;
 }
+
+/** Returns the error of a refusal instead of throwing it. Code that runs outside of the executor needs this. */
+export function catchRefusal<Value>(read: () => Value): Value | ErrorReply {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof RefusedCommand) return error.reply;
+    throw error;
+  }
+}

@@ -5,12 +5,12 @@ import { openHash } from '../../collections/hash.ts';
 import { ListElements, listEncoding } from '../../collections/list.ts';
 import { openSet } from '../../collections/set.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
-import { type Command, wrongArity } from '../../declaration/command.ts';
+import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
-import { quotable } from '../../error-replies.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { dispatch, handler, type SubcommandHandler } from '../support/subcommands.ts';
 
 export const OBJECT_COMMANDS: readonly Command[] = [
   command({
@@ -47,25 +47,16 @@ export const OBJECT_COMMANDS: readonly Command[] = [
         keys: [keyAt(2, 'RO')],
       },
     ],
-    run(keyspace, args) {
-      const [subcommand, key] = args;
-      const name = subcommand.toLowerCase();
-      if (name === 'help') return args.length === 1 ? HELP : wrongArity('object|help');
-      const inspect = SUBCOMMANDS.get(name);
-      if (inspect === undefined)
-        return new ErrorReply(`ERR unknown subcommand '${quotable(subcommand)}'. Try OBJECT HELP.`);
-      if (key === undefined || args.length > 2) return wrongArity(`object|${name}`);
-      const record = keyspace.find(key);
-      return record === undefined ? null : inspect(keyspace, record);
-    },
+    run: (keyspace, args, context) => dispatch('OBJECT', SUBCOMMANDS, keyspace, args, context),
   }),
 ];
 
-const SUBCOMMANDS = new Map<string, (keyspace: Keyspace, record: KeyRecord) => Reply>([
-  ['encoding', encodingOf],
-  ['refcount', () => 1],
-  ['idletime', () => 0],
-  ['freq', () => NO_FREQUENCY],
+const SUBCOMMANDS = new Map([
+  ['encoding', inspection(encodingOf)],
+  ['refcount', inspection(() => 1)],
+  ['idletime', inspection(() => 0)],
+  ['freq', inspection(() => NO_FREQUENCY)],
+  ['help', handler(0, 0, () => HELP)],
 ]);
 
 /** The longest string that Redis allocates together with its object. */
@@ -93,6 +84,14 @@ const HELP = [
   'HELP',
   '    Prints this help.',
 ].map((line) => new Status(line));
+
+/** `inspect` computes the reply if the key exists. */
+function inspection(inspect: (keyspace: Keyspace, record: KeyRecord) => Reply): SubcommandHandler {
+  return handler(1, 1, (keyspace, [, key]) => {
+    const record = keyspace.find(key);
+    return record === undefined ? null : inspect(keyspace, record);
+  });
+}
 
 function encodingOf(keyspace: Keyspace, record: KeyRecord): Reply {
   if (record.type === 'list') return listEncoding(new ListElements(keyspace, record.key));

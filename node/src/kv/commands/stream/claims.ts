@@ -1,51 +1,100 @@
-/** `XCLAIM` and `XAUTOCLAIM`: a consumer takes over pending entries. Those that were deleted from the stream stop being pending. */
-import type { Context } from '../../declaration/command.ts';
-import type { Stream } from '../../collections/stream/stream.ts';
+/**
+ * Commands that transfer pending entries to another consumer. An entry that has been deleted from the stream
+ * stops being pending instead.
+ */
+import type { Integer } from '../../../redis/integer.ts';
+import { ErrorReply, limitError, type Reply } from '../../../redis/reply.ts';
 import { FIRST_ID, idText, parseId, type StreamId } from '../../collections/stream/stream-id.ts';
-import { quotable, SYNTAX_ERROR } from '../../error-replies.ts';
-import { type Integer, parseInteger } from '../../../redis/integer.ts';
-import { REPLY_BYTES_MAX, STREAM_ENTRIES_DELIVERED_MAX } from '../../limits.ts';
-import { RefusedCommand } from '../../refused-command.ts';
-import { ErrorReply, limitError } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
+import type { Stream } from '../../collections/stream/stream.ts';
+import { ArgumentReader, flag, integerArgument, refuse } from '../../declaration/argument-reader.ts';
+import type { Command, Context } from '../../declaration/command.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
+import { noNotifications } from '../../declaration/notifications.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
+import { quotable } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { REPLY_BYTES_MAX, STREAM_ENTRIES_DELIVERED_MAX } from '../../limits.ts';
 import { refuseChanges } from '../support/element-limits.ts';
-import { consumerNamed, DeliveryBudget, endDelivery, oneMoreDelivery, openGroup } from './delivery.ts';
-import { idleMs } from './pending.ts';
-import { entryReply, parseBound } from './reads.ts';
-import { NOT_AN_ID } from './trim.ts';
+import {
+  consumerNamed,
+  DeliveryBudget,
+  endDelivery,
+  idleMs,
+  oneMoreDelivery,
+  openGroup,
+} from './delivery.ts';
+import { entryReply } from './entry-replies.ts';
+import { idArgument, startArgument } from './id-arguments.ts';
 
-/** As in Redis, `XAUTOCLAIM` claims so many entries without `COUNT`, looks at ten for each, and refuses a count from 2^59 on. */
+export const CLAIM_COMMANDS: readonly Command[] = [
+  command({
+    syntax:
+      'XCLAIM key group consumer min-idle-time id ... [IDLE milliseconds] [TIME unix-milliseconds] [RETRYCOUNT count] [FORCE] [JUSTID] [LASTID id]',
+    summary: 'Transfer pending entries to a consumer',
+    group: 'stream',
+    code: 548,
+    since: 3,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW update')],
+    notifications: noNotifications,
+    returnsValues: true,
+    run: claim,
+  }),
+  command({
+    syntax: 'XAUTOCLAIM key group consumer min-idle-time start [COUNT count] [JUSTID]',
+    summary: 'Find idle pending entries and transfer them to a consumer',
+    group: 'stream',
+    code: 549,
+    since: 3,
+    flags: ['write', 'fast'],
+    keys: [keyAt(1, 'RW delete')],
+    notifications: noNotifications,
+    returnsValues: true,
+    run: autoClaim,
+  }),
+];
+
+/** These match Redis: the default and the exclusive maximum of `COUNT`, and the entries visited per count. */
 const DEFAULT_COUNT = 100;
-const LOOKS_PER_ENTRY = 10;
 const COUNT_END = 2n ** 59n;
+const VISITS_PER_ENTRY = 10;
 
-const BAD_COUNT = new ErrorReply('ERR COUNT must be > 0');
+const INVALID_COUNT = new ErrorReply('ERR COUNT must be > 0');
+const TOO_MANY_CLAIMS = limitError(
+  `ERR too many entries: XCLAIM claims at most ${STREAM_ENTRIES_DELIVERED_MAX} entries or ${REPLY_BYTES_MAX / 2} bytes at a time`,
+);
+const INVALID_CLAIM_IDLE = new ErrorReply('ERR Invalid min-idle-time argument for XCLAIM');
+const INVALID_AUTOCLAIM_IDLE = new ErrorReply('ERR Invalid min-idle-time argument for XAUTOCLAIM');
+
+const XAUTOCLAIM_OPTIONS = {
+  COUNT(reader: ArgumentReader): number {
+    const count = reader.integer(INVALID_COUNT);
+    return count < 1 || count >= COUNT_END ? refuse(INVALID_COUNT) : Number(count);
+  },
+  JUSTID: flag,
+};
 
 interface ClaimOptions {
-  /** Entries that are not pending are claimed, too. */
+  /** Entries that are not pending are claimed too. */
   isForced: boolean;
   isIdOnly: boolean;
   deliveredMs: number;
-  /** Negative to count on. */
+  /** If this is negative, each entry keeps its own count of deliveries. */
   deliveries: Integer;
   lastId: StreamId;
 }
 
-const TOO_MANY_CLAIMS = limitError(
-  `ERR too many entries: XCLAIM claims at most ${STREAM_ENTRIES_DELIVERED_MAX} entries or ${REPLY_BYTES_MAX / 2} bytes at a time`,
-);
-
-export function claim(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): Reply {
-  const [key = '', groupName = '', consumerName = '', idleText = ''] = args;
+function claim(keyspace: Keyspace, args: Arguments<5>, { nowMs }: Context): Reply {
+  const [key, groupName, consumerName, minIdleTime] = args;
   const open = openGroup(keyspace, key, groupName);
   const { stream, group } = open;
-  const idleMsMin = integerArgument(idleText, 'min-idle-time argument for XCLAIM');
-  const refusal = refuseChanges(keyspace, args.length - 4);
+  const idleMsMin = integerArgument(minIdleTime, INVALID_CLAIM_IDLE);
+  const reader = new ArgumentReader(args, 4);
+  const refusal = refuseChanges(keyspace, reader.remaining);
   if (refusal !== undefined) return refusal;
-  const ids = leadingIds(args.slice(4));
-  const options = parseClaimOptions(args.slice(4 + ids.length), nowMs);
-  if (options instanceof ErrorReply) return options;
+  const ids = readIds(reader);
+  const options = readClaimOptions(reader, nowMs);
   const { isForced, isIdOnly, deliveredMs, lastId } = options;
   if (lastId > group.position.lastId) group.moveTo({ ...group.position, lastId });
   const consumer = consumerNamed(open, consumerName, nowMs);
@@ -60,8 +109,8 @@ export function claim(keyspace: Keyspace, args: readonly string[], { nowMs }: Co
     const pending = group.pending(id);
     if (!stream.has(id)) group.acknowledge(id);
     else if (pending === undefined ? isForced : idleMs(pending.deliveredMs, nowMs) >= idleMsMin) {
-      const before = pending ?? { deliveries: 1 };
-      const counted = isIdOnly ? before.deliveries : oneMoreDelivery(before);
+      const previous = pending ?? { deliveries: 1 };
+      const counted = isIdOnly ? previous.deliveries : oneMoreDelivery(previous);
       const deliveries = options.deliveries < 0 ? counted : options.deliveries;
       group.setPending({ id, owner: consumer.number, deliveredMs, deliveries });
       claimed.push(claimedReply(stream, id, isIdOnly, budget));
@@ -71,31 +120,31 @@ export function claim(keyspace: Keyspace, args: readonly string[], { nowMs }: Co
   return claimed;
 }
 
-export function claimIdle(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): Reply {
-  const [key = '', groupName = '', consumerName = '', idleText = '', startText = ''] = args;
-  const idleMsMin = integerArgument(idleText, 'min-idle-time argument for XAUTOCLAIM');
-  const start = parseBound(startText, FIRST_ID);
-  if (start instanceof ErrorReply) return start;
-  const options = parseScanOptions(args.slice(5));
-  if (options instanceof ErrorReply) return options;
-  const { count, isIdOnly } = options;
+function autoClaim(keyspace: Keyspace, args: Arguments<5>, { nowMs }: Context): Reply {
+  const [key, groupName, consumerName, minIdleTime, startText] = args;
+  const idleMsMin = integerArgument(minIdleTime, INVALID_AUTOCLAIM_IDLE);
+  const start = startArgument(startText);
+  const { COUNT: count = DEFAULT_COUNT, JUSTID: isIdOnly = false } = new ArgumentReader(args, 5).options(
+    XAUTOCLAIM_OPTIONS,
+  );
   const open = openGroup(keyspace, key, groupName);
   const { stream, group } = open;
   const consumer = consumerNamed(open, consumerName, nowMs);
-  const looksMax = Math.min(count * LOOKS_PER_ENTRY, STREAM_ENTRIES_DELIVERED_MAX);
-  // One more, for the cursor.
+  const visitedMax = Math.min(count * VISITS_PER_ENTRY, STREAM_ENTRIES_DELIVERED_MAX);
+  // The additional entry is the cursor for the next call.
   const candidates = group
     .pendingFrom(start)
-    .take(looksMax + 1)
+    .take(visitedMax + 1)
     .toArray();
   keyspace.chargeWork(candidates.length / 2);
   const budget = new DeliveryBudget(keyspace);
   const claimed: Reply[] = [];
   const deleted: Reply[] = [];
-  let looks = 0;
+  let visited = 0;
   for (const pending of candidates) {
-    if (looks === looksMax || claimed.length + deleted.length === count || budget.entriesLeft === 0) break;
-    looks += 1;
+    if (visited === visitedMax || claimed.length + deleted.length === count || budget.entriesLeft === 0)
+      break;
+    visited += 1;
     const { id } = pending;
     if (!stream.has(id)) {
       group.acknowledge(id);
@@ -107,7 +156,7 @@ export function claimIdle(keyspace: Keyspace, args: readonly string[], { nowMs }
     }
   }
   endDelivery(open, consumer, nowMs, claimed.length > 0);
-  return [idText(candidates[looks]?.id ?? FIRST_ID), claimed, deleted];
+  return [idText(candidates[visited]?.id ?? FIRST_ID), claimed, deleted];
 }
 
 function claimedReply(stream: Stream, id: StreamId, isIdOnly: boolean, budget: DeliveryBudget): Reply {
@@ -116,18 +165,20 @@ function claimedReply(stream: Stream, id: StreamId, isIdOnly: boolean, budget: D
   return entry === undefined ? idText(id) : entryReply(entry);
 }
 
-/** The options begin at the first word that is no id. */
-function leadingIds(words: readonly string[]): StreamId[] {
+/** Stops at the first argument that is not an ID. */
+function readIds(reader: ArgumentReader): StreamId[] {
   const ids: StreamId[] = [];
-  for (const word of words) {
-    const id = parseId(word);
+  for (let text = reader.peek(); text !== undefined; text = reader.peek()) {
+    const id = parseId(text);
     if (id === undefined) break;
     ids.push(id);
+    reader.next();
   }
   return ids;
 }
 
-function parseClaimOptions(words: readonly string[], nowMs: number): ClaimOptions | ErrorReply {
+/** Of `IDLE` and `TIME` the last one counts, and an option without its value is reported as unknown. */
+function readClaimOptions(reader: ArgumentReader, nowMs: number): ClaimOptions {
   const options: ClaimOptions = {
     isForced: false,
     isIdOnly: false,
@@ -135,49 +186,19 @@ function parseClaimOptions(words: readonly string[], nowMs: number): ClaimOption
     deliveries: -1,
     lastId: FIRST_ID,
   };
-  for (let index = 0; index < words.length; index += 1) {
-    const word = words[index] as string;
-    const name = word.toUpperCase();
-    const value = words[index + 1];
-    if (name === 'FORCE') options.isForced = true;
-    else if (name === 'JUSTID') options.isIdOnly = true;
-    else if (name === 'LASTID' && value !== undefined) {
-      const id = parseId(value);
-      if (id === undefined) return NOT_AN_ID;
-      options.lastId = id;
-      index += 1;
-    } else if (['IDLE', 'TIME', 'RETRYCOUNT'].includes(name) && value !== undefined) {
-      const integer = integerArgument(value, `${name} option argument for XCLAIM`);
-      if (name === 'RETRYCOUNT') options.deliveries = integer;
-      else options.deliveredMs = name === 'TIME' ? Number(integer) : nowMs - Number(integer);
-      index += 1;
-    } else return new ErrorReply(`ERR Unrecognized XCLAIM option '${quotable(word)}'`);
+  const readValue = (keyword: string): Integer =>
+    reader.integer(new ErrorReply(`ERR Invalid ${keyword} option argument for XCLAIM`));
+  while (reader.remaining > 0) {
+    const hasValue = reader.remaining > 1;
+    if (reader.accept('FORCE')) options.isForced = true;
+    else if (reader.accept('JUSTID')) options.isIdOnly = true;
+    else if (hasValue && reader.accept('LASTID')) options.lastId = idArgument(reader.next());
+    else if (hasValue && reader.accept('IDLE')) options.deliveredMs = nowMs - Number(readValue('IDLE'));
+    else if (hasValue && reader.accept('TIME')) options.deliveredMs = Number(readValue('TIME'));
+    else if (hasValue && reader.accept('RETRYCOUNT')) options.deliveries = readValue('RETRYCOUNT');
+    else refuse(new ErrorReply(`ERR Unrecognized XCLAIM option '${quotable(reader.next())}'`));
   }
-  // A client's clock may be wrong: that is no error.
+  // The client's clock may be wrong, so an impossible time is not an error.
   if (options.deliveredMs < 0 || options.deliveredMs > nowMs) options.deliveredMs = nowMs;
   return options;
-}
-
-function parseScanOptions(
-  words: readonly string[],
-): { readonly count: number; readonly isIdOnly: boolean } | ErrorReply {
-  let count = DEFAULT_COUNT;
-  let isIdOnly = false;
-  for (let index = 0; index < words.length; index += 1) {
-    const name = (words[index] as string).toUpperCase();
-    if (name === 'JUSTID') isIdOnly = true;
-    else if (name === 'COUNT' && index + 1 < words.length) {
-      index += 1;
-      const given = parseInteger(words[index] as string);
-      if (given === undefined || given < 1 || given >= COUNT_END) return BAD_COUNT;
-      count = Number(given);
-    } else return SYNTAX_ERROR;
-  }
-  return { count, isIdOnly };
-}
-
-function integerArgument(text: string, what: string): Integer {
-  const integer = parseInteger(text);
-  if (integer === undefined) throw new RefusedCommand(new ErrorReply(`ERR Invalid ${what}`));
-  return integer;
 }

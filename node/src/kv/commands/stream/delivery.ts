@@ -1,37 +1,37 @@
-/** What the commands have in common that hand entries to a consumer: `XREADGROUP`, `XCLAIM`, `XAUTOCLAIM`. */
-import { Stream, type StreamEntry } from '../../collections/stream/stream.ts';
-import type { Consumer, PendingEntry, StreamGroup } from '../../collections/stream/stream-group.ts';
-import { quotable } from '../../error-replies.ts';
+/** What `XREADGROUP`, `XCLAIM` and `XAUTOCLAIM` need to deliver entries to a consumer. */
 import { addIntegers, type Integer } from '../../../redis/integer.ts';
-import { COPIED_BYTES, REPLY_BYTES_MAX, STREAM_ENTRIES_DELIVERED_MAX } from '../../limits.ts';
-import { RefusedCommand } from '../../refused-command.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
+import type { Consumer, PendingEntry, StreamGroup } from '../../collections/stream/stream-group.ts';
+import { Stream, type StreamEntry } from '../../collections/stream/stream.ts';
+import { refuse } from '../../declaration/argument-reader.ts';
+import { quotable } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { COPIED_BYTES, REPLY_BYTES_MAX, STREAM_ENTRIES_DELIVERED_MAX } from '../../limits.ts';
 
 export interface OpenGroup {
   readonly stream: Stream;
   readonly group: StreamGroup;
 }
 
-/** Ends the command with an error when there is no such group. `where` ends its text. */
-export function openGroup(keyspace: Keyspace, key: string, name: string, where = ''): OpenGroup {
+/** Refuses the command if there is no such group. `suffix` is appended to the error. */
+export function openGroup(keyspace: Keyspace, key: string, name: string, suffix = ''): OpenGroup {
   const stream = new Stream(keyspace, key);
   const group = stream.group(name);
   if (group !== undefined) return { stream, group };
-  throw new RefusedCommand(
-    new ErrorReply(`NOGROUP No such key '${quotable(key)}' or consumer group '${quotable(name)}'${where}`),
+  return refuse(
+    new ErrorReply(`NOGROUP No such key '${quotable(key)}' or consumer group '${quotable(name)}'${suffix}`),
   );
 }
 
-/** A consumer exists from its first request on. */
+/** Creates the consumer if this is its first request. */
 export function consumerNamed({ stream, group }: OpenGroup, name: string, nowMs: number): Consumer {
-  const present = group.consumer(name);
-  if (present !== undefined) return present;
+  const existing = group.consumer(name);
+  if (existing !== undefined) return existing;
   stream.notify('xgroup-createconsumer');
   return group.createConsumer(name, nowMs);
 }
 
-/** Notes that the consumer was seen, and saves the stream. `isActive`: it got entries to acknowledge. */
+/** Records that the consumer was seen, and saves the stream. It was active if it got entries to acknowledge. */
 export function endDelivery(
   { stream, group }: OpenGroup,
   consumer: Consumer,
@@ -46,11 +46,19 @@ export function oneMoreDelivery({ deliveries }: Pick<PendingEntry, 'deliveries'>
   return addIntegers(deliveries, 1) ?? deliveries;
 }
 
-/** What one command may still deliver. When it is used up the command answers with what it has, and the next one gets the rest. */
+/** A read's clock may be slightly behind the log's time. */
+export function idleMs(sinceMs: number, nowMs: number): number {
+  return Math.max(0, nowMs - sinceMs);
+}
+
+/** The bytes that a field or a value takes in a reply in addition to its content. */
+const FIELD_BYTES = 16;
+
+/** Limits what one command delivers. At the limit it replies with what it has, and the next gets the rest. */
 export class DeliveryBudget {
   readonly #keyspace: Keyspace;
   #entries = STREAM_ENTRIES_DELIVERED_MAX;
-  /** The other half is for the entry that exceeds it: what is delivered must fit into the reply. */
+  /** Everything that is delivered must fit into the reply. The other half is for the last entry. */
   #bytes = REPLY_BYTES_MAX / 2;
 
   constructor(keyspace: Keyspace) {
@@ -61,7 +69,7 @@ export class DeliveryBudget {
     return this.#bytes > 0 ? this.#entries : 0;
   }
 
-  /** Without an entry for one whose id alone is in the reply. */
+  /** `entry` is omitted if the reply contains only its ID. */
   spend(entry?: StreamEntry): void {
     const bytes = entry?.fields.reduce((sum, text) => sum + text.length + FIELD_BYTES, 0) ?? 0;
     this.#entries -= 1;
@@ -69,6 +77,3 @@ export class DeliveryBudget {
     this.#keyspace.chargeWork(2 + bytes / COPIED_BYTES);
   }
 }
-
-/** What a field or a value takes in a reply besides its bytes. */
-const FIELD_BYTES = 16;

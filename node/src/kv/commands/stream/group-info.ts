@@ -1,14 +1,14 @@
-/** What `XINFO` tells about consumer groups. */
-import type { Stream } from '../../collections/stream/stream.ts';
+/** The replies of `XINFO` about consumer groups and consumers. */
+import { MapReply, type Reply } from '../../../redis/reply.ts';
 import type { Consumer, StreamGroup } from '../../collections/stream/stream-group.ts';
 import { FIRST_ID, idText } from '../../collections/stream/stream-id.ts';
-import { MapReply } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
+import type { Stream } from '../../collections/stream/stream.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { idleMs } from './delivery.ts';
+import { ListingBudget } from './entry-replies.ts';
 import { lagOf } from './lag.ts';
-import { idleMs, ListingBudget } from './pending.ts';
 
-export function aboutGroups(keyspace: Keyspace, stream: Stream): Reply {
+export function describeGroups(keyspace: Keyspace, stream: Stream): Reply {
   const budget = new ListingBudget(keyspace);
   return Array.from(
     stream.groups(),
@@ -22,7 +22,7 @@ export function aboutGroups(keyspace: Keyspace, stream: Stream): Reply {
   );
 }
 
-export function aboutConsumers(keyspace: Keyspace, group: StreamGroup, nowMs: number): Reply {
+export function describeConsumers(keyspace: Keyspace, group: StreamGroup, nowMs: number): Reply {
   const budget = new ListingBudget(keyspace);
   return Array.from(
     group.consumers(),
@@ -36,8 +36,8 @@ export function aboutConsumers(keyspace: Keyspace, group: StreamGroup, nowMs: nu
   );
 }
 
-/** With at most `count` pending entries of each group and each consumer. */
-export function groupsInFull(keyspace: Keyspace, stream: Stream, count: number): Reply {
+/** Lists at most `count` pending entries for each group and for each consumer. */
+export function describeGroupsInFull(keyspace: Keyspace, stream: Stream, count: number): Reply {
   const budget = new ListingBudget(keyspace);
   return Array.from(stream.groups(), (group) => {
     const pending = Array.from(group.pendingFrom(FIRST_ID).take(count), (entry) => [
@@ -51,12 +51,20 @@ export function groupsInFull(keyspace: Keyspace, stream: Stream, count: number):
       ...progress(stream, group),
       ['pel-count', group.pendingCount()],
       ['pending', pending],
-      ['consumers', Array.from(group.consumers(), (each) => consumerInFull(group, each, count, budget))],
+      [
+        'consumers',
+        Array.from(group.consumers(), (each) => describeConsumerInFull(group, each, count, budget)),
+      ],
     ]);
   });
 }
 
-function consumerInFull(group: StreamGroup, consumer: Consumer, count: number, budget: ListingBudget): Reply {
+function describeConsumerInFull(
+  group: StreamGroup,
+  consumer: Consumer,
+  count: number,
+  budget: ListingBudget,
+): Reply {
   const pending = Array.from(group.pendingFrom(FIRST_ID, consumer).take(count), (entry) => [
     budget.listed(idText(entry.id)),
     entry.deliveredMs,

@@ -1,14 +1,16 @@
-/** `XREADGROUP`: entries that no consumer of the group has got yet (`>`), or a consumer's own pending ones again. */
-import type { Context } from '../../declaration/command.ts';
-import { Stream, type StreamEntry } from '../../collections/stream/stream.ts';
+/** `XREADGROUP` delivers entries that the group has not delivered yet, or a consumer's pending entries again. */
+import { ErrorReply, KeyedReply, limitError, NULL_ARRAY, type Reply } from '../../../redis/reply.ts';
 import type { Consumer } from '../../collections/stream/stream-group.ts';
-import { idAfter, idText, parseId, type StreamId } from '../../collections/stream/stream-id.ts';
-import { COPIED_BYTES, STREAM_ENTRIES_DELIVERED_MAX, STRING_BYTES_MAX } from '../../limits.ts';
-import { RefusedCommand } from '../../refused-command.ts';
-import { ErrorReply, KeyedReply, limitError, NULL_ARRAY } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
+import { idAfter, idText, type StreamId } from '../../collections/stream/stream-id.ts';
+import { Stream, type StreamEntry } from '../../collections/stream/stream.ts';
+import { refuse } from '../../declaration/argument-reader.ts';
+import type { Command } from '../../declaration/command.ts';
+import { command } from '../../declaration/declaration.ts';
+import { streamKeys } from '../../declaration/key-specs.ts';
+import { noNotifications } from '../../declaration/notifications.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { GroupWaitPlan } from '../../keyspace/wait-plan.ts';
+import { COPIED_BYTES, STREAM_ENTRIES_DELIVERED_MAX, STRING_BYTES_MAX } from '../../limits.ts';
 import {
   consumerNamed,
   DeliveryBudget,
@@ -17,12 +19,31 @@ import {
   type OpenGroup,
   openGroup,
 } from './delivery.ts';
+import { entryReply } from './entry-replies.ts';
+import { idArgument } from './id-arguments.ts';
 import { positionAt } from './lag.ts';
-import { entryReply, parseRead, type ReadRequest } from './reads.ts';
-import { NOT_AN_ID } from './trim.ts';
+import { parseReadRequest, type ReadRequest, refuseBlockInScript } from './read-request.ts';
+
+export const GROUP_READ_COMMANDS: readonly Command[] = [
+  command({
+    syntax:
+      'XREADGROUP GROUP group consumer [COUNT count] [BLOCK milliseconds] [NOACK] STREAMS key ... id ...',
+    summary: 'Deliver entries to a consumer, or block until there are some',
+    group: 'stream',
+    code: 545,
+    since: 3,
+    flags: ['write', 'blocking'],
+    keys: [streamKeys(4, 'RO access')],
+    notifications: noNotifications,
+    scriptStepFactor: 2,
+    refuseInScript: (args) => refuseBlockInScript('xreadgroup', args),
+    waiting: planWait,
+    run: (keyspace, args, { nowMs }) => deliver(keyspace, parseGroupRead(args), nowMs, () => 0) ?? NULL_ARRAY,
+  }),
+];
 
 const NO_GROUP_OPTION = new ErrorReply('ERR Missing GROUP option for XREADGROUP');
-const ID_OF_END = new ErrorReply(
+const LAST_ID_IN_GROUP = new ErrorReply(
   'ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.',
 );
 
@@ -31,7 +52,7 @@ interface GroupRead extends ReadRequest {
   readonly consumerName: string;
 }
 
-/** One stream's part of a read. */
+/** The part of a read that concerns one stream. */
 interface Delivery extends OpenGroup {
   readonly consumer: Consumer;
   readonly count: number;
@@ -39,21 +60,25 @@ interface Delivery extends OpenGroup {
   readonly nowMs: number;
 }
 
-/** With `BLOCK` it answers at once, too, as in a transaction. */
-export function readGroup(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): Reply {
-  const request = parseGroupRead(args);
-  if (request instanceof ErrorReply) return request;
-  return deliver(keyspace, request, nowMs, () => 0) ?? NULL_ARRAY;
+function parseGroupRead(args: readonly string[]): GroupRead {
+  const request = parseReadRequest(args, 'xreadgroup');
+  const { groupName, consumerName } = request.member ?? refuse(NO_GROUP_OPTION);
+  // Each stream may get a new consumer, with its own copy of the name.
+  const nameBytes = groupName.length + consumerName.length;
+  const streamsMax = Math.min(STREAM_ENTRIES_DELIVERED_MAX, Math.ceil(STRING_BYTES_MAX / nameBytes));
+  if (request.streams.length > streamsMax)
+    refuse(limitError(`ERR too many streams: this consumer reads at most ${streamsMax} at a time`));
+  const count = Math.min(request.count || Number.POSITIVE_INFINITY, STREAM_ENTRIES_DELIVERED_MAX);
+  return { ...request, groupName, consumerName, count };
 }
 
-export function waiting(args: readonly string[]): GroupWaitPlan | ErrorReply | undefined {
+function planWait(args: readonly string[]): GroupWaitPlan | undefined {
   const request = parseGroupRead(args);
-  if (request instanceof ErrorReply) return request;
-  if (request.blockMs === undefined) return undefined;
-  const { keys, groupName, count, blockMs } = request;
+  const { streams, groupName, count, blockMs } = request;
+  if (blockMs === undefined) return undefined;
   return {
     type: 'stream',
-    keys,
+    keys: streams.map(({ key }) => key),
     end: groupName,
     count,
     timeoutMs: blockMs,
@@ -67,60 +92,49 @@ export function waiting(args: readonly string[]): GroupWaitPlan | ErrorReply | u
   };
 }
 
-function parseGroupRead(args: readonly string[]): GroupRead | ErrorReply {
-  const request = parseRead(args, 'xreadgroup');
-  if (request instanceof ErrorReply) return request;
-  if (request.member === undefined) return NO_GROUP_OPTION;
-  const [groupName, consumerName] = request.member;
-  // Each stream may get a new consumer, with a copy of the name.
-  const nameBytes = groupName.length + consumerName.length;
-  const streamsMax = Math.min(STREAM_ENTRIES_DELIVERED_MAX, Math.ceil(STRING_BYTES_MAX / nameBytes));
-  if (request.keys.length > streamsMax)
-    return limitError(`ERR too many streams: this consumer reads at most ${streamsMax} at a time`);
-  const count = Math.min(request.count || Number.POSITIVE_INFINITY, STREAM_ENTRIES_DELIVERED_MAX);
-  return { ...request, groupName, consumerName, count };
-}
-
-/** Undefined when there is nothing to deliver. */
+/**
+ * Returns undefined if there is nothing to deliver. `offered` tells how many entries of a stream are reserved for
+ * consumers that have been blocked for longer.
+ */
 function deliver(
   keyspace: Keyspace,
   request: GroupRead,
   nowMs: number,
   offered: (key: string) => number,
 ): Reply | undefined {
-  const { keys, idTexts, groupName, consumerName, count, isAcknowledged } = request;
-  // All that can fail comes before the first change.
-  const starts = keys.map((key, index) => {
+  const { streams, groupName, consumerName, count, needsAcknowledgment } = request;
+  // Everything that can refuse the command comes before the first change.
+  const starts = streams.map(({ key, after }) => {
     openGroup(keyspace, key, groupName, ' in XREADGROUP with GROUP option');
-    return parseStart(idTexts[index] as string);
+    return { key, start: parseStart(after) };
   });
-  keyspace.chargeWork(keys.length * (4 + (groupName.length + consumerName.length) / COPIED_BYTES));
+  keyspace.chargeWork(streams.length * (4 + (groupName.length + consumerName.length) / COPIED_BYTES));
   const budget = new DeliveryBudget(keyspace);
   const found: [string, Reply][] = [];
-  for (const [index, key] of keys.entries()) {
-    // Opened anew, since a key may be named twice.
+  for (const { key, start } of starts) {
+    // The group is opened again, because a key may be named twice.
     const open = openGroup(keyspace, key, groupName);
     const consumer = consumerNamed(open, consumerName, nowMs);
     const delivery = { stream: open.stream, group: open.group, consumer, count, budget, nowMs };
-    const start = starts[index];
-    const fresh = start === undefined ? deliverNew(delivery, offered(key), isAcknowledged) : [];
+    const fresh = start === undefined ? deliverNew(delivery, offered(key), needsAcknowledgment) : [];
     if (start !== undefined) found.push([key, deliverAgain(delivery, start)]);
     else if (fresh.length > 0) found.push([key, fresh]);
-    endDelivery(open, consumer, nowMs, isAcknowledged && fresh.length > 0);
+    endDelivery(open, consumer, nowMs, needsAcknowledgment && fresh.length > 0);
   }
   return found.length === 0 ? undefined : new KeyedReply(found);
 }
 
-/** The lowest id among the pending entries that are asked for. Undefined for new entries: `>`, or the highest id, as in Redis. */
+/**
+ * Returns the lowest ID of the pending entries that are requested, or undefined if new entries are. As in Redis,
+ * the highest possible ID means the same as `>`.
+ */
 function parseStart(text: string): StreamId | undefined {
-  if (text === '>') return undefined;
-  const id = parseId(text);
-  if (id === undefined) throw new RefusedCommand(text === '$' ? ID_OF_END : NOT_AN_ID);
-  return idAfter(id);
+  if (text === '$') refuse(LAST_ID_IN_GROUP);
+  return text === '>' ? undefined : idAfter(idArgument(text));
 }
 
-/** Nothing while all new entries are offered to consumers that have waited longer. */
-function deliverNew(delivery: Delivery, offered: number, isAcknowledged: boolean): Reply[] {
+/** Delivers nothing while all new entries are offered to consumers that have been blocked for longer. */
+function deliverNew(delivery: Delivery, offered: number, needsAcknowledgment: boolean): Reply[] {
   const { stream, group, consumer, count, budget, nowMs } = delivery;
   let { position } = group;
   const first = stream.countThrough(position.lastId);
@@ -133,13 +147,14 @@ function deliverNew(delivery: Delivery, offered: number, isAcknowledged: boolean
   }
   for (const { id } of entries) {
     position = positionAt(stream, position, id);
-    if (isAcknowledged) group.setPending({ id, owner: consumer.number, deliveredMs: nowMs, deliveries: 1 });
+    if (needsAcknowledgment)
+      group.setPending({ id, owner: consumer.number, deliveredMs: nowMs, deliveries: 1 });
   }
   group.moveTo(position);
   return entries.map(entryReply);
 }
 
-/** An entry that was deleted from the stream comes without fields. */
+/** An entry that has been deleted from the stream is returned without fields. */
 function deliverAgain({ stream, group, consumer, count, budget, nowMs }: Delivery, start: StreamId): Reply[] {
   const replies: Reply[] = [];
   for (const pending of group

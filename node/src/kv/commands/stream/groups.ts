@@ -1,23 +1,19 @@
-/** Consumer groups of streams: the list of their commands, and `XGROUP`. */
-import type { Command, Context } from '../../declaration/command.ts';
-import { Stream } from '../../collections/stream/stream.ts';
+/** `XGROUP` creates and deletes the consumer groups of a stream, and their consumers. */
+import type { Integer } from '../../../redis/integer.ts';
+import { ErrorReply, OK, type Reply, Status } from '../../../redis/reply.ts';
 import type { StreamGroup } from '../../collections/stream/stream-group.ts';
-import { FIRST_ID, LAST_ID, parseId } from '../../collections/stream/stream-id.ts';
-import { NOT_AN_INTEGER } from '../../error-replies.ts';
-import { type Integer, parseInteger } from '../../../redis/integer.ts';
-import { ErrorReply, OK, Status } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
+import { FIRST_ID } from '../../collections/stream/stream-id.ts';
+import { Stream } from '../../collections/stream/stream.ts';
+import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
+import type { Command, Context } from '../../declaration/command.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
+import { quotable } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { refuseChanges } from '../support/element-limits.ts';
-import { claim, claimIdle } from './claims.ts';
-import { readGroup, waiting } from './group-reads.ts';
-import { acknowledge, listPending } from './pending.ts';
-import { type Arities, noSuchGroup, parseSubcommand, wrongOptions } from './subcommands.ts';
-import { NOT_AN_ID } from './trim.ts';
-import { command } from '../../declaration/declaration.ts';
-import { keyAt, streamKeys } from '../../declaration/key-specs.ts';
-import { noNotifications } from '../../declaration/notifications.ts';
-import { refuseBlockInScript } from './reads.ts';
+import { dispatch, handler, invalidOptions } from '../support/subcommands.ts';
+import { idArgument, inclusiveBound } from './id-arguments.ts';
 
 export const STREAM_GROUP_COMMANDS: readonly Command[] = [
   command({
@@ -35,7 +31,7 @@ export const STREAM_GROUP_COMMANDS: readonly Command[] = [
       },
       {
         syntax: 'SETID key group (id|$) [ENTRIESREAD count]',
-        summary: 'Set where a group reads on',
+        summary: 'Set the last delivered ID of a group',
         keys: [keyAt(2, 'RW update')],
       },
       { syntax: 'DESTROY key group', summary: 'Delete a group', keys: [keyAt(2, 'RW delete')] },
@@ -52,80 +48,19 @@ export const STREAM_GROUP_COMMANDS: readonly Command[] = [
     ],
     event: ([subcommand]) => `xgroup-${subcommand.toLowerCase()}`,
     scriptStepFactor: 2,
-    growsWith: createsInGroup,
-    run: manage,
-  }),
-  command({
-    syntax:
-      'XREADGROUP GROUP group consumer [COUNT count] [BLOCK milliseconds] [NOACK] STREAMS key ... id ...',
-    summary: 'Deliver entries to a consumer, or wait',
-    group: 'stream',
-    code: 545,
-    since: 3,
-    flags: ['write', 'blocking'],
-    keys: [streamKeys(4, 'RO access')],
-    notifications: noNotifications,
-    scriptStepFactor: 2,
-    refuseInScript: (args) => refuseBlockInScript('xreadgroup', args),
-    waiting,
-    run: readGroup,
-  }),
-  command({
-    syntax: 'XACK key group id ...',
-    summary: 'Acknowledge entries',
-    group: 'stream',
-    code: 546,
-    since: 3,
-    flags: ['write', 'fast'],
-    keys: [keyAt(1, 'RW update')],
-    notifications: noNotifications,
-    run: acknowledge,
-  }),
-  command({
-    syntax: 'XPENDING key group [[IDLE milliseconds] start end count [consumer]]',
-    summary: 'List entries that are not acknowledged',
-    group: 'stream',
-    code: 547,
-    since: 3,
-    flags: ['readonly'],
-    keys: [keyAt(1, 'RO access')],
-    run: listPending,
-  }),
-  command({
-    syntax:
-      'XCLAIM key group consumer min-idle-time id ... [IDLE milliseconds] [TIME unix-milliseconds] [RETRYCOUNT count] [FORCE] [JUSTID] [LASTID id]',
-    summary: 'Take over pending entries',
-    group: 'stream',
-    code: 548,
-    since: 3,
-    flags: ['write', 'fast'],
-    keys: [keyAt(1, 'RW update')],
-    notifications: noNotifications,
-    returnsValues: true,
-    run: claim,
-  }),
-  command({
-    syntax: 'XAUTOCLAIM key group consumer min-idle-time start [COUNT count] [JUSTID]',
-    summary: 'Find idle entries and take them over',
-    group: 'stream',
-    code: 549,
-    since: 3,
-    flags: ['write', 'fast'],
-    keys: [keyAt(1, 'RW delete')],
-    notifications: noNotifications,
-    returnsValues: true,
-    run: claimIdle,
+    growsWith: ([subcommand]) => subcommand.toLowerCase().startsWith('create'),
+    run: (keyspace, args, context) => dispatch('XGROUP', SUBCOMMANDS, keyspace, args, context),
   }),
 ];
 
-const ARITIES: Arities = {
-  help: [0, 0],
-  create: [3, Number.POSITIVE_INFINITY],
-  setid: [3, Number.POSITIVE_INFINITY],
-  destroy: [2, 2],
-  createconsumer: [3, 3],
-  delconsumer: [3, 3],
-};
+const SUBCOMMANDS = new Map([
+  ['create', handler(3, Number.POSITIVE_INFINITY, createGroup)],
+  ['setid', handler(3, Number.POSITIVE_INFINITY, setLastDelivered)],
+  ['destroy', handler(2, 2, destroyGroup)],
+  ['createconsumer', handler(3, 3, createConsumer)],
+  ['delconsumer', handler(3, 3, deleteConsumer)],
+  ['help', handler(0, 0, () => HELP)],
+]);
 
 const HELP = [
   'XGROUP <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
@@ -149,86 +84,54 @@ const NO_STREAM = new ErrorReply(
 const NAME_TAKEN = new ErrorReply('BUSYGROUP Consumer Group name already exists');
 const NEGATIVE_READ = new ErrorReply('ERR value for ENTRIESREAD must be positive or -1');
 
-interface GroupOptions {
-  readonly createsStream: boolean;
-  readonly entriesRead: Integer | undefined;
-}
-
-/** Whether an `XGROUP` makes the data larger. The others are allowed over the quota. */
-function createsInGroup([subcommand = '']: readonly string[]): boolean {
-  return subcommand.toLowerCase().startsWith('create');
-}
-
-function manage(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): Reply {
-  const subcommand = parseSubcommand('XGROUP', ARITIES, args);
-  if (subcommand instanceof ErrorReply) return subcommand;
-  if (subcommand === 'help') return HELP;
-  const options = parseOptions(subcommand, args);
-  if (options instanceof ErrorReply) return options;
-  const [, key = '', name = '', operand = ''] = args;
-  const stream = new Stream(keyspace, key);
-  if (!stream.exists && !options.createsStream) return NO_STREAM;
-  keyspace.chargeWork(4);
-  if (subcommand === 'create') return create(stream, name, operand, options);
-  const group = stream.group(name);
-  if (group === undefined) return subcommand === 'destroy' ? 0 : noSuchGroup(args);
-  switch (subcommand) {
-    case 'setid':
-      return move(stream, group, operand, options);
-    case 'createconsumer':
-      return createConsumer(stream, group, operand, nowMs);
-    case 'delconsumer':
-      return deleteConsumer(keyspace, stream, group, operand);
-    default:
-      group.destroy();
-      stream.save();
-      return 1;
-  }
-}
-
-function parseOptions(subcommand: string, args: readonly string[]): GroupOptions | ErrorReply {
-  let createsStream = false;
-  let entriesRead: Integer | undefined;
-  for (let index = 4; index < args.length; index += 1) {
-    const name = (args[index] as string).toUpperCase();
-    if (name === 'MKSTREAM' && subcommand === 'create') createsStream = true;
-    else if (name === 'ENTRIESREAD' && index + 1 < args.length) {
-      index += 1;
-      const count = parseInteger(args[index] as string);
-      if (count === undefined) return NOT_AN_INTEGER;
-      if (count < -1) return NEGATIVE_READ;
-      entriesRead = count === -1 ? undefined : count;
-    } else return wrongOptions('XGROUP', args);
-  }
-  return { createsStream, entriesRead };
-}
-
-function create(stream: Stream, name: string, id: string, { entriesRead }: GroupOptions): Reply {
-  const lastId = id === '$' ? stream.lastId : parseId(id);
-  if (lastId === undefined) return NOT_AN_ID;
-  if (stream.group(name) !== undefined) return NAME_TAKEN;
-  stream.createGroup(name, { lastId, entriesRead });
+function createGroup(keyspace: Keyspace, args: Arguments<4>): Reply {
+  const [, key, groupName, id] = args;
+  const { createsStream, entriesRead } = parseOptions(args, 'may create');
+  const stream = openStream(keyspace, key, createsStream);
+  const lastId = id === '$' ? stream.lastId : idArgument(id);
+  if (stream.group(groupName) !== undefined) return NAME_TAKEN;
+  stream.createGroup(groupName, { lastId, entriesRead });
   stream.save();
   return OK;
 }
 
-function move(stream: Stream, group: StreamGroup, id: string, { entriesRead }: GroupOptions): Reply {
-  const lastId = id === '$' ? stream.lastId : id === '-' ? FIRST_ID : id === '+' ? LAST_ID : parseId(id);
-  if (lastId === undefined) return NOT_AN_ID;
-  group.moveTo({ lastId, entriesRead });
+function setLastDelivered(keyspace: Keyspace, args: Arguments<4>): Reply {
+  const [, key, groupName, id] = args;
+  const { entriesRead } = parseOptions(args, 'must exist');
+  const stream = openStream(keyspace, key);
+  const group = requireGroup(stream, key, groupName);
+  group.moveTo({ lastId: id === '$' ? stream.lastId : inclusiveBound(id, FIRST_ID), entriesRead });
   stream.save();
   return OK;
 }
 
-function createConsumer(stream: Stream, group: StreamGroup, name: string, nowMs: number): Reply {
-  if (group.consumer(name) !== undefined) return 0;
-  group.createConsumer(name, nowMs);
+function destroyGroup(keyspace: Keyspace, [, key, groupName]: Arguments<3>): Reply {
+  const stream = openStream(keyspace, key);
+  const group = stream.group(groupName);
+  if (group === undefined) return 0;
+  group.destroy();
   stream.save();
   return 1;
 }
 
-function deleteConsumer(keyspace: Keyspace, stream: Stream, group: StreamGroup, name: string): Reply {
-  const consumer = group.consumer(name);
+function createConsumer(
+  keyspace: Keyspace,
+  [, key, groupName, consumerName]: Arguments<4>,
+  { nowMs }: Context,
+): Reply {
+  const stream = openStream(keyspace, key);
+  const group = requireGroup(stream, key, groupName);
+  if (group.consumer(consumerName) !== undefined) return 0;
+  group.createConsumer(consumerName, nowMs);
+  stream.save();
+  return 1;
+}
+
+/** Returns the number of pending entries that the consumer had. */
+function deleteConsumer(keyspace: Keyspace, [, key, groupName, consumerName]: Arguments<4>): Reply {
+  const stream = openStream(keyspace, key);
+  const group = requireGroup(stream, key, groupName);
+  const consumer = group.consumer(consumerName);
   if (consumer === undefined) return 0;
   const count = group.pendingCount(consumer);
   const refusal = count === group.pendingCount() ? undefined : refuseChanges(keyspace, count);
@@ -236,4 +139,43 @@ function deleteConsumer(keyspace: Keyspace, stream: Stream, group: StreamGroup, 
   group.deleteConsumer(consumer);
   stream.save();
   return count;
+}
+
+interface GroupOptions {
+  readonly createsStream: boolean;
+  /** It is undefined if the number is unknown, which a request expresses with -1. */
+  readonly entriesRead: Integer | undefined;
+}
+
+/** An option without its value gets the same error as an unknown one. */
+function parseOptions(args: Arguments<4>, stream: 'may create' | 'must exist'): GroupOptions {
+  const [subcommand] = args;
+  const reader = new ArgumentReader(args, 4);
+  let createsStream = false;
+  let entriesRead: Integer = -1;
+  while (reader.remaining > 0) {
+    if (stream === 'may create' && reader.accept('MKSTREAM')) createsStream = true;
+    else if (reader.remaining > 1 && reader.accept('ENTRIESREAD')) {
+      entriesRead = reader.integer();
+      if (entriesRead < -1) refuse(NEGATIVE_READ);
+    } else refuse(invalidOptions('XGROUP', subcommand));
+  }
+  return { createsStream, entriesRead: entriesRead === -1 ? undefined : entriesRead };
+}
+
+/** Also charges the work that all subcommands have in common. */
+function openStream(keyspace: Keyspace, key: string, mayCreate = false): Stream {
+  const stream = new Stream(keyspace, key);
+  if (!stream.exists && !mayCreate) refuse(NO_STREAM);
+  keyspace.chargeWork(4);
+  return stream;
+}
+
+/** Refuses the command with the error of `XGROUP` and `XINFO` if there is no such group. */
+export function requireGroup(stream: Stream, key: string, groupName: string): StreamGroup {
+  const group = stream.group(groupName);
+  if (group !== undefined) return group;
+  return refuse(
+    new ErrorReply(`NOGROUP No such consumer group '${quotable(groupName)}' for key name '${quotable(key)}'`),
+  );
 }

@@ -1,19 +1,56 @@
-/** `XINFO`: what a stream consists of. */
-import type { Context } from '../../declaration/command.ts';
-import { Stream } from '../../collections/stream/stream.ts';
+/** `XINFO` describes a stream, its groups and their consumers. */
+import { MapReply, type Reply, Status } from '../../../redis/reply.ts';
 import { FIRST_ID, idText } from '../../collections/stream/stream-id.ts';
-import { NO_SUCH_KEY, NOT_AN_INTEGER } from '../../error-replies.ts';
-import { parseInteger } from '../../../redis/integer.ts';
-import { ErrorReply, MapReply, Status } from '../../../redis/reply.ts';
-import type { Reply } from '../../../redis/reply.ts';
+import { Stream } from '../../collections/stream/stream.ts';
+import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
+import type { Command } from '../../declaration/command.ts';
+import { command } from '../../declaration/declaration.ts';
+import { keyAt } from '../../declaration/key-specs.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
+import { NO_SUCH_KEY } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { aboutConsumers, aboutGroups, groupsInFull } from './group-info.ts';
-import { entriesOf, entryReply } from './reads.ts';
-import { type Arities, noSuchGroup, parseSubcommand, wrongOptions } from './subcommands.ts';
-import { blockEntries, placeInBlock } from './trim.ts';
+import { dispatch, handler, invalidOptions } from '../support/subcommands.ts';
+import { entriesFrom, entryReply } from './entry-replies.ts';
+import { describeConsumers, describeGroups, describeGroupsInFull } from './group-info.ts';
+import { requireGroup } from './groups.ts';
+import { blockEntries, positionInBlock } from './trim.ts';
 
-/** Entries of a full report, unless it asks for another number. */
-const FULL_COUNT = 10;
+export const STREAM_INFO_COMMANDS: readonly Command[] = [
+  command({
+    syntax: 'XINFO subcommand [arg ...]',
+    summary: 'Inspect a stream',
+    group: 'stream',
+    code: 408,
+    since: 3,
+    flags: ['readonly'],
+    subcommands: [
+      {
+        syntax: 'STREAM key [FULL [COUNT count]]',
+        summary: 'Describe a stream',
+        keys: [keyAt(2, 'RO access')],
+      },
+      { syntax: 'GROUPS key', summary: 'Describe the groups of a stream', keys: [keyAt(2, 'RO access')] },
+      {
+        syntax: 'CONSUMERS key group',
+        summary: 'Describe the consumers of a group',
+        keys: [keyAt(2, 'RO access')],
+      },
+    ],
+    run: (keyspace, args, context) => dispatch('XINFO', SUBCOMMANDS, keyspace, args, context),
+  }),
+];
+
+const SUBCOMMANDS = new Map([
+  ['stream', handler(1, Number.POSITIVE_INFINITY, describeStream)],
+  ['groups', handler(1, 1, (keyspace, [, key]) => describeGroups(keyspace, openExisting(keyspace, key)))],
+  [
+    'consumers',
+    handler(2, 2, (keyspace, [, key, groupName], { nowMs }) =>
+      describeConsumers(keyspace, requireGroup(openExisting(keyspace, key), key, groupName), nowMs),
+    ),
+  ],
+  ['help', handler(0, 0, () => HELP)],
+]);
 
 const HELP = [
   'XINFO <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
@@ -27,54 +64,47 @@ const HELP = [
   '    Prints this help.',
 ].map((line) => new Status(line));
 
-const ARITIES: Arities = {
-  help: [0, 0],
-  stream: [1, Number.POSITIVE_INFINITY],
-  groups: [1, 1],
-  consumers: [2, 2],
-};
+/** The number of entries that `FULL` lists by default. */
+const FULL_COUNT = 10;
 
-export function about(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): Reply {
-  const subcommand = parseSubcommand('XINFO', ARITIES, args);
-  if (subcommand instanceof ErrorReply) return subcommand;
-  if (subcommand === 'help') return HELP;
-  const stream = new Stream(keyspace, args[1] as string);
-  if (!stream.exists) return NO_SUCH_KEY;
-  if (subcommand === 'stream') return aboutStream(keyspace, stream, args);
-  if (subcommand === 'groups') return aboutGroups(keyspace, stream);
-  const group = stream.group(args[2] as string);
-  return group === undefined ? noSuchGroup(args) : aboutConsumers(keyspace, group, nowMs);
+function openExisting(keyspace: Keyspace, key: string): Stream {
+  const stream = new Stream(keyspace, key);
+  return stream.exists ? stream : refuse(NO_SUCH_KEY);
 }
 
-function aboutStream(keyspace: Keyspace, stream: Stream, args: readonly string[]): Reply {
-  const options = args.slice(2).map((word) => word.toUpperCase());
-  if (options.length === 0) {
-    const [first, last] = [stream.at(0), stream.at(stream.length - 1)];
-    return new MapReply([
-      ...figures(keyspace, stream),
-      ['groups', stream.groupCount],
-      ['first-entry', first === undefined ? null : entryReply(first)],
-      ['last-entry', last === undefined ? null : entryReply(last)],
-    ]);
-  }
-  const isWellFormed = options.length === 1 || (options.length === 3 && options[1] === 'COUNT');
-  if (options[0] !== 'FULL' || !isWellFormed) return wrongOptions('XINFO', args);
-  const count = parseInteger(options[2] ?? String(FULL_COUNT));
-  if (count === undefined) return NOT_AN_INTEGER;
-  // 0 is all of them.
-  const countMax = count === 0 ? Number.POSITIVE_INFINITY : count < 0 ? FULL_COUNT : Number(count);
+function describeStream(keyspace: Keyspace, args: Arguments<2>): Reply {
+  const [subcommand, key] = args;
+  const stream = openExisting(keyspace, key);
+  const reader = new ArgumentReader(args, 2);
+  if (reader.remaining === 0) return summarize(keyspace, stream);
+  if (!reader.accept('FULL')) return invalidOptions('XINFO', subcommand);
+  const count = reader.remaining === 2 && reader.accept('COUNT') ? Number(reader.integer()) : FULL_COUNT;
+  if (reader.remaining > 0) return invalidOptions('XINFO', subcommand);
+  // A count of 0 selects all entries, and a negative one the default.
+  const countMax = count < 0 ? FULL_COUNT : count || Number.POSITIVE_INFINITY;
   return new MapReply([
-    ...figures(keyspace, stream),
-    ['entries', entriesOf(keyspace, stream, 0, Math.min(stream.length, countMax), 1)],
-    ['groups', groupsInFull(keyspace, stream, Math.min(countMax, Number.MAX_SAFE_INTEGER))],
+    ...commonFields(keyspace, stream),
+    ['entries', entriesFrom(keyspace, stream, 0, Math.min(stream.length, countMax))],
+    ['groups', describeGroupsInFull(keyspace, stream, Math.min(countMax, Number.MAX_SAFE_INTEGER))],
   ]);
 }
 
-/** Redis keeps entries in a tree of blocks. Here they are those by which `~` trims. */
-function figures(keyspace: Keyspace, stream: Stream): (readonly [string, Reply])[] {
+function summarize(keyspace: Keyspace, stream: Stream): Reply {
+  const first = stream.at(0);
+  const last = stream.at(stream.length - 1);
+  return new MapReply([
+    ...commonFields(keyspace, stream),
+    ['groups', stream.groupCount],
+    ['first-entry', first === undefined ? null : entryReply(first)],
+    ['last-entry', last === undefined ? null : entryReply(last)],
+  ]);
+}
+
+/** Redis stores entries in a radix tree of blocks. PaxosKV reports the blocks by which `~` trims instead. */
+function commonFields(keyspace: Keyspace, stream: Stream): (readonly [string, Reply])[] {
   const { length, added } = stream;
   const size = blockEntries(keyspace);
-  const blocks = length === 0 ? 0 : Math.ceil((placeInBlock(stream, size) + length) / size);
+  const blocks = length === 0 ? 0 : Math.ceil((positionInBlock(stream, size) + length) / size);
   return [
     ['length', length],
     ['radix-tree-keys', blocks],

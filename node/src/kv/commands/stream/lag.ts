@@ -1,10 +1,13 @@
-/** `entries-read` and `lag` of a consumer group. They are known where Redis knows them: not while a deleted entry may lie ahead of the group. */
+/**
+ * Computes `entries-read` and `lag` of a consumer group. As in Redis, they are unknown while a deleted entry may
+ * lie ahead of the group.
+ */
 import type { Stream } from '../../collections/stream/stream.ts';
 import type { GroupPosition } from '../../collections/stream/stream-group.ts';
 import { FIRST_ID, type StreamId } from '../../collections/stream/stream-id.ts';
 import { addIntegers, type Integer } from '../../../redis/integer.ts';
 
-/** Where a group stands when it has read the entry that follows its position. */
+/** Returns the position of a group after it has read `id`, the entry that follows its current position. */
 export function positionAt(
   stream: Stream,
   { lastId, entriesRead }: GroupPosition,
@@ -22,13 +25,13 @@ export function lagOf(stream: Stream, { lastId, entriesRead }: GroupPosition): I
   return read === undefined ? undefined : addIntegers(stream.added, -read);
 }
 
-/** Whether an entry was deleted from an id on, other than at the beginning of the stream. */
+/** Whether an entry at or after `id` has been deleted, other than at the start of the stream. */
 function hasGapFrom(stream: Stream, id: StreamId): boolean {
   const deleted = stream.highestDeletedId;
   return deleted !== FIRST_ID && deleted >= id && stream.countThrough(deleted) > 0;
 }
 
-/** Known at both ends of a stream. */
+/** Returns how many entries were added up to `id`. This is known only at both ends of a stream. */
 function addedUpTo(stream: Stream, id: StreamId): Integer | undefined {
   const { added, lastId, length } = stream;
   if (id > lastId) return undefined;

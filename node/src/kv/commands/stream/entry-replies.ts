@@ -1,0 +1,53 @@
+/** Puts the entries of a stream into a reply, and limits the size of such replies. */
+import { limitError, type Reply } from '../../../redis/reply.ts';
+import { idText } from '../../collections/stream/stream-id.ts';
+import type { Stream, StreamEntry } from '../../collections/stream/stream.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { COPIED_BYTES, REPLY_BYTES_MAX, STREAM_ENTRIES_READ_MAX } from '../../limits.ts';
+import { RefusedCommand } from '../../refused-command.ts';
+
+export const TOO_MANY_ENTRIES = new RefusedCommand(
+  limitError(`ERR too many entries: at most ${STREAM_ENTRIES_READ_MAX} are read at a time, use COUNT`),
+);
+export const TOO_MANY_BYTES = new RefusedCommand(
+  limitError(`ERR the entries are too long: at most ${REPLY_BYTES_MAX} bytes are read at a time, use COUNT`),
+);
+
+export function entryReply({ id, fields }: StreamEntry): Reply {
+  return [idText(id), fields];
+}
+
+/** Returns `count` entries from a position on, and refuses the command if they are too many or too long. */
+export function entriesFrom(keyspace: Keyspace, stream: Stream, position: number, count: number): Reply[] {
+  if (count > STREAM_ENTRIES_READ_MAX) throw TOO_MANY_ENTRIES;
+  keyspace.chargeWork(count / 4);
+  const entries: Reply[] = [];
+  if (count === 0) return entries;
+  if (stream.bytesBetween(position, position + count) > REPLY_BYTES_MAX) throw TOO_MANY_BYTES;
+  for (const entry of stream.from(position, 1)) {
+    entries.push(entryReply(entry));
+    if (entries.length === count) break;
+  }
+  return entries;
+}
+
+/** Counts the groups, consumers and pending entries in a reply, and refuses the command if they exceed a limit. */
+export class ListingBudget {
+  readonly #keyspace: Keyspace;
+  #items = 0;
+  #bytes = 0;
+
+  constructor(keyspace: Keyspace) {
+    this.#keyspace = keyspace;
+  }
+
+  /** Accounts for an item by its name, and returns the name. */
+  listed(name: string): string {
+    this.#items += 1;
+    this.#bytes += name.length;
+    this.#keyspace.chargeWork(1 + name.length / COPIED_BYTES);
+    if (this.#items > STREAM_ENTRIES_READ_MAX) throw TOO_MANY_ENTRIES;
+    if (this.#bytes > REPLY_BYTES_MAX) throw TOO_MANY_BYTES;
+    return name;
+  }
+}
