@@ -4,7 +4,7 @@ import { integerArgument, refuse } from '../../declaration/argument-reader.ts';
 import { VALUE_RULE } from '../../error-replies.ts';
 import { STRING_BYTES_MAX } from '../../limits.ts';
 
-/** The last bit of Redis's longest string. Values in PaxosKV are shorter, and bits beyond their end read as 0. */
+/** The last bit of Redis's longest string. Values here are shorter, and bits beyond them read as 0. */
 const BIT_OFFSET_MAX = 2 ** 32 - 1;
 
 const NOT_A_BIT_OFFSET = new ErrorReply('ERR bit offset is not an integer or out of range');

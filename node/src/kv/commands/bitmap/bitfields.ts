@@ -182,7 +182,7 @@ function writeField(bytes: Buffer, field: Field, value: bigint): void {
     bytes[at] = Number(left & 0xffn);
 }
 
-/** Returns the bytes that a field touches as one integer. `shift` is the number of its bits after the field. */
+/** Returns the bytes that a field touches as one integer. `shift` of its bits follow the field. */
 function bytesOf(
   bytes: Buffer,
   { offset, bits }: Field,

@@ -1,6 +1,6 @@
 /**
- * `DUMP` and `RESTORE`. A payload contains the name of the type, the number of rows, and the rows. Each of these
- * is prefixed with its length.
+ * `DUMP` and `RESTORE`. A payload contains the name of the type, the number of rows, and the rows. Each of
+ * these is prefixed with its length.
  */
 import { ErrorReply, limitError, OK, type Reply } from '../../../redis/reply.ts';
 import { elementPlaces } from '../../collections/collection-value.ts';

@@ -104,7 +104,7 @@ function matchesInTime(keyspace: Keyspace, glob: Glob, key: string): boolean | u
   return undefined;
 }
 
-/** Visits keys in key order. If the pattern has a literal prefix, it visits only the keys with that prefix. */
+/** Visits keys in key order. If the pattern has a literal prefix, it visits only keys with that prefix. */
 class KeysWalk implements Walk {
   readonly #keyspace: Keyspace;
   readonly #glob: Glob | undefined;

@@ -1,4 +1,4 @@
-/** `SORT` orders the elements of a list, set or sorted set by their own value, or by keys that a pattern names. */
+/** `SORT` orders the elements of a collection by their own value, or by keys that a pattern names. */
 import { ErrorReply, limitError, type Reply } from '../../../redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
 import { ListElements } from '../../collections/list.ts';
@@ -242,8 +242,8 @@ function compareTexts(left: string | null, right: string | null): number {
 }
 
 /**
- * Returns what a pattern names for an element, if it exists. `#` names the element itself, `weight_*` a string,
- * and `user_*->age` a field of a hash.
+ * Returns what a pattern names for an element, if it exists. `#` names the element itself, `weight_*` a
+ * string, and `user_*->age` a field of a hash.
  */
 function valueFor(keyspace: Keyspace, pattern: string, element: string): string | undefined {
   if (pattern === '#') return element;

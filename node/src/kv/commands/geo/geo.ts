@@ -1,4 +1,4 @@
-/** Commands that add and look up members of a geospatial index, which is a sorted set with geohashes as scores. */
+/** Commands that add and look up members of a geospatial index: a sorted set with geohashes as scores. */
 import { NULL_ARRAY, type Reply } from '../../../redis/reply.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
 import type { ScoredMember } from '../../collections/sorted/sorted-members.ts';

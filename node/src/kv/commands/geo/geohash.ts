@@ -1,7 +1,7 @@
 /**
- * Encodes positions as integers. Latitude and longitude are each divided into 2^step intervals, and the bits of
- * the two indexes are interleaved, starting with the longitude. Nearby positions therefore typically have nearby
- * numbers. The score of a member is this number at 26 steps.
+ * Encodes positions as integers. Latitude and longitude are each divided into 2^step intervals, and the bits
+ * of the two indexes are interleaved, starting with the longitude. Nearby positions therefore typically have
+ * nearby numbers. The score of a member is this number at 26 steps.
  */
 
 export interface Place {
@@ -93,7 +93,7 @@ export function placeOf(score: number): Place {
   };
 }
 
-/** Returns the standard geohash, such as `sqc8b49rny0`. Unlike a score, it covers latitudes up to the poles. */
+/** Returns the standard geohash, such as `sqc8b49rny0`. Unlike a score, it covers all latitudes. */
 export function geohashText(place: Place): string {
   const bits = interleaved(cellOf(place, STEPS, 90));
   let text = '';

@@ -1,6 +1,6 @@
 /**
- * Reads the arguments of `GEOSEARCH`, `GEORADIUS` and their variants. Redis looks up the member at the center as
- * soon as it reads its name, so the readers need the index.
+ * Reads the arguments of `GEOSEARCH`, `GEORADIUS` and their variants. Redis looks up the member at the center
+ * as soon as it reads its name, so the readers need the index.
  */
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { SortedSet } from '../../collections/sorted-set.ts';

@@ -1,7 +1,7 @@
 /**
- * Sine, cosine and arcsine, computed only with operations whose results IEEE 754 defines exactly. The last digit
- * of `Math.sin` may depend on the Node.js release and on the processor, but replicas must store identical values.
- * The polynomials are those of FreeBSD's `msun`.
+ * Sine, cosine and arcsine, computed only with operations whose results IEEE 754 defines exactly. The last
+ * digit of `Math.sin` may depend on the Node.js release and on the processor, but replicas must store
+ * identical values. The polynomials are those of FreeBSD's `msun`.
  */
 
 const HALF_PI = Math.PI / 2;

@@ -1,6 +1,7 @@
 /**
- * A HyperLogLog estimates the number of distinct elements to within about one percent, using 16,384 registers of
- * 6 bits. It is stored in a string in exactly Redis's format, so that values can be copied between the two.
+ * A HyperLogLog estimates the number of distinct elements to within about one percent, using 16,384 registers
+ * of 6 bits. It is stored in a string in exactly Redis's format, so that values can be copied between the
+ * two.
  *
  *     header    "HYLL", the encoding (1 byte), zeros (3 bytes), and the cached estimate (8 bytes), whose
  *               highest bit is set when it is stale
@@ -186,7 +187,7 @@ export class HyperLogLog {
     return ((this.#byte(at) | (this.#byte(at + 1) << 8)) >>> ((register * 6) & 7)) & 63;
   }
 
-  /** Splits the register's run and then merges equal neighbors, in a way that gives the same bytes as Redis. */
+  /** Splits the register's run and merges equal neighbors, which gives the same bytes as in Redis. */
   #raiseSparse(observation: Observation): boolean {
     const { register, count } = observation;
     const bytes = this.#bytes;
@@ -284,8 +285,8 @@ function runOf(value: number, length: number): number[] {
 }
 
 /**
- * Redis uses the same estimator: Otmar Ertl, "New cardinality estimation algorithms for HyperLogLog sketches",
- * arXiv:1702.01284.
+ * Redis uses the same estimator: Otmar Ertl, "New cardinality estimation algorithms for HyperLogLog
+ * sketches", arXiv:1702.01284.
  */
 function estimate(histogram: Histogram): number {
   let sum = REGISTERS * tau((REGISTERS - (histogram[COUNT_MAX] as number)) / REGISTERS);

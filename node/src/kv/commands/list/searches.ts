@@ -101,8 +101,8 @@ interface Search {
 }
 
 /**
- * Executes the first step at once, because most searches end there however long the list is. That step must not
- * change anything unless it is also the last.
+ * Executes the first step at once, because most searches end there however long the list is. That step must
+ * not change anything unless it is also the last.
  */
 function startSearch(list: ListElements, steps: Steps): Reply | LongWork {
   const first = steps.next();

@@ -1,7 +1,7 @@
 /**
- * `PUBLISH` as a command of the log, which it is in a transaction, in a script, or after an unanswered write of
- * its connection. Each replica delivers the message to its own subscribers. They are not part of the replicated
- * state, so the reply in the log is always 0.
+ * `PUBLISH` as a command of the log, which it is in a transaction, in a script, or after an unanswered write
+ * of its connection. Each replica delivers the message to its own subscribers. They are not part of the
+ * replicated state, so the reply in the log is always 0.
  */
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';

@@ -150,7 +150,7 @@ function storeResult(name: string, operation: Operation, keywords: readonly Keyw
   };
 }
 
-/** Reads `numkeys key ...` and the options in `keywords`. Redis checks the types of the keys before the options. */
+/** Reads `numkeys key ...` and the allowed options. Redis checks the types of the keys in between. */
 function readRequest(
   keyspace: Keyspace,
   reader: ArgumentReader,

@@ -10,7 +10,7 @@ const NOT_A_MEMBER = new ErrorReply('ERR min or max not valid string range item'
 /** A lexicographical range is meaningful only if all scores are equal. */
 export type RangeKind = 'rank' | 'score' | 'lex';
 
-/** Ranks in ascending order. `from` is inclusive and `to` is exclusive. The range is empty unless `from < to`. */
+/** Ranks in ascending order. `to` is exclusive, so the range is empty unless `from < to`. */
 export interface Ranks {
   readonly from: number;
   readonly to: number;

@@ -31,7 +31,7 @@ export function consumerNamed({ stream, group }: OpenGroup, name: string, nowMs:
   return group.createConsumer(name, nowMs);
 }
 
-/** Records that the consumer was seen, and saves the stream. It was active if it got entries to acknowledge. */
+/** Marks the consumer as seen, and saves the stream. It was active if it got entries to acknowledge. */
 export function endDelivery(
   { stream, group }: OpenGroup,
   consumer: Consumer,

@@ -31,7 +31,7 @@ export function entriesFrom(keyspace: Keyspace, stream: Stream, position: number
   return entries;
 }
 
-/** Counts the groups, consumers and pending entries in a reply, and refuses the command if they exceed a limit. */
+/** Counts the groups, consumers and pending entries in a reply, and refuses the command at a limit. */
 export class ListingBudget {
   readonly #keyspace: Keyspace;
   #items = 0;

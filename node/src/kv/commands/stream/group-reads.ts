@@ -1,4 +1,4 @@
-/** `XREADGROUP` delivers entries that the group has not delivered yet, or a consumer's pending entries again. */
+/** `XREADGROUP` delivers entries that are new to the group, or a consumer's pending entries again. */
 import { ErrorReply, KeyedReply, limitError, NULL_ARRAY, type Reply } from '../../../redis/reply.ts';
 import type { Consumer } from '../../collections/stream/stream-group.ts';
 import { idAfter, idText, type StreamId } from '../../collections/stream/stream-id.ts';
@@ -93,8 +93,8 @@ function planWait(args: readonly string[]): GroupWaitPlan | undefined {
 }
 
 /**
- * Returns undefined if there is nothing to deliver. `offered` tells how many entries of a stream are reserved for
- * consumers that have been blocked for longer.
+ * Returns undefined if there is nothing to deliver. `offered` tells how many entries of a stream are reserved
+ * for consumers that have been blocked for longer.
  */
 function deliver(
   keyspace: Keyspace,
@@ -125,8 +125,8 @@ function deliver(
 }
 
 /**
- * Returns the lowest ID of the pending entries that are requested, or undefined if new entries are. As in Redis,
- * the highest possible ID means the same as `>`.
+ * Returns the lowest ID of the pending entries that are requested, or undefined if new entries are. As in
+ * Redis, the highest possible ID means the same as `>`.
  */
 function parseStart(text: string): StreamId | undefined {
   if (text === '$') refuse(LAST_ID_IN_GROUP);

@@ -1,6 +1,6 @@
 /**
- * Computes `entries-read` and `lag` of a consumer group. As in Redis, they are unknown while a deleted entry may
- * lie ahead of the group.
+ * Computes `entries-read` and `lag` of a consumer group. As in Redis, they are unknown while a deleted entry
+ * may lie ahead of the group.
  */
 import type { Stream } from '../../collections/stream/stream.ts';
 import type { GroupPosition } from '../../collections/stream/stream-group.ts';

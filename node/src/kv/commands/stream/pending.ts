@@ -65,7 +65,7 @@ interface PendingRange {
   readonly consumerName: string | undefined;
 }
 
-/** Reads `[IDLE milliseconds] start end count [consumer]`. Without `IDLE`, two surplus arguments are ignored. */
+/** Reads `[IDLE milliseconds] start end count [consumer]`. Without `IDLE`, two more are ignored. */
 function readRange(reader: ArgumentReader): PendingRange {
   if (reader.remaining < 3 || reader.remaining > 6) refuse(SYNTAX_ERROR);
   const idleMsMin = reader.accept('IDLE') ? reader.integer() : 0;

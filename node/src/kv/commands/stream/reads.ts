@@ -91,8 +91,8 @@ function readRange(
 }
 
 /**
- * Replies at once even with `BLOCK`, as in a transaction. For a blocked client, its replica executes the command
- * again when one of the streams has grown.
+ * Replies at once even with `BLOCK`, as in a transaction. For a blocked client, its replica executes the
+ * command again when one of the streams has grown.
  */
 function readStreams(keyspace: Keyspace, args: readonly string[]): Reply {
   const { streams, count } = parseReadRequest(args, 'xread');

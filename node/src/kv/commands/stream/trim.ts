@@ -34,8 +34,8 @@ export interface TrimOptions {
 }
 
 /**
- * Reads options up to the first other argument. A keyword that lacks its value is not an option, so that `XADD`
- * reports it as an invalid ID, as Redis does.
+ * Reads options up to the first other argument. A keyword that lacks its value is not an option, so that
+ * `XADD` reports it as an invalid ID, as Redis does.
  */
 export function readTrimOptions(reader: ArgumentReader, name: 'xadd' | 'xtrim'): TrimOptions {
   let threshold: TrimOptions['threshold'];
@@ -91,8 +91,8 @@ export function trim(
 }
 
 /**
- * Approximate trimming removes whole blocks of this many entries, counted from the first entry that the stream
- * ever had. If the setting is 0, trimming is exact.
+ * Approximate trimming removes whole blocks of this many entries, counted from the first entry that the
+ * stream ever had. If the setting is 0, trimming is exact.
  */
 export function blockEntries(keyspace: Keyspace): number {
   return Math.max(1, Number(keyspace.setting('stream-node-max-entries')));

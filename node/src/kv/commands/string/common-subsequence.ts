@@ -50,7 +50,7 @@ const TOO_LONG = new ErrorReply(
 const PAIRS_PER_COST = 32;
 const PAIRS_PER_STEP = PAIRS_PER_COST * STEP_COST;
 
-/** A run of bytes that both strings contain. `left` and `right` are its offsets in the first and the second. */
+/** A run of bytes that both strings contain. `left` and `right` are its offsets in the two. */
 interface Match {
   left: number;
   right: number;
@@ -79,7 +79,7 @@ function* compare(first: string, second: string, options: Options<typeof LCS_OPT
   ]);
 }
 
-/** Returns the matches from last to first. Of several longest subsequences, it finds the same one as Redis. */
+/** Returns the matches from last to first. Of several longest subsequences, it finds Redis's choice. */
 function* matchesOf(first: string, second: string): Steps<Match[]> {
   const skipsFirst = yield* directionsOf(first, second);
   const matches: Match[] = [];

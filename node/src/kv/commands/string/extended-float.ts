@@ -1,7 +1,8 @@
 /**
- * The arithmetic of `INCRBYFLOAT`. Redis computes in x86 extended precision, with a 64-bit mantissa, and prints
- * 17 decimals, so that 10.5 + 0.1 is 10.6. JavaScript's doubles have 53 bits and print differently. The values
- * here are bigints times a power of two, rounded as on x86, which gives Redis's digits on any machine.
+ * The arithmetic of `INCRBYFLOAT`. Redis computes in x86 extended precision, with a 64-bit mantissa, and
+ * prints 17 decimals, so that 10.5 + 0.1 is 10.6. JavaScript's doubles have 53 bits and print differently.
+ * The values here are bigints times a power of two, rounded as on x86, which gives Redis's digits on any
+ * machine.
  */
 
 /** The value is mantissa × 2^exponent. The mantissa has at most 64 bits. */
@@ -18,7 +19,7 @@ const MAGNITUDE_BITS_MAX = 16_384;
 const MAGNITUDE_BITS_MIN = -16_445;
 /** Redis refuses longer texts, because it copies them into a buffer of 5 KiB. */
 const TEXT_BYTES_MAX = 5 * 1024 - 1;
-/** Larger decimal exponents are out of range. They are refused early, so that no text creates a huge bigint. */
+/** Larger decimal exponents are out of range. Refusing them early avoids huge bigints. */
 const DECIMAL_MAGNITUDE_MAX = 5000;
 const DECIMALS = 17;
 
@@ -44,8 +45,9 @@ export function parseExtended(text: string): Extended | undefined {
 }
 
 /**
- * Returns the work of parsing, adding and printing a number. Very large and very small numbers become integers
- * with thousands of digits: an addition takes about 0.4 ms with extremes on both sides, and otherwise 4 µs.
+ * Returns the work of parsing, adding and printing a number. Very large and very small numbers become
+ * integers with thousands of digits: an addition takes about 0.4 ms with extremes on both sides, and
+ * otherwise 4 µs.
  */
 export function extendedWork(text: string, value: Extended | undefined): number {
   // A number may turn out to be out of range only after most of the work is done.

@@ -283,7 +283,7 @@ function parsePairs(args: readonly string[], name: string): readonly Pair[] {
   return pairs.some(([, value]) => isTooLong(value)) ? refuse(STRING_TOO_LONG) : pairs;
 }
 
-/** Many keys are inserted faster in key order. The sort is stable, so the last value of a repeated key wins. */
+/** Many keys are inserted faster in key order. The sort is stable, so a repeated key's last value wins. */
 function putAll(keyspace: Keyspace, pairs: readonly Pair[]): void {
   const sorts = pairs.length > KEYS_UNSORTED_MAX && keyspace.agreedVersion >= SINCE.sortedKeys;
   for (const [key, value] of sorts ? pairs.toSorted(compareKeys) : pairs) keyspace.put(key, value, 0);

@@ -88,8 +88,8 @@ const COPY_INTERVAL_BYTES_MIN = 4096;
 const COPY_INTERVAL_SHARE = 1 / 32;
 
 /**
- * `APPEND` is charged for a copy of the whole value whenever the length crosses a multiple of an interval. The
- * interval grows with the length. It is a power of two, so that its multiples rarely move.
+ * `APPEND` is charged for a copy of the whole value whenever the length crosses a multiple of an interval.
+ * The interval grows with the length. It is a power of two, so that its multiples rarely move.
  */
 function isCopyDue(previousLength: number, length: number): boolean {
   const interval = Math.max(COPY_INTERVAL_BYTES_MIN, 2 ** (31 - Math.clz32(length * COPY_INTERVAL_SHARE)));

@@ -1,4 +1,4 @@
-/** Converts the TTLs and expiry times that clients send into deadlines, which are Unix times in milliseconds. */
+/** Converts TTLs and expiry times into deadlines, which are Unix times in milliseconds. */
 import { addIntegers, type Integer, multiplyIntegers, parseInteger } from '../../../redis/integer.ts';
 import type { ErrorReply } from '../../../redis/reply.ts';
 import { invalidExpireTime, NOT_AN_INTEGER } from '../../error-replies.ts';

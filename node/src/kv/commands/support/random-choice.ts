@@ -1,6 +1,6 @@
 /**
- * Chooses random positions for `SRANDMEMBER`, `SPOP`, `HRANDFIELD` and `ZRANDMEMBER`. All randomness is derived
- * from the one number that the log supplies, so that all replicas make the same choice.
+ * Chooses random positions for `SRANDMEMBER`, `SPOP`, `HRANDFIELD` and `ZRANDMEMBER`. All randomness is
+ * derived from the one number that the log supplies, so that all replicas make the same choice.
  */
 import type { Integer } from '../../../redis/integer.ts';
 import { ErrorReply, limitError } from '../../../redis/reply.ts';
@@ -89,8 +89,8 @@ function* readChosen<Element>(
 }
 
 /**
- * Yields all positions below `length` in random order, using constant memory. Each round is a bijection on the
- * integers that have as many bits as `length`.
+ * Yields all positions below `length` in random order, using constant memory. Each round is a bijection on
+ * the integers that have as many bits as `length`.
  */
 function* permutation(length: number, random: number): Generator<number> {
   const bits = 32 - Math.clz32(length);
@@ -107,7 +107,7 @@ function* permutation(length: number, random: number): Generator<number> {
   }
 }
 
-/** Returns up to `count` distinct positions below `length`. If that is all of them, they are in ascending order. */
+/** Returns up to `count` distinct positions below `length`. If that is all, they are in order. */
 export function chosenPositions(length: number, count: number, random: number): number[] {
   if (count >= length) return Array.from({ length }, (_, position) => position);
   const next = generator(random);

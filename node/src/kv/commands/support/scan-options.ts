@@ -1,4 +1,4 @@
-/** The cursor and the options of `SCAN`, and the scan of a collection that `HSCAN`, `SSCAN` and `ZSCAN` share. */
+/** The cursor and the options of `SCAN`, and what `HSCAN`, `SSCAN` and `ZSCAN` have in common. */
 import { Glob } from '../../../redis/glob.ts';
 import { ErrorReply, limitError, type Reply } from '../../../redis/reply.ts';
 import { type ArgumentReader, type Options, refuse } from '../../declaration/argument-reader.ts';
@@ -24,7 +24,7 @@ const CURSOR = /^(?:[+-]?\d{1,20})?$/;
 export const DEFAULT_SCAN_COUNT = 10;
 export const SCAN_OPTIONS = { MATCH: readGlob, COUNT: readCount };
 
-/** The reply for an absent collection. Redis sends it after it has checked the cursor, but not the options. */
+/** The reply for an absent collection. Redis checks the cursor before it, but not the options. */
 export const EMPTY_SCAN: Reply = ['0', []];
 
 export function cursorArgument(text: string): number {
