@@ -84,6 +84,7 @@ const OFFSET_OUT_OF_RANGE = new ErrorReply('ERR offset is out of range');
 const LONGER_THAN_IN_REDIS = new ErrorReply(STRING_TOO_LONG.message);
 const REDIS_STRING_BYTES_MAX = 512 * 1024 * 1024;
 
+/** `isCopyDue` uses this minimum and this share of the length. Replicas must agree on both. */
 const COPY_INTERVAL_BYTES_MIN = 4096;
 const COPY_INTERVAL_SHARE = 1 / 32;
 
