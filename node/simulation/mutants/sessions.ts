@@ -8,15 +8,15 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
   {
     name: 'reply of a session not stored',
     file: COMMANDS,
-    replace: 'store.state.sessions.replace({ id, sequence, fingerprint, reply: kept });',
-    by: 'store.state.sessions.replace({ id, sequence, fingerprint, reply: undefined });',
+    replace: 'sessions.replace({ id, sequence, fingerprint, reply: kept });',
+    by: 'sessions.replace({ id, sequence, fingerprint, reply: undefined });',
     why: 'a client whose answer was lost never gets it',
   },
   {
     name: 'sequence of a session not stored',
     file: COMMANDS,
-    replace: 'store.state.sessions.replace({ id, sequence, fingerprint, reply: kept });',
-    by: 'store.state.sessions.replace({ ...session, reply: kept });',
+    replace: 'sessions.replace({ id, sequence, fingerprint, reply: kept });',
+    by: 'sessions.replace({ ...session, reply: kept });',
     why: 'what is sent again is done again',
   },
   {
@@ -44,7 +44,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     name: 'unknown session taken for a new one',
     file: COMMANDS,
     replace: 'if (session === undefined) return NO_SESSION;',
-    by: 'if (session === undefined) {\n    store.state.sessions.open(id);\n    return once(store, args, context);\n  }',
+    by: 'if (session === undefined) {\n    sessions.open(id);\n    return once(store, args, context);\n  }',
     why: 'after an eviction a request that was done is done again',
   },
   {

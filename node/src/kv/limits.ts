@@ -73,7 +73,7 @@ export const LOGGED_KEYS_MAX = 262_144;
 /** The same below version 3, and for the commands of a transaction. */
 export const OLDER_LOGGED_KEYS_MAX = 10_000;
 
-/** Of what was kept for views that are closed so many records are given back in one turn: a fraction of a millisecond. */
+/** The number of records kept for closed views that are freed in one turn, in a fraction of a millisecond. */
 export const RECLAIMED_PER_TURN = 500;
 
 /** A command with more keys takes them in key order, which the ordered index serves three times as fast. */

@@ -1,4 +1,7 @@
-/** Checks the calls of a user's scripts. What it denies travels with the reply to the replica that was asked, for its `ACL LOG`. */
+/**
+ * Checks the calls of a user's scripts. Denials are attached to the reply, so that the replica that received
+ * the request can add them to its `ACL LOG`.
+ */
 import { spendSteps } from '../../lua/budget.ts';
 import type { Command, Permissions } from '../declaration/command.ts';
 import { ErrorReply, type Reply, Status } from '../../redis/reply.ts';

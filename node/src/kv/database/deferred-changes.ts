@@ -1,17 +1,20 @@
-/** Holds back the changes of a transaction or a script until it commits, so that a listener never hears of one that is rolled back. */
+/**
+ * Buffers the changes of a transaction or a script until it commits, so that a listener never sees one that
+ * is rolled back.
+ */
 import type { ChangeListener, ChangeSink } from './change-listener.ts';
 
 type Put = Parameters<ChangeListener['put']>;
 type Removal = Parameters<ChangeListener['removed']>;
 type Change = Put | Removal | readonly [key: undefined];
 
-/** Tells a `Put` from a `Removal`. */
+/** The length distinguishes a `Put` from a `Removal`. */
 const PUT_LENGTH: Put['length'] = 8;
 
 export class DeferredChanges implements ChangeSink {
   readonly #listener: ChangeListener;
   #changes: Change[] = [];
-  /** Once the changes exceed what the listener keeps of a revision, their values are dropped and only these remain. */
+  /** Once the changes exceed the listener's limit, their values are dropped and only these keys remain. */
   #keys: (string | undefined)[] | undefined;
   #bytes = 0;
   #revision = 0;

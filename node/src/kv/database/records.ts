@@ -1,6 +1,6 @@
 /**
- * The records of all keys, and the indexes that find them: whatever comes, changes or goes does so in all of them at once. All of it lies
- * outside of the JavaScript heap; a record is named by its id.
+ * The records of all keys and the indexes that find them, which are always updated together. Everything lives
+ * outside of the JavaScript heap, and a record is identified by its id.
  */
 import { hashDeadlines } from '../collections/named/hash-deadlines.ts';
 import { PageHistory } from '../collections/pages/page-history.ts';
@@ -13,7 +13,7 @@ import { RecordHeap } from '../heap/record-heap.ts';
 import { CreationPlaces, KeyPlaces } from '../heap/record-places.ts';
 import type { ValueType } from '../heap/value-type.ts';
 
-/** What was kept for readers that are closed is given back in such parts: some microseconds with each change. */
+/** Each change frees this many ids that were kept for closed readers, which takes a few microseconds. */
 const RECLAIMED_PER_CHANGE = 4;
 
 /** The index of fewer keys stays in the processor's cache. */
@@ -24,32 +24,35 @@ const NONE = -1;
 export class Records {
   readonly heap = new RecordHeap();
   readonly pageHistory = new PageHistory(this.heap);
-  /** By key. */
+  /** The records in key order. */
   readonly byKey = new IdOrder<string>(new KeyPlaces(this.heap), (id) => this.#free(id));
   /**
-   * By creation, for `SCAN` and `RANDOMKEY`.
+   * The records in creation order, for `SCAN` and `RANDOMKEY`.
    *
-   * A scan walks downward from the newest record, and its cursor is the creation sequence of the last one it
-   * visited. So a scan needs no state at a server and works on any replica, ends although keys are being created (they
-   * come in above it), and meets every key that is present throughout, because an overwrite keeps the sequence.
+   * A scan walks down from the newest record, and its cursor is the creation sequence number of the last one
+   * that it visited. So it needs no state on the server and works on any replica. It ends even while keys are
+   * being created, because they are added above it. It returns every key that exists throughout, because an
+   * overwrite keeps the number.
    */
   readonly byCreation = new IdOrder<number>(new CreationPlaces(this.heap), () => undefined);
   readonly #index: KeyIndex;
   readonly #expiry = new ExpiryHeap(this.heap);
-  /** Hashes are in it, too, that have no deadline of their own, while their fields do. */
+  /** The number of keys with a deadline. The expiry heap also holds hashes in which only fields have one. */
   #expiring = 0;
   #contentBytes = 0;
-  /** How many of each type. The other keys are strings, which need no counting. */
+  /** The number of collections of each type. All other keys are strings. */
   readonly #collections = { list: 0, set: 0, zset: 0, hash: 0, stream: 0 };
-  /** Parts of sequences that are not in use any more, each with its height. */
+  /** The subtrees of sequences that are no longer in use, each with its height. */
   readonly #abandoned: (readonly [page: number, height: number])[] = [];
-  /** The collection whose value was read or written last, and that value: commands about one key often follow each other. */
+  /** Caches the value of the collection that was used last, because commands often repeat a key. */
   #openId = NONE;
   #openValue = '';
-  /** Records that stay in the heap after their deletion; true once nothing else needs them there. */
+  /**
+   * The records that stay in the heap after their deletion. The value is true once nothing else needs them.
+   */
   readonly #retained = new Map<number, boolean>();
 
-  /** The seed of the hash table is no part of the state. */
+  /** The seed of the hash table is not part of the state. */
   constructor(hashSeed: number) {
     this.#index = new KeyIndex(this.heap, hashSeed);
   }
@@ -63,12 +66,12 @@ export class Records {
     return { string: this.size - collections, ...this.#collections };
   }
 
-  /** How many have a deadline. */
+  /** The number of keys that have a deadline. */
   get expiring(): number {
     return this.#expiring;
   }
 
-  /** Of those, estimated; 0 without any. */
+  /** An estimate of the mean deadline, or 0 if there is none. */
   get meanDeadlineMs(): number {
     return this.#expiry.meanDeadlineMs;
   }
@@ -78,7 +81,7 @@ export class Records {
     return this.#contentBytes;
   }
 
-  /** What the indexes of all keys take. */
+  /** The memory that the indexes take. */
   get indexBytes(): number {
     return this.heap.addressBytes + this.#index.bytes + this.byKey.bytes + this.byCreation.bytes;
   }
@@ -92,7 +95,7 @@ export class Records {
     return this.#expiry.firstDueMs;
   }
 
-  /** −1 when there is none. */
+  /** Returns −1 if there is no such key. */
   idOf(key: string): number {
     return this.#index.find(key);
   }
@@ -119,9 +122,9 @@ export class Records {
     this.#index.prefetch(keys);
   }
 
-  /** Does some of the work that changes have left to the indexes and the heap. True when more is left. */
+  /** Does some of the deferred maintenance of the indexes and the heap. Returns whether more remains. */
   tidy(): boolean {
-    // The heap is last: its budget is what the indexes leave.
+    // The heap comes last, because its budget is what the indexes leave.
     return this.#index.tidy() || this.byKey.tidy() || this.byCreation.tidy() || this.heap.tidy();
   }
 
@@ -130,7 +133,7 @@ export class Records {
     this.#index.reserve(keys);
   }
 
-  /** The key and the creation sequence must be new; in the order of keys it is the fastest. */
+  /** The key and the creation sequence number must be new. Adding records in key order is the fastest. */
   add(image: RecordImage): void {
     const { key, type, value } = image;
     const id = this.#enter(image, value.length);
@@ -142,7 +145,7 @@ export class Records {
     this.byKey.reclaim(RECLAIMED_PER_CHANGE);
   }
 
-  /** The same for many strings whose values lie in `source`. */
+  /** Like `add`, for many strings whose values are in `source`. */
   addStrings(records: readonly LocatedRecord[], source: Buffer): void {
     const ids = records.map((record) => {
       const id = this.#enter(record, record.valueEnd - record.valueStart);
@@ -152,7 +155,7 @@ export class Records {
     this.#index.addAll(ids);
   }
 
-  /** Makes a record whose value is still to be written, and which the hash table does not know yet. */
+  /** Creates a record. The caller must write its value and add it to the hash table. */
   #enter(head: RecordHead, valueBytes: number): number {
     const { key, expiresAtMs, createSequence } = head;
     const hash = this.#index.hash(key);
@@ -176,12 +179,12 @@ export class Records {
     return id;
   }
 
-  /** The elements of a collection, which lie outside of its value, take so much more or less. */
+  /** Accounts for a change in the size of elements that are stored outside of their collection's value. */
   addElementBytes(bytes: number): void {
     this.#contentBytes += bytes;
   }
 
-  /** The pages of a part of a sequence are given back in steps: there may be many. */
+  /** Schedules a subtree of a sequence to be freed. That happens in steps, because it may have many pages. */
   abandon(page: number, height: number): void {
     this.#abandoned.push([page, height]);
   }
@@ -190,7 +193,7 @@ export class Records {
     return this.#abandoned.length > 0;
   }
 
-  /** Gives back so many abandoned pages. No view may be open, since it may still come to them. */
+  /** Frees up to `pagesMax` abandoned pages. No view may be open, because it might still read them. */
   removeAbandoned(pagesMax: number): void {
     for (let left = pagesMax; left > 0; left -= 1) {
       const last = this.#abandoned.pop();
@@ -211,7 +214,7 @@ export class Records {
     if (this.heap.expiresAtMsOf(id) !== 0) this.#expiring -= 1;
     this.#expiry.remove(id);
     this.byCreation.remove(this.heap.createSequenceOf(id), id);
-    // The last one: it gives the id back.
+    // This comes last, because it frees the id.
     this.byKey.remove(key, id);
     this.byKey.reclaim(RECLAIMED_PER_CHANGE);
   }
@@ -253,7 +256,7 @@ export class Records {
     this.heap.append(id, tail);
   }
 
-  /** 0 is no deadline. `fieldsFromMs`: the first of the fields of a hash. */
+  /** A deadline of 0 means none. `fieldsFromMs` is the earliest deadline among the fields of a hash. */
   setDeadline(id: number, expiresAtMs: number, fieldsFromMs: number): void {
     this.#expiring += Number(expiresAtMs !== 0) - Number(this.heap.expiresAtMsOf(id) !== 0);
     this.heap.setExpiresAtMs(id, expiresAtMs);

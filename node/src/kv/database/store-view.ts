@@ -1,8 +1,8 @@
 /**
- * The whole store as it was at one moment, read at leisure while the store goes on changing: what a snapshot is
- * written from. Opening one is cheap at any size: the order of the keys is copied block by block as it changes, and
- * from then on the store makes a copy of each older record before its first change. A deleted record
- * stays where it is until the view is closed.
+ * The whole store as it was at one moment, which can be read over many turns while the store changes.
+ * Snapshots are written from it. Opening a view is cheap at any size: the key order is copied block by block
+ * as it changes, each older record is copied before its first change, and deleted records stay until the view
+ * is closed.
  */
 import assert from 'node:assert/strict';
 import { childPages } from '../collections/pages/page-layout.ts';
@@ -18,29 +18,29 @@ import type { Records } from './records.ts';
 import type { SessionImage } from '../state/sessions.ts';
 import type { WaitImage } from '../state/waits.ts';
 
-/** All of the state but the records, the deletions and the sessions. */
+/** The counters and other scalar parts of the state. */
 export interface StoreHeader {
   readonly revision: number;
-  /** The creation sequence given last. */
+  /** The last creation sequence number that was assigned. */
   readonly createSequence: number;
   readonly digest: DigestState;
-  /** The revision at which all keys were last deleted together; 0 for never. */
+  /** The revision of the last flush, or 0 if there was none. */
   readonly deletedAllAt: number;
   readonly growth: GrowthBounds;
-  /** Number of records. */
+  /** The number of records. */
   readonly keys: number;
 }
 
 /**
- * Copies are found through many small maps, because one large map stops the world whenever it doubles (0.1 s at a million
- * entries), and a long view of a busy store gathers that many. A power of two.
+ * Copies are kept in many small maps, because one large map blocks the event loop whenever it doubles (0.1 s
+ * at a million entries), and a long view of a busy store collects that many. It must be a power of two.
  */
 const COPY_SHARDS = 256;
 
-/** Records that follow each other by key lie anywhere in memory: so many are prefetched at a time. */
+/** Consecutive keys may be anywhere in memory, so this many records are prefetched at a time. */
 const READ_AHEAD = 32;
 
-/** What is read from a view. */
+/** The part of a view that a snapshot writer reads. */
 export type ViewContent = Pick<
   StoreView,
   'header' | 'deletions' | 'sessions' | 'waits' | 'definitions' | 'next' | 'entriesOf'
@@ -55,12 +55,12 @@ export class StoreView {
   readonly #records: Records;
   readonly #reader: OrderReader;
   readonly #onClose: (view: StoreView) => void;
-  /** Of records that have changed since: the id of each, and that of its copy as it was. */
+  /** Maps the id of each record that has changed since to the id of its copy. */
   readonly #copies: Map<number, number>[] = Array.from(
     { length: COPY_SHARDS },
     () => new Map<number, number>(),
   );
-  /** Ids that the reader has given, and how many of them are done. */
+  /** The ids that were read ahead. The next two fields count how many there are and how many are consumed. */
   readonly #ahead = new Int32Array(READ_AHEAD);
   #aheadCount = 0;
   #aheadDone = 0;
@@ -89,7 +89,7 @@ export class StoreView {
     this.#onClose = onClose;
   }
 
-  /** The next record in key order, undefined after the last. What it returns never changes. */
+  /** Returns an immutable image of the next record in key order, or undefined after the last. */
   next(): RecordImage | undefined {
     const id = this.#isClosed ? undefined : this.#nextId();
     if (id === undefined) {
@@ -127,7 +127,7 @@ export class StoreView {
     return this.#ahead[this.#aheadDone - 1];
   }
 
-  /** The store calls this before it changes a record of these. */
+  /** Must be called before a record changes. */
   keep(records: Records, id: number): void {
     if (records !== this.#records || this.#isRead) return;
     const { heap } = records;
@@ -137,7 +137,10 @@ export class StoreView {
     if (!copies.has(id)) copies.set(id, heap.copy(id));
   }
 
-  /** The entries of a sequence that a record of this view names, as they were: some at a time, with their lengths. Each sequence is read once. */
+  /**
+   * Yields the entries of a sequence as they were, one leaf at a time and prefixed with their lengths. Each
+   * sequence can be read only once.
+   */
   *entriesOf({ page, height }: SequenceRoot): Generator<string> {
     const bytes = this.#takePage(page);
     if (height === 0) yield bytes;
@@ -157,7 +160,7 @@ export class StoreView {
     return bytes;
   }
 
-  /** As `keep`, before a page of a collection changes or goes. */
+  /** Must be called before a page of a collection changes or is freed. */
   keepPage(records: Records, page: number): void {
     if (records !== this.#records) return;
     const { heap } = records;
@@ -166,7 +169,7 @@ export class StoreView {
     if (!copies.has(page)) copies.set(page, heap.copy(page));
   }
 
-  /** Gives back some of the copies of a view that is closed; false when there are none. */
+  /** Frees up to `copiesMax` copies of a closed view. Returns whether more remain. */
   reclaim(copiesMax: number): boolean {
     let left = copiesMax;
     while (left > 0) {

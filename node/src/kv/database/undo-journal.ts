@@ -15,7 +15,7 @@ export type RecordChange = 'value' | 'deadline' | 'removal';
 
 interface KeptRecord {
   readonly head: KeyRecord;
-  /** A copy if the value was overwritten. Otherwise it is still in the record: the present one, or the deleted one that is retained. */
+  /** A copy if the value was overwritten. Otherwise the current record or the retained one still holds it. */
   readonly value: ValueCopy | 'deadline' | 'removal';
 }
 
@@ -27,17 +27,17 @@ interface KeptPage {
 export class UndoJournal implements PageJournal {
   /** What scripts are charged for the values that are kept here. It is the same on every replica. */
   bytes = 0;
-  /** What the old values of records take, about. It is the same on every replica, too. */
+  /** An estimate of the size of the old values. It is also the same on every replica. */
   keptBytes = 0;
-  /** Those that the store had at the beginning. After a flush it has new ones, which an undo drops as a whole. */
+  /** The records at the start. A flush replaces them with new ones, which a rollback drops as a whole. */
   readonly #records: Records;
-  /** The store's revision at the beginning: a record with a higher one is in the journal already. */
+  /** The store's revision at the start. A record with a higher one is already in the journal. */
   readonly #revision: number;
-  /** In the order of the changes: a key that was created, or a record as it was before. */
+  /** The keys that were created and the previous states of records, in the order of the changes. */
   readonly #keys: (string | KeptRecord)[] = [];
-  /** Records of which only the deadline has changed so far, so that their values are not kept yet. */
+  /** The records whose deadline alone has changed so far, so that their values have not been copied. */
   #withoutValue: Set<number> | undefined;
-  /** Each page that has changed, as it was before; undefined if it did not exist. */
+  /** The previous content of each changed page, or undefined if the page is new. */
   #pages: Map<number, KeptPage | undefined> | undefined;
   readonly #copies = new ValueCopies();
   readonly #onCommit: (() => void)[] = [];
@@ -82,7 +82,9 @@ export class UndoJournal implements PageJournal {
     if (records === this.#records) this.#keys.push(key);
   }
 
-  /** To be called before a record changes or is deleted. Returns how many bytes count as copied. */
+  /**
+   * Must be called before a record changes or is deleted. Returns the number of bytes that count as copied.
+   */
   keepRecord(records: Records, record: KeyRecord, change: RecordChange): number {
     const { heap } = records;
     const { id } = record;
@@ -102,7 +104,6 @@ export class UndoJournal implements PageJournal {
     if (heap === this.#records.heap) (this.#pages ??= new Map()).set(page, undefined);
   }
 
-  /** To be called before a page changes. */
   keepPage(heap: RecordHeap, page: number): void {
     if (heap !== this.#records.heap || this.#pages?.has(page) === true) return;
     const kept = { revision: heap.modifyRevisionOf(page), value: this.#copies.add(heap, page) };
@@ -117,7 +118,7 @@ export class UndoJournal implements PageJournal {
     this.#keys.push({ head, value: change === 'value' ? this.#copies.add(this.#records.heap, id) : change });
   }
 
-  /** `presentId` is that of the record that has the key now, with all later changes undone. */
+  /** `presentId` identifies the record that holds the key now that all later changes are undone. */
   #takeValue({ head, value }: KeptRecord, presentId: number): string {
     if (typeof value !== 'string') return textOf(value);
     const text = this.#records.heap.valueOf(value === 'deadline' ? presentId : head.id);

@@ -1,4 +1,4 @@
-/** A command between two of its steps (`long-work.ts`), with the moment at which it began. */
+/** A long command between two of its steps: see `work/long-work.ts`. */
 import type { PageHistory } from '../collections/pages/page-history.ts';
 import { COST_AT_ONCE_MAX } from '../limits.ts';
 import { type LongWork, type ReplyPart, runAtOnce, type Steps, tooCostly } from '../work/long-work.ts';
@@ -9,7 +9,7 @@ const TOO_MANY_CHANGES = new ErrorReply(
   'ERR too much data has changed during this read: try again, or read fewer elements at a time',
 );
 
-/** It sees the pages of its moment, whatever is written between its steps. */
+/** The read sees the pages as they were when it began, whatever is written between its steps. */
 export class PausedRead {
   readonly cost: number;
   /** Turns an exception in a step into the reply. Without it, the exception propagates. */
@@ -41,20 +41,20 @@ export class PausedRead {
     }
   }
 
-  /** For a caller that can't take steps. */
+  /** Finishes the read for a caller that cannot take steps. */
   atOnce(): Reply {
     if (this.cost <= COST_AT_ONCE_MAX) return runAtOnce(this);
     this.close();
     return tooCostly(this.cost, COST_AT_ONCE_MAX);
   }
 
-  /** Must be called where it is given up before its end. */
+  /** Must be called if the read is abandoned before its end. */
   close(): void {
     this.#history.close(this.#moment);
   }
 }
 
-/** Until its last step reads see the pages as they were before it, and no other write may be executed. */
+/** Until its last step, reads see the pages as they were before it, and no other write may be executed. */
 export class PausedWrite {
   readonly #steps: Steps;
   readonly #history: PageHistory;
@@ -67,7 +67,7 @@ export class PausedWrite {
     history.hideChanges(revision);
   }
 
-  /** The reply, or undefined when there is more to do. */
+  /** Returns the reply, or undefined if more steps remain. */
   step(): Reply | undefined {
     const { done, value } = this.#history.at(undefined, () => this.#steps.next());
     if (done !== true) return undefined;

@@ -6,7 +6,8 @@ import { asUserCommands } from '../commands/internal/as-user.ts';
 import { ELEMENT_PAGE_COMMANDS } from '../commands/internal/element-pages.ts';
 import { EXEC } from '../commands/internal/exec.ts';
 import { FUNCTION_SUBCOMMANDS } from '../commands/scripting/functions.ts';
-import { INTERNAL_COMMANDS } from '../commands/internal/http-keys.ts';
+import { HOUSEKEEPING_COMMANDS } from '../commands/internal/housekeeping.ts';
+import { KEY_REVISION_COMMANDS } from '../commands/internal/http-keys.ts';
 import { SCRIPT_SUBCOMMANDS } from '../commands/scripting/scripts.ts';
 import { SERVER_COMMANDS } from '../commands/internal/server.ts';
 import { SESSION_COMMANDS } from '../commands/internal/sessions.ts';
@@ -25,7 +26,8 @@ const BY_NAME = new Map(COMMANDS.map((command) => [command.name, command]));
 const BY_CODE = indexByCode([
   ...COMMANDS,
   EXEC,
-  ...INTERNAL_COMMANDS,
+  ...KEY_REVISION_COMMANDS,
+  ...HOUSEKEEPING_COMMANDS,
   ...ELEMENT_PAGE_COMMANDS,
   ...SESSION_COMMANDS,
   ...SERVER_COMMANDS,

@@ -1,4 +1,6 @@
-/** Scripts and libraries that this process has compiled. No part of the state: neither a reply nor a budget depends on what is here. */
+/**
+ * Caches the scripts and libraries that this process has compiled. No reply or budget depends on the cache.
+ */
 import { hash } from 'node:crypto';
 import { type Chunk, compile } from '../../lua/compiler.ts';
 import { type ErrorReply, limitError } from '../../redis/reply.ts';
@@ -9,7 +11,7 @@ import { withoutShebang } from './shebang.ts';
 
 /** The cache takes at most half of what the process can afford for one script, and no more than this. */
 const CACHED_BYTES_MAX = 128 * 1024 * 1024;
-/** What the shortest chunk counts as. */
+/** The size that is assumed for the shortest chunk. */
 const ENTRY_BYTES = 4096;
 /** A chunk keeps at most this share of the memory that compiling it took. */
 const KEPT_SHARE = 1 / 6;
@@ -31,7 +33,7 @@ export class TooComplex extends Error {
 
 export class CompiledChunks {
   readonly #chunkName: string;
-  /** Not by SHA-1, which two texts can share. */
+  /** The key is the text, because two texts can have the same SHA-1. */
   readonly #byText = new Map<string, Compiled>();
   #bytes = 0;
 

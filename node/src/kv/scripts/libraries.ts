@@ -1,6 +1,6 @@
 /**
- * The function libraries of the cluster. The definition of each is a line of JSON that lists its functions, and then its code: so a
- * replica that starts from a snapshot compiles a library only when it is called.
+ * The function libraries of the cluster. Each is stored as a line of JSON that lists its functions, followed
+ * by its code. So a replica that starts from a snapshot compiles a library only when it is called.
  */
 import assert from 'node:assert/strict';
 import { BudgetExceeded } from '../../lua/budget.ts';
@@ -24,7 +24,7 @@ export interface Library {
   readonly functions: readonly FunctionInfo[];
 }
 
-/** What becomes of the libraries that are there: all stay, those of the same name go, or all go. */
+/** Selects which existing libraries are deleted: none, those with the same names, or all. */
 export type LoadPolicy = 'APPEND' | 'REPLACE' | 'FLUSH';
 
 const NOT_FOUND = new ErrorReply('ERR Function not found');
@@ -44,7 +44,7 @@ export function functionCount(libraries: readonly Library[]): number {
   return libraries.reduce((count, { functions }) => count + functions.length, 0);
 }
 
-/** `name` in lower case. */
+/** `name` must be in lower case. */
 export function findFunction(store: StoreScope, name: string): Script | ErrorReply {
   return store.state.definitions.derived('library', indexFunctions).get(name) ?? NOT_FOUND;
 }

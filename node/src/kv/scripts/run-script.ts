@@ -1,4 +1,7 @@
-/** Runs Lua against the store within a budget. An error of Lua keeps the writes before it, as in Redis; a limit of ours rolls them back. */
+/**
+ * Runs Lua against the store within a budget. After a Lua error the earlier writes remain, as in Redis. They
+ * are rolled back if the script exceeds one of the limits of PaxosKV.
+ */
 import assert from 'node:assert/strict';
 import { budget, BudgetExceeded, footprintBytes, limits, spendOverhead } from '../../lua/budget.ts';
 import { LuaError } from '../../lua/call-stack.ts';
@@ -17,7 +20,7 @@ import { LimitReached, ScriptClient } from './script-client.ts';
 import type { ScriptFlag } from './shebang.ts';
 
 export interface Script {
-  /** For errors: the SHA-1 of a script, or the name of a function. */
+  /** The SHA-1 of a script or the name of a function, as shown in errors. */
   readonly name: string;
   /** Undefined for a script without a shebang. */
   readonly flags: readonly ScriptFlag[] | undefined;
@@ -28,7 +31,7 @@ export interface Script {
 export interface Invocation {
   readonly keys: string[];
   readonly args: string[];
-  /** By a command that ends with `_RO`. */
+  /** Whether the name of the command ends with `_RO`. */
   readonly isReadOnly: boolean;
 }
 
@@ -38,14 +41,14 @@ const AFTER_RUNAWAY = limitError(
 );
 
 /**
- * Later writes wait for a whole batch of the log, which may hold hundreds of runaway scripts. So each leaves a smaller share of the budget to
- * the scripts behind it. The last share is still enough for fifty commands.
+ * Later writes wait for a whole batch of the log, which may hold hundreds of runaway scripts. So each one
+ * reduces the budget of the scripts after it. The smallest budget still suffices for fifty commands.
  */
 const BUDGET_DIVISORS = [1, 8, 64, 512] as const;
 
 let running: ScriptClient | undefined;
 
-/** For the functions of the table `redis`, which all runs share. */
+/** Returns the client of the current script to the functions of the `redis` table, which all runs share. */
 export function runningClient(): ScriptClient {
   assert(running !== undefined, 'lua-has-budget: Lua runs only within a budget');
   return running;
@@ -147,7 +150,7 @@ export function excessText({ resource, bytesMax }: BudgetExceeded): string {
   return `ran out of its budget of ${resource === 'steps' ? `${SCRIPT_STEPS_MAX} steps` : `${bytesMax} bytes`}`;
 }
 
-/** With the code word in front. */
+/** Returns the message of a Lua error, prefixed with an error code. */
 export function errorText({ value }: LuaError): string {
   if (value instanceof LuaTable) {
     const message = value.get('err');

@@ -1,4 +1,6 @@
-/** What a connection is to a client, this is to one run of a script: it checks the script's commands, and has the store execute them. */
+/**
+ * Stands in for a connection during one run of a script: it checks the script's commands and executes them.
+ */
 import { spendBytes, spendOverhead, spendSteps, spendString } from '../../lua/budget.ts';
 import type { LuaValue } from '../../lua/values.ts';
 import { refuseLongKey } from '../declaration/command-keys.ts';
@@ -26,13 +28,16 @@ const ARGUMENT_STEPS = 20;
 const ERROR_STEPS = 1500;
 const FRACTION_STEPS = 200;
 
-/** Work beyond that of a simple command counts three times: a unit of it takes up to 15 µs in commands that copy or scan a value. */
+/**
+ * Work beyond that of a simple command counts three times, because one unit takes up to 15 µs in commands
+ * that copy or scan a value.
+ */
 const SIMPLE_WORK = 4;
 
-/** Commands by the names that scripts have used, in lower or upper case: to change the case takes longer than to look it up. */
+/** Caches commands by their lower-case and upper-case names. A lookup is faster than a case conversion. */
 const spellings = new Map<string, Callable>();
 
-/** With what each call would look up. */
+/** A command, together with what would otherwise be computed for each call. */
 interface Callable {
   readonly command: Command;
   readonly isAllowed: boolean;
@@ -57,14 +62,17 @@ export class LimitReached extends Error {
 
 export class ScriptClient {
   protocol: ScriptProtocol = 2;
-  /** What of the script's steps the store has counted as its own work. */
+  /** The part of the script's steps that the store has already counted as work. */
   storeSteps = 0;
   /** Set when a command was refused because of the quota or a full disk. */
   refusedGrowth: ErrorReply | undefined;
   readonly store: StoreScope;
   readonly #context: Context;
   readonly #isReadOnly: boolean;
-  /** For commands that make the data larger, until the first write: a script that has begun to write may finish. */
+  /**
+   * The error for commands that may enlarge the data. The first write clears it, so that the script can
+   * finish.
+   */
   #growthRefusal: ErrorReply | undefined;
 
   constructor(
@@ -84,12 +92,12 @@ export class ScriptClient {
     this.#growthRefusal = growthRefusal;
   }
 
-  /** `words`: the name of a command and its arguments. */
+  /** `words` are the name of a command and its arguments. */
   call(words: readonly LuaValue[]): Reply {
     const reply = this.#answer(words);
     if (!(reply instanceof ErrorReply)) return reply;
     spendSteps(ERROR_STEPS);
-    // As in Redis, a script may handle a lack of room, which it meets only before its first write.
+    // As in Redis, a script may handle a lack of space, which can occur only before its first write.
     if (reply === this.#growthRefusal) this.refusedGrowth = reply;
     else if (reply.isLimit && this.store.units.rollsBackAtLimit) throw new LimitReached(reply);
     return reply;

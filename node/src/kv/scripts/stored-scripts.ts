@@ -1,6 +1,7 @@
 /**
- * The scripts that the cluster knows, by their SHA-1. Those of `SCRIPT LOAD` stay until `SCRIPT FLUSH`. Of those that came with `EVAL` the
- * oldest make room, since some programs put their values into the text and never send a script twice.
+ * The scripts that the cluster knows, by SHA-1. Those of `SCRIPT LOAD` stay until `SCRIPT FLUSH`. Those of
+ * `EVAL` are evicted oldest first, because some programs embed values in the text and never send a script
+ * twice.
  */
 import { LuaError } from '../../lua/call-stack.ts';
 import { call } from '../../lua/calls.ts';
@@ -29,17 +30,17 @@ const SHEBANG_BYTES_PER_WORK = 32;
 
 const globals = createGlobals({ redis: tableOf(SCRIPT_FIELDS), KEYS: false, ARGV: false });
 const chunks = new CompiledChunks('@user_script');
-/** What ran last is likely to run next. */
+/** The script that ran last is likely to run next. */
 let last: { readonly text: string; readonly script: Script; readonly compilingBytes: number } | undefined;
 
-/** `sha` in lower case. */
+/** `sha` must be in lower case. */
 export function scriptText(store: StoreScope, sha: string): string | undefined {
   const { definitions } = store.state;
   return definitions.get('script', sha) ?? definitions.get('evaluated', sha);
 }
 
 export function findScript(store: StoreScope, sha: string): Script | ErrorReply {
-  // The same name as a string whose hash is known.
+  // The cached string is equal, but V8 has already computed its hash.
   const name = sha === last?.script.name ? last.script.name : sha;
   const text = scriptText(store, name);
   if (text !== undefined) return scriptOf(store, name, text);

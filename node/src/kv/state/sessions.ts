@@ -76,13 +76,13 @@ export class Sessions {
     return true;
   }
 
-  /** The session as it is, for a look: nothing is done in it. */
+  /** Returns the session without marking it as used. */
   peek(id: string): SessionImage | undefined {
     return this.#table.get(id);
   }
 
-  /** The session, which thereby becomes the most recently named one. */
-  name(id: string): SessionImage | undefined {
+  /** Returns the session and marks it as the most recently used one. */
+  touch(id: string): SessionImage | undefined {
     const session = this.#table.get(id);
     if (session === undefined) return undefined;
     this.#table.delete(id);

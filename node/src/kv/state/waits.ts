@@ -14,33 +14,36 @@ import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
 
 export interface Wait {
-  /** Whose client waits, and which one it is there. */
+  /** The process of the blocked client, and the client's number within that process. */
   readonly process: string;
   readonly number: string;
-  /** Who has waited longer has a lower one. */
+  /** A client that has waited longer has a lower ticket. */
   readonly ticket: number;
   readonly code: number;
   readonly args: readonly string[];
   readonly plan: WaitPlan;
-  /** The key of which it has been offered elements. */
+  /** The key whose elements have been offered to the client. */
   offeredAt: string | undefined;
 }
 
-/** Called while commands of the log are applied: it must be quick, and change nothing. */
+/** It is called while the log is applied, so it must be fast and must not change the store. */
 export interface WaitListener {
   began(wait: Wait): void;
   offered(wait: Wait): void;
-  /** `reply` is undefined when it got none. */
+  /** `reply` is undefined if the client was not served. */
   ended(wait: Wait, reply: Reply | undefined): void;
 }
 
-/** As a snapshot holds it: process, number, ticket, code, the key where it has an offer with a sign before it, and the arguments. */
+/**
+ * A wait as a snapshot stores it: process, number, ticket, code, the offered key prefixed with `+` or else an
+ * empty string, and the arguments.
+ */
 export type WaitImage = readonly string[];
 
 /** The outcome of a request that has begun to wait. No client sees it. */
 export const WAITING = new Status('WAITING');
 
-/** Those who wait at a key, longest first. */
+/** The clients that are blocked on one key, oldest first. */
 interface KeyQueue {
   readonly waits: Wait[];
   /** How many of them have been offered elements of this key. */
@@ -51,12 +54,14 @@ interface KeyQueue {
 
 export class Waits {
   listener: WaitListener | undefined;
-  /** Keys that this replica's own clients look at, and who is told when they change: no part of the state. */
+  /**
+   * The keys on which this replica's own reads are blocked. This and `onChange` are not part of the state.
+   */
   watched: ReadonlyMap<string, unknown> | undefined;
   onChange: ((key: string) => void) | undefined;
   readonly #byId = new Map<string, Wait>();
   readonly #byKey = new Map<string, KeyQueue>();
-  /** Keys at which there may be more than has been offered. Empty between commands. */
+  /** The keys that may have more elements than have been offered. It is empty between commands. */
   readonly #ready = new Set<string>();
 
   get size(): number {
@@ -76,7 +81,7 @@ export class Waits {
     for (const key of new Set(wait.plan.keys)) {
       const queue = this.#byKey.get(key) ?? { waits: [], offered: 0, consumers: 0 };
       this.#byKey.set(key, queue);
-      // Most are the newest. One that comes again has its old place.
+      // A new client goes to the end, but one that registers again keeps its position.
       let at = queue.waits.length;
       while (at > 0 && (queue.waits[at - 1] as Wait).ticket > wait.ticket) at -= 1;
       queue.waits.splice(at, 0, wait);
@@ -86,7 +91,7 @@ export class Waits {
     this.listener?.began(wait);
   }
 
-  /** The wait is over; without a reply when its client is gone. What it was offered is free for others. */
+  /** Ends a wait and releases its offer. There is no reply if the client has disconnected. */
   end(wait: Wait, reply?: Reply): void {
     this.withdraw(wait);
     this.#byId.delete(`${wait.process} ${wait.number}`);
@@ -99,26 +104,28 @@ export class Waits {
     this.listener?.ended(wait, reply);
   }
 
-  /** It has no offer any more, and may get another one at once. */
+  /** Withdraws the offer. The client may get another one immediately. */
   withdraw(wait: Wait): void {
     if (wait.offeredAt !== undefined) (this.#byKey.get(wait.offeredAt) as KeyQueue).offered -= 1;
     wait.offeredAt = undefined;
     for (const key of wait.plan.keys) this.#ready.add(key);
   }
 
-  /** The key may have more elements than before, or was a stream and is gone. */
+  /** Notes that a key may have gained elements, or that a stream was deleted. */
   noteChange(key: string): void {
     if (this.#byKey.size > 0 && this.#byKey.has(key)) this.#ready.add(key);
     if (this.watched !== undefined && this.watched.size > 0 && this.watched.has(key)) this.onChange?.(key);
   }
 
-  /** All keys are gone. */
+  /** Notes that all keys were deleted. */
   noteClear(): void {
-    // In the order of the waits, which a snapshot keeps.
+    // The keys are added in the order of the waits, which a snapshot preserves.
     for (const { plan } of this.#byId.values()) for (const key of plan.keys) this.#ready.add(key);
   }
 
-  /** How many elements of a key have been offered to those who have waited longer than the ticket says; at one end alone, if it is given. */
+  /**
+   * Counts the elements of a key that were offered to clients with lower tickets, optionally at one end only.
+   */
   offeredBefore(ticket: number, key: string, end?: string): number {
     const queue = this.#byKey.get(key);
     let elements = 0;
@@ -132,7 +139,7 @@ export class Waits {
     return elements;
   }
 
-  /** After each command of the log: offers what is there to those who have waited longest. */
+  /** Offers available elements to the clients that have waited longest. It runs after each logged command. */
   offer(keyspace: Keyspace): void {
     if (this.#ready.size === 0) return;
     for (const key of this.#ready) this.#offerAt(keyspace, key);
@@ -143,7 +150,7 @@ export class Waits {
     const queue = this.#byKey.get(key);
     if (queue === undefined) return;
     const type = keyspace.find(key)?.type;
-    // What is not offered yet: by group, and without one of a list or a sorted set.
+    // The elements that are not offered yet, by consumer group. Lists and sorted sets use `undefined`.
     const unoffered = new Map<string | undefined, number>();
     for (const wait of queue.waits) {
       const { plan } = wait;

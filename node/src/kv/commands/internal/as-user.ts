@@ -1,4 +1,7 @@
-/** A command of a user whose permissions must be checked. The store has judged its arguments; scripts are judged as they run. */
+/**
+ * Executes a command on behalf of a user. `Admission` has checked the command itself, and the calls of a
+ * script are checked while it runs.
+ */
 import { decodeAsUser } from '../../wrappers/as-user-command.ts';
 import type { CommandOf } from '../../acl/logged-requests.ts';
 import { ScriptPermissions } from '../../acl/script-permissions.ts';
@@ -13,7 +16,7 @@ export function asUserCommands(commandOf: CommandOf): Command[] {
     return commandOf(inner.code).waiting?.(inner.args);
   };
   return [
-    // Whether it grows depends on what is in it: see `growsData`.
+    // Whether it enlarges the data depends on the command inside: see `growsData`.
     storeCommand({
       syntax: 'kv.as username login code [arg ...]',
       summary: 'Execute a write with the permissions of a user',

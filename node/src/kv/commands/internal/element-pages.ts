@@ -1,4 +1,4 @@
-/** `kv.elements`: a page of a collection of any type, with the revision at which it was read. */
+/** `kv.elements` returns a page of a collection of any type, together with the revision of its key. */
 import { openHash } from '../../collections/hash.ts';
 import { ListElements } from '../../collections/list.ts';
 import type { NamedElements } from '../../collections/named/named-elements.ts';
@@ -32,11 +32,11 @@ export const ELEMENT_PAGE_COMMANDS: readonly Command[] = [
   }),
 ];
 
-/** A page ends when its elements pass this: it becomes JSON in one turn of the event loop. */
+/** A page ends once it exceeds this size, because it is converted to JSON in one turn of the event loop. */
 const PAGE_BYTES_MAX = 1024 * 1024;
-/** Twice the longest element. Only the names of groups and consumers can take more. */
+/** This is twice the longest element. Only the names of groups and consumers can take more. */
 const REFUSED_BYTES = 32 * PAGE_BYTES_MAX;
-/** Each entry on a page is looked up in each consumer group: some 20 ms. */
+/** Each entry of a page is looked up in each consumer group. This many lookups take about 20 ms. */
 const GROUP_LOOKUPS_MAX = 10_000;
 
 const TOO_LARGE = new RefusedCommand(
@@ -45,10 +45,16 @@ const TOO_LARGE = new RefusedCommand(
   ),
 );
 
-/** List: value. Set: member. Sorted set: member, score. Hash: field, value, deadline or 0. Stream: id, then fields and values in turn. */
+/**
+ * A row is [value] for a list, [member] for a set, [member, score] for a sorted set, [field, value, deadline
+ * or 0] for a hash, and [id, field, value, ...] for a stream.
+ */
 export type ElementRow = readonly string[];
 
-/** A group is name, last delivered id, entries read or ''. A pending entry is id, group, consumer, time of delivery, deliveries. */
+/**
+ * A group is [name, last delivered id, entries read or '']. A pending entry is [id, group, consumer, delivery
+ * time, delivery count].
+ */
 export type StreamState = readonly [
   lastId: string,
   entriesAdded: string,
@@ -116,7 +122,7 @@ const FILL: Readonly<Record<ValueType, Fill>> = {
   stream: fillByIds,
 };
 
-/** key, cursor (digits, or an id of a stream; 0 for the first page), limit → the page, nil when the key is absent. */
+/** The cursor is a number or a stream id, and 0 for the first page. Returns nil if the key is absent. */
 function readPage(keyspace: Keyspace, [key, cursor, limit]: Arguments<3>): ElementsReply | null {
   const record = keyspace.find(key);
   if (record === undefined) return null;
@@ -144,7 +150,8 @@ function fillByScan(
   rowOf: (name: string, payload: string) => ElementRow,
 ): Extent {
   let next = Number.parseInt(cursor, 10);
-  // One at a time, since each may have megabytes. Steps are counted, since expired fields fill no page.
+  // Elements are read one at a time, since each may have megabytes. The number of steps is limited too, since
+  // expired fields do not fill the page.
   for (let steps = 0; steps < page.limit && !page.isFull; steps += 1) {
     const found = elements.scan(next, 1);
     for (const { name, payload } of found.entries) page.add(rowOf(name, payload));

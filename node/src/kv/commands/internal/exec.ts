@@ -1,6 +1,6 @@
-/** `kv.exec`, which is a whole `MULTI` … `EXEC` as one command of the log. */
+/** `kv.exec` carries a whole transaction, from `MULTI` to `EXEC`, as one command of the log. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
-import { type Command, type Context } from '../../declaration/command.ts';
+import type { Command, Context } from '../../declaration/command.ts';
 import { isGrowthRefusal } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { COPIED_BYTES, COST_AT_ONCE_MAX } from '../../limits.ts';
@@ -9,9 +9,10 @@ import { decodeTransaction, type QueuedCommand, type Transaction } from '../../w
 import { ErrorReply, isLimitError, OK, type Reply } from '../../../redis/reply.ts';
 import { textBytes } from '../../work/reply-size.ts';
 import { refuseTransaction, transactionWorkMax } from './transaction-bounds.ts';
+import { command } from '../../declaration/declaration.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 
-// Whether it grows depends on what is in it: see `growsData`.
+// Whether it enlarges the data depends on the commands inside: see `growsData`.
 export const EXEC: Command = storeCommand({
   syntax: 'kv.exec watch-count arg ...',
   summary: 'Execute a transaction',
@@ -23,7 +24,7 @@ export const EXEC: Command = storeCommand({
 });
 
 /** After it, the first error skips the rest of the transaction. */
-export const STOP_ON_ERROR: Command = storeCommand({
+export const STOP_ON_ERROR: Command = command({
   syntax: 'PXKV.STOPONERROR',
   summary: 'Skip the rest of a transaction after its next error',
   difference: 'Not in Redis',
@@ -34,7 +35,7 @@ export const STOP_ON_ERROR: Command = storeCommand({
   run: () => new ErrorReply('ERR PXKV.STOPONERROR without MULTI'),
 });
 /** After it, the first error rolls back the whole transaction. */
-export const ROLLBACK_ON_ERROR: Command = storeCommand({
+export const ROLLBACK_ON_ERROR: Command = command({
   syntax: 'PXKV.ROLLBACKONERROR',
   summary: 'Roll back a transaction at its next error',
   difference: 'Not in Redis',
@@ -49,7 +50,7 @@ const STOPPED = new ErrorReply(
   'ERR an earlier command of the transaction failed: this command was not executed',
 );
 const NESTED = new ErrorReply('ERR a transaction holds no transaction');
-/** Below version 4, the reply to each command after the work limit was reached. */
+/** Before version 4, each command after the work limit gets this reply. */
 export const TRANSACTION_TOO_LONG = new ErrorReply(
   'ERR the transaction takes too long: this command was not executed',
 );

@@ -1,21 +1,22 @@
-/** Commands of our own servers: reading and writing with revisions for HTTP. */
+/** The commands that read and write keys together with their revisions, for the HTTP API and for `WATCH`. */
 import type { Command, Context } from '../../declaration/command.ts';
 import { conditionHolds } from '../../wrappers/condition.ts';
-import { decodeGrowth } from '../../state/space-limits.ts';
 import { integerOf, parseInteger } from '../../../redis/integer.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { LIST_BYTES_MAX, LIST_KEYS_MAX, STRING_BYTES_MAX } from '../../limits.ts';
 import { STRING_TOO_LONG, SYNTAX_ERROR } from '../../error-replies.ts';
-import { ErrorReply, OK } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
-import { setScriptMemory } from '../../state/script-memory.ts';
 import { DEADLINE_KINDS, positiveDeadlineMs } from '../support/deadline.ts';
 import { SINCE, VERSION_OLDEST } from '../../../paxos/cluster-version.ts';
+import { command } from '../../declaration/declaration.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
 import { setNotifications } from '../../declaration/notifications.ts';
 
-export const INTERNAL_COMMANDS: readonly Command[] = [
+export const KEY_REVISION_COMMANDS: readonly Command[] = [
   storeCommand({
     syntax: 'kv.put key value condition expected ttl-ms',
     summary: 'Set a string if a condition holds',
@@ -39,7 +40,7 @@ export const INTERNAL_COMMANDS: readonly Command[] = [
     versionOfArguments: ([, condition]) => versionOfCondition(condition),
     run: remove,
   }),
-  storeCommand({
+  command({
     syntax: 'kv.get key',
     summary: 'Return a value with its revisions',
     group: 'internal',
@@ -59,24 +60,6 @@ export const INTERNAL_COMMANDS: readonly Command[] = [
     run: list,
   }),
   storeCommand({
-    syntax: 'kv.nop',
-    summary: 'Do nothing',
-    group: 'internal',
-    code: INTERNAL.nop,
-    since: 1,
-    flags: ['write'],
-    run: () => 0,
-  }),
-  storeCommand({
-    syntax: 'kv.check',
-    summary: 'Mark the slot of a content check',
-    group: 'internal',
-    code: INTERNAL.check,
-    since: 4,
-    flags: ['write'],
-    run: () => OK,
-  }),
-  storeCommand({
     syntax: 'kv.watch key ...',
     summary: 'Return the revisions that EXEC compares with',
     group: 'internal',
@@ -85,27 +68,6 @@ export const INTERNAL_COMMANDS: readonly Command[] = [
     flags: ['readonly'],
     keys: [keysFrom(1, 'RO')],
     run: watch,
-  }),
-  storeCommand({
-    syntax: 'kv.growth quota-bytes disk-full',
-    summary: 'Set the data quota and the state of the disk',
-    group: 'internal',
-    code: INTERNAL.growth,
-    since: 2,
-    flags: ['write'],
-    run: setGrowth,
-  }),
-  storeCommand({
-    syntax: 'kv.scriptmemory bytes',
-    summary: 'Set the memory budget of scripts',
-    group: 'internal',
-    code: INTERNAL.scriptMemory,
-    since: 4,
-    flags: ['write'],
-    run(store, [bytes]) {
-      setScriptMemory(store.state, Number(bytes));
-      return OK;
-    },
   }),
 ];
 
@@ -116,11 +78,11 @@ function versionOfCondition(kind: string | undefined): number {
 }
 
 /**
- * key, value, condition, expected revision, lifetime in ms ('' for no deadline) → [done, revision, created]. Done is 1 or 0;
- * the revision is the key's last change, this one if done, 0 if it is absent.
+ * Returns [done, revision, created], where `done` and `created` are 1 or 0. The revision is that of the key's
+ * last change, or 0 if the key is absent. An empty TTL means no deadline.
  */
-function put(store: StoreScope, args: readonly string[], context: Context): Reply {
-  const [key, value, condition, expected, lifetime] = args as [string, string, string, string, string];
+function put(store: StoreScope, args: Arguments<5>, context: Context): Reply {
+  const [key, value, condition, expected, lifetime] = args;
   if (value.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
   let deadline = 0;
   if (lifetime !== '') {
@@ -138,11 +100,10 @@ function put(store: StoreScope, args: readonly string[], context: Context): Repl
 }
 
 /**
- * key, condition, expected revision → [done, revision, deleted]. Deleting an absent key without a condition is done, and
- * changes nothing. The revision is that of the deletion, or the key's last change if it was not done, 0 if it is absent.
+ * Returns [done, revision, deleted]. Deleting an absent key without a condition succeeds and changes nothing.
+ * The revision is that of the deletion, or else that of the key's last change, or 0 if the key is absent.
  */
-function remove(store: StoreScope, args: readonly string[]): Reply {
-  const [key, condition, expected] = args as [string, string, string];
+function remove(store: StoreScope, [key, condition, expected]: Arguments<3>): Reply {
   const present = store.keyspace.find(key);
   const held = conditionHolds(present, condition, expected);
   if (held === undefined) return SYNTAX_ERROR;
@@ -153,11 +114,11 @@ function remove(store: StoreScope, args: readonly string[]): Reply {
 }
 
 /**
- * key → [value, creation revision, modification revision, version, deadline in ms or 0], nil when absent. The value of a collection is nil, and its
- * type stands sixth.
+ * Returns [value, creation revision, modification revision, version, deadline or 0], or nil if the key is
+ * absent. For a collection, the value is nil and the type follows as the sixth element.
  */
-function get(store: StoreScope, args: readonly string[]): Reply {
-  const record = store.keyspace.find(args[0] as string);
+function get(keyspace: Keyspace, [key]: Arguments<1>): Reply {
+  const record = keyspace.find(key);
   if (record === undefined) return null;
   const { type, createRevision, modifyRevision, version, expiresAtMs } = record;
   const about = [createRevision, modifyRevision, version, integerOf(expiresAtMs)];
@@ -165,12 +126,12 @@ function get(store: StoreScope, args: readonly string[]): Reply {
 }
 
 /**
- * prefix, key to start after ('' for the beginning), limit, 'keys', 'values' or 'records' → [entries, store's revision, more].
- * An entry is [key, value or nil, revision], and of a record its deadline in ms or 0. The value of a collection is nil, and its type stands fifth, behind
- * a deadline. More is 1 when keys are left: the next page starts after the last key.
+ * Returns [entries, the store's revision, more]. If `more` is 1, the next page starts after the last key.
+ *
+ * An entry is [key, value or nil, revision]. The mode `keys` omits values, and `records` adds the deadline or
+ * 0. For a collection, the value is nil, and the deadline and the type always follow.
  */
-function list(store: StoreScope, args: readonly string[]): Reply {
-  const [prefix, after, limitText, content] = args as [string, string, string, string];
+function list(store: StoreScope, [prefix, after, limitText, content]: Arguments<4>): Reply {
   const limit = parseInteger(limitText);
   if (limit === undefined || limit < 1 || limit > LIST_KEYS_MAX) return LIST_LIMIT;
   if (content !== 'keys' && content !== 'values' && content !== 'records') return SYNTAX_ERROR;
@@ -193,19 +154,14 @@ function list(store: StoreScope, args: readonly string[]): Reply {
     if (!isString) entry.push(record.type);
     entries.push(entry);
     bytes += key.length + (value?.length ?? 0);
-    // The empty key comes on top of the limit: a page that ended with it could not say where to go on.
+    // The empty key does not count toward the limit, because a page that ended with it could not be
+    // continued.
     if (key !== '') counted += 1;
   }
   return [entries, store.state.revision, 0];
 }
 
-/** keys → [store's revision, revision of each key's last change or 0]: what `EXEC` will compare with. */
+/** Returns the store's revision, followed by the revision of each key or 0. `EXEC` compares against these. */
 function watch(store: StoreScope, args: readonly string[]): Reply {
   return [store.state.revision, ...args.map((key) => store.keyspace.find(key)?.modifyRevision ?? 0)];
-}
-
-/** quota in bytes (0: none), '1' when the leader's disk is full → nothing. */
-function setGrowth(store: StoreScope, args: readonly string[]): Reply {
-  store.state.growth = decodeGrowth(args);
-  return OK;
 }

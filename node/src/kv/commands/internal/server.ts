@@ -1,9 +1,13 @@
-/** What the store does for CONFIG SET and MEMORY USAGE. */
+/** The parts of `CONFIG SET` and `MEMORY USAGE` that need the store. */
 import { elementMemory } from '../../collections/collection-value.ts';
-import { type Command } from '../../declaration/command.ts';
+import { ArgumentReader } from '../../declaration/argument-reader.ts';
+import type { Command } from '../../declaration/command.ts';
 import { RECORD_BYTES } from '../../limits.ts';
 import { OK, type Reply } from '../../../redis/reply.ts';
 import { settingName, SETTINGS } from '../../state/settings.ts';
+import { command } from '../../declaration/declaration.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 
@@ -17,7 +21,7 @@ export const CONFIGURE: Command = storeCommand({
   versionOfArguments: versionOfSettings,
   run: configure,
 });
-export const MEMORY_USAGE = storeCommand({
+export const MEMORY_USAGE = command({
   syntax: 'kv.memory.usage key',
   summary: 'Return the size of a key',
   group: 'internal',
@@ -30,28 +34,28 @@ export const MEMORY_USAGE = storeCommand({
 
 export const SERVER_COMMANDS: readonly Command[] = [CONFIGURE, MEMORY_USAGE];
 
-/** The arguments are those of CONFIG, which the server has checked. Other parameters than settings stay as they are. */
+/** The server has validated the arguments. Parameters that are not cluster-wide settings are ignored. */
 function configure(store: StoreScope, args: readonly string[]): Reply {
-  for (let at = 1; at + 1 < args.length; at += 2) {
-    const name = settingName(args[at] as string);
+  const reader = new ArgumentReader(args, 1);
+  while (reader.remaining >= 2) {
+    const [given, text] = reader.take(2);
+    const name = settingName(given);
     const setting = SETTINGS.get(name);
     // An older replica may have logged the name as a parameter that it cannot change.
     if (setting === undefined || setting.since > store.state.agreedVersion) continue;
-    const value = setting.parse(args[at + 1] as string);
+    const value = setting.parse(text);
     if (typeof value === 'string') store.state.definitions.set('setting', name, value);
   }
   return OK;
 }
 
 function versionOfSettings(args: readonly string[]): number {
-  let version = 0;
-  for (let at = 1; at < args.length; at += 2)
-    version = Math.max(version, SETTINGS.get(settingName(args[at] as string))?.since ?? 0);
-  return version;
+  const names = args.filter((_, index) => index % 2 === 1);
+  return names.reduce((version, name) => Math.max(version, SETTINGS.get(settingName(name))?.since ?? 0), 0);
 }
 
-function memoryUsage(store: StoreScope, [key = '']: readonly string[]): Reply {
-  const record = store.keyspace.find(key);
+function memoryUsage(keyspace: Keyspace, [key]: Arguments<1>): Reply {
+  const record = keyspace.find(key);
   if (record === undefined) return null;
   const elements = record.type === 'string' ? 0 : elementMemory(record.type, record.value);
   return RECORD_BYTES + key.length + record.valueBytes + elements;

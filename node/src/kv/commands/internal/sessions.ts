@@ -1,4 +1,4 @@
-/** Commands of sessions: to open one, to end it, and to do something in it exactly once. */
+/** The commands that open a session, end it, and execute a command in it exactly once. */
 import type { Command, Context } from '../../declaration/command.ts';
 import { isGrowthRefusal } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
@@ -6,6 +6,7 @@ import { commandOfOnce } from '../../wrappers/session-command.ts';
 import { ErrorReply, OK } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import { replyOfText, replyText } from '../../state/reply-text.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 
 export const SESSION_COMMANDS: readonly Command[] = [
@@ -27,7 +28,7 @@ export const SESSION_COMMANDS: readonly Command[] = [
     flags: ['write'],
     run: end,
   }),
-  // Whether it grows depends on what is in it: see `growsData`.
+  // Whether it enlarges the data depends on the commands inside: see `growsData`.
   storeCommand({
     syntax: 'kv.once session sequence fingerprint code [arg ...]',
     summary: 'Execute a command exactly once',
@@ -48,23 +49,23 @@ const OTHER_REQUEST = new ErrorReply(
   'OTHERREQUEST this sequence number was used for another request: nothing was done now',
 );
 
-/** id → OK. */
-function open(store: StoreScope, args: readonly string[]): Reply {
-  return store.state.sessions.open(args[0] as string) ? OK : EXISTS;
+function open(store: StoreScope, [id]: Arguments<1>): Reply {
+  return store.state.sessions.open(id) ? OK : EXISTS;
 }
 
-/** id → 1, or 0 when there is no such session. */
-function end(store: StoreScope, args: readonly string[]): Reply {
-  return store.state.sessions.end(args[0] as string) ? 1 : 0;
+/** Returns 1, or 0 if there is no such session. */
+function end(store: StoreScope, [id]: Arguments<1>): Reply {
+  return store.state.sessions.end(id) ? 1 : 0;
 }
 
 /**
- * See `encodeOnce` → [replayed, reply]: 0 and the reply when it was done now, 1 and the same reply when it had been done
- * before. An error by itself says that nothing was done now.
+ * Takes the arguments of `encodeOnce`. Returns [0, reply] if the command was executed now, and [1, reply] if
+ * it had been executed before. A bare error means that nothing was executed now.
  */
-function once(store: StoreScope, args: readonly string[], context: Context): Reply {
-  const [id, sequenceText, fingerprint] = args as [string, string, string];
-  const session = store.state.sessions.name(id);
+function once(store: StoreScope, args: Arguments<4>, context: Context): Reply {
+  const [id, sequenceText, fingerprint] = args;
+  const { sessions } = store.state;
+  const session = sessions.touch(id);
   if (session === undefined) return NO_SESSION;
   const sequence = Number(sequenceText);
   if (sequence < session.sequence) return oldSequence(sequence, session.sequence);
@@ -73,15 +74,16 @@ function once(store: StoreScope, args: readonly string[], context: Context): Rep
     return session.reply === undefined ? replyNotKept(store) : [1, replyOfText(session.reply)];
   }
   const inner = commandOfOnce(args);
-  // The sequence number stays free: what is refused for want of room may be sent again.
+  // The sequence number stays unused, so that a request that was refused for lack of space can be sent again.
   const refusal = store.admission.refuseGrowth(inner.code, inner.args);
   if (refusal !== undefined) return refusal;
   const reply = store.executor.executeWithin(inner.code, inner.args, context);
-  // A transaction with a script finds out only while it runs that there is no room, and is rolled back.
+  // A transaction with a script detects a lack of space only while it runs, and is then rolled back.
   if (inner.code === INTERNAL.exec && isGrowthRefusal(reply)) return reply;
-  // A copy: the result of a script may be a slice of a far longer string, which it would keep in memory.
-  const kept = structuredClone(replyText(reply, store.state.sessions.limits.replyBytesMax));
-  store.state.sessions.replace({ id, sequence, fingerprint, reply: kept });
+  // The reply is copied, because the result of a script may be a slice that keeps a far longer string in
+  // memory.
+  const kept = structuredClone(replyText(reply, sessions.limits.replyBytesMax));
+  sessions.replace({ id, sequence, fingerprint, reply: kept });
   return [0, reply];
 }
 

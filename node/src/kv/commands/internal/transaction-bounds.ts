@@ -1,4 +1,4 @@
-/** What a transaction may hold, whichever server it came through: it is applied in one piece, and others wait meanwhile. */
+/** The limits of a transaction from any server. It is applied without a pause, so other clients must wait. */
 import { keysNamed, loggedKeysMax } from '../../declaration/command.ts';
 import {
   OLDER_TRANSACTION_WORK_MAX,
@@ -16,7 +16,9 @@ import type { QueuedCommand } from '../../wrappers/multi-exec.ts';
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { runsScript } from '../../wrappers/internal-codes.ts';
 
-/** Undefined unless there are more commands, or keys or scripts in them, or keys that are compared, than are allowed: nothing is done then. */
+/**
+ * Returns an error if the transaction has too many commands, keys or compared keys, or too much script text.
+ */
 export function refuseTransaction(
   store: StoreScope,
   keysCompared: number,
@@ -25,7 +27,7 @@ export function refuseTransaction(
   const keysMax = loggedKeysMax(store.state.agreedVersion);
   const isTooMuch = commands.length > keysMax || keysCompared > keysMax || keysOf(store, commands) > keysMax;
   if (!isTooMuch) return refuseScripts(store, commands);
-  // Replies are a part of what replicas agree on: an older release says just this.
+  // Replicas must agree on replies, so this text must stay the same as in older releases.
   return new ErrorReply(
     `ERR a transaction has at most ${keysMax} commands, with at most ${keysMax} keys in all`,
   );
@@ -48,7 +50,9 @@ function refuseScripts(store: StoreScope, commands: readonly QueuedCommand[]): E
   return undefined;
 }
 
-/** How much work a transaction may do before its last command. `argumentCount` is that of the whole `kv.exec`. */
+/**
+ * Returns the work that a transaction may do before its last command. `argumentCount` is that of `kv.exec`.
+ */
 export function transactionWorkMax(
   store: StoreScope,
   commands: readonly QueuedCommand[],

@@ -1,4 +1,4 @@
-/** `kv.txn`: conditions, and one of two branches, at one moment and under one revision. */
+/** `kv.txn` evaluates conditions and executes one of two branches, atomically and under one revision. */
 import type { Command, Context } from '../../declaration/command.ts';
 import { conditionHolds } from '../../wrappers/condition.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
@@ -12,7 +12,7 @@ import { SINCE } from '../../../paxos/cluster-version.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 
 export const TXN_COMMANDS: readonly Command[] = [
-  // Whether it grows depends on what is in it: see `growsData`.
+  // Whether it enlarges the data depends on the commands inside: see `growsData`.
   storeCommand({
     syntax: 'kv.txn comparison-count arg ...',
     summary: 'Execute one of two branches, depending on conditions',
@@ -25,12 +25,15 @@ export const TXN_COMMANDS: readonly Command[] = [
 ];
 
 const TOO_LARGE = `REPLYTOOLARGE the values that the transaction reads are over ${TXN_REPLY_BYTES_MAX} bytes`;
-/** It speaks of the present request alone, as `DISK_FULL` does. */
+/** Like `DISK_FULL`, it makes no claim about earlier attempts of the same request. */
 const REPLY_TOO_LARGE = new ErrorReply(`${TOO_LARGE}: this request was not executed`);
-/** The same below version 3. */
+/** Versions 1 and 2 use this text instead. */
 const OLDER_REPLY_TOO_LARGE = new ErrorReply(`${TOO_LARGE}: nothing was done`);
 
-/** See `encodeTxn` → [1 for the first branch or 0 for the second, replies of its commands, the store's revision after it]. */
+/**
+ * Takes the arguments of `encodeTxn`. Returns [1 or 0 for the first or second branch, the replies of its
+ * commands, the store's revision afterwards].
+ */
 function executeTxn(store: StoreScope, args: readonly string[], context: Context): Reply {
   const { comparisons, success, failure } = decodeTxn(args);
   const refusal = refuseTransaction(store, comparisons.length, [...success, ...failure]);
@@ -50,7 +53,7 @@ function executeTxn(store: StoreScope, args: readonly string[], context: Context
   return replies instanceof ErrorReply ? replies : [holds ? 1 : 0, replies, store.state.revision];
 }
 
-/** The server has validated the operations, so any error is one that the client cannot have expected. It fails the whole branch. */
+/** The server has validated the operations, so any error is unexpected and fails the whole branch. */
 function executeWhole(
   store: StoreScope,
   branch: readonly QueuedCommand[],
@@ -65,7 +68,7 @@ function executeWhole(
   return replies;
 }
 
-/** What the branch may read, at most: of a key that it also writes, the longest value that it may find. */
+/** Returns an upper bound for the bytes that the branch reads, including values that it writes itself. */
 function readBytesMax(store: StoreScope, branch: readonly QueuedCommand[]): number {
   const written = new Map<string, number>();
   let bytes = 0;

@@ -1,4 +1,4 @@
-/** The commands that change users. Servers have put hashes in the place of passwords. */
+/** The commands that change users. The server has already replaced passwords with their hashes. */
 import { isCommandName } from '../../acl/catalog.ts';
 import { type IsKnown, newUser, SPACE_OR_NULL, type UserRecord, withRules } from '../../acl/rules.ts';
 import { DEFAULT_USER, USERS_MAX, usersOf } from '../../acl/users.ts';
@@ -6,6 +6,7 @@ import type { Command } from '../../declaration/command.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { ErrorReply, limitError, OK } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 
 export const USER_COMMANDS: readonly Command[] = [
@@ -38,9 +39,9 @@ export const USER_COMMANDS: readonly Command[] = [
   }),
 ];
 
-/** The name is in the log with each write of the user. */
+/** The name is written to the log with each write of the user. */
 const NAME_BYTES_MAX = 256;
-/** To parse and write the record of a user costs as much as to change a key, for each so many bytes. */
+/** Parsing and writing this many bytes of a user's record costs one unit of work. */
 const BYTES_PER_WORK = 16;
 
 const TOO_MANY = limitError(`ERR too many users: the limit is ${USERS_MAX}`);
@@ -53,33 +54,33 @@ export function refuseUserName(name: string): ErrorReply | undefined {
     : undefined;
 }
 
-/** SETUSER, name, rules → OK. */
-function setUser(store: StoreScope, [, name = '', ...rules]: readonly string[]): Reply {
+function setUser(store: StoreScope, [, name, ...rules]: Arguments<2>): Reply {
   const isKnown: IsKnown = (ruleName) =>
     isCommandName(ruleName) && !store.commands.isFromLaterVersion(ruleName.replace(/\|.*/, '').toUpperCase());
   const user: UserRecord | ErrorReply =
     refuseUserName(name) ?? withRules(usersOf(store.state).get(name)?.record ?? newUser(), rules, isKnown);
-  return user instanceof ErrorReply ? user : keep(store, name, JSON.stringify(user));
+  return user instanceof ErrorReply ? user : saveUser(store, name, JSON.stringify(user));
 }
 
-/** DELUSER, names → how many there were. */
+/** Returns the number of users that were deleted. */
 function deleteUsers(store: StoreScope, [, ...names]: readonly string[]): Reply {
   if (names.includes(DEFAULT_USER)) return new ErrorReply("ERR The 'default' user cannot be removed");
   return names.filter((name) => store.state.definitions.delete('user', name)).length;
 }
 
-/** name, its record as JSON or '' to delete it → OK. For the admin port, which is no user. */
-function manageUser(store: StoreScope, [name = '', text = '']: readonly string[]): Reply {
-  if (text !== '') return keep(store, name, text);
+/** Stores a user's record, given as JSON, or deletes the user if it is empty. The admin port sends this. */
+function manageUser(store: StoreScope, [name, text]: Arguments<2>): Reply {
+  if (text !== '') return saveUser(store, name, text);
   store.state.definitions.delete('user', name);
   return OK;
 }
 
-function keep(store: StoreScope, name: string, text: string): Reply {
+function saveUser(store: StoreScope, name: string, text: string): Reply {
   const { definitions } = store.state;
   const all = definitions.all('user');
   if (all.size >= USERS_MAX && !all.has(name)) return TOO_MANY;
-  // `default` is never deleted. So the store, which checks nothing without users, still refuses the writes of the last user that was.
+  // The store checks no permissions while it has no users. `default` is stored with the first user and never
+  // deleted, so that writes are still refused after the last other user has been deleted.
   if (all.size === 0)
     definitions.set('user', DEFAULT_USER, JSON.stringify(usersOf(store.state).get(DEFAULT_USER)?.record));
   store.work.charge(text.length / BYTES_PER_WORK);

@@ -1,4 +1,4 @@
-/** Commands of the log for clients that wait, which only replicas send, and what all commands have in common that may wait. */
+/** The commands with which replicas register, serve and unregister their blocked clients. */
 import type { Command, Context } from '../../declaration/command.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { popFirstAvailable } from '../support/blocking-pop.ts';
@@ -8,11 +8,12 @@ import { RefusedCommand } from '../../refused-command.ts';
 import { type Wait, WAITING } from '../../state/waits.ts';
 import type { WaitPlan } from '../../keyspace/wait-plan.ts';
 import { commandOfWait } from '../../wrappers/wrapped-commands.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { noNotifications } from '../../declaration/notifications.ts';
 
 export const WAIT_COMMANDS: readonly Command[] = [
-  // Whether it grows depends on what is in it: see `growsData`.
+  // Whether it enlarges the data depends on the command inside: see `growsData`.
   storeCommand({
     syntax: 'kv.wait.begin process number ticket code [arg ...]',
     summary: 'Execute a blocking command, or register its client',
@@ -53,46 +54,44 @@ export const WAIT_COMMANDS: readonly Command[] = [
   }),
 ];
 
-/** Everybody who waits has waited longer than a client that comes now. */
+/** The ticket of a client that has just arrived, and so comes after all blocked clients. */
 const NEWEST = Number.POSITIVE_INFINITY;
 
-/** The reply if there is one now. What has been offered to those before is left to them. */
+/** Returns the reply if one is available, without taking elements that were offered to earlier clients. */
 function attempt(store: StoreScope, plan: WaitPlan, ticket: number, { nowMs }: Context): Reply | undefined {
   const reserved = (key: string, end?: string): number => store.state.waits.offeredBefore(ticket, key, end);
   if (plan.type === 'stream') return plan.read(store.keyspace, nowMs, (key) => reserved(key, plan.end));
   return popFirstAvailable(store.keyspace, plan, ticket === NEWEST ? 'refuse' : 'skip', reserved);
 }
 
-/** process, number, ticket (0 for a new one), code, arguments of the command → its reply, or `WAITING`. */
-function begin(store: StoreScope, waitArgs: readonly string[], context: Context): Reply {
-  const [process, number, place] = waitArgs;
-  // Sent again, because its process did not hear of the first one.
-  if (store.state.waits.get(process as string, number as string) !== undefined) return WAITING;
+/**
+ * Returns the reply of the blocking command, or `WAITING`. The ticket is 0 unless the client has waited
+ * before.
+ */
+function begin(store: StoreScope, waitArgs: Arguments<4>, context: Context): Reply {
+  const [process, number, previousTicket] = waitArgs;
+  // The process has sent the request again because it got no reply to the first one.
+  if (store.state.waits.get(process, number) !== undefined) return WAITING;
   const { code, args } = commandOfWait(waitArgs);
   const plan = store.admission.refuseAccess(code, args) ?? store.commands.planWait(code, args);
   if (plan instanceof ErrorReply) return plan;
-  const isNew = place === '0';
-  const reply = attempt(store, plan, isNew ? NEWEST : Number(place), context);
+  const isNew = previousTicket === '0';
+  const reply = attempt(store, plan, isNew ? NEWEST : Number(previousTicket), context);
   if (reply !== undefined) {
     store.executor.noteServed(code, args, reply);
     return reply;
   }
-  const ticket = isNew ? store.state.nextCreateSequence() : Number(place);
-  store.state.waits.add({
-    process: process as string,
-    number: number as string,
-    ticket,
-    code,
-    args,
-    plan,
-    offeredAt: undefined,
-  });
+  const ticket = isNew ? store.state.nextCreateSequence() : Number(previousTicket);
+  store.state.waits.add({ process, number, ticket, code, args, plan, offeredAt: undefined });
   return WAITING;
 }
 
-/** process, number → the reply, which the listener of the waits gets, too; `WAITING` when another client was faster; 0 without such a wait. */
-function take(store: StoreScope, [process, number]: readonly string[], context: Context): Reply {
-  const wait = store.state.waits.get(process as string, number as string);
+/**
+ * Returns the reply, which the `WaitListener` receives as well. Returns `WAITING` if another client was
+ * faster, and 0 if there is no such wait.
+ */
+function take(store: StoreScope, [process, number]: Arguments<2>, context: Context): Reply {
+  const wait = store.state.waits.get(process, number);
   if (wait === undefined) return 0;
   const reply = store.admission.refuseAccess(wait.code, wait.args) ?? replyTo(store, wait, context);
   if (reply === undefined) {
@@ -108,27 +107,27 @@ function replyTo(store: StoreScope, { plan, ticket }: Wait, context: Context): R
   try {
     return attempt(store, plan, ticket, context);
   } catch (error) {
-    // The target of a move has another type, or a group is gone.
+    // The destination of a move has another type, or a consumer group has been deleted.
     if (!(error instanceof RefusedCommand)) throw error;
     const isStreamGone =
       plan.type === 'stream' && plan.keys.some((key) => store.keyspace.find(key)?.type !== 'stream');
-    // Clients of Redis 7.2 look at the code of the error, those of 7.0 for these words.
+    // Clients written for Redis 7.2 check the error code, and those written for 7.0 look for these words.
     return isStreamGone
       ? new ErrorReply(`${error.reply.message}: the stream key no longer exists`)
       : error.reply;
   }
 }
 
-/** process, number → 1, or 0 when there is no such wait. */
-function end(store: StoreScope, [process, number]: readonly string[]): Reply {
-  const wait = store.state.waits.get(process as string, number as string);
+/** Returns 1, or 0 if there is no such wait. */
+function end(store: StoreScope, [process, number]: Arguments<2>): Reply {
+  const wait = store.state.waits.get(process, number);
   if (wait === undefined) return 0;
   store.state.waits.end(wait);
   return 1;
 }
 
-/** process → how many of its clients waited. */
-function endAllOf(store: StoreScope, [process]: readonly string[]): Reply {
+/** Returns the number of waits that were ended. */
+function endAllOf(store: StoreScope, [process]: Arguments<1>): Reply {
   const waits = [...store.state.waits.all()].filter((wait) => wait.process === process);
   for (const wait of waits) store.state.waits.end(wait);
   store.work.charge(store.state.waits.size / 32 + waits.length / 2);

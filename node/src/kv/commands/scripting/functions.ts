@@ -1,6 +1,6 @@
 /** The subcommands of `FUNCTION`. Their arguments begin with the name of the subcommand. */
 import { withLength } from '../../collections/pages/entry-text.ts';
-import { type Context } from '../../declaration/command.ts';
+import type { Context } from '../../declaration/command.ts';
 import { checkedTexts, openPayload, sealPayload } from '../../dump/payload.ts';
 import { quotable } from '../../error-replies.ts';
 import { Glob } from '../../../redis/glob.ts';
@@ -9,6 +9,8 @@ import { ErrorReply, limitError, mapOf, OK, type Reply, SetReply, Status } from 
 import { addLibraries, allLibraries, functionCount, type Library } from '../../scripts/libraries.ts';
 import { FUNCTIONS_MAX } from '../../scripts/limits.ts';
 import { isFlushMode } from './scripts.ts';
+import { ArgumentReader, keywordArgument } from '../../declaration/argument-reader.ts';
+import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 
 export const FUNCTION_SUBCOMMANDS = {
@@ -82,6 +84,10 @@ export const FUNCTION_SUBCOMMANDS = {
 const COSTLY_PATTERN = limitError(
   'ERR the pattern of LIBRARYNAME takes too long to match: use a simpler one',
 );
+const NO_LIBRARY_NAME = new ErrorReply('ERR library name argument was not given');
+const WRONG_POLICY = new ErrorReply(
+  'ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.',
+);
 
 function load(store: StoreScope, args: readonly string[], context: Context): Reply {
   const options = args.slice(1, -1);
@@ -91,10 +97,8 @@ function load(store: StoreScope, args: readonly string[], context: Context): Rep
   return added instanceof ErrorReply ? added : (added[0] as Library).name;
 }
 
-function remove(store: StoreScope, args: readonly string[]): Reply {
-  return store.state.definitions.delete('library', args[1] as string)
-    ? OK
-    : new ErrorReply('ERR Library not found');
+function remove(store: StoreScope, [, name]: Arguments<2>): Reply {
+  return store.state.definitions.delete('library', name) ? OK : new ErrorReply('ERR Library not found');
 }
 
 function flush(store: StoreScope, args: readonly string[]): Reply {
@@ -107,14 +111,12 @@ function flush(store: StoreScope, args: readonly string[]): Reply {
 function list(store: StoreScope, args: readonly string[]): Reply {
   let withCode = false;
   let pattern: string | undefined;
-  for (let index = 1; index < args.length; index += 1) {
-    const option = args[index] as string;
-    if (!withCode && option.toUpperCase() === 'WITHCODE') withCode = true;
-    else if (pattern === undefined && option.toUpperCase() === 'LIBRARYNAME') {
-      index += 1;
-      pattern = args[index];
-      if (pattern === undefined) return new ErrorReply('ERR library name argument was not given');
-    } else return new ErrorReply(`ERR Unknown argument ${quotable(option)}`);
+  const reader = new ArgumentReader(args, 1);
+  // Redis rejects an option that is repeated.
+  while (reader.remaining > 0) {
+    if (!withCode && reader.accept('WITHCODE')) withCode = true;
+    else if (pattern === undefined && reader.accept('LIBRARYNAME')) pattern = reader.next(NO_LIBRARY_NAME);
+    else return new ErrorReply(`ERR Unknown argument ${quotable(reader.next())}`);
   }
   const libraries = matching(store, pattern ?? '*');
   return libraries instanceof ErrorReply
@@ -156,13 +158,10 @@ function dump(store: StoreScope): Reply {
   return payload;
 }
 
-function restore(store: StoreScope, args: readonly string[], context: Context): Reply {
+function restore(store: StoreScope, args: Arguments<2>, context: Context): Reply {
   if (args.length > 3) return tooManyArguments(args);
-  const policy = args[2]?.toUpperCase() ?? 'APPEND';
-  if (policy !== 'APPEND' && policy !== 'REPLACE' && policy !== 'FLUSH') {
-    return new ErrorReply('ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.');
-  }
-  const content = openPayload(args[1] as string);
+  const policy = keywordArgument(args[2] ?? 'APPEND', ['APPEND', 'REPLACE', 'FLUSH'], WRONG_POLICY);
+  const content = openPayload(args[1]);
   if (content === undefined) return new ErrorReply('ERR DUMP payload version or checksum are wrong');
   const codes = [...checkedTexts(content).take(FUNCTIONS_MAX + 1)];
   const added = addLibraries(store, context, codes, policy);

@@ -12,7 +12,7 @@ import { SCRIPT_CODES } from '../../wrappers/internal-codes.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { countedKeys } from '../../declaration/key-specs.ts';
 
-/** By the first argument of the command. */
+/** Finds the script from the first argument of the command. */
 type Find = (store: StoreScope, argument: string) => Script | ErrorReply;
 
 const byText: Find = (store, text) => addScript(store, 'evaluated', text);

@@ -1,0 +1,53 @@
+/** The commands that replicas add to the log on their own behalf. */
+import { OK } from '../../../redis/reply.ts';
+import type { Command } from '../../declaration/command.ts';
+import { command } from '../../declaration/declaration.ts';
+import { storeCommand } from '../../scope/store-scope.ts';
+import { setScriptMemory } from '../../state/script-memory.ts';
+import { decodeGrowth } from '../../state/space-limits.ts';
+import { INTERNAL } from '../../wrappers/internal-codes.ts';
+
+export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
+  command({
+    syntax: 'kv.nop',
+    summary: 'Do nothing',
+    group: 'internal',
+    code: INTERNAL.nop,
+    since: 1,
+    flags: ['write'],
+    run: () => 0,
+  }),
+  command({
+    syntax: 'kv.check',
+    summary: 'Mark the slot of a content check',
+    group: 'internal',
+    code: INTERNAL.check,
+    since: 4,
+    flags: ['write'],
+    run: () => OK,
+  }),
+  storeCommand({
+    syntax: 'kv.growth quota-bytes disk-full',
+    summary: 'Set the data quota and the state of the disk',
+    group: 'internal',
+    code: INTERNAL.growth,
+    since: 2,
+    flags: ['write'],
+    run(store, args) {
+      store.state.growth = decodeGrowth(args);
+      return OK;
+    },
+  }),
+  storeCommand({
+    syntax: 'kv.scriptmemory bytes',
+    summary: 'Set the memory budget of scripts',
+    group: 'internal',
+    code: INTERNAL.scriptMemory,
+    since: 4,
+    flags: ['write'],
+    run(store, [bytes]) {
+      setScriptMemory(store.state, Number(bytes));
+      return OK;
+    },
+  }),
+];
