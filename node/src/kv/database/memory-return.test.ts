@@ -8,12 +8,12 @@ test('an idle store returns the memory of deleted keys, although nobody calls th
     import { Store } from ${JSON.stringify(import.meta.resolve('../store.ts'))};
     const store = new Store();
     const value = 'x'.repeat(30_000);
-    for (let index = 0; index < 7_000; index += 1) store.put('' + index, value, 0);
-    store.forgetSome();
+    for (let index = 0; index < 7_000; index += 1) store.keyspace.put('' + index, value, 0);
+    store.reclaimer.reclaim();
     gc();
     const full = process.memoryUsage().arrayBuffers;
-    store.clear();
-    while (store.forgetSome());
+    store.keyspace.clear();
+    while (store.reclaimer.reclaim());
     for (let turn = 0; turn < 400 && process.memoryUsage().arrayBuffers > full / 4; turn += 1) {
       await new Promise((resolve) => setTimeout(resolve, 50));
     }
@@ -30,12 +30,12 @@ function assertMemoryFollowsSize(stages: string): void {
     import { Store } from ${JSON.stringify(import.meta.resolve('../store.ts'))};
     const memory = () => (gc(), gc(), process.memoryUsage().arrayBuffers);
     const store = new Store();
-    const run = (name, ...args) => store.execute(commandByName(name).code, args, { nowMs: 1, random: 0 });
+    const run = (name, ...args) => store.executor.execute(commandByName(name).code, args, { nowMs: 1, random: 0 });
     const empty = memory();
     const ratios = [];
     const note = () => {
-      while (store.forgetSome());
-      ratios.push((memory() - empty) / store.bytes);
+      while (store.reclaimer.reclaim());
+      ratios.push((memory() - empty) / store.quota.usedBytes);
     };
     const keys = Array.from({ length: 150_000 }, (_, index) => 'key:' + (Math.imul(index, 0x9e3779b1) >>> 0));
     ${stages}

@@ -97,7 +97,7 @@ test('KEYS closes its reader, whether it is answered, refused or given up', () =
   const store = new Store();
   for (let index = 0; index < 9_000; index += 1) set(store, `key:${index}`, 'x');
   const open = new Set<object>();
-  const openKeys = store.keyspace.openKeys.bind(store);
+  const openKeys = store.keyspace.openKeys.bind(store.keyspace);
   store.keyspace.openKeys = (key) => {
     const reader = openKeys(key);
     open.add(reader);
