@@ -113,8 +113,9 @@ export class Executor implements NestedExecutor {
       this.#noteExecuted(command, args, reply);
       return reply;
     } catch (error) {
-      if (error instanceof RefusedCommand) return error.reply;
-      throw error;
+      if (!(error instanceof RefusedCommand)) throw error;
+      this.#noteExecuted(command, args, error.reply);
+      return error.reply;
     }
   }
 

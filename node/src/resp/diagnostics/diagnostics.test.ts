@@ -62,6 +62,15 @@ test('MONITOR shows each command in one line until RESET', async (context) => {
   await monitor.ask('ping\r\n', '+PONG\r\n');
 });
 
+test('MONITOR shows the commands of a script, even those that fail', async (context) => {
+  const { client, monitor } = await connected(context);
+  await monitor.ask('monitor\r\n', '+OK\r\n');
+  const script = "redis.call('set', 'a', '1') redis.pcall('incrby', 'a', 'x') redis.pcall('lpop', 'a')";
+  await client.ask(request('EVAL', script, '0'), '$-1\r\n');
+  const shown = await monitor.expectMatch(/lua\] "lpop" "a"/i);
+  assert.match(shown, /lua\] "set" "a" "1"\r\n.*lua\] "incrby" "a" "x"\r\n/i);
+});
+
 test('a monitor that does not read is disconnected, and others are served', async (context) => {
   const { server, client, monitor } = await connected(context);
   await monitor.ask('monitor\r\n', '+OK\r\n');
