@@ -51,7 +51,7 @@ test('every link between documents leads somewhere', () => {
 });
 
 function readDesign(): string {
-  return ['architecture', 'adding-a-command'].map((name) => read(`docs/${name}.md`)).join('\n');
+  return ['architecture', 'adding-a-command', 'consensus', 'storage', 'invariants'].map((name) => read(`docs/${name}.md`)).join('\n');
 }
 
 /** Files that a document names as code, such as `storage/write-ahead-log.ts` or `test/kill.test.ts`. */
@@ -82,13 +82,13 @@ function invariantsIn(text: string): string[] {
   return [...named, ...told];
 }
 
-test('docs/architecture.md tells every invariant that an assertion or a checker names', () => {
+test('docs/invariants.md defines every invariant that an assertion or a checker names', () => {
   const sources = filesOf('node/{src,simulation}/**/*.ts').filter((file) => !file.endsWith('.test.ts'));
   const names = new Set(sources.flatMap((file) => invariantsIn(read(file))));
   for (const name of ['MarkPerBallot', 'StreamOfBallot', 'Agreement', 'settled-once', 'HolesFilled']) {
     assert.ok(names.has(name), name);
   }
-  const text = read('docs/architecture.md');
+  const text = read('docs/invariants.md');
   assert.deepEqual(
     [...names].filter((name) => !text.includes(name)),
     [],
