@@ -10,7 +10,7 @@ const SPECS = [
   { name: 'no-restart', help: '' },
 ];
 
-test('options that npm has taken for its own are refused with the command that works', () => {
+test('options that npm has consumed are refused with the correct command', () => {
   const cases: readonly (readonly [Record<string, string>, string])[] = [
     [{ npm_config_replicas: '5' }, '--replicas=5'],
     [{ npm_config_replicas: 'true' }, '--replicas=N'],
@@ -28,7 +28,7 @@ test('options that npm has taken for its own are refused with the command that w
   }
 });
 
-test('settings of npm itself, and those of another script, are none of ours', () => {
+test('settings of npm itself and options of another script are ignored', () => {
   const own = { npm_lifecycle_event: 'start', npm_config_loglevel: 'verbose', npm_config_noproxy: '' };
   refuseOptionsOfNpm('start', SPECS, own);
   refuseOptionsOfNpm('start', SPECS, { npm_lifecycle_event: 'test', npm_config_replicas: '5' });

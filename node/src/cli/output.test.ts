@@ -15,7 +15,7 @@ function recorded(isTerminal: boolean): { streams: Streams; out: string[]; error
   return { streams, out, error };
 }
 
-test('tableOf() aligns columns, and writes what is not there as a dash', () => {
+test('tableOf() aligns columns, and shows a missing value as a dash', () => {
   const rows = [
     { id: 'a', slot: 7, ready: true, reasons: [] },
     { id: 'bcd', slot: null, ready: false, reasons: ['one', 'two'] },
@@ -42,7 +42,7 @@ test('Output gives programs JSON and nothing else', () => {
   assert.deepEqual(error, []);
 });
 
-test('Progress draws on a terminal only, on standard error, and takes its line away', () => {
+test('Progress draws on a terminal only, on standard error, and clears its line', () => {
   const piped = recorded(false);
   const quiet = new Progress(piped.streams, 'backup');
   quiet.show(0.5, 'x');

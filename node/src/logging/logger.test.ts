@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { LEVELS } from './level.ts';
 import { MOMENT, WrittenLines } from './testing/written-lines.ts';
 
-test('a line for a terminal is time, level and sentence', () => {
+test('a text line has the time, the level and the message', () => {
   const written = new WrittenLines('info');
   written.logger.log('info', 'started', 'it starts', { release: '1' });
   written.logger.log('error', 'ended', 'it ends');
@@ -12,7 +12,7 @@ test('a line for a terminal is time, level and sentence', () => {
   assert.deepEqual(written.levels, ['info', 'error']);
 });
 
-test('a line for programs is one record: what all lines have, who writes, what the event has', () => {
+test('a JSON line has the common fields, the context and the fields of the event', () => {
   const written = new WrittenLines('info', 'json');
   written.logger.context = () => ({ cluster: 'c', replica: 'r', ballot: undefined });
   written.logger.log('warn', 'no-space', 'no space for it', { slot: 7 });
@@ -21,7 +21,7 @@ test('a line for programs is one record: what all lines have, who writes, what t
   ]);
 });
 
-test('each level writes what those before it do, and more', () => {
+test('each level includes the more important ones', () => {
   for (const [index, level] of LEVELS.entries()) {
     const written = new WrittenLines(level, 'json');
     for (const each of LEVELS) written.logger.log(each, 'event', 'text');
@@ -66,7 +66,7 @@ test('of a flood of one event 100 lines pass, the rest is counted, and other eve
   assert.equal(written.lines.length, 103);
 });
 
-test('what was asked for with debug is bounded, too', () => {
+test('debug and trace messages are throttled too', () => {
   const written = new WrittenLines('trace');
   for (let lines = 0; lines < 10_005; lines += 1) written.logger.log('trace', 'sent', 'a message');
   assert.equal(written.lines.length, 10_000);
@@ -74,7 +74,7 @@ test('what was asked for with debug is bounded, too', () => {
   assert.match(written.lines.at(-1) ?? '', /omitted 5 more messages of sent$/);
 });
 
-test('a logger with nothing to say waits for nothing', () => {
+test('an idle logger has no timer', () => {
   const written = new WrittenLines('info');
   written.logger.log('debug', 'a', 'unheard');
   assert.equal(written.waiting, 0);
@@ -85,7 +85,7 @@ test('a logger with nothing to say waits for nothing', () => {
   assert.equal(written.lines.length, 1);
 });
 
-test('whatever a sentence quotes, it stays one line that holds no control character and has an end', () => {
+test('any message becomes one line of bounded length without control characters', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary', maxLength: 100 }), fc.nat(2), (text, times) => {
       const message = text.repeat(times === 2 ? 1_000 : times);

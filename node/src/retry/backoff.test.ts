@@ -5,6 +5,13 @@ import { backoffMs, jittered } from './backoff.ts';
 
 const LIMITS = { initialMs: 50, maxMs: 2_000 };
 
+/** Returns three delays of at most 400 ms, for the random numbers 0, 0.5 and 0.75. */
+function jitteredDelays(jitter: 'full' | 'equal'): number[] {
+  const numbers = [0, 0.5, 0.75];
+  const next = (): number => backoffMs(3, { ...LIMITS, jitter }, () => numbers.shift() ?? Number.NaN);
+  return [next(), next(), next()];
+}
+
 test('backoffMs() doubles up to its maximum, and needs no random number without jitter', () => {
   const delays = [0, 1, 2, 3, 4, 5, 6, 10_000].map((doublings) =>
     backoffMs(doublings, { ...LIMITS, jitter: 'none' }, () => assert.fail('no jitter')),
@@ -13,14 +20,8 @@ test('backoffMs() doubles up to its maximum, and needs no random number without 
 });
 
 test('backoffMs() uses one random number, for the whole delay or for its upper half', () => {
-  const delays = (jitter: 'full' | 'equal'): number[] => {
-    const numbers = [0, 0.5, 0.75];
-    return [3, 3, 3].map((doublings) =>
-      backoffMs(doublings, { ...LIMITS, jitter }, () => numbers.shift() ?? Number.NaN),
-    );
-  };
-  assert.deepEqual(delays('full'), [0, 200, 300]);
-  assert.deepEqual(delays('equal'), [200, 300, 350]);
+  assert.deepEqual(jitteredDelays('full'), [0, 200, 300]);
+  assert.deepEqual(jitteredDelays('equal'), [200, 300, 350]);
 });
 
 test('backoffMs() never exceeds its maximum', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SlotTimes } from './slot-times.ts';
 
-test('SlotTimes at() tells when each stage passed a slot, and nothing of what it has not passed', () => {
+test('SlotTimes at() returns when a slot reached a stage, and undefined if it has not', () => {
   const times = new SlotTimes();
   times.note({ accepted: 3, durable: 1, chosen: 0 }, 10);
   times.note({ accepted: 3, durable: 3, chosen: 2 }, 20);
@@ -13,7 +13,7 @@ test('SlotTimes at() tells when each stage passed a slot, and nothing of what it
   );
 });
 
-test('SlotTimes at() tells the later time of a slot that a new ballot passes again, and none in between', () => {
+test('SlotTimes at() returns the later time of a slot that a new ballot passes again, and none in between', () => {
   const times = new SlotTimes();
   times.note({ accepted: 5, durable: 5, chosen: 3 }, 10);
   times.note({ accepted: 5, durable: 3, chosen: 3 }, 20);

@@ -18,7 +18,7 @@ function slowCollector() {
   return { waiting, exporter };
 }
 
-test('SpanQueue sends one batch a turn, so many at a time, and loses and counts what finds no room', async () => {
+test('SpanQueue sends one batch per turn, limits the batches in flight, and counts the spans that it drops', async () => {
   const { waiting, exporter } = slowCollector();
   let lost = 0;
   const queue = new SpanQueue(exporter, (spans) => (lost += spans));

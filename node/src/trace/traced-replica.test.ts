@@ -97,7 +97,7 @@ test("a story waits for the leader's own disk, and for no longer than a second",
   }
 });
 
-test('what failed, or was refused before it got a slot, has no parts', () => {
+test('a request that failed or was refused before it got a slot has no stages', () => {
   const { traces, replica, traced, sink, look, world } = setUp();
   look(5, 5, 5);
   world.nowMs = 200;
