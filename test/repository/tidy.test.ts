@@ -123,6 +123,20 @@ test('faultsOfSource() finds long functions and drawers', () => {
   assert.deepEqual(faultsOfSource('bench/utils.ts', ''), ['bench/utils.ts is a drawer: name what it holds']);
 });
 
+test('faultsOfSource() finds references to a numbered list that the repository does not have', () => {
+  const [five, sixteen] = [5, 16].map((number) => `T${number}`);
+  const lines = [
+    `// Fetched first (${five}).`,
+    `test('a mark is per ballot (MarkPerBallot, ${sixteen})', run);`,
+    `type Pair = Map<${five}, ${sixteen}>;`,
+    `const time = '2026-01-01${sixteen}:00:00Z';`,
+  ];
+  assert.deepEqual(faultsOfSource('bench/a.ts', lines.join('\n')), [
+    `bench/a.ts:1 refers to ${five}: give the reason instead`,
+    `bench/a.ts:2 refers to ${sixteen}: give the reason instead`,
+  ]);
+});
+
 test('faultsOfText() finds unfinished work and paths of one machine', () => {
   assert.deepEqual(faultsOfText('a.md', `x\n${LEFT_OVER} y\n`), [
     'a.md:2 is left over: do it, or write down why not',
