@@ -159,13 +159,13 @@ export class ClientService implements ReplicaApi {
     this.#leaderlessSinceMs ??= nowMs;
     if (nowMs - this.#leaderlessSinceMs < LEADERLESS_GRACE_MS) return;
     pendingWrites.refuseUnsubmitted('no leader is known');
-    pendingReads.refuseGathered(nowMs, 'no leader is known');
+    pendingReads.refuseQueued(nowMs, 'no leader is known');
   }
 
   /** Asks the core for one read index that covers all queued reads. */
   startReadRound(): void {
     const { pendingReads, core, clock, turn } = this.#options;
-    if (!pendingReads.hasGathered || core.leader === undefined) return;
+    if (!pendingReads.hasQueued || core.leader === undefined) return;
     const nowMs = clock.nowMs();
     turn.step({ kind: 'read', id: pendingReads.startRound(nowMs), nowMs });
   }
@@ -189,7 +189,11 @@ export class ClientService implements ReplicaApi {
   /** Lets the servers read their sockets again once both queues are well below their limits. */
   releaseBackpressure(): void {
     const { pendingWrites, pendingReads } = this.#options;
-    if (this.#pausedServers.length > 0 && pendingWrites.isRelieved && pendingReads.isRelieved)
+    if (
+      this.#pausedServers.length > 0 &&
+      pendingWrites.isBelowLowWatermark &&
+      pendingReads.isBelowLowWatermark
+    )
       this.#resumeServers();
   }
 

@@ -275,7 +275,7 @@ export class Replica implements Turn {
     if (lifecycle.isClosed) return;
     lifecycle.isClosed = true;
     parts.clients.refuseBlockedClients();
-    parts.applier.giveUpReplies();
+    parts.applier.abandonReplies();
     parts.pendingWrites.close();
     parts.relay.close();
     parts.admin.close(lifecycle.refusalReason);

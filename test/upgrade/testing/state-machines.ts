@@ -6,7 +6,7 @@ import type { Store } from '../../../node/src/kv/store.ts';
 import type { Configuration } from '../../../node/src/paxos/configuration.ts';
 import type { Entry } from '../../../node/src/paxos/entry.ts';
 import type * as Appliers from '../../../node/src/replica/apply/applier.ts';
-import type { Pending } from '../../../node/src/replica/writes/pending-writes.ts';
+import type { PendingBundle } from '../../../node/src/replica/writes/pending-writes.ts';
 import type * as Snapshots from '../../../node/src/snapshot/format/snapshot.ts';
 import { modulePath } from '../../testing/module-path.ts';
 import { codeOf, isRead, multi, type Words } from './log-commands.ts';
@@ -111,7 +111,7 @@ class StateMachine {
     const settle = (_index: number, reply: unknown): void => {
       this.#outcomes.push({ reply: replyText(reply), ...countersOf(this.#applier.store) });
     };
-    return new this.#sources.Applier(PROCESS, () => ({ settle }) as unknown as Pending);
+    return new this.#sources.Applier(PROCESS, () => ({ settle }) as unknown as PendingBundle);
   }
 }
 

@@ -25,7 +25,7 @@ import type { Entry } from '../../paxos/entry.ts';
 import { type ApplyFailure, applyFailure, type ApplyGate, type ApplyStep } from './apply-failure.ts';
 import { type ReadFailed, ReadGuard } from '../reads/read-guard.ts';
 import { EXPIRE_KEYS_MAX, EXPIRE_KEYS_MAX_BEFORE, UNPAUSED_WORK_MAX } from '../limits.ts';
-import type { Pending } from '../writes/pending-writes.ts';
+import type { PendingBundle } from '../writes/pending-writes.ts';
 import { Failure } from '../replica-api.ts';
 import { PausedRead, PausedWrite } from '../../kv/execution/paused-command.ts';
 import type { Reply } from '../../redis/reply.ts';
@@ -60,7 +60,7 @@ export class Applier {
   gate: ApplyGate | undefined;
   readonly #readGuard: ReadGuard;
   readonly #incarnation: number;
-  readonly #takePending: (firstRequest: number) => Pending | undefined;
+  readonly #takePending: (firstRequest: number) => PendingBundle | undefined;
   readonly #context: Context = { nowMs: 0, random: 0 };
   readonly #digests: DigestHistory | undefined;
   readonly #expireKeysMaxOverride: number | undefined;
@@ -76,7 +76,7 @@ export class Applier {
   /** The remaining work of the next slot, while that slot is paused. */
   #applying: Generator<undefined, AppliedBatch> | undefined;
   /** The first request without a reply, if applying has paused within a bundle of this process. */
-  #unanswered: { readonly pending: Pending; readonly index: number } | undefined;
+  #unanswered: { readonly pending: PendingBundle; readonly index: number } | undefined;
 
   /** The batch of the next slot, from the moment at which it changes the store. */
   #batch: BatchReader | undefined;
@@ -89,7 +89,7 @@ export class Applier {
   /** `takePending` returns the local bundle whose first request has the given number. */
   constructor(
     incarnation: number,
-    takePending: (firstRequest: number) => Pending | undefined,
+    takePending: (firstRequest: number) => PendingBundle | undefined,
     { sessionLimits, digests, expireKeysMax, hashSeed, readFailed }: ApplierOptions = {},
   ) {
     this.#readGuard = new ReadGuard(readFailed);
@@ -151,7 +151,7 @@ export class Applier {
    */
   takeOver(state: ApplierState, store: Store): void {
     assert(state.applied > this.#applied, 'ApplyInOrder: a snapshot is taken over only to go forward');
-    this.giveUpReplies();
+    this.abandonReplies();
     this.#applying = this.#batch = undefined;
     const previous = this.#store;
     this.#store = store;
@@ -173,7 +173,7 @@ export class Applier {
   }
 
   /** Fails the unanswered requests of a paused bundle with an unknown outcome. */
-  giveUpReplies(): void {
+  abandonReplies(): void {
     this.#unanswered?.pending.settleFrom(this.#unanswered.index, ABANDONED);
     this.#unanswered = undefined;
   }
@@ -317,14 +317,18 @@ export class Applier {
   }
 
   /** Yields to the event loop. The requests from `index` on have no reply yet. */
-  *#pause(pending: Pending | undefined, index: number): Generator<undefined, void> {
+  *#pause(pending: PendingBundle | undefined, index: number): Generator<undefined, void> {
     this.#unanswered = pending === undefined ? undefined : { pending, index };
     yield;
     this.#unanswered = undefined;
     this.#store.effects.dropReads();
   }
 
-  *#complete(write: PausedWrite, pending: Pending | undefined, index: number): Generator<undefined, Reply> {
+  *#complete(
+    write: PausedWrite,
+    pending: PendingBundle | undefined,
+    index: number,
+  ): Generator<undefined, Reply> {
     let reply: Reply | undefined;
     while (reply === undefined) {
       yield* this.#pause(pending, index);

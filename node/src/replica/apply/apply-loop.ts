@@ -39,7 +39,7 @@ export class ApplyLoop {
   readonly #proposer: Pick<Proposer, 'noteApplied'>;
   readonly #snapshots: Pick<SnapshotKeeper, 'noteApplied'>;
   readonly #options: ApplyLoopOptions;
-  readonly #timeSlice = new ApplyShare();
+  readonly #share = new ApplyShare();
   /** The current turn ends when the work counter or the clock reaches these values. */
   #endWork = 0;
   #endMs = 0;
@@ -67,7 +67,7 @@ export class ApplyLoop {
 
   /** See `APPLY_LATE_MS`. */
   get isLate(): boolean {
-    return this.#timeSlice.isLate(this.#options.clock.nowMs(), this.#options.applier.applied);
+    return this.#share.isLate(this.#options.clock.nowMs(), this.#options.applier.applied);
   }
 
   /** Applies for one turn. Returns true if work remains for another turn. */
@@ -79,7 +79,7 @@ export class ApplyLoop {
     const { chosen, window } = this.#core;
     if (applier.applied === chosen) return isMoreKept;
     const startMs = clock.nowMs();
-    const turnMs = this.#timeSlice.beginTurn(startMs, applier.applied, chosen);
+    const turnMs = this.#share.beginTurn(startMs, applier.applied, chosen);
     this.#endWork = store.work.total + (applyWorkMax ?? APPLY_WORK_MAX) * (turnMs / APPLY_MS_MAX);
     this.#endMs = startMs + turnMs;
     this.#workAtLastClockRead = store.work.total;
@@ -94,7 +94,7 @@ export class ApplyLoop {
     }
     const slot = applier.applied;
     const endMs = clock.nowMs();
-    this.#timeSlice.endTurn(endMs);
+    this.#share.endTurn(endMs);
     observe({ kind: 'applied', slot, commands, durationMs: endMs - startMs });
     // This comes after `observe`, because observers may read the entries that the core now evicts.
     this.#core.applied(slot);

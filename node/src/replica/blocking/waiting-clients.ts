@@ -138,7 +138,7 @@ export class WaitingClients implements WaitListener {
     }
   }
 
-  // --- What the state tells while commands are applied ----------------------------------------------
+  // --- Called by the store while commands are applied ---------------------------------------------
 
   began(wait: Wait): void {
     const client = this.#clientOf(wait);

@@ -229,7 +229,7 @@ export class ClusterAdmin implements ReplicaAdmin {
     };
   }
 
-  // --- The lead ---------------------------------------------------------------------------------
+  // --- Leadership transfer ----------------------------------------------------------------------
 
   /** Returns undefined if the transfer must wait until this leader has had a slot chosen. */
   #beginTransfer(to: ReplicaId | undefined): AdminAnswer | 'begun' | undefined {
@@ -278,7 +278,7 @@ export class ClusterAdmin implements ReplicaAdmin {
     return finished(`${replicaText(leader)} leads`);
   }
 
-  // --- BootstrapRequest ---------------------------------------------------------------------------------
+  // --- Bootstrap --------------------------------------------------------------------------------
 
   #bootstrapRefusal({ cluster, replica, members }: BootstrapRequest): AdminRefusal | undefined {
     const { self } = this.#options;

@@ -24,9 +24,9 @@ test('reads that gathered are asked for together, and run when their slot is app
   const store = storeWith('a', '1');
   queue.add(GET, ['a'], sink, 1, 0);
   queue.add(GET, ['b'], sink, 2, 0);
-  assert.equal(queue.hasGathered, true);
+  assert.equal(queue.hasQueued, true);
   assert.equal(queue.startRound(5), 100);
-  assert.equal(queue.hasGathered, false);
+  assert.equal(queue.hasQueued, false);
   assert.deepEqual(queue.finishRound({ id: 100, index: 8 }, 9), { durationMs: 4, reads: 2 });
   queue.run(7, store, CONTEXT);
   assert.deepEqual(sink.take(), []);
@@ -49,7 +49,7 @@ test('reads that come after the question was asked wait for the next one', () =>
   queue.finishRound({ id: 100, index: 1 }, 0);
   queue.run(1, new Store(), CONTEXT);
   assert.deepEqual(sink.take(), [[1, 'null']]);
-  assert.equal(queue.hasGathered, true);
+  assert.equal(queue.hasQueued, true);
 });
 
 test('an answer of 0 means "ask again": the reads keep their place, under a new id', () => {
@@ -114,7 +114,7 @@ test('without a leader only what has gathered is refused', () => {
   queue.startRound(0);
   queue.add(GET, ['a'], sink, 2, 0);
   queue.add(GET, ['a'], sink, 3, 50);
-  queue.refuseGathered(40, 'no leader is known');
+  queue.refuseQueued(40, 'no leader is known');
   assert.deepEqual(sink.take(), [[2, 'notDone']]);
   assert.equal(queue.count, 2);
 });

@@ -73,11 +73,11 @@ export class PendingReads {
   }
 
   /** True when the queue is below half of its limits, so that paused servers may resume. */
-  get isRelieved(): boolean {
+  get isBelowLowWatermark(): boolean {
     return this.#count < PENDING_READS_MAX / 2 && this.#bytes < PENDING_READS_BYTES_MAX / 2;
   }
 
-  get hasGathered(): boolean {
+  get hasQueued(): boolean {
     return this.#queued.length > 0;
   }
 
@@ -182,7 +182,7 @@ export class PendingReads {
    * Refuses the queued reads that arrived by `beforeMs`. A read changes nothing, so its outcome is never
    * unknown.
    */
-  refuseGathered(beforeMs: number, reason: string): void {
+  refuseQueued(beforeMs: number, reason: string): void {
     this.retry();
     if (this.#queued.length === 0) return;
     const kept: Read[] = [];
@@ -228,7 +228,7 @@ export class PendingReads {
 
   /** Refuses the late reads among those that cannot run yet. */
   #refuseWaiting(beforeMs: number, reason: string): void {
-    this.refuseGathered(beforeMs, reason);
+    this.refuseQueued(beforeMs, reason);
     for (const [id, batch] of this.#rounds) {
       this.#refuseLateOf(batch, beforeMs, reason);
       if (batch.reads.length === 0) this.#rounds.delete(id);

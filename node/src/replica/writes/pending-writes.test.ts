@@ -191,10 +191,10 @@ test('the queue is full at its limit, and relieved well below it', () => {
     requests.add(SET, [], sink, token, 0);
   }
   assert.equal(requests.isFull, true);
-  assert.equal(requests.isRelieved, false);
+  assert.equal(requests.isBelowLowWatermark, false);
   requests.refuseUnsubmitted('full');
   assert.equal(requests.isFull, false);
-  assert.equal(requests.isRelieved, true);
+  assert.equal(requests.isBelowLowWatermark, true);
 });
 
 test('whatever happens, every write is answered exactly once, and the counts come back to nothing', () => {

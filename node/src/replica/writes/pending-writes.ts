@@ -24,7 +24,7 @@ const TOO_BUSY = 'this replica is overloaded with writes';
 const NO_QUORUM = 'no quorum answered in time, it may still be executed';
 
 /** A bundle of local writes that has not been applied yet. */
-export class Pending {
+export class PendingBundle {
   readonly first: number;
   readonly bytes: Uint8Array;
   /** See `workExpected`. */
@@ -130,7 +130,7 @@ export class PendingWrites {
   #shrinkingUnsealed = 0;
   #nextRequest = 1;
   /** Ordered by request number. The bundles submitted to the current leadership come first. */
-  #queue: Pending[] = [];
+  #queue: PendingBundle[] = [];
   #submitted = 0;
   /** The number of submitted bundles that timed out with an unknown outcome. They are the oldest ones. */
   #expired = 0;
@@ -146,7 +146,7 @@ export class PendingWrites {
   }
 
   /** True when the queue is below half of its limits, so that paused servers may resume. */
-  get isRelieved(): boolean {
+  get isBelowLowWatermark(): boolean {
     return this.#bytes + this.#writer.bytes < PENDING_BYTES_MAX / 2 && this.#count < PENDING_REQUESTS_MAX / 2;
   }
 
@@ -203,9 +203,14 @@ export class PendingWrites {
    * Marks the next bundles as submitted to the leadership of `ballot`, and returns them. It takes as many as
    * fit the limits, but at least one if any is queued.
    */
-  submit(ballot: Ballot, bytesMax: number, nowMs: number, workMax = Number.POSITIVE_INFINITY): Pending[] {
+  submit(
+    ballot: Ballot,
+    bytesMax: number,
+    nowMs: number,
+    workMax = Number.POSITIVE_INFINITY,
+  ): PendingBundle[] {
     this.#seal();
-    const bundles: Pending[] = [];
+    const bundles: PendingBundle[] = [];
     let bytes = 0;
     let work = 0;
     while (this.#submitted < this.#queue.length) {
@@ -224,7 +229,7 @@ export class PendingWrites {
   }
 
   /** The oldest unsettled bundle submitted to `ballot`. The leader may start counting requests from it. */
-  firstSubmitted(ballot: Ballot): Pending | undefined {
+  firstSubmitted(ballot: Ballot): PendingBundle | undefined {
     const pending = this.#queue[0];
     return this.#submitted > 0 && pending?.sentIn !== undefined && sameBallot(pending.sentIn, ballot)
       ? pending
@@ -232,7 +237,7 @@ export class PendingWrites {
   }
 
   /** Returns the oldest submitted bundles for retransmission: up to `bytesMax`, but at least one. */
-  submittedBundles(bytesMax: number): readonly Pending[] {
+  submittedBundles(bytesMax: number): readonly PendingBundle[] {
     let count = 0;
     let bytes = 0;
     while (count < this.#submitted) {
@@ -244,7 +249,7 @@ export class PendingWrites {
   }
 
   /** Removes and returns the local bundle that is being applied. */
-  take(first: number): Pending | undefined {
+  take(first: number): PendingBundle | undefined {
     const pending = this.#queue[0];
     if (pending === undefined || pending.first !== first) {
       assert(
@@ -266,7 +271,7 @@ export class PendingWrites {
    * are still queued will never be applied, so they may be submitted again in their original order.
    */
   resubmit(): void {
-    const kept: Pending[] = [];
+    const kept: PendingBundle[] = [];
     for (const pending of this.#queue) {
       if (!pending.isAwaited) continue;
       pending.sentIn = undefined;
@@ -351,7 +356,7 @@ export class PendingWrites {
     if (count === 0) return;
     const bytes = this.#writer.seal(this.#nextRequest);
     this.#queue.push(
-      new Pending(
+      new PendingBundle(
         this.#nextRequest,
         bytes,
         this.#work,
@@ -371,7 +376,7 @@ export class PendingWrites {
     this.#sinceMs = [];
   }
 
-  #uncount(pending: Pending): void {
+  #uncount(pending: PendingBundle): void {
     this.#bytes -= pending.bytes.length;
     this.#count -= pending.count;
     this.#shrinking -= pending.shrinking;

@@ -26,7 +26,7 @@ import {
 } from '../limits.ts';
 import type { Outbox } from '../peers/outbox.ts';
 import type { Clock } from '../time/clock.ts';
-import type { Pending, PendingWrites } from './pending-writes.ts';
+import type { PendingBundle, PendingWrites } from './pending-writes.ts';
 import type { ScriptBudget } from './script-budget.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 
@@ -268,7 +268,7 @@ export class Proposer {
     }
   }
 
-  #sendForward(leader: ReplicaId, ballot: Ballot, firstOfBallot: number, pending: Pending): boolean {
+  #sendForward(leader: ReplicaId, ballot: Ballot, firstOfBallot: number, pending: PendingBundle): boolean {
     return this.#outbox.send(leader, { kind: 'forward', ballot, firstOfBallot, bundle: pending.bytes });
   }
 }
