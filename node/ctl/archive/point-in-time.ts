@@ -8,16 +8,12 @@ import { NO_SKIPS } from '../offline/skip-rules.ts';
 import { ReplicaState } from '../offline/replica-state.ts';
 import { StreamedFile } from '../offline/streamed-file.ts';
 import { backupsFor, type Catalog, isEmpty, openGap, reachOf, timeText, windowsOf } from './catalog.ts';
-import { ClusterArchive, clustersAt, type Warn } from './cluster-archive.ts';
+import type { Warn } from './cluster-archive.ts';
 import type { Destination } from './destination.ts';
 import { inOrder } from './in-order.ts';
+import { hasBackup, listArchives, type ListedArchive, windowsText } from './listed-archives.ts';
 import { stampOf } from './log-follower.ts';
 import type { RestoreTarget } from './restore-target.ts';
-
-export interface ListedArchive {
-  readonly archive: ClusterArchive;
-  readonly catalog: Catalog;
-}
 
 export interface PastState {
   readonly state: ReplicaState;
@@ -25,33 +21,6 @@ export interface PastState {
   readonly backup: string;
   readonly time: string;
   readonly omissions: Omissions;
-}
-
-/** The clusters with a backup or a log whose ids begin with `cluster`. */
-export async function listArchives(
-  destination: Destination,
-  warn: Warn,
-  cluster = '',
-): Promise<ListedArchive[]> {
-  const listed: ListedArchive[] = [];
-  for (const id of await clustersAt(destination)) {
-    if (!id.startsWith(cluster)) continue;
-    const archive = new ClusterArchive(destination, id, warn);
-    const catalog = await archive.list();
-    if (catalog.backups.length + catalog.log.length > 0) listed.push({ archive, catalog });
-  }
-  return listed;
-}
-
-export function hasBackup({ catalog }: ListedArchive): boolean {
-  return catalog.backups.length > 0;
-}
-
-export function windowsText({ archive, catalog }: ListedArchive): string {
-  if (catalog.backups.length === 0) return `cluster ${archive.cluster} has a log but no backup`;
-  return `cluster ${archive.cluster} can be restored ${windowsOf(catalog)
-    .map(({ from, to }) => `from ${from} to ${to}`)
-    .join(', and ')}`;
 }
 
 /** Throws `CommandFailure` rather than give another moment than the target. */

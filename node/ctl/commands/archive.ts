@@ -2,7 +2,7 @@
 import { LOG_OPTIONS } from '../../src/logging/logging-options.ts';
 import { windowsOf } from '../archive/catalog.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
-import { hasBackup, listArchives, type ListedArchive, windowsText } from '../archive/point-in-time.ts';
+import { hasBackup, listArchives, type ListedArchive, windowsText } from '../archive/listed-archives.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { bytesText, tableOf } from '../../src/cli/output.ts';

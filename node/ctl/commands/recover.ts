@@ -17,12 +17,12 @@ import { CommandFailure, refused } from '../../src/cli/failure.ts';
 import { localAddress, parseMemberAddress } from '../cluster/member-address.ts';
 import { makeDirectory, requireEmptyDirectory } from '../offline/empty-directory.ts';
 import { requireSurvivableReplay } from '../offline/fatal-commands.ts';
-import { type Omissions, replayAround } from '../offline/omissions.ts';
+import type { Omissions } from '../offline/omissions.ts';
 import { requireDirectory } from '../offline/read-only-files.ts';
 import { consequencesOf, highestRound, planRecovery, type RecoveryPlan } from '../offline/recovery-plan.ts';
 import { revisionAfter } from '../offline/new-revisions.ts';
 import type { ReplicaDirectory } from '../offline/replica-directory.ts';
-import { ReplicaState } from '../offline/replica-state.ts';
+import type { ReplicaState } from '../offline/replica-state.ts';
 import { salvage } from '../offline/salvage.ts';
 import { type Seed, writeSeed } from '../offline/seed.ts';
 import {
@@ -137,6 +137,9 @@ export async function examine(
   rules = NO_SKIPS,
   beginPass?: () => ApplyGate,
 ): Promise<Found> {
+  // Loaded on demand: they need the whole store, which would slow down the start of every other command.
+  const { replayAround } = await import('../offline/omissions.ts');
+  const { ReplicaState } = await import('../offline/replica-state.ts');
   const { survivors, unusable } = await openAll(names);
   const cluster = oneCluster(survivors);
   const plan = planRecovery(survivors);

@@ -8,7 +8,6 @@ import { replicaText } from '../../src/paxos/ballot.ts';
 import type { Addresses, Configuration, Member } from '../../src/paxos/configuration.ts';
 import { DiskFiles } from '../../src/storage/disk-files.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
-import { stateAt } from '../archive/point-in-time.ts';
 import { TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
@@ -18,7 +17,7 @@ import { STANDARD_STREAM } from '../../src/cli/output-file.ts';
 import { revisionAfter } from '../offline/new-revisions.ts';
 import type { Omissions } from '../offline/omissions.ts';
 import { ReadOnlyFiles } from '../offline/read-only-files.ts';
-import { ReplicaState } from '../offline/replica-state.ts';
+import type { ReplicaState } from '../offline/replica-state.ts';
 import {
   beginRestore,
   finishRestore,
@@ -126,7 +125,10 @@ export const RESTORE: Command = {
   },
 };
 
-/** Reads the data of the new cluster; `origin` describes it for people, and `time` is the moment of an archive. */
+/**
+ * Reads the data of the new cluster; `origin` describes it for people, and `time` is the moment of an archive.
+ * A reader loads the store on demand, because that would slow down the start of every other command.
+ */
 type Reader = () => Promise<{
   readonly state: ReplicaState;
   readonly origin: string;
@@ -139,6 +141,7 @@ function archiveReader({ line, operands: [file], output, signal }: Invocation, p
   const [destination, target] = [destinationOf(line, 'from', signal), targetOf(line)];
   const rules = skipRulesOf(line);
   return async () => {
+    const { stateAt } = await import('../archive/point-in-time.ts');
     const { state, cluster, time, backup, omissions } = await stateAt(
       destination,
       target,
@@ -165,6 +168,7 @@ function fileReader({ line, operands: [file] }: Invocation, progress: Progress):
   }
   return async () => {
     progress.show(undefined, `reading ${file}`);
+    const { ReplicaState } = await import('../offline/replica-state.ts');
     const state = new ReplicaState();
     return { state, origin: `a backup of cluster ${(await headerOf(state, file)).cluster}` };
   };

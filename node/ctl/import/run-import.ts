@@ -1,0 +1,133 @@
+/** Runs `paxosctl import`: checks its options, and imports from the source that they name. */
+import { createReadStream, statSync } from 'node:fs';
+import { InvalidInput } from '../../src/errors.ts';
+import { appendOnlyWarning } from './append-only-files.ts';
+import type { SplitPolicy } from '../redis/batch-execution.ts';
+import { importCommands } from './command-importer.ts';
+import type { Invocation } from '../cli/command.ts';
+import { EXIT } from '../../src/cli/exit-code.ts';
+import { CommandFailure, Interrupted, throwIfInterrupted } from '../../src/cli/failure.ts';
+import { openImportFile } from './import-file.ts';
+import { importKeys } from './key-importer.ts';
+import { LineWarnings } from './line-warnings.ts';
+import { Copy } from '../migration/copy.ts';
+import { Follower } from '../migration/follower.ts';
+import { Reporter } from '../migration/reporter.ts';
+import { readOnce } from '../migration/single-copy.ts';
+import {
+  chosenDatabase,
+  parseSource,
+  type Source,
+  SOURCE_OPTIONS,
+  SourceConnection,
+} from '../migration/source.ts';
+import { STANDARD_STREAM } from '../../src/cli/output-file.ts';
+import { RedisSession } from '../redis/redis-session.ts';
+import { RetryingClient } from '../client/retrying-client.ts';
+
+export async function runImport(invocation: Invocation): Promise<void> {
+  const {
+    operands: [file = STANDARD_STREAM],
+    line,
+    connections,
+    signal,
+  } = invocation;
+  const existing = line.text('existing');
+  if (existing !== 'replace' && existing !== 'skip')
+    throw new InvalidInput('--existing', existing, 'must be replace or skip');
+  const replaces = existing === 'replace';
+  checkCombination(invocation);
+  const source = line.has('from') ? parseSource(line, connections.timeoutMs) : undefined;
+  if (source !== undefined && line.has('once')) {
+    await SourceConnection.with(source, signal, async (connection) => {
+      await importKeys(await readOnce(source, connection), replaces, invocation);
+    });
+  } else if (source !== undefined || line.has('keep')) await migrate(source, invocation);
+  else await importFile(file, replaces, invocation);
+}
+
+function checkCombination({ operands: [file], line }: Invocation): void {
+  if (/^(?:redis|valkey)s?:\/\//.test(file ?? '')) throw usage('the URL of a Redis must follow --from');
+  if ([file !== undefined, line.has('from'), line.has('keep')].filter(Boolean).length > 1)
+    throw usage('only one of FILE, --from and --keep may be given');
+  if (line.has('once') && line.has('switch')) throw usage('only one of --once and --switch may be given');
+  const dependent = ['once', 'switch', ...SOURCE_OPTIONS.map(({ name }) => name)].find((name) =>
+    line.has(name),
+  );
+  if (dependent !== undefined && !line.has('from')) throw usage(`--${dependent} needs --from`);
+}
+
+function splitPolicy({ line, output }: Invocation): SplitPolicy {
+  return { splitsUnits: line.has('split-transactions'), warn: (message) => output.warn(message) };
+}
+
+function usage(message: string): CommandFailure {
+  return new CommandFailure(EXIT.usage, message, 'paxosctl import --help');
+}
+
+async function importFile(file: string, replaces: boolean, invocation: Invocation): Promise<void> {
+  const database = chosenDatabase(invocation.line);
+  const warnings = new LineWarnings((message) => invocation.output.warn(message));
+  const isReadTwice = isRegularFile(file);
+  if (isReadTwice) {
+    const { items } = await openImportFile(createReadStream(file), warnings.add, database);
+    for await (const _ of items) throwIfInterrupted(invocation.signal);
+  }
+  const chunks = file === STANDARD_STREAM ? process.stdin : createReadStream(file);
+  // A terminal or a pipe may stay silent.
+  invocation.signal.addEventListener('abort', () => chunks.destroy(new Interrupted()));
+  try {
+    const content = await openImportFile(chunks, isReadTwice ? () => undefined : warnings.add, database);
+    if (database !== undefined && content.format !== 'rdb')
+      throw usage('--database needs an RDB file or --from');
+    const warning = appendOnlyWarning(file);
+    if (warning !== undefined) invocation.output.warn(warning);
+    if (content.format !== 'commands') await importKeys(content, replaces, invocation);
+    else if (replaces) await importCommands(content.items, splitPolicy(invocation), invocation);
+    else throw usage('--existing skip needs JSON lines or an RDB file: commands are executed as they are');
+  } finally {
+    chunks.destroy();
+    warnings.end();
+  }
+}
+
+/** Without a source it ends the copy that the cluster has. */
+async function migrate(source: Source | undefined, invocation: Invocation): Promise<void> {
+  const { line, connections, output, signal } = invocation;
+  // Ctrl-C does not abort writes: what was read is stored first.
+  const copy = new Copy(
+    new RedisSession(connections, new RetryingClient(connections, new AbortController().signal)),
+    connections.timeoutMs,
+    splitPolicy(invocation),
+  );
+  const reporter = new Reporter(output);
+  const switches = line.has('switch');
+  try {
+    const checkpoint = await (source === undefined
+      ? copy.takeOver()
+      : new Follower({ source, copy, reporter, signal, switches }).run());
+    if (checkpoint === undefined) {
+      reporter.show(
+        'stopped',
+        'the cluster is not ready for clients; run again to continue, with --switch to end the copy',
+      );
+      return;
+    }
+    reporter.show('switching', 'restoring deadlines');
+    await copy.finish(checkpoint, signal);
+    const keys = await copy.keyCount();
+    reporter.show('switched', `the cluster has ${keys} keys and is ready for clients`, { keys });
+  } finally {
+    reporter.end();
+    await copy.close();
+  }
+}
+
+/** A regular file can be read twice. Throws `InvalidInput` when there is no file. */
+function isRegularFile(file: string): boolean {
+  if (file === STANDARD_STREAM) return false;
+  const stats = statSync(file, { throwIfNoEntry: false });
+  if (stats === undefined || stats.isDirectory())
+    throw new InvalidInput('FILE', file, 'must be an existing file');
+  return stats.isFile();
+}
