@@ -21,7 +21,9 @@ const wanted = new RegExp(process.env['PAXOSKV_TEST_PROGRAMS'] ?? '', 'i');
 const programs = PROGRAMS.filter(({ name }) => wanted.test(name));
 assert(programs.length > 0, `PAXOSKV_TEST_PROGRAMS: no program's name matches ${wanted.source}`);
 const languages = new Set(programs.map(({ language }) => language));
-const skipped = new Map(Array.from(languages, (language) => [language, install(language)]));
+const skipped = new Map(
+  await Promise.all(Array.from(languages, async (language) => [language, await install(language)] as const)),
+);
 
 async function leaderToKill(cluster: RealCluster): Promise<number> {
   return await eventually('a replica leads that may be killed', async () => {

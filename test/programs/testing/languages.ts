@@ -1,7 +1,8 @@
 /** Installs the programs of each language at their fixed versions, apart from the dependencies of the product. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { promisify } from 'node:util';
 
 export type Language = 'node' | 'python' | 'go' | 'ruby';
 export type CommandLine = readonly [string, ...string[]];
@@ -27,32 +28,42 @@ export function folderOf(language: Language): string {
 }
 
 /** Returns why the programs of a language are skipped, if they are. An installation that fails throws. */
-export function install(language: Language): string | undefined {
+export async function install(language: Language): Promise<string | undefined> {
   const [needed, [probe, ...probeArguments]] = NEEDS[language];
   if (spawnSync(probe, probeArguments).status !== 0) return `${needed} is not installed`;
   const cwd = folderOf(language);
-  const run = (file: string, ...args: string[]): void =>
-    void execFileSync(file, args, { cwd, stdio: 'inherit' });
+  const run = async (file: string, ...args: string[]): Promise<void> => {
+    await promisify(execFile)(file, args, { cwd });
+  };
   mkdirSync(CACHE, { recursive: true });
-  if (language === 'go') run('go', 'build', '-buildvcs=false', '-o', GO_APPLICATIONS);
+  if (language === 'go') await run('go', 'build', '-buildvcs=false', '-o', GO_APPLICATIONS);
   else if (language === 'node') {
-    whenChanged(path.join(cwd, 'package-lock.json'), path.join(cwd, 'node_modules'), () =>
+    await whenChanged(path.join(cwd, 'package-lock.json'), path.join(cwd, 'node_modules'), () =>
       run('npm', 'ci', '--prefix', cwd, '--no-audit', '--no-fund'),
     );
   } else if (language === 'python') {
-    whenChanged(path.join(cwd, 'requirements.txt'), PYTHON_ENVIRONMENT, () => {
-      run('python3', '-m', 'venv', '--clear', PYTHON_ENVIRONMENT);
-      run(PYTHON, '-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '-r', 'requirements.txt');
+    await whenChanged(path.join(cwd, 'requirements.txt'), PYTHON_ENVIRONMENT, async () => {
+      await run('python3', '-m', 'venv', '--clear', PYTHON_ENVIRONMENT);
+      await run(
+        PYTHON,
+        '-m',
+        'pip',
+        'install',
+        '--quiet',
+        '--disable-pip-version-check',
+        '-r',
+        'requirements.txt',
+      );
     });
   }
   return undefined;
 }
 
 /** The target keeps a copy of the list of versions from which it was made. */
-function whenChanged(list: string, target: string, make: () => void): void {
+async function whenChanged(list: string, target: string, make: () => Promise<void>): Promise<void> {
   const versions = readFileSync(list, 'utf8');
   const copy = path.join(target, '.installed');
   if (existsSync(copy) && readFileSync(copy, 'utf8') === versions) return;
-  make();
+  await make();
   writeFileSync(copy, versions);
 }
