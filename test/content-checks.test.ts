@@ -8,6 +8,7 @@ import { archiveDirectory, RunningArchiver } from './archive/testing/running-arc
 import { consoleTells } from './testing/console-tells.ts';
 import { execute, writeAllTypes } from './testing/keys-of-all-types.ts';
 import { jsonOf, paxosctlAt, succeeded } from './testing/paxosctl.ts';
+import { poll } from './testing/poll.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { releaseNamed, sourcesMissing, writePrograms } from './testing/releases.ts';
 import { RespConnection } from './testing/resp-connection.ts';
@@ -42,7 +43,7 @@ async function flip(cluster: RealCluster, index: number): Promise<void> {
 
 /** Waits until all replicas export a content check of one slot above `after`, as the alert rule requires. */
 async function checkpoints(cluster: RealCluster, after: number): Promise<number[]> {
-  return await eventually(`all replicas export the same content check after slot ${after}`, async () => {
+  return await poll(`all replicas export the same content check after slot ${after}`, async () => {
     const pages = await Promise.all(
       cluster.addresses.map(
         async ({ adminPort }) => await (await fetch(`http://127.0.0.1:${adminPort}/metrics`)).text(),

@@ -8,6 +8,7 @@ import { REPLICA_PROGRAM } from '../node/local/supervisor.ts';
 import { temporaryDirectory } from '../node/src/storage/testing/temporary-directory.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { paxosctlAt, succeeded } from './testing/paxosctl.ts';
+import { poll } from './testing/poll.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { releaseNamed, sourcesMissing, writePrograms } from './testing/releases.ts';
 import { RespConnection } from './testing/resp-connection.ts';
@@ -42,12 +43,12 @@ async function answer(cluster: RealCluster, index: number, ...words: string[]): 
 }
 
 async function idOf(cluster: RealCluster, index: number): Promise<string> {
-  return (await eventually(`replica ${index} answers`, () => cluster.status(index))).id;
+  return (await poll(`replica ${index} answers`, () => cluster.status(index))).id;
 }
 
 /** Waits until the replica has been up for longer than an election takes, and waits only for `voter`. */
 async function assertWaitsFor(cluster: RealCluster, index: number, voter: string): Promise<void> {
-  const status = await eventually('the copy waits for one voter', async () => {
+  const status = await poll('the copy waits for one voter', async () => {
     const found = (await cluster.status(index)) as Awaited<ReturnType<RealCluster['status']>> & {
       readonly uptimeMs: number;
       readonly quarantined: boolean;

@@ -9,7 +9,6 @@ import { connect } from 'node:net';
 import path from 'node:path';
 import { test } from 'node:test';
 import { UNREAD_MS_MAX } from '../node/src/resp/limits.ts';
-import { eventually } from '../node/src/testing/eventually.ts';
 import {
   type Choices,
   type DashboardDocument,
@@ -17,6 +16,7 @@ import {
   type PanelQuery,
 } from './testing/dashboard-queries.ts';
 import { DashboardScene, OPERATOR_NAMESPACE, OPERATOR_POD } from './testing/dashboard-scene.ts';
+import { poll } from './testing/poll.ts';
 import { prometheusMissing } from './testing/prometheus.ts';
 import { RespConnection } from './testing/resp-connection.ts';
 
@@ -131,7 +131,7 @@ async function withAnotherLeader(scene: DashboardScene): Promise<void> {
 }
 
 async function namesTheLeader(scene: DashboardScene): Promise<void> {
-  await eventually('the panel names who leads now', async () => {
+  await poll('the panel names who leads now', async () => {
     const leaders = (await scene.shown(CLUSTER, 'Leader', ONE_CLUSTER)).map(({ metric }) => metric['pod']);
     return leaders.length === 1 && leaders[0] === `demo-${await scene.demo.leader()}`;
   });

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually } from '../../node/src/testing/eventually.ts';
 import { archiveDirectory, RunningArchiver } from '../archive/testing/running-archiver.ts';
 import {
   type Choices,
@@ -14,6 +13,7 @@ import {
   queryOf,
 } from './dashboard-queries.ts';
 import { ObservedOperator } from './observed-operator.ts';
+import { poll } from './poll.ts';
 import { Prometheus, type ScrapeTarget, type Series } from './prometheus.ts';
 import { RealCluster } from './real-cluster.ts';
 import { RespConnection } from './resp-connection.ts';
@@ -72,7 +72,7 @@ export class DashboardScene {
         await takeSnapshot(cluster, index);
       }
     }
-    await eventually('every target has answered', async () => {
+    await poll('every target has answered', async () => {
       const [answering] = await prometheus.now('sum(up)');
       return answering?.values[0] === replicas.length + archivers.length + 1 ? true : undefined;
     });
@@ -84,7 +84,7 @@ export class DashboardScene {
   /** Waits until what is seen is of the time from now on. */
   async window(): Promise<void> {
     const since = Date.now() / 1_000;
-    await eventually('the window is full', async () => {
+    await poll('the window is full', async () => {
       const [last] = await this.prometheus.now('min(timestamp(up))');
       return (last?.values[0] ?? 0) > since + WINDOW_SECONDS ? true : undefined;
     });
@@ -104,7 +104,7 @@ export class DashboardScene {
     choices: Choices = {},
   ): Promise<void> {
     let last: number | undefined;
-    await eventually(
+    await poll(
       () => `${dashboard.title} / ${title} is ${last}`,
       async () => {
         last = (await this.shown(dashboard, title, choices))[0]?.values[0];
@@ -122,7 +122,7 @@ export class DashboardScene {
     deadlineMs?: number,
   ): Promise<void> {
     let last: readonly Series[] = [];
-    await eventually(
+    await poll(
       () => `${dashboard.title} / ${title} is ${JSON.stringify(last)}`,
       async () => {
         last = await this.shown(dashboard, title);

@@ -17,6 +17,7 @@ import { compareBallotTexts, type ReplicaStatus } from '../../node/src/admin-api
 import { type CredentialFiles, NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
+import { poll } from './poll.ts';
 
 /** What a replica says of itself at `/v1/status`, as far as tests ask. */
 export interface Status {
@@ -224,7 +225,7 @@ export class RealCluster {
 
   /** Waits until all replicas are ready and agree on a leader. */
   async allReady(): Promise<void> {
-    await eventually('all replicas are ready', async () => {
+    await poll('all replicas are ready', async () => {
       const status = await clusterStatus(this.addresses, this.#client);
       return allReady(status) && lastingLeaderOf(status) !== undefined;
     });
@@ -232,7 +233,7 @@ export class RealCluster {
 
   async ready(...indexes: readonly number[]): Promise<void> {
     for (const index of indexes) {
-      await eventually(`replica ${index} is ready`, async () =>
+      await poll(`replica ${index} is ready`, async () =>
         (await this.readiness(index))?.code === 200 ? true : undefined,
       );
     }
@@ -240,14 +241,14 @@ export class RealCluster {
 
   /** Index of the replica that a majority calls the leader, once its election is over. */
   async leader(): Promise<number> {
-    return await eventually('somebody leads', async () =>
+    return await poll('somebody leads', async () =>
       lastingLeaderOf(await clusterStatus(this.addresses, this.#client)),
     );
   }
 
   /** Waits until all replicas have applied the same slots, and asserts that their states are the same. */
   async assertSameState(): Promise<void> {
-    const statuses = await eventually('all replicas have applied the same slots', async () => {
+    const statuses = await poll('all replicas have applied the same slots', async () => {
       const all = await Promise.all(this.indexes.map((index) => this.status(index)));
       const known = all.filter((each) => each !== undefined);
       const level = known.length === all.length && new Set(known.map((each) => each.digest.slot)).size === 1;

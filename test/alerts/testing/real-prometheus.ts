@@ -10,8 +10,8 @@ import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ruleGroups } from '../../../monitoring/alerts/rules.ts';
-import { eventually } from '../../../node/src/testing/eventually.ts';
 import { freePort } from '../../../node/src/testing/free-port.ts';
+import { poll } from '../../testing/poll.ts';
 
 /** A minute becomes a second, which is how often everything is scraped and evaluated. */
 export const SHORTENED_BY = 60;
@@ -75,7 +75,7 @@ export class RealPrometheus {
     const prometheus = new RealPrometheus(t, `http://127.0.0.1:${port}`);
     const count = jobs.flatMap(({ targets }) => targets).length;
     // A counter that rises before it was first read has not risen.
-    await eventually('Prometheus has read all metrics', async () => await prometheus.#hasRead(count));
+    await poll('Prometheus has read all metrics', async () => await prometheus.#hasRead(count));
     return prometheus;
   }
 

@@ -7,10 +7,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { type ArchiveStatus, parseArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
-import { eventually, inTime } from '../../../node/src/testing/eventually.ts';
+import { inTime } from '../../../node/src/testing/eventually.ts';
 import { freePort } from '../../../node/src/testing/free-port.ts';
 import { PROGRAM, withoutOurs } from '../../testing/paxosctl.ts';
 import type { RealCluster } from '../../testing/real-cluster.ts';
+import { poll } from '../../testing/poll.ts';
 
 /** It is removed only when no archiver can write to it any more. */
 export function archiveDirectory(): string {
@@ -75,7 +76,7 @@ export class RunningArchiver {
 
   async until(what: string, holds: (status: ArchiveStatus) => boolean): Promise<ArchiveStatus> {
     let status: ArchiveStatus | undefined;
-    return await eventually(
+    return await poll(
       () => `${what}: ${JSON.stringify(status)}\n${this.printed}`,
       async () => {
         assert.equal(this.#child.exitCode, null, this.printed);
