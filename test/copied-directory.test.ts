@@ -104,6 +104,11 @@ test('a cluster whose directories were all restored starts, and an operator can 
   assert.equal(await answer(cluster, B, 'GET', 'key'), '$4\r\nkept\r\n');
 
   await cluster.kill(A, B);
+  // If the survivor leads, the copy could hear from it before it steps down, and would name it as the leader.
+  await poll(
+    'the survivor does not lead',
+    async () => ((await cluster.status(C))?.role ?? 'leader') !== 'leader',
+  );
   copyOf(t, cluster, B)();
   cluster.restart(B);
   await assertWaitsFor(cluster, B, idOfA);
