@@ -16,6 +16,21 @@ export const SLOW_FILES: readonly string[] = [
   'node/src/resp/dispatch/hostile-values.test.ts',
   'operator/src/kube/leader-election.test.ts',
   // Cluster tests.
+  'test/dashboards.test.ts',
+  'test/paxosctl-offline.test.ts',
+  'test/released/released.test.ts',
+  'test/paxosctl-migration.test.ts',
+  'test/copied-directory.test.ts',
+  'test/upgrade/newer-data.test.ts',
+  'test/halt.test.ts',
+  'test/paxosctl-prepare.test.ts',
+  'test/paxosctl.test.ts',
+  'test/paxosctl-doc.test.ts',
+  'test/paxosctl-members.test.ts',
+  'test/console-faults.test.ts',
+  'test/watch.test.ts',
+  'test/upgrade/newer-command.test.ts',
+  'test/upgrade/rolling-restart.test.ts',
 ];
 
 export function slowestFirst(files: readonly string[]): string[] {
