@@ -16,10 +16,11 @@ import { slowestFirst } from './test-order.ts';
 import summaryReporter from './test-reporter.ts';
 
 /**
- * The number of files that run at a time. Files that start clusters and browsers starve each other if there
- * are more. Quick ones often wait for timers and sockets, so it takes more of them to keep the processors busy.
+ * The number of files that run at a time. One that starts clusters typically uses two thirds of a processor,
+ * and the clusters would starve if there were many more. Quick ones often wait for timers and sockets, so it
+ * takes more of them to keep the processors busy.
  */
-const CONCURRENCY = { clusters: 2, quick: availableParallelism() + 2 } as const;
+const CONCURRENCY = { clusters: 3, quick: availableParallelism() + 2 } as const;
 /** A hung test must fail by name rather than hang the machine that runs it. */
 const TEST_TIMEOUT_MS = 600_000;
 
