@@ -8,6 +8,7 @@ import { openTracing } from '../node/src/trace/open-tracing.ts';
 import type { RequestTrace } from '../node/src/trace/traced-replica.ts';
 import { Collector } from './testing/collector.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
+import { freePort } from '../node/src/testing/free-port.ts';
 
 /** As many as are traced at a time: all may be answered in one turn. */
 const BURST = 1_000;
@@ -61,7 +62,7 @@ test('requests that are answered all at once are traced whole, burst after burst
 
 test('every span that is lost is counted, at once and when the replica ends', async () => {
   const lost: string[] = [];
-  const url = 'http://127.0.0.1:9/v1/traces';
+  const url = `http://127.0.0.1:${await freePort()}/v1/traces`;
   const traces = new ExportedTraces({
     url,
     replica: '000000000001',
@@ -85,7 +86,7 @@ test('every span that is lost is counted, at once and when the replica ends', as
 test('requests that are not traced because too many are at that moment are counted', async () => {
   const lost: string[] = [];
   const traces = openTracing({
-    url: 'http://127.0.0.1:9/v1/traces',
+    url: `http://127.0.0.1:${await freePort()}/v1/traces`,
     sampling: { ratio: 1, followsParent: true },
     attributes: {},
     release: '0.1.0',

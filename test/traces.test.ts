@@ -5,6 +5,7 @@ import { Collector, type Span } from './testing/collector.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 import { RespConnection } from './testing/resp-connection.ts';
+import { freePort } from '../node/src/testing/free-port.ts';
 
 const HOST = '127.0.0.1';
 const TRACE_ID = '0af7651916cd43dd8448eb211c80319c';
@@ -131,7 +132,9 @@ const WRITES = 10_000;
 const BATCH = 500;
 
 test('without a collector nothing is lost or held up, and the lost spans are counted and told', async (t) => {
-  const cluster = await RealCluster.start(t, 1, { environment: environment('http://127.0.0.1:9') });
+  const cluster = await RealCluster.start(t, 1, {
+    environment: environment(`http://127.0.0.1:${await freePort()}`),
+  });
   const client = await RespConnection.open(cluster.address(0).redisPort);
   for (let sent = 0; sent < WRITES; sent += BATCH) {
     const replies = await client.pipeline(

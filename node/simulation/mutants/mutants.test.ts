@@ -14,6 +14,13 @@ test('every mutant still applies: its text stands in its file exactly once', () 
   }
 });
 
+test('no mutant uses a private name that its file has lost, which would make it fail for the wrong reason', () => {
+  for (const { name, file, by } of MUTANTS) {
+    const declared = new Set(readFileSync(path.join(nodeFolder, file), 'utf8').match(/#\w+/g));
+    assert.deepEqual(by.match(/#\w+/g)?.filter((used) => !declared.has(used)) ?? [], [], name);
+  }
+});
+
 test('no two mutants have one name', () => {
   assert.equal(new Set(MUTANTS.map(({ name }) => name)).size, MUTANTS.length);
 });
