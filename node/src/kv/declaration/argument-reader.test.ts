@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorReply } from '../../redis/reply.ts';
-import { ArgumentReader, catchRefusal, flag, readInteger, readText } from './argument-reader.ts';
+import { argumentAt, ArgumentReader, catchRefusal, flag, readInteger, readText } from './argument-reader.ts';
 
 const OPTIONS = { NX: flag, XX: flag, COUNT: readInteger, MATCH: readText };
 const SYNTAX = { message: 'ERR syntax error' };
@@ -97,4 +97,9 @@ test('catchRefusal returns a refusal as its error reply, and lets other exceptio
     missing,
   );
   assert.throws(() => catchRefusal(() => BigInt('x')), SyntaxError);
+});
+
+test('an index beyond the arguments is a syntax error', () => {
+  assert.equal(argumentAt(['a', ''], 1), '');
+  assert.throws(() => argumentAt(['a', ''], 2), SYNTAX);
 });

@@ -122,7 +122,7 @@ export class ArgumentReader {
       const keyword = this.peek()?.toUpperCase();
       const read = keyword === undefined ? undefined : readers[keyword];
       if (keyword === undefined || read === undefined) return options as Options<Readers>;
-      if (rules?.exclusive?.some((rivals) => conflicts(keyword, rivals, options)) === true)
+      if (rules?.exclusive !== undefined && conflicts(keyword, options, rules.exclusive))
         refuse(SYNTAX_ERROR);
       this.#position += 1;
       options[keyword] = read(this);
@@ -130,8 +130,12 @@ export class ArgumentReader {
   }
 }
 
-function conflicts(keyword: string, rivals: readonly PropertyKey[], given: object): boolean {
-  return rivals.includes(keyword) && rivals.some((rival) => rival !== keyword && rival in given);
+function conflicts(keyword: string, given: object, exclusive: readonly (readonly PropertyKey[])[]): boolean {
+  for (const other in given) {
+    if (other !== keyword && exclusive.some((rivals) => rivals.includes(keyword) && rivals.includes(other)))
+      return true;
+  }
+  return false;
 }
 
 /** An option without a value. */
@@ -145,6 +149,11 @@ export function readText(reader: ArgumentReader): string {
 
 export function readInteger(reader: ArgumentReader): Integer {
   return reader.integer();
+}
+
+/** Returns the argument at a computed index. Unlike a reader this allocates nothing, which suits hot paths. */
+export function argumentAt(args: readonly string[], index: number): string {
+  return args[index] ?? refuse(SYNTAX_ERROR);
 }
 
 export function integerArgument(text: string, invalid: ErrorReply = NOT_AN_INTEGER): Integer {

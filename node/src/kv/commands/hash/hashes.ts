@@ -3,15 +3,21 @@ import { addIntegers, parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply, MapReply, OK, PairsReply, type Reply } from '../../../redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
 import type { NamedEntry } from '../../collections/named/named-entries.ts';
-import { ArgumentReader, flag, integerArgument, refuse } from '../../declaration/argument-reader.ts';
+import {
+  argumentAt,
+  ArgumentReader,
+  flag,
+  integerArgument,
+  refuse,
+} from '../../declaration/argument-reader.ts';
 import { type Command, type Context, wrongArity } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { NOT_A_FLOAT, OUT_OF_RANGE_SUM, STRING_TOO_LONG } from '../../error-replies.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { answerRange, changeEach, COST, LongWork, type ReplyPart, type Steps } from '../../work/long-work.ts';
 import { readTexts } from '../../work/reply-size.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { addExtended, formatExtended, parseExtended } from '../string/extended-float.ts';
 import { refuseLookups } from '../support/element-limits.ts';
 import { answerChoice, parseChoice } from '../support/random-choice.ts';
@@ -97,10 +103,15 @@ export const HASH_COMMANDS: readonly Command[] = [
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW delete')],
     run(keyspace, args) {
-      const reader = new ArgumentReader(args);
-      const hash = openHash(keyspace, reader.next());
+      const [key] = args;
+      const hash = openHash(keyspace, key);
       keyspace.chargeWork(args.length / 8);
-      return changeEach(hash, reader.remaining, COST.change, () => hash.remove(reader.next()) !== undefined);
+      return changeEach(
+        hash,
+        args.length - 1,
+        COST.change,
+        (index) => hash.remove(argumentAt(args, 1 + index)) !== undefined,
+      );
     },
   }),
   command({
@@ -248,14 +259,15 @@ const INFINITE_INCREMENT = new ErrorReply('ERR value is NaN or Infinity');
 const INFINITE_SUM = new ErrorReply('ERR increment would produce NaN or Infinity');
 
 /** Returns the number of new fields. `name` is the command's name in lower case. */
-function setFields(keyspace: Keyspace, args: readonly string[], name: string): number | LongWork {
+function setFields(keyspace: Keyspace, args: Arguments<3>, name: string): number | LongWork {
   if (args.length % 2 === 0) refuse(wrongArity(name));
-  if (args.some(isTooLong)) refuse(STRING_TOO_LONG);
-  const reader = new ArgumentReader(args);
-  const hash = openHash(keyspace, reader.next());
+  if (args.some((text) => isTooLong(text))) refuse(STRING_TOO_LONG);
+  const [key] = args;
+  const hash = openHash(keyspace, key);
   keyspace.chargeWork(args.length / 8);
-  const setNext = (): boolean => hash.set(reader.next(), reader.next()) === undefined;
-  return changeEach(hash, reader.remaining / 2, COST.change, setNext);
+  const setField = (index: number): boolean =>
+    hash.set(argumentAt(args, 1 + 2 * index), argumentAt(args, 2 + 2 * index)) === undefined;
+  return changeEach(hash, args.length >>> 1, COST.change, setField);
 }
 
 function* replyOk(steps: Steps): Steps {

@@ -2,14 +2,14 @@
 import type { Integer } from '../../../redis/integer.ts';
 import { ErrorReply, OK, type Reply } from '../../../redis/reply.ts';
 import { ListElements } from '../../collections/list.ts';
-import { ArgumentReader, integerArgument } from '../../declaration/argument-reader.ts';
+import { argumentAt, integerArgument } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { NO_SUCH_KEY, STRING_TOO_LONG } from '../../error-replies.ts';
-import { answerRange, changeEach, COST, type LongWork } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { answerRange, changeEach, COST, type LongWork } from '../../work/long-work.ts';
 import { isTooLong } from '../support/string-values.ts';
 import type { End } from './pops.ts';
 
@@ -137,16 +137,16 @@ export const LIST_COMMANDS: readonly Command[] = [
 const INDEX_OUT_OF_RANGE = new ErrorReply('ERR index out of range');
 
 /** Returns the new length of the list. */
-function push(keyspace: Keyspace, args: readonly string[], end: End): Reply | LongWork {
-  if (args.some(isTooLong)) return STRING_TOO_LONG;
-  const reader = new ArgumentReader(args);
-  const list = new ListElements(keyspace, reader.next());
+function push(keyspace: Keyspace, args: Arguments<2>, end: End): Reply | LongWork {
+  if (args.some((text) => isTooLong(text))) return STRING_TOO_LONG;
+  const [key] = args;
+  const list = new ListElements(keyspace, key);
   keyspace.chargeWork(args.length / 4);
-  const pushNext = (): true => {
-    list.insert(end === 'LEFT' ? 0 : list.length, reader.next());
+  const pushElement = (index: number): true => {
+    list.insert(end === 'LEFT' ? 0 : list.length, argumentAt(args, 1 + index));
     return true;
   };
-  return changeEach(list, reader.remaining, COST.lookup, pushNext, list.length);
+  return changeEach(list, args.length - 1, COST.lookup, pushElement, list.length);
 }
 
 function pushIfExists(keyspace: Keyspace, args: Arguments<2>, end: End): Reply | LongWork {

@@ -1,15 +1,15 @@
 /** Commands that read and write the members of a set. */
 import { type Reply, SetReply } from '../../../redis/reply.ts';
 import { openSet } from '../../collections/set.ts';
-import { ArgumentReader, orRefuse } from '../../declaration/argument-reader.ts';
+import { argumentAt, ArgumentReader, orRefuse } from '../../declaration/argument-reader.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { STRING_TOO_LONG, SYNTAX_ERROR } from '../../error-replies.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { answerRange, changeEach, COST, type LongWork } from '../../work/long-work.ts';
 import { poppedBytesMax, readTexts } from '../../work/reply-size.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { refuseChanges } from '../support/element-limits.ts';
 import { popCountArgument } from '../support/pop-arguments.ts';
 import { answerChoice, chosenPositions, parseChoice } from '../support/random-choice.ts';
@@ -27,11 +27,16 @@ export const SET_COMMANDS: readonly Command[] = [
     flags: ['write', 'denyoom', 'fast'],
     keys: [keyAt(1, 'RW insert')],
     run(keyspace, args) {
-      if (args.some(isTooLong)) return STRING_TOO_LONG;
-      const reader = new ArgumentReader(args);
-      const set = openSet(keyspace, reader.next());
+      if (args.some((text) => isTooLong(text))) return STRING_TOO_LONG;
+      const [key] = args;
+      const set = openSet(keyspace, key);
       keyspace.chargeWork(args.length / 4);
-      return changeEach(set, reader.remaining, COST.change, () => set.set(reader.next()) === undefined);
+      return changeEach(
+        set,
+        args.length - 1,
+        COST.change,
+        (index) => set.set(argumentAt(args, 1 + index)) === undefined,
+      );
     },
   }),
   command({
@@ -43,10 +48,15 @@ export const SET_COMMANDS: readonly Command[] = [
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW delete')],
     run(keyspace, args) {
-      const reader = new ArgumentReader(args);
-      const set = openSet(keyspace, reader.next());
+      const [key] = args;
+      const set = openSet(keyspace, key);
       keyspace.chargeWork(args.length / 4);
-      return changeEach(set, reader.remaining, COST.change, () => set.remove(reader.next()) !== undefined);
+      return changeEach(
+        set,
+        args.length - 1,
+        COST.change,
+        (index) => set.remove(argumentAt(args, 1 + index)) !== undefined,
+      );
     },
   }),
   command({

@@ -2,13 +2,13 @@
 import { doubleText } from '../../../redis/double.ts';
 import { Double, NULL_ARRAY, PairsReply, type Reply } from '../../../redis/reply.ts';
 import { SortedSet } from '../../collections/sorted-set.ts';
-import { ArgumentReader } from '../../declaration/argument-reader.ts';
+import { argumentAt, ArgumentReader } from '../../declaration/argument-reader.ts';
 import { type Command, type Context, wrongArity } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import { changeEach, COST, type LongWork } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { changeEach, COST, type LongWork } from '../../work/long-work.ts';
 import { answerChoice, parseChoice } from '../support/random-choice.ts';
 import { cursorArgument, EMPTY_SCAN, SCAN_OPTIONS, scanCollection } from '../support/scan-options.ts';
 import { pairReply } from './member-replies.ts';
@@ -23,10 +23,12 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW delete')],
     run(keyspace, args) {
-      const reader = new ArgumentReader(args);
-      const set = new SortedSet(keyspace, reader.next());
+      const [key] = args;
+      const set = new SortedSet(keyspace, key);
       keyspace.chargeWork(args.length / 2);
-      return changeEach(set, reader.remaining, COST.sortedChange, () => set.remove(reader.next()));
+      return changeEach(set, args.length - 1, COST.sortedChange, (index) =>
+        set.remove(argumentAt(args, 1 + index)),
+      );
     },
   }),
   command({

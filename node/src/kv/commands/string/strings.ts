@@ -234,13 +234,15 @@ const GETEX_OPTIONS = { PERSIST: flag, ...EXPIRY_OPTIONS };
 const GETEX_RULES = { exclusive: [['PERSIST', ...EXPIRY_KEYWORDS]] } as const;
 
 /** Returns the deadline that the options ask for, or 0 if they have none. `name` is in lower case. */
-function deadlineOf(options: Options<typeof EXPIRY_OPTIONS>, nowMs: number, name: string): number {
-  for (const keyword of EXPIRY_KEYWORDS) {
-    const amount = options[keyword];
-    if (amount !== undefined)
-      return orRefuse(positiveDeadlineMs(amount, DEADLINE_KINDS[keyword], nowMs, name));
-  }
-  return 0;
+function deadlineOf(
+  { EX, PX, EXAT, PXAT }: Options<typeof EXPIRY_OPTIONS>,
+  nowMs: number,
+  name: string,
+): number {
+  if (EX !== undefined) return orRefuse(positiveDeadlineMs(EX, DEADLINE_KINDS.EX, nowMs, name));
+  if (PX !== undefined) return orRefuse(positiveDeadlineMs(PX, DEADLINE_KINDS.PX, nowMs, name));
+  if (EXAT !== undefined) return orRefuse(positiveDeadlineMs(EXAT, DEADLINE_KINDS.EXAT, nowMs, name));
+  return PXAT === undefined ? 0 : orRefuse(positiveDeadlineMs(PXAT, DEADLINE_KINDS.PXAT, nowMs, name));
 }
 
 function setWithOptions(keyspace: Keyspace, args: Arguments<2>, { nowMs }: Context): Reply {
