@@ -19,7 +19,6 @@
 import assert from 'node:assert/strict';
 import type { ErrorReply, Reply } from '../../redis/reply.ts';
 import type { LongWork } from '../work/long-work.ts';
-import { RefusedCommand } from '../refused-command.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
 import { type Category, categoriesOfCommand, type CommandFlag, type CommandGroup } from './categories.ts';
@@ -27,6 +26,7 @@ import type { Command, Context, Subcommand, Walk, WatchPlan } from './command.ts
 import { type KeySpec, keyRangeOf } from './key-specs.ts';
 import type { Notification } from './notifications.ts';
 import { type ArgumentsOf, arityOf, splitSyntax } from './syntax.ts';
+import { catchRefusal } from './argument-reader.ts';
 
 /**
  * Executes a command. `args` do not include its name, and their number has been checked against the syntax. Time
@@ -208,14 +208,4 @@ function notificationsOf(name: string, declaration: AnyDeclaration): Command['no
     const eventName = typeof event === 'string' ? event : event(args, reply);
     return changedKeys.map((key) => [eventName, key]);
   };
-}
-
-/** For code that reads arguments outside of the executor, which would otherwise catch the refusal. */
-export function catchRefusal<Result>(action: () => Result): Result | ErrorReply {
-  try {
-    return action();
-  } catch (error) {
-    if (error instanceof RefusedCommand) return error.reply;
-    throw error;
-  }
 }

@@ -11,8 +11,9 @@ import type { Client, ClientHandle } from '../client/client.ts';
 import type { ServerContext } from '../server-context.ts';
 import { MISSING_COMMANDS } from '../dispatch/missing-commands.ts';
 import { type CommandFlag, type CommandGroup } from '../../kv/declaration/categories.ts';
-import { catchRefusal, type CommandTexts } from '../../kv/declaration/declaration.ts';
+import type { CommandTexts } from '../../kv/declaration/declaration.ts';
 import { type ArgumentsOf, arityOf, splitSyntax } from '../../kv/declaration/syntax.ts';
+import { catchRefusal } from '../../kv/declaration/argument-reader.ts';
 
 /** The connection that has received the command, as far as a command may touch it. */
 export interface Caller {
