@@ -4,7 +4,6 @@ import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from '../../src/kv/commands/internal
 import { splitInlineCommand } from '../../src/redis/inline-command.ts';
 import { STRING_BYTES_MAX } from '../../src/kv/limits.ts';
 import { commandEntry } from '../../src/resp/dispatch/command-table.ts';
-import { fitsArity } from '../../src/resp/commands/connection-command.ts';
 import { COPY_APPEND_ONLY, MANIFEST_START } from './append-only-files.ts';
 import { ByteInput } from '../redis/byte-input.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
@@ -15,6 +14,7 @@ import type { WarnOfLine } from './line-warnings.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import { readCommand } from '../redis/resp-input.ts';
 import { typingMistake } from './typing-mistakes.ts';
+import { fitsArity } from '../../src/kv/declaration/command.ts';
 
 export interface FileCommand {
   readonly line: number;

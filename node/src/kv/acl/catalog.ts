@@ -15,8 +15,10 @@ const DECLARED: ReadonlyMap<string, Command> = new Map(
   COMMANDS.map((each) => [each.name.toLowerCase(), each]),
 );
 
+const OTHERS: ReadonlyMap<string, Entry> = new Map(otherEntries());
+
 /** By full name, such as `get` or `client|kill`. */
-const ENTRIES: ReadonlyMap<string, Entry> = new Map([...otherEntries(), ...declaredEntries()]);
+const ENTRIES: ReadonlyMap<string, Entry> = new Map([...OTHERS, ...declaredEntries()]);
 
 const CONTAINERS: ReadonlySet<string> = new Set(
   [...ENTRIES.keys()].filter((name) => name.includes('|')).map((name) => name.slice(0, name.indexOf('|'))),
@@ -52,12 +54,21 @@ export function keySpecsOf(name: string): readonly KeySpec[] {
 
 /** `category` may be in any case. */
 export function commandsIn(category: string): string[] {
-  const names = [...ENTRIES.keys(), ...CONTAINERS];
+  const names = [...new Set([...ENTRIES.keys(), ...CONTAINERS])];
   return names.filter((name) => categoriesOf(name).includes(category.toLowerCase()));
 }
 
 export function isCommandName(name: string): boolean {
   return ENTRIES.has(name) || CONTAINERS.has(name);
+}
+
+/**
+ * Whether the replicas of this cluster version know the full name. A name in `OTHER_COMMANDS` was known before it
+ * was implemented.
+ */
+export function isCommandNameIn(version: number, name: string): boolean {
+  const since = DECLARED.get(name.replace(/\|.*/, ''))?.since ?? 0;
+  return OTHERS.has(name) || (isCommandName(name) && since <= version);
 }
 
 export function hasSubcommands(name: string): boolean {

@@ -14,7 +14,10 @@ export interface KeyUse {
   readonly writes: boolean;
 }
 
-/** How many values follow the options of commands that have keys among or behind their options: a value is no keyword. */
+/**
+ * The number of values of each option, for commands whose keys are among or after their options. These values
+ * must not be mistaken for keywords.
+ */
 const VALUES_OF_OPTION: ReadonlyMap<string, number> = new Map(
   Object.entries({ BY: 1, GET: 1, LIMIT: 2, STORE: 1, STOREDIST: 1, COUNT: 1, BLOCK: 1, GROUP: 2 }),
 );

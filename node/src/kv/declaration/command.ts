@@ -121,7 +121,7 @@ export function refuseArguments(
   argumentCount: number,
   agreedVersion: number,
 ): ErrorReply | undefined {
-  if (!arityIsRight(target, argumentCount)) return wrongArity(target.name.toLowerCase());
+  if (!fitsArity(target.arity, argumentCount)) return wrongArity(target.name.toLowerCase());
   return agreedVersion < SINCE.boundedCommands
     ? undefined
     : refuseKeys(target, argumentCount, loggedKeysMax(agreedVersion));
@@ -139,10 +139,10 @@ function refuseKeys(target: Command, argumentCount: number, keysMax: number): Er
   return limitError(`ERR too many keys: a command or a transaction names at most ${keysMax}`);
 }
 
-/** `argumentCount` is without the name. */
-export function arityIsRight(target: Command, argumentCount: number): boolean {
+/** `argumentCount` does not include the command's name. */
+export function fitsArity(arity: number, argumentCount: number): boolean {
   const words = argumentCount + 1;
-  return target.arity >= 0 ? words === target.arity : words >= -target.arity;
+  return arity >= 0 ? words === arity : words >= -arity;
 }
 
 /** `name` as Redis prints it: lower case, a subcommand behind a bar. */

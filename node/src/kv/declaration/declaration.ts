@@ -4,7 +4,7 @@
  *
  *     command({
  *       syntax: 'GETDEL key',
- *       summary: 'Return a value and delete it',
+ *       summary: 'Return a value and delete its key',
  *       group: 'string',
  *       code: 7,
  *       since: 1,
@@ -48,6 +48,9 @@ export interface CommandTexts<Syntax extends string = string> {
   readonly difference?: string;
 }
 
+/** Every command with subcommands has this one. */
+export const HELP_TEXTS = { syntax: 'HELP', summary: 'Print this help' } as const;
+
 export interface Declaration<
   Syntax extends string,
   Args extends readonly string[],
@@ -76,7 +79,10 @@ export interface Declaration<
   readonly categories?: readonly Category[];
   /** `run` dispatches to the subcommands itself. `HELP` is implied. */
   readonly subcommands?: readonly (CommandTexts & { readonly keys: readonly KeySpec[] })[];
-  /** The keyspace event of each changed key. By default it is the command's name in lower case. */
+  /**
+   * The keyspace event of each changed key. By default it is the command's name in lower case. A deleted key
+   * gets only `del`, unless `pubsub/keyspace-events.ts` lists the event as one that removes elements.
+   */
   readonly event?: string | ((args: Args, reply: Reply) => string);
   /** Replaces `event` where keys get different events, or several. Those of unchanged keys are dropped. */
   readonly notifications?: (args: Args) => readonly Notification[];
@@ -191,9 +197,8 @@ function subcommandsOf(
     keySpecs: keys,
   }));
   const help: Subcommand = {
-    name: 'HELP',
-    parameters: '',
-    summary: 'Print this help',
+    ...splitSyntax(HELP_TEXTS.syntax),
+    summary: HELP_TEXTS.summary,
     difference: '',
     categories: categoriesOfCommand(group, []),
     keySpecs: [],

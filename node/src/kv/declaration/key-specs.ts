@@ -55,7 +55,7 @@ export function countedKeys(position: number, access: KeyAccess): KeySpec {
   return { access, place: { kind: 'counted', first: position } };
 }
 
-/** The key that follows an option such as STORE. */
+/** The key that follows an option such as STORE. `command-keys.ts` must know the other options' values. */
 export function keyAfter(keyword: string, firstOption: number, access: KeyAccess): KeySpec {
   return { access, place: { kind: 'option', first: firstOption, keyword } };
 }

@@ -18,10 +18,6 @@ export class AgreedCommands implements CommandLookup {
     return commandByName(name, this.#state.agreedVersion);
   }
 
-  isFromLaterVersion(name: string): boolean {
-    return this.byName(name) !== commandByName(name);
-  }
-
   byCode(code: number): Command {
     return knownCommand(code);
   }

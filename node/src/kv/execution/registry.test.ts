@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { arityIsRight } from '../declaration/command.ts';
-import { commandByCode, commandByName } from './registry.ts';
+import { fitsArity } from '../declaration/command.ts';
+import { commandByCode, commandByName, growsData } from './registry.ts';
 import { queued } from '../testing/commands.arbitrary.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { STRING_BYTES_MAX } from '../limits.ts';
@@ -241,16 +241,16 @@ test('commands are found by name and code, internal ones by code only', () => {
   assert.equal(commandByName('KV.PUT'), undefined);
 });
 
-test('arityIsRight follows the convention of Redis', () => {
+test('fitsArity follows the convention of Redis', () => {
   const get = commandByName('GET');
   const set = commandByName('SET');
   assert.ok(get !== undefined && set !== undefined);
   assert.deepEqual(
-    [0, 1, 2].map((count) => arityIsRight(get, count)),
+    [0, 1, 2].map((count) => fitsArity(get.arity, count)),
     [false, true, false],
   );
   assert.deepEqual(
-    [1, 2, 5].map((count) => arityIsRight(set, count)),
+    [1, 2, 5].map((count) => fitsArity(set.arity, count)),
     [false, true, true],
   );
 });
@@ -265,4 +265,14 @@ test('DELIFEQ deletes a string only if it has exactly the given value', () => {
     [0, 0, 0, 1, 0],
   );
   assert.match((client.call('DELIFEQ list mine') as ErrorReply).message, /^WRONGTYPE/);
+});
+
+test('whether a command grows the data is known before its arity is checked', () => {
+  const xgroup = commandByName('XGROUP');
+  assert.ok(xgroup !== undefined);
+  const requests = [[], ['create', 's', 'g', '$'], ['DESTROY', 's', 'g']];
+  assert.deepEqual(
+    requests.map((args) => growsData(xgroup, args)),
+    [false, true, false],
+  );
 });

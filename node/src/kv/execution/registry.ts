@@ -1,7 +1,7 @@
 /** Finds commands: by name for the requests of clients, and by code for the entries of the log. */
 import assert from 'node:assert/strict';
 import { VERSION } from '../../paxos/cluster-version.ts';
-import type { Command } from '../declaration/command.ts';
+import { type Command, fitsArity } from '../declaration/command.ts';
 import { asUserCommands } from '../commands/internal/as-user.ts';
 import { ELEMENT_PAGE_COMMANDS } from '../commands/internal/element-pages.ts';
 import { EXEC } from '../commands/internal/exec.ts';
@@ -52,17 +52,20 @@ export function commandByCode(code: number): Command | undefined {
   return BY_CODE[code];
 }
 
-/** What is in the log has passed a server: an unknown code is our bug. */
+/** A server has checked every command in the log, so an unknown code is a bug. */
 export function knownCommand(code: number): Command {
   const command = BY_CODE[code];
   if (command === undefined) assert.fail(`command-is-known: no command has the code ${code}`);
   return command;
 }
 
-/** Whether a command may make the data larger, as one that holds others does when one of these may. */
+/** Whether a command, or any command that it wraps, may make the data larger. */
 export function growsData(command: Command, args: readonly string[]): boolean {
   const { code } = command;
-  if (!isWrapper(code)) return command.growsWith?.(args) ?? command.grows;
+  // The arity of a wrapped command has not been checked yet.
+  if (command.growsWith !== undefined)
+    return fitsArity(command.arity, args.length) && command.growsWith(args);
+  if (!isWrapper(code)) return command.grows;
   // A session checks the command inside it, once it knows that the request is not a repetition.
   return wrappedCommands(code, args).some((inner) => inner.code !== INTERNAL.once && grows(inner));
 }

@@ -33,8 +33,6 @@ export interface StoreScope {
 export interface CommandLookup {
   /** Finds a client command by its upper-case name, unless it belongs to a later version. */
   byName(name: string): Command | undefined;
-  /** Whether the upper-case name belongs to a command of a later version than the agreed one. */
-  isFromLaterVersion(name: string): boolean;
   /** The code must be that of a command. */
   byCode(code: number): Command;
   /** Returns what a blocking command waits for when it finds nothing. */

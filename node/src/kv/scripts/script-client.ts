@@ -4,7 +4,7 @@
 import { spendBytes, spendOverhead, spendSteps, spendString } from '../../lua/budget.ts';
 import type { LuaValue } from '../../lua/values.ts';
 import { refuseLongKey } from '../declaration/command-keys.ts';
-import { arityIsRight, type Command, type Context } from '../declaration/command.ts';
+import { fitsArity, type Command, type Context } from '../declaration/command.ts';
 import { nextRandom } from '../commands/support/random-choice.ts';
 import { doubleText } from '../../redis/double.ts';
 import { STRING_TOO_LONG } from '../error-replies.ts';
@@ -158,7 +158,7 @@ export class ScriptClient {
   }
 
   #refuse({ command, isAllowed }: Callable, args: readonly string[]): ErrorReply | undefined {
-    if (!arityIsRight(command, args.length)) return WRONG_ARITY;
+    if (!fitsArity(command.arity, args.length)) return WRONG_ARITY;
     if (!isAllowed) return NOT_ALLOWED;
     const denied = this.#context.permissions?.refuseCall(command, args);
     if (denied !== undefined) return denied;

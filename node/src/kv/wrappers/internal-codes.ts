@@ -14,7 +14,7 @@ export const INTERNAL = {
   txn: 213,
   /** What the leader has the cluster agree on: the quota, and that its disk is full. */
   growth: 220,
-  /** The memory budget of scripts, which the leader also proposes: see `scripts/memory-budget.ts`. */
+  /** The memory budget of scripts, which the leader also proposes: see `state/script-memory.ts`. */
   scriptMemory: 221,
   /** Names the slot of a content check: see `replica/apply/content-checks.ts`. */
   check: 222,

@@ -145,7 +145,7 @@ export class PeerRegistry {
 }
 
 /** Formats an incarnation as in a hello: 16 hexadecimal digits. */
-export function incarnationText(incarnation: number): string {
+function incarnationText(incarnation: number): string {
   return incarnation.toString(16).padStart(16, '0');
 }
 

@@ -16,7 +16,7 @@ import {
   withRules,
 } from '../../kv/acl/rules.ts';
 import { DEFAULT_USER, usersOf } from '../../kv/acl/users.ts';
-import { wrongArity } from '../../kv/declaration/command.ts';
+import { wrongArity, fitsArity } from '../../kv/declaration/command.ts';
 import { knownCommand } from '../../kv/execution/registry.ts';
 import { refuseUserName } from '../../kv/commands/internal/users.ts';
 import { NOT_AN_INTEGER, quotable } from '../../kv/error-replies.ts';
@@ -29,7 +29,6 @@ import {
   type Caller,
   type ConnectionCommand,
   containerCommand,
-  fitsArity,
   subcommand,
   type Subcommand,
 } from './connection-command.ts';

@@ -9,9 +9,10 @@ import type { CommandEntry } from '../dispatch/command-entry.ts';
 import { docsReply, infoReply, statuses } from '../manual/command-replies.ts';
 import { manualOf, type ManualPage } from '../manual/manual.ts';
 import type { ConnectionCommand, Subcommand } from './connection-command.ts';
-import { containerCommand, fitsArity, subcommand } from './connection-command.ts';
+import { containerCommand, subcommand } from './connection-command.ts';
 import { type Arguments } from '../../kv/declaration/syntax.ts';
 import { ArgumentReader } from '../../kv/declaration/argument-reader.ts';
+import { fitsArity } from '../../kv/declaration/command.ts';
 
 /** Commands and subcommands by name. */
 type Pages = ReadonlyMap<string, ManualPage>;

@@ -3,7 +3,7 @@
  * same shape as those of the state machine in `kv/declaration/declaration.ts`.
  */
 import type { ClientLogin } from '../../auth/passwords.ts';
-import { type Command, wrongArity } from '../../kv/declaration/command.ts';
+import { type Command, wrongArity, fitsArity } from '../../kv/declaration/command.ts';
 import { quotable } from '../../kv/error-replies.ts';
 import { ErrorReply, Status } from '../../redis/reply.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
@@ -11,7 +11,7 @@ import type { Client, ClientHandle } from '../client/client.ts';
 import type { ServerContext } from '../server-context.ts';
 import { MISSING_COMMANDS } from '../dispatch/missing-commands.ts';
 import { type CommandFlag, type CommandGroup } from '../../kv/declaration/categories.ts';
-import type { CommandTexts } from '../../kv/declaration/declaration.ts';
+import { type CommandTexts, HELP_TEXTS } from '../../kv/declaration/declaration.ts';
 import { type ArgumentsOf, arityOf, splitSyntax } from '../../kv/declaration/syntax.ts';
 import { catchRefusal } from '../../kv/declaration/argument-reader.ts';
 
@@ -170,14 +170,6 @@ export function containerCommand(
     },
     delegate: all.some((each) => each.delegate !== undefined) ? delegate : undefined,
   };
-}
-
-export const HELP_TEXTS = { syntax: 'HELP', summary: 'Print this help' } as const;
-
-/** `argumentCount` is without the command's name. */
-export function fitsArity(arity: number, argumentCount: number): boolean {
-  const words = argumentCount + 1;
-  return arity >= 0 ? words === arity : words >= -arity;
 }
 
 export function unknownSubcommand(name: string, given: string): ErrorReply {

@@ -1,5 +1,5 @@
 /** Why a request is refused before it is executed or queued. */
-import { keysNamed, wrongArity } from '../../kv/declaration/command.ts';
+import { keysNamed, wrongArity, fitsArity } from '../../kv/declaration/command.ts';
 import type { Command } from '../../kv/declaration/command.ts';
 import { refuseLongKey } from '../../kv/declaration/command-keys.ts';
 import { quotable } from '../../kv/error-replies.ts';
@@ -8,7 +8,6 @@ import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 import type { Client } from '../client/client.ts';
 import type { CommandEntry } from './command-entry.ts';
-import { fitsArity } from '../commands/connection-command.ts';
 import { refuseKeyCount } from './key-bound.ts';
 import { MISSING_COMMANDS } from './missing-commands.ts';
 

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { runHttpServer } from '../../http/testing/running-server.ts';
 import { encodeAsUser } from '../../kv/wrappers/as-user-command.ts';
-import { arityIsRight } from '../../kv/declaration/command.ts';
+import { fitsArity } from '../../kv/declaration/command.ts';
 import { commandByName, knownCommand } from '../../kv/execution/registry.ts';
 import { FUNCTION_SUBCOMMANDS } from '../../kv/commands/scripting/functions.ts';
 import { SCRIPT_SUBCOMMANDS } from '../../kv/commands/scripting/scripts.ts';
@@ -101,7 +101,7 @@ class CheckedStore {
   waiting(words: Words): void {
     const command = logged(words) as QueuedCommand;
     const target = knownCommand(command.code);
-    if (!arityIsRight(target, command.args.length) || target.waiting?.(command.args) === undefined) return;
+    if (!fitsArity(target.arity, command.args.length) || target.waiting?.(command.args) === undefined) return;
     this.#sequence += 1;
     const begin = ['process', String(this.#sequence), '0', String(command.code), ...command.args];
     this.#check(words, () => ({ code: INTERNAL.beginWait, args: begin }));

@@ -4,7 +4,7 @@
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
-import { wrongArity } from '../../kv/declaration/command.ts';
+import { wrongArity, fitsArity } from '../../kv/declaration/command.ts';
 import {
   encodeOnce,
   type OnceKey,
@@ -18,14 +18,8 @@ import { encodeTransaction } from '../../kv/wrappers/multi-exec.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
 import type { Submission, Submit, SubmitContext, TableCommand } from './command-entry.ts';
 import { refuseData } from './command-refusal.ts';
-import {
-  fitsArity,
-  unknownSubcommand,
-  commandFacts,
-  describe,
-  HELP_TEXTS,
-  helpLines,
-} from '../commands/connection-command.ts';
+import { unknownSubcommand, commandFacts, describe, helpLines } from '../commands/connection-command.ts';
+import { HELP_TEXTS } from '../../kv/declaration/declaration.ts';
 
 /** 64 random bits: ids do not repeat, and can't be guessed. */
 const SESSION_BYTES = 8;

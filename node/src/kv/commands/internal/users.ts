@@ -1,5 +1,5 @@
 /** The commands that change users. The server has already replaced passwords with their hashes. */
-import { isCommandName } from '../../acl/catalog.ts';
+import { isCommandNameIn } from '../../acl/catalog.ts';
 import { type IsKnown, newUser, SPACE_OR_NULL, type UserRecord, withRules } from '../../acl/rules.ts';
 import { DEFAULT_USER, USERS_MAX, usersOf } from '../../acl/users.ts';
 import type { Command } from '../../declaration/command.ts';
@@ -55,8 +55,7 @@ export function refuseUserName(name: string): ErrorReply | undefined {
 }
 
 function setUser(store: StoreScope, [, name, ...rules]: Arguments<2>): Reply {
-  const isKnown: IsKnown = (ruleName) =>
-    isCommandName(ruleName) && !store.commands.isFromLaterVersion(ruleName.replace(/\|.*/, '').toUpperCase());
+  const isKnown: IsKnown = (ruleName) => isCommandNameIn(store.state.agreedVersion, ruleName);
   const user: UserRecord | ErrorReply =
     refuseUserName(name) ?? withRules(usersOf(store.state).get(name)?.record ?? newUser(), rules, isKnown);
   return user instanceof ErrorReply ? user : saveUser(store, name, JSON.stringify(user));

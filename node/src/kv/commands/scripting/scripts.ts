@@ -107,7 +107,7 @@ export const SCRIPT_COMMANDS: readonly Command[] = [
 export const SCRIPT_SUBCOMMANDS = {
   load: storeCommand({
     syntax: 'kv.script.load LOAD script',
-    summary: 'Load a script',
+    summary: 'Load a script and return its SHA-1',
     difference: 'For all replicas, and across restarts',
     group: 'internal',
     code: 582,
@@ -117,7 +117,7 @@ export const SCRIPT_SUBCOMMANDS = {
   }),
   exists: storeCommand({
     syntax: 'kv.script.exists EXISTS sha1 ...',
-    summary: 'Tell which scripts are loaded',
+    summary: 'Check which scripts are loaded',
     group: 'internal',
     code: 583,
     since: 3,
@@ -126,7 +126,7 @@ export const SCRIPT_SUBCOMMANDS = {
   }),
   flush: storeCommand({
     syntax: 'kv.script.flush FLUSH [ASYNC|SYNC]',
-    summary: 'Forget all scripts',
+    summary: 'Remove all scripts',
     group: 'internal',
     code: 584,
     since: 3,
