@@ -8,7 +8,7 @@ export const SLOW_FILES: readonly string[] = [
   // Quick tests.
   'node/simulation/simulate.test.ts',
   'node/src/kv/collections/element-memory.test.ts',
-  'node/src/kv/database/memory-return.test.ts',
+  'node/src/kv/database/memory/memory-return.test.ts',
   'node/src/kv/heap/record-heap.test.ts',
   'operator/testing/takeover.test.ts',
   'operator/src/controller/paxos-cluster-controller.test.ts',

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Ballot, BALLOT_NONE, compareBallots, type Slot } from '../node/src/paxos/ballot.ts';
 import type { Entry } from '../node/src/paxos/entry.ts';
-import type { Done } from '../node/src/storage/files.ts';
+import type { Done } from '../node/src/storage/files/files.ts';
 import { WriteAheadLog } from '../node/src/storage/write-ahead-log.ts';
 import type { Recovered } from '../node/src/storage/write-ahead-log.ts';
 import { Snapshots } from '../node/src/snapshot/snapshots.ts';
-import { Disk, drawDiskOptions } from '../node/simulation/disk.ts';
-import { Process } from '../node/simulation/process.ts';
+import { Disk, drawDiskOptions } from '../node/simulation/disk/disk.ts';
+import { Process } from '../node/simulation/cluster/process.ts';
 import { Random } from '../node/simulation/random.ts';
-import { Time } from '../node/simulation/time.ts';
+import { Time } from '../node/simulation/cluster/time.ts';
 
 const CLUSTER = '00112233445566778899aabbccddeeff';
 const SEGMENT_BYTES = 4 * 1024;

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TIMING } from '../node/src/paxos/timing.ts';
 import { SINCE } from '../node/src/paxos/cluster-version.ts';
-import { Cluster } from '../node/simulation/cluster.ts';
-import { drawDiskOptions } from '../node/simulation/disk.ts';
-import { Network } from '../node/simulation/network.ts';
-import { drawNetworkOptions } from '../node/simulation/network-options.ts';
+import { Cluster } from '../node/simulation/cluster/cluster.ts';
+import { drawDiskOptions } from '../node/simulation/disk/disk.ts';
+import { Network } from '../node/simulation/network/network.ts';
+import { drawNetworkOptions } from '../node/simulation/network/network-options.ts';
 import { Random } from '../node/simulation/random.ts';
-import { Time } from '../node/simulation/time.ts';
+import { Time } from '../node/simulation/cluster/time.ts';
 import { Trace } from '../node/simulation/trace.ts';
 
 const SEEDS = 400;

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { credentialArguments, type CredentialFiles } from '../src/process/options/credential-options.ts';
 import { InvalidInput } from '../src/errors.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
-import { DIRECTORY_MODE } from '../src/storage/disk-files.ts';
+import { DIRECTORY_MODE } from '../src/storage/files/disk-files.ts';
 import { addressesOf } from './options.ts';
 import { ReplicaProcess, type ReplicaProcessEvent } from './replica-process.ts';
 

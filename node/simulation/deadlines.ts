@@ -4,8 +4,8 @@
  */
 import { commandByName } from '../src/kv/execution/registry.ts';
 import type { Outcome } from '../src/replica/replica-api.ts';
-import { FIELDS } from './collection-calls.ts';
-import type { Machine } from './machine.ts';
+import { FIELDS } from './clients/collection-calls.ts';
+import type { Machine } from './cluster/machine.ts';
 
 /** The first key that is still there and has a deadline; undefined when none has. */
 export function endlessKey(machines: readonly Machine[]): string | undefined {

@@ -1,28 +1,28 @@
 /** One seed, one run: the seed decides the cluster, the faults and the load. */
-import { Cluster } from './cluster.ts';
-import type { CopyCounts } from './copied-directories.ts';
+import { Cluster } from './cluster/cluster.ts';
+import type { CopyCounts } from './faults/copied-directories.ts';
 import { endlessKey } from './deadlines.ts';
-import { drawDiskOptions } from './disk.ts';
+import { drawDiskOptions } from './disk/disk.ts';
 import { SINCE } from '../src/paxos/cluster-version.ts';
-import { drawFaultOptions, type FaultCounts } from './fault-options.ts';
-import { Nemesis } from './nemesis.ts';
-import { History } from './history.ts';
-import { Listeners } from './listeners.ts';
-import { LivenessChecker } from './liveness-checker.ts';
-import { Network } from './network.ts';
-import { drawNetworkOptions, type NetworkCounts } from './network-options.ts';
-import { MembershipChanger, type OperatorCounts } from './membership-changer.ts';
+import { drawFaultOptions, type FaultCounts } from './faults/fault-options.ts';
+import { Nemesis } from './faults/nemesis.ts';
+import { History } from './checkers/history.ts';
+import { Listeners } from './clients/listeners.ts';
+import { LivenessChecker } from './checkers/liveness-checker.ts';
+import { Network } from './network/network.ts';
+import { drawNetworkOptions, type NetworkCounts } from './network/network-options.ts';
+import { MembershipChanger, type OperatorCounts } from './faults/membership-changer.ts';
 import { Random } from './random.ts';
-import { checkOnce } from './once-checker.ts';
-import { ReplyChecker } from './reply-checker.ts';
-import { Time } from './time.ts';
+import { checkOnce } from './checkers/once-checker.ts';
+import { ReplyChecker } from './checkers/reply-checker.ts';
+import { Time } from './cluster/time.ts';
 import { CatchUpChecker } from './catch-up.ts';
 import { Trace } from './trace.ts';
-import { WatchChecker } from './watch-checker.ts';
-import { Watchers, type WatchCounts } from './watchers.ts';
-import { isRolledBack } from './whole-or-nothing.ts';
-import { Client, drawWorkloadOptions, readingOnly } from './workload.ts';
-import { Violation } from './violation.ts';
+import { WatchChecker } from './checkers/watch-checker.ts';
+import { Watchers, type WatchCounts } from './clients/watchers.ts';
+import { isRolledBack } from './checkers/whole-or-nothing.ts';
+import { Client, drawWorkloadOptions, readingOnly } from './clients/workload.ts';
+import { Violation } from './checkers/violation.ts';
 
 /**
  * Clients that only read, in runs with leases: clients that write to an isolated leader wait for its answer,

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { commandByName } from '../src/kv/execution/registry.ts';
 import type { Outcome } from '../src/replica/replica-api.ts';
-import { WALL_EPOCH_MS } from './clock.ts';
-import { Cluster } from './cluster.ts';
-import { drawDiskOptions } from './disk.ts';
-import type { Machine } from './machine.ts';
-import { Network } from './network.ts';
-import { drawNetworkOptions } from './network-options.ts';
+import { WALL_EPOCH_MS } from './cluster/clock.ts';
+import { Cluster } from './cluster/cluster.ts';
+import { drawDiskOptions } from './disk/disk.ts';
+import type { Machine } from './cluster/machine.ts';
+import { Network } from './network/network.ts';
+import { drawNetworkOptions } from './network/network-options.ts';
 import type { Random } from './random.ts';
-import { Time } from './time.ts';
+import { Time } from './cluster/time.ts';
 import { Trace } from './trace.ts';
 
 /** What no run needs, by far, to elect a leader and have it settled. */

@@ -3,7 +3,7 @@
  * that differ anywhere end with different hashes. The readable lines are made only when somebody
  * replays a seed; the hash does not know whether anybody reads.
  */
-import type { Time } from './time.ts';
+import type { Time } from './cluster/time.ts';
 
 export class Trace {
   #time: Time;

@@ -8,7 +8,7 @@ import { logSpanOf } from '../../node/ctl/archive/format.ts';
 import type { RestoreTarget } from '../../node/ctl/archive/restore-target.ts';
 import { CommandFailure } from '../../node/src/cli/failure.ts';
 import { beginRestore } from '../../node/ctl/offline/restore-directory.ts';
-import { lockDirectory } from '../../node/src/storage/lock.ts';
+import { lockDirectory } from '../../node/src/storage/files/lock.ts';
 import { flipBit } from '../testing/flip-bit.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
 import { jsonOf, paxosctl, succeeded } from '../testing/paxosctl.ts';

@@ -236,7 +236,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/codec/',
     'node/src/storage/write-ahead-log.ts',
     'node/src/storage/failures.ts',
-    'node/src/storage/files.ts',
+    'node/src/storage/files/files.ts',
     'node/src/snapshot/',
     'node/src/link/links.ts',
     'node/src/events/',
@@ -343,7 +343,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/errors.ts',
     'node/src/release.ts',
     'node/src/logging/suggestion.ts',
-    'node/src/storage/sync-directory.ts',
+    'node/src/storage/files/sync-directory.ts',
     'node:',
   ],
 

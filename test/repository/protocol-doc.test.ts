@@ -31,8 +31,8 @@ import { VERSION as AGREEMENT_VERSION } from '../../node/src/paxos/cluster-versi
 import { EXPIRE_KEYS_MAX, EXPIRE_KEYS_MAX_BEFORE } from '../../node/src/replica/limits.ts';
 import { SNAPSHOT_PIECE_BYTES, SNAPSHOT_PIECES_IN_FLIGHT_MAX } from '../../node/src/snapshot/limits.ts';
 import { WriteBatch } from '../../node/src/storage/write-batch.ts';
-import { SECTOR_BYTES } from '../../node/src/storage/sectors.ts';
-import { segmentName } from '../../node/src/storage/segment.ts';
+import { SECTOR_BYTES } from '../../node/src/storage/segments/sectors.ts';
+import { segmentName } from '../../node/src/storage/segments/segment.ts';
 
 const document = readFileSync(path.join(import.meta.dirname, '../../docs/protocol.md'), 'utf8');
 

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
 import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { syncDirectory } from '../../src/storage/sync-directory.ts';
+import { syncDirectory } from '../../src/storage/files/sync-directory.ts';
 import { type Chunks, type Destination, MissingFile } from './destination.ts';
 
 /** The group may read: pods that share a volume need not have the same user. */

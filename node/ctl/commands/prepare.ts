@@ -26,7 +26,7 @@ import { ReadOnlyFiles } from '../offline/read-only-files.ts';
 import { ReplicaDirectory } from '../offline/replica-directory.ts';
 import { checkVolumeClaim } from '../offline/volume-claim.ts';
 import { Progress } from '../../src/cli/progress.ts';
-import { syncDirectory } from '../../src/storage/sync-directory.ts';
+import { syncDirectory } from '../../src/storage/files/sync-directory.ts';
 import { examine, lockOrRefuse, make } from './recover.ts';
 
 /** A directory of this name replaces the replica's. A recovery has created it, or a user who has restored a backup. */

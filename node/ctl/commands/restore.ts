@@ -6,7 +6,7 @@ import type { SnapshotHeader } from '../../src/snapshot/format/header.ts';
 import { Corruption, InvalidInput } from '../../src/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
 import type { Addresses, Configuration, Member } from '../../src/paxos/configuration.ts';
-import { DiskFiles } from '../../src/storage/disk-files.ts';
+import { DiskFiles } from '../../src/storage/files/disk-files.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';
 import { TARGET_OPTIONS, targetOf } from '../archive/restore-target.ts';
 import type { Command, Invocation } from '../cli/command.ts';

@@ -4,7 +4,7 @@ import { NewerData, NodeError } from '../../src/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
 import { SINCE, VERSION_OLDEST } from '../../src/paxos/cluster-version.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
-import { DirectoryNotLocked, lockForReading } from '../../src/storage/lock.ts';
+import { DirectoryNotLocked, lockForReading } from '../../src/storage/files/lock.ts';
 import { snapshotSlot } from '../../src/snapshot/file-name.ts';
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';

@@ -6,8 +6,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { NodeError } from '../../src/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
-import { segmentNumber } from '../../src/storage/segment.ts';
-import { scanSegment } from '../../src/storage/segment-scan.ts';
+import { segmentNumber } from '../../src/storage/segments/segment.ts';
+import { scanSegment } from '../../src/storage/segments/segment-scan.ts';
 
 export interface DirectoryNames {
   /** Undefined if no segment names the replica, or if segments contradict each other. */

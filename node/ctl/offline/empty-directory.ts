@@ -2,7 +2,7 @@
  * Checks and creates the directory of a new replica. It must be empty, so that nothing can be overwritten.
  */
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
-import { DIRECTORY_MODE } from '../../src/storage/disk-files.ts';
+import { DIRECTORY_MODE } from '../../src/storage/files/disk-files.ts';
 import { refused } from '../../src/cli/failure.ts';
 
 /** Created by file systems, not by replicas. */

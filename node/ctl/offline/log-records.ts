@@ -6,8 +6,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { LogRecord } from '../../src/codec/wal-record.ts';
 import { NodeError } from '../../src/errors.ts';
-import { segmentNumber } from '../../src/storage/segment.ts';
-import { scanSegment } from '../../src/storage/segment-scan.ts';
+import { segmentNumber } from '../../src/storage/segments/segment.ts';
+import { scanSegment } from '../../src/storage/segments/segment-scan.ts';
 import { refused } from '../../src/cli/failure.ts';
 
 export type FoundRecord =

@@ -2,7 +2,7 @@
 import { type Ballot, compareBallots, type ReplicaId, type Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
-import type { File, Files } from '../../src/storage/files.ts';
+import type { File, Files } from '../../src/storage/files/files.ts';
 import { LogReader } from '../../src/storage/log-reader.ts';
 import { type Recovery, recover } from '../../src/storage/recovery.ts';
 import { snapshotSlot } from '../../src/snapshot/file-name.ts';

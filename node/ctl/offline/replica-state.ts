@@ -12,7 +12,7 @@ import { ConfigurationHistory } from '../../src/paxos/configuration-history.ts';
 import { Applier, type ApplierOptions } from '../../src/replica/apply/applier.ts';
 import { type RestoredSnapshot, restoreSnapshot } from '../../src/snapshot/restore.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
-import type { File, Files } from '../../src/storage/files.ts';
+import type { File, Files } from '../../src/storage/files/files.ts';
 import { snapshotName } from '../../src/snapshot/file-name.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';

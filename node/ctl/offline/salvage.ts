@@ -7,8 +7,8 @@
  */
 import { Corruption } from '../../src/errors.ts';
 import { LogCorruption } from '../../src/storage/failures.ts';
-import type { Done, File, Files } from '../../src/storage/files.ts';
-import { segmentNumber } from '../../src/storage/segment.ts';
+import type { Done, File, Files } from '../../src/storage/files/files.ts';
+import { segmentNumber } from '../../src/storage/segments/segment.ts';
 import { snapshotName, snapshotSlot } from '../../src/snapshot/file-name.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';
 import { ReadOnlyFiles } from './read-only-files.ts';

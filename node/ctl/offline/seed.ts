@@ -10,7 +10,7 @@ import type { ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Configuration, ActiveConfiguration } from '../../src/paxos/configuration.ts';
 import type { Applier } from '../../src/replica/apply/applier.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
-import type { Files } from '../../src/storage/files.ts';
+import type { Files } from '../../src/storage/files/files.ts';
 import { WriteAheadLog } from '../../src/storage/write-ahead-log.ts';
 import type { Recovered } from '../../src/storage/write-ahead-log.ts';
 import type { SnapshotPart } from '../../src/snapshot/snapshot-part.ts';

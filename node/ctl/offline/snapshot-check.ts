@@ -2,7 +2,7 @@
 import { type SnapshotSummary, SnapshotVerifier } from '../../src/snapshot/format/snapshot.ts';
 import { Corruption } from '../../src/errors.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
-import type { File, Files } from '../../src/storage/files.ts';
+import type { File, Files } from '../../src/storage/files/files.ts';
 
 const READ_BYTES = 1024 * 1024;
 

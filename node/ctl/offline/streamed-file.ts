@@ -2,7 +2,7 @@
  * Presents a stream as a file that is read once from its beginning, for a backup that comes from another
  * program or from an archive.
  */
-import type { Done, File } from '../../src/storage/files.ts';
+import type { Done, File } from '../../src/storage/files/files.ts';
 
 export class StreamedFile implements Pick<File, 'readInto' | 'close'> {
   readonly #chunks: AsyncIterator<Buffer>;

@@ -148,7 +148,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'transaction not rolled back',
-    file: 'src/kv/database/atomic-units.ts',
+    file: 'src/kv/database/rollback/atomic-units.ts',
     replace: 'this.#withJournal(commands, isFailure)',
     by: 'this.#withJournal(commands, () => false)',
     why: 'a transaction that says it has changed nothing has done its first commands',
@@ -198,7 +198,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'wiped disk keeps its id',
-    file: 'simulation/machine.ts',
+    file: 'simulation/cluster/machine.ts',
     replace: 'generateReplicaId: () => random.integer(1, REPLICA_ID_MAX),',
     by: 'generateReplicaId: () => ((this as unknown as { kept?: number }).kept ??= random.integer(1, REPLICA_ID_MAX)),',
     why: 'a replica votes after it has forgotten its votes',

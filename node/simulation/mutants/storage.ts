@@ -4,8 +4,8 @@ import type { Mutant } from './mutant.ts';
 const LOG = 'src/storage/write-ahead-log.ts';
 const WRITER = 'src/storage/disk-writer.ts';
 const RECOVERY = 'src/storage/recovery.ts';
-const SEGMENT = 'src/storage/segment.ts';
-const SEGMENT_SCAN = 'src/storage/segment-scan.ts';
+const SEGMENT = 'src/storage/segments/segment.ts';
+const SEGMENT_SCAN = 'src/storage/segments/segment-scan.ts';
 
 export const STORAGE_MUTANTS: readonly Mutant[] = [
   {

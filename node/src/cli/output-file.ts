@@ -12,7 +12,7 @@ import { InvalidInput } from '../errors.ts';
 import { EXIT } from './exit-code.ts';
 import { refused } from './failure.ts';
 import type { Output, Row } from './output.ts';
-import { syncDirectory } from '../storage/sync-directory.ts';
+import { syncDirectory } from '../storage/files/sync-directory.ts';
 
 /** The file name that stands for standard input or output. */
 export const STANDARD_STREAM = '-';

@@ -19,7 +19,7 @@
  *     skipped  slot 6
  *
  * A batch record stands before the records that are written with one write and one sync; what its
- * fields are for is told in `storage/segment-scan.ts`.
+ * fields are for is told in `storage/segments/segment-scan.ts`.
  *
  * An entry's record is also what travels on a link: the follower writes the bytes that it received.
  */

@@ -4,11 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import { ActiveExpiry } from './database/active-expiry.ts';
-import { AtomicUnits } from './database/atomic-units.ts';
-import { ChangeFeed } from './database/change-feed.ts';
+import { AtomicUnits } from './database/rollback/atomic-units.ts';
+import { ChangeFeed } from './database/changes/change-feed.ts';
 import { Database } from './database/database.ts';
-import { Effects } from './database/effects.ts';
-import { MemoryReclaimer } from './database/memory-reclaimer.ts';
+import { Effects } from './database/changes/effects.ts';
+import { MemoryReclaimer } from './database/memory/memory-reclaimer.ts';
 import { Quota } from './database/quota.ts';
 import { RecordWriter } from './database/record-writer.ts';
 import { DatabaseStorage } from './database/storage.ts';

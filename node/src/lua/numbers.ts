@@ -1,6 +1,6 @@
 /** Numbers from and to text, as `strtod` and `printf` of C have them. */
 import { spendSteps, spendString } from './budget.ts';
-import { timesPowerOfTwo } from './power.ts';
+import { timesPowerOfTwo } from './math/power.ts';
 import type { LuaValue } from './values.ts';
 
 /** What `strtod` takes. The groups are the parts of a hexadecimal number, infinity and NaN. */

@@ -5,7 +5,7 @@ import type { Site } from './site.ts';
 import { callHandler } from './calls.ts';
 import { metamethod } from './metatables.ts';
 import { toNumber, toText } from './numbers.ts';
-import { power } from './power.ts';
+import { power } from './math/power.ts';
 import { firstResult, isTruthy, LuaFunction, LuaTable, type LuaValue, typeName } from './values.ts';
 
 /** As in Lua: a longer chain of `__index` or `__newindex` counts as a loop. */

@@ -2,7 +2,7 @@
 import { NodeError } from '../errors.ts';
 import { stackText } from '../logging/process-logger.ts';
 import { DiskFailure } from '../storage/failures.ts';
-import { LockUnavailable } from '../storage/lock.ts';
+import { LockUnavailable } from '../storage/files/lock.ts';
 
 export interface DirectoryFailure {
   /** The data is not known to be damaged, so the next start may succeed. */

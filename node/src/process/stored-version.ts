@@ -7,8 +7,8 @@ import path from 'node:path';
 import { Corruption } from '../errors.ts';
 import { snapshotName, snapshotSlot } from '../snapshot/file-name.ts';
 import { SnapshotVerifier } from '../snapshot/format/snapshot.ts';
-import { segmentName, segmentNumber } from '../storage/segment.ts';
-import { scanSegment } from '../storage/segment-scan.ts';
+import { segmentName, segmentNumber } from '../storage/segments/segment.ts';
+import { scanSegment } from '../storage/segments/segment-scan.ts';
 
 /** The header of a snapshot usually takes less than a kilobyte. */
 const HEADER_READ_BYTES = 16 * 1024;

@@ -4,7 +4,7 @@
  */
 import { SUBSCRIPTION_KINDS, type SubscriptionKind } from '../codec/pubsub-message.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
-import type { Effect } from '../kv/database/effects.ts';
+import type { Effect } from '../kv/database/changes/effects.ts';
 import { eventClassesOf } from '../kv/state/event-classes.ts';
 import { settingOf } from '../kv/state/settings.ts';
 import type { Store } from '../kv/store.ts';

@@ -4,7 +4,7 @@
  */
 import type { Notification } from '../kv/declaration/notifications.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
-import type { Effect, KeyChange } from '../kv/database/effects.ts';
+import type { Effect, KeyChange } from '../kv/database/changes/effects.ts';
 import { knownCommand } from '../kv/execution/registry.ts';
 import { ErrorReply } from '../redis/reply.ts';
 import type { ValueType } from '../kv/heap/value-type.ts';

@@ -3,7 +3,7 @@
  * its read. It is removed with an invalidation when it changes, when the table is full, or when this replica
  * can no longer tell whether it has changed.
  */
-import type { Effect } from '../kv/database/effects.ts';
+import type { Effect } from '../kv/database/changes/effects.ts';
 import { CUT_OFF_MS, ENTRY_BYTES, TRACKED_BYTES_MAX } from './limits.ts';
 
 export interface Cache {

@@ -10,7 +10,7 @@ import type { ActiveConfiguration } from '../paxos/configuration.ts';
 import { provenChosen } from '../paxos/acceptor.ts';
 import { ConfigurationHistory } from '../paxos/configuration-history.ts';
 import { SINCE } from '../paxos/cluster-version.ts';
-import type { Done, Files } from '../storage/files.ts';
+import type { Done, Files } from '../storage/files/files.ts';
 import { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { WalOptions, Recovered } from '../storage/write-ahead-log.ts';
 import { snapshotName } from '../snapshot/file-name.ts';

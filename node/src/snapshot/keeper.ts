@@ -12,7 +12,7 @@ import { NewerData } from '../errors.ts';
 import type { Store } from '../kv/store.ts';
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import { DiskFailure, isOutOfSpace } from '../storage/failures.ts';
-import type { Done } from '../storage/files.ts';
+import type { Done } from '../storage/files/files.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import { LOG_RETAINED_BYTES, SNAPSHOT_EVERY_BYTES_MIN, SNAPSHOT_PIECE_BYTES } from './limits.ts';
 import type { SnapshotParts } from './parts.ts';

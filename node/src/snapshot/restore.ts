@@ -6,7 +6,7 @@ import { SnapshotReader } from './format/snapshot.ts';
 import type { SnapshotHeader } from './format/header.ts';
 import { Corruption, NewerData } from '../errors.ts';
 import type { Store } from '../kv/store.ts';
-import type { Done } from '../storage/files.ts';
+import type { Done } from '../storage/files/files.ts';
 import { RESTORE_BYTES } from './limits.ts';
 
 export interface RestoredSnapshot {

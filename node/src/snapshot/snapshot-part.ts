@@ -2,7 +2,7 @@
  * An incomplete snapshot file. It is either being written here, or being received from a peer in any order.
  */
 import type { Slot } from '../paxos/ballot.ts';
-import type { Done, File } from '../storage/files.ts';
+import type { Done, File } from '../storage/files/files.ts';
 
 /**
  * The number of bytes between two syncs of a local snapshot. A single sync of hundreds of megabytes would

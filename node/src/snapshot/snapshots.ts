@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import type { Slot } from '../paxos/ballot.ts';
-import type { Done, File, Files } from '../storage/files.ts';
+import type { Done, File, Files } from '../storage/files/files.ts';
 import {
   isWrittenName,
   receivedName,

@@ -16,7 +16,7 @@ import { SnapshotWriter } from './format/snapshot.ts';
 import type { StoreView } from '../kv/database/store-view.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import { OLDER_RELEASE, SINCE } from '../paxos/cluster-version.ts';
-import type { Done } from '../storage/files.ts';
+import type { Done } from '../storage/files/files.ts';
 import type { SnapshotPart } from './snapshot-part.ts';
 import {
   SNAPSHOT_LATE_WRITE_BYTES_MAX,

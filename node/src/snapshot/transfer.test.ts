@@ -16,7 +16,7 @@ import { Paxos } from '../paxos/paxos.ts';
 import { configuration } from '../paxos/testing/members.ts';
 import { TIMING } from '../paxos/timing.ts';
 import { toPromise } from '../storage/to-promise.ts';
-import { MemoryFiles } from '../storage/memory-files.ts';
+import { MemoryFiles } from '../storage/files/memory-files.ts';
 import type { SnapshotPart } from './snapshot-part.ts';
 import { Snapshots } from './snapshots.ts';
 import { Applier } from '../replica/apply/applier.ts';

@@ -10,7 +10,7 @@
  */
 import type { WriteBatch } from './write-batch.ts';
 import { isOutOfSpace } from './failures.ts';
-import type { File } from './files.ts';
+import type { File } from './files/files.ts';
 
 export interface DiskWriterEvents {
   /** Called when the batch is durable. */

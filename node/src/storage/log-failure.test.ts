@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Done, File, Files } from './files.ts';
+import type { Done, File, Files } from './files/files.ts';
 import {
   appended,
   closed,
@@ -11,7 +11,7 @@ import {
   SEGMENT_BYTES,
   text,
 } from './log-under-test.ts';
-import { MemoryFiles } from './memory-files.ts';
+import { MemoryFiles } from './files/memory-files.ts';
 
 test('WriteAheadLog is full without space for a spare, keeps what waits, and goes on when there is space', async () => {
   const files = new FaultyFiles(new MemoryFiles());

@@ -12,9 +12,9 @@ import {
 } from '../codec/wal-record.ts';
 import { ballotText, replicaText } from '../paxos/ballot.ts';
 import type { Value } from '../paxos/entry.ts';
-import type { File, Files } from './files.ts';
-import { sectorEnd } from './sectors.ts';
-import { segmentName } from './segment.ts';
+import type { File, Files } from './files/files.ts';
+import { sectorEnd } from './segments/sectors.ts';
+import { segmentName } from './segments/segment.ts';
 
 /** The size of one read. A longer record is read whole. */
 const PIECE_BYTES = 1024 * 1024;

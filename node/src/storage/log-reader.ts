@@ -16,10 +16,10 @@ import { NodeError } from '../errors.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
 import { logCorruption, NotHeld } from './failures.ts';
-import type { Done, File, Files } from './files.ts';
-import { sectorEnd } from './sectors.ts';
-import { segmentName } from './segment.ts';
-import type { SlotIndex, Stretch } from './slot-index.ts';
+import type { Done, File, Files } from './files/files.ts';
+import { sectorEnd } from './segments/sectors.ts';
+import { segmentName } from './segments/segment.ts';
+import type { SlotIndex, Stretch } from './segments/slot-index.ts';
 
 /**
  * How many decoded stretches a request caches. Where slots were rewritten, it alternates between neighbours.

@@ -11,10 +11,10 @@ import assert from 'node:assert/strict';
 import type { Trimmed } from '../codec/wal-record.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import { isOutOfSpace } from './failures.ts';
-import type { Done, Files } from './files.ts';
+import type { Done, Files } from './files/files.ts';
 import type { LogReader } from './log-reader.ts';
-import { segmentName } from './segment.ts';
-import type { SlotIndex } from './slot-index.ts';
+import { segmentName } from './segments/segment.ts';
+import type { SlotIndex } from './segments/slot-index.ts';
 
 /** A segment that is no longer written to. */
 export interface FullSegment {

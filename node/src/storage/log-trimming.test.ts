@@ -11,7 +11,7 @@ import {
   SEGMENT_BYTES,
 } from './log-under-test.ts';
 import type { WriteAheadLog } from './write-ahead-log.ts';
-import { MemoryFiles } from './memory-files.ts';
+import { MemoryFiles } from './files/memory-files.ts';
 
 const CLUSTER = '00112233445566778899aabbccddeeff';
 

@@ -4,7 +4,7 @@ import type { Ballot, Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
 import type { LogWrite } from '../paxos/message.ts';
 import { toPromise } from './to-promise.ts';
-import type { Files } from './files.ts';
+import type { Files } from './files/files.ts';
 import { WriteAheadLog } from './write-ahead-log.ts';
 import type { WalOptions, Recovered } from './write-ahead-log.ts';
 

@@ -7,10 +7,10 @@ import { WriteBatch } from './write-batch.ts';
 import { toPromise } from './to-promise.ts';
 import { appended, closed, entry, opened, readAll, REPLICA, text } from './log-under-test.ts';
 import type { Recovered } from './write-ahead-log.ts';
-import { MemoryFiles } from './memory-files.ts';
+import { MemoryFiles } from './files/memory-files.ts';
 import { recover, type Recovery } from './recovery.ts';
-import { SECTOR_BYTES } from './sectors.ts';
-import { endOfNonzero } from './zeros.ts';
+import { SECTOR_BYTES } from './segments/sectors.ts';
+import { endOfNonzero } from './segments/zeros.ts';
 
 type Images = Map<string, Uint8Array>;
 

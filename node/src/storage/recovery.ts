@@ -12,12 +12,18 @@ import { NodeError } from '../errors.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, type ReplicaId, type Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
 import { logCorruption } from './failures.ts';
-import type { Done, File, Files } from './files.ts';
+import type { Done, File, Files } from './files/files.ts';
 import type { FullSegment } from './log-trimmer.ts';
-import { SECTOR_BYTES } from './sectors.ts';
-import { fillWithZeros, isUnfinishedSegment, type Segment, segmentName, segmentNumber } from './segment.ts';
-import { scanSegment, type SegmentScan } from './segment-scan.ts';
-import { SlotIndex } from './slot-index.ts';
+import { SECTOR_BYTES } from './segments/sectors.ts';
+import {
+  fillWithZeros,
+  isUnfinishedSegment,
+  type Segment,
+  segmentName,
+  segmentNumber,
+} from './segments/segment.ts';
+import { scanSegment, type SegmentScan } from './segments/segment-scan.ts';
+import { SlotIndex } from './segments/slot-index.ts';
 
 export interface Recovery {
   /** Undefined when nothing was ever written: the directory must be formatted. */

@@ -1,4 +1,4 @@
-import type { Done } from './files.ts';
+import type { Done } from './files/files.ts';
 
 /**
  * Turns a callback into a promise, for callers that have nothing else to do meanwhile, such as startup and

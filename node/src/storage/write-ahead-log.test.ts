@@ -4,8 +4,8 @@ import { decodeRecord } from '../codec/wal-record.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
 import { toPromise } from './to-promise.ts';
-import { DiskFiles } from './disk-files.ts';
-import type { File } from './files.ts';
+import { DiskFiles } from './files/disk-files.ts';
+import type { File } from './files/files.ts';
 import type { WriteAheadLog } from './write-ahead-log.ts';
 import {
   appended,
@@ -21,9 +21,9 @@ import {
   SEGMENT_BYTES,
   text,
 } from './log-under-test.ts';
-import { MemoryFiles } from './memory-files.ts';
-import { segmentName } from './segment.ts';
-import { scanSegment } from './segment-scan.ts';
+import { MemoryFiles } from './files/memory-files.ts';
+import { segmentName } from './segments/segment.ts';
+import { scanSegment } from './segments/segment-scan.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
 
 test('WriteAheadLog open() formats an empty directory once', async () => {

@@ -21,15 +21,15 @@ import { WriteBatch } from './write-batch.ts';
 import { DiskWriter } from './disk-writer.ts';
 import { Durability } from './durability.ts';
 import { DiskFailure } from './failures.ts';
-import type { Done, Files } from './files.ts';
+import type { Done, Files } from './files/files.ts';
 import { type BufferedWrites, type RequiredWrite, WriteBuffer } from './write-buffer.ts';
 import { LogReader } from './log-reader.ts';
 import { LogTrimmer } from './log-trimmer.ts';
 import { recover, type Recovery } from './recovery.ts';
-import { batchStart, SECTOR_BYTES } from './sectors.ts';
-import { SegmentPool } from './segment-pool.ts';
-import type { Segment } from './segment.ts';
-import type { SlotIndex } from './slot-index.ts';
+import { batchStart, SECTOR_BYTES } from './segments/sectors.ts';
+import { SegmentPool } from './segments/segment-pool.ts';
+import type { Segment } from './segments/segment.ts';
+import type { SlotIndex } from './segments/slot-index.ts';
 
 export interface WalOptions {
   /** The size of a segment, a multiple of the sector size. Only a longer record gets a longer segment. */

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { decodeRecord, encodeRecord, entryRecord } from '../codec/wal-record.ts';
 import { WriteBatch } from './write-batch.ts';
-import { SECTOR_BYTES, zeroSectors } from './sectors.ts';
+import { SECTOR_BYTES, zeroSectors } from './segments/sectors.ts';
 
 const value = fc.tuple(fc.integer({ min: 0, max: 2_000 }), fc.constantFrom(0, 7), fc.boolean());
 

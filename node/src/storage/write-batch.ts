@@ -4,8 +4,8 @@
  * additional zero sector was never written (see `segment-scan.ts`).
  */
 import { BATCH_RECORD_BYTES, encodeRecord } from '../codec/wal-record.ts';
-import { batchStart, SECTOR_BYTES, sectorEnd } from './sectors.ts';
-import { isZero } from './zeros.ts';
+import { batchStart, SECTOR_BYTES, sectorEnd } from './segments/sectors.ts';
+import { isZero } from './segments/zeros.ts';
 
 const NO_RECORD: Uint8Array = new Uint8Array(0);
 

@@ -14,7 +14,7 @@
  * - Resumable: a watch can start at any revision that the history still has, here or on another replica.
  * - Bookmarkable: `sentThrough` reports the revision up to which everything has been delivered.
  */
-import type { ChangeListener } from '../kv/database/change-listener.ts';
+import type { ChangeListener } from '../kv/database/changes/change-listener.ts';
 import type { StoreListener } from '../kv/store.ts';
 import type { ValueType } from '../kv/heap/value-type.ts';
 import type { Store } from '../kv/store.ts';

@@ -7,7 +7,7 @@ import { REFUSED_TYPE } from '../refused-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { settingOf } from '../state/settings.ts';
 import type { WorkMeter } from '../work/work-meter.ts';
-import type { Effects } from './effects.ts';
+import type { Effects } from './changes/effects.ts';
 import { isAbsent, isExpiredAt } from './record-expiry.ts';
 import type { RecordWriter } from './record-writer.ts';
 import type { SharedParts } from './shared-parts.ts';

@@ -10,14 +10,14 @@ import type { ValueType } from '../heap/value-type.ts';
 import { COPIED_BYTES } from '../limits.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { WorkMeter } from '../work/work-meter.ts';
-import type { AtomicUnits } from './atomic-units.ts';
-import type { ChangeFeed } from './change-feed.ts';
-import type { Effects } from './effects.ts';
+import type { AtomicUnits } from './rollback/atomic-units.ts';
+import type { ChangeFeed } from './changes/change-feed.ts';
+import type { Effects } from './changes/effects.ts';
 import { isAbsent } from './record-expiry.ts';
 import type { SharedParts } from './shared-parts.ts';
 import type { DatabaseStorage } from './storage.ts';
 import type { StoreView } from './store-view.ts';
-import type { RecordChange } from './undo-journal.ts';
+import type { RecordChange } from './rollback/undo-journal.ts';
 
 /** `detached` means that the elements of the collection are gone already, or belong to another key now. */
 type Removal = 'deleted' | 'expired' | 'detached';

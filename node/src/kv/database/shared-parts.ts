@@ -1,7 +1,7 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { WorkMeter } from '../work/work-meter.ts';
-import type { ChangeFeed } from './change-feed.ts';
-import type { Effects } from './effects.ts';
+import type { ChangeFeed } from './changes/change-feed.ts';
+import type { Effects } from './changes/effects.ts';
 
 /** The parts of a store that a database uses but does not own. */
 export interface SharedParts {

@@ -16,7 +16,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { DeletionHistory } from './deletion-history.ts';
 import { Records } from './records.ts';
 import type { StoreView } from './store-view.ts';
-import type { UndoJournal } from './undo-journal.ts';
+import type { UndoJournal } from './rollback/undo-journal.ts';
 
 export class DatabaseStorage {
   /** The number of keys that were deleted because they had expired. It is not part of the state. */

@@ -2,7 +2,7 @@
 import type { ErrorReply } from '../../redis/reply.ts';
 import { refuseLogged } from '../acl/logged-requests.ts';
 import { usersOf } from '../acl/users.ts';
-import type { AtomicUnits } from '../database/atomic-units.ts';
+import type { AtomicUnits } from '../database/rollback/atomic-units.ts';
 import type { AdmissionChecks } from '../scope/store-scope.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { growsData, knownCommand } from './registry.ts';

@@ -1,7 +1,7 @@
 /** Executes commands: it checks them, gives each the scope that it has declared, and pauses long ones. */
 import assert from 'node:assert/strict';
 import type { Reply } from '../../redis/reply.ts';
-import type { Effects } from '../database/effects.ts';
+import type { Effects } from '../database/changes/effects.ts';
 import type { DatabaseStorage } from '../database/storage.ts';
 import { type Command, type Context, refuseArguments, type Walk } from '../declaration/command.ts';
 import { COST_AT_ONCE_MAX, READ_COST_MAX, STEP_COST, WRITE_COST_MAX } from '../limits.ts';

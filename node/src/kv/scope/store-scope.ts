@@ -4,7 +4,7 @@
  * as interfaces.
  */
 import type { ErrorReply, Reply } from '../../redis/reply.ts';
-import type { AtomicUnits } from '../database/atomic-units.ts';
+import type { AtomicUnits } from '../database/rollback/atomic-units.ts';
 import type { Quota } from '../database/quota.ts';
 import type { DatabaseStorage } from '../database/storage.ts';
 import type { Command, Context } from '../declaration/command.ts';

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { BudgetExceeded } from '../../lua/budget.ts';
 import { LuaError } from '../../lua/call-stack.ts';
 import { call } from '../../lua/calls.ts';
-import type { Chunk } from '../../lua/compiler.ts';
+import type { Chunk } from '../../lua/compiler/compiler.ts';
 import { toText } from '../../lua/numbers.ts';
 import type { Context } from '../declaration/command.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';

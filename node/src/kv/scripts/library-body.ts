@@ -5,7 +5,7 @@
 import { spendSteps } from '../../lua/budget.ts';
 import { call } from '../../lua/calls.ts';
 import { toText } from '../../lua/numbers.ts';
-import type { Chunk } from '../../lua/compiler.ts';
+import type { Chunk } from '../../lua/compiler/compiler.ts';
 import { createGlobals, protectGlobals } from '../../lua/sandbox.ts';
 import { LuaFunction, LuaTable, type LuaValue, NO_RESULTS, type Results, tableOf } from '../../lua/values.ts';
 import { BASIC_FIELDS, FUNCTION_FIELDS, raise } from './redis-library.ts';

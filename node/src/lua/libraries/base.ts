@@ -21,7 +21,7 @@ import {
 } from '../budget.ts';
 import { callStack, hostError, LuaError, stackLevel, withPosition } from '../call-stack.ts';
 import { call, protectedCall } from '../calls.ts';
-import { compile, spendOnCompiling } from '../compiler.ts';
+import { compile, spendOnCompiling } from '../compiler/compiler.ts';
 import { currentThread, ResumableFunction } from '../coroutines.ts';
 import { NEXT, NEXT_ELEMENT } from '../iteration.ts';
 import { metamethod, metatableOf } from '../metatables.ts';

@@ -2,8 +2,8 @@
 import { argumentError, type Arguments, integerArgument, numberArgument } from '../arguments.ts';
 import { spendSteps } from '../budget.ts';
 import { hostError } from '../call-stack.ts';
-import * as elementary from '../elementary-functions.ts';
-import { fractionAndExponent, power, timesPowerOfTwo } from '../power.ts';
+import * as elementary from '../math/elementary-functions.ts';
+import { fractionAndExponent, power, timesPowerOfTwo } from '../math/power.ts';
 import { perRun, runSettings } from '../run.ts';
 import { type FunctionBody, type Library, NO_RESULTS } from '../values.ts';
 

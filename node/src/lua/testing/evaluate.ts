@@ -1,7 +1,7 @@
 /** Runs a script in the sandbox, for tests. */
 import { LuaError } from '../call-stack.ts';
 import { call } from '../calls.ts';
-import { compile } from '../compiler.ts';
+import { compile } from '../compiler/compiler.ts';
 import { runLua, type RunSettings } from '../run.ts';
 import { createGlobals } from '../sandbox.ts';
 import { allResults, type LuaValue, typeName } from '../values.ts';

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { decodeMessage } from '../../codec/message.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import { appended, closed, entry, opened } from '../../storage/log-under-test.ts';
-import { MemoryFiles } from '../../storage/memory-files.ts';
+import { MemoryFiles } from '../../storage/files/memory-files.ts';
 import { CatchUpServer } from './catch-up-server.ts';
 import { FETCH_BYTES, FETCH_BYTES_MAX, FETCH_ENTRIES_MAX } from '../limits.ts';
 import { Outbox } from './outbox.ts';

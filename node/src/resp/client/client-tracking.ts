@@ -1,7 +1,7 @@
 /** Client-side caching of one connection: which of its reads are tracked, and where its invalidations go. */
 import type { Command } from '../../kv/declaration/command.ts';
 import { commandByName, knownCommand } from '../../kv/execution/registry.ts';
-import type { Effect } from '../../kv/database/effects.ts';
+import type { Effect } from '../../kv/database/changes/effects.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import type { Broker } from '../../pubsub/broker.ts';
 import type { Cache } from '../../pubsub/tracking-table.ts';

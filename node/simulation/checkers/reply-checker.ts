@@ -1,0 +1,207 @@
+/**
+ * Replays the chosen commands in slot order through the naive store and holds every reply that a client
+ * saw against it; and each operation's place in that order against real time. Together: the history is
+ * linearizable, nothing acknowledged is lost, and nothing is executed twice.
+ */
+import { BatchReader } from '../../src/codec/command-batch.ts';
+import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
+import type { SessionLimits } from '../../src/kv/state/session-limits.ts';
+import { isAgreedOn } from '../../src/kv/execution/version-needed.ts';
+import { BALLOT_NONE, compareBallots, type Slot } from '../../src/paxos/ballot.ts';
+import { SINCE, VERSION } from '../../src/paxos/cluster-version.ts';
+import { Failure } from '../../src/replica/replica-api.ts';
+import type { ChosenLog } from './agreement-checker.ts';
+import { Violation } from './violation.ts';
+import type { History, Operation } from './history.ts';
+import { type NaiveChange, NaiveStore } from '../model/naive-store.ts';
+import { checkWholeOrNothing } from './whole-or-nothing.ts';
+
+interface Command {
+  readonly code: number;
+  readonly args: readonly string[];
+}
+
+/** Of how batches apply. */
+interface Limits {
+  readonly sessionLimits?: SessionLimits;
+  readonly expireKeysMax?: number;
+}
+
+export class ReplyChecker {
+  readonly #chosen: ChosenLog;
+  readonly #store: NaiveStore;
+  readonly #limits: Limits;
+  /** By process and number of the request. Those refused before they got a number for good are apart. */
+  readonly #byRequest = new Map<string, Operation>();
+  readonly #refused = new Map<string, Operation[]>();
+  readonly #readsAt = new Map<Slot, Operation[]>();
+  /** Reads that did not see the end of their slot: they must have been done between two commands or expired keys of the next. */
+  readonly #unexplained = new Map<Operation, Violation>();
+  readonly #executed = new Set<string>();
+  #epoch = BALLOT_NONE;
+  #batchNumber = 0;
+  #stampMs = 0;
+  checked = 0;
+  /** By slot: the revision once it is applied. */
+  readonly #revisions: number[] = [0];
+
+  constructor(chosen: ChosenLog, history: History, limits: Limits = {}) {
+    this.#limits = limits;
+    this.#store = new NaiveStore(limits.sessionLimits);
+    this.#chosen = chosen;
+    for (const operation of history.operations) {
+      if (operation.path === 'log') this.#noteRequest(operation);
+      else if (operation.outcome !== undefined && !(operation.outcome instanceof Failure)) {
+        const reads = this.#readsAt.get(operation.slotAtReturn) ?? [];
+        reads.push(operation);
+        this.#readsAt.set(operation.slotAtReturn, reads);
+      }
+    }
+  }
+
+  #noteRequest(operation: Operation): void {
+    const request = `${operation.process}/${operation.request}`;
+    const { outcome } = operation;
+    if (outcome instanceof Failure && outcome.kind === 'notDone') {
+      const refused = this.#refused.get(request) ?? [];
+      refused.push(operation);
+      this.#refused.set(request, refused);
+    } else this.#byRequest.set(request, operation);
+  }
+
+  check(): void {
+    for (let slot = 1; slot <= this.#chosen.last; slot += 1) {
+      this.#store.agreedVersion = this.#chosen.configurations.chosenBy(slot)?.version ?? VERSION;
+      const bytes = this.#chosen.batch(slot);
+      if (bytes !== undefined) this.#checkBatch(slot, bytes);
+      this.#requireExplained();
+      for (const read of this.#readsAt.get(slot) ?? []) this.#checkRead(slot, read);
+      this.#revisions.push(this.#store.revision);
+    }
+    this.#requireExplained();
+    for (const [request, operation] of this.#byRequest) this.#checkFate(request, operation);
+  }
+
+  /** Once checked: all that watchers should have heard of. */
+  get changes(): readonly NaiveChange[] {
+    return this.#store.changes;
+  }
+
+  /** Once checked. */
+  revisionAt(slot: Slot): number {
+    return this.#revisions[slot] ?? 0;
+  }
+
+  #checkBatch(slot: Slot, bytes: Uint8Array): void {
+    const batch = new BatchReader(bytes);
+    const { tag, number } = batch.header;
+    const order = compareBallots(tag, this.#epoch);
+    if (order < 0 || (order > 0 && number !== 1)) return;
+    if (order === 0 && number !== this.#batchNumber + 1) return;
+    this.#epoch = tag;
+    this.#batchNumber = number;
+    this.#stampMs = Math.max(this.#stampMs, batch.header.stampMs);
+    this.#store.nowMs = this.#stampMs;
+    this.#store.scripts.beginBatch();
+    if (batch.header.expire)
+      this.#store.expireDue(this.#stampMs, this.#limits.expireKeysMax, () => this.#explainReads());
+    while (batch.nextBundle()) {
+      for (let request = batch.firstRequest; batch.nextCommand(); request += 1) {
+        this.#explainReads();
+        const { process, code, args } = batch;
+        if (!isAgreedOn(code, args, this.#store.agreedVersion))
+          throw new Violation(`VersionIsAgreed: slot ${slot} holds command ${code} of a later version`);
+        const reply = this.#store.execute(code, args, this.#stampMs);
+        // What a leader has agreed on is nobody's request.
+        if (process !== 0) this.#checkReply(slot, `${process}/${request}`, { code, args }, reply);
+      }
+    }
+  }
+
+  #checkReply(slot: Slot, request: string, command: Command, reply: unknown): void {
+    if (this.#executed.has(request)) throw new Violation(`ExactlyOnce: request ${request} is executed twice`);
+    this.#executed.add(request);
+    const operation = this.#byRequest.get(request);
+    if (operation === undefined || !isSame(operation, command)) {
+      const refused = this.#refused.get(request)?.find((other) => isSame(other, command));
+      if (refused === undefined) throw new Violation(`NothingInvented: no client sent request ${request}`);
+      throw new Violation(`NotDoneMeansNotDone: ${describe(refused)} was executed`);
+    }
+    if (operation.outcome === undefined || operation.outcome instanceof Failure) return;
+    if (operation.slotAtCall >= slot) {
+      throw new Violation(
+        `RealTime: ${describe(operation)} got slot ${slot}, but slot ${operation.slotAtCall} was answered before it was sent`,
+      );
+    }
+    this.checked += 1;
+    const isRepeated = command.code === INTERNAL.once && Array.isArray(reply) && reply[0] === 1;
+    // A session may repeat the reply of an earlier version.
+    if (this.#store.agreedVersion >= SINCE.wholeUnits && !isRepeated) checkWholeOrNothing(operation);
+    const violation = difference(slot, operation, reply);
+    if (violation !== undefined) throw violation;
+  }
+
+  #checkRead(slot: Slot, operation: Operation): void {
+    // A stale read may see any past state, but one state.
+    if (operation.path !== 'stale' && operation.slotAtCall > slot) {
+      throw new Violation(
+        `ReadAfterRound: ${describe(operation)} read slot ${slot}, but slot ${operation.slotAtCall} was answered before it was sent`,
+      );
+    }
+    this.checked += 1;
+    const violation = this.#readDifference(operation);
+    if (violation !== undefined) this.#unexplained.set(operation, violation);
+  }
+
+  #readDifference(read: Operation): Violation | undefined {
+    return difference(read.slotAtReturn, read, this.#store.execute(read.code, read.args, this.#stampMs));
+  }
+
+  #explainReads(): void {
+    for (const read of this.#unexplained.keys()) {
+      if (read.revisionAtReturn === this.#store.revision && this.#readDifference(read) === undefined)
+        this.#unexplained.delete(read);
+    }
+  }
+
+  #requireExplained(): void {
+    const [violation] = this.#unexplained.values();
+    if (violation !== undefined) throw violation;
+  }
+
+  #checkFate(request: string, operation: Operation): void {
+    const executed = this.#executed.has(request);
+    if (operation.outcome === undefined || operation.outcome instanceof Failure) return;
+    if (!executed) {
+      throw new Violation(
+        `AcknowledgedIsKept: ${describe(operation)} was acknowledged, but is not in the log`,
+      );
+    }
+  }
+}
+
+function difference(slot: Slot, operation: Operation, reply: unknown): Violation | undefined {
+  const seen = text(operation.outcome);
+  const expected = text(reply);
+  if (seen === expected) return undefined;
+  return new Violation(
+    `Replies: ${describe(operation)} at slot ${slot} answered ${seen}, the naive store ${expected}`,
+  );
+}
+
+function isSame(operation: Operation, command: Command): boolean {
+  return (
+    operation.code === command.code &&
+    operation.args.length === command.args.length &&
+    operation.args.every((arg, index) => arg === command.args[index])
+  );
+}
+
+function describe(operation: Operation): string {
+  const words = operation.args.map((arg) => JSON.stringify(arg)).join(' ');
+  return `command ${operation.code} ${words} of client ${operation.client} sent at ${operation.calledAtMs.toFixed(3)} ms`;
+}
+
+function text(value: unknown): string {
+  return JSON.stringify(value, (_key, part: unknown) => (typeof part === 'bigint' ? Number(part) : part));
+}

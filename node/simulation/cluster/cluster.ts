@@ -1,0 +1,454 @@
+/** The machines of a run as one cluster: who is a member, what each has applied, and what the nemesis may do. */
+import assert, { AssertionError } from 'node:assert/strict';
+import { Corruption } from '../../src/errors.ts';
+import type { Observer } from '../../src/events/replica-events.ts';
+import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
+import type { Member } from '../../src/paxos/configuration.ts';
+import type { CopiedDirectory } from '../../src/replica/members/quarantine-monitor.ts';
+import { contentDigestOf } from '../../src/snapshot/format/content-digest.ts';
+import type { SnapshotSizes } from '../../src/snapshot/keeper.ts';
+import { VERSION, SINCE, VERSION_OLDEST } from '../../src/paxos/cluster-version.ts';
+import { ChosenLog } from '../checkers/agreement-checker.ts';
+import { Violation } from '../checkers/violation.ts';
+import { Placement, type RetirementKind } from './placement.ts';
+import { type RequestTimeouts, stopCleanly } from '../faults/clean-stop.ts';
+import { Clock } from './clock.ts';
+import { type ClusterOptions, drawClusterOptions, drawSnapshotSizes } from './cluster-options.ts';
+import { CopiedDirectories } from '../faults/copied-directories.ts';
+import { type CrashKind, Disk, type DiskOptions } from '../disk/disk.ts';
+import { DiskLosses } from '../faults/disk-losses.ts';
+import { entriesOnDisk } from '../checkers/entries-on-disk.ts';
+import type { FaultTargets } from '../faults/fault-targets.ts';
+import { checkHeldByQuorum } from '../checkers/quorum-durability.ts';
+import { Machine, type MachineOwner, newestLeader } from './machine.ts';
+import type { Moment } from '../faults/crash-points.ts';
+import type { Network } from '../network/network.ts';
+import type { Surroundings } from '../faults/membership-changer.ts';
+import type { Random } from '../random.ts';
+import { VoteChecker } from '../checkers/vote-checker.ts';
+import type { Time } from './time.ts';
+import type { Trace } from '../trace.ts';
+import { planUpgrades } from '../faults/upgrades.ts';
+
+/** After the loss of a disk no members are changed for so long: its replica may still count as caught up. */
+const MOURNING_MS = 6_000;
+/** A content digest costs as much as many slots do, so only the multiples of this slot number get one. */
+const CONTENTS_EVERY_SLOTS = 32;
+
+export class Cluster implements FaultTargets, MachineOwner, Surroundings {
+  readonly machines: Machine[] = [];
+  readonly chosen = new ChosenLog();
+  readonly #voteChecker = new VoteChecker(this.chosen);
+  readonly #time: Time;
+  readonly #random: Random;
+  readonly #trace: Trace;
+  readonly placement = new Placement();
+  /** The operator has asked for a change, and does not know what became of it. */
+  changeIsOpen = false;
+  readonly #founders: number;
+  readonly #losses: DiskLosses;
+  readonly copies: CopiedDirectories;
+  leaderChanges = 0;
+  deaths = 0;
+  readonly #clusterId: string;
+  readonly options: ClusterOptions;
+  /** By place. */
+  readonly #snapshotSizes: SnapshotSizes[] = [];
+  snapshotsTaken = 0;
+  snapshotsInstalled = 0;
+  readonly #appliedBy = new Map<number, Slot>();
+
+  constructor(
+    machineCount: number,
+    founders: number,
+    time: Time,
+    random: Random,
+    network: Network,
+    diskOptions: DiskOptions,
+    trace: Trace,
+  ) {
+    this.#time = time;
+    this.#random = random;
+    this.#trace = trace;
+    this.#clusterId = random
+      .integer(0, 2 ** 32 - 1)
+      .toString(16)
+      .padStart(32, '0');
+    this.options = drawClusterOptions(random);
+    this.#founders = founders;
+    this.#losses = new DiskLosses(this.machines, this.placement, this.chosen, this.#voteChecker, time);
+    this.copies = new CopiedDirectories({
+      placement: this.placement,
+      chosen: this.chosen,
+      voteChecker: this.#voteChecker,
+      time,
+      trace,
+      oldCopy: (place, id) => this.#losses.oldCopy(place, id),
+    });
+    for (let place = 0; place < machineCount; place += 1) {
+      const own = random.fork(`machine ${place}`);
+      const disk = new Disk(time, own.fork('disk'), diskOptions, trace);
+      this.#snapshotSizes.push(drawSnapshotSizes(own.fork('snapshots'), this.options));
+      const clock = new Clock(time, own.fork('clock'), this.options.lease);
+      this.machines.push(new Machine(place, disk, clock, time, own, network, this));
+    }
+  }
+
+  get replicaCount(): number {
+    return this.machines.length;
+  }
+
+  /** Starts every machine and, once all have an id, bootstraps the cluster with the first of them. */
+  begin(): void {
+    for (const machine of this.machines) machine.start();
+    this.#bootstrapWhenAllAreEmpty();
+    const { version } = this.options;
+    if (version < VERSION) planUpgrades(this, version, this.#random.fork('upgrades'), this.#time);
+    this.#losses.begin(this.#random.fork('copies'));
+  }
+
+  /** True once every initial member has the cluster on disk: from here on faults may come. */
+  get isFormed(): boolean {
+    return this.machines.slice(0, this.#founders).every((machine) => {
+      const status = machine.replica?.clients.status();
+      return status?.cluster !== undefined && status.role !== 'stranger';
+    });
+  }
+
+  /** Of those that lead, or think so, the one with the highest ballot. */
+  get leader(): Machine | undefined {
+    return newestLeader(this.machines);
+  }
+
+  get leaderPlace(): number | undefined {
+    return this.leader?.place;
+  }
+
+  /** The members by what was chosen last, those whose disk is lost left out. */
+  get members(): Machine[] {
+    const members = this.chosen.configurations.newest?.members ?? [];
+    const places = members
+      .filter(({ id }) => !this.placement.isLost(id))
+      .map(({ id }) => this.placement.placeOf(id));
+    return this.machines.filter(({ place }) => places.includes(place));
+  }
+
+  /** Members that run, which clients can use. A removed one does not count, even if no peer can tell it so. */
+  get servers(): Machine[] {
+    const { removed } = this;
+    return this.machines.filter(
+      ({ id, replica }) =>
+        replica?.peerRegistry.membership === 'member' && id !== undefined && !removed.includes(id),
+    );
+  }
+
+  /** Whose removal is complete: a slot is chosen that only they could propose who knew that it rules. */
+  get removed(): readonly ReplicaId[] {
+    const { configurations, last } = this.chosen;
+    const alpha = configurations.newest?.alpha ?? 0;
+    return configurations.at(Math.max(1, last - alpha) + 1)?.removed ?? [];
+  }
+
+  /** Removed replicas that still run, although they can reach a member that would tell them. */
+  get lingering(): Machine[] {
+    const { removed } = this;
+    const left = this.machines.filter(({ id }) => id !== undefined && removed.includes(id));
+    const hosts = this.members.map(({ addresses }) => addresses.host);
+    return left.filter(
+      (machine) => machine.replica !== undefined && hosts.some((host) => machine.dials(host)),
+    );
+  }
+
+  #bootstrapWhenAllAreEmpty(): void {
+    const founders = this.machines.slice(0, this.#founders);
+    if (founders.some((machine) => machine.id === undefined)) {
+      this.#time.schedule(5, () => this.#bootstrapWhenAllAreEmpty());
+      return;
+    }
+    const members = founders.map((machine) => ({ ...this.#asMember(machine), voter: true }));
+    const { version, alpha } = this.options;
+    const configuration = { version, alpha, members, removed: [] };
+    founders[0]?.replica?.admin.createCluster(this.#clusterId, configuration);
+  }
+
+  #asMember(machine: Machine): Member {
+    return { id: machine.id ?? 0, voter: false, addresses: machine.addresses };
+  }
+
+  // --- What the operator sees -------------------------------------------------------------------
+
+  ask(): ReturnType<Surroundings['ask']> {
+    if (this.#time.now - this.#losses.lastAtMs < MOURNING_MS) return undefined;
+    const machine = this.#random.chance(0.9) ? this.leader : this.#random.pick(this.machines);
+    const known = machine?.replica?.core.configurations.latest;
+    if (machine?.replica === undefined || known === undefined) return undefined;
+    return { place: machine.place, admin: machine.replica.admin, known };
+  }
+
+  strangers(): Member[] {
+    const fresh = this.machines.filter((machine) => machine.replica?.peerRegistry.isEmpty === true);
+    return fresh.map((machine) => this.#asMember(machine));
+  }
+
+  isLost(id: ReplicaId): boolean {
+    return this.placement.isLost(id);
+  }
+
+  // --- What machines ask of their owner ---------------------------------------------------------
+
+  copied(machine: Machine): CopiedDirectory | undefined {
+    return this.copies.find(machine);
+  }
+
+  started(machine: Machine): void {
+    const { id, replica } = machine;
+    assert(id !== undefined && replica !== undefined);
+    const status = replica.clients.status();
+    this.#trace.event(`replica ${machine.place} runs, applied ${status.applied}`);
+    this.#appliedBy.set(machine.place, status.applied);
+    // Whoever had applied these may have ended before it could be seen: the log of this one proves that they are chosen.
+    for (const entry of entriesOnDisk(machine.disk, this.chosen.last + 1, status.applied)) {
+      this.chosen.note(machine.place, entry);
+    }
+    if (status.applied > 0) this.chosen.noteDigest(machine.place, status.applied, status.digest.value);
+    this.placement.settled(machine.place, id);
+    // An older copy of the disk has lost reports: the question is whether a peer detects it.
+    if (!this.placement.lost.has(id) && !this.copies.hasForgotten(id))
+      this.#voteChecker.checkMemory(id, replica.core);
+    this.checkHeld(status.applied + 1);
+    replica.peerRegistry.onNeighbours((neighbours) => {
+      machine.meet(neighbours);
+      for (const other of this.machines) other.reviewLinks();
+    });
+  }
+
+  /** Every slot from `from` on that anybody has applied is held by a quorum. */
+  checkHeld(from: Slot): void {
+    const holders = this.machines.map(({ place, replica }) => {
+      const id = this.placement.idAt(place);
+      // An old copy counts like a replica that is down: no quorum relies on it while it is quarantined.
+      return { id, replica: this.copies.hasForgotten(id) ? undefined : replica };
+    });
+    checkHeldByQuorum(holders, this.placement.lost, from, this.chosen);
+  }
+
+  sends(replica: ReplicaId, frame: Uint8Array): void {
+    this.#voteChecker.hear(replica, frame);
+  }
+
+  /**
+   * What the handshake of real links decides: a replica that knows the other dials it, and both check the
+   * other's hello.
+   */
+  mayLink(machine: Machine, peer: ReplicaId): boolean {
+    const other = this.#machineOf(peer);
+    const { replica, id } = machine;
+    if (replica === undefined || other?.replica === undefined || id === undefined) return false;
+    const dialled = other.dials(machine.addresses.host);
+    if (!machine.knows(peer) && !other.knows(id) && !dialled) return false;
+    const verdict = replica.peerRegistry.judge(peer, other.replica.peerRegistry.diskState);
+    const objection = verdict?.kind !== 'removed' && this.copies.wasOld(peer) ? undefined : verdict;
+    if (objection !== undefined) other.told(objection);
+    return objection === undefined && (machine.knows(peer) || other.knows(id));
+  }
+
+  /** A member that was removed has had its time to hear of it: its link is cut. */
+  part(machine: Machine, peer: ReplicaId): void {
+    const other = this.#machineOf(peer);
+    machine.unlink(peer);
+    if (machine.id !== undefined) other?.unlink(machine.id);
+    machine.reviewLinks();
+    other?.reviewLinks();
+  }
+
+  snapshotSizesOf({ place }: Machine): SnapshotSizes {
+    const sizes = this.#snapshotSizes[place];
+    assert(sizes !== undefined);
+    return sizes;
+  }
+
+  supports(peer: ReplicaId): number {
+    return this.#machineOf(peer)?.supports ?? VERSION_OLDEST;
+  }
+
+  affordableScriptBytes(peer: ReplicaId): number | undefined {
+    const machine = this.#machineOf(peer);
+    return machine === undefined || machine.supports < SINCE.scriptMemory
+      ? undefined
+      : machine.affordableScriptBytes;
+  }
+
+  clusterOf(peer: ReplicaId): string | undefined {
+    return this.#machineOf(peer)?.replica?.peerRegistry.cluster;
+  }
+
+  #machineOf(id: ReplicaId): Machine | undefined {
+    return this.machines.find((machine) => machine.id === id);
+  }
+
+  died(machine: Machine, error: Error): void {
+    // A replica that refuses its directory, though no bit of it was flipped, has a bug.
+    if (error instanceof Corruption || error instanceof AssertionError) throw error;
+    this.#trace.event(`replica ${machine.place} ends: ${error.message}`);
+    this.deaths += 1;
+    this.#losses.giveUpOlderDisks();
+    if (machine.isUp) machine.crash('kill');
+  }
+
+  #retired(machine: Machine, why: RetirementKind): void {
+    const { removed } = this;
+    this.placement.retire(machine.place, why, removed.includes(machine.id ?? 0));
+    this.#trace.event(`replica ${machine.place} ends for good: ${why}`);
+    const { process } = machine;
+    // Its turn runs to its end, and its clients are answered.
+    this.#time.schedule(0, () => {
+      if (machine.process === process) machine.crash('kill');
+    });
+  }
+
+  observe(machine: Machine): Observer {
+    return (event) => {
+      switch (event.kind) {
+        case 'applied':
+          return this.#noteApplied(machine, event.slot);
+        case 'sent':
+          return this.#trace.line(() => `${machine.place} → ${this.nameOf(event.peer)} ${event.text()}`);
+        case 'leaderChanged':
+          if (event.leader === machine.id) {
+            this.leaderChanges += 1;
+            this.#voteChecker.checkLeads(event.ballot, machine.replica?.core.chosen ?? 0);
+          }
+          return this.#trace.event(
+            `${machine.place} follows ${event.leader === undefined ? 'nobody' : this.nameOf(event.leader)} in round ${event.ballot.round}`,
+          );
+        case 'snapshotTaken':
+          this.snapshotsTaken += 1;
+          return this.#trace.event(`${machine.place} has a snapshot of slot ${event.slot}`);
+        case 'snapshotInstalled':
+          this.snapshotsInstalled += 1;
+          this.#trace.event(`${machine.place} has installed a snapshot of slot ${event.slot}`);
+          return this.#noteState(machine, event.slot);
+        case 'retired':
+          return this.#retired(machine, event.why);
+        case 'notice':
+          return this.#trace.event(`${machine.place}: ${event.text}`);
+        default:
+          return undefined;
+      }
+    };
+  }
+
+  nameOf(id: ReplicaId): string {
+    return String(this.placement.placeOf(id) ?? '?');
+  }
+
+  #noteApplied(machine: Machine, through: Slot): void {
+    const replica = machine.replica;
+    if (replica === undefined) throw new Violation('a replica applied before it ran');
+    for (let slot = (this.#appliedBy.get(machine.place) ?? 0) + 1; slot <= through; slot += 1) {
+      const entry = replica.core.window.get(slot);
+      assert(entry !== undefined, 'what was just applied is held in memory');
+      const isFirst = this.chosen.note(machine.place, entry);
+      // The first configuration is given, not agreed on.
+      if (isFirst && entry.ballot.round > 0) this.#voteChecker.checkChosen(entry);
+    }
+    this.#noteState(machine, through);
+  }
+
+  /** It has the state of that slot, whether it has applied it or taken over a snapshot of it. */
+  #noteState(machine: Machine, through: Slot): void {
+    const { replica } = machine;
+    if (replica === undefined) throw new Violation('a replica had a state before it ran');
+    this.#appliedBy.set(machine.place, through);
+    const { digest } = replica.clients.status();
+    this.chosen.noteDigest(machine.place, through, digest.value);
+    this.#trace.number(through);
+    this.#trace.text(digest.value);
+    if (through % CONTENTS_EVERY_SLOTS === 0) this.#noteContents(machine);
+  }
+
+  /** Compares the data of each running replica with that of the others at the same slot. */
+  checkContents(): void {
+    for (const machine of this.machines) this.#noteContents(machine);
+  }
+
+  #noteContents({ place, replica }: Machine): void {
+    const snapshot = replica?.backups.mustWait === false ? replica.backups.openBackup() : undefined;
+    if (snapshot === undefined) return;
+    const digest = contentDigestOf(snapshot);
+    snapshot.close();
+    this.chosen.noteContents(place, snapshot.slot, digest);
+  }
+
+  // --- What the nemesis may do ------------------------------------------------------------------
+
+  isUp(place: number): boolean {
+    return this.#machine(place).isUp;
+  }
+
+  crash(place: number, kind: CrashKind): void {
+    this.#losses.giveUpOlderDisks();
+    // It may just have been given up.
+    if (this.isUp(place)) this.#machine(place).crash(kind);
+  }
+
+  stop(place: number, patience: RequestTimeouts, ended: () => void): boolean {
+    const machine = this.#machine(place);
+    const { process, replica } = machine;
+    if (process === undefined || replica === undefined) return false;
+    return stopCleanly(process, replica, patience, () => {
+      // The turn that answered its clients runs to its end.
+      this.#time.schedule(0, () => {
+        if (machine.process !== process) return;
+        this.crash(place, 'kill');
+        ended();
+      });
+    });
+  }
+
+  crashAt(place: number, moment: Moment, crash: () => void): void {
+    this.#machine(place).crashAt(moment, crash);
+  }
+
+  restart(place: number): void {
+    const machine = this.#machine(place);
+    if (this.placement.wipesBeforeStart(place)) {
+      machine.disk.wipe();
+      this.copies.wiped(place);
+    } else this.copies.perhapsCopy(machine);
+    machine.start();
+  }
+
+  pause(place: number): void {
+    this.#machine(place).process?.pause();
+  }
+
+  resume(place: number): void {
+    this.#machine(place).process?.resume();
+  }
+
+  mayWipe(place: number): boolean {
+    return (
+      this.isFormed && !this.changeIsOpen && !this.copies.hasQuarantinedMember && this.#losses.mayWipe(place)
+    );
+  }
+
+  wipe(place: number): void {
+    this.#losses.wipe(place);
+    this.copies.wiped(place);
+  }
+
+  mayRollBack(place: number): boolean {
+    return !this.copies.wasOld(this.placement.idAt(place)) && this.#losses.mayRollBack(place);
+  }
+
+  rollBack(place: number): void {
+    this.#losses.rollBack(place);
+  }
+
+  #machine(place: number): Machine {
+    const machine = this.machines[place];
+    assert(machine !== undefined, `no machine at place ${place}`);
+    return machine;
+  }
+}

@@ -1,0 +1,116 @@
+/** An open file of a simulated disk: its operations complete in their order, each after the latency that was drawn for it. */
+import assert from 'node:assert/strict';
+import { bytesOf } from '../../src/codec/bytes.ts';
+import { isZero } from '../../src/storage/segments/zeros.ts';
+import type { Done, File } from '../../src/storage/files/files.ts';
+import type { Disk, Mount } from './disk.ts';
+import type { Inode } from './inode.ts';
+import type { DiskMoment } from '../faults/crash-points.ts';
+
+interface Operation {
+  readonly kind: 'access' | 'sync';
+  readonly bytes: number;
+  readonly moment?: DiskMoment;
+  readonly write?: { readonly offset: number; readonly chunks: readonly Uint8Array[] };
+  /** Does it, and returns the call that completes it. */
+  readonly effect: () => () => void;
+}
+
+/** A real file overwrites so much with zeros. */
+const PADDING_BYTES_MAX = 4096;
+
+/** A queue of operations, of which the first one is under way. */
+export class SimulatedFile implements File {
+  readonly name: string;
+  readonly inode: Inode;
+  readonly #disk: Disk;
+  readonly #mount: Mount;
+  readonly #queue: Operation[] = [];
+
+  constructor(disk: Disk, mount: Mount, name: string, inode: Inode) {
+    this.#disk = disk;
+    this.#mount = mount;
+    this.name = name;
+    this.inode = inode;
+  }
+
+  get writeUnderWay(): Operation['write'] {
+    return this.#queue[0]?.write;
+  }
+
+  size(done: Done<number>): void {
+    this.#look(0, () => this.inode.size, done);
+  }
+
+  read(offset: number, length: number, done: Done<Uint8Array>): void {
+    this.#look(length, () => this.inode.read(offset, length), done);
+  }
+
+  readInto(offset: number, target: Uint8Array, done: Done<number>): void {
+    const fill = (): number => {
+      const bytes = this.inode.read(offset, target.length);
+      target.set(bytes);
+      return bytes.length;
+    };
+    this.#look(target.length, fill, done);
+  }
+
+  write(offset: number, chunks: readonly Uint8Array[], done: Done): void {
+    const effect = () => {
+      const error = this.#disk.write(this.inode, offset, chunks);
+      return () => done(error);
+    };
+    const write = { offset, chunks };
+    this.#ask({ kind: 'access', bytes: bytesOf(chunks), effect, moment: 'written', write });
+  }
+
+  append(offset: number, chunks: readonly Uint8Array[], done: Done): void {
+    const behind = this.inode.read(offset + bytesOf(chunks), PADDING_BYTES_MAX);
+    assert(isZero(behind, 0, behind.length), `${this.name} holds data behind what is appended at ${offset}`);
+    this.write(offset, chunks, done);
+  }
+
+  sync(done: Done): void {
+    const effect = () => {
+      const error = this.#disk.sync(this.inode);
+      return () => done(error);
+    };
+    this.#ask({ kind: 'sync', bytes: 0, effect, moment: 'synced' });
+  }
+
+  close(done: Done): void {
+    const effect = () => {
+      this.#mount.closed(this);
+      return () => done(undefined);
+    };
+    this.#ask({ kind: 'access', bytes: 0, effect });
+  }
+
+  #look<T>(bytes: number, look: () => T, done: Done<T>): void {
+    const effect = () => {
+      const value = look();
+      return () => done(undefined, value);
+    };
+    this.#ask({ kind: 'access', bytes, effect });
+  }
+
+  #ask(operation: Operation): void {
+    if (this.#mount.ended) return;
+    this.#queue.push(operation);
+    if (this.#queue.length === 1) this.#begin();
+  }
+
+  #begin(): void {
+    const operation = this.#queue[0];
+    if (operation === undefined) return;
+    const effect = (): void => {
+      const completed = operation.effect();
+      this.#queue.shift();
+      if (operation.moment !== undefined) this.#disk.trigger?.note(operation.moment);
+      this.#begin();
+      this.#mount.complete(completed);
+    };
+    const isSlow = operation.kind === 'sync' && this.name.startsWith('snapshot');
+    this.#mount.perform(operation.kind, operation.bytes, effect, isSlow ? this.#disk.snapshotSlowness : 1);
+  }
+}

@@ -1,0 +1,37 @@
+/** A cluster of an older release: each machine gets the present program at some moment, and starts again. */
+import { VERSION } from '../../src/paxos/cluster-version.ts';
+import type { CrashKind } from '../disk/disk.ts';
+import type { Machine } from '../cluster/machine.ts';
+import type { Random } from '../random.ts';
+import type { Time } from '../cluster/time.ts';
+
+const UPGRADE_MS_MAX = 20_000;
+/** A cluster that is not formed yet is left alone for so long. */
+const PATIENCE_MS = 1_000;
+
+interface Upgradable {
+  readonly machines: readonly Machine[];
+  readonly isFormed: boolean;
+  crash(place: number, kind: CrashKind): void;
+  restart(place: number): void;
+}
+
+/** `version`: the newest that the older release knows. */
+export function planUpgrades(cluster: Upgradable, version: number, random: Random, time: Time): void {
+  for (const machine of cluster.machines) {
+    machine.supports = version;
+    const upgrade = (): void => {
+      if (!cluster.isFormed) {
+        time.schedule(PATIENCE_MS, upgrade);
+        return;
+      }
+      machine.supports = VERSION;
+      cluster.crash(machine.place, 'kill');
+      // The cluster has just been bootstrapped and has no checkers yet.
+      time.schedule(PATIENCE_MS, () => {
+        if (!machine.isUp) cluster.restart(machine.place);
+      });
+    };
+    time.schedule(random.integer(PATIENCE_MS, UPGRADE_MS_MAX), upgrade);
+  }
+}

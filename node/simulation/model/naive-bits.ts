@@ -1,0 +1,72 @@
+/** Bitmaps, bitfields and HyperLogLogs of the naive store. All are strings, which watchers get byte for byte. */
+import { observe, REGISTER_BITS } from '../../src/kv/commands/hyperloglog/murmur-hash.ts';
+import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
+
+export const BIT_COMMANDS: ReadonlyMap<number, string> = new Map([
+  [18, 'SETBIT'],
+  [432, 'BITCOUNT'],
+  [435, 'BITFIELD'],
+  [437, 'PFADD'],
+  [438, 'PFCOUNT'],
+]);
+
+/** A value has at most 8 MiB, where Redis allows 512. */
+export const BITS_MAX = 2 ** 26;
+
+/** Of a sparse HyperLogLog without a cached count. */
+const HEADER = `HYLL\u0001${'\0'.repeat(10)}\u0080`;
+
+/** `args` are without the key, and `value` is empty for an absent one. Returns the reply and the value afterwards. */
+export function executeOnBits(name: string, args: readonly string[], value: string): [Reply, string] {
+  if (name === 'PFCOUNT') return [registersOf(value).size, value];
+  if (name === 'PFADD') {
+    const { register, count } = observe(args[0] ?? '');
+    const after = sparseValue(registersOf(value).set(register, count));
+    return [Number(after !== value), after];
+  }
+  if (name === 'SETBIT' && Number(args[0]) >= BITS_MAX)
+    return [new ErrorReply('ERR bit offset is not an integer or out of range'), value];
+  const bits = Array.from(value, (byte) => binary(byte.charCodeAt(0), 8)).join('');
+  if (name === 'BITCOUNT') return [bits.replaceAll('0', '').length, value];
+  if (name === 'SETBIT')
+    return [Number(bits[Number(args[0])] ?? 0), overwrite(bits, Number(args[0]), args[1] ?? '')];
+  // BITFIELD key INCRBY u<width> offset amount
+  const [width = 0, offset = 0, amount = 0] = args.slice(1).map((word) => Number(word.replace('u', '')));
+  const sum = (Number(`0b${bits.slice(offset, offset + width).padEnd(width, '0')}`) + amount) % 2 ** width;
+  return [[sum], overwrite(bits, offset, binary(sum, width))];
+}
+
+function binary(value: number, width: number): string {
+  return value.toString(2).padStart(width, '0');
+}
+
+/** Takes digits, and returns bytes. */
+function overwrite(bits: string, offset: number, part: string): string {
+  const all = bits.slice(0, offset).padEnd(offset, '0') + part + bits.slice(offset + part.length);
+  return all.replaceAll(/.{1,8}/g, (byte) => String.fromCharCode(Number(`0b${byte.padEnd(8, '0')}`)));
+}
+
+/** The workload's few elements have registers far apart: two bytes for a run of zeros alternate with one for a register. */
+function registersOf(value: string): Map<number, number> {
+  const bytes = Buffer.from(value, 'latin1');
+  const registers = new Map<number, number>();
+  for (let at = HEADER.length, register = -1; at + 2 < bytes.length; at += 3) {
+    register += bytes.readUInt16BE(at) - 0x4000 + 2;
+    registers.set(register, (bytes.readUInt8(at + 2) - 0x80) / 4 + 1);
+  }
+  return registers;
+}
+
+function sparseValue(registers: ReadonlyMap<number, number>): string {
+  let value = HEADER;
+  let next = 0;
+  for (const [register, count] of [...registers].toSorted(([a], [b]) => a - b)) {
+    value += zeros(register - next) + String.fromCharCode(0x80 + 4 * (count - 1));
+    next = register + 1;
+  }
+  return value + zeros(2 ** REGISTER_BITS - next);
+}
+
+function zeros(length: number): string {
+  return String.fromCharCode(0x40 + ((length - 1) >>> 8), (length - 1) & 0xff);
+}

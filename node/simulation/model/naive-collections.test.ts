@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { knownCommand } from '../../src/kv/execution/registry.ts';
+import { Store } from '../../src/kv/store.ts';
+import { drawCollectionRead, drawCollectionWrite } from '../clients/collection-calls.ts';
+import { BIT_COMMANDS } from './naive-bits.ts';
+import { COLLECTION_COMMANDS } from './naive-collections.ts';
+import { HASH_COMMANDS } from './naive-hashes.ts';
+import { NaiveStore } from './naive-store.ts';
+import { Random } from '../random.ts';
+
+test('the naive types answer, expire and count in the quota as those of the store do', () => {
+  const random = new Random(1);
+  const unused = new Map([...BIT_COMMANDS, ...COLLECTION_COMMANDS, ...HASH_COMMANDS]);
+  for (let run = 0; run < 40; run += 1) {
+    const store = new Store();
+    const twin = new NaiveStore();
+    for (let call = 0, nowMs = 1; call < 400; call += 1, nowMs += random.pick([0, 0, 0, 1, 200])) {
+      store.state.timeMs = nowMs;
+      twin.nowMs = nowMs;
+      if (random.chance(0.03)) {
+        const keysMax = random.integer(1, 5);
+        assert.equal(store.expiry.expireDue(nowMs, keysMax), twin.expireDue(nowMs, keysMax));
+      }
+      const key = random.pick(['a', 'b']);
+      const value = 'v'.repeat(random.pick([1, 1, 110, 20_000]));
+      const { code, args } = random.chance(0.3)
+        ? drawCollectionRead(random, key)
+        : drawCollectionWrite(random, key, value);
+      unused.delete(code);
+      const { name } = knownCommand(code);
+      assert.deepEqual(
+        [
+          name,
+          store.executor.execute(code, args, { nowMs, random: 0 }),
+          store.quota.usedBytes,
+          store.state.revision,
+        ],
+        [name, twin.execute(code, args, nowMs), twin.bytes, twin.revision],
+      );
+    }
+    for (const { key, value } of twin.contents()) assert.equal(store.keyspace.tryGetString(key) ?? '', value);
+  }
+  assert.deepEqual([...unused.values()], []);
+});

@@ -1,0 +1,131 @@
+/** Sets, sorted sets, geo indexes and streams of the naive store, for the commands that the workload sends. */
+import assert from 'node:assert/strict';
+import type { Reply } from '../../src/redis/reply.ts';
+
+/** A member with its score, which is 0 in a set; or the id of an entry with the value of its only field. */
+type Element = readonly [name: string, value: string];
+
+export interface NaiveCollection {
+  readonly elements: readonly Element[];
+  /** It was once too long for the packed form. */
+  readonly isLarge: boolean;
+  /** What it counts for in the quota. */
+  readonly bytes: number;
+}
+
+export const COLLECTION_COMMANDS: ReadonlyMap<number, string> = new Map([
+  [320, 'SADD'],
+  [321, 'SREM'],
+  [324, 'SMISMEMBER'],
+  [352, 'ZADD'],
+  [354, 'ZREM'],
+  [368, 'ZRANGE'],
+  [400, 'XADD'],
+  [402, 'XRANGE'],
+  [448, 'GEOADD'],
+  [452, 'GEOSEARCH'],
+]);
+
+/** Longitude and latitude, with the score that Redis gives them. A search around one does not reach the other. */
+export const PLACES = [
+  { position: ['13.361389', '38.115556'], score: '3479099956230698' },
+  { position: ['15.087269', '37.502669'], score: '3479447370796909' },
+];
+
+const EMPTY: NaiveCollection = { elements: [], isLarge: false, bytes: 0 };
+
+/** `args` are without the key. Returns the reply, and the collection if it has changed. */
+export function executeOnCollection(
+  name: string,
+  args: readonly string[],
+  nowMs: number,
+  present = EMPTY,
+): [Reply, NaiveCollection?] {
+  const { elements, isLarge } = present;
+  const values = new Map(elements);
+  const member = args.at(-1) ?? '';
+  const others = elements.filter(([each]) => each !== member);
+  switch (name) {
+    case 'SADD':
+    case 'ZADD': {
+      const score = name === 'ZADD' ? (args[0] ?? '') : '0';
+      if (values.get(member) === score) return [0];
+      return [
+        Number(!values.has(member)),
+        members(name, [...others, [member, score]], isLarge || member.length > 64),
+      ];
+    }
+    case 'SREM':
+    case 'ZREM':
+      return values.has(member) ? [1, members(name, others, isLarge)] : [0];
+    case 'SMISMEMBER':
+      return [args.map((each) => Number(values.has(each)))];
+    case 'ZRANGE':
+      return [inOrder(elements)];
+    case 'GEOADD':
+      return executeOnCollection('ZADD', [scoreAt(args[0]), member], nowMs, present);
+    case 'GEOSEARCH':
+      return [inOrder(elements.filter(([, score]) => score === scoreAt(args[1])))];
+    case 'XADD':
+      return addEntry(present, Number(args[1]), member, nowMs);
+    case 'XRANGE':
+      return [elements.map(([id, value]) => [id, ['f', value]])];
+    default:
+      return assert.fail(`the naive store does not know ${name}`);
+  }
+}
+
+function scoreAt(longitude: string | undefined): string {
+  return PLACES.find(({ position }) => position[0] === longitude)?.score ?? assert.fail('an unknown place');
+}
+
+function inOrder(elements: readonly Element[]): string[] {
+  return elements
+    .toSorted((a, b) => Number(a[1]) - Number(b[1]) || (a[0] < b[0] ? -1 : 1))
+    .map(([member]) => member);
+}
+
+/** Packed, a score from 3 to 9 takes two bytes, and that of a place eight. */
+function members(command: string, elements: readonly Element[], isLarge: boolean): NaiveCollection {
+  const count = elements.length;
+  const text = elements.map(([member]) => member).join('').length;
+  if (command.startsWith('S'))
+    return { elements, isLarge, bytes: isLarge ? 17 + inRoomyPages(text + 8 * count) : 1 + text + count };
+  const places = elements.filter(([, score]) => score.length > 1).length;
+  return {
+    elements,
+    isLarge,
+    bytes: isLarge ? 26 + inRoomyPages(2 * text + 24 * count) : 2 + text + 4 * count + 6 * places,
+  };
+}
+
+/** `XADD key MAXLEN lengthMax * f value` */
+function addEntry(
+  present: NaiveCollection,
+  lengthMax: number,
+  value: string,
+  nowMs: number,
+): [Reply, NaiveCollection] {
+  const [lastMs = 0, lastNumber = 0] = present.elements.at(-1)?.[0].split('-').map(Number) ?? [];
+  const id = nowMs > lastMs ? `${nowMs}-0` : `${lastMs}-${lastNumber + 1}`;
+  const all = [...present.elements, [id, value] as const];
+  const sizes = all.map(([, text]) => 18 + withLength(text.length));
+  const isLarge = present.isLarge || sizes.reduce((sum, size) => sum + size) > 512;
+  const kept = sizes.slice(-lengthMax);
+  const text = kept.reduce((sum, size) => sum + withLength(size), 0);
+  const bytes = isLarge ? 57 + inFullPages(text + 7 * kept.length, kept.length) : 41 + text;
+  return [id, { elements: all.slice(-lengthMax), isLarge, bytes }];
+}
+
+function inRoomyPages(bytes: number): number {
+  return Math.floor((bytes * 6) / 5);
+}
+
+/** What the elements of a large list or stream count as. */
+export function inFullPages(bytes: number, count: number): number {
+  return Math.floor((bytes * 12) / 11) - 6 * count;
+}
+
+function withLength(bytes: number): number {
+  return bytes + Math.ceil(bytes.toString(2).length / 7);
+}

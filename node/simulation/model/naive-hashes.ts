@@ -1,0 +1,75 @@
+/** Small hashes of the naive store, with deadlines of fields. */
+import type { Reply } from '../../src/redis/reply.ts';
+
+interface Field {
+  readonly name: string;
+  readonly value: string;
+  /** Infinite for a field that stays. */
+  readonly deadlineMs: number;
+}
+
+export interface NaiveHash {
+  /** The earliest deadline first; expired fields are among them until the hash changes. */
+  readonly fields: readonly Field[];
+  /** The room for deadlines counts in the quota, and outlasts the fields that expire. */
+  readonly hasDeadlines: boolean;
+}
+
+export const HASH_COMMANDS: ReadonlyMap<number, string> = new Map([
+  [260, 'HMGET'],
+  [268, 'HINCRBY'],
+  [273, 'HPEXPIRE'],
+  [279, 'HPEXPIRETIME'],
+  [280, 'HPERSIST'],
+]);
+
+const EMPTY: NaiveHash = { fields: [], hasDeadlines: false };
+
+export function withoutExpired(hash: NaiveHash, nowMs: number): NaiveHash {
+  return { ...hash, fields: hash.fields.filter(({ deadlineMs }) => deadlineMs > nowMs) };
+}
+
+/** `args` are without the key; commands on deadlines name one field. Returns the reply, and the hash if it has changed. */
+export function executeOnHash(
+  command: string,
+  args: readonly string[],
+  nowMs: number,
+  present = EMPTY,
+): [Reply, NaiveHash?] {
+  const hash = withoutExpired(present, nowMs);
+  const { fields } = hash;
+  const find = (wanted: string | undefined): Field | undefined => fields.find(({ name }) => name === wanted);
+  if (command === 'HMGET') return [args.map((name) => find(name)?.value ?? null)];
+  if (command === 'HINCRBY') {
+    const before = find(args[0]);
+    const sum = Number(before?.value ?? 0) + Number(args[1]);
+    const after = { name: args[0] ?? '', deadlineMs: Infinity, ...before, value: String(sum) };
+    return [
+      sum,
+      {
+        ...hash,
+        fields: before === undefined ? [...fields, after] : fields.with(fields.indexOf(before), after),
+      },
+    ];
+  }
+  const field = find(args.at(-1));
+  if (field === undefined) return [[-2]];
+  if (command === 'HPEXPIRE') return [[1], withDeadline(hash, field, nowMs + Number(args[0]))];
+  if (field.deadlineMs === Infinity) return [[-1]];
+  return command === 'HPERSIST' ? [[1], withDeadline(hash, field, Infinity)] : [[field.deadlineMs]];
+}
+
+function withDeadline(hash: NaiveHash, field: Field, deadlineMs: number): NaiveHash {
+  const others = hash.fields.filter((each) => each !== field);
+  const position = others.filter((each) => each.deadlineMs <= deadlineMs).length;
+  const fields = others.toSpliced(position, 0, { ...field, deadlineMs });
+  return { fields, hasDeadlines: fields.some((each) => each.deadlineMs !== Infinity) };
+}
+
+/** What it counts for in the quota. */
+export function hashBytes({ fields, hasDeadlines }: NaiveHash): number {
+  let bytes = hasDeadlines ? 19 + fields.length : 1;
+  for (const { name, value, deadlineMs } of fields)
+    bytes += 2 + name.length + value.length + (deadlineMs === Infinity ? 0 : 6);
+  return bytes;
+}

@@ -1,0 +1,607 @@
+/**
+ * What a client may expect, written down as dumbly as possible and apart from the real store: plain maps, no index,
+ * nothing clever. The checker replays the chosen commands through it in slot order, and whatever a
+ * client saw must be what this says.
+ *
+ * It knows a handful of commands, well formed in number of arguments; a workload that uses another one is a bug of the
+ * simulator. Strings hold bytes, one per character, and an error is an `ErrorReply` with Redis's text.
+ */
+import assert from 'node:assert/strict';
+import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../../src/kv/error-replies.ts';
+import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
+import { SESSION_LIMITS, type SessionLimits } from '../../src/kv/state/session-limits.ts';
+import { VERSION } from '../../src/paxos/cluster-version.ts';
+import { BIT_COMMANDS, executeOnBits } from './naive-bits.ts';
+import { executeOnHash, HASH_COMMANDS, hashBytes, type NaiveHash, withoutExpired } from './naive-hashes.ts';
+import { NaiveScripts } from './naive-scripts.ts';
+import { NaiveSessions } from './naive-sessions.ts';
+import { isCausedByLimit } from '../checkers/whole-or-nothing.ts';
+import {
+  COLLECTION_COMMANDS,
+  executeOnCollection,
+  inFullPages,
+  type NaiveCollection,
+} from './naive-collections.ts';
+
+interface Entry {
+  /** Empty for a collection. */
+  value: string;
+  /** Of a list. */
+  elements?: readonly string[];
+  /** The list was longer than small lists may be: it is kept otherwise from then on. */
+  isLarge?: boolean;
+  hash?: NaiveHash;
+  /** Of a set, a sorted set or a stream. */
+  collection?: NaiveCollection;
+  /** Milliseconds since 1970; undefined for a key that stays. */
+  deadlineMs: number | undefined;
+}
+
+export interface NaiveCommand {
+  /** Upper case, as Redis calls it; `kv.watch` and `kv.nop` as our servers do. */
+  readonly name: string;
+  readonly args: readonly string[];
+}
+
+/** One change of one key, as watchers hear of it; a flush is one change of all. */
+export interface NaiveChange {
+  readonly revision: number;
+  readonly kind: 'put' | 'delete' | 'expire' | 'clear';
+  readonly key: string;
+  readonly value: string;
+  readonly previous: string | undefined;
+  readonly deadlineMs: number | undefined;
+}
+
+const INT64_MAX = 2n ** 63n - 1n;
+const INT64_MIN = -(2n ** 63n);
+
+const NOT_AN_INTEGER = 'ERR value is not an integer or out of range';
+const OVERFLOW = 'ERR increment or decrement would overflow';
+const SYNTAX = 'ERR syntax error';
+
+/** The codes in the log, written down a second time: they stand in data directories and never change. */
+const NAMES = new Map([
+  [1, 'GET'],
+  [2, 'SET'],
+  [9, 'MGET'],
+  [12, 'APPEND'],
+  [21, 'INCRBY'],
+  [30, 'DEL'],
+  [32, 'EXISTS'],
+  [41, 'DBSIZE'],
+  [42, 'FLUSHALL'],
+  [51, 'PEXPIRE'],
+  [55, 'PTTL'],
+  [205, 'kv.nop'],
+  [206, 'kv.watch'],
+  [220, 'kv.growth'],
+  [486, 'DELIFEQ'],
+  [221, 'kv.scriptmemory'],
+  [576, 'EVAL'],
+  [577, 'EVALSHA'],
+  [584, 'kv.script.flush'],
+  [289, 'RPUSH'],
+  [608, 'PUBLISH'],
+  [292, 'LPOP'],
+  [295, 'LRANGE'],
+  ...BIT_COMMANDS,
+  ...HASH_COMMANDS,
+  ...COLLECTION_COMMANDS,
+]);
+const TRANSACTION_CODE = 200;
+const OPEN_SESSION_CODE = 210;
+const END_SESSION_CODE = 211;
+const ONCE_CODE = 212;
+
+/** What may make the data larger, and is refused while nothing may. */
+const GROWING = new Set(
+  'SET APPEND INCRBY HINCRBY HPEXPIRE RPUSH SADD ZADD XADD GEOADD SETBIT BITFIELD PFADD'.split(' '),
+);
+/** What each key counts for besides its name and value. */
+const KEY_BYTES = 112;
+/** The same below version 3. */
+const OLDER_KEY_BYTES = 240;
+/** What the elements of a small list may take. */
+const SMALL_LIST_BYTES_MAX = 1024;
+/** What the value of a large list and each of its elements count for besides. */
+const LARGE_LIST_BYTES = 17;
+const LARGE_ELEMENT_BYTES = 8;
+
+export class NaiveStore {
+  #entries = new Map<string, Entry>();
+  /** The revision of each key's last change, its deletion included. */
+  #changedAt = new Map<string, number>();
+  /** The revision at which each key was last created. */
+  #cameAt = new Map<string, number>();
+  readonly scripts = new NaiveScripts();
+  readonly #sessions: NaiveSessions;
+  #flushedAt = 0;
+  /** Everything that ever changed, in order. */
+  readonly changes: NaiveChange[] = [];
+  /**
+   * Below 2 a transaction is refused as a whole for want of room, or not at all. Below 3 a key is there until it is deleted, whatever
+   * its deadline says.
+   */
+  agreedVersion = VERSION;
+  #revision = 0;
+  /** The log's time. */
+  nowMs = 0;
+  #quotaBytes = 0;
+  #diskFull = false;
+  /** The present transaction began when there was room. */
+  #mayGrow = false;
+  /** Whether the present command has changed anything, and so taken a revision. */
+  #changed = false;
+
+  constructor(sessionLimits: SessionLimits = SESSION_LIMITS) {
+    this.#sessions = new NaiveSessions(sessionLimits);
+  }
+
+  get revision(): number {
+    return this.#revision;
+  }
+
+  /** Every key with its value, deadline (undefined for none) and the revision of its last change, in key order. */
+  contents(): { key: string; value: string; deadlineMs: number | undefined; revision: number }[] {
+    const keys = [...this.#entries.keys()].toSorted(compareBytes);
+    return keys.map((key) => ({ key, ...this.#entry(key), revision: this.#changedAt.get(key) ?? 0 }));
+  }
+
+  /** A command as the log holds it, one about sessions or a transaction too. */
+  execute(code: number, args: readonly string[], nowMs: number): Reply {
+    const [session = '', sequence, fingerprint = '', inner, ...own] = args;
+    if (code === OPEN_SESSION_CODE) return this.#sessions.open(session) ? OK : assert.fail('ids are unique');
+    if (code === END_SESSION_CODE) return this.#sessions.end(session);
+    if (code === ONCE_CODE) {
+      const execute = (): Reply => this.execute(Number(inner), own, nowMs);
+      return this.#sessions.once(session, Number(sequence), fingerprint, execute);
+    }
+    if (code !== TRANSACTION_CODE) {
+      const command = named(code, args);
+      return this.#refuseGrowth([command]) ?? this.perform(command, nowMs);
+    }
+    const words = [...args];
+    const next = (): string => words.shift() ?? assert.fail('a transaction ends too early');
+    const storeRevision = Number(next());
+    const watches = several(Number(next()), () => ({ key: next(), revision: Number(next()) }));
+    const commands: NaiveCommand[] = [];
+    while (words.length > 0) {
+      const queued = Number(next());
+      commands.push(named(queued, several(Number(next()), next)));
+    }
+    return this.#refuseGrowth(commands) ?? this.transaction(watches, storeRevision, commands, nowMs);
+  }
+
+  #refuseGrowth(commands: readonly NaiveCommand[]): Reply | undefined {
+    if (this.#mayGrow || !commands.some(({ name }) => GROWING.has(name))) return undefined;
+    if (this.#diskFull) return this.agreedVersion < 3 ? OLDER_DISK_FULL : DISK_FULL;
+    return this.#quotaBytes !== 0 && this.bytes > this.#quotaBytes ? OUT_OF_MEMORY : undefined;
+  }
+
+  /** What the quota is compared with. */
+  get bytes(): number {
+    let { bytes } = this.scripts;
+    const keyBytes = this.agreedVersion < 3 ? OLDER_KEY_BYTES : KEY_BYTES;
+    for (const [key, entry] of this.#entries) bytes += key.length + valueBytes(entry) + keyBytes;
+    return bytes;
+  }
+
+  /** A command of the log with its batch's stamp, or a read; changes take one revision. */
+  perform(command: NaiveCommand, nowMs: number): Reply {
+    this.#changed = false;
+    return this.#execute(command, nowMs);
+  }
+
+  /**
+   * A transaction: nil when a watched key was changed or deleted since, else the replies in order. `storeRevision` is
+   * the store's when the first key was watched, `revision` of a watch the key's own then, 0 if it was absent.
+   */
+  transaction(
+    watches: readonly { readonly key: string; readonly revision: number }[],
+    storeRevision: number,
+    commands: readonly NaiveCommand[],
+    nowMs: number,
+  ): Reply {
+    this.#changed = false;
+    for (const { key, revision } of watches) {
+      if (this.#revisionOf(key) !== revision) return null;
+      const isAbsent = this.#find(key) === undefined;
+      if (isAbsent && (this.#cameAt.get(key) ?? 0) > storeRevision) return null;
+      // A flush ends the history of deletions: nobody knows any longer which absent keys were there.
+      if (isAbsent && this.#flushedAt > storeRevision) return null;
+    }
+    if (this.agreedVersion >= 4) return this.#wholeOrNothing(commands, nowMs);
+    return commands.map((command) => {
+      const refused = this.agreedVersion >= 2 ? this.#refuseGrowth([command]) : undefined;
+      return refused ?? this.#execute(command, nowMs);
+    });
+  }
+
+  #wholeOrNothing(commands: readonly NaiveCommand[], nowMs: number): Reply {
+    const putBack = this.#saveState();
+    const lack = (): Reply | undefined => this.#refuseGrowth([{ name: 'SET', args: [] }]);
+    this.#mayGrow = lack() === undefined;
+    const replies: Reply[] = [];
+    for (const command of commands) {
+      replies.push(this.#execute(command, nowMs));
+      if (isCausedByLimit(replies.at(-1))) break;
+    }
+    const last = replies.at(-1);
+    const refusal = last instanceof ErrorReply && /^(OOM|MISCONF) /.test(last.message) ? lack() : undefined;
+    this.#mayGrow = false;
+    if (!isCausedByLimit(last)) return replies;
+    putBack();
+    const rule = last.message.includes('bit offset') ? ' (a value has at most 8388608 bytes)' : '';
+    return (
+      refusal ??
+      new ErrorReply(
+        `ERR the transaction was rolled back and has changed nothing, because one of its commands exceeded a limit: ${last.message}${rule}`,
+      )
+    );
+  }
+
+  /** Returns a function that puts everything back as it is now. */
+  #saveState(): () => void {
+    const before = {
+      entries: new Map(this.#entries),
+      changedAt: new Map(this.#changedAt),
+      cameAt: new Map(this.#cameAt),
+      flushedAt: this.#flushedAt,
+      revision: this.#revision,
+      changes: this.changes.length,
+      isStored: this.scripts.isStored,
+    };
+    return () => {
+      this.#entries = before.entries;
+      this.#changedAt = before.changedAt;
+      this.#cameAt = before.cameAt;
+      this.#flushedAt = before.flushedAt;
+      this.#revision = before.revision;
+      this.changes.length = before.changes;
+      this.scripts.isStored = before.isStored;
+    };
+  }
+
+  /** Deletes what is due at the stamp, earliest deadline first, then by key; each takes a revision. Returns how many. */
+  expireDue(stampMs: number, keysMax = Infinity, afterEach?: () => void): number {
+    const due = [...this.#entries].filter(([, entry]) => dueMs(entry) <= stampMs);
+    due.sort((a, b) => dueMs(a[1]) - dueMs(b[1]) || compareBytes(a[0], b[0]));
+    let keys = 0;
+    let fields = 0;
+    for (const [key, entry] of due) {
+      if (keys + 3 * fields >= keysMax) break;
+      this.#changed = false;
+      if (entry.hash === undefined || endMs(entry) <= stampMs) keys += Number(this.#drop(key, 'expire'));
+      else {
+        const hash = withoutExpired(entry.hash, stampMs);
+        fields += entry.hash.fields.length - hash.fields.length;
+        this.#putCollection(key, { hash });
+      }
+      afterEach?.();
+    }
+    return keys + fields;
+  }
+
+  #execute({ name, args }: NaiveCommand, nowMs: number): Reply {
+    const [key = '', second = ''] = args;
+    switch (name) {
+      case 'GET':
+        return this.#value(key);
+      case 'MGET':
+        return args.map((each) => this.#value(each));
+      case 'EXISTS':
+        return args.filter((each) => this.#find(each) !== undefined).length;
+      case 'DBSIZE':
+        return this.#entries.size;
+      case 'PTTL':
+        return this.#timeLeft(key, nowMs);
+      case 'SET':
+        return this.#set(key, second, args.slice(2), nowMs);
+      case 'DEL':
+        return args.filter((each) => this.#delete(each)).length;
+      case 'INCRBY':
+        return this.#increase(key, second);
+      case 'APPEND':
+        this.#put(key, (this.#value(key) ?? '') + second, this.#find(key)?.deadlineMs);
+        return this.#entry(key).value.length;
+      case 'PEXPIRE':
+        assert.equal(args.length, 2, 'conditions of PEXPIRE are not modelled');
+        return this.#expireIn(key, second, nowMs);
+      case 'DELIFEQ':
+        return Number(this.#value(key) === second && this.#delete(key));
+      case 'FLUSHALL':
+        return this.#flush();
+      case 'PUBLISH':
+        return 0;
+      case 'RPUSH':
+        return this.#push(key, args.slice(1));
+      case 'LPOP':
+        return this.#pop(key);
+      case 'LRANGE':
+        assert.deepEqual(args.slice(1), ['0', '-1'], 'other ranges are not modelled');
+        return [...(this.#find(key)?.elements ?? [])];
+      case 'kv.watch':
+        return [this.#revision, ...args.map((each) => this.#revisionOf(each))];
+      case 'EVAL':
+      case 'EVALSHA':
+        return this.scripts.run(
+          args,
+          this.agreedVersion,
+          () => this.#refuseGrowth([{ name: 'INCRBY', args: [] }]),
+          (called, ...own) => this.#execute({ name: called, args: own }, nowMs),
+        );
+      case 'kv.script.flush':
+        return this.scripts.flush();
+      case 'kv.nop':
+        return 0;
+      case 'kv.scriptmemory':
+        this.scripts.budgetBytes = Number(key);
+        return OK;
+      case 'kv.growth':
+        this.#quotaBytes = Number(key);
+        this.#diskFull = second === '1';
+        return OK;
+      default:
+        return this.#executeOnType(name, key, args.slice(1), nowMs);
+    }
+  }
+
+  #executeOnType(name: string, key: string, args: readonly string[], nowMs: number): Reply {
+    const present = this.#find(key);
+    if ([...BIT_COMMANDS.values()].includes(name)) {
+      const before = present?.value ?? '';
+      const [reply, value] = executeOnBits(name, args, before);
+      if (value !== before) this.#put(key, value, present?.deadlineMs);
+      return reply;
+    }
+    if ([...HASH_COMMANDS.values()].includes(name)) {
+      const [reply, hash] = executeOnHash(name, args, nowMs, present?.hash);
+      if (hash !== undefined) this.#putCollection(key, { hash });
+      return reply;
+    }
+    const [reply, collection] = executeOnCollection(name, args, nowMs, present?.collection);
+    if (collection?.elements.length === 0) this.#delete(key);
+    else if (collection !== undefined) this.#putCollection(key, { collection });
+    return reply;
+  }
+
+  // Reading.
+
+  /** A key past its deadline is absent, whether it is deleted or not. */
+  #find(key: string): Entry | undefined {
+    const entry = this.#entries.get(key);
+    return this.agreedVersion >= 3 && entry !== undefined && endMs(entry) <= this.nowMs ? undefined : entry;
+  }
+
+  #value(key: string): string | null {
+    return this.#find(key)?.value ?? null;
+  }
+
+  #entry(key: string): Entry {
+    const entry = this.#entries.get(key);
+    assert.ok(entry, `no key ${key}`);
+    return entry;
+  }
+
+  /** 0 for a key that is absent. */
+  #revisionOf(key: string): number {
+    return this.#find(key) === undefined ? 0 : (this.#changedAt.get(key) ?? 0);
+  }
+
+  #timeLeft(key: string, nowMs: number): Reply {
+    if (this.#find(key) === undefined) return -2;
+    const { deadlineMs } = this.#entry(key);
+    return deadlineMs === undefined ? -1 : Math.max(0, deadlineMs - nowMs);
+  }
+
+  // Changing.
+
+  #mark(key: string): void {
+    if (!this.#changed) this.#revision += 1;
+    this.#changed = true;
+    this.#changedAt.set(key, this.#revision);
+  }
+
+  #put(key: string, value: string, deadlineMs: number | undefined): void {
+    const previous = this.#find(key)?.value;
+    if (previous === undefined) this.#drop(key, 'expire');
+    this.#mark(key);
+    if (previous === undefined) this.#cameAt.set(key, this.#revision);
+    this.#entries.set(key, { value, deadlineMs });
+    this.changes.push({ revision: this.#revision, kind: 'put', key, value, previous, deadlineMs });
+  }
+
+  #push(key: string, added: readonly string[]): Reply {
+    const present = this.#find(key);
+    const elements = [...(present?.elements ?? []), ...added];
+    let isLarge = present?.isLarge ?? false;
+    for (let length = elements.length - added.length + 1; length <= elements.length; length += 1) {
+      const before = packedBytes(elements.slice(0, length - 1));
+      isLarge ||= before + (elements[length - 1]?.length ?? 0) > SMALL_LIST_BYTES_MAX;
+    }
+    this.#putCollection(key, { elements, isLarge });
+    return elements.length;
+  }
+
+  #pop(key: string): Reply {
+    const { elements = [], isLarge } = this.#find(key) ?? {};
+    const [first, ...rest] = elements;
+    if (first === undefined) return null;
+    if (rest.length === 0) this.#delete(key);
+    else this.#putCollection(key, { elements: rest, isLarge: isLarge === true });
+    return first;
+  }
+
+  /** Watchers get no value of a collection. */
+  #putCollection(key: string, content: Pick<Entry, 'elements' | 'isLarge' | 'hash' | 'collection'>): void {
+    const present = this.#find(key);
+    if (present === undefined) this.#drop(key, 'expire');
+    this.#mark(key);
+    if (present === undefined) this.#cameAt.set(key, this.#revision);
+    const deadlineMs = present?.deadlineMs;
+    this.#entries.set(key, { value: '', deadlineMs, ...content });
+    const change = {
+      revision: this.#revision,
+      kind: 'put',
+      key,
+      value: '',
+      previous: undefined,
+      deadlineMs,
+    } as const;
+    this.changes.push(change);
+  }
+
+  #delete(key: string): boolean {
+    return this.#find(key) !== undefined && this.#drop(key, 'delete');
+  }
+
+  /** Takes a key away that is there, or has ended. */
+  #drop(key: string, kind: 'delete' | 'expire'): boolean {
+    const entry = this.#entries.get(key);
+    const previous = entry === undefined || isCollection(entry) ? undefined : entry.value;
+    if (!this.#entries.delete(key)) return false;
+    this.#mark(key);
+    this.changes.push({
+      revision: this.#revision,
+      kind,
+      key,
+      value: '',
+      previous,
+      deadlineMs: undefined,
+    });
+    return true;
+  }
+
+  #flush(): Reply {
+    if (this.#entries.size === 0) return OK;
+    for (const key of this.#entries.keys()) this.#mark(key);
+    this.#entries.clear();
+    this.#flushedAt = this.#revision;
+    const nothing = { key: '', value: '', previous: undefined, deadlineMs: undefined };
+    this.changes.push({ revision: this.#revision, kind: 'clear', ...nothing });
+    return OK;
+  }
+
+  #set(key: string, value: string, words: readonly string[], nowMs: number): Reply {
+    const options = setOptions(words);
+    if (options === undefined) return new ErrorReply(SYNTAX);
+    let deadlineMs = options.keepsDeadline ? this.#find(key)?.deadlineMs : undefined;
+    if (options.lifetime !== undefined) {
+      const amount = integer(options.lifetime);
+      if (amount === undefined) return new ErrorReply(NOT_AN_INTEGER);
+      const lifetimeMs = amount * options.unitMs;
+      if (amount <= 0n || lifetimeMs + BigInt(nowMs) > INT64_MAX) return invalidExpireTime('set');
+      deadlineMs = Number(lifetimeMs + BigInt(nowMs));
+    }
+    const before = this.#value(key);
+    const refused = (options.onlyAbsent && before !== null) || (options.onlyPresent && before === null);
+    if (!refused) this.#put(key, value, deadlineMs);
+    if (options.returnsOld) return before;
+    return refused ? null : OK;
+  }
+
+  #increase(key: string, by: string): Reply {
+    const amount = integer(by);
+    const present = integer(this.#value(key) ?? '0');
+    if (amount === undefined || present === undefined) return new ErrorReply(NOT_AN_INTEGER);
+    const sum = present + amount;
+    if (sum > INT64_MAX || sum < INT64_MIN) return new ErrorReply(OVERFLOW);
+    this.#put(key, String(sum), this.#find(key)?.deadlineMs);
+    return Number.isSafeInteger(Number(sum)) ? Number(sum) : sum;
+  }
+
+  #expireIn(key: string, lifetime: string, nowMs: number): Reply {
+    const amount = integer(lifetime);
+    if (amount === undefined) return new ErrorReply(NOT_AN_INTEGER);
+    const deadlineMs = amount + BigInt(nowMs);
+    if (deadlineMs > INT64_MAX) return invalidExpireTime('pexpire');
+    if (this.#find(key) === undefined) return 0;
+    if (amount <= 0n) this.#delete(key);
+    else this.#put(key, this.#entry(key).value, Number(deadlineMs));
+    return 1;
+  }
+}
+
+/** When the key or the first of its fields expires. */
+function dueMs({ deadlineMs = Infinity, hash }: Entry): number {
+  return Math.min(deadlineMs, hash?.fields[0]?.deadlineMs ?? Infinity);
+}
+
+/** When the key or the last of its fields expires. */
+function endMs({ deadlineMs = Infinity, hash }: Entry): number {
+  return Math.min(deadlineMs, hash?.fields.at(-1)?.deadlineMs ?? Infinity);
+}
+
+function isCollection({ elements, hash, collection }: Entry): boolean {
+  return elements !== undefined || hash !== undefined || collection !== undefined;
+}
+
+/** What the value counts for in the quota. */
+function valueBytes(entry: Entry): number {
+  const { value, elements, isLarge = false, hash } = entry;
+  if (hash !== undefined) return hashBytes(hash);
+  if (elements === undefined) return entry.collection?.bytes ?? value.length;
+  if (!isLarge) return 1 + packedBytes(elements);
+  return (
+    LARGE_LIST_BYTES +
+    inFullPages(packedBytes(elements) + LARGE_ELEMENT_BYTES * elements.length, elements.length)
+  );
+}
+
+/** Texts one behind the other, each with its length in front: in one byte up to 127, in two up to 16,383. */
+function packedBytes(texts: readonly string[]): number {
+  return texts.reduce((sum, { length }) => sum + length + (length < 128 ? 1 : 2), 0);
+}
+
+function several<T>(count: number, make: () => T): T[] {
+  return Array.from({ length: count }, make);
+}
+
+function named(code: number, args: readonly string[]): NaiveCommand {
+  return { name: NAMES.get(code) ?? assert.fail(`the naive store does not know code ${code}`), args };
+}
+
+interface SetOptions {
+  onlyAbsent: boolean;
+  onlyPresent: boolean;
+  keepsDeadline: boolean;
+  returnsOld: boolean;
+  lifetime: string | undefined;
+  unitMs: bigint;
+}
+
+/** Undefined for words that Redis does not know or does not allow together. */
+function setOptions(words: readonly string[]): SetOptions | undefined {
+  const upper = words.map((word) => word.toUpperCase());
+  const lifetimeAt = upper.findIndex((word) => word === 'PX' || word === 'EX');
+  const flags = lifetimeAt === -1 ? upper : upper.toSpliced(lifetimeAt, 2);
+  const options: SetOptions = {
+    onlyAbsent: flags.includes('NX'),
+    onlyPresent: flags.includes('XX'),
+    keepsDeadline: flags.includes('KEEPTTL'),
+    returnsOld: flags.includes('GET'),
+    lifetime: lifetimeAt === -1 ? undefined : words[lifetimeAt + 1],
+    unitMs: upper[lifetimeAt] === 'EX' ? 1000n : 1n,
+  };
+  if (flags.some((word) => !['NX', 'XX', 'KEEPTTL', 'GET'].includes(word))) return undefined;
+  if (options.onlyAbsent && options.onlyPresent) return undefined;
+  if (lifetimeAt !== -1 && (options.lifetime === undefined || options.keepsDeadline)) return undefined;
+  return options;
+}
+
+/** A signed integer of 64 bits in Redis's strict spelling, or undefined. */
+function integer(text: string): bigint | undefined {
+  if (!/^(?:0|-?[1-9][0-9]{0,18})$/.test(text)) return undefined;
+  const value = BigInt(text);
+  return value > INT64_MAX || value < INT64_MIN ? undefined : value;
+}
+
+function invalidExpireTime(name: string): ErrorReply {
+  return new ErrorReply(`ERR invalid expire time in '${name}' command`);
+}
+
+function compareBytes(a: string, b: string): number {
+  if (a === b) return 0;
+  return a < b ? -1 : 1;
+}

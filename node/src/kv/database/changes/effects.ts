@@ -1,0 +1,88 @@
+/**
+ * What a command means for clients other than its own. Messages, keyspace notifications and invalidations are
+ * derived from these effects, which are not part of the state. They are collected until the outermost command
+ * has been answered, so that those of a script or transaction that is rolled back can be dropped.
+ */
+import type { Reply } from '../../../redis/reply.ts';
+import type { ValueType } from '../../heap/value-type.ts';
+import type { ChannelMessage } from '../../keyspace/channel-message.ts';
+import type { EffectSink } from '../../keyspace/keyspace.ts';
+
+export interface KeyChange {
+  /** `fieldsExpired` means that a hash was deleted because its last fields have expired. */
+  readonly kind: 'created' | 'changed' | 'removed' | 'expired' | 'fieldsExpired';
+  readonly key: string;
+  readonly type: ValueType;
+}
+
+/** It follows the changes that the command has made. */
+export interface ExecutedCommand {
+  readonly kind: 'command';
+  readonly code: number;
+  readonly args: readonly string[];
+  /** It is null for a read. */
+  readonly reply: Reply;
+}
+
+export type Effect =
+  | KeyChange
+  | ExecutedCommand
+  | { readonly kind: 'cleared' }
+  | { readonly kind: 'streamEvent'; readonly name: string; readonly key: string }
+  | { readonly kind: 'message'; readonly message: ChannelMessage };
+
+export class Effects implements EffectSink {
+  /** It is undefined while the log is replayed at startup, and no effect is kept then. */
+  listener: ((effects: readonly Effect[]) => void) | undefined;
+  /** Whether commands and changes of keys are recorded. It is set while a client of this replica needs them. */
+  recordsKeys = false;
+  #gathered: Effect[] = [];
+  /** The number of effects that belong to a write that has ended and is being answered. */
+  #kept = 0;
+
+  /** The effects of the current command so far. */
+  get gathered(): readonly Effect[] {
+    return this.#gathered;
+  }
+
+  add(effect: Effect): void {
+    if (this.listener !== undefined) this.#gathered.push(effect);
+  }
+
+  addMessage(message: ChannelMessage): void {
+    this.add({ kind: 'message', message });
+  }
+
+  addStreamEvent(name: string, key: string): void {
+    if (this.recordsKeys) this.add({ kind: 'streamEvent', name, key });
+  }
+
+  /** Returns a position for `dropFrom`. */
+  mark(): number {
+    return this.#gathered.length;
+  }
+
+  /** Drops the effects since the mark, whose changes have been rolled back. */
+  dropFrom(mark: number): void {
+    this.#gathered.length = mark;
+  }
+
+  /** Keeps the effects of a finished write until `release`, even if the receiver of its reply reads the store. */
+  keep(): void {
+    this.#kept = this.#gathered.length;
+  }
+
+  /** Drops the effects of reads, which nobody releases. */
+  dropReads(): void {
+    this.dropFrom(this.#kept);
+  }
+
+  /** Passes the effects to the listener. It is called once the client of a logged command has its reply. */
+  release(): void {
+    if (this.#gathered.length === 0) return;
+    const effects = this.#gathered;
+    this.#gathered = [];
+    this.#kept = 0;
+    this.listener?.(effects);
+  }
+}

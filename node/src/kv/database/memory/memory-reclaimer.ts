@@ -1,0 +1,46 @@
+/**
+ * Frees memory in small steps between commands: the copies of closed views and readers, the pages of deleted
+ * collections, and slack in the heap. It never changes the state, so each replica runs it at its own pace.
+ */
+import { RECLAIMED_PER_TURN } from '../../limits.ts';
+import { MemoryReturn } from './memory-return.ts';
+import type { Quota } from '../quota.ts';
+import type { DatabaseStorage } from '../storage.ts';
+
+/**
+ * `Quota.usedBytes` should be within a tenth of the real memory. Above this ratio, records give up their room
+ * to grow, which takes a while.
+ */
+const MEMORY_TO_SIZE_MAX = 1.07;
+
+export class MemoryReclaimer {
+  readonly #storage: DatabaseStorage;
+  readonly #quota: Quota;
+  readonly #memoryReturn = new MemoryReturn();
+
+  constructor(storage: DatabaseStorage, quota: Quota) {
+    this.#storage = storage;
+    this.#quota = quota;
+  }
+
+  /** Does one step, and returns whether more remains to be done. */
+  reclaim(): boolean {
+    const { records, openViews, closedViews } = this.#storage;
+    const view = closedViews[0];
+    if (view !== undefined && !view.reclaim(RECLAIMED_PER_TURN)) closedViews.shift();
+    records.byKey.reclaim(RECLAIMED_PER_TURN);
+    const mayRemove = openViews.length === 0;
+    if (mayRemove) records.removeAbandoned(RECLAIMED_PER_TURN);
+    const hasCopies = records.pageHistory.reclaim(RECLAIMED_PER_TURN);
+    const hasGarbage =
+      hasCopies || (mayRemove && records.hasAbandoned) || closedViews.length > 0 || records.byKey.hasGarbage;
+    const holdsOnlyData = mayRemove && !hasGarbage;
+    const { heap } = records;
+    heap.budgetBytes = holdsOnlyData
+      ? this.#quota.usedBytes * MEMORY_TO_SIZE_MAX - records.indexBytes
+      : Number.POSITIVE_INFINITY;
+    const isUntidy = records.tidy();
+    this.#memoryReturn.note(heap.capacityBytes, holdsOnlyData && !isUntidy);
+    return hasGarbage || isUntidy;
+  }
+}

@@ -1,0 +1,146 @@
+/** Runs transactions and scripts so that they take effect either completely or not at all. */
+import assert from 'node:assert/strict';
+import { SINCE } from '../../../paxos/cluster-version.ts';
+import { ErrorReply, type Reply } from '../../../redis/reply.ts';
+import type { AtomicUnitLimits } from '../../keyspace/keyspace.ts';
+import { agreedScriptMemory } from '../../state/script-memory.ts';
+import type { Quota } from '../quota.ts';
+import type { SharedParts } from '../shared-parts.ts';
+import type { DatabaseStorage } from '../storage.ts';
+import { UndoJournal } from './undo-journal.ts';
+
+interface OpenTransaction {
+  readonly mayGrow: boolean;
+  hasFailedScript: boolean;
+  heldBytes: number;
+}
+
+export class AtomicUnits implements AtomicUnitLimits {
+  readonly #shared: SharedParts;
+  readonly #storage: DatabaseStorage;
+  readonly #quota: Quota;
+  #transaction: OpenTransaction | undefined;
+  #isInScript = false;
+
+  constructor(shared: SharedParts, storage: DatabaseStorage, quota: Quota) {
+    this.#shared = shared;
+    this.#storage = storage;
+    this.#quota = quota;
+  }
+
+  get isInTransaction(): boolean {
+    return this.#transaction !== undefined;
+  }
+
+  get isInScript(): boolean {
+    return this.#isInScript;
+  }
+
+  get rollsBackAtLimit(): boolean {
+    return this.#storage.journal !== undefined && this.#shared.state.agreedVersion >= SINCE.wholeUnits;
+  }
+
+  get memoryBudgetBytes(): number {
+    return agreedScriptMemory(this.#shared.state);
+  }
+
+  get heldBytes(): number {
+    return this.#transaction?.heldBytes ?? 0;
+  }
+
+  /** Sets `heldBytes` before the next command of a transaction. */
+  hold(bytes: number): void {
+    if (this.#transaction !== undefined) this.#transaction.heldBytes = bytes;
+  }
+
+  /** The size of the data together with the old values that a rollback needs. */
+  get bytesWithCopies(): number {
+    return this.#quota.usedBytes + (this.#storage.journal?.keptBytes ?? 0);
+  }
+
+  /** What scripts are charged for the copies that a rollback needs. */
+  get undoBytes(): number {
+    return this.#storage.journal?.bytes ?? 0;
+  }
+
+  /** Like `Quota.refusal`, but a transaction that had space at its start may grow the data until its end. */
+  get growthRefusal(): ErrorReply | undefined {
+    return this.#transaction?.mayGrow === true ? undefined : this.#quota.refusal;
+  }
+
+  /** Runs the commands of a transaction, and rolls all their changes back if they return an error. */
+  runTransaction(commands: () => Reply[] | ErrorReply): Reply[] | ErrorReply {
+    const { definitions } = this.#shared.state;
+    const transaction = { mayGrow: this.growthRefusal === undefined, hasFailedScript: false, heldBytes: 0 };
+    this.#transaction = transaction;
+    definitions.beginTransaction();
+    const result = this.#withJournal(commands, isFailure);
+    this.#transaction = undefined;
+    assert(
+      isFailure(result) || !transaction.hasFailedScript,
+      'WholeOrNothing: a script that reaches a limit rolls back its transaction',
+    );
+    if (isFailure(result)) definitions.rollBack();
+    else definitions.commit();
+    return result;
+  }
+
+  /**
+   * Runs a script. If it returns undefined, its changes are rolled back, either at once or together with its
+   * transaction, which must then fail. While it runs, `WorkMeter.counted` is the work of the script alone.
+   */
+  runScript<Result>(script: () => Result | undefined): Result | undefined {
+    this.#isInScript = true;
+    try {
+      return this.#shared.work.countSeparately(() => {
+        if (this.#transaction === undefined) return this.#withJournal(script, isUndefined);
+        const result = script();
+        if (result === undefined) this.#transaction.hasFailedScript = true;
+        return result;
+      });
+    } finally {
+      this.#isInScript = false;
+    }
+  }
+
+  #withJournal<Result>(part: () => Result, mustUndo: (result: Result) => boolean): Result {
+    const storage = this.#storage;
+    assert(storage.journal === undefined, 'undo-is-whole: one journal holds all changes of a command');
+    const { state, effects, changes } = this.#shared;
+    const { records, expiredKeys } = storage;
+    const { contentBytes } = records;
+    const { revision, createSequence } = state;
+    const effectsMark = effects.mark();
+    const journal = new UndoJournal(records, revision);
+    storage.useJournal(journal);
+    const deferred = changes.defer();
+    let result: Result;
+    try {
+      result = part();
+    } finally {
+      // A replica continues after an exception in a read-only script.
+      changes.resume();
+      storage.useJournal(undefined);
+    }
+    if (mustUndo(result)) {
+      journal.undo();
+      effects.dropFrom(effectsMark);
+      records.addElementBytes(contentBytes - records.contentBytes);
+      storage.replaceRecords(records);
+      storage.expiredKeys = expiredKeys;
+      state.rollBackCounters(revision, createSequence);
+    } else {
+      journal.commit();
+      deferred?.deliver();
+    }
+    return result;
+  }
+}
+
+function isFailure(result: Reply): boolean {
+  return result instanceof ErrorReply;
+}
+
+function isUndefined(result: unknown): boolean {
+  return result === undefined;
+}

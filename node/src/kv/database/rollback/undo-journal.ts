@@ -1,0 +1,128 @@
+/**
+ * Makes the changes of a transaction or a script reversible. The store changes in place. The journal keeps each
+ * record and page as it was before its first change, and defers the freeing of deleted records and pages.
+ *
+ * Only values that are overwritten are copied, outside of the JavaScript heap. The journal lives within one
+ * command of the log, so no view is opened or read in the meantime.
+ */
+import type { PageJournal } from '../../collections/pages/pages.ts';
+import { type KeyRecord, withValue } from '../../heap/key-record.ts';
+import type { RecordHeap } from '../../heap/record-heap.ts';
+import type { Records } from '../records.ts';
+import { textOf, ValueCopies, type ValueCopy } from './value-copies.ts';
+
+export type RecordChange = 'value' | 'deadline' | 'removal';
+
+interface KeptRecord {
+  readonly head: KeyRecord;
+  /** A copy if the value was overwritten. Otherwise the current record or the retained one still holds it. */
+  readonly value: ValueCopy | 'deadline' | 'removal';
+}
+
+interface KeptPage {
+  readonly revision: number;
+  readonly value: ValueCopy;
+}
+
+export class UndoJournal implements PageJournal {
+  /** What scripts are charged for the values that are kept here. It is the same on every replica. */
+  bytes = 0;
+  /** An estimate of the size of the old values. It is also the same on every replica. */
+  keptBytes = 0;
+  /** The records at the start. A flush replaces them with new ones, which a rollback drops as a whole. */
+  readonly #records: Records;
+  /** The store's revision at the start. A record with a higher one is already in the journal. */
+  readonly #revision: number;
+  /** The keys that were created and the previous states of records, in the order of the changes. */
+  readonly #keys: (string | KeptRecord)[] = [];
+  /** The records whose deadline alone has changed so far, so that their values have not been copied. */
+  #withoutValue: Set<number> | undefined;
+  /** The previous content of each changed page, or undefined if the page is new. */
+  #pages: Map<number, KeptPage | undefined> | undefined;
+  readonly #copies = new ValueCopies();
+  readonly #onCommit: (() => void)[] = [];
+
+  constructor(records: Records, revision: number) {
+    this.#records = records;
+    this.#revision = revision;
+  }
+
+  commit(): void {
+    for (const entry of this.#keys)
+      if (typeof entry !== 'string' && entry.value === 'removal') this.#records.release(entry.head.id);
+    for (const action of this.#onCommit) action();
+  }
+
+  undo(): void {
+    const records = this.#records;
+    const { heap } = records;
+    for (const entry of this.#keys.toReversed()) {
+      const key = typeof entry === 'string' ? entry : entry.head.key;
+      const id = records.idOf(key);
+      const image = typeof entry === 'string' ? undefined : withValue(entry.head, this.#takeValue(entry, id));
+      if (id >= 0) records.remove(id, key);
+      // The record returns under another id. Open views keep the old one, as after any deletion.
+      if (image !== undefined) records.add(image);
+    }
+    for (const [page, kept] of this.#pages ?? []) {
+      if (kept === undefined) {
+        heap.remove(page);
+        continue;
+      }
+      heap.setValue(page, textOf(kept.value));
+      heap.touch(page, kept.revision);
+    }
+  }
+
+  afterCommit(action: () => void): void {
+    this.#onCommit.push(action);
+  }
+
+  keyCreated(records: Records, key: string): void {
+    if (records === this.#records) this.#keys.push(key);
+  }
+
+  /**
+   * Must be called before a record changes or is deleted. Returns the number of bytes that count as copied.
+   */
+  keepRecord(records: Records, record: KeyRecord, change: RecordChange): number {
+    const { heap } = records;
+    const { id } = record;
+    // The listener gets the values before and after the change.
+    if (record.type === 'string') this.bytes += 2 * record.valueBytes;
+    const isFirstChange = heap.modifyRevisionOf(id) <= this.#revision;
+    if (records === this.#records) {
+      const lacksValue = change !== 'deadline' && this.#withoutValue?.delete(id) === true;
+      if (isFirstChange || lacksValue) this.#keep(heap.read(id, record.key), change);
+    }
+    const copiedBytes = isFirstChange ? heap.valueBytesOf(id) : 0;
+    this.bytes += copiedBytes;
+    return copiedBytes;
+  }
+
+  pageCreated(heap: RecordHeap, page: number): void {
+    if (heap === this.#records.heap) (this.#pages ??= new Map()).set(page, undefined);
+  }
+
+  keepPage(heap: RecordHeap, page: number): void {
+    if (heap !== this.#records.heap || this.#pages?.has(page) === true) return;
+    const kept = { revision: heap.modifyRevisionOf(page), value: this.#copies.add(heap, page) };
+    (this.#pages ??= new Map()).set(page, kept);
+  }
+
+  #keep(head: KeyRecord, change: RecordChange): void {
+    const { id } = head;
+    if (change === 'deadline') (this.#withoutValue ??= new Set()).add(id);
+    else this.keptBytes += head.key.length + head.valueBytes;
+    if (change === 'removal') this.#records.retain(id);
+    this.#keys.push({ head, value: change === 'value' ? this.#copies.add(this.#records.heap, id) : change });
+  }
+
+  /** `presentId` identifies the record that holds the key now that all later changes are undone. */
+  #takeValue({ head, value }: KeptRecord, presentId: number): string {
+    if (typeof value !== 'string') return textOf(value);
+    const text = this.#records.heap.valueOf(value === 'deadline' ? presentId : head.id);
+    if (value === 'removal') this.#records.release(head.id);
+    return text;
+  }
+}

@@ -1,0 +1,144 @@
+/**
+ * The JavaScript of one function while it is written. It holds no text of the script: strings and positions
+ * are entries of the array `K`, and variables have numbers for names.
+ */
+import type { OperandName, Site } from '../site.ts';
+import type { Variable } from './syntax-tree.ts';
+
+export type Constant = string | Site | readonly Site[];
+
+/** What the functions of a chunk share. */
+export interface Unit {
+  readonly chunkName: string;
+  /** Its functions are generators, which coroutines can suspend. */
+  readonly isResumable: boolean;
+  readonly constants: Constant[];
+}
+
+/** Of the native stack: for a call of a function without variables, and for each variable. */
+const FRAME_BYTES = 288;
+const REGISTER_BYTES = 12;
+/** Optimized code keeps more in its frame: results that it uses again, and variables of the functions that it inlines. */
+const OPERATION_BYTES = 4;
+const OPTIMIZED_OPERATIONS_MAX = 32_000;
+const INLINED_OPERATION_BYTES = 8;
+const INLINED_OPERATIONS_MAX = 64;
+/** V8 may parse a function at any of its calls. The first levels fit in the room that is kept for library functions. */
+const LEVEL_BYTES = 1536;
+const FREE_LEVELS = 64;
+const CAPTURED_VARIABLE_BYTES = 48;
+const INTERNED_LENGTH_MAX = 64;
+
+export class FunctionCode {
+  readonly unit: Unit;
+  /** How many temporaries are in use. Setting it back frees the later ones. */
+  temporaryCount = 0;
+  readonly #lines: string[] = [];
+  readonly #registers = new Set<string>(['m']);
+  #steps = 0;
+  #bytes = 0;
+  #depth = 0;
+  #depthMax = 0;
+
+  constructor(unit: Unit) {
+    this.unit = unit;
+  }
+
+  /** How many blocks are open. */
+  get depth(): number {
+    return this.#depth;
+  }
+
+  /** A generous estimate of the native stack that a call takes, whichever way V8 executes it. */
+  frameBytes(levels: number): number {
+    return (
+      FRAME_BYTES +
+      REGISTER_BYTES * (this.#registers.size + this.#depthMax) +
+      OPERATION_BYTES * Math.min(this.#lines.length, OPTIMIZED_OPERATIONS_MAX) +
+      INLINED_OPERATION_BYTES * Math.min(this.#lines.length, INLINED_OPERATIONS_MAX) +
+      LEVEL_BYTES * Math.max(levels - FREE_LEVELS, 0)
+    );
+  }
+
+  get text(): string {
+    let text = `let ${[...this.#registers].join()};`;
+    // Unlike `join`, this does not copy inner functions once for each level around them.
+    for (const line of this.#lines) text += line;
+    return text;
+  }
+
+  emit(line: string, steps: number = 1): void {
+    this.#lines.push(line);
+    this.#steps += steps;
+  }
+
+  /** A block pays for all of its own operations and captured variables when it is entered. */
+  block(head: string, write: () => void): void {
+    const outerSteps = this.#steps;
+    const outerBytes = this.#bytes;
+    const place = this.#lines.push('') - 1;
+    this.#steps = 1;
+    this.#bytes = 0;
+    this.#depthMax = Math.max(this.#depthMax, ++this.#depth);
+    write();
+    this.#depth--;
+    this.#lines[place] =
+      `${head}{spendSteps(${this.#steps});${this.#bytes > 0 ? `spendBytes(${this.#bytes});` : ''}`;
+    this.#lines.push('}');
+    this.#steps = outerSteps + 1;
+    this.#bytes = outerBytes;
+  }
+
+  /** Evaluates into a temporary, and frees all others from `first` on. */
+  store(expression: string, first: number = this.temporaryCount, steps: number = 1): string {
+    const temporary = this.#register(`t${first}`);
+    this.temporaryCount = first + 1;
+    if (temporary !== expression) this.emit(`${temporary}=${expression};`, steps);
+    return temporary;
+  }
+
+  /** Captured variables are declared in their block, so that each turn of a loop has its own. */
+  variable({ isCaptured, id, slot }: Variable): string {
+    return isCaptured ? `u${id}` : this.#register(`r${slot}`);
+  }
+
+  declare(variable: Variable, value: string): void {
+    if (variable.isCaptured) this.#bytes += CAPTURED_VARIABLE_BYTES;
+    this.emit(`${variable.isCaptured ? 'let ' : ''}${this.use(variable)}=${value};`);
+  }
+
+  /** The flag that says that nothing has seen a variable since it was appended to: see `concat`. */
+  unseenFlag(variable: Variable): string | undefined {
+    return variable.isAppendedTo && !variable.isCaptured ? this.#register(`p${variable.slot}`) : undefined;
+  }
+
+  /** For any reading or writing but an append. */
+  use(variable: Variable): string {
+    const flag = this.unseenFlag(variable);
+    if (flag !== undefined) this.emit(`${flag}=false;`, 0);
+    return this.variable(variable);
+  }
+
+  constant(value: Constant): string {
+    const isShort = typeof value === 'string' && value.length <= INTERNED_LENGTH_MAX;
+    return `K[${this.unit.constants.push(isShort ? interned(value) : value) - 1}]`;
+  }
+
+  siteOf(line: number, left?: OperandName, right?: OperandName): Site {
+    return { source: this.unit.chunkName, line, left, right };
+  }
+
+  site(line: number, left?: OperandName, right?: OperandName): string {
+    return this.constant(this.siteOf(line, left, right));
+  }
+
+  #register(name: string): string {
+    this.#registers.add(name);
+    return name;
+  }
+}
+
+/** V8 compares names of properties by their address. */
+function interned(text: string): string {
+  return Object.keys({ __proto__: null, [text]: true })[0] ?? text;
+}

@@ -1,0 +1,171 @@
+/**
+ * Keeps a spare segment ready, so that a write that needs a new one does not wait for megabytes of zeros.
+ * Running out of space is not a failure here. It is reported as `shortage` until `retry` succeeds.
+ */
+import { isOutOfSpace } from '../failures.ts';
+import type { Done, Files } from '../files/files.ts';
+import { roundUpToSector } from './sectors.ts';
+import { extendSegment, prepareSegment, type Segment } from './segment.ts';
+
+/** The current segment and its spare. */
+const PREPARED_SEGMENTS = 2;
+/**
+ * A spare is filled at least this many times as fast as the log grows, because renaming it takes time too.
+ */
+const LEAD = 2;
+
+export class SegmentPool {
+  readonly #files: Files;
+  readonly #segmentBytes: number;
+  readonly #ready: Done;
+  readonly #usedBytes: () => number;
+  readonly #spares: Segment[];
+  #lastNumber: number;
+  #segments: number;
+  #bytes: number;
+  #busy = false;
+  /** The size of the segment that is being prepared, or for which there was no space. */
+  #wantedBytes = 0;
+  #shortage: Error | undefined;
+
+  /**
+   * `found` describes what recovery has found: the spares, the number and total size of all segments, and the
+   * number of the last one. `usedBytes` returns how much of the current segment is written or reserved.
+   * `ready` is called whenever a preparation ends, so that the caller can try `take` again. Its error is a
+   * disk failure.
+   */
+  constructor(
+    files: Files,
+    segmentBytes: number,
+    found: {
+      readonly spares: Segment[];
+      readonly lastNumber: number;
+      readonly segments: number;
+      readonly bytes: number;
+    },
+    usedBytes: () => number,
+    ready: Done,
+  ) {
+    this.#files = files;
+    this.#segmentBytes = segmentBytes;
+    this.#spares = found.spares;
+    this.#lastNumber = found.lastNumber;
+    this.#segments = found.segments;
+    this.#bytes = found.bytes;
+    this.#usedBytes = usedBytes;
+    this.#ready = ready;
+  }
+
+  /** The disk space that must stay free when a segment is created. */
+  #heldBackBytes = 0;
+
+  /**
+   * Sets the disk space that must stay free when a segment is created. It is the room for one snapshot,
+   * without which no segment could ever be removed. If overwriting takes space, the prepared segments need
+   * room too.
+   */
+  holdBack(bytes: number, overwritesTakeSpace: boolean): void {
+    this.#heldBackBytes = bytes + (overwritesTakeSpace ? PREPARED_SEGMENTS * this.#segmentBytes : 0);
+  }
+
+  /** Length of all segments, used ones and spares. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  get segments(): number {
+    return this.#segments;
+  }
+
+  get isBusy(): boolean {
+    return this.#busy;
+  }
+
+  /** The error that prevents another segment. Undefined while there is space. */
+  get shortage(): Error | undefined {
+    return this.#shortage;
+  }
+
+  /** Closes the file of the current segment, and then those of all spares. */
+  close(current: Segment | undefined, done: Done): void {
+    const files = this.#spares.map((segment) => segment.file);
+    if (current !== undefined) files.push(current.file);
+    const closeNext = (error: Error | undefined): void => {
+      const file = files.pop();
+      if (error !== undefined || file === undefined) done(error);
+      else file.close(closeNext);
+    };
+    closeNext(undefined);
+  }
+
+  /**
+   * Returns a spare of at least `bytesNeeded`. If there is none, starts to prepare one and returns undefined.
+   */
+  take(bytesNeeded: number): Segment | undefined {
+    if (this.#busy || this.#shortage !== undefined) return undefined;
+    const spare = this.#spares[0];
+    if (spare !== undefined && bytesNeeded <= spare.bytes) return this.#spares.shift();
+    this.#make(Math.max(this.#segmentBytes, roundUpToSector(bytesNeeded)));
+    return undefined;
+  }
+
+  /** Starts to prepare a spare if there is none. */
+  refill(): void {
+    if (this.#busy || this.#shortage !== undefined || this.#spares.length > 0) return;
+    this.#make(this.#segmentBytes);
+  }
+
+  /** Called when a segment of this size has been deleted. */
+  readonly removed = (bytes: number): void => {
+    this.#segments -= 1;
+    this.#bytes -= bytes;
+  };
+
+  /** Tries again to prepare a segment after a shortage. */
+  retry(): void {
+    if (this.#shortage !== undefined && !this.#busy) this.#make(this.#wantedBytes);
+  }
+
+  /** Prepares a spare, or extends the existing one to the required size. */
+  #make(bytes: number): void {
+    this.#busy = true;
+    this.#wantedBytes = bytes;
+    if (this.#heldBackBytes === 0) return this.#prepare(bytes);
+    this.#files.freeBytes((error, free) => {
+      if (error !== undefined) return this.#made(error, 0);
+      const growth = bytes - (this.#spares[0]?.bytes ?? 0);
+      if (free < growth + this.#heldBackBytes) return this.#made(heldBack(), 0);
+      this.#prepare(bytes);
+    });
+  }
+
+  #prepare(bytes: number): void {
+    const spare = this.#spares[0];
+    if (spare !== undefined) {
+      const bytesBefore = spare.bytes;
+      extendSegment(spare, bytes, (error) => this.#made(error, bytes - bytesBefore));
+      return;
+    }
+    const dueBytes = (): number => LEAD * this.#usedBytes();
+    prepareSegment(this.#files, this.#lastNumber + 1, bytes, dueBytes, (error, segment) => {
+      if (error === undefined) {
+        this.#spares.push(segment);
+        this.#segments += 1;
+        this.#lastNumber += 1;
+      }
+      this.#made(error, bytes);
+    });
+  }
+
+  #made(error: Error | undefined, bytes: number): void {
+    this.#busy = false;
+    if (error === undefined) this.#bytes += bytes;
+    const isShort = error !== undefined && isOutOfSpace(error);
+    this.#shortage = isShort ? error : undefined;
+    this.#ready(isShort ? undefined : error);
+  }
+}
+
+function heldBack(): Error {
+  return Object.assign(new Error('the free disk space is reserved for a snapshot'), { code: 'ENOSPC' });
+}
