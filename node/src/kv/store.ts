@@ -1,6 +1,7 @@
 /**
  * The state machine. It is a pure function of its input: the same commands with the same stamps give the same
- * state, replies and digest on every replica. This class only assembles the parts, which callers use directly.
+ * state, replies and digest on every replica. This class only assembles the parts, which callers use
+ * directly.
  */
 import assert from 'node:assert/strict';
 import { ActiveExpiry } from './database/active-expiry.ts';

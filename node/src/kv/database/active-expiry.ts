@@ -1,6 +1,6 @@
 /**
- * Deletes expired keys and hash fields when an entry of the log asks for it. Until then they are merely absent,
- * and a command that creates such a key again deletes the old record itself.
+ * Deletes expired keys and hash fields when an entry of the log asks for it. Until then they are merely
+ * absent, and a command that creates such a key again deletes the old record itself.
  */
 import assert from 'node:assert/strict';
 import { openHash } from '../collections/hash.ts';
@@ -32,9 +32,9 @@ export class ActiveExpiry {
   }
 
   /**
-   * Deletes the keys and hash fields whose deadline is at or before the stamp, ordered by deadline and key, up
-   * to the equivalent of `keysMax` keys. Each key takes a revision, and so do the fields of one hash together.
-   * Returns the number of keys and fields that were deleted.
+   * Deletes the keys and hash fields whose deadline is at or before the stamp, ordered by deadline and key,
+   * up to the equivalent of `keysMax` keys. Each key takes a revision, and so do the fields of one hash
+   * together. Returns the number of keys and fields that were deleted.
    */
   expireDue(stampMs: number, keysMax: number): number {
     const steps = this.expireInSteps(stampMs, keysMax);

@@ -1,12 +1,14 @@
 /**
- * Remembers deleted keys, for `WATCH`: a key that was absent when it was watched, and is absent now, may have been created and
- * deleted in between, and then `EXEC` must fail. It has been if it was created after the watch, so what counts is the revision of
- * its creation. (Below version 3 it is that of its deletion, which says the same until keys can be absent before they are deleted.)
+ * Remembers deleted keys, for `WATCH`: a key that was absent when it was watched, and is absent now, may have
+ * been created and deleted in between, and then `EXEC` must fail. It has been if it was created after the
+ * watch, so what counts is the revision of its creation. (Below version 3 it is that of its deletion, which
+ * says the same until keys can be absent before they are deleted.)
  *
- * The history is a table of fixed size, so it costs the same for ever. A bucket holds the hash and the revision of the
- * last deleted key that fell into it, and the newest revision of any other key that did. It never forgets
- * one; it may take another key's for this one's, when two other keys of the same bucket came and went while the watch
- * lasted (one in 10^8 for ten of them). `EXEC` then answers nil without need, as it may: clients try again.
+ * The history is a table of fixed size, so it costs the same for ever. A bucket holds the hash and the
+ * revision of the last deleted key that fell into it, and the newest revision of any other key that did. It
+ * never forgets one; it may take another key's for this one's, when two other keys of the same bucket came
+ * and went while the watch lasted (one in 10^8 for ten of them). `EXEC` then answers nil without need, as it
+ * may: clients try again.
  *
  * It is part of the state, and of every snapshot: replicas must agree on which transactions fail.
  */
@@ -14,7 +16,9 @@
 /** 1.3 MB. Twice as many would halve the chance of a needless failure twice over. A power of two. */
 const BUCKETS = 65_536;
 
-/** The table as it was at one moment: copies, bucket by bucket. A bucket whose `newest` is 0 is not in use. */
+/**
+ * The table as it was at one moment: copies, bucket by bucket. A bucket whose `newest` is 0 is not in use.
+ */
 export interface DeletionsImage {
   readonly hashes: Int32Array;
   readonly newest: Float64Array;
@@ -58,7 +62,10 @@ export class DeletionHistory {
     return this.#hashes[bucket] === hash && (this.#newest[bucket] as number) > revision;
   }
 
-  /** Three copies of memory (a fraction of a millisecond), so that it may be taken in the middle of everything. */
+  /**
+   * Three copies of memory (a fraction of a millisecond), so that it may be taken in the middle of
+   * everything.
+   */
   image(): DeletionsImage {
     return { hashes: this.#hashes.slice(), newest: this.#newest.slice(), others: this.#others.slice() };
   }

@@ -8,7 +8,9 @@ export function isExpiredAt(record: KeyRecord, cutoffMs: number): boolean {
   return isPast(record.expiresAtMs, cutoffMs) || isPast(lastFieldDeadlineMs(record), cutoffMs);
 }
 
-/** Like `isExpiredAt` for a current record, but avoids reading a hash while nothing is due in its database. */
+/**
+ * Like `isExpiredAt` for a current record, but avoids reading a hash while nothing is due in its database.
+ */
 export function isAbsent(records: Records, record: KeyRecord, cutoffMs: number): boolean {
   if (isPast(record.expiresAtMs, cutoffMs)) return true;
   return record.type === 'hash' && isPast(records.firstDueMs ?? 0, cutoffMs) && isExpiredAt(record, cutoffMs);

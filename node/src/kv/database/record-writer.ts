@@ -111,8 +111,8 @@ export class RecordWriter {
     const expired = removal === 'expired';
     if (removal !== 'detached') storage.releaseElements(record);
     const revision = state.takeRevision();
-    // A client that watches an absent key needs to know whether the key has existed since. That is the case if
-    // it was created later, but not if it had expired already and was merely deleted later.
+    // A client that watches an absent key needs to know whether the key has existed since. That is the case
+    // if it was created later, but not if it had expired already and was merely deleted later.
     const isOlder = state.agreedVersion < SINCE.watchSeesCreation;
     storage.afterCommit(() =>
       storage.deletions.add(keyHash(key), isOlder ? revision : record.createRevision),

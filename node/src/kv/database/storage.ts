@@ -1,6 +1,6 @@
 /**
- * The data of one database: its records, the pages of its large collections and its deletion history, together
- * with the open views and the undo journal that need a copy before any of them changes.
+ * The data of one database: its records, the pages of its large collections and its deletion history,
+ * together with the open views and the undo journal that need a copy before any of them changes.
  *
  *     key ──► KeyIndex ──────┐
  *     IdOrder by key ────────┼──► id ──► RecordHeap: the bytes of one record per key, changed in place

@@ -33,7 +33,9 @@ export class Executor implements NestedExecutor {
     this.#store.state.mixBatch(slot, checksum);
   }
 
-  /** Executes a command of the log or a read. Wrong arguments get an error reply, but an unknown code throws. */
+  /**
+   * Executes a command of the log or a read. Wrong arguments get an error reply, but an unknown code throws.
+   */
   execute(code: number, args: readonly string[], context: Context): Reply {
     const begun = this.begin(code, args, context);
     if (begun instanceof PausedRead) return begun.atOnce();
@@ -119,7 +121,9 @@ export class Executor implements NestedExecutor {
     }
   }
 
-  /** Only scripts need their user after admission. Other commands are unwrapped, so that long ones can pause. */
+  /**
+   * Only scripts need their user after admission. Other commands are unwrapped, so that long ones can pause.
+   */
   #performAsUser(outer: Command, outerArgs: readonly string[], context: Context): Begun {
     const { code, args } = decodeAsUser(outerArgs);
     if (runsScript(code) || code === INTERNAL.exec || code === INTERNAL.once)

@@ -40,8 +40,9 @@ const BY_CODE = indexByCode([
 ]);
 
 /**
- * Looks up a client command by its upper-case name. Commands of a later cluster version than `version` are not found. Code that runs
- * while an entry is applied must call `AgreedCommands.byName`, which passes the agreed version.
+ * Looks up a client command by its upper-case name. Commands of a later cluster version than `version` are
+ * not found. Code that runs while an entry is applied must call `AgreedCommands.byName`, which passes the
+ * agreed version.
  */
 export function commandByName(name: string, version: number = VERSION): Command | undefined {
   const command = BY_NAME.get(name);

@@ -187,12 +187,12 @@ export class IdOrder<Place extends string | number> {
     return generation;
   }
 
-  /** Whether something is kept for readers that are closed: `reclaim` gives it back. */
+  /** Whether ids are still kept for closed readers. `reclaim` frees them. */
   get hasGarbage(): boolean {
     return this.#generations[0]?.isOpen === false;
   }
 
-  /** Gives back what was kept for readers that are closed, so many ids at most. */
+  /** Frees up to `idsMax` ids that were kept for closed readers. */
   reclaim(idsMax: number): void {
     let left = idsMax;
     while (left > 0) {

@@ -26,12 +26,16 @@ export interface PopPlan {
   take(keyspace: Keyspace, key: string, left: number): Reply;
 }
 
-/** The plan of a stream consumer. Each group gets every entry, so a consumer competes only within its group. */
+/**
+ * The plan of a stream consumer. Each group gets every entry, so a consumer competes only within its group.
+ */
 export interface GroupWaitPlan extends Pick<PopPlan, 'keys' | 'count' | 'timeoutMs'> {
   readonly type: 'stream';
   /** The name of the group. */
   readonly end: string;
-  /** Counts the undelivered entries. It is infinite if the group is gone, since each consumer gets an error. */
+  /**
+   * Counts the undelivered entries. It is infinite if the group is gone, since each consumer gets an error.
+   */
   length(keyspace: Keyspace, key: string): number;
   /** Returns the reply if there is one now. `offered` counts the entries that earlier clients may take. */
   read(keyspace: Keyspace, nowMs: number, offered: (key: string) => number): Reply | undefined;

@@ -1,4 +1,6 @@
-/** What scripts need to know about the process and the request in which they run. None of it is in snapshots. */
+/**
+ * What scripts need to know about the process and the request in which they run. None of it is in snapshots.
+ */
 import type { FootprintListener } from '../../lua/budget.ts';
 import { SCRIPT_BUDGET_BYTES_MAX } from '../scripts/limits.ts';
 
@@ -20,7 +22,9 @@ export class ScriptEnvironment {
   isReading = true;
   #runaways = 0;
 
-  /** The number of scripts in the current batch that have exhausted their budget. It does not apply to reads. */
+  /**
+   * The number of scripts in the current batch that have exhausted their budget. It does not apply to reads.
+   */
   get runaways(): number {
     return this.isReading ? 0 : this.#runaways;
   }

@@ -30,7 +30,9 @@ export class ClusterState {
     this.sessions = new Sessions(sessionLimits, (id) => this.digest.mixString(id));
   }
 
-  /** The number of changes so far. A command, a whole transaction and the expiry of a key each count as one. */
+  /**
+   * The number of changes so far. A command, a whole transaction and the expiry of a key each count as one.
+   */
   get revision(): number {
     return this.#revision;
   }

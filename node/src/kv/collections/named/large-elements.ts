@@ -1,6 +1,6 @@
 /**
  * The elements of a large hash or set, in a sequence. When fields of a hash have deadlines, these are kept as a sorted set would keep scores: in two
- * sequences more. A field that has ended stays until the log deletes it, and is not to be seen.
+ * sequences more. A field that has expired is hidden until the log deletes it.
  */
 import { isPast } from '../../heap/key-record.ts';
 import type { CollectionRecord } from '../collection-record.ts';
@@ -25,7 +25,7 @@ export class LargeElements {
   /** Where they stand among the others. */
   #expiredPositions: readonly number[] | undefined;
 
-  /** Of a record without sequences there are none. What has ended at `atMs` is absent. */
+  /** A record without sequences has no elements. Those that have expired at `atMs` are absent. */
   constructor(record: CollectionRecord, atMs: number) {
     this.#record = record;
     this.#atMs = atMs;
@@ -45,7 +45,7 @@ export class LargeElements {
     return this.#entries.length - this.#expiredCount;
   }
 
-  /** Of those that have ended, and are not deleted yet. */
+  /** The number of elements that have expired but are not deleted yet. */
   get endedCount(): number {
     return this.#expiredCount;
   }
@@ -137,7 +137,7 @@ export class LargeElements {
     }
   }
 
-  /** Deletes elements that have ended, the earliest first; returns how many. */
+  /** Deletes expired elements, earliest first, and returns their number. */
   removeExpired(countMax: number): number {
     const deadlines = this.#deadlines;
     const count = Math.min(this.#expiredCount, countMax);

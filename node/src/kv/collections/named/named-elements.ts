@@ -52,7 +52,7 @@ export class NamedElements {
     return this.#elements instanceof PackedElements ? this.#elements.encoding : 'hashtable';
   }
 
-  /** Fields of a large hash that have ended, and are not deleted yet: a choice by chance has to look them up. */
+  /** The number of expired fields that a large hash still holds. A random choice has to look them up. */
   get endedCount(): number {
     return this.#elements instanceof PackedElements ? 0 : this.#elements.endedCount;
   }

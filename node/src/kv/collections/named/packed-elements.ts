@@ -23,7 +23,7 @@ const MINUS = 45;
 
 export class PackedElements {
   isChanged = false;
-  /** Fields that had ended at `atMs`: they are left out. */
+  /** Fields that had expired at `atMs` are left out. */
   readonly endedCount: number = 0;
   readonly #rules: ElementRules;
   #text = '';

@@ -89,7 +89,7 @@ export class PageHistory {
     this.#last = copy;
   }
 
-  /** Gives back copies that no open moment needs; false when there are no more of them. */
+  /** Frees up to `copiesMax` copies that no open moment needs. Returns whether more remain. */
   reclaim(copiesMax: number): boolean {
     const oldest = this.#open[0];
     if (this.#bytes > KEPT_PAGE_BYTES_MAX && this.#unused === undefined && oldest !== this.#beforeWrite) {

@@ -41,7 +41,7 @@ export const WAIT_COMMANDS: readonly Command[] = [
     code: INTERNAL.endWait,
     since: 3,
     flags: ['write'],
-    run: end,
+    run: endWait,
   }),
   storeCommand({
     syntax: 'kv.wait.end.process process',
@@ -119,7 +119,7 @@ function replyTo(store: StoreScope, { plan, ticket }: Wait, context: Context): R
 }
 
 /** Returns 1, or 0 if there is no such wait. */
-function end(store: StoreScope, [process, number]: Arguments<2>): Reply {
+function endWait(store: StoreScope, [process, number]: Arguments<2>): Reply {
   const wait = store.state.waits.get(process, number);
   if (wait === undefined) return 0;
   store.state.waits.end(wait);

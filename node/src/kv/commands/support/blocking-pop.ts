@@ -10,8 +10,8 @@ const TIMEOUT_OUT_OF_RANGE = new ErrorReply('ERR timeout is out of range');
 const TIMEOUT_NEGATIVE = new ErrorReply('ERR timeout is negative');
 
 /**
- * Implements a blocking pop from the function that plans it. `run` takes what is there and never blocks, as in a
- * transaction. Outside of one, the replica uses `waiting` to register the client.
+ * Implements a blocking pop from the function that plans it. `run` takes what is there and never blocks, as
+ * in a transaction. Outside of one, the replica uses `waiting` to register the client.
  */
 export function blockingPop<Args extends readonly string[]>(
   waiting: (args: Args) => PopPlan | ErrorReply,
@@ -28,8 +28,8 @@ export function blockingPop<Args extends readonly string[]>(
 }
 
 /**
- * Pops from the first key that has elements to spare, or returns undefined. `reserved` tells how many elements of
- * a key, or of one of its ends, have been offered to clients that have waited longer.
+ * Pops from the first key that has elements to spare, or returns undefined. `reserved` tells how many
+ * elements of a key, or of one of its ends, have been offered to clients that have waited longer.
  */
 export function popFirstAvailable(
   keyspace: Keyspace,

@@ -34,7 +34,9 @@ export type Effect =
 export class Effects implements EffectSink {
   /** It is undefined while the log is replayed at startup, and no effect is kept then. */
   listener: ((effects: readonly Effect[]) => void) | undefined;
-  /** Whether commands and changes of keys are recorded. It is set while a client of this replica needs them. */
+  /**
+   * Whether commands and changes of keys are recorded. It is set while a client of this replica needs them.
+   */
   recordsKeys = false;
   #gathered: Effect[] = [];
   /** The number of effects that belong to a write that has ended and is being answered. */
@@ -67,7 +69,9 @@ export class Effects implements EffectSink {
     this.#gathered.length = mark;
   }
 
-  /** Keeps the effects of a finished write until `release`, even if the receiver of its reply reads the store. */
+  /**
+   * Keeps the effects of a finished write until `release`, even if the receiver of its reply reads the store.
+   */
   keep(): void {
     this.#kept = this.#gathered.length;
   }

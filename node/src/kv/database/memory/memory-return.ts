@@ -1,7 +1,8 @@
 /**
- * Slabs that are given up return to the system when V8 collects its whole heap, and a replica with little to do gives it no reason for that.
- * It does begin a collection, in small steps, when 64 MiB more have been allocated outside of its heap. So a store that has shrunk allocates a
- * buffer and drops it: nothing is written there, and it takes no resident memory. `gc()` would need a flag, and stop the event loop.
+ * Slabs that are given up return to the system when V8 collects its whole heap, and a replica with little to
+ * do gives it no reason for that. It does begin a collection, in small steps, when 64 MiB more have been
+ * allocated outside of its heap. So a store that has shrunk allocates a buffer and drops it: nothing is
+ * written there, and it takes no resident memory. `gc()` would need a flag, and stop the event loop.
  */
 
 /** Well above V8's threshold. */

@@ -12,7 +12,10 @@ export interface ValueCopy {
 
 let first: Buffer | undefined;
 
-/** All instances share their first buffer, so the copies of one are valid only until the next one makes a copy. */
+/**
+ * All instances share their first buffer, so the copies of one are valid only until the next one makes a
+ * copy.
+ */
 export class ValueCopies {
   #buffer = (first ??= Buffer.allocUnsafeSlow(BUFFER_BYTES));
   #used = 0;
