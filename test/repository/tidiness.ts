@@ -61,6 +61,7 @@ export function faultsOfDocument(file: string, text: string): string[] {
   return [
     ...(/^# \S/.test(text) ? [] : [`${file} has no title`]),
     ...faultsOfWidth(file, text),
+    ...faultsOfReferences(file, text),
     ...faultsOfText(file, text),
   ];
 }
