@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { cleanRuns } from '../node/simulation/testing/clean-runs.ts';
 import { Totals } from '../node/simulation/totals.ts';
 
-/** Behind those of `npm test`. `npm run simulate` runs as many as you like. */
+/** After the 50 seeds of `simulate.test.ts`. `npm run simulate` runs as many as you like. */
 const FIRST_SEED = 51;
 const SEEDS = 300;
 

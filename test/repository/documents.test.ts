@@ -51,7 +51,9 @@ test('every link between documents leads somewhere', () => {
 });
 
 function readDesign(): string {
-  return ['architecture', 'adding-a-command', 'consensus', 'storage', 'invariants'].map((name) => read(`docs/${name}.md`)).join('\n');
+  return ['architecture', 'adding-a-command', 'consensus', 'storage', 'invariants']
+    .map((name) => read(`docs/${name}.md`))
+    .join('\n');
 }
 
 /** Files that a document names as code, such as `storage/write-ahead-log.ts` or `test/kill.test.ts`. */
