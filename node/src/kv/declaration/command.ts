@@ -11,31 +11,31 @@ import { type Category, type CommandGroup } from './categories.ts';
 import { type KeyRange, type KeySpec } from './key-specs.ts';
 import { type Notification } from './notifications.ts';
 
-/** What a command may know beside the store and its arguments: only what the log (or the reader) hands in. */
+/** The inputs of a command other than the store and its arguments. The log or the reader supplies them. */
 export interface Context {
-  /** The batch's stamp for a write, the reader's clock for a read; whole milliseconds since 1970. */
+  /** Unix time in whole milliseconds: the batch's timestamp for a write, the reader's clock for a read. */
   nowMs: number;
-  /** In [0, 1): from the log for what is in the log. */
+  /** A random number in [0, 1). A command in the log takes it from the log. */
   random: number;
-  /** Of the user who sent the command; undefined for one who may do everything. */
+  /** The permissions of the user who sent the command, or undefined if that user may do everything. */
   readonly permissions?: Permissions | undefined;
-  /** A script has called the command. */
+  /** Whether a script called the command. */
   readonly isInScript?: boolean;
 }
 
-/** For what a command does beyond its arguments, which a server can't check before. */
+/** Checks the calls of a script, which the server cannot check in advance from the arguments. */
 export interface Permissions {
-  /** The error if a script of this user may not call the command. `args` are without its name. */
+  /** Returns the error if this user's script may not call the command. `args` exclude the command name. */
   refuseCall(target: Command, args: readonly string[]): ErrorReply | undefined;
-  /** The same without a trace in `ACL LOG`. */
+  /** Makes the same check as `refuseCall`, but adds no entry to `ACL LOG`. */
   mayCall(target: Command, args: readonly string[]): boolean;
 }
 
-/** A read that may take long, in steps; between two of them the store may change, and the reply does not. */
+/** A long read that runs in steps. Changes to the store between steps do not affect its reply. */
 export interface Walk {
   /** The reply, or undefined when there is more to do. */
   step(): Reply | undefined;
-  /** Must be called where it is given up before its reply. */
+  /** Must be called if the read is abandoned before it has returned its reply. */
   close(): void;
 }
 
@@ -92,13 +92,13 @@ export interface Command extends Subcommand {
 
 export interface WatchPlan {
   readonly keys: readonly string[];
-  /** 0 for no end. */
+  /** A timeout of 0 waits indefinitely. */
   readonly timeoutMs: number;
-  /** The arguments to read with from now on: what came before is not asked for. */
+  /** Returns the arguments for later reads, which ask only for data that is added from now on. */
   argsFrom(keyspace: Keyspace): readonly string[];
 }
 
-/** How many keys a command with so many arguments names; one without keys counts as one that does. */
+/** Returns how many keys a command with this many arguments names. A keyless command counts as one key. */
 export function keysNamed({ keys }: Command, argumentCount: number): number {
   if (keys.first === 0) return 1;
   const last = keys.last < 0 ? argumentCount + 1 + keys.last : Math.min(keys.last, argumentCount);
@@ -127,15 +127,15 @@ export function refuseArguments(
     : refuseKeys(target, argumentCount, loggedKeysMax(agreedVersion));
 }
 
-/** How many keys a command of the log may name, under a version that has such a bound. */
+/** Returns the maximum number of keys in a logged command, for cluster versions that have this limit. */
 export function loggedKeysMax(agreedVersion: number): number {
   return agreedVersion < SINCE.moreKeys ? OLDER_LOGGED_KEYS_MAX : LOGGED_KEYS_MAX;
 }
 
-/** Undefined unless the command names more keys than that. */
+/** Returns an error if the command names more than `keysMax` keys. */
 function refuseKeys(target: Command, argumentCount: number, keysMax: number): ErrorReply | undefined {
   if (argumentCount <= keysMax || keysNamed(target, argumentCount) <= keysMax) return undefined;
-  // Replies are a part of what replicas agree on: an older release says just this.
+  // Replicas must agree on replies, so this text must match that of older releases exactly.
   return limitError(`ERR too many keys: a command or a transaction names at most ${keysMax}`);
 }
 
@@ -145,7 +145,7 @@ export function fitsArity(arity: number, argumentCount: number): boolean {
   return arity >= 0 ? words === arity : words >= -arity;
 }
 
-/** `name` as Redis prints it: lower case, a subcommand behind a bar. */
+/** `name` is spelled as Redis prints it: in lower case, with `|` before a subcommand. */
 export function wrongArity(name: string): ErrorReply {
   return new ErrorReply(`ERR wrong number of arguments for '${name}' command`);
 }

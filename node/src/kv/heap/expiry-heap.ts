@@ -1,18 +1,18 @@
 /**
- * The records that have a deadline, or fields with one, the next one due on top: a binary heap by (deadline, key). The key breaks ties, so
- * that every replica expires in the same order. Each record knows its position, so that one whose
- * deadline changes or goes is moved or removed at once: nothing stale piles up.
+ * A binary min-heap of the records that have a deadline or fields with one, ordered by (deadline, key). The
+ * key breaks ties, so that all replicas expire keys in the same order. Each record stores its position, so it
+ * is moved or removed as soon as its deadline changes, and no stale entries accumulate.
  */
 import { NumberList } from './number-list.ts';
 import type { RecordHeap } from './record-heap.ts';
 
-/** Some microseconds of work, however many keys have a deadline. */
+/** Limits the sampling of deadlines to a few microseconds, however many keys have one. */
 const SAMPLES_MAX = 100;
 
 export class ExpiryHeap {
   readonly #heap: RecordHeap;
   readonly #ids = new NumberList();
-  /** Beside the ids, because a comparison that looked into the records would miss the processor's cache each time. */
+  /** Parallel to the ids, because reading a deadline from its record would miss the CPU cache each time. */
   readonly #deadlines = new NumberList();
 
   constructor(heap: RecordHeap) {
@@ -24,7 +24,7 @@ export class ExpiryHeap {
     return this.#ids.length === 0 ? undefined : this.#ids.get(0);
   }
 
-  /** Its deadline. */
+  /** The deadline of the record that is due first. */
   get firstDueMs(): number | undefined {
     return this.#ids.length === 0 ? undefined : this.#deadlines.get(0);
   }
@@ -33,7 +33,7 @@ export class ExpiryHeap {
     return this.#ids.length;
   }
 
-  /** The mean of the records' own deadlines, by a hundred of them at most; 0 without any. */
+  /** The mean of the records' own deadlines, from at most 100 samples, or 0 if there are none. */
   get meanDeadlineMs(): number {
     const step = Math.ceil(this.#ids.length / SAMPLES_MAX);
     let sum = 0;
@@ -47,7 +47,7 @@ export class ExpiryHeap {
     return count === 0 ? 0 : sum / count;
   }
 
-  /** Puts a record at its right place, newly or after its deadline changed. A hash may be due before its own, for its fields. */
+  /** Inserts or repositions a record. A hash may be due before its own deadline because of its fields. */
   place(id: number, deadline = this.#heap.expiresAtMsOf(id)): void {
     let position = this.#heap.duePositionOf(id);
     if (position < 0) {
@@ -68,7 +68,7 @@ export class ExpiryHeap {
     if (last !== id) this.#sink(last, deadline, this.#rise(last, deadline, hole));
   }
 
-  /** Makes room for it further up, and returns that position. */
+  /** Sifts up from `from` to make room for the record, and returns the position of the hole. */
   #rise(id: number, deadline: number, from: number): number {
     let position = from;
     while (position > 0) {

@@ -1,12 +1,12 @@
-/** The blocks of one order: runs of ids, each with its mark, outside of the JavaScript heap. See `IdOrder`. */
+/** The blocks of an `IdOrder`: runs of ids with their marks, stored outside the JavaScript heap. */
 import assert from 'node:assert/strict';
 
 /** Adding and removing shift half a block on average. */
 export const BLOCK = 128;
-/** Blocks that lie in one piece of memory: 32 KiB. */
+/** Blocks are allocated in pieces of 32 KiB. */
 const BLOCKS_SHIFT = 5;
 const BLOCKS = 1 << BLOCKS_SHIFT;
-/** Stands for each piece that was given back. */
+/** The placeholder for a piece that has been released. */
 const NO_PIECE = new Int32Array(0);
 
 export class IdBlocks {
@@ -15,17 +15,17 @@ export class IdBlocks {
   readonly #ids: Int32Array[] = [];
   readonly #marks: Int32Array[] = [];
   readonly #counts: number[] = [];
-  /** Of each block, what its places have in common: its marks begin behind that. */
+  /** For each block, the prefix that its places share. The marks encode what follows that prefix. */
   readonly #commons: number[] = [];
-  /** The generation in which a block came to be: readers that were opened later may come to it. */
+  /** The generation in which each block was created. Readers that were opened later may still visit it. */
   readonly #madeIn: number[] = [];
   #freeBlocks: number[] = [];
-  /** Of each piece, how many of its blocks are taken, and whether it goes with the last of them. */
+  /** For each piece, the number of blocks in use, and whether it is released when the last one is freed. */
   readonly #taken: number[] = [];
   readonly #isRetired: boolean[] = [];
   #pieces = 0;
 
-  /** For how many ids there is memory, not counting one piece: any order may have just begun one. */
+  /** The number of ids that fit, not counting one piece, which any order may have only just started. */
   get capacity(): number {
     return Math.max(0, this.#pieces - 1) * BLOCKS * BLOCK;
   }
@@ -48,7 +48,7 @@ export class IdBlocks {
     else if (this.#taken[piece] === 0) this.#dropPiece(piece);
   }
 
-  /** No more blocks are taken from the pieces that there are now. Each is given back as soon as all of its blocks are free. */
+  /** Stops allocating from the existing pieces. Each is released as soon as all of its blocks are free. */
   retire(): void {
     this.#freeBlocks = [];
     this.#isRetired.fill(true);
@@ -57,7 +57,7 @@ export class IdBlocks {
     }
   }
 
-  /** Under the lowest number, so that the lists by number can shrink. */
+  /** Adds a piece under the lowest free number, so that the arrays indexed by number can shrink. */
   #addPiece(): void {
     const piece = this.#pieces === this.#ids.length ? this.#pieces : this.#ids.indexOf(NO_PIECE);
     this.#ids[piece] = new Int32Array(BLOCKS * BLOCK);
@@ -108,7 +108,7 @@ export class IdBlocks {
     (this.#marks[block >>> BLOCKS_SHIFT] as Int32Array)[startOf(block) + position] = mark;
   }
 
-  /** Neighbours that have the same mark. */
+  /** Counts the adjacent entries that have equal marks. */
   ties(block: number): number {
     const marks = this.#marks[block >>> BLOCKS_SHIFT] as Int32Array;
     const start = startOf(block);
@@ -161,13 +161,13 @@ export class IdBlocks {
     this.append(target, source, 0, this.count(source));
   }
 
-  /** Moves what stands from a position on into an empty block. */
+  /** Moves the entries from `position` onwards into an empty block. */
   moveEnd(source: number, position: number, target: number): void {
     this.append(target, source, position, this.count(source));
     this.#counts[source] = position;
   }
 
-  /** `target` has room for what stands between the two positions of `source`. */
+  /** `target` must have room for the entries between the two positions of `source`. */
   append(target: number, source: number, position: number, endPosition: number): void {
     const from = startOf(source) + position;
     const end = startOf(source) + endPosition;

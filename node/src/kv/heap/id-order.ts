@@ -1,54 +1,58 @@
 /**
- * Ids of records in an order: by key, or by creation. They lie in blocks of a hundred or so outside of the JavaScript heap, and of each block
- * the place of its first record is known. So adding and removing are cheap at any size, and no step of it takes long.
+ * Record ids, sorted by key or by creation. The ids are stored in blocks of about a hundred outside the
+ * JavaScript heap, and each block is indexed by the place (sort key) of its first record. Insertion and
+ * removal are therefore cheap at any size, and never cause a long pause.
  *
- * A reader goes on over many turns with the order as it was when it was opened: what it may still come to is copied before it changes,
- * and an id that is removed is not given to another record before the reader is closed.
+ * A reader sees the order as it was when the reader was opened, over many turns. Blocks that it may still
+ * visit are copied on write, and a removed id is not reused until the reader is closed.
  *
- * Removals leave blocks half empty, and free ones between the others. A sweep then writes the whole order into new memory, in steps.
+ * Removals leave half-empty and free blocks. A sweep then copies the whole order into new memory, in steps.
  */
 import assert from 'node:assert/strict';
 import { BLOCK, IdBlocks } from './id-blocks.ts';
 import { NumberList } from './number-list.ts';
 
-/** With more marks than this that tell nothing, those of half a block are taken anew. */
+/** The marks of a block are recomputed after a split if it has more than this many ties. */
 const TIES_MAX = 8;
 
-/** A sweep begins when there is memory for so many times the ids … */
+/** A sweep starts when the capacity exceeds the number of ids by this factor. */
 const SPARSE_FROM = 1.35;
-/** … and this share of them was removed since the last one began, which pays for it. */
+/** A sweep also requires that one id in this many was removed since the last one, to amortize its cost. */
 const REMOVED_SHARE = 8;
-/** It leaves some room in each block, or the next ids would divide them all. */
+/** A sweep leaves room in each block, because the next insertions would otherwise split them all. */
 const SWEPT_BLOCK = BLOCK * (7 / 8);
-/** Some tenths of a millisecond if all need new marks. */
+/** A step takes a few tenths of a millisecond if all of its ids need new marks. */
 const SWEPT_PER_STEP = 2048;
 
 const NONE = -1;
 
 /**
- * Where a record stands, and how that compares with a place: negative, 0 or positive.
+ * Gives the place (sort key) of a record, and compares it with another place: negative, 0 or positive.
  *
- * To look into records misses the processor's cache each time. So a mark of 32 bits stands beside each id in a block: it tells apart
- * what all places of the block do not have in common.
+ * Reading a record misses the CPU cache each time, so a block stores a 32-bit mark next to each id. The mark
+ * is an abbreviated sort key: it encodes what follows the prefix that all places in the block share.
  */
 export interface Places<Place> {
   placeOf(id: number): Place;
   compare(id: number, place: Place): number;
-  /** The operator `<`, which is much faster where it meets one type alone. */
+  /** The operator `<`, which is much faster at a call site that sees only one type. */
   isBefore(one: Place, other: Place): boolean;
-  /** What two places, and all between them, have in common: a number that is the smaller the less it is. */
+  /** Measures the prefix that two places, and all between them, share. A smaller number means less. */
   common(one: Place, other: Place): number;
-  /** Ascends with the places that have so much in common. Equal marks tell nothing. */
+  /** Increases with the place, among places that share the prefix `common`. Equal marks are inconclusive. */
   mark(place: Place, common: number): number;
   markOf(id: number, common: number): number;
 }
 
 export class IdOrder<Place extends string | number> {
   readonly #places: Places<Place>;
-  /** Called for each id that was removed, as soon as no reader can come to it. */
+  /** Called for each removed id as soon as no reader can visit it. */
   readonly #forgotten: (id: number) => void;
   readonly #blocks = new IdBlocks();
-  /** The numbers of the blocks in order, and of each a place that is not behind its first record, nor before the last record of the block before it. */
+  /**
+   * The block numbers in order, and a lower bound for each block: a place between the last record of the
+   * previous block and the block's own first record, inclusive.
+   */
   #order: number[] = [];
   #starts: Place[] = [];
   /** No record has ever had a higher place. */
@@ -65,14 +69,14 @@ export class IdOrder<Place extends string | number> {
     this.#forgotten = forgotten;
   }
 
-  /** The memory that grows with the order: an id and a mark take 4 bytes each. */
+  /** The memory that grows with the order. An id and a mark take 4 bytes each. */
   get bytes(): number {
     return this.#blocks.capacity * 8;
   }
 
   add(place: Place, id: number): void {
     this.#size += 1;
-    // New records come last by creation, and those of a snapshot by key.
+    // Appending is common: new records are last in creation order, and snapshots are loaded in key order.
     const isLast = this.#highest === undefined || this.#places.isBefore(this.#highest, place);
     if (isLast) this.#highest = place;
     if (this.#order.length === 0) return this.#append(place, id);
@@ -80,7 +84,7 @@ export class IdOrder<Place extends string | number> {
     const count = this.#blocks.count(this.#order[index] as number);
     let position = isLast ? count : this.#countBefore(index, place);
     if (count === BLOCK) {
-      // Whatever comes in order fills each block.
+      // Start a new block instead of splitting, so that sorted input fills each block.
       if (position === count && index === this.#order.length - 1) return this.#append(place, id);
       this.#divide(index);
       if (position > BLOCK / 2) {
@@ -109,7 +113,7 @@ export class IdOrder<Place extends string | number> {
   remove(place: Place, id: number): void {
     const index = Math.max(0, this.#indexAt(place));
     const block = this.#changeable(index);
-    // To search for the id itself looks at no record: each would miss the processor's cache.
+    // Searching by id reads no records, each of which would miss the CPU cache.
     this.#blocks.remove(block, this.#blocks.positionOf(block, id));
     this.#size -= 1;
     this.#removedSinceSweep += 1;
@@ -121,7 +125,7 @@ export class IdOrder<Place extends string | number> {
     else if (count < BLOCK / 4) this.#joinWithNext(index);
   }
 
-  /** The ids from a place on. Nothing may change, or be tidied, before it has been read. */
+  /** Yields the ids from `place` onwards. The order must not be changed or tidied during the iteration. */
   *from(place: Place): Generator<number> {
     let index = Math.max(0, this.#indexAt(place));
     if (this.#order.length === 0) return;
@@ -164,7 +168,7 @@ export class IdOrder<Place extends string | number> {
     return undefined;
   }
 
-  /** The order as it is now, from a place on. Whoever opens a reader closes it. */
+  /** Opens a reader on the current order, starting at `place`. The caller must close it. */
   open(place: Place): OrderReader {
     const generation = this.#openGeneration();
     this.#blocks.generation += 1;
@@ -175,7 +179,9 @@ export class IdOrder<Place extends string | number> {
     });
   }
 
-  /** What is kept behind an older reader waits for it anyway: many short readers share one. */
+  /**
+   * Short readers share a generation behind an older reader, which delays reclaiming their garbage anyway.
+   */
   #openGeneration(): Generation {
     const newest = this.#generations.at(-1);
     if (newest !== undefined && !newest.isOpen && this.#generations.length > 1) {
@@ -207,7 +213,10 @@ export class IdOrder<Place extends string | number> {
     }
   }
 
-  /** Does a step of a sweep, if one is due. True when more may be left. It waits for readers: they would keep the old blocks. */
+  /**
+   * Runs one step of a sweep if one is due, and returns true if work may remain. A sweep waits until there
+   * are no readers, because they would keep the old blocks alive.
+   */
   tidy(): boolean {
     if (this.#generations.length > 0) return false;
     if (this.#sweptTo === NONE) {
@@ -257,14 +266,14 @@ export class IdOrder<Place extends string | number> {
     this.#sweptTo += blocks.length;
   }
 
-  /** Looks into the records only of those parts whose marks do not fit the block. */
+  /** Recomputes marks only for the parts whose shared prefix differs from that of the block. */
   #markParts(block: number, start: Place, parts: readonly Part[]): void {
     const common = this.#commonFrom(start, block);
     this.#blocks.setCommon(block, common);
     for (const part of parts) if (part.common !== common) this.#mark(block, part.from, part.end);
   }
 
-  /** What a place has in common with the last record of a block. */
+  /** Returns the prefix that a place shares with the last record of a block. */
   #commonFrom(start: Place, block: number): number {
     const last = this.#places.placeOf(this.#blocks.get(block, this.#blocks.count(block) - 1));
     return this.#places.common(start, last);
@@ -323,7 +332,7 @@ export class IdOrder<Place extends string | number> {
     }
   }
 
-  /** What lies in half a block has more in common. */
+  /** Recomputes the marks if there are many ties: after a split, a block may share a longer prefix. */
   #markAnew(index: number): void {
     const block = this.#order[index] as number;
     if (this.#blocks.ties(block) <= TIES_MAX) return;
@@ -331,7 +340,7 @@ export class IdOrder<Place extends string | number> {
     if (common > this.#blocks.common(block)) this.#markAll(block, common);
   }
 
-  /** The block at an index, or its copy where a reader may still come to it. */
+  /** Returns the block at an index for writing. It is copied first if a reader may still visit it. */
   #changeable(index: number): number {
     const block = this.#order[index] as number;
     if (this.#generations.length === 0 || !this.#blocks.isShared(block)) return block;
@@ -388,7 +397,7 @@ interface Part {
   readonly common: number;
 }
 
-/** What has gone while the reader was the newest one: older ones may come to it, too. */
+/** The ids and blocks that were removed while a reader was the newest. Older readers may visit them too. */
 interface Generation {
   isOpen: boolean;
   readonly ids: NumberList;

@@ -1,4 +1,7 @@
-/** A cheap hash of a key's bytes (FNV-1a with a final mix): the same on every replica, and no defence against an adversary. */
+/**
+ * A cheap hash of a key (FNV-1a with a final mix). It is the same on every replica, and does not resist
+ * deliberate collisions.
+ */
 export function keyHash(key: string): number {
   let hash = 0x811c9dc5 | 0;
   for (let index = 0; index < key.length; index += 1) {

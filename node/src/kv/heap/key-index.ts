@@ -1,49 +1,49 @@
 /**
- * Finds the id of a record by its key: a hash table outside of the JavaScript heap, with open addressing. When it is full or sparse, another
- * one takes its place, and each change takes some entries over, so that no step of it stops the world. A table may have any size, so that
- * its memory follows the number of keys closely.
+ * Maps keys to record ids with an open-addressing hash table outside the JavaScript heap. A full or sparse
+ * table is rehashed incrementally: each change moves a few entries into the new table, so there is no long
+ * pause. A table may have any size, so that its memory closely follows the number of keys.
  */
 import assert from 'node:assert/strict';
 import type { RecordHeap } from './record-heap.ts';
 
-/** Little enough for a store without keys. */
+/** The minimum number of slots, small enough for an empty store. */
 const PLACES_MIN = 64;
-/** A table is replaced when more than this share of it is used … */
+/** A table is replaced when its load factor exceeds this value. */
 const FULL = 0.75;
-/** … or when removals leave less than this one, which is 18 bytes for each key. */
+/** A table is also replaced when removals take its load factor below this value (18 bytes per key). */
 const SPARSE = 0.45;
-/** What the next one holds: far enough from both bounds that the changes until then pay for it. */
+/** The load factor of a new table, far enough from both bounds to amortize the rehashing. */
 const FITTED = 0.55;
-/** The same while keys only come, which is faster in a table that doubles. */
+/** The load factor of a new table while keys are only added. Doubling the table makes that faster. */
 const GROWN = FULL / 2;
-/** Places of the old table that one change takes over: it is empty long before the new one is full. */
+/** The slots rehashed per change, enough to empty the old table long before the new one is full. */
 const MOVED_PER_CHANGE = 40;
-/** The same between changes: some tenths of a millisecond. */
+/** The slots rehashed per call of `tidy`, in a few tenths of a millisecond. */
 const MOVED_PER_TIDY = 4096;
-/** The number comes from a file, which may turn out to be wrong. Beyond this one the table grows as the keys come. */
+/** Caps a reservation, whose count comes from a file that may be corrupt. The table can still grow later. */
 const RESERVED_KEYS_MAX = 50_000_000;
 
 /** The records of more keys would push each other out of the processor's cache. */
 const PREFETCHED_KEYS_MAX = 512;
 
-/** An entry is a hash and an id, counted from 1. */
+/** An entry is a hash followed by the id plus 1, so 0 marks an empty slot. */
 const EMPTY = 0;
-/** Something was here: whoever searches goes on behind it. */
+/** A tombstone: the entry was removed, and probing continues past it. */
 const GONE = -1;
 
 export class KeyIndex {
   readonly #heap: RecordHeap;
   readonly #seed: number;
   #entries = new Int32Array(PLACES_MIN * 2);
-  /** Places that are not empty: records, and what is gone. */
+  /** The number of slots that hold a record or a tombstone. */
   #used = 0;
-  /** What is still to be taken over, and up to where that is done. */
+  /** The old table during rehashing, and the position up to which it has been moved. */
   #before: Int32Array | undefined;
   #moved = 0;
   #size = 0;
-  /** Since the last table that suited the number of keys was begun. */
+  /** Whether a key was removed since the last table that suited the number of keys was created. */
   #hasRemoved = false;
-  /** What was asked for last: a command asks for one key several times. */
+  /** Caches the last lookup, because a command looks up the same key several times. */
   #key: string | undefined;
   #hash = 0;
   #id: number | undefined;
@@ -62,7 +62,7 @@ export class KeyIndex {
     return this.#size;
   }
 
-  /** Without a table that is being emptied. */
+  /** The size of the current table, excluding an old table that is being rehashed. */
   get bytes(): number {
     return this.#entries.byteLength;
   }
@@ -78,14 +78,14 @@ export class KeyIndex {
     return this.#hash;
   }
 
-  /** Makes room in an empty index for so many keys, which are about to come. */
+  /** Sizes an empty index for the number of keys that are about to be added. */
   reserve(keys: number): void {
     this.#entries = entriesFor(Math.min(keys, RESERVED_KEYS_MAX) / FITTED);
   }
 
   /**
-   * Brings the records of these keys into the processor's cache. To find a key among millions misses the cache three times, each miss
-   * waiting for the one before. Here each step is taken for all keys in a short loop, so the processor waits for many misses at once.
+   * Loads the records of these keys into the CPU cache. A lookup among millions of keys causes three
+   * dependent cache misses. Here each stage runs for all keys in a tight loop, so that the misses overlap.
    */
   prefetch(keys: readonly string[]): void {
     const expected = keys.filter(
@@ -97,7 +97,7 @@ export class KeyIndex {
     const entries = this.#entries;
     for (let index = 0; index < count; index += 1)
       hashes[index] = seededHash(expected[index] as string, this.#seed);
-    // Without a branch that depends on what is read.
+    // This loop has no branch that depends on the loaded data.
     for (let index = 0; index < count; index += 1)
       ids[index] = entries[homeOf(entries, hashes[index] as number)] as number;
     for (let index = 0; index < count; index += 1) {
@@ -112,7 +112,7 @@ export class KeyIndex {
     this.#key = undefined;
   }
 
-  /** −1 when there is none. */
+  /** Returns the id of the key's record, or −1 if there is none. */
   find(key: string): number {
     const hash = this.hash(key);
     if (this.#id !== undefined) return this.#id;
@@ -136,7 +136,7 @@ export class KeyIndex {
     const entries = this.#entries;
     let read = 0;
     for (const hash of hashes) read ^= entries[homeOf(entries, hash)] as number;
-    // The compiler leaves out reads whose result goes nowhere.
+    // Store the result, or the compiler would eliminate the reads.
     this.#guesses[0] = read;
     for (let index = 0; index < ids.length; index += 1)
       this.add(ids[index] as number, hashes[index] as number);
@@ -154,7 +154,10 @@ export class KeyIndex {
     this.#shrinkIfSparse();
   }
 
-  /** Takes some entries over. Reads and overwrites don't, and would search two tables for ever. True when more are left. */
+  /**
+   * Rehashes some entries, and returns true if more remain. Reads and overwrites do not rehash, so without
+   * this they could search two tables forever.
+   */
   tidy(): boolean {
     this.#moveSome(MOVED_PER_TIDY);
     this.#shrinkIfSparse();
@@ -169,13 +172,13 @@ export class KeyIndex {
     }
   }
 
-  /** Takes an entry away, and says what stands there now; undefined when it is in the other table. */
+  /** Removes an entry and returns the slot's new content, or undefined if the entry is in the other table. */
   #end(entries: Int32Array, id: number, hash: number): number | undefined {
     for (let at = homeOf(entries, hash); ; at = after(entries, at)) {
       const found = entries[at + 1] as number;
       if (found === EMPTY) return undefined;
       if (found !== id + 1) continue;
-      // At the end of a run nothing is searched for behind it.
+      // The last slot of a probe sequence needs no tombstone.
       const left = entries[after(entries, at) + 1] === EMPTY ? EMPTY : GONE;
       entries[at + 1] = left;
       return left;
@@ -207,7 +210,7 @@ export class KeyIndex {
     );
     this.#before = this.#entries;
     this.#moved = 0;
-    // Each change until the old table is empty may add a key. That counts where far more was reserved than has come.
+    // Each change during rehashing may add a key. This matters if far more keys were reserved than added.
     const addedMax = Math.ceil(this.#before.length / 2 / MOVED_PER_CHANGE);
     const share = this.#hasRemoved ? FITTED : GROWN;
     this.#entries = entriesFor(Math.max(this.#size / share, (this.#size + addedMax) / FULL));
@@ -233,7 +236,7 @@ function entriesFor(placesMin: number): Int32Array<ArrayBuffer> {
   return new Int32Array(Math.max(PLACES_MIN, Math.ceil(placesMin)) * 2);
 }
 
-/** Where the search for a hash begins. It ascends with the hash, so entries that are taken over lie as evenly as they did before. */
+/** Returns the first slot to probe. It increases with the hash, so rehashed entries stay evenly spread. */
 function homeOf(entries: Int32Array, hash: number): number {
   return ((hash >>> 1) * (entries.length * 2 ** -32)) << 1;
 }
@@ -243,8 +246,8 @@ function after(entries: Int32Array, at: number): number {
 }
 
 /**
- * HalfSipHash-1-3 of a key's bytes: whoever chooses the keys and does not know the seed can't make many of them meet in one place. It is
- * no part of the state: each process has a seed of its own.
+ * HalfSipHash-1-3 of a key. A client that does not know the seed cannot choose keys that collide. The hash is
+ * not part of the replicated state: each process has its own seed.
  */
 function seededHash(key: string, seed: number): number {
   let v0 = seed;

@@ -6,7 +6,7 @@ import type { ValueType } from './value-type.ts';
 export interface RecordImage {
   readonly key: string;
   readonly type: ValueType;
-  /** Of a collection: see `collections/collection-value.ts`. */
+  /** For a collection, see `collections/collection-value.ts`. */
   readonly value: string;
   /** The store's revision when the key was created, and when anything about it last changed. */
   readonly createRevision: number;
@@ -18,13 +18,13 @@ export interface RecordImage {
    * exact to about a second; a codec must keep all 64 bits of the double.
    */
   readonly expiresAtMs: number;
-  /** Place in the order of creation: unique, and kept for as long as the key is present. */
+  /** The position in creation order. It is unique, and stays the same while the key exists. */
   readonly createSequence: number;
 }
 
 export type RecordHead = Omit<RecordImage, 'value'>;
 
-/** A record whose value lies among other bytes, as in a snapshot. */
+/** A record whose value is a range of a larger buffer, as in a snapshot. */
 export interface LocatedRecord extends RecordHead {
   readonly valueStart: number;
   readonly valueEnd: number;
@@ -38,8 +38,8 @@ interface ValueSource {
 }
 
 /**
- * A record as it was when it was found. Its value is read when somebody asks for it, which must be before the record
- * changes or is deleted.
+ * A record as of its lookup. The value is read lazily, and must be read before the record is changed or
+ * deleted.
  */
 export class KeyRecord implements RecordImage {
   readonly #heap: ValueSource;

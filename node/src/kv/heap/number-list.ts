@@ -1,6 +1,6 @@
 /** A list of numbers that grows and shrinks at its end, in chunks outside of the JavaScript heap: it is never copied as a whole. */
 
-/** 32 KiB: little enough for a store of a few keys, and a thousand chunks for four million. */
+/** A chunk has 32 KiB: small enough for a tiny store, while four million numbers need only 1,000 chunks. */
 const CHUNK_SHIFT = 12;
 const CHUNK = 1 << CHUNK_SHIFT;
 
@@ -30,7 +30,7 @@ export class NumberList {
   pop(): number {
     const last = this.get(this.#length - 1);
     this.#length -= 1;
-    // One empty chunk stays, so that a list that grows and shrinks around its end makes none each time.
+    // Keep one empty chunk, so that a list that oscillates around a chunk boundary does not keep allocating.
     if (this.#length <= (this.#chunks.length - 2) * CHUNK) this.#chunks.pop();
     return last;
   }

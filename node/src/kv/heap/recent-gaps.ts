@@ -1,16 +1,16 @@
 /**
- * The places in slabs that records have left last, by size. Pages that grow go through the same sizes one after the other: one that takes the
- * place of another leaves no work against gaps, and finds it in the processor's cache.
+ * The most recently freed gaps in slabs, by size. Growing pages pass through the same sizes, so one page can
+ * reuse the gap of another. That avoids compaction work, and the memory is still in the CPU cache.
  */
 
 /** The longest pages of collections: 8 KiB. */
 const UNITS_MAX = 1024;
-/** Of each size. */
+/** The number of gaps remembered for each size. */
 const GAPS_MAX = 32;
 
 export interface Gap {
   readonly slab: number;
-  /** The number of a slab is used again, this one is not. */
+  /** Identifies the slab uniquely, whereas slab numbers are reused. */
   readonly serial: number;
   readonly unit: number;
 }
@@ -25,7 +25,7 @@ export class RecentGaps {
     else if (gaps.push(gap) > GAPS_MAX) gaps.shift();
   }
 
-  /** The newest of just that size. Its slab may be gone. */
+  /** Takes the newest gap of exactly this size. Its slab may have been released since. */
   take(units: number): Gap | undefined {
     return this.#byUnits.get(units)?.pop();
   }

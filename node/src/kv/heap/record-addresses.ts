@@ -1,26 +1,29 @@
 /**
- * Gives out the ids of records, and knows where the record of each lies: the number of its slab, and the unit at which it begins there.
+ * Allocates record ids, and maps each id to an address: a slab number and a unit within that slab.
  *
- * Ids lie in chunks. A full-size chunk has an entry for each of its ids, and links the free ones. Records keep their ids, so deletes leave
- * holes all over: a chunk that has thinned out is packed, and then has entries only for the ids that a bitmap names. It is unpacked when no
- * other chunk has a free id.
+ * Ids are grouped in chunks. A full-size chunk has an entry for each of its ids, and links the free ones.
+ * Records keep their ids, so deletions leave scattered holes. A sparse chunk is therefore packed, and then
+ * has entries only for the ids in a bitmap. It is unpacked when no other chunk has a free id.
  */
 
 const CHUNK_SHIFT = 11;
-/** Packing or unpacking so many takes some microseconds. */
+/** Packing or unpacking this many ids takes a few microseconds. */
 const CHUNK_IDS = 1 << CHUNK_SHIFT;
-/** An entry is the number of the slab, counted from 1, and the unit; of a free id 0, and the next free one of the chunk. */
+/** An entry holds the slab number plus 1 and the unit. For a free id, it holds 0 and the next free id. */
 const FULL_SIZE_WORDS = CHUNK_IDS * 2;
 
-/** A packed chunk begins with two words for each 32 ids: their bits, and where their entries begin. This entry stands for all other ids. */
+/**
+ * A packed chunk starts with two words per 32 ids: their bitmap and the offset of their entries. The entry at
+ * this offset is shared by all ids that are not in the bitmap.
+ */
 const FREE_ENTRY = (CHUNK_IDS / 32) * 2;
 const FIRST_ENTRY = FREE_ENTRY + 2;
-/** Stands for each chunk without records. */
+/** The placeholder for a chunk without records. */
 const EMPTY_CHUNK = new Int32Array(FIRST_ENTRY);
 
-/** A chunk is packed when this share of its entries is free … */
+/** A chunk is packed when one in this many of its entries is free. */
 const FREE_SHARE = 6;
-/** … and so many at least, or all: less is not worth new memory. */
+/** Packing also requires that this many entries, or all, are free. Fewer do not justify an allocation. */
 const FREE_ENTRIES_MIN = 16;
 
 const NONE = -1;
@@ -29,12 +32,12 @@ export class RecordAddresses {
   /** See `slabOf`. */
   unit = 0;
   readonly #chunks: Int32Array[] = [];
-  /** Of each chunk, how many of its ids are taken; of a full-size one, its first free id. */
+  /** For each chunk, the number of ids in use and, if it is full-size, its first free id. */
   readonly #counts: number[] = [];
   readonly #firstFree: number[] = [];
-  /** Gives out ids until it has none left, and is not packed meanwhile: so no chunk is packed and unpacked by turns. */
+  /** The chunk that supplies ids until it is full. It is not packed meanwhile, which prevents thrashing. */
   #filling = NONE;
-  /** The other chunks with free ids. Some of the first may have been packed since. */
+  /** The other chunks with free ids. Some chunks in `#withHoles` may have been packed since. */
   readonly #withHoles: number[] = [];
   readonly #packed: number[] = [];
   #bytes = 0;
@@ -44,7 +47,7 @@ export class RecordAddresses {
     return this.#bytes;
   }
 
-  /** −1 for an id that is free. Sets `unit`, too. */
+  /** Returns the slab number, or −1 for a free id. Also sets `unit`. */
   slabOf(id: number): number {
     const chunk = this.#chunks[id >>> CHUNK_SHIFT] as Int32Array;
     const entry = entryOf(chunk, id);
@@ -60,7 +63,7 @@ export class RecordAddresses {
     chunk[entry + 1] = unit;
   }
 
-  /** Its address must be set before any id is freed. */
+  /** Allocates an id. The caller must set its address before any id is freed. */
   take(): number {
     if (this.#filling === NONE) this.#filling = this.#chooseChunk();
     const number = this.#filling;
@@ -96,7 +99,7 @@ export class RecordAddresses {
     return number;
   }
 
-  /** Or makes a new one. */
+  /** Unpacks a chunk, or creates it if it does not exist. */
   #unpack(number: number): void {
     const packed = this.#chunks[number] ?? EMPTY_CHUNK;
     const chunk = new Int32Array(FULL_SIZE_WORDS);

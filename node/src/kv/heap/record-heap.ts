@@ -1,13 +1,15 @@
 /**
- * The records themselves, as bytes outside of the JavaScript heap, so that V8 has nothing to mark however many there are.
+ * Stores the records as bytes outside the JavaScript heap, so that V8's garbage collector has nothing to
+ * mark, however many there are.
  *
- * A record has an id while it is present, and `RecordAddresses` says where its bytes lie. They lie one behind the other in slabs, as in a log: a
- * new one comes to the end of the newest slab. What was deleted or has outgrown its place leaves a gap there. When the gaps are more
- * than a twelfth of everything, the records of the slab with the largest gaps are moved to the end of the newest, a few with each change, and the
- * slab is given back. So memory is used again whatever the sizes, no step takes long, and a store that shrinks returns what it took.
+ * Each record has an id, which `RecordAddresses` maps to its address. Records are appended to the newest
+ * slab, as in a log. A record that is deleted or outgrows its space leaves a gap. When gaps exceed a twelfth
+ * of the heap, the slab with the most gap space is compacted: each change moves a few of its records to the
+ * newest slab, and the empty slab is released. Memory is thus reused for any mix of sizes, there are no long
+ * pauses, and a shrinking store returns its memory.
  *
- * A value that grows keeps room behind it. While the heap is over its `budgetBytes`, that room counts as gaps, and records that are moved
- * leave most of it behind.
+ * A growing value keeps spare capacity, called room. While the heap exceeds `budgetBytes`, room counts as gap
+ * space, and compaction removes most of it.
  */
 import assert from 'node:assert/strict';
 import { KeyRecord } from './key-record.ts';
@@ -18,19 +20,19 @@ import { VALUE_TYPES, type ValueType } from './value-type.ts';
 /** Everything is aligned to units of 8 bytes. */
 const UNIT = 8;
 
-/** A record begins with these numbers, in units … */
+/** The offsets of the doubles at the start of a record's header, in units. */
 const CREATE_REVISION = 0;
 const MODIFY_REVISION = 1;
 const VERSION = 2;
 const EXPIRES_AT = 3;
 const CREATE_SEQUENCE = 4;
-/** … and these integers, in half units; its key and its value follow. */
+/** The offsets of the header's integers, in half units. The key and the value follow the header. */
 const ID = 10;
-/** The type in the highest bits, and below the position among the deadlines, counted from 1. */
+/** The highest bits hold the type, and the others the position in the expiry heap plus 1. */
 const TYPE_AND_DUE = 11;
 const KEY_BYTES = 12;
 const VALUE_BYTES = 13;
-/** What the record takes altogether, in units. */
+/** The total size of the record, in units. */
 const UNITS = 14;
 const HASH = 15;
 const TYPE_SHIFT = 28;
@@ -43,41 +45,47 @@ const SLAB_UNITS_MIN = 1024;
 const SLAB_UNITS_MAX = 131_072;
 const SLAB_SHARE = 8;
 /**
- * The unused end of the newest is memory that the size of the data does not count. So this share will do, if it holds so many records like
- * the first one.
+ * The data size does not count the unused end of the newest slab. A slab is therefore only 1/64 of the heap,
+ * provided that it holds 64 records of the size of its first one.
  */
 const SMALL_SLAB_SHARE = 64;
-/** From so much on, which is 128 MiB, each slab is a large one. */
+/** Once the heap has reached this size (128 MiB), new slabs are large. */
 const LARGE_FROM_UNITS = 16 * 1024 * 1024;
 /**
- * 33 MiB: the C library asks the system for each piece of more than 32 MiB, and gives it back at once. Smaller ones may come from
- * memory that it keeps for ever. A slab takes only what has been written to.
+ * A large slab has 33 MiB. The C library maps allocations above 32 MiB directly and unmaps them when they are
+ * freed, whereas it may keep smaller ones forever. Only the written part of a slab uses memory.
  */
 const LARGE_SLAB_UNITS = 33 * 131_072;
-/** A record that takes a larger part of a slab has one of its own, which goes with it: so little is left over at the end of each. */
+/** A record larger than 1/16 of a slab gets its own slab, so little is wasted at the end of shared slabs. */
 const OWN_SLAB_SHARE = 16;
-/** So has each record of more than 64 KiB, because moving it would take long. */
+/** A record larger than 64 KiB always gets its own slab, because moving it would be slow. */
 const OWN_SLAB_UNITS = SLAB_UNITS_MAX / OWN_SLAB_SHARE;
 
-/** Gaps up to this share of everything are left as they are. */
+/** Compaction starts when gaps exceed 1/12 of the heap. */
 const GAPS_SHARE = 12;
-/** The same for gaps and room over the budget. To close the last ones would cost ever more. */
+/** Over the budget, gaps and room may take 1/24 of the heap. Reclaiming the rest costs ever more. */
 const WASTE_SHARE = 24;
-/** A value that grows gets this share of its size as room for more. */
+/** A growing value gets 1/16 of its size as room. */
 const ROOM_SHARE = 16;
-/** The value of a key keeps this share even over the budget: without any, each short `APPEND` would move all of it. */
+/** A key's value keeps 1/32 as room even over the budget, or every short `APPEND` would move all of it. */
 const KEPT_ROOM_SHARE = 32;
-/** A value that shrinks moves when its place is so much larger than a new one would be: the size of the data does not count that room. */
+/**
+ * A shrinking value moves when its allocation exceeds a new one by this factor, because the data size does
+ * not count that room.
+ */
 const SHRUNK_SHARE = 1.125;
-/** With a change of so many units, this many times as many are moved: more than gaps can come up meanwhile. */
+/** Each changed unit pays for moving this many units, so compaction outpaces the creation of gaps. */
 const MOVED_PER_CHANGE = WASTE_SHARE;
-/** But no more than half a mebibyte: some tenths of a millisecond. Longer values have slabs of their own, and leave no gaps. */
+/**
+ * One step moves at most 512 KiB, in a few tenths of a millisecond. Longer values have their own slabs and
+ * leave no gaps.
+ */
 const MOVED_UNITS_MAX = 65_536;
 
 /** On x64 and most arm64 processors. */
 const CACHE_LINE_BYTES = 64;
 const CACHE_LINE_WORDS = CACHE_LINE_BYTES / 4;
-/** A header, a key and a short value. The processor reads ahead in longer ones by itself. */
+/** Covers a header, a key and a short value. The CPU prefetches longer records by itself. */
 const PREFETCHED_WORDS = 6 * CACHE_LINE_WORDS;
 
 const NONE = -1;
@@ -88,15 +96,15 @@ class Slab {
   readonly numbers: Float64Array;
   readonly words: Int32Array;
   readonly units: number;
-  /** It was made for one record. */
+  /** Whether the slab was allocated for a single record. */
   readonly isOwn: boolean;
   /** See `Gap`. */
   serial = 0;
-  /** Where the next record comes. */
+  /** The unit at which the next record is written. */
   end = 0;
-  /** What the records in it take that are present. */
+  /** The units that live records occupy. */
   live = 0;
-  /** What of that they can give up: see `roomOf`. Not counted in a slab of one record. */
+  /** The part of `live` that can be trimmed (see `roomOf`). It is not counted in a single-record slab. */
   room = 0;
 
   constructor(units: number, isOwn: boolean) {
@@ -111,28 +119,28 @@ class Slab {
 }
 
 export class RecordHeap {
-  /** What the records should take at most. */
+  /** The target for the maximum memory of the records. */
   budgetBytes = Number.POSITIVE_INFINITY;
   #slabs: (Slab | undefined)[] = [];
   readonly #freeSlabs: number[] = [];
   #newest = NONE;
-  /** What was taken when it was begun, which its size suits. */
+  /** The value of `#taken` when the newest slab was created, which determined that slab's size. */
   #takenAtNewest = 0;
   #serial = 0;
   readonly #gaps = new RecentGaps();
   readonly #addresses = new RecordAddresses();
-  /** In units: up to the ends of all slabs, and of that, what records take, and their room. */
+  /** Totals in units: the written part of all slabs, the live records within it, and their room. */
   #taken = 0;
   #live = 0;
   #room = 0;
-  /** A large slab that waits for its next use, so that a store whose values change does not ask the system each time. */
+  /** A large slab kept for reuse, so that a store with changing values does not allocate one each time. */
   #spare: Slab | undefined;
-  /** The slab that is being emptied, and how far. */
+  /** The slab that is being compacted, and the unit that compaction has reached. */
   #emptying = NONE;
   #emptiedTo = 0;
-  /** Its records lose their room. */
+  /** Whether the current compaction trims the room of the records that it moves. */
   #trims = false;
-  /** Where the record begins whose slab was looked up last. */
+  /** The unit at which the most recently looked-up record starts. */
   #unit = 0;
   /** See `locate`. */
   start = 0;
@@ -143,12 +151,12 @@ export class RecordHeap {
     return (this.#taken + (this.#spare?.units ?? 0)) * UNIT;
   }
 
-  /** What it takes beside that to find records by their ids. */
+  /** The additional memory of the table that maps ids to addresses. */
   get addressBytes(): number {
     return this.#addresses.bytes;
   }
 
-  /** A record whose value is still to be written: by `setValue`, or where `locate` says. */
+  /** Allocates a record. The caller writes its value with `setValue` or through `locate`. */
   allocate(
     key: string,
     valueBytes: number,
@@ -187,20 +195,20 @@ export class RecordHeap {
     return id;
   }
 
-  /** The id may be given to another record from now on. What gap is left is the work of later changes, or of `tidy`. */
+  /** Removes a record and frees its id for reuse. Later changes or `tidy` reclaim the gap. */
   remove(id: number): void {
     const number = this.#addresses.slabOf(id);
     this.#release(number, this.#addresses.unit);
     this.#addresses.free(id);
   }
 
-  /** Does some of the work against gaps: half a mebibyte at most is moved. True when more is left. */
+  /** Runs one step of compaction, which moves at most 512 KiB. Returns true if work remains. */
   tidy(): boolean {
     this.#moveSome(MOVED_UNITS_MAX);
     return this.#emptying !== NONE || this.#chooseSlab();
   }
 
-  /** The record as it is now; its key where that is known already. */
+  /** Reads the current record. Pass `key` if it is already known. */
   read(id: number, key = this.keyOf(id)): KeyRecord {
     const slab = this.#slabOf(id);
     const unit = this.#unit;
@@ -233,11 +241,11 @@ export class RecordHeap {
       const end = Math.min(words.length, this.#unit * 2 + PREFETCHED_WORDS);
       for (let word = this.#unit * 2; word < end; word += CACHE_LINE_WORDS) read ^= words[word] as number;
     }
-    // The compiler leaves out reads whose result goes nowhere.
+    // Store the result, or the compiler would eliminate the reads.
     this.#unit = read;
   }
 
-  /** The same for a value that consists of so many parts, each of which says where the next one begins. */
+  /** Prefetches a value of `parts` parts, each of which gives the start of the next. */
   prefetchParts(id: number, parts: number): void {
     const bytes = this.locate(id);
     const { start, end } = this;
@@ -253,7 +261,7 @@ export class RecordHeap {
     return slab.bytes.latin1Slice(start, start + (slab.words[this.#unit * 2 + KEY_BYTES] as number));
   }
 
-  /** Four bytes of the key from a position on, the first one being the highest; 0 for those behind its end. */
+  /** Returns four bytes of the key from `position` as a big-endian word, padded with zeros. */
   keyWordOf(id: number, position: number): number {
     const slab = this.#slabOf(id);
     const start = this.#unit * UNIT + HEADER_BYTES;
@@ -317,7 +325,7 @@ export class RecordHeap {
     return slab.numbers[this.#unit + EXPIRES_AT] as number;
   }
 
-  /** Where it stands among those that have a deadline, −1 for nowhere. */
+  /** Returns the record's position in the expiry heap, or −1 if it is not there. */
   duePositionOf(id: number): number {
     const slab = this.#slabOf(id);
     return ((slab.words[this.#unit * 2 + TYPE_AND_DUE] as number) & DUE_MASK) - 1;
@@ -334,7 +342,7 @@ export class RecordHeap {
     return VALUE_TYPES[(slab.words[this.#unit * 2 + TYPE_AND_DUE] as number) >>> TYPE_SHIFT] as ValueType;
   }
 
-  /** A new record has a string. */
+  /** Sets the type, which is `string` in a new record. */
   setType(id: number, type: ValueType): void {
     const slab = this.#slabOf(id);
     const word = this.#unit * 2 + TYPE_AND_DUE;
@@ -376,7 +384,7 @@ export class RecordHeap {
     return length - key.length;
   }
 
-  /** The same with the key of another record. */
+  /** Like `compareKey`, but compares with the key of another record. */
   compareKeys(id: number, otherId: number): number {
     const other = this.#slabOf(otherId);
     const otherUnit = this.#unit;
@@ -415,7 +423,7 @@ export class RecordHeap {
     if (!fits) this.#moveSome(units);
   }
 
-  /** Where there is no room behind the value, it gets some for the next times, too. */
+  /** Appends to the value. If the record has to move, it gets room for later appends. */
   append(id: number, tail: string): void {
     const slab = this.#slabOf(id);
     const keyBytes = slab.words[this.#unit * 2 + KEY_BYTES] as number;
@@ -455,12 +463,14 @@ export class RecordHeap {
     if (isRoomy || units > room) this.#moveSome(grown);
   }
 
-  /** The memory in which the value lies, for those who read it byte by byte: from `start` to `end`, until something changes. */
+  /**
+   * Returns the buffer that holds the value, and sets `start` and `end`. All are valid until the next change.
+   */
   locate(id: number): Buffer {
     return this.#locate(id).bytes;
   }
 
-  /** The same for those who read it word by word. */
+  /** Like `locate`, but for callers that read words. */
   locateWords(id: number): DataView {
     return this.#locate(id).view;
   }
@@ -473,7 +483,7 @@ export class RecordHeap {
     return slab;
   }
 
-  /** A record like this one, under an id of its own, that no index knows. */
+  /** Copies a record under a new id, which is in no index. */
   copy(id: number): number {
     const slab = this.#slabOf(id);
     const from = this.#unit;
@@ -491,7 +501,7 @@ export class RecordHeap {
     return this.#slabs[number] as Slab;
   }
 
-  /** A new place for a record, which is noted as its place. Sets `#unit`, too. */
+  /** Allocates space for a record and stores its new address. Also sets `#unit`. */
   #reserve(id: number, units: number): Slab {
     let number = this.#newest;
     let slab = this.#slabs[number];
@@ -516,7 +526,7 @@ export class RecordHeap {
     return this.#occupy(id, units, number, slab.end - units);
   }
 
-  /** The same, in a gap if one of that size is known. */
+  /** Like `#reserve`, but reuses a known gap of that size. */
   #reserveGap(id: number, units: number): Slab {
     const gap = this.#gaps.take(units);
     if (gap === undefined || gap.slab === this.#emptying || this.#slabs[gap.slab]?.serial !== gap.serial)
@@ -535,7 +545,7 @@ export class RecordHeap {
     return slab;
   }
 
-  /** Gives a record another place with so much room, and takes its first bytes along. Sets `#unit`, too. */
+  /** Moves a record's header and `contentBytes` to a new allocation of `units`. Also sets `#unit`. */
   #resize(id: number, slab: Slab, units: number, contentBytes: number): Slab {
     const from = this.#unit;
     const number = this.#addresses.slabOf(id);
@@ -558,7 +568,7 @@ export class RecordHeap {
     this.#addRoom(target, roomOf(target, this.#unit));
   }
 
-  /** Of the record at `#unit`. */
+  /** Sets the value length of the record at `#unit`. */
   #setValueBytes(slab: Slab, bytes: number): void {
     const before = roomOf(slab, this.#unit);
     slab.words[this.#unit * 2 + VALUE_BYTES] = bytes;
@@ -589,7 +599,7 @@ export class RecordHeap {
     if (before !== NONE && this.#slabs[before]?.live === 0) this.#dropSlab(before);
   }
 
-  /** The record that began at this unit of a slab has left it. */
+  /** Releases the space of the record that started at this unit of a slab. */
   #release(number: number, unit: number): void {
     const slab = this.#slabs[number] as Slab;
     const units = slab.words[unit * 2 + UNITS] as number;
@@ -611,7 +621,7 @@ export class RecordHeap {
     if (this.#emptying === number) this.#emptying = NONE;
   }
 
-  /** Does its part against gaps, after a change of so many units. */
+  /** Runs compaction in proportion to the size of a change. */
   #moveSome(unitsChanged: number): void {
     let left = Math.min(MOVED_UNITS_MAX, unitsChanged * MOVED_PER_CHANGE);
     while (left > 0) {
@@ -635,18 +645,18 @@ export class RecordHeap {
     }
   }
 
-  /** The one with the largest gaps, once there are too many. */
+  /** Chooses the slab with the most gap space for compaction, once the gaps exceed their limit. */
   #chooseSlab(): boolean {
     const newest = this.#slabs[this.#newest];
     if (newest !== undefined && newest.units > SLAB_UNITS_MIN && this.#taken < this.#takenAtNewest / 2) {
-      // Its unused end is too large for a heap that has shrunk so much.
+      // The heap has shrunk so much that the unused end of the newest slab is too large.
       this.#emptying = this.#newest;
       this.#emptiedTo = 0;
       this.#trims = false;
       this.#changeNewest(NONE);
       return this.#emptying !== NONE || this.#chooseSlab();
     }
-    // What is gone from the newest counts only when it is most of it: it is being filled.
+    // The newest slab is still being filled, so its gaps count only when they make up most of it.
     const isSparse = newest !== undefined && newest.end > newest.units / 2 && newest.live < newest.end / 2;
     const trims = this.#taken * UNIT > this.budgetBytes;
     const all = this.#taken - this.#live + (trims ? this.#room : 0);
@@ -670,13 +680,13 @@ function unitsFor(contentBytes: number): number {
   return HEADER_UNITS + Math.ceil(contentBytes / UNIT);
 }
 
-/** About an eighth more, and one of eight sizes between two powers of two, so that gaps fit. */
+/** Adds about an eighth, rounding to one of eight sizes per power of two so that gaps can be reused. */
 function withRoom(units: number): number {
   const shift = 28 - Math.clz32(units);
   return (((units + (units >>> 4)) >>> shift) + 1) << shift;
 }
 
-/** Of the record at that unit, without its room. */
+/** Returns the size of the record at `unit`, excluding its room. */
 function unitsNeeded({ words }: Slab, unit: number): number {
   return unitsFor((words[unit * 2 + KEY_BYTES] as number) + (words[unit * 2 + VALUE_BYTES] as number));
 }

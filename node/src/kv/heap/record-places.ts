@@ -1,4 +1,4 @@
-/** Where records stand in the two orders, by key and by creation: see `IdOrder`. */
+/** The sort keys of records in key order and in creation order. See `IdOrder`. */
 import type { Places } from './id-order.ts';
 import type { RecordHeap } from './record-heap.ts';
 
@@ -6,7 +6,7 @@ import type { RecordHeap } from './record-heap.ts';
 const SIGN = 0x8000_0000;
 const MARKS = 2 ** 32;
 
-/** What keys have in common is how many bytes they begin with alike. The four bytes behind that are the mark. */
+/** For keys, `common` is the length of the shared prefix, and the mark is the next four bytes. */
 export class KeyPlaces implements Places<string> {
   readonly #heap: RecordHeap;
 

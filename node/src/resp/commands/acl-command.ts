@@ -1,4 +1,7 @@
-/** ACL. Changes go through the log; the rest is answered from this replica's users, after `ClientAccess` has let it catch up. */
+/**
+ * The ACL command. Changes go through the log. Other subcommands are answered from this replica's users, once
+ * `ClientAccess` has waited for the replica to catch up.
+ */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { hashedRule, passwordHash } from '../../auth/passwords.ts';
@@ -113,14 +116,16 @@ const USER_SUBCOMMANDS: readonly Subcommand[] = [
   }),
 ];
 
-/** The arguments of SETUSER as they enter the log. */
+/** Hashes the passwords in the arguments of SETUSER before they enter the log. */
 export function withHashes(args: readonly string[]): string[] {
   return [...args.slice(0, 2), ...args.slice(2).map(hashedRule)];
 }
 
-/** What is wrong for any user stays out of the log: it may be a mistyped password. */
+/**
+ * Rejects rules that are invalid for every user. They may be mistyped passwords, so they stay out of the log.
+ */
 function refuseRules([, name, ...given]: Arguments<2>): ErrorReply | undefined {
-  // Only the log knows whether a password is there to be removed.
+  // Check a password removal as an addition: only the state machine knows whether the password exists.
   const rules = given
     .slice(0, RULES_MAX + 1)
     .map((rule) => hashedRule(rule).replace(/^!(?=[0-9a-f]{64}$)/, '#'));
@@ -128,7 +133,7 @@ function refuseRules([, name, ...given]: Arguments<2>): ErrorReply | undefined {
   return result instanceof ErrorReply ? result : undefined;
 }
 
-/** With the passwords of the file, for `default`. */
+/** Returns a user for display. The `default` user includes the passwords from the password file. */
 function shownUser({ server }: Caller, name: string): UserRecord | undefined {
   const record = usersOf(server.replica).get(name)?.record;
   if (record === undefined || name !== DEFAULT_USER || server.passwords === undefined) return record;

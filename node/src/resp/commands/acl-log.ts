@@ -1,4 +1,4 @@
-/** `ACL LOG`, and how a denial gets there. */
+/** Records denials and implements `ACL LOG`. */
 import type { Denial, DenialContext } from '../../kv/acl/denial.ts';
 import { wrongArity } from '../../kv/declaration/command.ts';
 import { NOT_AN_INTEGER } from '../../kv/error-replies.ts';

@@ -124,7 +124,10 @@ function clientId(text: string, invalid: ErrorReply): number {
   return typeof id === 'number' && id >= 1 ? id : refuse(invalid);
 }
 
-/** One line of CLIENT LIST, with all of Redis's fields, since clients insist on them. Buffers that do not exist here have size 0. */
+/**
+ * Formats one line of CLIENT LIST. It has all the fields of Redis, because clients require them. Buffers that
+ * PaxosKV does not have are reported with size 0.
+ */
 export function clientLine(handle: ClientHandle, nowMs: number): string {
   const { client } = handle;
   const usage = handle.usage();

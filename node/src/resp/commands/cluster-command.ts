@@ -15,7 +15,7 @@ const SLOT_LAST = SLOT_COUNT - 1;
 /** Redis's text. With any other reply, a client would take the plain port for a node of a Redis Cluster. */
 const DISABLED = new ErrorReply('ERR This instance has cluster support disabled');
 
-/** After an error a client asks the next replica. An empty list of slots it would accept, and not ask again. */
+/** After this error a client tries the next replica. It would accept an empty slot list and not retry. */
 const NO_CLUSTER = new ErrorReply(
   'CLUSTERDOWN this replica does not belong to a cluster yet: connect to another replica',
 );
@@ -116,8 +116,9 @@ export const CLUSTER_COMMANDS: readonly ConnectionCommand[] = [
 ];
 
 /**
- * The master of all slots: the leader. Without a leader, this replica, which is surely reachable: the client gets `CLUSTERDOWN` from it, and
- * `MOVED` as soon as there is a leader. Undefined if this replica does not belong to a cluster.
+ * Returns the master of all slots, which is the leader. Without a leader, it returns this replica, which is
+ * known to be reachable: the client gets `CLUSTERDOWN` from it, and `MOVED` once there is a leader. Returns
+ * undefined if this replica does not belong to a cluster.
  */
 function masterOf(status: ReplicaStatus): PeerStatus | undefined {
   return leaderOf(status) ?? status.members.find(({ id }) => id === status.id) ?? status.members[0];

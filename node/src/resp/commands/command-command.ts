@@ -17,7 +17,7 @@ import { fitsArity } from '../../kv/declaration/command.ts';
 /** Commands and subcommands by name. */
 type Pages = ReadonlyMap<string, ManualPage>;
 
-/** Each name costs a reply of up to some kilobytes. */
+/** The number of names is limited because each adds up to a few kilobytes to the reply. */
 const NAMES_MAX = 1024;
 
 /** `table` is a function because COMMAND itself is in the table. */
@@ -84,7 +84,7 @@ function subcommandsOf(pages: () => Pages): Subcommand[] {
   ];
 }
 
-/** Without names it is about all commands. */
+/** Describes the named commands, or all commands if no name is given. */
 function describe(
   pages: Pages,
   [, ...names]: readonly string[],

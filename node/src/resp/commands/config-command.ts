@@ -76,7 +76,7 @@ function parameters(server: ServerContext): ReadonlyMap<string, string> {
     ['replicaof', ''],
     ['save', ''],
     ['slaveof', ''],
-    // Streams are trimmed by blocks of so many entries, whatever their bytes.
+    // Streams are trimmed in blocks of a fixed number of entries, regardless of their size in bytes.
     ['stream-node-max-bytes', '0'],
     ['timeout', '0'],
     ...[...SETTINGS.keys(), ...SETTING_ALIASES.keys()].map(
@@ -100,7 +100,7 @@ function get({ server }: Caller, args: readonly string[]): ClientReply {
 function delegate({ server }: Caller, args: readonly string[]): Command | undefined {
   if (refuseChanges(server, args) !== undefined) return undefined;
   const { replica } = server;
-  // In the middle of an upgrade no setting can have changed, and its initial value needs no write.
+  // Until the upgrade completes, every setting has its initial value, so setting that value needs no write.
   const mayDiffer = isAgreedOn(CONFIGURE.code, args, replica.status().version ?? 0);
   const isNeeded = changesOf(args).some(([given, value]) => {
     const setting = SETTINGS.get(settingName(given));

@@ -15,7 +15,7 @@ import { type CommandTexts, HELP_TEXTS } from '../../kv/declaration/declaration.
 import { type ArgumentsOf, arityOf, splitSyntax } from '../../kv/declaration/syntax.ts';
 import { catchRefusal } from '../../kv/declaration/argument-reader.ts';
 
-/** The connection that has received the command, as far as a command may touch it. */
+/** The part of the receiving connection that a command may use. */
 export interface Caller {
   readonly client: Client;
   readonly connection: ClientHandle;
@@ -133,7 +133,7 @@ export function subcommand<const Syntax extends string>(
   };
 }
 
-/** The dispatcher checks the arity, which makes the type of the arguments true. */
+/** The cast is safe because the dispatcher has checked the arity. */
 function withCheckedArity<Args extends readonly string[]>(run: Run<Args>): Run {
   return (caller, args) => catchRefusal(() => run(caller, args as Args));
 }

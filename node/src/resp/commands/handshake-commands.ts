@@ -1,4 +1,4 @@
-/** The commands that begin and end a connection, and small ones that need nothing else. */
+/** The commands that set up and close a connection, and simple commands without dependencies. */
 import { authenticate } from '../../auth/passwords.ts';
 import { NOT_AUTHENTICATED } from '../../kv/acl/denial.ts';
 import { DEFAULT_USER, usersOf } from '../../kv/acl/users.ts';
@@ -158,7 +158,7 @@ function auth(caller: Caller, args: readonly string[]): ClientReply {
 
 type Credentials = [user: string, password: string];
 
-/** What a request of that name would authenticate with. */
+/** Returns the credentials in an AUTH or HELLO request, if it has any. */
 export function credentialsIn(name: string, args: readonly string[]): Credentials | undefined {
   if (name === 'auth') return [DEFAULT_USER, ...args].slice(-2) as Credentials;
   let at = 1;
@@ -166,7 +166,7 @@ export function credentialsIn(name: string, args: readonly string[]): Credential
   return at + 3 <= args.length ? (args.slice(at + 1, at + 3) as Credentials) : undefined;
 }
 
-/** A client that fails keeps its rights. */
+/** Authenticates the client. After a failed attempt, the client keeps its current permissions. */
 function logIn(caller: Caller, user: string, password: string): boolean {
   const { replica, passwords, observer } = caller.server;
   const login = authenticate(usersOf(replica), passwords, user, password);

@@ -204,7 +204,7 @@ function processorFields(): Fields {
   };
 }
 
-/** Like Redis, without an empty database. `avg_ttl` is in milliseconds, and an estimate in Redis, too. */
+/** Omits an empty database, as Redis does. `avg_ttl` is in milliseconds, and is an estimate as in Redis. */
 function keyspaceFields(
   server: ServerContext,
   { keys, expiringKeys, meanDeadlineMs }: ReplicaStatus,

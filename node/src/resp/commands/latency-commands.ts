@@ -1,4 +1,4 @@
-/** SLOWLOG and LATENCY: what was slow at this replica. */
+/** SLOWLOG and LATENCY, which report slow commands and events on this replica. */
 import { quotable } from '../../kv/error-replies.ts';
 import { parseInteger } from '../../redis/integer.ts';
 import { ErrorReply, mapOf, MapReply, OK, type Reply } from '../../redis/reply.ts';

@@ -135,7 +135,7 @@ function memoryUsage({ server }: Caller, args: Arguments<2>): ClientReply {
   return server.replica.readStale(MEMORY_USAGE.code, [key]);
 }
 
-/** Those of Redis's fields that have a meaning here. */
+/** Returns the fields of Redis's `MEMORY STATS` that apply to PaxosKV. */
 function memoryStats({ server }: Caller): ClientReply {
   const { keys, data } = server.topology.status();
   const { heapUsed, external } = process.memoryUsage();

@@ -15,31 +15,31 @@ export interface CommandEntry {
   readonly arity: number;
   readonly flags: readonly string[];
   readonly keys: Command['keys'];
-  /** In lower case. Empty for a command of the state machine, whose statistics count it as one. */
+  /** The names in lower case. Empty for a state machine command, whose subcommands share its statistics. */
   readonly subcommands: readonly string[];
-  /** The replica executes it: a command about keys. */
+  /** Set for a data command, which the replica executes. */
   readonly data: Command | undefined;
-  /** The connection answers it at once. */
+  /** Set for a command that the connection answers immediately. */
   readonly run: Run | undefined;
-  /** Hands some of its requests to the replica instead. */
+  /** Selects the requests that the replica executes instead of `run`. */
   readonly delegate: ConnectionCommand['delegate'];
   /** The error for a wrong subcommand, so that MULTI can refuse it before it is queued. */
   readonly refuse: ConnectionCommand['refuse'] | undefined;
-  /** It begins, ends or guards a transaction. */
+  /** Set for a command that starts, ends or guards a transaction. */
   readonly transaction: TransactionCommand | undefined;
-  /** It belongs to a session: the connection turns it into a command of the log. */
+  /** Set for a session command, which the connection converts into a log command. */
   readonly submit: Submit | undefined;
-  /** What the reference and `COMMAND` say about it. */
+  /** The description that the reference and `COMMAND` show. */
   readonly facts: CommandFacts;
   /** See the declaration in `connection-command.ts`. */
   readonly waitsFor: CommandFacts['waitsFor'];
-  /** It runs at once between MULTI and EXEC, too. */
+  /** Whether the command runs immediately even between MULTI and EXEC. */
   readonly unqueued: boolean;
-  /** It has the flag `pubsub`. */
+  /** Whether the command has the flag `pubsub`. */
   readonly isPubSub: boolean;
-  /** A client may send it before it has given a password. */
+  /** Whether a client may send the command before it has authenticated. */
   readonly open: boolean;
-  /** `ClientAccess` judges it even for a client that may do everything. */
+  /** Whether `ClientAccess` checks the command even for a client that may do everything. */
   readonly guarded: boolean;
 }
 
@@ -47,14 +47,14 @@ export interface CommandEntry {
 export type TableCommand = CommandFacts &
   Partial<Pick<CommandEntry, 'keys' | 'data' | 'run' | 'delegate' | 'refuse' | 'transaction' | 'submit'>>;
 
-/** Lines are the reply, an error refuses the request, a submission goes to the log. */
+/** Returns a submission for the log, an error that refuses the request, or the lines of the reply. */
 export type Submit = (args: readonly string[], context: SubmitContext) => Submission | ErrorReply | Status[];
 
 /** The command of the log that stands for a request. */
 export interface Submission {
   readonly code: number;
   readonly args: readonly string[];
-  /** The connection answers a part of it itself: later requests must wait for the outcome. */
+  /** Whether the connection answers part of the request. If so, later requests wait for the outcome. */
   readonly local: boolean;
   /** Makes the client's reply from the outcome. */
   readonly finish: (outcome: ClientReply) => ClientReply;

@@ -25,7 +25,7 @@ export function refusalOf(
   return entry.data === undefined ? undefined : refuseData(entry.data, args, replica);
 }
 
-/** The error for a request that the parser has skipped, which the log reports too. `excess` says which limit it is over. */
+/** Logs and returns the error for a request that the parser skipped because it exceeds a limit. */
 export function refusalOfTooLarge(
   entry: CommandEntry | undefined,
   excess: string,
@@ -41,7 +41,7 @@ export function refusalOfTooLarge(
   return error;
 }
 
-/** The checks of a command about keys, also of one within `PXKV.ONCE`. */
+/** Checks the keys of a data command, including one that is wrapped in `PXKV.ONCE`. */
 export function refuseData(
   command: Command,
   args: readonly string[],
@@ -55,10 +55,10 @@ export function refuseData(
   return refusal ?? refuseLongKey(command, args);
 }
 
-/** How much of its arguments the error quotes, as in Redis. */
+/** The number of argument bytes that the unknown-command error quotes, as in Redis. */
 const QUOTED_BYTES = 128;
 
-/** Redis 7.0's text, with the blank at its end. */
+/** Returns the error text of Redis 7.0, including its trailing space. */
 export function unknownCommand(name: string, args: readonly string[]): ErrorReply {
   const advice = MISSING_COMMANDS.get(name.toLowerCase());
   if (advice !== undefined) return new ErrorReply(`ERR unknown command '${name}': ${advice}`);

@@ -25,10 +25,10 @@ const BY_LOWER_NAME = new Map<string, CommandEntry>();
 /** By name in lower case. */
 export const COMMAND_TABLE: ReadonlyMap<string, CommandEntry> = BY_LOWER_NAME;
 
-/** In lower and upper case, as clients send names: `commandEntry` seldom has to change the case. */
+/** Holds each name in lower and upper case, so that `commandEntry` rarely has to convert the case. */
 const BY_NAME = new Map<string, CommandEntry>();
 
-/** `name` in any case; undefined if there is no such command. */
+/** Looks up a command, ignoring case. Returns undefined if there is no such command. */
 export function commandEntry(name: string): CommandEntry | undefined {
   return BY_NAME.get(name) ?? BY_LOWER_NAME.get(name.toLowerCase());
 }

@@ -36,7 +36,7 @@ export class Dispatcher implements ReplySink, Caller {
   readonly client: Client;
   readonly server: ServerContext;
   readonly access: ClientAccess;
-  /** When the bytes of the present request came; monotonic. */
+  /** The monotonic time at which the current request arrived. */
   arrivedMs = 0;
   readonly #connection: DispatcherOwner;
   /** Holds the present request. */
@@ -44,11 +44,11 @@ export class Dispatcher implements ReplySink, Caller {
   readonly #replies: ReplyQueue;
   readonly #backpressure: Backpressure;
   readonly #transaction: Transaction;
-  /** The connection's own commands in an EXEC run when its outcome is known: later requests must wait for them. */
+  /** Local commands in an EXEC run only once its outcome is known, so later requests must wait. */
   #awaitsOutcome = false;
-  /** While the client waits for an element: see `ReplySink.beginWait`. */
+  /** Set while the client is blocked on a key. See `ReplySink.beginWait`. */
   #wait: { token: number; leave: () => void; isTaking: (() => boolean) | undefined } | undefined;
-  /** The time that a client has waited for an element makes no command slow. */
+  /** When the client was last unblocked. Time spent blocked does not count towards a command's duration. */
   #waitEndedMs = 0;
   #hasLeft = false;
 
@@ -74,7 +74,7 @@ export class Dispatcher implements ReplySink, Caller {
     return this.#connection;
   }
 
-  /** What the transaction and the subscriptions hold in memory. */
+  /** The memory that the transaction and the subscriptions use. */
   get heldBytes(): number {
     return this.#transaction.bytes + (this.client.subscriber?.bytes ?? 0);
   }
@@ -137,12 +137,12 @@ export class Dispatcher implements ReplySink, Caller {
     else this.#refuseCommand(entry, error);
   }
 
-  /** The parser can't make sense of the client's bytes. */
+  /** Replies with a protocol error when the parser cannot parse the client's input. */
   refuseStream(): void {
     this.#replyUnexecuted('', new ErrorReply(`ERR Protocol error: ${this.#parser.error}`));
   }
 
-  /** The replica has begun to wait for an element for the client. */
+  /** Called when the replica blocks the client until an element arrives. */
   beginWait(token: number, leave: () => void, isTaking?: () => boolean): void {
     this.#wait = { token, leave, isTaking };
     this.server.statistics.blockedClients += 1;
@@ -150,7 +150,7 @@ export class Dispatcher implements ReplySink, Caller {
     if (this.#hasLeft) this.leave();
   }
 
-  /** The client has closed the connection, or its side of it: it waits no longer. */
+  /** Stops waiting because the client has closed or half-closed the connection. */
   leave(): void {
     this.#hasLeft = true;
     const leave = this.#wait?.leave;
@@ -226,13 +226,13 @@ export class Dispatcher implements ReplySink, Caller {
     this.access.logIn(login);
   }
 
-  /** The replica executes a command about keys. */
+  /** Passes a data command to the replica. */
   #execute(name: string, { access, code, walk, waiting, watching }: Command, args: readonly string[]): void {
     const { replica } = this.access;
-    // A client that waits has no further request executed, as in Redis.
+    // As in Redis, no further request is executed while the client is blocked.
     this.#awaitsOutcome = waiting !== undefined || watching?.(args) !== undefined;
     const asRead = access === 'read' && this.#replies.writes === 0;
-    // A long read takes many turns, and a stale one is answered at once.
+    // A stale read is answered immediately, which rules out long reads: they take many turns.
     if (asRead && this.client.readOnly && walk === undefined && !this.#awaitsOutcome) {
       const reply = this.#open(name, 'server');
       const outcome = replica.readStale(code, args, this, reply.token);
@@ -264,7 +264,7 @@ export class Dispatcher implements ReplySink, Caller {
     else replica.publish(messageOf(code, args), this, this.#open(name, 'message').token);
   }
 
-  /** For a message that goes through the log, which does not know the subscribers. */
+  /** Opens the reply for a message sent through the log. Receivers are counted here, outside the log. */
   #openCounted(name: string, message: ChannelMessage): number {
     const reply = this.#open(name, 'messageInLog');
     reply.finish = (outcome) =>
@@ -277,7 +277,7 @@ export class Dispatcher implements ReplySink, Caller {
     return !subscriberOf(this).hasCaughtUp(this.arrivedMs, () => this.#connection.replied());
   }
 
-  /** A change of subscriptions is confirmed when all replicas count it, also after `CLIENT REPLY OFF`. */
+  /** Confirms a subscription change once all replicas know of it, even after `CLIENT REPLY OFF`. */
   #confirm(name: string, confirmations: Confirmations): void {
     const reply = this.#open(name, 'server');
     reply.silent = false;
@@ -288,7 +288,7 @@ export class Dispatcher implements ReplySink, Caller {
     });
   }
 
-  /** The replica executes a command about the cluster; false if the connection answers it. */
+  /** Passes a cluster-wide command to the replica. Returns false if the connection must answer it. */
   #delegate(entry: CommandEntry, given: readonly string[]): boolean {
     const data = entry.delegate?.(this, given);
     if (data === undefined) return false;
@@ -299,7 +299,7 @@ export class Dispatcher implements ReplySink, Caller {
       reply.finish = this.access.beginChange(args[1] as string);
       this.access.replica.write(data.code, args, this, reply.token);
     } else this.#execute(entry.name, data, args);
-    // Later requests may depend on it, and be answered by the connection.
+    // Later requests that the connection answers itself may depend on this command.
     this.#awaitsOutcome = true;
     return true;
   }
@@ -313,7 +313,7 @@ export class Dispatcher implements ReplySink, Caller {
     this.#backpressure.repliedLocally();
   }
 
-  /** The replica executes what a session's command stands for. */
+  /** Converts a session command into a log command and passes that to the replica. */
   #submit(name: string, submit: Submit, args: readonly string[]): true {
     const submission = submit(args, { caller: this, transaction: this.#transaction, find: commandEntry });
     if (submission instanceof ErrorReply) return this.#refuse(name, submission);
@@ -327,7 +327,7 @@ export class Dispatcher implements ReplySink, Caller {
     return true;
   }
 
-  /** The command waits for EXEC. */
+  /** Queues the command until EXEC. */
   #queue(entry: CommandEntry, args: readonly string[]): true {
     const refusal = entry.refuse?.(args) ?? this.#transaction.queue(entry, args, this.#parser.bytes);
     if (refusal !== undefined) return this.#refuse(entry.name, refusal);
@@ -366,7 +366,7 @@ export class Dispatcher implements ReplySink, Caller {
     const execution = this.#transaction.take(this);
     if (execution instanceof ErrorReply) return this.#reply('exec', execution);
     if (execution.args === undefined) {
-      // Opened first: a command in it may change how replies are sent.
+      // Open the reply first, because a queued command may change how replies are sent.
       const reply = this.#open('exec', 'server');
       return this.#settleExecuted(reply, execution.finish([]));
     }
@@ -376,7 +376,7 @@ export class Dispatcher implements ReplySink, Caller {
     this.access.replica.write(INTERNAL.exec, execution.args, this, reply.token);
   }
 
-  /** The error that sends a client of the cluster port to the leader; undefined if the request may be served here. */
+  /** Returns the redirection to the leader on the cluster port, or undefined to serve the request here. */
   #redirectionOf(entry: CommandEntry, args: readonly string[]): ErrorReply | undefined {
     const key =
       entry.keys.first > 0
@@ -417,7 +417,7 @@ export class Dispatcher implements ReplySink, Caller {
     this.#settleExecuted(this.#open(name, 'server'), value);
   }
 
-  /** The same for a request that is refused or queued. */
+  /** Replies to a request that was refused or queued instead of executed. */
   #replyUnexecuted(name: string, value: ClientReply): void {
     this.#replies.settle(this.#open(name, 'server'), value);
   }
@@ -428,7 +428,7 @@ export class Dispatcher implements ReplySink, Caller {
     this.#replies.settle(reply, value);
   }
 
-  /** Opens the place of the present request in the reply queue. */
+  /** Reserves the current request's slot in the reply queue. */
   #open(name: string, route: Route): PendingReply {
     const { client } = this;
     const bytes = this.#parser.bytes + this.#parser.args.length * OUTSTANDING_ARGUMENT_BYTES;

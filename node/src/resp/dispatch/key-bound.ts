@@ -7,7 +7,10 @@ import { ErrorReply } from '../../redis/reply.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 
-/** Replicas whose cluster has agreed on the higher limit. Versions never fall, and to ask costs more than to queue a command. */
+/**
+ * Caches the replicas whose cluster has agreed on the higher limit. The cluster version never decreases, and
+ * reading the status costs more than queueing a command.
+ */
 const agreed = new WeakSet<ReplicaApi>();
 
 function hasAgreed(replica: ReplicaApi): boolean {

@@ -1,4 +1,4 @@
-/** Why PaxosKV lacks a command that administrators of Redis reach for, and what to do instead. */
+/** Explains why PaxosKV lacks some common administrative commands of Redis, and what to use instead. */
 
 const NO_PAUSE =
   'a pause of one replica would not stop writes at the others, and a change of leader needs none; to stop the writes of a user at all replicas, use ACL SETUSER <user> -@write';

@@ -14,7 +14,8 @@ export function mustWaitForEarlier(
 ): boolean {
   if (entry.isPubSub && !transaction.open) {
     if (entry.data === undefined) return reads + writes > 0;
-    // A message follows a write through the log, but no chain of messages stays there.
+    // A message follows a pending write through the log. If only messages are pending there, it waits, so
+    // that a stream of messages does not keep using the log.
     return writes > 0 ? writes === messages : reads > messages;
   }
   if (entry.data !== undefined) {
@@ -27,7 +28,7 @@ export function mustWaitForEarlier(
   if (entry.delegate !== undefined || entry.waitsFor === 'all') return reads + writes > 0;
   if (entry.waitsFor === 'writes') return writes > 0;
   const isSubmitted = entry.submit !== undefined;
-  // EXEC compares with what WATCH has seen.
+  // EXEC needs the revisions that WATCH returns.
   if (transaction.awaitsWatch && (isSubmitted || entry.transaction !== undefined || entry.name === 'reset')) {
     return true;
   }

@@ -21,9 +21,9 @@ import { refuseData } from './command-refusal.ts';
 import { unknownSubcommand, commandFacts, describe, helpLines } from '../commands/connection-command.ts';
 import { HELP_TEXTS } from '../../kv/declaration/declaration.ts';
 
-/** 64 random bits: ids do not repeat, and can't be guessed. */
+/** A session ID has 64 random bits, so IDs do not repeat and cannot be guessed. */
 const SESSION_BYTES = 8;
-/** The beginning of a SHA-256 hash: enough for different requests to have different fingerprints. */
+/** A fingerprint is a SHA-256 prefix, long enough to distinguish different requests. */
 const FINGERPRINT_BYTES = 16;
 
 const SESSION = commandFacts(
@@ -81,7 +81,7 @@ function submitSession(args: readonly string[], { transaction }: SubmitContext):
   return { code: INTERNAL.openSession, args: [drawn], local: false, finish };
 }
 
-/** The inner command is one about keys, or `EXEC`. */
+/** The inner command must be a data command or `EXEC`. */
 function submitOnce(args: readonly string[], context: SubmitContext): ReturnType<Submit> {
   const [session = '', number = '', name = '', ...own] = args;
   const refused = refuseSession(session);
@@ -145,7 +145,7 @@ function refuseSession(id: string): ErrorReply | undefined {
   return new ErrorReply(`ERR session must be 16 hexadecimal digits in lower case: it is '${quotable(id)}'`);
 }
 
-/** Tells requests apart. Must never change: a client may send a request again after an upgrade. */
+/** Identifies a request. The algorithm must never change, because a client may retry after an upgrade. */
 function fingerprintOf(code: number, args: readonly string[]): string {
   const hash = createHash('sha256').update(`resp ${code}\n`);
   for (const arg of args) hash.update(`${arg.length}:`).update(arg, 'latin1');

@@ -43,25 +43,25 @@ interface Queued {
 export interface Execution {
   /** Arguments of the internal command; undefined when the replica has nothing to do. */
   readonly args: string[] | undefined;
-  /** The connection answers some of the commands itself: later requests must wait for the outcome. */
+  /** Whether the connection runs some commands itself. If so, later requests wait for the outcome. */
   readonly local: boolean;
   /** Makes the client's reply from the outcome. */
   readonly finish: (outcome: ClientReply) => ClientReply;
 }
 
 export class Transaction {
-  /** Between MULTI and EXEC. */
+  /** True between MULTI and EXEC. */
   open = false;
   readonly #replica: ReplicaApi;
   #spoiled = false;
   #queue: Queued[] = [];
   #queueBytes = 0;
   #queueKeys = 0;
-  /** By key: its revision when it was first watched, 0 if it was absent. */
+  /** Maps each key to its revision when it was first watched, or to 0 if it did not exist. */
   #watches = new Map<string, number>();
   #watchBytes = 0;
   #unansweredWatches = 0;
-  /** The store's revision when an absent key was first watched: for such keys EXEC looks at later deletions. */
+  /** The store's revision when a missing key was first watched. EXEC checks for deletions after it. */
   #storeRevision = Number.MAX_SAFE_INTEGER;
   /** A WATCH has failed: the next EXEC must fail, too. */
   #watchFailed = false;
@@ -74,7 +74,7 @@ export class Transaction {
     return this.open ? this.#queue.length : -1;
   }
 
-  /** Roughly what the queue and the watched keys hold in memory. */
+  /** The approximate memory that the queue and the watched keys use. */
   get bytes(): number {
     return this.#queueBytes + this.#queue.length * QUEUED_COMMAND_BYTES + this.#watchBytes;
   }
@@ -101,12 +101,12 @@ export class Transaction {
     return OK;
   }
 
-  /** A command was refused, so that EXEC must fail. No effect outside of a transaction. */
+  /** Makes EXEC fail because a command was refused. Has no effect outside a transaction. */
   spoil(): void {
     if (this.open) this.#spoiled = true;
   }
 
-  /** Undefined when the command was queued. */
+  /** Queues the command, or returns an error if a limit would be exceeded. */
   queue(entry: QueuedCommand, args: readonly string[], bytes: number): ErrorReply | undefined {
     const keys = entry.data === undefined ? 0 : keysNamed(entry.data, args.length);
     if (this.#queue.length >= TRANSACTION_COMMANDS_MAX) return TOO_MANY_COMMANDS;
@@ -119,7 +119,7 @@ export class Transaction {
     return undefined;
   }
 
-  /** Undefined when the keys may be watched. */
+  /** Returns an error if the keys may not be watched. */
   refuseWatch(keys: number, bytes: number): ErrorReply | undefined {
     if (this.open) return new ErrorReply('ERR WATCH inside MULTI is not allowed');
     const refusal = refuseKeyCount('the connection watches', this.#watches.size + keys, this.#replica);
@@ -127,7 +127,10 @@ export class Transaction {
     return this.#watchBytes + bytes > REQUEST_BYTES_MAX ? TOO_LARGE : undefined;
   }
 
-  /** Begins to watch keys. The result takes the outcome of the internal watch command: the store's revision, then one per key. */
+  /**
+   * Starts watching keys. The returned function takes the outcome of the internal watch command: the store's
+   * revision, followed by one revision per key.
+   */
   watch(keys: readonly string[], bytes: number): (outcome: ClientReply) => ClientReply {
     this.#unansweredWatches += 1;
     return (outcome) => {
@@ -144,7 +147,7 @@ export class Transaction {
 
   #noteRevisions(keys: readonly string[], revisions: readonly number[]): void {
     keys.forEach((key, index) => {
-      // The client relies on what it has read since it watched the key first.
+      // Keep the first revision: the client relies on everything it has read since the first WATCH.
       if (this.#watches.has(key)) return;
       const revision = revisions[index + 1] as number;
       this.#watches.set(key, revision);
@@ -219,7 +222,7 @@ function combine(queue: readonly Queued[], outcome: ClientReply, caller: Caller)
     if (entry.data === undefined) {
       replies.push(replyOf(entry.run === undefined ? OK : entry.run(caller, args)));
     } else {
-      // The log does not know the subscribers.
+      // The log does not know the subscribers, so the receivers of a message are counted here.
       const { code } = entry.data;
       const isCounted = isPublish(code) && executed[next] === 0;
       replies.push(
@@ -233,12 +236,12 @@ function combine(queue: readonly Queued[], outcome: ClientReply, caller: Caller)
     caller.server.diagnostics.executedWithin(caller.client, call, replies.at(-1) as Reply);
   }
   const { tracking } = caller.client;
-  // A `CLIENT CACHING` among them ends with the transaction.
+  // The effect of a queued `CLIENT CACHING` ends with the transaction.
   if (tracking !== undefined && next < queue.length) tracking.isException = false;
   return replies;
 }
 
-/** In an array every command has a reply. */
+/** Converts a reply into an element of EXEC's array, in which every command must have one. */
 function replyOf(reply: ClientReply): Reply {
   if (
     reply instanceof NoReply ||

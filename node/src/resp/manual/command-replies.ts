@@ -15,13 +15,13 @@ export function infoReply({ name, arity, entry, subcommands }: ManualPage): Repl
   const flags = new Set(entry.flags);
   const categories = categoriesOf(name);
   if (name !== entry.name) {
-    // Subcommands of one command differ in these.
+    // These flags vary between the subcommands of one command.
     for (const [flag, category] of Object.entries({ write: 'write', readonly: 'read', admin: 'admin' })) {
       if (categories.includes(category)) flags.add(flag);
       else flags.delete(flag);
     }
   }
-  // The only key of a subcommand is behind its name.
+  // A subcommand has at most one key, which follows its name.
   const keyOfSubcommand = specs.length === 0 ? [0, 0, 0] : [2, 2, 1];
   const { first, last, step } = entry.keys;
   return [
@@ -84,7 +84,7 @@ function pageReply({ name, group, syntax, summary, difference, subcommands }: Ma
   });
 }
 
-/** Keys stand in the order of their specifications. */
+/** Key arguments appear in the same order as their key specifications. */
 function argumentReply(argument: Argument, nextSpec: () => number | undefined): Reply {
   const { name, type, token, optional, multiple, multipleToken } = argument;
   const flags = Object.entries({ optional, multiple, multiple_token: multipleToken })
