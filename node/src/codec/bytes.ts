@@ -41,7 +41,7 @@ export function readUint16(source: Uint8Array, offset: number): number {
   return (source[offset] ?? 0) | ((source[offset + 1] ?? 0) << 8);
 }
 
-/** Of all parts together. */
+/** Returns the total length of the parts. */
 export function bytesOf(parts: readonly Uint8Array[]): number {
   let bytes = 0;
   for (const part of parts) bytes += part.length;

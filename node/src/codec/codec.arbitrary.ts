@@ -1,4 +1,4 @@
-/** Generators of what travels and of what is written: entries, records, messages. */
+/** Generators of the data that replicas send and store: entries, records and messages. */
 import * as fc from 'fast-check';
 import { VERSION } from '../paxos/cluster-version.ts';
 import type { Ballot } from '../paxos/ballot.ts';
@@ -65,7 +65,7 @@ export const someValue: fc.Arbitrary<Value> = fc.oneof(
 );
 
 export const someEntry: fc.Arbitrary<Entry> = record({ slot: uint48, ballot: someBallot, value: someValue })
-  // An entry keeps its encoded record on it: each run gets an object of its own.
+  // An entry caches its encoded record, so each run gets its own object.
   .map((entry) => ({ ...entry }));
 
 const someEntries = fc.array(someEntry, { maxLength: 4 });

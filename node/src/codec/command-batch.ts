@@ -10,10 +10,10 @@
  * *Number* is 1 for the first batch of a leadership, 2 for the next. *Expire* 1 first deletes keys whose
  * deadline the stamp has reached.
  *
- * A bundle holds the writes that one replica gathered in one turn. It is encoded there, and forwarded, proposed
- * and logged as the same bytes. By `process` and the request numbers that replica recognises its own requests
- * when they are applied, whichever leader proposed them. The state machine sees only commands and the stamp, so
- * every replica computes the same.
+ * A bundle holds the writes that one replica gathered in one turn. That replica encodes it, and the same
+ * bytes are forwarded, proposed and logged. The replica recognises its own requests by `process` and the
+ * request numbers when they are applied, whichever leader proposed them. The state machine sees only the
+ * commands and the stamp, so every replica computes the same result.
  */
 import { crc32 } from 'node:zlib';
 import { Corruption } from '../errors.ts';
@@ -34,9 +34,9 @@ const BATCH_VERSION = 1;
 const BATCH_HEADER_BYTES = 26;
 export const BUNDLE_HEADER_BYTES = 20;
 const INITIAL_BYTES = 64 * 1024;
-/** A writer keeps a buffer up to this size: a full bundle, and a last command as long as one. */
+/** A writer keeps a buffer up to this size, which fits a full bundle plus a last command of the same size. */
 const KEPT_BYTES_MAX = 4 * 1024 * 1024;
-/** Stands in front of a code of two bytes. */
+/** This byte precedes a two-byte code. */
 const LONG_CODE = 0;
 const LONG_CODE_BYTES = 3;
 const ONE_BYTE_CODES = 256;
@@ -47,9 +47,9 @@ const ONE_BYTE_CODES = 256;
  */
 const FIRST_BOOKKEEPING_CODE = 221;
 const NOP_CODE = 205;
-/** A longer argument is hardly a key. */
+/** A longer argument is unlikely to be a key. */
 const LIKELY_KEY_BYTES_MAX = 128;
-/** The records of so many commands fit into the processor's first cache. */
+/** The records of this many commands fit into the L1 cache. */
 const LOOK_AHEAD_COMMANDS = 64;
 
 export interface BatchHeader {
@@ -111,7 +111,7 @@ export class BundleWriter {
     writeUint48(target, 4, this.#process);
     writeUint48(target, 10, firstRequest);
     writeUint32(target, 16, this.#count);
-    // From Node.js's pool: the leader copies it into a batch.
+    // Node.js's buffer pool is suitable, because the leader copies the bundle into a batch.
     const bundle = Buffer.allocUnsafe(this.#offset);
     target.copy(bundle, 0, 0, this.#offset);
     this.#offset = BUNDLE_HEADER_BYTES;
@@ -127,7 +127,7 @@ export class BundleWriter {
   }
 }
 
-/** The header of a bundle: whose it is and which requests it holds. Throws `Corruption` when torn. */
+/** Returns the process and the requests of a bundle. Throws `Corruption` if its length is wrong. */
 export function bundleHeader(bundle: Uint8Array): {
   readonly process: number;
   readonly first: number;
@@ -140,8 +140,9 @@ export function bundleHeader(bundle: Uint8Array): {
 }
 
 /**
- * Throws `Corruption` unless the bundle holds just the commands that its header announces, all of known codes. `weigh`
- * answers for a code and a number of arguments, undefined when there is no such command; returned is the sum.
+ * Throws `Corruption` unless the bundle holds exactly the commands that its header announces, all with known
+ * codes. `weigh` returns the weight for a code and an argument count, or undefined for an unknown command.
+ * Returns the sum of the weights.
  */
 export function checkBundle(
   bundle: Uint8Array,
@@ -206,7 +207,7 @@ export class BatchReader {
   readonly #source: Buffer;
   #offset = BATCH_HEADER_BYTES;
   #bundleEnd = BATCH_HEADER_BYTES;
-  /** What `likelyKeys` has found, and where: these arguments are not copied again. */
+  /** The keys that `likelyKeys` has found and their offsets, so that these arguments are not copied again. */
   #keys: string[] = [];
   #keyStarts: number[] = [];
   #nextKey = 0;
@@ -271,14 +272,16 @@ export class BatchReader {
     return this.#offset >= this.#lookedTo && this.#offset < this.#source.length;
   }
 
-  /** Looks ahead through the next commands, of later bundles too: the argument of each that is its key as a rule, where it is short. */
+  /**
+   * Looks ahead through the next commands, across bundles, and returns each one's likely key if it is short.
+   */
   likelyKeys(keyIndexOf: (code: number) => number): readonly string[] {
     const source = this.#source;
     const keys: string[] = [];
     const starts: number[] = [];
     let offset = this.#offset;
     let bundleEnd = this.#bundleEnd;
-    // What reaches beyond the batch is reported by `nextCommand`.
+    // `nextCommand` reports any length that extends beyond the batch.
     for (let left = LOOK_AHEAD_COMMANDS; left > 0 && offset < source.length; left -= 1) {
       if (offset === bundleEnd) {
         bundleEnd += BUNDLE_HEADER_BYTES + readUint32(source, offset);
@@ -316,7 +319,7 @@ function codeAt(bytes: Uint8Array, offset: number): number {
   return bytes[offset] === LONG_CODE ? readUint16(bytes, offset + 1) : (bytes[offset] ?? 0);
 }
 
-/** What the rolling digest takes of a batch. */
+/** Returns the checksum of a batch that is mixed into the rolling digest. */
 export function batchChecksum(bytes: Uint8Array): number {
   return crc32(bytes);
 }

@@ -10,7 +10,7 @@ import type { ReplicaId } from '../paxos/ballot.ts';
 import { VERSION } from '../paxos/cluster-version.ts';
 import { Corruption, NewerData } from '../errors.ts';
 
-/** Room for a release a week for a century. */
+/** This allows one release per week for a century. */
 const VERSIONS_MAX = 5_000;
 
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
@@ -30,7 +30,7 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
     throw new Corruption('a configuration is not JSON', { cause });
   }
   const record = fields(parsed, 'configuration');
-  // Version 1 did not say so.
+  // Configurations of version 1 have no version field.
   const version = integer(record['version'] ?? 1, 'version', 1, VERSIONS_MAX);
   if (version > VERSION) {
     throw new NewerData(
@@ -54,7 +54,7 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
 }
 
 function decodeRemoved(value: unknown): ReplicaId[] {
-  // Version 1 removed nobody.
+  // Version 1 could not remove members.
   if (value === undefined) return [];
   if (!Array.isArray(value) || value.length > REMOVED_MAX) {
     throw new Corruption(`a configuration's removed must be at most ${REMOVED_MAX} ids`);

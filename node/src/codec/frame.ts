@@ -12,7 +12,7 @@ export class FrameWriter {
   #offset = 0;
 
   constructor(bytesMax: number) {
-    // From Node.js's pool: a frame does not live longer than it takes to send it.
+    // Node.js's buffer pool is suitable, because a frame lives only until it is sent.
     this.#target = Buffer.allocUnsafe(bytesMax);
   }
 
@@ -41,7 +41,7 @@ export class FrameWriter {
     this.#offset += source.length;
   }
 
-  /** Latin1, behind its length. */
+  /** Writes a length-prefixed latin1 string. */
   text(text: string): void {
     this.uint32(text.length);
     this.#offset += this.#target.write(text, this.#offset, 'latin1');
@@ -105,7 +105,7 @@ export class FrameReader {
     return entries;
   }
 
-  /** Fields that a later version added stand at the end, and are left out where they say nothing. */
+  /** Fields that a later version added come last, and are omitted when they have no value. */
   get isAtEnd(): boolean {
     return this.#offset === this.#source.length;
   }

@@ -67,8 +67,8 @@ export interface Forward {
 }
 
 /**
- * The sender's disk has no space for another segment of its log: what is left should not be used up by commands
- * that make the data larger.
+ * The sender's disk has no space for another log segment. Commands that enlarge the data should not use up
+ * the remaining space.
  */
 export interface Full {
   readonly kind: 'full';
@@ -121,7 +121,7 @@ export function encodeMessage(message: PeerMessage): Uint8Array {
   return writer.finish();
 }
 
-/** The same bytes in parts, one after the other. What carries writes is not copied: the parts are its records, or its bundle. */
+/** Encodes a message as consecutive parts. Records and bundles become parts of their own, without copying. */
 export function encodeInParts(message: PeerMessage): readonly Uint8Array[] {
   if (message.kind === 'forward') return [encodeMessage({ ...message, bundle: NO_BYTES }), message.bundle];
   if (message.kind !== 'accept') return [encodeMessage(message)];
@@ -132,8 +132,8 @@ export function encodeInParts(message: PeerMessage): readonly Uint8Array[] {
 }
 
 /**
- * Makes a frame of a `snapshotChunk` out of memory that holds its bytes already, from `PIECE_HEAD_BYTES` on: so they can be read
- * from a file to where they leave from.
+ * Writes the header of a `snapshotChunk` frame whose payload is already at `PIECE_HEAD_BYTES`. This lets the
+ * payload be read from a file directly into the frame.
  */
 export function writePieceHead(frame: Uint8Array, slot: Slot, offset: number): void {
   frame[0] = KINDS.indexOf('snapshotChunk') + 1;

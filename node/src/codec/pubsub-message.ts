@@ -1,6 +1,6 @@
 /**
- * What replicas tell each other about messages between clients; none of it is written to disk. A text is length 4 · bytes, and a list runs to the
- * end of its frame. `docs/protocol.md` has the fields.
+ * The pub/sub messages between replicas, none of which is written to disk. A text is length 4 · bytes, and a
+ * list runs to the end of its frame. `docs/protocol.md` lists the fields.
  */
 import { Corruption } from '../errors.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
@@ -19,14 +19,14 @@ export interface MessageBatch {
   readonly messages: readonly ChannelMessage[];
 }
 
-/** A batch with its place: behind `slot` of the log, and behind `offset` bytes of messages in its ballot. */
+/** A batch with its position: after `slot` of the log, and after `offset` bytes of messages in its ballot. */
 export interface Published extends MessageBatch {
   readonly kind: 'published';
   readonly slot: Slot;
   readonly offset: number;
 }
 
-/** So many clients of the sender have this subscription now. */
+/** The current number of the sender's clients that have this subscription. */
 export interface SubscriberCount {
   readonly kind: SubscriptionKind;
   readonly name: string;
@@ -35,13 +35,13 @@ export interface SubscriberCount {
 
 export type PubSubMessage =
   | (MessageBatch & { readonly kind: 'publish' })
-  /** The sender leads no more, and has not passed this batch on. */
+  /** The sender is no longer the leader, and has not distributed this batch. */
   | { readonly kind: 'publishDeclined'; readonly process: number; readonly number: number }
   | Published
   | { readonly kind: 'publishedAck'; readonly ballot: Ballot; readonly offset: number }
   | { readonly kind: 'subscriptions'; readonly number: number; readonly counts: readonly SubscriberCount[] }
   | { readonly kind: 'subscriptionsAck'; readonly number: number }
-  /** For a client of the receiver. No keys at all stand for every key. */
+  /** An invalidation for a client of the receiver. An empty list of keys means all keys. */
   | { readonly kind: 'invalidate'; readonly client: number; readonly keys: readonly string[] };
 
 /** In the order of their numbers. */
@@ -56,7 +56,7 @@ export const PUBSUB_KINDS: readonly PubSubMessage['kind'][] = [
 ];
 const KIND_SET: ReadonlySet<string> = new Set(PUBSUB_KINDS);
 
-/** What an element of any of the lists takes beside the bytes of its texts, at most. */
+/** The maximum overhead of a list element, beyond the bytes of its strings. */
 export const ELEMENT_BYTES = 9;
 
 export function isPubSubMessage(message: { readonly kind: string }): message is PubSubMessage {
@@ -67,7 +67,7 @@ export function messageBytes({ channel, payload }: ChannelMessage): number {
   return ELEMENT_BYTES + channel.length + payload.length;
 }
 
-/** Of the list at its end. */
+/** Returns an upper bound for the size of the list at the end of a message. */
 export function listBytes(message: PubSubMessage): number {
   if ('messages' in message) return message.messages.reduce((sum, each) => sum + messageBytes(each), 0);
   if ('counts' in message)

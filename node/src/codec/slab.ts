@@ -1,6 +1,7 @@
 /**
- * Cuts buffers out of larger ones, because to allocate memory outside of V8's heap costs more than to fill it. One that stays in use
- * keeps its neighbours in memory, so a slab is for buffers that become garbage in the order in which they were made.
+ * Carves buffers out of larger ones, because allocating memory outside V8's heap costs more than filling it.
+ * A live buffer keeps its neighbours in memory, so a slab suits buffers that become garbage in the order of
+ * their allocation.
  */
 const SLAB_BYTES = 256 * 1024;
 /** A longer buffer has its own memory, so that little of a slab stays unused. */
@@ -10,7 +11,7 @@ export class Slab {
   #memory: ArrayBufferLike = new ArrayBuffer(0);
   #used = SLAB_BYTES;
 
-  /** The content is arbitrary. */
+  /** Returns an uninitialized buffer. */
   take(bytes: number): Buffer {
     if (bytes > PIECE_BYTES_MAX) return Buffer.allocUnsafeSlow(bytes);
     if (this.#used + bytes >= SLAB_BYTES) {

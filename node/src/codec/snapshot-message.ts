@@ -6,7 +6,9 @@
 import type { Slot } from '../paxos/ballot.ts';
 import type { FrameReader, FrameWriter } from './frame.ts';
 
-/** Instead of entries: there is a snapshot of everything up to `slot`, of `bytes` bytes. */
+/**
+ * Sent instead of entries: the sender has a snapshot of `bytes` bytes that covers everything up to `slot`.
+ */
 export interface SnapshotOffer {
   readonly kind: 'snapshotOffer';
   readonly slot: Slot;
@@ -21,7 +23,7 @@ export interface SnapshotFetch {
   readonly length: number;
 }
 
-/** The bytes that were asked for. None at all: the sender does not have that snapshot any more. */
+/** The requested bytes. They are empty if the sender no longer has that snapshot. */
 export interface SnapshotPiece {
   readonly kind: 'snapshotChunk';
   readonly slot: Slot;

@@ -1,15 +1,15 @@
 /**
- * What a message's fields must agree on before the core sees it. The core asserts these things of itself;
- * a frame that breaks them comes from a program that is not ours, and must not end this process.
+ * Checks that the fields of a message are consistent before the Paxos core sees it. The core asserts these
+ * invariants, and a frame from a foreign program that violates them must not crash this process.
  */
 import { Corruption } from '../errors.ts';
 import { sameBallot } from '../paxos/ballot.ts';
 import type { Entry } from '../paxos/entry.ts';
 import type { PeerMessage } from './message.ts';
 
-/** Far more slots than alpha allows in flight: bounds what a candidate walks through to find holes. */
+/** Far more slots than alpha allows in flight. This bounds a candidate's search for holes. */
 const PROMISED_SLOTS_MAX = 65_536;
-/** Parts of one promise: at least an entry in each. */
+/** Each part of a promise holds at least one entry, which bounds the number of parts. */
 const PARTS_MAX = PROMISED_SLOTS_MAX;
 
 /** Throws `Corruption` that says what is wrong. */

@@ -34,7 +34,7 @@ import { Slab } from './slab.ts';
 export const FORMAT_VERSION = 1;
 export const RECORD_HEADER_BYTES = 8;
 const ENTRY_FIELDS_BYTES = 20;
-/** Of an entry. */
+/** The offset of the value in an entry's record. */
 const VALUE_OFFSET = RECORD_HEADER_BYTES + ENTRY_FIELDS_BYTES;
 
 const KIND_HEADER = 1;
@@ -67,7 +67,7 @@ export const START_RECORD_BYTES = recordBytes(7);
 export interface BatchRecord {
   /** Counts the batches of a log from 1, over all its segments. */
   readonly sequence: number;
-  /** The number of the segment and the offset in it of this very record: it says where it belongs. */
+  /** The segment number and the offset of this record itself, which identify where it belongs. */
   readonly segment: number;
   readonly offset: number;
   /** From the start of this record to the end of the batch's last record. */
@@ -94,8 +94,8 @@ export type LogRecord =
   | Skipped;
 
 /**
- * Segments up to `segment` are being removed, or gone: a snapshot is on disk that holds everything up to `slot`,
- * and they say nothing about any slot above it.
+ * Segments up to `segment` are being removed or are already gone. A snapshot on disk covers everything up to
+ * `slot`, and these segments hold nothing about later slots.
  */
 export interface Trimmed {
   readonly kind: 'trimmed';
@@ -103,15 +103,15 @@ export interface Trimmed {
   readonly slot: Slot;
 }
 
-/** The process of this start, the `number`-th that was counted, has begun to write. */
+/** Records that the replica has begun to write after its `number`-th counted start. */
 export interface StartRecord {
   readonly kind: 'start';
   readonly number: number;
 }
 
 /**
- * A snapshot stands for everything up to `slot`, and did not come from the entries of this log: what was accepted here for these
- * slots before this record need not be what was chosen.
+ * A snapshot that was not built from this log covers everything up to `slot`. Entries for these slots that
+ * precede this record may differ from the chosen values.
  */
 export interface Skipped {
   readonly kind: 'skipped';
@@ -123,19 +123,19 @@ export function recordBytes(bodyBytes: number): number {
   return (RECORD_HEADER_BYTES + bodyBytes + 7) & ~7;
 }
 
-/** Encodes an entry once and keeps the bytes on it: see `Entry.record`. */
+/** Encodes an entry once, and caches the bytes in `Entry.record`. */
 export function entryRecord(entry: Entry): Uint8Array {
   entry.record ??= encodeEntry(entry);
   return entry.record;
 }
 
-/** A value as it stands behind the fields of its record, which say of what kind it is. */
+/** Returns a value's bytes as they follow the fields of its record, which include its kind. */
 export function valueBytes(value: Value): Uint8Array {
   if (value.kind === 'commands') return value.bytes;
   return value.kind === 'configuration' ? encodeConfiguration(value.configuration) : EMPTY;
 }
 
-/** A value whose bytes are still to be written, and lie where the record of its entry will have them. */
+/** Allocates an unwritten value inside the buffer that will become its entry's record. */
 export function allocateCommands(bytes: number): CommandsValue {
   const room = allocate(ENTRY_FIELDS_BYTES + bytes);
   return { kind: 'commands', bytes: room.subarray(VALUE_OFFSET, VALUE_OFFSET + bytes), room };
@@ -154,7 +154,10 @@ function encodeEntry(entry: Entry): Uint8Array {
   return seal(record, ENTRY_FIELDS_BYTES + payload.length);
 }
 
-/** Only once: the value may be proposed again in another ballot, while its first record is still being sent or written. */
+/**
+ * Takes the preallocated record, at most once: the value may be proposed again in another ballot while its
+ * first record is still being sent or written.
+ */
 function takeRoom(value: Value): Uint8Array | undefined {
   if (value.kind !== 'commands' || value.room === undefined) return undefined;
   const { room } = value;

@@ -9,12 +9,12 @@ export interface Denial {
   readonly object: string;
 }
 
-/** Where the request stood. */
+/** The context in which the denied request was made. */
 export type DenialContext = 'toplevel' | 'multi' | 'lua';
 
 export const NOT_AUTHENTICATED: Denial = { reason: 'auth', object: 'AUTH' };
 
-/** Names the key or channel: for `ACL DRYRUN`. */
+/** Describes a denial including its key or channel, for `ACL DRYRUN`. */
 export function denialDetails(user: string, { reason, object }: Denial): string {
   if (reason === 'auth') return 'Authentication required.';
   if (reason === 'option') return `${object} option of SORT denied due to insufficient ACL permissions.`;

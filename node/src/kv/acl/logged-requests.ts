@@ -17,7 +17,7 @@ const NO_LONGER_OPEN = new ErrorReply(
   'NOPERM the user default was restricted meanwhile: this request was not executed',
 );
 
-/** Judges a write at its place in the log: the replica that sent it may have been behind. */
+/** Checks a write against the users at its position in the log, because its sender may have been behind. */
 export function refuseLogged(
   users: Users,
   commandOf: CommandOf,
@@ -34,7 +34,7 @@ export function refuseLogged(
   return denial === undefined ? undefined : denialError(inner.user, denial);
 }
 
-/** None for what replicas send on their own behalf. */
+/** Returns the requests that a command makes. Commands that replicas send on their own behalf make none. */
 export function requestsIn(commandOf: CommandOf, { code, args }: QueuedCommand): Request[] {
   // A blocking command is checked each time it is tried.
   if (code === INTERNAL.beginWait) return [];
@@ -66,7 +66,7 @@ function ownRequests(commandOf: CommandOf, code: number, args: readonly string[]
   }
 }
 
-/** To read all keys with a prefix, and their values. */
+/** Returns the requests that correspond to reading all keys with a prefix, and their values. */
 export function prefixRequests(prefix: string): Request[] {
   return ['scan', 'get'].map((name) => ({ name, args: [], prefix }));
 }

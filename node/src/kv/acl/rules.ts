@@ -1,12 +1,15 @@
-/** The language of `ACL SETUSER`: rules make the record of a user, and a record reads as rules again. Passwords arrive here as hashes. */
+/**
+ * The rule language of `ACL SETUSER`: applies rules to a user's record, and formats a record as rules.
+ * Passwords are already hashed when they arrive here.
+ */
 import { quotable } from '../error-replies.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
 import { hasSubcommands, isCommandName } from './catalog.ts';
 import { CATEGORIES } from '../declaration/categories.ts';
 
-/** Each rule is compared with all that the user has: this bounds one change to milliseconds. */
+/** Each rule is compared with all of the user's rules, so this limit keeps a change within milliseconds. */
 export const RULES_MAX = 1024;
-/** Of a record as JSON: each request of the user may be matched with all of its patterns. */
+/** The maximum size of a record as JSON. Each request may be matched against all of the user's patterns. */
 const USER_BYTES_MAX = 64 * 1024;
 
 export type KeyAccess = 'R' | 'W' | 'RW';
@@ -23,13 +26,13 @@ export interface SelectorRecord {
 export interface UserRecord {
   enabled: boolean;
   nopass: boolean;
-  /** Only shown: payloads are always checked. */
+  /** This flag is only displayed. Payloads are always checked. */
   payloadFlag: string;
   /** SHA-256, hexadecimal. */
   hashes: string[];
   root: SelectorRecord;
   selectors: SelectorRecord[];
-  /** It belongs to the list that the admin port has set, and goes when it is left out of that. */
+  /** Set for a user from the admin port's list. The user is deleted when a later list omits it. */
   managed?: true;
 }
 
@@ -39,7 +42,7 @@ const TOO_LARGE = limitError(
   `ERR the user is too large: the limits are ${RULES_MAX} rules at once, and ${USER_BYTES_MAX} bytes`,
 );
 
-/** Would break the lines of `ACL LIST`. */
+/** These characters would break the lines of `ACL LIST`. */
 // oxlint-disable-next-line no-control-regex -- control characters are what this is about
 export const SPACE_OR_NULL = /[\0\t-\r ]/;
 
@@ -203,7 +206,7 @@ export function channelsText({ channels }: SelectorRecord): string {
   return channels.map((pattern) => `&${pattern}`).join(' ');
 }
 
-/** The rules that make this user of a new one. */
+/** Returns the rules that turn a new user into this one. */
 export function rulesText(user: UserRecord): string {
   const hashes = user.hashes.map((hash) => `#${hash}`);
   const selectors = user.selectors.map((selector) => `(${selectorText(selector)})`);

@@ -1,4 +1,4 @@
-/** Judges requests by one set of commands, keys and channels. */
+/** Checks requests against one set of permitted commands, keys and channels. */
 import { Glob } from '../../redis/glob.ts';
 import {
   categoriesOf,
@@ -16,19 +16,19 @@ export interface Request {
   /** Lower case, without a subcommand. */
   readonly name: string;
   readonly args: readonly string[];
-  /** It also reads all keys that begin with this, as listings and watches of the HTTP API do. */
+  /** The request also reads all keys with this prefix, as listings and watches of the HTTP API do. */
   readonly prefix?: string;
-  /** Gets what judging costs, in steps of a script, and may end it by throwing. */
+  /** Receives the cost of the check in script steps, and may abort the check by throwing. */
   readonly spend?: Spend;
 }
 
 type Spend = (steps: number) => void;
 
-/** To find the keys of a request. */
+/** The cost of finding the keys of a request. */
 const SELECTOR_STEPS = 100;
 const CHARACTER_STEPS = 2;
 
-/** Of the denials of several selectors, a client is told the one that got furthest. */
+/** If several selectors deny a request, the client gets the denial that passed the most checks. */
 export interface RankedDenial extends Denial {
   readonly passed: number;
 }

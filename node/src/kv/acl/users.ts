@@ -7,10 +7,10 @@ import type { Login } from '../wrappers/as-user-command.ts';
 
 export const DEFAULT_USER = 'default';
 
-/** `ACL LIST` answers with all of them in one turn. */
+/** The number of users is limited because `ACL LIST` returns them all in one turn. */
 export const USERS_MAX = 1000;
 
-/** Enough to tell the passwords of one user apart. Servers compare whole hashes. */
+/** This many digits distinguish the passwords of one user. Servers compare whole hashes. */
 export const PROOF_DIGITS = 12;
 
 export const PROOF = {
@@ -34,7 +34,10 @@ export class User {
     this.mayDoAll = this.#selectors.some(({ allowsAll }) => allowsAll);
   }
 
-  /** For a client that would lock itself out by changing its own user: holds until the passwords or the switch change again. */
+  /**
+   * The proof for a client that would otherwise lock itself out by changing its own user. It is valid until
+   * the passwords or the enabled flag change again.
+   */
   get proofOfAuthor(): string {
     const { enabled, hashes } = this.record;
     return `=${enabled}${hashes.map((hash) => hash.slice(0, PROOF_DIGITS)).join('')}`;
@@ -65,10 +68,13 @@ export class User {
 const INITIAL_DEFAULT = JSON.stringify(withRules(newUser(), ['on', 'nopass', '~*', '&*', '+@all']));
 
 export class Users {
-  /** `default` is as in a new cluster, so that its requests need no check and no login in the log. */
+  /**
+   * Whether `default` is unrestricted, as in a new cluster. If so, its requests need no check or logged
+   * login.
+   */
   readonly isDefaultOpen: boolean;
   readonly #texts: ReadonlyMap<string, string>;
-  /** Filled on demand: a change must not cost as much as all users. */
+  /** Users are parsed on demand, so that the cost of a change does not grow with the number of users. */
   readonly #parsed = new Map<string, User>();
 
   constructor(texts: ReadonlyMap<string, string>) {
@@ -90,7 +96,7 @@ export class Users {
     return user;
   }
 
-  /** Undefined if the login holds no longer. */
+  /** Returns the user of a login, or undefined if the login is no longer valid. */
   of(login: Login): User | undefined {
     const user = this.get(login.user);
     return user?.accepts(login.proof) === true ? user : undefined;
@@ -100,7 +106,7 @@ export class Users {
     return user !== DEFAULT_USER || !this.isDefaultOpen;
   }
 
-  /** Of the first request that is not allowed. */
+  /** Returns the denial of the first request that is not allowed. */
   denialOf(login: Login, requests: readonly Request[]): Denial | undefined {
     const user = this.of(login);
     if (user === undefined) return NOT_AUTHENTICATED;
@@ -114,7 +120,7 @@ export class Users {
 
 const deriveUsers = (texts: ReadonlyMap<string, string>): Users => new Users(texts);
 
-/** The same object until a user changes; then ask again. */
+/** Returns the current users. The result is cached, and becomes stale when a user changes. */
 export function usersOf({ definitions }: { readonly definitions: ReadonlyDefinitions }): Users {
   return definitions.derived('user', deriveUsers);
 }

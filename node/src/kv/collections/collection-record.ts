@@ -1,4 +1,4 @@
-/** The record of a collection while a command works with it: how every type finds its elements, and saves them. */
+/** The record of a collection during a command. Every type opens and saves its elements through it. */
 import type { KeyRecord } from '../heap/key-record.ts';
 import { RecordHeap } from '../heap/record-heap.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
@@ -8,15 +8,16 @@ import { Pages } from './pages/pages.ts';
 import { Sequence, type SequenceRoot } from './pages/sequence.ts';
 
 /**
- * `present`: what the key has. `new`: an empty collection that takes the place of whatever the key has when it is saved. `temporary`: an empty
- * one outside of the store, in which a read gathers its result, and which is never saved.
+ * `present` opens the key's current value. `new` opens an empty collection that replaces the key's value when
+ * it is saved. `temporary` opens an empty collection outside the store, which holds the result of a read and
+ * is never saved.
  */
 export type Opening = 'present' | 'new' | 'temporary';
 
 export class CollectionRecord {
   /** Undefined when the collection begins empty. */
   readonly value: string | undefined;
-  /** Undefined unless it begins large. */
+  /** Undefined unless the collection was large when it was opened. */
   readonly places: ElementPlaces | undefined;
   readonly keyspace: Keyspace;
   readonly key: string;
@@ -24,7 +25,7 @@ export class CollectionRecord {
   readonly #opening: Opening;
   readonly #record: KeyRecord | undefined;
 
-  /** Refuses the command if what is present has another type. */
+  /** Refuses the command if the existing value has another type. */
   constructor(keyspace: Keyspace, key: string, type: ValueType, opening: Opening) {
     this.keyspace = keyspace;
     this.key = key;
@@ -35,10 +36,10 @@ export class CollectionRecord {
     this.places = this.value === undefined ? undefined : elementPlaces(this.value);
   }
 
-  /** Without a root a new one. */
+  /** Opens the sequence at `root`, or creates one if no root is given. */
   sequence(root?: SequenceRoot): Sequence {
     if (this.#opening !== 'temporary') return this.keyspace.collections.sequence(root);
-    // The garbage collector gives back the whole heap.
+    // The garbage collector frees this temporary heap as a whole.
     return new Sequence(
       new Pages(
         new RecordHeap(),
@@ -49,7 +50,7 @@ export class CollectionRecord {
     );
   }
 
-  /** Ends the work. */
+  /** Stores the new value. This is the last call on the record. */
   save(value: string): void {
     if (this.#record === undefined) this.keyspace.collections.replace(this.key, this.#type, value);
     else
@@ -64,7 +65,7 @@ export class CollectionRecord {
     return this.value === undefined ? 0 : elementMemory(this.#type, this.value);
   }
 
-  /** Ends the work when no element is left, and all sequences are abandoned. */
+  /** Deletes the key. Call it last, when no element is left and all sequences are abandoned. */
   remove(): void {
     if (this.#record !== undefined)
       return this.keyspace.collections.removeEmptied(this.#record, -this.#memoryBefore);

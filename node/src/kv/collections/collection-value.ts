@@ -1,11 +1,13 @@
 /**
- * The value that the record of a collection has. A small collection is *packed*: its elements stand in the value one behind the other, in
- * the order in which they came. The elements of a large one are in sequences (`sequence.ts`), and the value says where:
+ * The record value of a collection. A small collection is *packed*: the value holds its elements
+ * consecutively, in insertion order. A large one keeps its elements in sequences (`sequence.ts`), and the
+ * value points to them:
  *
  *     packed       0 · elements, as the type writes them; 2 · elements in a sorted order, where a type has one
  *     sequences    1 · bytes of all elements 6 · number of sequences 1 · sequences, each: page 4 · height 1 · length 4 · what the type adds
  *
- * Pages mean nothing outside of this process: a snapshot has zeros there, and the elements in a section of their own.
+ * Page numbers are meaningless outside this process. A snapshot stores zeros in their place, and keeps the
+ * elements in a separate section.
  */
 import type { ValueType } from '../heap/value-type.ts';
 import type { SequenceRoot } from './pages/sequence.ts';
@@ -17,15 +19,15 @@ const COUNT_AT = 7;
 const ROOTS_AT = 8;
 /** Page, height and length. */
 const ROOT_BYTES = 9;
-/** Of the 7 or 8 bytes that lists and streams count for an element besides its own. */
+/** Full pages save this much of the 7 or 8 bytes of overhead that lists and streams count per element. */
 const FULL_PAGE_SAVING_BYTES = 6;
 
 /** What a collection with sequences consists of. */
 export interface ElementPlaces {
-  /** Of the elements, with a fixed part for each: see `elementMemory`. */
+  /** The size of the elements, including a fixed overhead for each. See `elementMemory`. */
   readonly bytes: number;
   readonly roots: readonly SequenceRoot[];
-  /** What the type keeps besides, if anything. */
+  /** Additional data of the type, if any. */
   readonly own?: string;
 }
 
@@ -44,7 +46,7 @@ export function isSortedValue(value: string): boolean {
 }
 
 export function placesValue({ bytes, roots, own = '' }: ElementPlaces): string {
-  // Each change of a large collection writes it: few pieces are much faster than one for each byte.
+  // This runs on every change of a large collection. A few concatenations are much faster than one per byte.
   const high = Math.floor(bytes / 2 ** 32);
   let text = String.fromCharCode(
     SEQUENCES.charCodeAt(0),
@@ -72,7 +74,10 @@ export function placesValue({ bytes, roots, own = '' }: ElementPlaces): string {
   return text + own;
 }
 
-/** The same with sequences that have a length and no pages: as a snapshot holds it. Of any other value, itself. */
+/**
+ * Returns the value as a snapshot stores it: sequences have a length but no pages. Other values are
+ * unchanged.
+ */
 export function withoutPages(value: string): string {
   const places = elementPlaces(value);
   if (places === undefined) return value;
@@ -82,12 +87,12 @@ export function withoutPages(value: string): string {
   });
 }
 
-/** How many sequences it has; 0 when it is packed. */
+/** Returns the number of sequences, which is 0 for a packed collection. */
 export function sequenceCount(value: string): number {
   return value.startsWith(SEQUENCES) ? value.charCodeAt(COUNT_AT) : 0;
 }
 
-/** Where that stands which the type adds. */
+/** Returns the offset of the type's additional data. */
 export function ownPartAt(sequences: number): number {
   return ROOTS_AT + sequences * ROOT_BYTES;
 }
@@ -102,15 +107,15 @@ export function elementPlaces(value: string): ElementPlaces | undefined {
 }
 
 /**
- * The memory of the pages of a collection, as it counts in the size of the data; 0 when it is packed. The pages themselves differ between
- * replicas, so it is an estimate, which `element-memory.test.ts` holds against them.
+ * Estimates the memory of a collection's pages for the data size, or returns 0 if it is packed. The actual
+ * pages differ between replicas. `element-memory.test.ts` compares the estimate with them.
  */
 export function elementMemory(type: ValueType, value: string): number {
   if (!value.startsWith(SEQUENCES)) return 0;
   const bytes = integerAt(value, 1, 6);
-  // Where elements come in at any place, each page keeps room to grow.
+  // These types insert at any position, so each page keeps spare capacity.
   if (type !== 'list' && type !== 'stream') return bytes + Math.floor(bytes / 5);
-  // Full pages take less than the fixed part for each element.
+  // Full pages use less than the fixed overhead per element.
   return bytes + Math.floor(bytes / 11) - integerAt(value, ROOTS_AT + 5, 4) * FULL_PAGE_SAVING_BYTES;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The elements of a list while a command works with them, whichever form they have. Those of a small list are packed into the value of its
- * record; those of a large one go into a sequence, and stay there.
+ * The elements of a list during a command, in either representation. A small list is packed into the value of
+ * its record. A large list is converted to a sequence, and is never converted back.
  *
  *     const list = new ListElements(keyspace, key);
  *     list.insert(list.length, 'last');
@@ -14,22 +14,25 @@ import { lengthBytes } from './pages/entry-text.ts';
 import { PackedEntries } from './pages/packed-entries.ts';
 import type { Sequence } from './pages/sequence.ts';
 
-/** A list whose packed elements take more is large. Each change writes a packed list anew: so much in less than a microsecond. */
+/**
+ * A list whose packed elements exceed this size is large. Each change rewrites a packed list, which takes
+ * less than a microsecond at this size.
+ */
 const PACKED_BYTES_MAX = 1024;
 
-/** What an element in a sequence takes besides its bytes and its length. */
+/** The overhead of an element in a sequence, beyond its bytes and its length prefix. */
 const ELEMENT_BYTES = 8;
 
-/** Redis's own setting: a list whose elements take more in its compact form is a `quicklist`. */
+/** Redis's default limit: a list whose listpack would be larger is a `quicklist`. */
 const REDIS_COMPACT_BYTES_MAX = 8192;
 
 export class ListElements {
   readonly #record: CollectionRecord;
-  /** While packed. */
+  /** Set while the list is packed. */
   #packed: PackedEntries | undefined;
-  /** While in a sequence. */
+  /** Set while the list is stored in a sequence. */
   #sequence: Sequence | undefined;
-  /** What the elements in the sequence count as. */
+  /** The accounted size of the elements in the sequence. */
   #bytes: number;
   #isChanged: boolean;
 
@@ -53,22 +56,22 @@ export class ListElements {
     return this.#entries.get(position);
   }
 
-  /** The elements from a position on, or down from it. Nothing may change meanwhile. */
+  /** Iterates from a position in the given direction. The list must not change during the iteration. */
   from(position: number, direction: 1 | -1 = 1): Iterable<string> {
     return this.#entries.from(position, direction);
   }
 
-  /** The elements from one position up to another, which is not among them. */
+  /** Returns the elements in the range [from, to). */
   slice(from: number, to: number): string[] {
     return this.#entries.slice(from, to);
   }
 
-  /** What the elements of a large list count as in the size of the data. */
+  /** The size of a large list's elements, as counted in the data size. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** What the elements from one position up to another take, about. */
+  /** Returns the approximate size of the elements in the range [from, to). */
   bytesBetween(from: number, to: number): number {
     return this.#sequence?.bytesBetween(from, to) ?? 0;
   }
@@ -87,7 +90,7 @@ export class ListElements {
     this.#entries.replace(position, element);
   }
 
-  /** Removes the elements from one position up to another, which is not among them. */
+  /** Removes the elements in the range [from, to). */
   remove(from: number, to: number): void {
     if (from >= to) return;
     this.#isChanged = true;
@@ -95,7 +98,7 @@ export class ListElements {
     this.#entries.remove(from, to);
   }
 
-  /** Ends the work: writes what has changed, and deletes the key when nothing is left. */
+  /** Writes the changes, or deletes the key if the list is empty. This is the last call on the list. */
   save(): void {
     if (!this.#isChanged) return;
     if (this.length === 0) {
@@ -114,7 +117,7 @@ export class ListElements {
     return (this.#packed ?? this.#sequence) as PackedEntries | Sequence;
   }
 
-  /** The list becomes large if the element has no room in a packed one. */
+  /** Converts the list to a sequence if the element does not fit into the packed form. */
   #makeRoom(element: string): void {
     if (this.#packed === undefined || this.#packed.text.length + element.length <= PACKED_BYTES_MAX) return;
     const sequence = this.#record.sequence();
@@ -126,7 +129,7 @@ export class ListElements {
     this.#sequence = sequence;
   }
 
-  /** Looks at what goes or at what stays, whichever is less. */
+  /** Measures either the removed or the remaining elements, whichever are fewer. */
   #bytesRemoved(sequence: Sequence, from: number, to: number): number {
     const { length } = sequence;
     const count = to - from;
@@ -141,7 +144,9 @@ function bytesOf(element: string): number {
   return lengthBytes(element.length) + element.length + ELEMENT_BYTES;
 }
 
-/** What `OBJECT ENCODING` says, as Redis 7.2: it depends on the elements alone, and not on the form that they have here. */
+/**
+ * Returns the `OBJECT ENCODING` of Redis 7.2. It depends only on the elements, not on how they are stored.
+ */
 export function listEncoding(list: ListElements): 'listpack' | 'quicklist' {
   let bytes = LISTPACK_FRAME_BYTES;
   for (const element of list.from(0)) {
@@ -151,10 +156,13 @@ export function listEncoding(list: ListElements): 'listpack' | 'quicklist' {
   return 'listpack';
 }
 
-/** What Redis's `listpack` has around its elements: its length, their number, and an end. */
+/** The overhead of a Redis listpack: its length, its element count and its terminator. */
 const LISTPACK_FRAME_BYTES = 7;
 
-/** What an element takes in Redis's listpack: a header, its bytes unless it is a small integer, and the length of both behind them. */
+/**
+ * Returns an element's size in a Redis listpack: a header, the bytes unless it is a small integer, and a
+ * trailing length of both.
+ */
 function listpackBytes(element: string): number {
   const integer = parseInteger(element);
   const own = integer === undefined ? textBytes(element.length) : integerBytes(Number(integer));

@@ -1,4 +1,7 @@
-/** What makes a set large, as in Redis: its default settings `set-max-listpack-entries`, `set-max-listpack-value` and `set-max-intset-entries`. */
+/**
+ * The thresholds of a large set: Redis's defaults for `set-max-listpack-entries`, `set-max-listpack-value`
+ * and `set-max-intset-entries`.
+ */
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { Opening } from './collection-record.ts';
 import type { ElementRules } from './named/element-rules.ts';

@@ -1,6 +1,6 @@
 /**
- * A sorted set while a command works with it, whichever form it has. A small one is packed into the value of its record, a large one goes into two
- * sequences, and stays there.
+ * A sorted set during a command, in either representation. A small set is packed into the value of its
+ * record. A large set is converted to two sequences, and is never converted back.
  */
 import { inBatches, type Steps } from '../work/long-work.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
@@ -34,7 +34,7 @@ export class SortedSet {
           );
   }
 
-  /** What the members of a large set count as in the size of the data. */
+  /** The size of a large set's members, as counted in the data size. */
   get bytes(): number {
     return this.#members instanceof ManyMembers ? this.#members.bytes : 0;
   }
@@ -57,14 +57,15 @@ export class SortedSet {
     return score === undefined ? undefined : { rank: this.#members.positionOf({ member, score }), score };
   }
 
-  /** How many have a lower score, or also the same one. */
+  /** Counts the members with a lower score, or also an equal one if `orEqual` is set. */
   countBelow(score: number, orEqual: boolean): number {
     return this.#members.countBelow(score, orEqual);
   }
 
   /**
-   * How many members come before one, or also that one itself, where all scores are equal. Where they are not, it is a number that all replicas
-   * agree on: it does not depend on how pages are divided.
+   * Counts the members that sort before `member`, including it if `orEqual` is set. This assumes equal
+   * scores. Otherwise the result is still the same on all replicas, because it does not depend on page
+   * boundaries.
    */
   countBefore(member: string, orEqual: boolean): number {
     let low = 0;
@@ -82,24 +83,26 @@ export class SortedSet {
     return this.#members.at(position);
   }
 
-  /** Those from one position up to another, which is not among them, upwards or down. */
+  /** Returns the members in the range [from, to), in ascending or descending order. */
   slice(from: number, to: number, direction: 1 | -1 = 1): ScoredMember[] {
     const found = from < to ? this.#members.slice(from, to) : [];
     return direction === 1 ? found : found.toReversed();
   }
 
-  /** The same without their scores. */
+  /** Like `slice`, but without the scores. */
   names(from: number, to: number, direction: 1 | -1 = 1): string[] {
     const found = from < to ? this.#members.names(from, to) : [];
     return direction === 1 ? found : found.toReversed();
   }
 
-  /** What they take, about: members of a small set are short. */
+  /**
+   * Returns the approximate size of the members in a range, or 0 for a small set, whose members are short.
+   */
   bytesBetween(from: number, to: number): number {
     return this.#members instanceof ManyMembers ? this.#members.bytesBetween(from, to) : 0;
   }
 
-  /** The same one by one. Nothing may change meanwhile. */
+  /** Like `slice`, but yields the members one by one. The set must not change during the iteration. */
   *between(from: number, to: number, direction: 1 | -1 = 1): Generator<ScoredMember> {
     let left = to - from;
     if (left <= 0) return;
@@ -115,7 +118,7 @@ export class SortedSet {
     for (const { member } of this.between(0, this.length, direction)) yield member;
   }
 
-  /** `before` is what `scoreOf` says of the member. */
+  /** `before` must be the result of `scoreOf` for the member. */
   put(entry: ScoredMember, before: number | undefined): void {
     if (entry.score === before) return;
     this.#isChanged = true;
@@ -145,26 +148,28 @@ export class SortedSet {
     return true;
   }
 
-  /** How many members `removeRange` has to do with: those that go or those that stay, whichever are fewer. */
+  /**
+   * Returns how many members `removeRange` visits: the removed or the remaining ones, whichever are fewer.
+   */
   removalSize(from: number, to: number): number {
     return Math.min(to - from, this.length - (to - from));
   }
 
-  /** Removes those from one position up to another, which is not among them. */
+  /** Removes the members in the range [from, to). */
   removeRange(from: number, to: number): void {
     if (from >= to) return;
     this.#isChanged = true;
     this.#members.removeRange(from, to);
   }
 
-  /** The same of a range that is not empty. */
+  /** Like `removeRange`, but in steps. The range must not be empty. */
   *removeInSteps(from: number, to: number): Steps<void> {
     this.#isChanged = true;
     if (this.#members instanceof ManyMembers) yield* this.#members.removeInSteps(from, to);
     else this.#members.removeRange(from, to);
   }
 
-  /** See `NamedEntries.scan`. All of a small set comes at once, as in Redis. */
+  /** See `NamedEntries.scan`. A small set is returned whole, as in Redis. */
   scan(
     cursor: number,
     count: number,
@@ -173,7 +178,7 @@ export class SortedSet {
     return isScanCursor(cursor) ? this.#members.scan(cursor, count) : { cursor: 0, entries: [] };
   }
 
-  /** Ends the work: writes what has changed, and deletes the key when nothing is left. */
+  /** Writes the changes, or deletes the key if the set is empty. This is the last call on the set. */
   save(): void {
     if (!this.#isChanged) return;
     const members = this.#members;
@@ -183,7 +188,10 @@ export class SortedSet {
   }
 }
 
-/** Puts a sorted set of these members in the place of what a key holds; without any the key is deleted. Returns their number. */
+/**
+ * Replaces a key's value with a sorted set of these members, or deletes the key if there are none. Returns
+ * the number of members.
+ */
 export function* storeSorted(
   keyspace: Keyspace,
   key: string,

@@ -1,5 +1,5 @@
 /**
- * The frame of what `DUMP` answers and `RESTORE` takes. It is not Redis's RDB format.
+ * The envelope of the payloads of `DUMP` and `RESTORE`. It is not Redis's RDB format.
  *
  *     "PXKV" · version 1 · content · CRC-32 of all before it 4
  */
@@ -26,14 +26,14 @@ export function openPayload(payload: string): string | undefined {
   return text.startsWith(HEAD) && payload.endsWith(checksumOf(text)) ? text.slice(HEAD.length) : undefined;
 }
 
-/** Texts with their lengths in front, as a client has sent them: refuses the command where a length is wrong. */
+/** Reads length-prefixed strings from a client's payload, and refuses the command if a length is invalid. */
 export function* checkedTexts(content: string): Generator<string, undefined> {
   const reader = new EntryReader(content);
   for (let at = 0; at < content.length;) {
     const end = endIn(content, at);
     if (end <= at || end > content.length) throw BAD_FORMAT;
     const text = reader.next();
-    // A length that takes more bytes than it needs.
+    // Reject a length prefix that is longer than necessary.
     if (content.charCodeAt(end - text.length - 1) >= 0x80) throw BAD_FORMAT;
     yield text;
     at = end;

@@ -1,6 +1,7 @@
 /**
- * A value as rows of texts, numbers being decimal. Rows say what the value holds and nothing of how it is stored, and it is built from them as
- * commands would build it: so no payload can make a value that commands could not.
+ * Represents a value as rows of strings, with numbers in decimal. Rows describe the content, not how it is
+ * stored. A value is rebuilt from them as commands would build it, so no payload can create a value that
+ * commands could not.
  */
 import { type Integer, parseInteger } from '../../redis/integer.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
@@ -10,9 +11,9 @@ export type Row = readonly string[];
 export interface RowFormat {
   /** Opens the value at once; its rows are read later. */
   read(keyspace: Keyspace, key: string): Iterable<Row>;
-  /** Makes a function that gets all rows in their order, and says whether each is right. */
+  /** Returns a function that is called with each row in order, and reports whether the row is valid. */
   checker(): (row: Row) => boolean;
-  /** Takes rows that are right. Saving puts the value in the place of what the key has. */
+  /** Builds a value from valid rows. Saving it replaces the key's value. */
   builder(keyspace: Keyspace, key: string): { add(row: Row): void; save(): void };
 }
 

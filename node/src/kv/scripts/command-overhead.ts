@@ -1,9 +1,11 @@
 /** The memory that a command of a script holds until the script ends, in addition to its keys and values. */
 import type { Command } from '../declaration/command.ts';
 
-/** For the note of its keys, which client-side caching needs. */
+/** The memory that records a read's keys, which client-side caching needs. */
 const READ_BYTES = 96;
-/** For the entries of the undo journal, and for the changes and messages that wait for watchers and subscribers. */
+/**
+ * The memory for undo journal entries, and for the changes and messages that await watchers and subscribers.
+ */
 const BYTES_PER_WORK = 192;
 
 export function commandOverheadBytes({ access, scriptOverheadBytes }: Command, work: number): number {

@@ -10,12 +10,12 @@ import { ErrorReply, OK, type Reply, Status } from '../../redis/reply.ts';
 import { command } from '../declaration/declaration.ts';
 import { type CommandFlag } from '../declaration/categories.ts';
 
-/** The Redis whose scripting this is. Scripts can read it, so it may change only with the agreed version. */
+/** The Redis version that scripts see. They can read it, so it may change only with the cluster version. */
 export const SCRIPTING_VERSION = { text: '7.2.0', number: 0x07_02_00 } as const;
 
 export const NOT_ALLOWED = new ErrorReply('ERR This Redis command is not allowed from script');
 
-/** They are never in the log. */
+/** Connection commands have no code, because they are never logged. */
 export const NO_CODE = 0;
 
 const PONG = new Status('PONG');

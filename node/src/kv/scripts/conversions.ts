@@ -1,4 +1,4 @@
-/** Replies as values of Lua and back, by the rules of Redis. Both ways spend of the script's budget. */
+/** Converts between replies and Lua values by the rules of Redis. Both directions use the script's budget. */
 import { spendBytes, spendOverhead, spendSteps, spendString } from '../../lua/budget.ts';
 import { ELEMENT_BYTES, LuaTable, type LuaValue } from '../../lua/values.ts';
 import { coordinateText, doubleText } from '../../redis/double.ts';
@@ -16,19 +16,19 @@ import {
 } from '../../redis/reply.ts';
 import { RESULT_DEPTH_MAX } from './limits.ts';
 
-/** What the script has chosen with `redis.setresp`, whatever its client speaks. */
+/** The protocol that the script has chosen with `redis.setresp`, regardless of its client's protocol. */
 export type ScriptProtocol = 2 | 3;
 
 const TOO_DEEP = new ErrorReply('ERR reached lua stack limit');
-/** To make an element of a reply, and to convert or encode it. */
+/** The cost of creating an element of a reply, and of converting or encoding it. */
 const ELEMENT_STEPS = 30;
-/** An array of a reply, with the places that V8 reserves in it. */
+/** The memory of an array in a reply, including the capacity that V8 reserves. */
 const AGGREGATE_BYTES = 192;
 /** V8 copies shorter substrings. A longer one points into its source and keeps all of it in memory. */
 const SLICE_LENGTH_MIN = 13;
 const INTEGER_END = 2 ** 63;
 
-/** Such as `{ok = 'OK'}`. */
+/** Creates a table with one field, such as `{ok = 'OK'}`. */
 export function tagged(tag: string, value: LuaValue): LuaTable {
   const table = new LuaTable();
   table.set(tag, value);
@@ -104,7 +104,7 @@ export function replyOfLua(value: LuaValue, protocol: ScriptProtocol, depth = 0)
   return scalarOf(value) ?? aggregateOf(value, (inner) => replyOfLua(inner, protocol, depth + 1));
 }
 
-/** As a cast to 64 bits on x86, which gives the lowest integer for all that does not fit. */
+/** Truncates like a 64-bit cast on x86, which gives the lowest integer for any value out of range. */
 function truncated(value: number): number | bigint {
   // The sum turns minus zero into zero.
   const whole = Math.trunc(value) + 0;
@@ -149,7 +149,7 @@ function aggregateOf(table: LuaTable, convert: (value: LuaValue) => Reply): Repl
   return elements;
 }
 
-/** A line end would end the reply on the wire. */
+/** Replaces line breaks, which would end the reply on the wire. */
 export function oneLine(text: string): string {
   spendSteps(8 * text.length);
   return text.replaceAll(/[\r\n]/g, ' ');

@@ -49,7 +49,7 @@ export function findFunction(store: StoreScope, name: string): Script | ErrorRep
   return store.state.definitions.derived('library', indexFunctions).get(name) ?? NOT_FOUND;
 }
 
-/** Adds all of them or none. */
+/** Adds the libraries atomically: either all of them or none. */
 export function addLibraries(
   store: StoreScope,
   context: Context,

@@ -42,7 +42,10 @@ export const FUNCTION_GLOBALS = createGlobals({ redis: tableOf(FUNCTION_FIELDS) 
 const WHILE_LOADING = readOnly(tableOf({ __index: loadingGlobals }));
 const AFTER_LOADING = readOnly(tableOf({ __index: FUNCTION_GLOBALS }));
 
-/** The functions by their names in lower case. A body sees neither data, time nor chance, so they are the same each time. */
+/**
+ * Returns the functions by lower-case name. A body cannot read data, the time or random numbers, so it
+ * registers the same functions each time.
+ */
 export function runBody(chunk: Chunk, occasion: 'load' | 'call'): ReadonlyMap<string, Registration> {
   const environment = readOnly(new LuaTable());
   environment.metatable = WHILE_LOADING;

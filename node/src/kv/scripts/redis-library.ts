@@ -12,7 +12,7 @@ import { runningClient } from './run-script.ts';
 const WRONG_ARGUMENTS = 'ERR wrong number or type of arguments';
 const LOG_NOTICE = 2;
 const LOG_WARNING = 3;
-/** A message is one line for people; the rest is cut off. */
+/** A log message is a single human-readable line, so it is truncated to this length. */
 const LOG_BYTES_MAX = 1024;
 const LOG_STEPS = 2000;
 /** A line may wait in memory until the script has ended. */
@@ -21,7 +21,7 @@ const SHA1_STEPS = 400;
 const SHA1_BYTES = 64;
 const REPL_ALL = 3;
 
-/** What a library may use while it is loaded, too. */
+/** The fields that are also available while a library is being loaded. */
 export const BASIC_FIELDS = {
   log,
   LOG_DEBUG: 0,
@@ -49,7 +49,7 @@ export const FUNCTION_FIELDS = {
   REPL_ALL,
 };
 
-/** The last three answer as those of Redis do outside of its debugger. */
+/** The last three functions behave as they do in Redis outside its debugger. */
 export const SCRIPT_FIELDS = {
   ...FUNCTION_FIELDS,
   replicate_commands: (): Results => true,
@@ -110,7 +110,7 @@ function checkCommand(args: LuaValue[]): Results {
   return verdict instanceof ErrorReply ? raise(verdict.message) : verdict;
 }
 
-/** Without effect: all replicas make all writes. */
+/** This has no effect, because every replica executes every write. */
 function setReplication(args: LuaValue[]): Results {
   if (args.length !== 1) raise('ERR redis.set_repl() requires one argument.');
   if (((toNumber(args[0]) ?? 0) & ~REPL_ALL) !== 0) {

@@ -3,7 +3,10 @@ import { quotable } from '../error-replies.ts';
 import { splitInlineCommand } from '../../redis/inline-command.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 
-/** In the order of `FUNCTION LIST`. The last three concern Redis's replicas and hash slots, and have no effect. */
+/**
+ * In the order of `FUNCTION LIST`. The last three flags concern Redis's replicas and slots, and have no
+ * effect.
+ */
 export const SCRIPT_FLAGS = [
   'no-writes',
   'allow-oom',
@@ -14,7 +17,7 @@ export const SCRIPT_FLAGS = [
 
 export type ScriptFlag = (typeof SCRIPT_FLAGS)[number];
 
-/** Of libraries and functions. */
+/** The valid names of libraries and functions. */
 export const NAME_PATTERN = /^\w+$/;
 export const INVALID_NAME =
   'ERR Library names can only contain letters, numbers, or underscores(_) and must be at least one character long';
@@ -23,7 +26,7 @@ export function flagNamed(name: string): ScriptFlag | undefined {
   return SCRIPT_FLAGS.find((flag) => flag === name);
 }
 
-/** The Lua of a text with a valid shebang or none. Lines keep their numbers. */
+/** Returns the Lua code of a text with a valid shebang or none. Line numbers are preserved. */
 export function withoutShebang(text: string): string {
   return text.startsWith('#!') ? text.slice(text.indexOf('\n')) : text;
 }
@@ -69,7 +72,7 @@ export function parseLibraryName(text: string): string | ErrorReply {
     : new ErrorReply(`ERR Engine '${quotable(engine.slice(2))}' not found`);
 }
 
-/** None if the line or one of its quotes has no end. */
+/** Returns no words if the line or one of its quotes is unterminated. */
 function firstLineWords(text: string): string[] {
   return splitInlineCommand(text.slice(0, text.indexOf('\n') + 1)) ?? [];
 }

@@ -1,23 +1,26 @@
 /**
- * What a cluster knows beside its keys: scripts, function libraries, users and settings, each a text under a name. Only commands
- * of the log change them. They take no revision, and FLUSHALL leaves them.
+ * The cluster's data other than keys: scripts, function libraries, users and settings, each a named text.
+ * Only logged commands change them. They take no revision, and FLUSHALL does not delete them.
  */
 import type { Digest } from './digest.ts';
 
-/** Written in snapshots: never renamed. A `script` came with `SCRIPT LOAD`, an `evaluated` one with `EVAL`. */
+/**
+ * Snapshots store these names, so they must not change. `SCRIPT LOAD` adds a `script`, and `EVAL` an
+ * `evaluated`.
+ */
 export const DEFINITION_KINDS = ['script', 'library', 'user', 'setting', 'evaluated'] as const;
 
 export type DefinitionKind = (typeof DEFINITION_KINDS)[number];
 
 export type DefinitionImage = readonly [kind: DefinitionKind, name: string, text: string];
 
-/** What servers may do with them. */
+/** The read-only part of `Definitions` that servers may use. */
 export type ReadonlyDefinitions = Pick<Definitions, 'get' | 'all' | 'bytesOf' | 'derived' | 'onChange'>;
 
 /** Computes something from all definitions of one kind, and from nothing else. */
 export type Derive<Value> = (texts: ReadonlyMap<string, string>) => Value;
 
-/** What an entry of a map and the headers of its two strings take, about. */
+/** The approximate overhead of a map entry and the headers of its two strings. */
 const ENTRY_BYTES = 96;
 
 /** Settings whose names begin like this are limits that the leader proposes. Clients cannot name them, and they do not count as data. */
@@ -52,7 +55,7 @@ export class Definitions {
     this.#digest = digest;
   }
 
-  /** About how much memory they take; the same on every replica. */
+  /** The approximate memory of all definitions. It is the same on every replica. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -61,7 +64,7 @@ export class Definitions {
     return this.#tables[kind].bytes;
   }
 
-  /** Asked for each write. */
+  /** Whether any user is defined. Every write checks this. */
   get hasUsers(): boolean {
     return this.#tables.user.texts.size > 0;
   }
@@ -75,7 +78,7 @@ export class Definitions {
     return this.#tables[kind].texts;
   }
 
-  /** Name and text are latin1, and at most 8 MiB each. The same text again is no change. */
+  /** The name and the text are latin1, and at most 8 MiB each. Setting the same text again has no effect. */
   set(kind: DefinitionKind, name: string, text: string): void {
     if (this.get(kind, name) === text) return;
     this.#keep(kind);
@@ -124,7 +127,10 @@ export class Definitions {
     this.#before.clear();
   }
 
-  /** The result of `derive`, which is called again only after a change of that kind. Pass the same function each time. */
+  /**
+   * Returns the result of `derive`, cached until a definition of that kind changes. Pass the same function
+   * each time.
+   */
   derived<Value>(kind: DefinitionKind, derive: Derive<Value>): Value {
     const { derived, texts } = this.#tables[kind];
     if (!derived.has(derive)) derived.set(derive, derive(texts));
@@ -141,7 +147,7 @@ export class Definitions {
     return () => listeners.delete(listener);
   }
 
-  /** These have come from a snapshot, and take the place and the listeners of the others. */
+  /** Takes over the listeners of `previous`, which these definitions from a snapshot replace. */
   replace(previous: Definitions): void {
     for (const kind of DEFINITION_KINDS) {
       this.#tables[kind].listeners = previous.#tables[kind].listeners;
@@ -155,7 +161,7 @@ export class Definitions {
     );
   }
 
-  /** In the order of `image`. */
+  /** Restores one definition. Definitions must be restored in the order of `image`. */
   restore([kind, name, text]: DefinitionImage): void {
     this.#grow(kind, bytesOf(kind, name, text) - bytesOf(kind, name, this.get(kind, name)));
     this.#tables[kind].texts.set(name, text);

@@ -1,10 +1,10 @@
 /**
- * The digests at the slots that were applied last, so that replicas that are never at the same slot at the same moment can
- * still be compared. A ring of fixed size: noting one costs three stores into memory.
+ * The digests of the most recently applied slots, which allow comparing replicas that are never at the same
+ * slot at the same time. It is a fixed-size ring buffer: recording a digest costs three memory writes.
  */
 import type { Digest } from './digest.ts';
 
-/** At the highest rate of slots this is about a second, which is many times what two questions are apart. */
+/** This covers about a second at the highest slot rate, far more than the time between two queries. */
 const KEPT = 4_096;
 
 export interface SlotDigest {
@@ -30,7 +30,7 @@ export class DigestHistory {
     return value;
   }
 
-  /** By slot, ascending. */
+  /** Returns the digests in ascending slot order. */
   all(): SlotDigest[] {
     const digests: SlotDigest[] = [];
     for (const [place, slot] of this.#slots.entries()) {

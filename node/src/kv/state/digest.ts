@@ -1,6 +1,7 @@
 /**
- * A rolling digest of all that a replica has applied and answered: two replicas that disagree at one slot have
- * diverged. It costs some tens of nanoseconds per command, so it is no cryptographic hash: it finds bugs, not liars.
+ * A rolling digest of everything that a replica has applied and replied. Replicas whose digests differ at the
+ * same slot have diverged. It may cost only tens of nanoseconds per command, so it is not cryptographic: it
+ * detects bugs, not tampering.
  */
 import {
   Double,
@@ -16,7 +17,9 @@ import {
 } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 
-/** Strings up to this length are mixed whole, of longer ones this many characters, evenly spread. */
+/**
+ * Strings up to this length are hashed whole. Longer ones are sampled at this many evenly spaced positions.
+ */
 const STRING_SAMPLES_MAX = 64;
 
 /** Says which kind of reply follows, so that '1' and 1 differ. */

@@ -8,7 +8,7 @@ const ALL = 'g$lshzxetd';
 /** In the order in which Redis prints them. */
 const CLASSES = `${ALL}nKEm`;
 
-/** As it is stored and shown; or the rule that it breaks. */
+/** Returns the classes in the form that is stored and shown, or the rule that the text violates. */
 export function parseEventClasses(text: string): string | { readonly rule: string } {
   const given = new Set(text);
   if (given.delete('A')) for (const letter of ALL) given.add(letter);
@@ -18,7 +18,7 @@ export function parseEventClasses(text: string): string | { readonly rule: strin
     : { rule: "Invalid event class character. Use 'Ag$lshzxeKEtmdn'." };
 }
 
-/** Without `A`; empty when nothing is published. */
+/** Returns the enabled classes with `A` expanded, or an empty string if nothing is published. */
 export function eventClassesOf(definitions: ReadonlyDefinitions): string {
   return definitions.derived('setting', expanded);
 }

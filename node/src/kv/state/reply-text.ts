@@ -1,6 +1,6 @@
 /**
- * A reply as text and back: how sessions keep replies, so that what one costs is its length, and a snapshot
- * holds it as it is. Each begins with a sign for its kind; texts have their length before them.
+ * Serializes replies for sessions, so that a reply's memory is its length and a snapshot can store it
+ * unchanged. Each reply starts with a character for its kind, and strings are length-prefixed.
  *
  *     nil _ · number #n; · bigint (n; · double ,n; · coordinate .n; · string $length:text · status +length:text · error -length:text
  *     array *count: elements · set ~count: elements · map %count: fields and values · pairs &count: both of each ·
@@ -22,13 +22,15 @@ import {
 } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 
-/** Undefined when it is longer than `lengthMax`. Never builds much more than that, whatever the reply. */
+/**
+ * Serializes a reply, or returns undefined if it exceeds `lengthMax`. It never builds much more than that.
+ */
 export function replyText(reply: Reply, lengthMax: number): string | undefined {
   const text = append('', reply, lengthMax);
   return text.length > lengthMax ? undefined : text;
 }
 
-/** Wants what `replyText` gave. */
+/** Parses the result of `replyText`. */
 export function replyOfText(text: string): Reply {
   const reader = new Reader(text);
   const reply = reader.next();
@@ -72,7 +74,7 @@ function appendElements(text: string, elements: readonly Reply[], lengthMax: num
   return joined;
 }
 
-/** Minus zero would lose its sign. */
+/** Handles negative zero, whose sign `String` would drop. */
 function numberText(value: number): string {
   return Object.is(value, -0) ? '-0' : String(value);
 }

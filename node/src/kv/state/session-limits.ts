@@ -1,22 +1,27 @@
-/** The bounds of the table of sessions. They decide what is evicted, so they are the same on every replica. */
+/**
+ * The limits of the session table. They decide what is evicted, so they must be the same on every replica.
+ */
 
 export interface SessionLimits {
   /** At least 1. */
   readonly sessionsMax: number;
   /** Memory of all sessions, each counted as `SESSION_BYTES` and its reply. */
   readonly bytesMax: number;
-  /** The longest reply that is kept. The request of a longer one is done, and only that is remembered. */
+  /**
+   * The longest reply that is stored. For a longer one, the session records only that the request was
+   * executed.
+   */
   readonly replyBytesMax: number;
 }
 
-/** A session without its reply: the record, its place in the table, its id and its fingerprint. */
+/** The memory of a session without its reply: the record, its table entry, its id and its fingerprint. */
 export const SESSION_BYTES = 256;
 
 export const SESSION_LIMITS: SessionLimits = {
-  // As many as the connections of six servers can hold, which is one session for each client of a large cluster.
+  // This covers the connections of six servers, so each client of a large cluster can have a session.
   sessionsMax: 65_536,
-  // A thousand bytes for each; every snapshot carries all of it.
+  // This allows 1 KiB per session. Every snapshot includes all sessions.
   bytesMax: 64 * 1024 * 1024,
-  // Replies of writes take tens of bytes. This is for transactions that also read.
+  // Replies of writes take tens of bytes. This limit is for transactions that also read.
   replyBytesMax: 64 * 1024,
 };

@@ -1,24 +1,27 @@
 /**
- * Sessions of clients that want their writes done exactly once: for each the highest sequence number that it used, a
- * fingerprint of that request, and the reply. A client that has not heard sends the same again, to any replica and at
- * any time; if it was done, it gets the reply that it missed.
+ * The sessions of clients that need exactly-once writes. Each stores its highest sequence number, a
+ * fingerprint of that request, and the reply. A client that gets no reply resends the request, to any replica
+ * and at any time. If the request was already executed, the client gets the stored reply.
  *
- * The table is part of the state, like keys: only commands of the log change it. It is bounded; over a bound the session
- * goes that no command has named for longest. That order is the log's, so every replica evicts the same one. What is
- * evicted is forgotten for good: its client is refused, and must never be taken for a new one.
+ * The table is replicated state, like the keys: only logged commands change it. When it exceeds a limit, the
+ * least recently used session is evicted. The log determines that order, so every replica evicts the same
+ * session. Eviction is permanent: the client is refused, and must never be mistaken for a new one.
  */
 import assert from 'node:assert/strict';
 import { SESSION_BYTES, type SessionLimits } from './session-limits.ts';
 
 /** A session as it was at one moment: it never changes. */
 export interface SessionImage {
-  /** Drawn at random by the server that opened it: 16 hexadecimal digits. */
+  /** 16 hexadecimal digits, chosen at random by the server that opened the session. */
   readonly id: string;
-  /** The highest sequence number done; 0 before the first. */
+  /** The highest sequence number that was executed, or 0 before the first request. */
   readonly sequence: number;
-  /** Of that request, as its server computed it; '' before the first. */
+  /** The fingerprint of that request, as its server computed it, or '' before the first request. */
   readonly fingerprint: string;
-  /** The reply to it, see `reply-text.ts`; undefined when it was too long to be kept, and before the first. */
+  /**
+   * The reply to that request (see `reply-text.ts`). Undefined if it was too long, or before the first
+   * request.
+   */
   readonly reply: string | undefined;
 }
 
@@ -55,12 +58,12 @@ export class Sessions {
     return this.#bytes;
   }
 
-  /** How many this table has evicted since it was made: a number for people, no part of the state. */
+  /** The number of sessions that this table has evicted. It is a statistic, not replicated state. */
   get evicted(): number {
     return this.#evicted;
   }
 
-  /** False when there is one of this name already. */
+  /** Opens a session. Returns false if the id is already in use. */
   open(id: string): boolean {
     if (this.#table.has(id)) return false;
     this.#add({ id, sequence: 0, fingerprint: '', reply: undefined });
@@ -68,7 +71,7 @@ export class Sessions {
     return true;
   }
 
-  /** False when there is none. */
+  /** Ends a session. Returns false if it does not exist. */
   end(id: string): boolean {
     const session = this.#table.get(id);
     if (session === undefined) return false;
@@ -90,7 +93,7 @@ export class Sessions {
     return session;
   }
 
-  /** Takes the place of the session of the same name, which must be there. */
+  /** Replaces the session with the same id, which must exist. */
   replace(session: SessionImage): void {
     const before = this.#table.get(session.id);
     assert(before !== undefined, 'session-is-open: only an open session is replaced');
@@ -99,12 +102,14 @@ export class Sessions {
     this.#evict();
   }
 
-  /** All of them, least recently named first. Cheap: records are shared, because they never change. */
+  /**
+   * Returns all sessions, least recently used first. This is cheap, because the immutable records are shared.
+   */
   image(): readonly SessionImage[] {
     return [...this.#table.values()];
   }
 
-  /** For a new store: takes over an image, or one part of it after the other, in their order. */
+  /** Loads an image into a new store, either whole or in consecutive parts. */
   restore(images: Iterable<SessionImage>): void {
     for (const session of images) this.#add(session);
   }

@@ -24,7 +24,7 @@ export const SETTINGS: ReadonlyMap<string, Setting> = settingsSince(SINCE.settin
   ['slowlog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
   ['stream-node-max-entries', integer(100)],
   ['tracking-table-max-keys', integer(1_000_000)],
-  // These tune the insides of Redis. They are kept and shown for programs that set them, and have no effect.
+  // These tune Redis internals. They are stored and shown for programs that set them, but have no effect.
   ['busy-reply-threshold', integer(5000)],
   ['hash-max-listpack-entries', integer(128)],
   ['hash-max-listpack-value', integer(64)],

@@ -1,14 +1,18 @@
 /**
- * Commands whose work grows with a collection do it in steps, between which the event loop runs. Such a command opens its collections, says what
- * it will cost, and returns a generator. A read sees them as they were then. A write saves them in its last step, and nothing of it is seen before.
- * In a transaction or a script all steps are done at once, under a lower limit.
+ * Commands whose work grows with a collection run in steps, and yield to the event loop between them. Such a
+ * command opens its collections, declares its cost, and returns a generator. A read sees the collections as
+ * they were when it started. A write saves them in its last step, and is invisible until then. In a
+ * transaction or a script, all steps run without yielding, under a lower limit.
  */
 import { COST_AT_ONCE_MAX, REPLY_BYTES_MAX, STEP_COST } from '../limits.ts';
 import { ErrorReply, limitError, MapReply, PairsReply, type Reply, SetReply } from '../../redis/reply.ts';
 import { refuseOverBudget } from './reply-size.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 
-/** What an element costs: to read it in its order, to look it up by name, to add or remove it, and the same in a sorted set. A byte costs more in a name that is looked up. */
+/**
+ * The cost per element of a sequential read, a lookup by name, an insertion or removal, and an insertion or
+ * removal in a sorted set. A byte costs more in a name that has to be hashed.
+ */
 export const COST = {
   read: 1,
   lookup: 4,
@@ -18,21 +22,21 @@ export const COST = {
   hashedByte: 1 / 64,
 } as const;
 
-/** So much counts as one unit of work. */
+/** This much cost counts as one unit of work. */
 export const COST_OF_WORK = 16;
 
 export const REPLY_TOO_LONG = limitError(
   `ERR the elements are too long for one reply, which has at most ${REPLY_BYTES_MAX} bytes: use several commands`,
 );
 
-/** Some elements of a long reply, in the form that the whole has. */
+/** Some elements of a long reply, in the same reply type as the whole. */
 export type ReplyPart = readonly Reply[] | SetReply | MapReply | PairsReply;
 
-/** A read that has yielded parts returns the last one, or an error in the place of all. */
+/** A read that has yielded parts returns the last part, or an error that replaces them all. */
 export type Steps<Result = Reply> = Generator<ReplyPart | undefined, Result, undefined>;
 
 export class LongWork {
-  /** It depends on the data alone, so all replicas refuse the same commands. */
+  /** The cost depends only on the data, so all replicas refuse the same commands. */
   readonly cost: number;
   readonly steps: Steps;
 
@@ -42,7 +46,7 @@ export class LongWork {
   }
 }
 
-/** Accounts for a cost; an error when it is too high. */
+/** Charges a cost, or returns an error if it exceeds `costMax`. */
 export function refuseCost(
   keyspace: Keyspace,
   cost: number,
@@ -80,13 +84,13 @@ function joined(parts: readonly ReplyPart[]): ReplyPart {
   return first instanceof PairsReply ? new PairsReply(elements as [Reply, Reply][]) : elements;
 }
 
-/** A pair is one of them. */
+/** Returns the elements of a part. A pair counts as one element. */
 export function elementsOf(part: ReplyPart): readonly Reply[] {
   if (part instanceof SetReply) return part.elements;
   return part instanceof MapReply || part instanceof PairsReply ? part.entries : part;
 }
 
-/** The items of each step. */
+/** Groups items into batches that each cost about one step. */
 export function* inBatches<Item>(items: Iterable<Item>, costOf: (item: Item) => number): Generator<Item[]> {
   let batch: Item[] = [];
   let cost = 0;
@@ -101,7 +105,10 @@ export function* inBatches<Item>(items: Iterable<Item>, costOf: (item: Item) => 
   if (batch.length > 0) yield batch;
 }
 
-/** A write that names its elements takes steps from this cost on, some 5 ms: a pause costs a copy of each page that it changes. */
+/**
+ * A write that names its elements runs in steps only above this cost (about 5 ms), because pausing requires a
+ * copy of each page that it changes.
+ */
 const NAMED_COST_MIN = 4 * STEP_COST;
 
 /**
@@ -148,10 +155,10 @@ function countTrue(from: number, to: number, change: (index: number) => boolean)
   return count;
 }
 
-/** Elements of a reply from one position in it up to another, which is not among them. */
+/** Reads the elements of a reply in the range [from, to). */
 type ReadPart = (from: number, to: number) => ReplyPart;
 
-/** A reply of `count` elements that take about so many bytes. */
+/** Replies with `count` elements of about `bytes` bytes in total, in steps if necessary. */
 export function answerRange(
   keyspace: Keyspace,
   count: number,
@@ -166,7 +173,7 @@ export function answerRange(
   return new LongWork(cost, readInParts(count, cost, read));
 }
 
-/** The steps of such a reply. */
+/** Reads a reply of `count` elements in parts that each cost about one step. */
 export function* readInParts(count: number, cost: number, read: ReadPart): Steps {
   const perStep = Math.ceil((count * STEP_COST) / Math.max(1, cost));
   let from = 0;

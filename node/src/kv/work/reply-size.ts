@@ -25,18 +25,20 @@ export function refuseOverBudget(keyspace: Keyspace, replyBytes: number): ErrorR
   );
 }
 
-/** Small against any budget, and spares most commands the lookup. */
+/** Smaller replies are negligible for any budget, so most commands skip the budget lookup. */
 const UNCHECKED_REPLY_BYTES_MAX = 1024 * 1024;
 
 /** The most that RESP adds to a popped element: lengths, line ends and a score. */
 const FRAMING_BYTES = 64;
 
-/** What the texts of so many popped elements may take, so that the reply can be sent with its framing and the key. */
+/**
+ * Returns the maximum size of `count` popped elements, so that the reply fits with its framing and the key.
+ */
 export function poppedBytesMax(count: number): number {
   return REPLY_BYTES_MAX - CREATED_KEY_BYTES_MAX - (count + 1) * FRAMING_BYTES;
 }
 
-/** Of the bulk strings in a reply, at any depth. */
+/** Returns the total size of the bulk strings in a reply, at any depth. */
 export function textBytes(reply: Reply): number {
   if (typeof reply === 'string') return reply.length;
   if (typeof reply !== 'object') return 0;
@@ -50,7 +52,7 @@ export function textBytes(reply: Reply): number {
   return hasEntries ? textBytes(reply.entries) : 0;
 }
 
-/** A text for each item, or an error as soon as they exceed one reply. */
+/** Reads a string for each item, or returns an error as soon as they exceed the size of one reply. */
 export function readTexts<Item, Text extends string | null>(
   keyspace: Keyspace,
   items: readonly Item[],

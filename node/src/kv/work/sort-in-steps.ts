@@ -1,8 +1,8 @@
-/** A stable merge sort that pauses. */
+/** A stable merge sort that yields between steps. */
 import { STEP_COST } from '../limits.ts';
 import { COST, type Steps } from './long-work.ts';
 
-/** So many items are sorted in one step. */
+/** The number of items that are sorted in one step. */
 const RUN_LENGTH = STEP_COST / COST.lookup;
 
 export function* sortInSteps<Item>(

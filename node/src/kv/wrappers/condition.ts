@@ -1,20 +1,20 @@
-/** What must hold of one key before our servers' commands change it, in terms of its revision. */
+/** A precondition on the revision of a key, which internal commands check before they change the key. */
 import { parseInteger } from '../../redis/integer.ts';
 import type { RecordImage } from '../heap/key-record.ts';
 
-/** `*`: any state in which the key exists. Else the revisions listed. */
+/** `*` matches any existing key. A list matches a key that has one of the listed revisions. */
 export type Tags = '*' | readonly number[];
 
 /**
- * A condition as two arguments of a command: `''` always holds; `absent` and `exists` speak for themselves; `match` wants
- * the revision that is expected; `tags` wants what `tagsText` says.
+ * A condition as two arguments of a command. `''` always holds, and `absent` and `exists` test for the key.
+ * For `match`, `expected` is a revision. For `tags`, it is the result of `tagsText`.
  */
 export interface Condition {
   readonly kind: '' | 'absent' | 'exists' | 'match' | 'tags';
   readonly expected: string;
 }
 
-/** Undefined for a condition that does not exist. */
+/** Evaluates a condition. Returns undefined if its kind is unknown. */
 export function conditionHolds(
   present: Pick<RecordImage, 'modifyRevision'> | undefined,
   kind: string,
@@ -36,12 +36,12 @@ export function conditionHolds(
   }
 }
 
-/** The key must be named by the first (unless that is undefined), and must not be named by the second. */
+/** Encodes the condition that the key matches `ifMatch`, if given, and does not match `ifNoneMatch`. */
 export function tagsText(ifMatch: Tags | undefined, ifNoneMatch: Tags | undefined): string {
   return `${textOf(ifMatch)}|${textOf(ifNoneMatch)}`;
 }
 
-/** Whether tags name a key at `revision`; an absent one (0) is named by none. */
+/** Whether the tags match a key at `revision`. A missing key (revision 0) matches no tags. */
 export function tagsName(tags: Tags, revision: number): boolean {
   return revision !== 0 && (tags === '*' || tags.includes(revision));
 }
@@ -52,7 +52,7 @@ function tagsHold(expected: string, revision: number): boolean {
   return ifNoneMatch === undefined || !tagsName(ifNoneMatch, revision);
 }
 
-/** A list without any revision in it names nothing, and is not the same as no list. */
+/** An empty list matches nothing, so its encoding differs from that of no list. */
 function textOf(tags: Tags | undefined): string {
   if (tags === undefined) return '';
   return tags === '*' ? '*' : `=${tags.join(',')}`;

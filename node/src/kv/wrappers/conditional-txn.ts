@@ -1,10 +1,10 @@
 /**
- * A transaction with conditions, as `/v1/txn` offers it: if all of them hold the first branch is done, else the second;
- * all of it at one moment. As the arguments of one command of the log:
+ * A conditional transaction of `/v1/txn`. It atomically executes the first branch if all conditions hold, and
+ * the second otherwise. It is encoded as the arguments of one logged command:
  *
  *     n, n × (key, condition's kind, what is expected), commands of the first branch, then each command of both branches: code, m, m × argument
  *
- * Numbers are decimal texts. Only our servers write this, so that a wrong layout is a bug.
+ * Numbers are decimal strings. Only PaxosKV servers write this encoding, so a malformed one is a bug.
  */
 import type { Condition } from './condition.ts';
 import { decodeCommands, type QueuedCommand } from './multi-exec.ts';
@@ -16,7 +16,7 @@ export interface Comparison {
 
 export interface Txn {
   readonly comparisons: readonly Comparison[];
-  /** Of `kv.put`, `kv.delete` and `kv.get` only. */
+  /** A branch may contain only `kv.put`, `kv.delete` and `kv.get`. */
   readonly success: readonly QueuedCommand[];
   readonly failure: readonly QueuedCommand[];
 }

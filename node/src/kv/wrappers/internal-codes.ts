@@ -12,7 +12,7 @@ export const INTERNAL = {
   endSession: 211,
   once: 212,
   txn: 213,
-  /** What the leader has the cluster agree on: the quota, and that its disk is full. */
+  /** The leader proposes this command to replicate the quota and whether its disk is full. */
   growth: 220,
   /** The memory budget of scripts, which the leader also proposes: see `state/script-memory.ts`. */
   scriptMemory: 221,
@@ -45,7 +45,10 @@ export function runsScript(code: number): boolean {
   return code >= SCRIPT_CODES.eval && code <= SCRIPT_CODES.callReadOnly;
 }
 
-/** The index of the argument that is typically a key. That of a script follows its name and the number of keys. */
+/**
+ * Returns the index of the argument that is typically a key. A script's first key follows its name and key
+ * count.
+ */
 export function likelyKeyIndex(code: number): number {
   return runsScript(code) ? 2 : 0;
 }

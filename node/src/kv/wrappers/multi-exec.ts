@@ -3,7 +3,7 @@
  *
  *     store revision at WATCH, n, n × (key, its revision), then for each command: code, m, m × argument
  *
- * Numbers are decimal texts. Only our servers write this, so that a wrong layout is a bug.
+ * Numbers are decimal strings. Only PaxosKV servers write this encoding, so a malformed one is a bug.
  */
 import assert from 'node:assert/strict';
 import { INTERNAL } from './internal-codes.ts';
@@ -22,7 +22,7 @@ export interface QueuedCommand {
 
 export interface Transaction {
   readonly watches: readonly Watch[];
-  /** The store's revision when the first key was watched; any when none was. */
+  /** The store's revision when the first key was watched. It is arbitrary if no key was watched. */
   readonly storeRevision: number;
   readonly commands: readonly QueuedCommand[];
 }
@@ -51,7 +51,7 @@ export function decodeTransaction(args: readonly string[]): Transaction {
   return { watches, storeRevision: Number(args[0]), commands: decodeCommands(args, watchesEnd) };
 }
 
-/** From that argument on there is nothing but commands, each with its code and the number of its arguments. */
+/** Decodes all arguments from `first` onwards as commands, each with its code and its argument count. */
 export function decodeCommands(args: readonly string[], first: number): QueuedCommand[] {
   const commands: QueuedCommand[] = [];
   let index = first;

@@ -11,14 +11,14 @@ import type { QueuedCommand } from './multi-exec.ts';
 
 const HEAD = 4;
 
-/** What a client names its request by. */
+/** Identifies a client's request. */
 export interface OnceKey {
   readonly session: string;
   /** 1 to 2^53 − 1; higher with each new request of the session. */
   readonly sequence: number;
 }
 
-/** 16 hexadecimal digits: too many to guess, and enough that no two are equal. */
+/** A session id has 16 hexadecimal digits, enough to prevent guessing and collisions. */
 export const SESSION_PATTERN = /^[0-9a-f]{16}$/;
 
 /** Undefined unless the text is a whole number from 1 to 2^53 − 1. */
@@ -39,12 +39,12 @@ export function encodeOnce(
   return [session, String(sequence), fingerprint, String(code), ...args];
 }
 
-/** What it is named by. */
+/** Returns the session and the sequence number of a `once` command. */
 export function keyOfOnce([session = '', sequence]: readonly string[]): OnceKey {
   return { session, sequence: Number(sequence) };
 }
 
-/** The command inside. */
+/** Returns the command that a `once` command wraps. */
 export function commandOfOnce(args: readonly string[]): QueuedCommand {
   return { code: Number(args[HEAD - 1]), args: args.slice(HEAD) };
 }

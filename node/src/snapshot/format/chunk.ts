@@ -1,5 +1,5 @@
 /**
- * What every part of a snapshot lies in: a chunk, byte by byte. All integers are little-endian.
+ * The byte layout of a chunk, the container for every part of a snapshot. All integers are little-endian.
  *
  *     offset  bytes  field
  *     0       4      length of the body (kind byte and what follows it)
@@ -7,8 +7,8 @@
  *     8       1      kind
  *     9       …      fields of the kind
  *
- * Since the checksums are a chain, each speaks for everything before it: no chunk can be missing, doubled, moved or
- * taken from another snapshot without being noticed there and then.
+ * The checksums are chained, so each covers everything before it. A chunk that is missing, duplicated,
+ * reordered or taken from another snapshot is detected immediately.
  */
 import assert from 'node:assert/strict';
 import { crc32 } from 'node:zlib';
@@ -23,30 +23,31 @@ const LENGTH_AND_CHECKSUM_BYTES = 8;
 export const CHUNK_FIELDS_BYTES = 64 * 1024;
 
 /**
- * Longest body. A record is never divided, and its key and value, 8 MiB each at most, arrived in one frame of
- * the link. Readers refuse a longer body before they buffer it.
+ * The maximum length of a body. A record is never split, and its key and value, at most 8 MiB each, arrived
+ * in one frame of the link. Readers refuse a longer body before they buffer it.
  */
 export const CHUNK_BODY_BYTES_MAX = 32 * 1024 * 1024;
 
 export interface SnapshotChunk {
   readonly kind: number;
-  /** What follows the kind. A view of the bytes that were given, or of a copy. */
+  /** The bytes after the kind, as a view of either the input or a copy of it. */
   readonly fields: Buffer;
   /** Where in the snapshot the chunk begins. */
   readonly offset: number;
 }
 
-/** Holds what a usual chunk needs: its fields reach `CHUNK_FIELDS_BYTES` with a last item that may pass them. */
+/** Fits a typical chunk, whose last item may extend beyond `CHUNK_FIELDS_BYTES`. */
 const BUFFER_BYTES = 2 * CHUNK_FIELDS_BYTES;
 
 /**
- * One piece of memory in which one chunk after the other is written. A buffer for each would make V8 collect the whole heap
- * every few hundred chunks, 20 ms each time at a million keys: measured, it doubled the time that a snapshot takes.
+ * A buffer that is reused for each chunk. A new buffer per chunk would trigger a full garbage collection
+ * every few hundred chunks, 20 ms each at a million keys. In measurements, that doubled the time of a
+ * snapshot.
  */
 export class ChunkBuffer {
   #buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
 
-  /** Room for a chunk, in place of the one before. The fields begin at `CHUNK_HEADER_BYTES`. */
+  /** Starts a chunk, overwriting the previous one. The fields begin at `CHUNK_HEADER_BYTES`. */
   begin(kind: number, fieldsBytes: number): Buffer {
     const bodyBytes = 1 + fieldsBytes;
     assert(bodyBytes <= CHUNK_BODY_BYTES_MAX, 'chunk-fits: no key and value are longer than a chunk may be');
@@ -59,7 +60,7 @@ export class ChunkBuffer {
   }
 }
 
-/** Writes the checksum into a chunk that is complete, and returns it: the next chunk goes on from it. */
+/** Writes the checksum into a complete chunk, and returns it as the seed for the next chunk's checksum. */
 export function sealChunk(chunk: Buffer, previousChecksum: number): number {
   const checksum = checksumOf(chunk, previousChecksum);
   writeUint32(chunk, 4, checksum);
@@ -75,11 +76,11 @@ export function damageAt(offset: number, what: string, options?: ErrorOptions): 
 }
 
 /**
- * Finds chunks in bytes that come in pieces of any length, and checks their checksums. A chunk that lies in one piece is
- * handed on where it is; of one that does not, the parts are gathered in memory that every such chunk uses.
+ * Extracts chunks from input pieces of any length, and verifies their checksums. A chunk within one piece is
+ * returned without copying. A chunk that spans pieces is assembled in a reused buffer.
  */
 export class ChunkReader {
-  /** The newest piece, of which nothing is used before `#used`. */
+  /** The newest piece. Its first `#used` bytes have been consumed. */
   #piece: Buffer = Buffer.alloc(0);
   #used = 0;
   /** The beginning of a chunk, from earlier pieces: its first `#gatheredBytes` bytes. */
@@ -93,19 +94,23 @@ export class ChunkReader {
     return this.#offset;
   }
 
-  /** Bytes that came and belong to no whole chunk yet. */
+  /** The number of received bytes that are not part of a complete chunk yet. */
   get pending(): number {
     return this.#gatheredBytes + this.#piece.length - this.#used;
   }
 
-  /** The bytes must not change before `next` has returned undefined, which must be before the next call. */
+  /**
+   * Adds a piece. Until `next` returns undefined, the bytes must not change and no other piece may be added.
+   */
   push(bytes: Uint8Array): void {
     assert(this.#used === this.#piece.length, 'pieces-in-turn: a piece is used up before the next one comes');
     this.#piece = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#used = 0;
   }
 
-  /** The next chunk, good until the next call; undefined when it has not come as a whole. Throws `Corruption`. */
+  /**
+   * Returns the next chunk, valid until the next call, or undefined if it is incomplete. Throws `Corruption`.
+   */
   next(): SnapshotChunk | undefined {
     const head = this.#take(LENGTH_AND_CHECKSUM_BYTES);
     if (head === undefined) return undefined;
@@ -125,7 +130,7 @@ export class ChunkReader {
     return { kind: chunk[8] as number, fields: chunk.subarray(CHUNK_HEADER_BYTES), offset };
   }
 
-  /** The first `bytes` bytes that no chunk has used; undefined, and all of them gathered, when there are fewer. */
+  /** Returns the next `bytes` unconsumed bytes. If there are fewer, it buffers them and returns undefined. */
   #take(bytes: number): Buffer | undefined {
     if (this.#gatheredBytes === 0 && this.#piece.length - this.#used >= bytes) {
       return this.#piece.subarray(this.#used, this.#used + bytes);

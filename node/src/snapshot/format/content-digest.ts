@@ -14,7 +14,7 @@ import { decodeHeader, encodeHeader, KIND_HEADER } from './header.ts';
 import { COUNT_BYTES } from './section.ts';
 import { KIND_END } from './snapshot.ts';
 
-/** 128 bits: enough against accidents, and short enough for a table. */
+/** 128 bits are enough to detect accidental differences, and short enough to show in a table. */
 const DIGEST_DIGITS = 32;
 
 export type ContentChunk = Pick<SnapshotChunk, 'kind' | 'fields'>;

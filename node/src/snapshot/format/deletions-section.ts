@@ -1,5 +1,5 @@
 /**
- * When keys were deleted, bucket by bucket of `kv/database/deletion-history.ts`: of a bucket in use
+ * The deletion history of `kv/database/deletion-history.ts`. Each bucket in use is written as:
  *
  *     hash 4 · newest revision 6 · revision of the newest other key 6
  *

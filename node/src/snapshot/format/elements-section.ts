@@ -3,8 +3,8 @@
  *
  *     key length 4 · bytes of the entries 4 · which sequence of the collection 1 · key · entries, each with its length in front
  *
- * An item holds entries of one sequence, in their order, and is full after so many bytes whatever pages they lie in: whoever has applied the
- * same slots writes the same bytes.
+ * An item holds consecutive entries of one sequence. It ends after a fixed number of bytes, regardless of
+ * page boundaries, so replicas that have applied the same slots write the same bytes.
  */
 import { Corruption } from '../../errors.ts';
 import { endIn } from '../../kv/collections/pages/entry-text.ts';
@@ -31,7 +31,7 @@ export class ElementsWriter implements SectionWriter {
   readonly #collections: readonly LargeCollection[];
   #items: Generator<Item> | undefined;
 
-  /** `collections` is complete when the first chunk is asked for. */
+  /** `collections` must be complete before the first chunk is requested. */
   constructor(view: ViewContent, collections: readonly LargeCollection[]) {
     this.#view = view;
     this.#collections = collections;

@@ -1,12 +1,12 @@
 /**
- * The first chunk of a snapshot: whose it is, at which slot, and everything small that applying depends on.
+ * The first chunk of a snapshot: its cluster, its slot, and the small state that applying the log depends on.
  *
  *     magic 8 bytes "PaxosKVS" · format version 2 · cluster id 16 · slot 6 · epoch, round 6 · replica 6 ·
  *     batch number 6 · stamp ms 6 · revision 6 · create sequence 6 · digest 4 · 4 · revision at which all keys
  *     were last deleted together 6 · data quota 6 · the leader's disk is full 1 · number of keys 6 · number of configurations 4 ·
  *     configurations, each: from slot 6 · length 4 · configuration, as in an entry
  *
- * Nothing in it belongs to one replica: whoever has applied the same slots writes the same bytes.
+ * No field is specific to a replica, so replicas that have applied the same slots write the same bytes.
  */
 import { Corruption, NewerData } from '../../errors.ts';
 import type { StoreHeader } from '../../kv/database/store-view.ts';
@@ -23,7 +23,7 @@ import {
 import { decodeConfiguration, encodeConfiguration } from '../../codec/configuration.ts';
 import { CHUNK_HEADER_BYTES, type ChunkBuffer } from './chunk.ts';
 
-/** Of the bytes, and of what applying goes on to do with them. */
+/** The version covers both the byte format and how the contents are used when the log is applied. */
 export const SNAPSHOT_VERSION = 1;
 export const KIND_HEADER = 1;
 
@@ -92,7 +92,7 @@ export function encodeHeader(header: SnapshotHeader, buffer: ChunkBuffer): Buffe
   return chunk;
 }
 
-/** Throws `Corruption` when the fields are none of a header, and `NewerData` when they are of a later version. */
+/** Throws `Corruption` if the fields are not a valid header, and `NewerData` if they have a later version. */
 export function decodeHeader(fields: Buffer): SnapshotHeader {
   if (MAGIC.compare(fields, 0, 8) !== 0) throw new Corruption('it does not begin with "PaxosKVS"');
   const version = readUint16(fields, 8);

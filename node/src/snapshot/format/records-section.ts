@@ -40,7 +40,7 @@ export class RecordsWriter implements SectionWriter {
   readonly #view: ViewContent;
   readonly #large: LargeCollection[];
 
-  /** Puts the large collections into `large`, as it comes to them. */
+  /** Adds each large collection that it encounters to `large`. */
   constructor(view: ViewContent, large: LargeCollection[]) {
     this.#view = view;
     this.#large = large;
@@ -113,7 +113,7 @@ export function readRecords(fields: Buffer, header: SnapshotHeader, restorer: St
       throw new Corruption(`record ${index} of a chunk contradicts the header`);
     if (type === 'string') strings.push(record);
     else {
-      // In the order of the keys, which fills the blocks of that order.
+      // Restore the records in key order, which fills the blocks of the ordered index.
       if (strings.length > 0) restorer.restoreStrings(strings.splice(0), fields);
       restorer.restoreRecord(withValue(record, fields.latin1Slice(valueOffset, end)));
     }

@@ -8,10 +8,10 @@ import { readUint32, writeUint32 } from '../../codec/bytes.ts';
 import { CHUNK_HEADER_BYTES, type ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';
 
-/** The sum of the fields above. */
+/** The size of the item count. */
 export const COUNT_BYTES = 4;
 
-/** Where the items of a chunk begin, seen from the chunk's start: behind the number of items. */
+/** The offset of the first item from the start of the chunk. It follows the item count. */
 export const ITEMS_OFFSET = CHUNK_HEADER_BYTES + COUNT_BYTES;
 
 /** Writes the section's chunks, not yet sealed, about `CHUNK_FIELDS_BYTES` at a time; undefined after the last. */
@@ -19,7 +19,7 @@ export interface SectionWriter {
   next(buffer: ChunkBuffer): Buffer | undefined;
 }
 
-/** Takes over one chunk's items into the store. `fields` begin with the number of items. Throws `Corruption`. */
+/** Loads the items of one chunk into the store. `fields` begin with the item count. Throws `Corruption`. */
 export type SectionReader = (fields: Buffer, header: SnapshotHeader, restorer: StoreRestorer) => void;
 
 /** A chunk for `count` items of `itemsBytes` bytes together; they begin at `ITEMS_OFFSET`. */

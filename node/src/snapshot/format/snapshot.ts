@@ -1,14 +1,14 @@
 /**
- * Everything that applying depends on, at one slot, as bytes: the same on every replica that has applied the slot. The
- * same bytes serve a restart, a replica that lags too far behind, and a backup.
+ * A snapshot serializes all state that applying the log depends on, at one slot. The bytes are identical on
+ * every replica that has applied the slot, and are used for restarts, lagging replicas and backups.
  *
  *     header · records … · deletions … · sessions … · elements … · waits … · definitions … · end        each a chunk or several: `chunk.ts`
  *
  * The kinds of chunks ascend. The end counts what came before it: chunks 6 · bytes 6 · items of all sections 6. Its
  * checksum is the checksum of the whole snapshot.
  *
- * Writing and reading go chunk by chunk, each a fraction of a millisecond, so that whoever drives them can let
- * others have the event loop in between.
+ * Snapshots are written and read one chunk at a time, each in a fraction of a millisecond, so that the caller
+ * can yield to the event loop between chunks.
  */
 import { Corruption, NewerData } from '../../errors.ts';
 import { StoreRestorer } from '../../kv/store-restorer.ts';
@@ -57,7 +57,7 @@ const SECTION_READERS: ReadonlyMap<number, SectionReader> = new Map([
   [KIND_DEFINITIONS, readDefinitions],
 ]);
 
-/** Yields a snapshot one chunk at a time. The view stays the caller's to close. */
+/** Yields a snapshot one chunk at a time. The caller must close the view. */
 export class SnapshotWriter {
   readonly #sections: SectionWriter[];
   readonly #buffer = new ChunkBuffer();
@@ -80,8 +80,8 @@ export class SnapshotWriter {
   }
 
   /**
-   * The next chunk, undefined after the last one. The bytes are good until the next call. It takes about 0.2 ms, and
-   * longer only for a value that is itself longer than a chunk.
+   * Returns the next chunk, or undefined after the last. The bytes are valid until the next call. A call
+   * takes about 0.2 ms, and longer only for a value that is larger than a chunk.
    */
   next(): Uint8Array | undefined {
     const chunk = this.#nextUnsealed();
@@ -126,8 +126,8 @@ export interface SnapshotSummary {
 }
 
 /**
- * Checks a snapshot without taking anything from it: what a received file needs before it is believed. It costs
- * little more than the checksums.
+ * Verifies a snapshot without loading it, as a received file requires before it is trusted. This costs little
+ * more than computing the checksums.
  */
 export class SnapshotVerifier {
   readonly #chunks = new ChunkReader();
@@ -137,22 +137,22 @@ export class SnapshotVerifier {
   #items = 0;
   #records = 0;
 
-  /** The header, as soon as it has come. */
+  /** The header, once it has been received. */
   get header(): SnapshotHeader | undefined {
     return this.#header;
   }
 
-  /** True when the end has come and everything before it is right. */
+  /** True once the end chunk has been received and everything before it is valid. */
   get ended(): boolean {
     return this.#kind === KIND_END;
   }
 
-  /** The next bytes, as many or few as there are. They must not change before `step` has returned false. */
+  /** Adds any number of bytes. They must not change until `step` has returned false. */
   push(bytes: Uint8Array): void {
     this.#chunks.push(bytes);
   }
 
-  /** Checks one chunk; false when it has not come as a whole. Throws `Corruption`. */
+  /** Verifies one chunk. Returns false if it is incomplete. Throws `Corruption`. */
   step(): boolean {
     return this.next() !== undefined;
   }
@@ -221,7 +221,7 @@ export class SnapshotVerifier {
   }
 }
 
-/** Checks a snapshot and fills a new store with it. When it throws, the store is of no use. */
+/** Verifies a snapshot and loads it into a new store. If it throws, the store must be discarded. */
 export class SnapshotReader {
   readonly #restorer: StoreRestorer;
   readonly #verifier = new SnapshotVerifier();
@@ -243,7 +243,7 @@ export class SnapshotReader {
     this.#verifier.push(bytes);
   }
 
-  /** Takes over one chunk, in about a millisecond; false when it has not come as a whole. Throws `Corruption`. */
+  /** Loads one chunk, in about a millisecond. Returns false if it is incomplete. Throws `Corruption`. */
   step(): boolean {
     const chunk = this.#verifier.next();
     if (chunk === undefined) return false;
@@ -254,7 +254,7 @@ export class SnapshotReader {
     return true;
   }
 
-  /** As `SnapshotVerifier.finish`. From now on the store is what it was when the snapshot was made. */
+  /** Like `SnapshotVerifier.finish`. Afterwards the store holds the state of the snapshot. */
   finish(): SnapshotSummary {
     return this.#verifier.finish();
   }
@@ -270,7 +270,7 @@ export function agreedVersionOf(header: SnapshotHeader): number | undefined {
   return header.configurations.at(-1)?.configuration.version;
 }
 
-/** Says where the damage is that `work` finds in a chunk. */
+/** Adds the chunk's offset to any `Corruption` that `work` throws. */
 function inChunk(chunk: SnapshotChunk, work: () => void): void {
   try {
     work();

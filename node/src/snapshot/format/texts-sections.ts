@@ -15,7 +15,7 @@ import { beginSectionChunk, COUNT_BYTES, countOf, ITEMS_OFFSET, type SectionWrit
 
 export const KIND_WAITS = 6;
 export const KIND_DEFINITIONS = 7;
-/** In front of the texts of each. */
+/** The size of the length prefix of each item. */
 const LENGTH_BYTES = 4;
 
 type Texts = readonly string[];

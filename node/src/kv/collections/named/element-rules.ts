@@ -1,13 +1,13 @@
-/** What tells hashes from sets, and makes them large. */
+/** The differences between hashes and sets, including the thresholds at which they become large. */
 import type { ValueType } from '../../heap/value-type.ts';
 
 export interface ElementRules {
   readonly type: ValueType;
-  /** False where an element is a name and nothing else. */
+  /** False if an element consists only of its name. */
   readonly hasPayload: boolean;
   /** A collection with more elements than that, or a longer name or payload, is large, as in Redis with its default settings. */
   readonly packedMax: number;
   readonly packedBytesMax: number;
-  /** So many integers are kept small and sorted while there is nothing else; 0 where integers are nothing special. */
+  /** Up to this many integers are packed in sorted order, if there are no other elements. 0 disables this. */
   readonly integersMax: number;
 }

@@ -1,17 +1,18 @@
 /**
- * When fields of a hash end, as the value of its record tells it: the store looks there when something is due. A hash without such deadlines
- * has nothing of it.
+ * A summary of the field deadlines of a hash, stored in the value of its record. The store reads it when the
+ * record is due. A hash without field deadlines has no summary.
  *
  *     first 6 · last 6 · what the deadlines take in sequences 6
  *
- * They stand before the elements of a small hash, whose value begins as a sorted one, and behind the sequences of a large one.
+ * In a small hash, the summary precedes the elements, and the value has the tag of a sorted one. In a large
+ * hash, it follows the sequences.
  */
 import type { ValueType } from '../../heap/value-type.ts';
 import { integerAt, integerText, isSortedValue, ownPartAt, sequenceCount } from '../collection-value.ts';
 
 export interface HashDeadlines {
   readonly firstMs: number;
-  /** 0 when a field has none: then the hash stays. */
+  /** 0 if some field has no deadline, in which case the hash outlives its expiring fields. */
   readonly lastMs: number;
   readonly bytes: number;
 }
@@ -21,9 +22,9 @@ export const FIELD_DEADLINE_MS_MAX = 2 ** 46 - 1;
 
 /** The fields above. */
 export const DEADLINES_BYTES = 18;
-/** The elements of a large hash, and two for the deadlines of its fields. */
+/** A large hash has one sequence for its elements, and two for the deadlines of its fields. */
 const SEQUENCES_WITH_DEADLINES = 3;
-/** So much of the value is enough to find them. */
+/** A prefix of the value of this length includes the deadlines. */
 export const VALUE_HEAD_BYTES = ownPartAt(SEQUENCES_WITH_DEADLINES) + DEADLINES_BYTES;
 
 export function deadlinesText({ firstMs, lastMs, bytes }: HashDeadlines): string {

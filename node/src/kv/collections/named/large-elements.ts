@@ -9,7 +9,7 @@ import { deadlinesText, hashDeadlines } from './hash-deadlines.ts';
 import { isScanCursor, NamedEntries, type NamedEntry } from './named-entries.ts';
 import { ManyMembers } from '../sorted/sorted-members.ts';
 
-/** What an element takes besides its bytes: lengths, its share of the page. */
+/** The overhead of an element: its length prefixes and its share of the page. */
 const ELEMENT_BYTES = 8;
 
 export class LargeElements {
@@ -17,12 +17,12 @@ export class LargeElements {
   readonly #record: CollectionRecord;
   readonly #atMs: number;
   readonly #entries: NamedEntries;
-  /** What they count as in the size of the data. */
+  /** The size of the entries, as counted in the data size. */
   #entryBytes = 0;
-  /** Undefined while no element has one. */
+  /** Undefined while no element has a deadline. */
   #deadlines: ManyMembers | undefined;
   #expiredCount = 0;
-  /** Where they stand among the others. */
+  /** The positions of the expired fields among all entries. */
   #expiredPositions: readonly number[] | undefined;
 
   /** A record without sequences has no elements. Those that have expired at `atMs` are absent. */
@@ -114,12 +114,12 @@ export class LargeElements {
     return { ...found, entries: found.entries.filter(({ name }) => !this.#isExpired(name)) };
   }
 
-  /** Of an element that is there. 0 for none. */
+  /** Returns the deadline of an existing element, or 0 if it has none. */
   deadlineOf(name: string): number {
     return this.#deadlines?.scoreOf(name) ?? 0;
   }
 
-  /** The same; 0 takes it away. */
+  /** Sets the deadline of an existing element. 0 removes the deadline. */
   setDeadline(name: string, deadlineMs: number): void {
     const before = this.#deadlines?.scoreOf(name);
     if ((before ?? 0) === deadlineMs) return;
@@ -150,7 +150,7 @@ export class LargeElements {
     return count;
   }
 
-  /** The pages are given back later. */
+  /** Discards the elements. Their pages are freed later. */
   abandon(): void {
     this.#entries.sequence.abandon();
     this.#deadlines?.abandon();
@@ -178,7 +178,7 @@ export class LargeElements {
     for (const entry of this.#entries.all()) if (!this.#isExpired(entry.name)) yield entry;
   }
 
-  /** The first ones. */
+  /** Returns the names of the `count` fields that expired first. */
   #expiredNames(count: number): string[] {
     const names: string[] = [];
     for (const { member } of this.#deadlines?.from(0, 1) ?? []) {
@@ -188,7 +188,7 @@ export class LargeElements {
     return names;
   }
 
-  /** Where an element stands among all when its position is counted without those that have expired. */
+  /** Converts a position among the unexpired elements into a position among all entries. */
   #positionWithExpired(position: number): number {
     this.#expiredPositions ??= this.#expiredNames(this.#expiredCount)
       .map((name) => this.#entries.positionOf(name))

@@ -1,6 +1,7 @@
 /**
- * The elements of a hash or a set while a command works with them, whichever form they have. A small collection is packed into the value of its
- * record, in the order in which its elements came, as Redis keeps it; a large one goes into a sequence, and stays there.
+ * The elements of a hash or a set during a command, in either representation. A small collection is packed
+ * into the value of its record in insertion order, as in Redis. A large one is converted to a sequence, and
+ * is never converted back.
  *
  *     const hash = new NamedElements(keyspace, key, HASH_RULES);
  *     hash.set('field', 'value');
@@ -19,7 +20,7 @@ export class NamedElements {
   readonly #atMs: number;
   #elements: PackedElements | LargeElements;
 
-  /** An absent key is an empty collection. Fields whose deadline has come at `atMs` are absent. */
+  /** A missing key is an empty collection. Fields that have expired at `atMs` are treated as missing. */
   constructor(
     keyspace: Keyspace,
     key: string,
@@ -38,7 +39,7 @@ export class NamedElements {
     this.#elements.isChanged = opening === 'new';
   }
 
-  /** What the elements of a large collection count as in the size of the data. */
+  /** The size of a large collection's elements, as counted in the data size. */
   get bytes(): number {
     return this.#elements instanceof PackedElements ? 0 : this.#elements.bytes;
   }
@@ -47,7 +48,7 @@ export class NamedElements {
     return this.#elements.length;
   }
 
-  /** As Redis calls the form that it would have there. */
+  /** The name of the encoding that Redis would use. */
   get encoding(): string {
     return this.#elements instanceof PackedElements ? this.#elements.encoding : 'hashtable';
   }
@@ -80,17 +81,17 @@ export class NamedElements {
     return this.#elements.remove(name);
   }
 
-  /** The element at a position below `length`: for a choice by chance. */
+  /** Returns the element at a position below `length`, for random selection. */
   at(position: number): NamedEntry {
     return this.#elements.at(position);
   }
 
-  /** In their order. Nothing may change meanwhile. */
+  /** Iterates over the elements in order. The collection must not change during the iteration. */
   all(): Iterable<NamedEntry> {
     return this.#elements.all();
   }
 
-  /** Those from one position up to another, which is not among them. Here positions count the `endedCount` fields, too. */
+  /** Returns the elements in the range [from, to). These positions also count the `endedCount` fields. */
   slice(from: number, to: number): NamedEntry[] {
     return (this.#elements instanceof PackedElements ? this.#elements.all() : this.#elements).slice(from, to);
   }
@@ -99,35 +100,37 @@ export class NamedElements {
     for (const { name } of this.all()) yield name;
   }
 
-  /** See `NamedEntries.scan`. All of a small collection comes at once, as in Redis. */
+  /** See `NamedEntries.scan`. A small collection is returned whole, as in Redis. */
   scan(cursor: number, count: number): { readonly cursor: number; readonly entries: readonly NamedEntry[] } {
     if (this.#elements instanceof PackedElements) return { cursor: 0, entries: this.#elements.all() };
     return this.#elements.scan(cursor, count);
   }
 
-  /** Of an element that is there. 0 for none. */
+  /** Returns the deadline of an existing element, or 0 if it has none. */
   deadlineOf(name: string): number {
     return this.#elements.deadlineOf(name);
   }
 
-  /** The same; 0 takes it away. */
+  /** Sets the deadline of an existing element. 0 removes the deadline. */
   setDeadline(name: string, deadlineMs: number): void {
     this.#elements.setDeadline(name, deadlineMs);
   }
 
-  /** Deletes fields whose deadline has come, at most `countMax` of a large hash; returns how many. */
+  /** Deletes expired fields, at most `countMax` from a large hash, and returns their number. */
   removeExpired(countMax: number): number {
     if (!(this.#elements instanceof PackedElements)) return this.#elements.removeExpired(countMax);
     this.#elements.isChanged = true;
     return this.#elements.endedCount;
   }
 
-  /** A small collection that begins keeps its elements in the order in which they come, integers too. */
+  /** Makes a new small collection keep its elements in insertion order, even if they are integers. */
   keepOrder(): void {
     if (this.#elements instanceof PackedElements) this.#elements.keepOrder();
   }
 
-  /** Ends the work: writes what has changed, and deletes the key when nothing is left. */
+  /**
+   * Writes the changes, or deletes the key if no element is left. This is the last call on the collection.
+   */
   save(): void {
     const elements = this.#elements;
     if (!elements.isChanged) return;
@@ -137,7 +140,7 @@ export class NamedElements {
     this.#record.remove();
   }
 
-  /** The collection becomes large, unless it is. */
+  /** Converts a packed collection to the large representation. */
   #spread(): void {
     const packed = this.#elements;
     if (!(packed instanceof PackedElements)) return;

@@ -1,7 +1,7 @@
 /**
- * Elements that are found by their name, in a sequence: those of large sets and hashes, and the scores of large sorted sets. They stand in the
- * order of a hash of the name, and of the name where hashes are equal, so that whoever chooses names can't make it slow, and a scan can
- * go on from a number.
+ * A sequence of elements that are looked up by name: the elements of large sets and hashes, and the scores of
+ * large sorted sets. They are ordered by a hash of the name, and then by name, so that colliding names cannot
+ * slow it down and a scan can resume from a number.
  *
  *     entry    hash 4 · name, with its length in front · payload
  */
@@ -13,7 +13,7 @@ import type { CompareEntry } from '../pages/sequence-cursor.ts';
 import type { SequenceCursor } from '../pages/sequence-cursor.ts';
 import { prefixOf, wordIn, wordText } from '../pages/page-layout.ts';
 
-/** In front of the name. */
+/** The size of the hash that precedes the name. */
 const HASH_BYTES = 4;
 /** A scan is at its end when it has passed the last hash. */
 const HASHES = 2 ** 32;
@@ -25,7 +25,7 @@ export interface NamedEntry {
 
 export class NamedEntries {
   readonly #sequence: Sequence;
-  /** What was looked for last, and where it is or would be: who asks for an element often changes it next. */
+  /** Caches the last lookup and its position, because reading an element is often followed by changing it. */
   #name = '';
   #hash = 0;
   #cursor: SequenceCursor | undefined;
@@ -78,7 +78,7 @@ export class NamedEntries {
     this.#cursor = undefined;
   }
 
-  /** Of an element that is there. */
+  /** Returns the position of an existing element. */
   positionOf(name: string): number {
     return this.#find(name).position;
   }
@@ -92,7 +92,7 @@ export class NamedEntries {
     return this.#cursor;
   }
 
-  /** From one position up to another, which is not among them. */
+  /** Returns the elements in the range [from, to). */
   slice(from: number, to: number): NamedEntry[] {
     return this.#sequence.slice(from, to).map(readEntry);
   }
@@ -106,8 +106,8 @@ export class NamedEntries {
   }
 
   /**
-   * The next elements of a scan, about `count` or fewer long ones, and the cursor to go on with: 0 at the end. Who is there from the beginning of a scan to its end
-   * is found once, whatever comes and goes meanwhile.
+   * Returns about `count` elements, or fewer if they are long, and the next cursor, which is 0 at the end. An
+   * element that exists throughout a scan is returned exactly once, regardless of other changes.
    */
   scan(cursor: number, count: number): { readonly cursor: number; readonly entries: NamedEntry[] } {
     const entries: NamedEntry[] = [];
@@ -116,7 +116,7 @@ export class NamedEntries {
     let bytes = 0;
     for (const entry of this.#sequence.from(position)) {
       const hash = wordIn(entry, 0) >>> 0;
-      // Elements with the same hash go together: a cursor has no place between them.
+      // Elements with the same hash are returned together, because a cursor cannot point between them.
       if ((entries.length >= count || bytes >= LIST_BYTES_MAX) && hash !== last)
         return { cursor: hash, entries };
       last = hash;
@@ -132,7 +132,7 @@ export function isScanCursor(cursor: number): boolean {
   return cursor >= 0 && cursor < HASHES;
 }
 
-/** With entries of the same hash. */
+/** Returns a comparison of `name` with entries that have the same hash. */
 function comparison(name: string): CompareEntry {
   return (bytes, start) => {
     const length = lengthAt(bytes, start + HASH_BYTES);

@@ -1,10 +1,11 @@
 /**
- * The elements of a small hash or set, in Redis's order: that in which they came. Integers are sorted while a set holds nothing else, and fields
- * that have a deadline come first, the earliest before the others. They stay one text, since most commands look for one element, or add one:
+ * The elements of a small hash or set, in insertion order as in Redis. A set of only integers is sorted, and
+ * fields with a deadline come first, ordered by deadline. The elements are kept as one string, because most
+ * commands look up or add a single element:
  *
  *     name · payload, where the type has one · deadline 6 or nothing, where some field has one
  *
- * Each part has its length in front, in one byte: what is longer is in a large collection.
+ * Each part has a one-byte length prefix. A longer part makes the collection large.
  */
 import { parseInteger } from '../../../redis/integer.ts';
 import { isPast } from '../../heap/key-record.ts';
@@ -27,14 +28,14 @@ export class PackedElements {
   readonly endedCount: number = 0;
   readonly #rules: ElementRules;
   #text = '';
-  /** Counted when it is asked for. */
+  /** The length is computed lazily. */
   #length: number | undefined;
-  /** Whether it is a set of integers, and has never been another one. */
+  /** Whether this is a set that has only ever held integers. */
   #isOfIntegers: boolean;
-  /** Whether deadlines are among the parts. */
+  /** Whether each element includes a deadline part. */
   #hasDeadlines = false;
 
-  /** Without a value there are none. */
+  /** Starts empty if `value` is undefined. */
   constructor(rules: ElementRules, value: string | undefined, atMs: number) {
     this.#rules = rules;
     const isSorted = value !== undefined && isSortedValue(value);
@@ -63,12 +64,12 @@ export class PackedElements {
     return this.#text === '';
   }
 
-  /** Whether they are too many for this form. */
+  /** Whether there are too many elements for the packed representation. */
   get isFull(): boolean {
     return this.length > (this.#isOfIntegers ? this.#rules.integersMax : this.#rules.packedMax);
   }
 
-  /** As Redis calls it. */
+  /** The name of the encoding in Redis. */
   get encoding(): string {
     if (this.#isOfIntegers) return 'intset';
     return this.#hasDeadlines ? 'listpackex' : 'listpack';
@@ -129,12 +130,12 @@ export class PackedElements {
     return entries;
   }
 
-  /** Of an element that is there. 0 for none. */
+  /** Returns the deadline of an existing element, or 0 if it has none. */
   deadlineOf(name: string): number {
     return this.#hasDeadlines ? this.#read(this.#find(name)).deadlineMs : 0;
   }
 
-  /** The same; 0 takes it away. */
+  /** Sets the deadline of an existing element. 0 removes the deadline. */
   setDeadline(name: string, deadlineMs: number): void {
     this.isChanged = true;
     const entry = this.#removeAt(this.#find(name));
@@ -142,12 +143,12 @@ export class PackedElements {
     this.#add({ ...entry, deadlineMs });
   }
 
-  /** From now on elements stay in the order in which they come, integers too. */
+  /** Keeps the elements in insertion order from now on, even if they are integers. */
   keepOrder(): void {
     this.#isOfIntegers = false;
   }
 
-  /** Where an element begins in the text; −1 for nowhere. */
+  /** Returns the offset of an element in the text, or −1 if it is missing. */
   #find(name: string): number {
     const text = this.#text;
     let count = 0;
@@ -194,7 +195,7 @@ export class PackedElements {
     const entry = this.#read(at);
     this.#splice(at, this.#endOf(at), '');
     if (this.#length !== undefined) this.#length -= 1;
-    // The last deadline may have gone: such a hash is like any other again.
+    // If the last deadline was removed, the hash returns to the format without deadlines.
     if (this.#hasDeadlines && at === 0 && (this.#text === '' || this.#read(0).deadlineMs === 0)) {
       this.#rewrite(false);
     }
@@ -207,7 +208,7 @@ export class PackedElements {
     this.#text = entries.map((entry) => this.#textOf(entry)).join('');
   }
 
-  /** The first element that is no integer ends the order of integers for good. */
+  /** Returns the offset for a new element. The first non-integer permanently ends the sorting of integers. */
   #placeFor({ name, deadlineMs }: PackedEntry): number {
     if (deadlineMs === 0 && this.#isOfIntegers) this.#isOfIntegers = parseInteger(name) !== undefined;
     const text = this.#text;
@@ -229,7 +230,10 @@ function partAt(text: string, at: number): string {
   return text.slice(at + 1, at + 1 + text.charCodeAt(at));
 }
 
-/** Whether the integer at a place is higher than another one. None has a leading zero, so that a longer one is farther from 0. */
+/**
+ * Whether the integer at `at` is greater than `other`. Neither has a leading zero, so a longer integer has
+ * the larger magnitude.
+ */
 function isHigher(text: string, at: number, other: string): boolean {
   const isNegative = text.charCodeAt(at + 1) === MINUS;
   if (isNegative !== (other.charCodeAt(0) === MINUS)) return !isNegative;

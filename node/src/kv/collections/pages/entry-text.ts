@@ -1,8 +1,9 @@
 /**
- * Bytes in front of which their length stands, as latin1 text, one character a byte: up to 127 in one byte, up to 16,383 in two, and so on.
+ * Length-prefixed byte strings, held as latin1 text with one character per byte. A length up to 127 takes one
+ * byte, a length up to 16,383 takes two, and so on.
  */
 
-/** What a length takes. */
+/** Returns the size of the prefix that encodes `length`. */
 export function lengthBytes(length: number): number {
   if (length < 0x80) return 1;
   if (length < 0x4000) return 2;
@@ -27,7 +28,7 @@ export function withLength(text: string): string {
   );
 }
 
-/** The length that stands at a place in bytes. Behind it, after `lengthBytes`, is what it is the length of. */
+/** Decodes the length prefix at `offset`. The content starts `lengthBytes` bytes later. */
 export function lengthAt(bytes: Uint8Array, offset: number): number {
   const first = bytes[offset] as number;
   if (first < 0x80) return first;
@@ -40,7 +41,7 @@ export function lengthAt(bytes: Uint8Array, offset: number): number {
   );
 }
 
-/** The same in a text. */
+/** Like `lengthAt`, but reads from a string. */
 function lengthIn(text: string, offset: number): number {
   let at = offset;
   let byte = text.charCodeAt(at);
@@ -53,13 +54,16 @@ function lengthIn(text: string, offset: number): number {
   return length;
 }
 
-/** Where what begins at a place in a text ends, with its length in front. */
+/** Returns the end offset of the length-prefixed entry at `start`. */
 export function endIn(text: string, start: number): number {
   const length = lengthIn(text, start);
   return start + lengthBytes(length) + length;
 }
 
-/** Whether a text stands at a place, with its length in one byte in front. Names mostly differ at their end, so that is compared first. */
+/**
+ * Whether `entry` is at `at`, after a one-byte length. Names mostly differ at the end, so it compares
+ * backwards.
+ */
 export function isEntryAt(text: string, at: number, entry: string): boolean {
   let left = entry.length;
   if (text.charCodeAt(at) !== left) return false;
@@ -67,7 +71,7 @@ export function isEntryAt(text: string, at: number, entry: string): boolean {
   return left === 0;
 }
 
-/** Reads such texts one after the other. */
+/** Reads consecutive length-prefixed strings. */
 export class EntryReader {
   readonly #text: string;
   #at: number;
@@ -81,7 +85,7 @@ export class EntryReader {
     return this.#at >= this.#text.length;
   }
 
-  /** Without so many of its first bytes. */
+  /** Returns the next string without its first `skipped` bytes. */
   next(skipped = 0): string {
     const length = lengthIn(this.#text, this.#at);
     const start = this.#at + lengthBytes(length);
@@ -89,7 +93,7 @@ export class EntryReader {
     return this.#text.slice(start + skipped, this.#at);
   }
 
-  /** What follows, without a length in front. */
+  /** Returns the remaining text, which has no length prefix. */
   rest(): string {
     const rest = this.#text.slice(this.#at);
     this.#at = this.#text.length;
@@ -97,7 +101,7 @@ export class EntryReader {
   }
 }
 
-/** All that stand in a text. */
+/** Returns all length-prefixed strings in a text. */
 export function textsIn(text: string, from = 0): string[] {
   const texts: string[] = [];
   for (const reader = new EntryReader(text, from); !reader.isAtEnd;) texts.push(reader.next());

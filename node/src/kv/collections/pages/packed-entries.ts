@@ -1,12 +1,12 @@
 /**
- * A few entries in an order, one behind the other in one text, each with its length in front (`entry-text.ts`). It is used as a sequence is, and
- * needs no pages.
+ * A few ordered entries, stored as consecutive length-prefixed strings (`entry-text.ts`). The class is used
+ * like a sequence, but needs no pages.
  */
 import { endIn, EntryReader, textsIn, withLength } from './entry-text.ts';
 
 export class PackedEntries {
   #text: string;
-  /** Counted when it is asked for. */
+  /** The length is computed lazily. */
   #length: number | undefined;
 
   constructor(text = '') {
@@ -27,7 +27,7 @@ export class PackedEntries {
     return new EntryReader(this.#text, this.#startOf(position)).next();
   }
 
-  /** The entries from one position up to another, which is not among them. */
+  /** Returns the entries in the range [from, to). */
   slice(from: number, to: number): string[] {
     const entries: string[] = [];
     const reader = new EntryReader(this.#text, this.#startOf(from));
@@ -35,7 +35,7 @@ export class PackedEntries {
     return entries;
   }
 
-  /** The entries from a position on, or down from it. */
+  /** Iterates from a position in the given direction. */
   *from(position: number, direction: 1 | -1 = 1): Generator<string> {
     const entries = textsIn(this.#text);
     for (let at = position; at >= 0 && at < entries.length; at += direction) yield entries[at] as string;
@@ -54,7 +54,7 @@ export class PackedEntries {
     this.#length = length;
   }
 
-  /** Removes the entries from one position up to another, which is not among them. */
+  /** Removes the entries in the range [from, to). */
   remove(from: number, to: number): void {
     const length = this.length - (to - from);
     const start = this.#startOf(from);
@@ -66,7 +66,7 @@ export class PackedEntries {
     this.#text = this.#text.slice(0, start) + inserted + this.#text.slice(start + removed);
   }
 
-  /** Of the entry at a position; the end of the text for `length`. */
+  /** Returns the offset of the entry at a position, or the end of the text for `length`. */
   #startOf(position: number): number {
     if (position === this.#length) return this.#text.length;
     let at = 0;

@@ -1,6 +1,7 @@
 /**
- * Pages as they were at earlier moments, for commands that work in steps. While a moment is open, a page is copied before its first change
- * since the newest moment. That one copy serves all earlier moments that have none, so a change costs the same however many are open.
+ * Keeps earlier versions of pages for commands that run in steps. A moment is a point-in-time view. While one
+ * is open, a page is copied before its first change after the newest moment. That copy also serves all
+ * earlier moments without their own, so the cost of a change does not depend on how many are open.
  */
 import { KEPT_PAGE_BYTES_MAX } from '../../limits.ts';
 import type { RecordHeap } from '../../heap/record-heap.ts';
@@ -8,9 +9,9 @@ import type { RecordHeap } from '../../heap/record-heap.ts';
 interface Copy {
   readonly page: number;
   readonly id: number;
-  /** The newest moment when it was made. */
+  /** The newest moment at the time of the copy. */
   readonly moment: number;
-  /** The one that was made next, of any page. */
+  /** The next copy in order of creation, of any page. */
   next: Copy | undefined;
 }
 
@@ -20,12 +21,12 @@ export class PageHistory {
   /** The moment before the write that is paused. */
   #beforeWrite: number | undefined;
   readonly #heap: RecordHeap;
-  /** Ascending. */
+  /** The open moments in ascending order. */
   readonly #open: number[] = [];
   #newest = 0;
-  /** Pages of a later revision belong to no moment. */
+  /** Pages with a later revision than this are not visible in any moment. */
   #revision = 0;
-  /** By page, the oldest first. */
+  /** The copies of each page, oldest first. */
   readonly #copies = new Map<number, Copy[]>();
   #first: Copy | undefined;
   #last: Copy | undefined;
@@ -47,7 +48,9 @@ export class PageHistory {
     if (this.isOpen(moment)) this.#open.splice(this.#open.indexOf(moment), 1);
   }
 
-  /** Of a moment that its opener has not closed: false when it was given up, since its copies took too much memory. */
+  /**
+   * For a moment that has not been closed, returns false if it was dropped because its copies grew too large.
+   */
   isOpen(moment: number): boolean {
     return moment >= (this.#open[0] ?? Number.POSITIVE_INFINITY);
   }
@@ -60,7 +63,7 @@ export class PageHistory {
     return result;
   }
 
-  /** The pages are shown as they are now, until `showChanges`. */
+  /** Keeps showing the pages as they are now, until `showChanges` is called. */
   hideChanges(revision: number): void {
     this.#shown = this.#beforeWrite = this.open(revision);
   }
@@ -75,7 +78,7 @@ export class PageHistory {
     return this.#shown === undefined ? page : this.#idAt(page, this.#shown);
   }
 
-  /** Before a page changes or goes. */
+  /** Must be called before a page is changed or removed. */
   keep(page: number): void {
     if (this.#open.length === 0 || this.#heap.modifyRevisionOf(page) > this.#revision) return;
     const copies = this.#copies.get(page) ?? [];

@@ -21,7 +21,7 @@ export interface Child {
   readonly count: number;
 }
 
-/** Four bytes, the highest first. The methods of `Buffer` take several times as long, for their checks. */
+/** Reads a big-endian word. The methods of `Buffer` are several times slower because of their checks. */
 export function wordAt(bytes: Uint8Array, at: number): number {
   return (
     ((bytes[at] as number) << 24) |
@@ -44,18 +44,21 @@ export function wordIn(text: string, at: number): number {
   );
 }
 
-/** Of an entry that begins with this word. */
+/** Returns the prefix of an entry that starts with this word. */
 export function prefixOf(word: number): number {
   return word ^ SIGN;
 }
 
-/** Of the entry whose length stands at a place. Only lists have shorter entries, and are never searched. */
+/**
+ * Returns the prefix of the entry at `at`. Only lists have entries under 4 bytes, and they are never
+ * searched.
+ */
 export function prefixAt(bytes: Uint8Array, at: number): number {
   const length = lengthAt(bytes, at);
   return length < 4 ? 0 : prefixOf(wordAt(bytes, at + lengthBytes(length)));
 }
 
-/** Where the entry begins that is so many behind the one at `start`. */
+/** Returns the offset of the entry that is `position` entries after the one at `start`. */
 export function entryAt(bytes: Uint8Array, start: number, position: number): number {
   let at = start;
   for (let index = 0; index < position; index += 1) {

@@ -1,6 +1,6 @@
 /**
- * The pages that large collections consist of. A page lies in the heap of records like a record without a key, and no index knows it. Open
- * views get a copy before a page changes or goes.
+ * The pages of large collections. A page is stored in the record heap as a record without a key, and is in no
+ * index. Open views get a copy before a page is changed or removed.
  */
 import type { RecordHeap } from '../../heap/record-heap.ts';
 import { PageHistory } from './page-history.ts';
@@ -18,9 +18,11 @@ export class Pages {
   journal: PageJournal | undefined;
   readonly #heap: RecordHeap;
   readonly #history: PageHistory;
-  /** Called before a page changes or goes. */
+  /** Called before a page is changed or removed. */
   readonly #beforeChange: (id: number) => void;
-  /** That of the present command: what it makes or changes is newer than all views. */
+  /**
+   * Returns the current command's revision, so that the pages it creates or changes are newer than all views.
+   */
   readonly #revision: () => number;
 
   constructor(
@@ -35,7 +37,7 @@ export class Pages {
     this.#beforeChange = beforeChange;
   }
 
-  /** Where the bytes of the page lie that was located last. */
+  /** The start offset of the most recently located page. */
   get start(): number {
     return this.#heap.start;
   }
@@ -57,12 +59,12 @@ export class Pages {
     return this.#heap.valueOf(this.#history.idOf(id));
   }
 
-  /** Before a search among the entries of a leaf. */
+  /** Loads a leaf into the CPU cache before its entries are searched. */
   prefetch(id: number, entries: number): void {
     this.#heap.prefetchParts(this.#history.idOf(id), entries);
   }
 
-  /** `roomBytes`: how long it is expected to become. */
+  /** `roomBytes` is the size that the page is expected to reach. */
   create(bytes: string, roomBytes?: number): number {
     const id = this.#heap.addPage(bytes, this.#revision(), roomBytes);
     this.journal?.pageCreated(this.#heap, id);
@@ -75,7 +77,7 @@ export class Pages {
     this.#heap.splice(id, position, removed, inserted);
   }
 
-  /** As `locateWords`, for words to be overwritten. */
+  /** Like `locateWords`, but for a caller that overwrites words. */
   change(id: number): DataView {
     this.#touch(id);
     return this.#heap.locateWords(id);

@@ -1,4 +1,6 @@
-/** A place in a sequence, with the way down to it: a change that stays within one leaf needs no second descent. */
+/**
+ * A position in a sequence, with the path from the root, so a change within one leaf needs no second descent.
+ */
 import { lengthAt, lengthBytes } from './entry-text.ts';
 import { CHILD_BYTES, COUNT, entryAt, FIRST_LEAF, PREFIX, prefixAt, prefixOf } from './page-layout.ts';
 import type { Pages } from './pages.ts';
@@ -9,21 +11,21 @@ import type { Pages } from './pages.ts';
  */
 export type CompareEntry = (bytes: Buffer, start: number, end: number) => number;
 
-/** A node on the way, and where the next page stands in it. */
+/** A node on the path, with the offset of the child that the path follows. */
 interface Parent {
   readonly page: number;
   readonly offset: number;
   readonly parent: Parent | undefined;
 }
 
-/** It begins at a root, goes down once, and is valid until the sequence changes. */
+/** A cursor starts at the root, descends once, and is valid until the sequence changes. */
 export class SequenceCursor {
-  /** Entries of its page, and those of them before it. */
+  /** The number of entries in the cursor's page, and how many of them precede the cursor. */
   count: number;
   index = 0;
   /** Bytes of its leaf. */
   leafBytes = 0;
-  /** Whether a search has met what it looked for. */
+  /** Whether `seek` found an exact match. */
   isFound = false;
   readonly #pages: Pages;
   #page: number;
@@ -36,7 +38,7 @@ export class SequenceCursor {
     this.count = length;
   }
 
-  /** One behind the last entry belongs to the last leaf. */
+  /** Moves to a position. The position after the last entry belongs to the last leaf. */
   seekPosition(height: number, position: number): this {
     const pages = this.#pages;
     let left = position;
@@ -59,7 +61,10 @@ export class SequenceCursor {
     return this.#arrive(left === this.count ? pages.end : entryAt(bytes, pages.start, left), left);
   }
 
-  /** Goes to the first entry that does not come before what is looked for. With its prefix, `compare` gets only entries that have the same. */
+  /**
+   * Moves to the first entry that is not less than the target. If `prefix` is given, `compare` is called only
+   * for entries with that prefix.
+   */
   seek(height: number, compare: CompareEntry, prefix: number | undefined): this {
     for (let level = height; level > 0; level -= 1) this.#seekChild(compare, prefix);
     this.#pages.prefetch(this.#page, this.count);
@@ -69,7 +74,7 @@ export class SequenceCursor {
     let at = this.#pages.start;
     let index = 0;
     if (prefix !== undefined) {
-      // Most of the time goes here: short entries whose first word is lower.
+      // This is the hot loop: it skips short entries whose first word is lower.
       const wanted = prefixOf(prefix) >>> 0;
       for (; at < end; index += 1) {
         const length = words.getInt8(at);
@@ -92,7 +97,7 @@ export class SequenceCursor {
     return this.#arrive(at, index);
   }
 
-  /** How many entries of the sequence come before it. */
+  /** The number of entries in the sequence that precede the cursor. */
   get position(): number {
     let position = this.index;
     for (let node = this.#parent; node !== undefined; node = node.parent) {
@@ -104,7 +109,7 @@ export class SequenceCursor {
     return position;
   }
 
-  /** Its entry, without so many first bytes. */
+  /** Returns the current entry without its first `skipped` bytes. */
   entry(skipped = 0): string {
     const bytes = this.#pages.locate(this.#page);
     const at = this.#pages.start + this.#offset;
@@ -113,14 +118,14 @@ export class SequenceCursor {
     return skipped === length ? '' : bytes.latin1Slice(start + skipped, start + length);
   }
 
-  /** So many entries of the leaf from here on, with their lengths. */
+  /** Returns the next `count` entries of the leaf, with their length prefixes. */
   text(count: number): string {
     const bytes = this.#pages.locate(this.#page);
     const at = this.#pages.start + this.#offset;
     return bytes.latin1Slice(at, entryAt(bytes, at, count));
   }
 
-  /** Puts `added` entries with their lengths in the place of `removed` ones. The leaf does not become empty. */
+  /** Replaces `removed` entries with `added` length-prefixed entries. The leaf must not become empty. */
   splice(removed: number, added: number, inserted: string): void {
     const pages = this.#pages;
     const leaf = this.#page;
@@ -140,7 +145,7 @@ export class SequenceCursor {
     }
   }
 
-  /** Goes to the last child whose first entry does not come behind what is looked for. */
+  /** Descends to the last child whose first entry is not greater than the target. */
   #seekChild(compare: CompareEntry, prefix: number | undefined): void {
     const node = this.#pages.locateWords(this.#page);
     const { start, end } = this.#pages;

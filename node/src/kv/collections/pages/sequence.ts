@@ -1,7 +1,8 @@
 /**
- * Any number of entries in an order, in pages outside of the JavaScript heap: a counted B+ tree. An entry is found by its position, or by a
- * comparison where the order is one by content. Each change touches a few pages, and whole ranges go without being visited.
- * `page-layout.ts` has the bytes. Most changes stay within a leaf, and `sequence-cursor.ts` does them; the others divide or join pages.
+ * An ordered sequence of entries, stored as a counted B+ tree in pages outside the JavaScript heap. An entry
+ * is found by position or, if the entries are sorted, by comparison. Each change touches a few pages, and
+ * ranges are removed without visiting them. `page-layout.ts` defines the format. Most changes stay within a
+ * leaf and are made by `sequence-cursor.ts`. The others split or merge pages.
  */
 import { endIn, EntryReader, textsIn, withLength } from './entry-text.ts';
 import {
@@ -18,10 +19,10 @@ import {
 import type { Pages } from './pages.ts';
 import { type CompareEntry, SequenceCursor } from './sequence-cursor.ts';
 
-/** Where a sequence begins: all that its owner keeps of it. */
+/** The root of a sequence, which is all that its owner stores. */
 export interface SequenceRoot {
   readonly page: number;
-  /** 0 when it is a leaf. */
+  /** The height is 0 if the root is a leaf. */
   readonly height: number;
   readonly length: number;
 }
@@ -35,19 +36,22 @@ export interface PageSizes {
 /** A search reads half of a leaf on average, and a change moves as much. */
 const PAGE_SIZES: PageSizes = { leafBytes: 4096, leafEntries: 64, children: 128 };
 
-/** A sequence of so many leaves that grows at one of its ends is likely to go on: the new leaf gets all its room at once, and is not moved as it fills. */
+/**
+ * A sequence with this many leaves that grows at one end is likely to keep growing. Its new leaf is therefore
+ * allocated at full size, and does not move as it fills.
+ */
 const ROOMY_LEAVES_MIN = 16;
 
 export class Sequence {
   readonly #pages: Pages;
   readonly #sizes: PageSizes;
-  /** Gets a part of the tree that is not in use any more: its pages are given back later, in steps. */
+  /** Receives a subtree that is no longer used. Its pages are freed later, in steps. */
   readonly #abandon: (page: number, height: number) => void;
   #root: number;
   #height: number;
   #length: number;
 
-  /** Without a root it begins empty. */
+  /** Creates an empty sequence if no root is given. */
   constructor(
     pages: Pages,
     abandon: (page: number, height: number) => void,
@@ -75,12 +79,12 @@ export class Sequence {
     return this.#cursorAt(position).entry();
   }
 
-  /** Where that stands which is looked for, or would stand. The entries are in that order. See `SequenceCursor.seek`. */
+  /** Finds the target or its insertion point. The entries must be sorted. See `SequenceCursor.seek`. */
   find(compare: CompareEntry, prefix?: number): SequenceCursor {
     return new SequenceCursor(this.#pages, this.#root, this.#length).seek(this.#height, compare, prefix);
   }
 
-  /** The entries from one position up to another, which is not among them, each without so many of its first bytes. */
+  /** Returns the entries in the range [from, to), each without its first `skipped` bytes. */
   slice(from: number, to: number, skipped = 0): string[] {
     const entries: string[] = [];
     for (let at = from; at < to; at = from + entries.length) {
@@ -91,13 +95,13 @@ export class Sequence {
     return entries;
   }
 
-  /** The entries from a position on, or down from it. Nothing may change meanwhile. */
+  /** Iterates from a position in the given direction. The sequence must not change during the iteration. */
   *from(position: number, direction: 1 | -1 = 1): Generator<string> {
     let at = position;
     while (at >= 0 && at < this.#length) {
       const cursor = this.#cursorAt(at);
       if (direction === 1) {
-        // Read one by one: most who begin at a place want a few.
+        // Decode lazily, because most callers need only a few entries.
         for (
           const reader = new EntryReader(cursor.text(cursor.count - cursor.index));
           !reader.isAtEnd;
@@ -111,7 +115,7 @@ export class Sequence {
     }
   }
 
-  /** Makes an equal sequence, and yields the bytes of each leaf that it has copied. */
+  /** Copies the sequence, and yields the size of each leaf that it has copied. */
   *copy(page = this.#root, height = this.#height, length = this.#length): Generator<number, SequenceRoot> {
     let text = '';
     if (height === 0) {
@@ -134,10 +138,10 @@ export class Sequence {
     this.insertAt(this.#cursorAt(position), entry);
   }
 
-  /** Adds entries, each with its length in front, behind the last one: as many at a time as a leaf has room for. */
+  /** Appends length-prefixed entries, as many at a time as fit into a leaf. */
   append(text: string): void {
     for (let end = 0; end < text.length;) {
-      // A leaf that had to grow would leave a gap, and to close gaps costs many times as much as this.
+      // A growing leaf would leave a gap in the heap, and compaction costs far more than sizing it first.
       const roomBytes = this.#fitting(text, end, { count: 0, leafBytes: 0 }).end - end;
       this.insertAt(this.#cursorAt(this.#length), new EntryReader(text, end).next(), roomBytes);
       const start = endIn(text, end);
@@ -165,7 +169,7 @@ export class Sequence {
     return { count, end };
   }
 
-  /** `roomBytes`: what a new leaf at an end of the sequence is expected to hold; as much as its neighbour unless given. */
+  /** `roomBytes` is the expected size of a new leaf at either end. It defaults to its neighbour's size. */
   insertAt(cursor: SequenceCursor, entry: string, roomBytes = cursor.leafBytes): void {
     const text = withLength(entry);
     if (
@@ -185,7 +189,7 @@ export class Sequence {
     if (added !== undefined) this.#addLevel(added);
   }
 
-  /** A new root above the old one, and above what was divided from that. */
+  /** Adds a root above the old root and the sibling that was split from it, if any. */
   #addLevel(added?: Child): void {
     const first = this.#firstLeaf(this.#root, this.#height);
     const left = { page: this.#root, firstLeaf: first, count: this.#length - (added?.count ?? 0) };
@@ -203,24 +207,24 @@ export class Sequence {
     if (cursor.count === 1 || cursor.leafBytes + entry.length <= 2 * this.#sizes.leafBytes) {
       const before = cursor.leafBytes;
       cursor.splice(1, 1, withLength(entry));
-      // Whether it can be joined is asked each time that it falls below a power of two.
+      // Try to merge the leaf each time its size falls below a power of two.
       if (this.#height > 0 && Math.clz32(cursor.leafBytes) > Math.clz32(before))
         this.#joinLeaf(this.#root, this.#height, this.#length, cursor.position);
       return;
     }
-    // A leaf whose entries grow is divided, too.
+    // Remove and insert the entry, so that a leaf whose entries grow is split too.
     const { position } = cursor;
     this.remove(position, position + 1);
     this.insert(position, entry);
   }
 
-  /** Removes the entries from one position up to another, which is not among them. */
+  /** Removes the entries in the range [from, to). */
   remove(from: number, to: number): void {
     if (from < to) this.removeAt(this.#cursorAt(from), to - from);
   }
 
   removeAt(cursor: SequenceCursor, count = 1): void {
-    // Whether a leaf can be joined with another is asked each time that it has become half as long.
+    // A merge is attempted only when the leaf's entry count falls below a power of two.
     if (
       cursor.index + count <= cursor.count &&
       Math.clz32(cursor.count - count) === Math.clz32(cursor.count)
@@ -250,12 +254,15 @@ export class Sequence {
     }
   }
 
-  /** What the entries from one position up to another take, with the lengths in front of them. Pages that are whole among them are not read. */
+  /**
+   * Returns the size of the entries in [from, to), including length prefixes. Pages that lie entirely in the
+   * range are not read.
+   */
   bytesBetween(from: number, to: number): number {
     return from < to ? this.#bytesBetween(this.#root, this.#height, from, to) : 0;
   }
 
-  /** The pages of it are given back later. It is not to be used any more. */
+  /** Discards the sequence, which must not be used again. Its pages are freed later. */
   abandon(): void {
     this.#abandon(this.#root, this.#height);
   }
@@ -269,7 +276,10 @@ export class Sequence {
     return wordText(page) + wordText(firstLeaf) + wordText(count) + wordText(prefix);
   }
 
-  /** The child that holds a position; one behind the last entry belongs to the last child. `count` entries are below the page. */
+  /**
+   * Returns the child that holds a position. The position after the last entry belongs to the last child.
+   * `count` is the number of entries below the page.
+   */
   #childAt(
     page: number,
     count: number,
@@ -322,7 +332,7 @@ export class Sequence {
     return total;
   }
 
-  /** `count` entries are below the page before. Returns what was divided from it to its right, if it was too large. */
+  /** Inserts below a page that has `count` entries. Returns the new right sibling if the page was split. */
   #insert(
     page: number,
     height: number,
@@ -334,7 +344,7 @@ export class Sequence {
     if (height === 0) return this.#insertIntoLeaf(page, count, position, text);
     const { index, child, before } = this.#childAt(page, count, position);
     const roomBytes = this.#length >= ROOMY_LEAVES_MIN * child.count ? endLeafBytes : undefined;
-    // To divide a leaf in front of a long entry would copy that entry.
+    // Splitting a leaf before a long entry would copy that entry.
     const isBeforeLong = position === before && this.#bytesOf(child.page) > this.#sizes.leafBytes;
     if (height === 1 && (roomBytes !== undefined || isBeforeLong)) {
       const leaf = this.#pages.create(text, roomBytes);
@@ -357,7 +367,7 @@ export class Sequence {
     this.#pages.locate(page);
     const children = (this.#pages.end - this.#pages.start) / CHILD_BYTES;
     if (children <= this.#sizes.children) return undefined;
-    // What grows at its end fills each page.
+    // Split off only the last child when appending, so that pages stay full.
     return this.#divideNode(page, index === children - 2 ? children - 1 : children >>> 1);
   }
 
@@ -374,7 +384,9 @@ export class Sequence {
     return isFull ? this.#divideLeaf(page, count + 1, position) : undefined;
   }
 
-  /** What grows at its beginning fills each page, too: only the new entry stays. */
+  /**
+   * Splits a leaf. After a prepend only the new entry stays, so that pages stay full in that direction too.
+   */
   #divideLeaf(page: number, count: number, inserted: number): Child {
     const bytes = this.#pages.locate(page);
     const { start, end } = this.#pages;
@@ -405,7 +417,7 @@ export class Sequence {
     return { page: this.#pages.create(tail), firstLeaf, count };
   }
 
-  /** `length` entries are below the page, and some stay. */
+  /** Removes a range from a page with `length` entries below it. At least one entry must remain. */
   #remove(page: number, height: number, length: number, from: number, to: number): void {
     if (height === 0) {
       const bytes = this.#pages.locate(page);
@@ -415,7 +427,7 @@ export class Sequence {
       this.#pages.splice(page, first - start, end - first, '');
       return;
     }
-    // Only the children that are concerned, and their neighbours, are written anew.
+    // Only the affected children and their neighbours are rewritten.
     const low = this.#childAt(page, length, from);
     const firstIndex = Math.max(0, low.index - 1);
     const children = this.#childrenOf(page, firstIndex, this.#childAt(page, length, to - 1).index + 2);
@@ -439,7 +451,7 @@ export class Sequence {
     this.#replaceChildren(page, firstIndex, children.length, kept);
   }
 
-  /** The leaf that holds a position. Only its parent changes with it, since the left one of two leaves stays. */
+  /** Tries to merge the leaf at a position. Only its parent changes too, because the left leaf is kept. */
   #joinLeaf(page: number, height: number, length: number, position: number): void {
     const { index, child, before } = this.#childAt(page, length, position);
     if (height > 1) return this.#joinLeaf(child.page, height - 1, child.count, position - before);
@@ -455,7 +467,7 @@ export class Sequence {
     this.#pages.splice(page, firstIndex * CHILD_BYTES, count * CHILD_BYTES, text);
   }
 
-  /** Joins a child that has become small with a neighbour, if both together are no large page. */
+  /** Merges a child that has shrunk with a neighbour, if together they fill at most half a page. */
   #join(children: Child[], changed: number, height: number): void {
     for (const index of [changed, changed - 1]) {
       const left = children[index];

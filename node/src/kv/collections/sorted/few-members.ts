@@ -1,9 +1,10 @@
 /**
- * The members of a small sorted set, packed into the value of its record. They stay one text, since most commands are about a few of them.
+ * The members of a small sorted set, packed into the value of its record. They are kept as one string,
+ * because most commands touch only a few of them.
  *
  *     number of members 1 · each member, then its score, in the order of score and member
  *
- * Both have their length in front, in one byte.
+ * The member and the score each have a one-byte length prefix.
  */
 import { isEntryAt, withLength } from '../pages/entry-text.ts';
 import { compareScoreIn, scoreBytes, scoreIn, shortScoreBytes } from './score-bytes.ts';
@@ -11,10 +12,10 @@ import type { ScoredMember, SortedMembers } from './sorted-members.ts';
 
 export class FewMembers implements SortedMembers {
   length: number;
-  /** Without their number. */
+  /** The packed members, without the leading count. */
   #text: string;
 
-  /** What `pack` gave. */
+  /** Takes the result of `pack`. */
   constructor(packed = '\0') {
     this.length = packed.charCodeAt(0);
     this.#text = packed.slice(1);
@@ -95,7 +96,7 @@ export class FewMembers implements SortedMembers {
     this.length -= to - from;
   }
 
-  /** Where a member begins in the text; −1 for nowhere. */
+  /** Returns the offset of a member in the text, or −1 if it is missing. */
   #find(member: string): number {
     const text = this.#text;
     for (let at = 0; at < text.length; at = this.#endOf(at)) if (isEntryAt(text, at, member)) return at;

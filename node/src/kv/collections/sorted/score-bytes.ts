@@ -1,6 +1,6 @@
 /**
- * Scores as bytes that stand in the order of the scores: those of the double, the highest first, with the sign turned round, and all others, too,
- * where it is negative. Minus zero is equal to zero, so it becomes zero.
+ * An order-preserving encoding of scores: the big-endian bytes of the double with the sign bit flipped, or
+ * with all bits flipped if the score is negative. Negative zero equals zero, so it is encoded as zero.
  */
 
 /** All bits of a double. */
@@ -28,7 +28,7 @@ export function scoreBytes(score: number): string {
   );
 }
 
-/** Without the last bytes that say nothing: most scores are small integers, which take two or three. */
+/** Encodes a score without trailing filler bytes. Most scores are small integers, which take 2 or 3 bytes. */
 export function shortScoreBytes(score: number): string {
   const bytes = scoreBytes(score);
   const filler = fillerOf(bytes.charCodeAt(0));
@@ -37,7 +37,7 @@ export function shortScoreBytes(score: number): string {
   return end === SCORE_BYTES ? bytes : bytes.slice(0, end);
 }
 
-/** The score that either of them gave, of which `length` bytes stand at a place in a text. */
+/** Decodes a score in the full or the short encoding from `length` bytes at `at`. */
 export function scoreIn(text: string, length = text.length, at = 0): number {
   const first = text.charCodeAt(at);
   const filler = fillerOf(first);
@@ -54,7 +54,7 @@ export function scoreIn(text: string, length = text.length, at = 0): number {
   return VIEW.getFloat64(0);
 }
 
-/** Compares short bytes, which stand at a place with their length in front, with all bytes of another score. */
+/** Compares the length-prefixed short encoding at `at` with the full encoding of another score. */
 export function compareScoreIn(text: string, at: number, other: string): number {
   const length = text.charCodeAt(at);
   for (let index = 0; index < SCORE_BYTES; index += 1) {

@@ -18,41 +18,41 @@ export interface SortedMembers {
   readonly length: number;
   /** Undefined when there is no such member. */
   scoreOf(member: string): number | undefined;
-  /** How many have a lower score, or also the same one. */
+  /** Counts the members with a lower score, or also an equal one if `orEqual` is set. */
   countBelow(score: number, orEqual: boolean): number;
   /** The position of a member that is there. */
   positionOf(entry: ScoredMember): number;
   at(position: number): ScoredMember;
-  /** Those from one position up to another, which is not among them. There are so many. */
+  /** Returns the members in the range [from, to), which must lie within the set. */
   slice(from: number, to: number): ScoredMember[];
-  /** The same without their scores. */
+  /** Like `slice`, but without the scores. */
   names(from: number, to: number): string[];
-  /** From a position on, or down from it. Nothing may change meanwhile. */
+  /** Iterates from a position in the given direction. The set must not change during the iteration. */
   from(position: number, direction: 1 | -1): Iterable<ScoredMember>;
   /** `before` is the member's score until now; undefined for a new one. */
   put(entry: ScoredMember, before: number | undefined): void;
   remove(entry: ScoredMember): void;
-  /** Removes those from one position up to another, which is not among them. */
+  /** Removes the members in the range [from, to). */
   removeRange(from: number, to: number): void;
 }
 
-/** Of adding a member to a large set, or removing it. */
+/** Returns the cost of adding a member to a large set, or of removing it. */
 export function changeCost({ member }: ScoredMember): number {
   return COST.sortedChange + member.length * COST.hashedByte;
 }
 
-/** What a member takes besides its bytes, which are there twice: two scores, a hash, lengths, its share of the pages. */
+/** The overhead of a member beyond two copies of its bytes: two scores, a hash, lengths and page overhead. */
 const MEMBER_BYTES = 24;
 
 /**
- * Two sequences: the members in their order, each behind its score, and the scores by member.
+ * Uses two sequences: one of the members in order, each prefixed with its score, and one of scores by member.
  */
 export class ManyMembers implements SortedMembers {
   readonly #order: Sequence;
   readonly #scores: NamedEntries;
   #bytes: number;
 
-  /** `bytes`: what the members count as in the size of the data. */
+  /** `bytes` is the size of the members, as counted in the data size. */
   constructor(order: Sequence, scores: Sequence, bytes = 0) {
     this.#order = order;
     this.#scores = new NamedEntries(scores);
@@ -132,7 +132,7 @@ export class ManyMembers implements SortedMembers {
   }
 
   *removeInSteps(from: number, to: number): Steps<void> {
-    // The work is that of the smaller part: to keep the best hundred of a million is no more than to remove a hundred.
+    // Only the smaller part is visited, so keeping 100 members of a million costs no more than removing 100.
     if (to - from <= this.length / 2) {
       for (const batch of inBatches(this.from(from, 1).take(to - from), changeCost)) {
         for (const { member } of batch) {
@@ -156,7 +156,7 @@ export class ManyMembers implements SortedMembers {
     }
   }
 
-  /** What the members between two positions take, with their scores. */
+  /** Returns the size of the members in a range, including their scores. */
   bytesBetween(from: number, to: number): number {
     return this.#order.bytesBetween(from, to);
   }
@@ -171,7 +171,7 @@ export class ManyMembers implements SortedMembers {
     return { cursor: found.cursor, entries };
   }
 
-  /** The pages are given back later. */
+  /** Discards the members. Their pages are freed later. */
   abandon(): void {
     this.#order.abandon();
     this.#scores.sequence.abandon();
@@ -186,7 +186,7 @@ function readEntry(entry: string): ScoredMember {
   return { member: entry.slice(SCORE_BYTES), score: scoreIn(entry, SCORE_BYTES) };
 }
 
-/** All but the first bytes, which are equal. */
+/** Compares all but the first four bytes, which are known to be equal. */
 function compareBytes(bytes: Buffer, start: number, end: number, wanted: string): number {
   const length = end - start;
   const common = Math.min(length, wanted.length);

@@ -1,6 +1,6 @@
 /**
- * Rows in the byte order of their keys, in one sequence. Rows whose keys begin alike stand together, so they are counted and removed without
- * being visited.
+ * Rows in one sequence, sorted by the bytes of their keys. Rows with a common key prefix are adjacent, so
+ * they can be counted and removed without visiting them.
  *
  *     row    key, with its length in front · value
  */
@@ -8,11 +8,11 @@ import { EntryReader, lengthAt, lengthBytes, withLength } from '../pages/entry-t
 import type { Sequence } from '../pages/sequence.ts';
 import type { CompareEntry } from '../pages/sequence-cursor.ts';
 
-/** What a row takes besides its bytes and their length: its share of the page. */
+/** The overhead of a row beyond its bytes and its length prefix: its share of the page. */
 const ROW_BYTES = 4;
 
 export interface Row {
-  /** Without the prefix that was asked for. */
+  /** The key without the prefix that was searched for. */
   readonly key: string;
   readonly value: string;
 }
@@ -26,7 +26,7 @@ export class SortedRows {
     this.#bytes = bytes;
   }
 
-  /** What the rows count as in the size of the data. */
+  /** The size of the rows, as counted in the data size. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -51,7 +51,7 @@ export class SortedRows {
     return rowOf(before, key).value;
   }
 
-  /** Returns the value that it had. */
+  /** Deletes a row and returns its value. */
   delete(key: string): string | undefined {
     const { position, isFound } = this.sequence.find(comparison(key));
     if (!isFound) return undefined;
@@ -65,7 +65,7 @@ export class SortedRows {
     return this.#endOf(prefix) - this.#startOf(prefix);
   }
 
-  /** The rows with a prefix, from the one on in whose key `first` follows it. Nothing may change meanwhile. */
+  /** Yields the rows with a prefix, starting at `prefix + first`. The rows must not change meanwhile. */
   *within(prefix: string, first = ''): Generator<Row, undefined> {
     const start = this.#startOf(prefix + first);
     for (const row of this.sequence.from(start).take(this.#endOf(prefix) - start)) yield rowOf(row, prefix);

@@ -23,14 +23,14 @@ const GROUPS = 'G';
 /** How far a group has read. */
 export interface GroupPosition {
   readonly lastId: StreamId;
-  /** How many entries were ever added up to that id; undefined when deletions hide it. */
+  /** The number of entries ever added up to `lastId`, or undefined if deletions make it unknown. */
   readonly entriesRead: Integer | undefined;
 }
 
 export interface Consumer {
   readonly name: string;
   readonly number: string;
-  /** When it last asked for entries, and when it last got any. */
+  /** When the consumer last asked for entries, and when it last received any. */
   readonly seenMs: number;
   readonly activeMs: number | undefined;
 }
@@ -83,7 +83,7 @@ export class StreamGroup {
     return group;
   }
 
-  /** With the last group the last row goes. */
+  /** Deletes the group. Deleting the last group removes all rows. */
   destroy(): void {
     this.#rows.delete(GROUPS + this.name);
     this.#rows.deleteAll(StreamGroup.count(this.#rows) === 0 ? '' : this.#key(''));
@@ -124,7 +124,9 @@ export class StreamGroup {
     this.#rows.set(this.#key('c', name), number + eightBytes(seenMs) + optionalBytes(activeMs));
   }
 
-  /** Its pending entries go with it: one by one, unless they are all that the group has. */
+  /**
+   * Deletes a consumer and its pending entries. They are deleted one by one unless the group has no others.
+   */
   deleteConsumer(consumer: Consumer): void {
     const owned = this.#key('o', consumer.number);
     if (this.pendingCount(consumer) === this.pendingCount()) this.#rows.deleteAll(this.#key('p'));
@@ -138,7 +140,7 @@ export class StreamGroup {
     return this.#rows.get(this.#key('n', owner)) as string;
   }
 
-  /** Of one consumer, or of all. */
+  /** Counts the pending entries of one consumer, or of the whole group. */
   pendingCount(consumer?: Consumer): number {
     return this.#rows.count(consumer === undefined ? this.#key('p') : this.#key('o', consumer.number));
   }
@@ -148,7 +150,10 @@ export class StreamGroup {
     return value === undefined ? undefined : pendingOf(id, value);
   }
 
-  /** Of one consumer, or of all, in the order of their ids. Nothing may change meanwhile. */
+  /**
+   * Iterates in id order over the pending entries of a consumer or the group, which must not change
+   * meanwhile.
+   */
   pendingFrom(first: StreamId, consumer?: Consumer): IteratorObject<PendingEntry, undefined> {
     if (consumer === undefined)
       return this.#rows.within(this.#key('p'), first).map(({ key, value }) => pendingOf(key, value));

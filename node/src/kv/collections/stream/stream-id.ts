@@ -1,26 +1,26 @@
 /**
- * Ids of the entries of streams: a time in milliseconds and a number within it, 64 bits each, written as `1526919030474-55`. Here an id is the 16
- * bytes of both, the highest first: texts are in the order of their ids.
+ * The id of a stream entry is a time in milliseconds and a sequence number, 64 bits each, written as
+ * `1526919030474-55`. Internally it is their 16 big-endian bytes, so that ids sort as strings.
  */
 import type { Integer } from '../../../redis/integer.ts';
 
 /** 16 bytes. */
 export type StreamId = string;
 
-/** Either integer. */
+/** The size of each of the two integers. */
 const HALF_BYTES = 8;
 const BYTE_MAX = 0xff;
 const HALF_MAX = 2n ** 64n - 1n;
-/** So many digits are a safe integer whatever they are. */
+/** Any number with this many digits is a safe integer. */
 const DIGITS_SAFE = 15;
-/** Redis reads no longer ones. */
+/** Redis rejects longer ids. */
 const TEXT_LENGTH_MAX = 127;
 
 export const FIRST_ID: StreamId = '\0'.repeat(2 * HALF_BYTES);
 export const LAST_ID: StreamId = '\u00ff'.repeat(2 * HALF_BYTES);
 
 export interface ParsedId {
-  /** Without a number it has that of `missing`. */
+  /** If the text has no sequence number, the id takes that of `missing`. */
   readonly id: StreamId;
   /** False for `1526919030474-*`: the number is still to be chosen. */
   readonly hasNumber: boolean;
@@ -31,13 +31,13 @@ export function firstIdOf(ms: number): StreamId {
   return eightBytes(ms) + FIRST_ID.slice(HALF_BYTES);
 }
 
-/** Undefined for what is no id. An id may lack its number, which is then that of `missing`. */
+/** Returns undefined if the text is not an id. An omitted sequence number is taken from `missing`. */
 export function parseId(text: string, missing: StreamId = FIRST_ID): StreamId | undefined {
   const parsed = parseIdOrTime(text, missing);
   return parsed?.hasNumber === true ? parsed.id : undefined;
 }
 
-/** The same, where `*` may stand for the number. */
+/** Like `parseId`, but accepts `*` as the sequence number. */
 export function parseIdOrTime(text: string, missing: StreamId = FIRST_ID): ParsedId | undefined {
   if (text.length > TEXT_LENGTH_MAX) return undefined;
   const dash = text.indexOf('-');
@@ -58,17 +58,17 @@ export function isSameTime(left: StreamId, right: StreamId): boolean {
   return left.slice(0, HALF_BYTES) === right.slice(0, HALF_BYTES);
 }
 
-/** Undefined behind the last one. */
+/** Returns the next id, or undefined after the highest possible id. */
 export function idAfter(id: StreamId): StreamId | undefined {
   return neighbour(id, 1);
 }
 
-/** Undefined before the first one. */
+/** Returns the previous id, or undefined before the lowest possible id. */
 export function idBefore(id: StreamId): StreamId | undefined {
   return neighbour(id, -1);
 }
 
-/** The last byte that can change does, and those behind it begin anew. */
+/** Increments or decrements the last byte that does not overflow. The bytes after it wrap around. */
 function neighbour(id: StreamId, step: 1 | -1): StreamId | undefined {
   const full = step === 1 ? BYTE_MAX : 0;
   let at = id.length - 1;
@@ -85,7 +85,7 @@ function parseHalf(text: string): string | undefined {
   return integer > HALF_MAX ? undefined : eightBytes(integer);
 }
 
-/** An integer of 64 bits, the highest first. */
+/** Encodes a 64-bit integer in big-endian order. */
 export function eightBytes(integer: Integer): string {
   return typeof integer === 'number'
     ? halfOf(Math.floor(integer / 2 ** 32), integer >>> 0)
@@ -105,7 +105,7 @@ function halfOf(high: number, low: number): string {
   );
 }
 
-/** What `eightBytes` gave, from a position in a text on. */
+/** Decodes the result of `eightBytes` at an offset in a text. */
 export function integerAt(text: string, at: number): Integer {
   const high = fourBytesAt(text, at);
   const low = fourBytesAt(text, at + 4);

@@ -1,6 +1,7 @@
 /**
- * A stream while a command works with it: entries in the order of their ids, and what the stream remembers of those that are gone. So it stays
- * when it is empty. A short one is packed into the value of its record, a long one has its entries in a sequence.
+ * A stream during a command: its entries in id order, and metadata that outlives deleted entries, which is
+ * why an empty stream is kept. A short stream is packed into the value of its record, and a long one stores
+ * its entries in a sequence.
  *
  *     own        last id 16 · highest deleted id 16 · entries ever added 8
  *     packed     own · entries, each with its length in front
@@ -28,30 +29,30 @@ const DELETED_AT = ID_BYTES;
 const ADDED_AT = 2 * ID_BYTES;
 const OWN_BYTES = ADDED_AT + 8;
 
-/** Entries that are longer together go into a sequence. Each change of a packed stream writes all of it. */
+/** Entries that exceed this total size move into a sequence, because each change rewrites a packed stream. */
 const PACKED_BYTES_MAX = 512;
-/** What an entry in a sequence takes besides its bytes and their length: its share of the page. */
+/** The overhead of an entry in a sequence, beyond its bytes and its length prefix: its share of the page. */
 const ENTRY_BYTES = 7;
 export interface StreamEntry {
   readonly id: StreamId;
-  /** Fields and values in turn. */
+  /** Alternating fields and values. */
   readonly fields: readonly string[];
 }
 
 export class Stream {
   readonly #record: CollectionRecord;
-  /** While packed. */
+  /** Set while the stream is packed. */
   #packed: string[] | undefined;
-  /** While in a sequence. */
+  /** Set while the entries are stored in a sequence. */
   #sequence: Sequence | undefined;
-  /** While it has groups. */
+  /** Set while the stream has consumer groups. */
   #groupRows: SortedRows | undefined;
-  /** Of the entries alone. */
+  /** The size of the entries, excluding the groups. */
   #bytes: number;
-  /** That of the newest entry there ever was, unless it was set higher: the next one is above it. */
+  /** The id of the newest entry ever added, unless it was set higher. The next id must be greater. */
   lastId = FIRST_ID;
   highestDeletedId = FIRST_ID;
-  /** How many entries there ever were, or what it was set to. */
+  /** The number of entries ever added, unless it was set explicitly. */
   added: Integer = 0;
 
   /** An absent key is an empty stream. Refuses the command if the value has another type. */
@@ -113,7 +114,7 @@ export class Stream {
     return entryOf(this.#packed?.[position] ?? this.#entries.get(position));
   }
 
-  /** The entries from a position on, or down from it. Nothing may change meanwhile. */
+  /** Iterates from a position in the given direction. The stream must not change during the iteration. */
   *from(position: number, direction: 1 | -1): Generator<StreamEntry> {
     if (this.#packed === undefined)
       for (const entry of this.#entries.from(position, direction)) yield entryOf(entry);
@@ -122,18 +123,18 @@ export class Stream {
         yield entryOf(this.#packed[at] as string);
   }
 
-  /** What the entries from one position up to another take, with the lengths in front of them. */
+  /** Returns the size of the entries in the range [from, to), including their length prefixes. */
   bytesBetween(from: number, to: number): number {
     if (this.#packed !== undefined)
       return this.#packed.slice(from, to).reduce((sum, entry) => sum + entry.length, 0);
     const { length } = this.#entries;
-    // What is smaller is measured.
+    // Measure either the range or the rest, whichever has fewer entries.
     if (to - from <= length / 2) return this.#entries.bytesBetween(from, to);
     const others = this.#entries.bytesBetween(0, from) + this.#entries.bytesBetween(to, length);
     return this.#bytes - length * ENTRY_BYTES - others;
   }
 
-  /** The id is above the last one. `fields` have their lengths in front. */
+  /** `id` must be greater than `lastId`. `fields` holds length-prefixed strings. */
   add(id: StreamId, fields: string): void {
     const entry = id + fields;
     this.lastId = id;
@@ -157,7 +158,7 @@ export class Stream {
     return true;
   }
 
-  /** Removes the entries from one position up to another, which is not among them. */
+  /** Removes the entries in the range [from, to). */
   remove(from: number, to: number): void {
     if (this.#packed !== undefined) {
       this.#packed.splice(from, to - from);
@@ -179,14 +180,14 @@ export class Stream {
     return this.#groupRows === undefined ? undefined : StreamGroup.find(this.#groupRows, name);
   }
 
-  /** There is none of this name yet. */
+  /** Creates a group. No group with this name may exist. */
   createGroup(name: string, position: GroupPosition): StreamGroup {
     if (this.#packed !== undefined) this.#spread(this.#packed);
     this.#groupRows ??= new SortedRows(this.#record.sequence());
     return StreamGroup.create(this.#groupRows, name, position);
   }
 
-  /** Ends the work: writes everything. */
+  /** Writes the stream to its record. This is the last call on the stream. */
   save(): void {
     if (this.#groupRows?.sequence.length === 0) {
       this.#groupRows.sequence.abandon();
@@ -229,7 +230,7 @@ export class Stream {
   }
 }
 
-/** What an entry in a sequence counts as. */
+/** Returns the accounted size of an entry in a sequence. */
 function bytesOf({ length }: string): number {
   return lengthBytes(length) + length + ENTRY_BYTES;
 }
