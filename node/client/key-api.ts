@@ -33,15 +33,23 @@ export interface KeyPage {
   readonly next?: string;
 }
 
+/**
+ * Where a URL has its key. The query passes any proxy unchanged, but replicas of release 0.1.0 accept only the
+ * path.
+ */
+export type KeyAddressing = 'query' | 'path';
+
 export class KeyApi {
   readonly #transport: Transport;
+  readonly #addressing: KeyAddressing;
 
-  constructor(transport: Transport) {
+  constructor(transport: Transport, addressing: KeyAddressing = 'query') {
     this.#transport = transport;
+    this.#addressing = addressing;
   }
 
   async get(key: Bytes): Promise<StoredValue> {
-    const response = await this.#transport.read({ path: keyPath(key) });
+    const response = await this.#transport.read({ path: keyPath(key, this.#addressing) });
     const expiresAt = response.header('paxoskv-expires-at');
     const expiresAtMs = expiresAt === undefined ? undefined : Number(expiresAt);
     return { value: response.body, revision: revisionOf(response), expiresAtMs };
@@ -52,11 +60,13 @@ export class KeyApi {
     value: Bytes,
     { ttlMs, expiresAtMs, ifRevision }: PutOptions = {},
   ): Promise<{ readonly revision: number; readonly created: boolean }> {
-    const ttl = ttlMs === undefined ? '' : `&ttl=${ttlMs}ms`;
-    const expiry = expiresAtMs === undefined ? '' : `&expiresAtMs=${expiresAtMs}`;
+    const parameters = [
+      ...(ttlMs === undefined ? [] : [`ttl=${ttlMs}ms`]),
+      ...(expiresAtMs === undefined ? [] : [`expiresAtMs=${expiresAtMs}`]),
+    ];
     const response = await this.#transport.write({
       method: 'PUT',
-      path: `${keyPath(key)}${ttl}${expiry}`,
+      path: keyPath(key, this.#addressing, parameters),
       headers: preconditionHeader(ifRevision),
       body: copyBytes(value),
     });
@@ -66,7 +76,9 @@ export class KeyApi {
   /** Returns the revision of the deletion. */
   async delete(key: Bytes, { ifRevision }: WriteOptions = {}): Promise<number> {
     const headers = preconditionHeader(ifRevision);
-    return revisionOf(await this.#transport.write({ method: 'DELETE', path: keyPath(key), headers }));
+    return revisionOf(
+      await this.#transport.write({ method: 'DELETE', path: keyPath(key, this.#addressing), headers }),
+    );
   }
 
   /**
@@ -88,9 +100,13 @@ export class KeyApi {
   }
 }
 
-/** The key is a query parameter, because URL parsers remove `.` and `..` from a path. */
-export function keyPath(key: Bytes): string {
-  return `/v1/kv?key=${percentEncode(key)}`;
+export function keyPath(key: Bytes, addressing: KeyAddressing, parameters: readonly string[] = []): string {
+  const encoded = percentEncode(key);
+  // URL parsers remove the segments `.` and `..` from a path.
+  if (addressing === 'query' || /^\.{0,2}$/.test(encoded))
+    return [`/v1/kv?key=${encoded}`, ...parameters].join('&');
+  const path = `/v1/kv/${encoded.replaceAll('/', '%2f')}`;
+  return parameters.length === 0 ? path : `${path}?${parameters.join('&')}`;
 }
 
 function preconditionHeader(revision: number | undefined): Record<string, string> {

@@ -116,7 +116,7 @@ export const DEL: Command = {
 };
 
 function keyApi({ connections, signal }: Invocation): KeyApi {
-  return new KeyApi(new FailFastTransport(connections, signal));
+  return new KeyApi(new FailFastTransport(connections, signal), 'path');
 }
 
 /** `write` returns the revision of its change. A missing key or a failed condition is a negative result. */

@@ -44,7 +44,7 @@ class JsonImporter {
   #failure: unknown;
 
   constructor(server: RetryingClient, session: RedisSession, replaces: boolean, counts: ImportCounts) {
-    this.#api = new KeyApi(server);
+    this.#api = new KeyApi(server, 'path');
     this.#collections = new CollectionImporter(session, replaces, counts);
     this.#counts = counts;
     this.#replaces = replaces;

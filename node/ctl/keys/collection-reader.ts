@@ -17,7 +17,7 @@ export class CollectionReader {
 
   constructor(transport: Transport, key: Bytes, limit = PAGE_ITEMS_MAX) {
     this.#transport = transport;
-    this.#path = `${keyPath(key)}&elements=true&limit=${Math.min(limit, PAGE_ITEMS_MAX)}`;
+    this.#path = keyPath(key, 'path', ['elements=true', `limit=${Math.min(limit, PAGE_ITEMS_MAX)}`]);
   }
 
   /** Returns undefined after the last page, or if the collection is gone. Throws `CommandFailure`. */

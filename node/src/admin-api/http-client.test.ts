@@ -53,6 +53,18 @@ const echo: RequestListener = (request, response) => {
 
 const stallInBody: RequestListener = (_, response) => void response.write('first');
 
+test('a non-ASCII secret has the same bytes with and without a body', async (t) => {
+  const server = await serve(
+    t,
+    (request, response) => void response.end(request.headers.authorization, 'latin1'),
+  );
+  const client = clientFor(t);
+  for (const request of [GET, { ...GET, method: 'POST', body: '{}' }]) {
+    const { body } = await client.send({ ...server, secret: 'pässword' }, request);
+    assert.equal(body.toString('latin1'), 'Bearer pässword');
+  }
+});
+
 test('send() transmits the request with the secret, and returns a response of any status', async (t) => {
   const server = await serve(t, echo);
   const client = clientFor(t);

@@ -21,7 +21,7 @@ export const NEXT_VERSION: readonly Edit[] = [
 /** The leader assumes that members which are down support its version, as if they were rolled back unnoticed. */
 export const RAISES_WITHOUT_ABSENT_MEMBERS: Edit = [
   'replica/members/cluster-version-upgrade.ts',
-  /(?<=#known\.get\(peer\) \?\? )0/,
+  /(?<=#supported\.get\(peer\) \?\? )0/,
   'VERSION',
 ];
 
