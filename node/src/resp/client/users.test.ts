@@ -43,7 +43,7 @@ test('every command has categories that fit its flags, and its keys are known', 
   assert.deepEqual(
     listed.filter((name) => !isCommandName(name)),
     [],
-    'add them to kv/acl/catalog.ts',
+    'add them to kv/acl/other-commands.ts',
   );
   for (const { name, flags, keys } of COMMANDS) {
     const lower = name.toLowerCase();
