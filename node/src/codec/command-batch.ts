@@ -1,7 +1,8 @@
 /**
  * The value that a slot agrees on: a batch of commands, byte by byte. Integers are little-endian.
  *
- *     batch    version 1 (1) · tag: the proposing leader's ballot, round 6 · replica 6 · stamp ms 6 · number 6 · expire 1 · bundles
+ *     batch    version 1 (1) · tag: the proposing leader's ballot, round 6 · replica 6 · stamp ms 6 ·
+ *              number 6 · expire 1 · bundles
  *     bundle   length of the commands 4 · process 6 · first request 6 · requests 4 · commands
  *     command  code 1 · arguments 4 · arguments, each length 4 · bytes
  *              a code above 255 is written as 0 · code 2
@@ -41,9 +42,9 @@ const LONG_CODE = 0;
 const LONG_CODE_BYTES = 3;
 const ONE_BYTE_CODES = 256;
 /**
- * These codes are for commands that replicas log by themselves and that change no keys. Releases before 0.3.0 replay their
- * log before they compare versions, and crash on an unknown code. They skip a `kv.nop` with arguments, and so get far
- * enough to report that they are too old.
+ * These codes are for commands that replicas log by themselves and that change no keys. Releases before 0.3.0
+ * replay their log before they compare versions, and crash on an unknown code. They skip a `kv.nop` with
+ * arguments, and so get far enough to report that they are too old.
  */
 const FIRST_BOOKKEEPING_CODE = 221;
 const NOP_CODE = 205;

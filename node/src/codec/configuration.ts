@@ -18,9 +18,9 @@ export function encodeConfiguration(configuration: Configuration): Uint8Array {
 }
 
 /**
- * Throws `Corruption` that names the field when the bytes are not a configuration, and `NewerData` when it has a version
- * that this release does not support. Logs, snapshots, archives and frames all pass through here, so nothing of such a
- * version is ever applied.
+ * Throws `Corruption` that names the field when the bytes are not a configuration, and `NewerData` when it
+ * has a version that this release does not support. Logs, snapshots, archives and frames all pass through
+ * here, so nothing of such a version is ever applied.
  */
 export function decodeConfiguration(bytes: Uint8Array): Configuration {
   let parsed: unknown;

@@ -56,8 +56,8 @@ import { entryRecord } from './wal-record.ts';
 import { readSnapshotMessage, type SnapshotMessage, writeSnapshotMessage } from './snapshot-message.ts';
 
 /**
- * A follower forwards commands to the leader of `ballot`. The leader takes the requests of one process exactly
- * once and in order within a ballot, counted from `firstOfBallot`.
+ * A follower forwards commands to the leader of `ballot`. The leader takes the requests of one process
+ * exactly once and in order within a ballot, counted from `firstOfBallot`.
  */
 export interface Forward {
   readonly kind: 'forward';

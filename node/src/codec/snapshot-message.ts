@@ -31,7 +31,10 @@ export interface SnapshotPiece {
   readonly bytes: Uint8Array;
 }
 
-/** Where the bytes begin in the frame of a `snapshotChunk`, behind kind, slot and offset: see `writePieceHead`. */
+/**
+ * Where the bytes begin in the frame of a `snapshotChunk`, behind kind, slot and offset: see
+ * `writePieceHead`.
+ */
 export const PIECE_HEAD_BYTES = 13;
 
 export type SnapshotMessage = SnapshotOffer | SnapshotFetch | SnapshotPiece;

@@ -4,7 +4,8 @@
  *     offset  bytes  field
  *     0       4      length of the body (kind byte and what follows it, without the padding)
  *     4       4      CRC-32 of the body, begun with the length, so that a changed length is seen too
- *     8       1      kind: 1 header, 2 joined, 3 promise, 4 entry, 5 chosen, 6 batch, 7 trimmed, 8 start, 9 skipped
+ *     8       1      kind: 1 header, 2 joined, 3 promise, 4 entry, 5 chosen, 6 batch, 7 trimmed, 8 start,
+ *                    9 skipped
  *     9       …      fields of the kind, below
  *     …       0–7    zeros up to the next multiple of 8
  *
@@ -251,8 +252,8 @@ export function isIntact(source: Uint8Array, offset: number): boolean {
 }
 
 /**
- * Decodes the record at `offset`, whose checksum the caller has checked with `isIntact`. An entry
- * keeps a view of `source` as its `record`, not a copy. Throws `Corruption`, or `NewerData` on an unknown kind.
+ * Decodes the record at `offset`, whose checksum the caller has checked with `isIntact`. An entry keeps a
+ * view of `source` as its `record`, not a copy. Throws `Corruption`, or `NewerData` on an unknown kind.
  */
 export function decodeRecord(source: Uint8Array, offset: number): LogRecord {
   const length = bodyLength(source, offset);

@@ -112,7 +112,10 @@ export const WORK_OF_SCRIPTS = 32_000;
  */
 export const WORK_OF_ARGUMENT = 4;
 
-/** A transaction is applied without a pause, and a leader is replaced when it has been silent for about as long as this work takes. */
+/**
+ * The upper bound of the allowance. A transaction is applied without a pause, and a leader is replaced when
+ * it has been silent for about as long as this work takes.
+ */
 export const TRANSACTION_WORK_MAX = 200_000;
 
 /** The limit of versions 2 and 3, which skip the remaining commands when it is reached. */

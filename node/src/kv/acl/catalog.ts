@@ -63,8 +63,8 @@ export function isCommandName(name: string): boolean {
 }
 
 /**
- * Whether the replicas of this cluster version know the full name. A name in `OTHER_COMMANDS` was known before it
- * was implemented.
+ * Whether the replicas of this cluster version know the full name. A name in `OTHER_COMMANDS` was known
+ * before it was implemented.
  */
 export function isCommandNameIn(version: number, name: string): boolean {
   const since = DECLARED.get(name.replace(/\|.*/, ''))?.since ?? 0;

@@ -3,7 +3,9 @@ import { quotable } from '../error-replies.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 
 export interface Denial {
-  /** `option`: SORT would read keys that it does not name. `auth`: the password is wrong, or no longer valid. */
+  /**
+   * `option`: SORT would read keys that it does not name. `auth`: the password is wrong, or no longer valid.
+   */
   readonly reason: 'command' | 'key' | 'channel' | 'option' | 'auth';
   /** The name of that command, key, channel or option. */
   readonly object: string;

@@ -1,8 +1,9 @@
 /**
- * The commands of Redis 7.2 that the state machine does not execute: those that a connection answers, and those that
- * PaxosKV lacks. ACL rules may name all of them, so that rules written for Redis are valid. Replicas consult this list
- * while they apply the log, which is why it cannot be derived from the servers, and why it must not change within a
- * cluster version. A declaration in `kv/commands` takes precedence over it.
+ * The commands of Redis 7.2 that the state machine does not execute: those that a connection answers, and
+ * those that PaxosKV lacks. ACL rules may name all of them, so that rules written for Redis are valid.
+ * Replicas consult this list while they apply the log, which is why it cannot be derived from the servers,
+ * and why it must not change within a cluster version. A declaration in `kv/commands` takes precedence over
+ * it.
  */
 import { keyAt, keysFrom, type KeySpec } from '../declaration/key-specs.ts';
 

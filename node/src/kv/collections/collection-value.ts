@@ -3,8 +3,10 @@
  * consecutively, in insertion order. A large one keeps its elements in sequences (`sequence.ts`), and the
  * value points to them:
  *
- *     packed       0 · elements, as the type writes them; 2 · elements in a sorted order, where a type has one
- *     sequences    1 · bytes of all elements 6 · number of sequences 1 · sequences, each: page 4 · height 1 · length 4 · what the type adds
+ *     packed       0 · elements, as the type writes them;
+ *                  2 · elements in a sorted order, where a type has one
+ *     sequences    1 · bytes of all elements 6 · number of sequences 1 · sequences, each: page 4 ·
+ *                  height 1 · length 4 · what the type adds
  *
  * Page numbers are meaningless outside this process. A snapshot stores zeros in their place, and keeps the
  * elements in a separate section.
@@ -40,7 +42,10 @@ export function packedElements(value: string): string | undefined {
   return value.startsWith(SEQUENCES) ? undefined : value.slice(1);
 }
 
-/** Whether the elements are packed in a sorted order: a set of integers, or a hash whose fields have deadlines. */
+/**
+ * Whether the elements are packed in a sorted order: a set of integers, or a hash whose fields have
+ * deadlines.
+ */
 export function isSortedValue(value: string): boolean {
   return value.startsWith(PACKED_SORTED);
 }

@@ -10,7 +10,10 @@ import { FewMembers } from './sorted/few-members.ts';
 import { isScanCursor } from './named/named-entries.ts';
 import { changeCost, ManyMembers, type ScoredMember } from './sorted/sorted-members.ts';
 
-/** A set with more members, or a longer one, is large, as in Redis with its settings `zset-max-listpack-entries` and `zset-max-listpack-value`. */
+/**
+ * A set with more members, or a longer one, is large, as in Redis with its settings
+ * `zset-max-listpack-entries` and `zset-max-listpack-value`.
+ */
 const PACKED_MAX = 128;
 const PACKED_BYTES_MAX = 64;
 

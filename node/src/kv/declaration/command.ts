@@ -106,8 +106,8 @@ export function keysNamed({ keys }: Command, argumentCount: number): number {
 }
 
 /**
- * Estimates the work of a command from the number of its arguments. Each command inside a transaction or a session
- * takes at least three arguments: a code, a count and a key.
+ * Estimates the work of a command from the number of its arguments. Each command inside a transaction or a
+ * session takes at least three arguments: a code, a count and a key.
  */
 export function workExpected(target: Command, argumentCount: number): number {
   if (target.expectedWork !== undefined) return target.expectedWork;

@@ -1,5 +1,6 @@
 /**
- * The rows of a stream, in this order. Entries and pending entries ascend by id, groups and their consumers by name. What is unknown is empty.
+ * The rows of a stream, in this order. Entries and pending entries ascend by id, groups and their consumers
+ * by name. What is unknown is empty.
  *
  *     s · last id · highest deleted id · entries ever added
  *     e · id · fields and values

@@ -1,4 +1,7 @@
-/** A list of numbers that grows and shrinks at its end, in chunks outside of the JavaScript heap: it is never copied as a whole. */
+/**
+ * A list of numbers that grows and shrinks at its end, in chunks outside of the JavaScript heap: it is never
+ * copied as a whole.
+ */
 
 /** A chunk has 32 KiB: small enough for a tiny store, while four million numbers need only 1,000 chunks. */
 const CHUNK_SHIFT = 12;

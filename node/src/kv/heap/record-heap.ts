@@ -227,7 +227,10 @@ export class RecordHeap {
     );
   }
 
-  /** Reads the addresses of records, then their first bytes: see `KeyIndex.prefetch`. Negative ids are skipped. */
+  /**
+   * Reads the addresses of records, then their first bytes: see `KeyIndex.prefetch`. Negative ids are
+   * skipped.
+   */
   prefetch(ids: Int32Array, count: number): void {
     let read = 0;
     for (let index = 0; index < count; index += 1) {
@@ -557,7 +560,9 @@ export class RecordHeap {
     return target;
   }
 
-  /** Copies the first bytes of a record to the place that was reserved last, which keeps its id and its size. */
+  /**
+   * Copies the first bytes of a record into the latest allocation, preserving that allocation's id and size.
+   */
   #fill(target: Slab, source: Slab, from: number, bytes: number): void {
     const word = this.#unit * 2;
     const id = target.words[word + ID] as number;

@@ -20,7 +20,10 @@ export const SCRIPT_MEMORY_BYTES_MAX = 256 * MIB;
 /** The memory budget until the log has set one. It is what a replica with 256 MiB of memory can afford. */
 export const SCRIPT_BUDGET_BYTES_DEFAULT = 32 * MIB;
 
-/** The highest memory budget: enough for `SCRIPT_MEMORY_BYTES_MAX` with its overhead, and to compile the longest script. */
+/**
+ * The highest memory budget: enough for `SCRIPT_MEMORY_BYTES_MAX` with its overhead, and to compile the
+ * longest script.
+ */
 export const SCRIPT_BUDGET_BYTES_MAX = 1024 * MIB;
 
 /** One unit of `WorkMeter` takes as long as this many steps. */

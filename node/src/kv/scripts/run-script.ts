@@ -71,7 +71,8 @@ export function runScript(
   const outcome = withinBudget(client, script.globals, context.random, (): Reply => {
     const reply = replyOfRun(script, invocation, client);
     if (!(reply instanceof ErrorReply) || store.state.agreedVersion < SINCE.wholeUnits) return reply;
-    // A script may handle these errors. If it fails after one of them, a limit has cut it or its transaction short.
+    // A script may handle these errors. If it fails after one of them, a limit has cut it or its transaction
+    // short.
     if (limits.wasReached) throw new LimitReached(limitError(reply.message.replace(/\.$/, '')));
     if (client.refusedGrowth !== undefined && store.units.isInTransaction)
       throw new LimitReached(client.refusedGrowth);

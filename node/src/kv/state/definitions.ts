@@ -23,7 +23,10 @@ export type Derive<Value> = (texts: ReadonlyMap<string, string>) => Value;
 /** The approximate overhead of a map entry and the headers of its two strings. */
 const ENTRY_BYTES = 96;
 
-/** Settings whose names begin like this are limits that the leader proposes. Clients cannot name them, and they do not count as data. */
+/**
+ * Settings whose names begin like this are limits that the leader proposes. Clients cannot name them, and
+ * they do not count as data.
+ */
 export const LIMIT_PREFIX = 'limit:';
 
 class Table {
@@ -138,8 +141,8 @@ export class Definitions {
   }
 
   /**
-   * Calls the listener after each change of that kind, and when a snapshot has replaced the store. It runs in the middle of a command, so it
-   * must not execute another. Returns what removes the listener.
+   * Calls the listener after each change of that kind, and when a snapshot has replaced the store. It runs in
+   * the middle of a command, so it must not execute another. Returns what removes the listener.
    */
   onChange(kind: DefinitionKind, listener: () => void): () => void {
     const { listeners } = this.#tables[kind];

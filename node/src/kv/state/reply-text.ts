@@ -2,8 +2,10 @@
  * Serializes replies for sessions, so that a reply's memory is its length and a snapshot can store it
  * unchanged. Each reply starts with a character for its kind, and strings are length-prefixed.
  *
- *     nil _ · number #n; · bigint (n; · double ,n; · coordinate .n; · string $length:text · status +length:text · error -length:text
- *     array *count: elements · set ~count: elements · map %count: fields and values · pairs &count: both of each ·
+ *     nil _ · number #n; · bigint (n; · double ,n; · coordinate .n; · string $length:text ·
+ *     status +length:text · error -length:text
+ *     array *count: elements · set ~count: elements · map %count: fields and values ·
+ *     pairs &count: both of each ·
  *     keyed !count: keys and what belongs to them · no array @ · scalar of RESP3 =length:text
  */
 import assert from 'node:assert/strict';

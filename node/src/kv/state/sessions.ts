@@ -29,8 +29,8 @@ export class Sessions {
   readonly #limits: SessionLimits;
   readonly #onEviction: (id: string) => void;
   /**
-   * The least recently used first: a `Map` keeps the order of insertion, and a session that is used is inserted
-   * again.
+   * The least recently used first: a `Map` keeps the order of insertion, and a session that is used is
+   * inserted again.
    */
   readonly #table = new Map<string, SessionImage>();
   #bytes = 0;

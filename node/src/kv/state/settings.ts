@@ -1,4 +1,7 @@
-/** The parameters that CONFIG SET changes for the whole cluster. All replicas must accept the same names and values. */
+/**
+ * The parameters that CONFIG SET changes for the whole cluster. All replicas must accept the same names and
+ * values.
+ */
 import assert from 'node:assert/strict';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ReadonlyDefinitions } from './definitions.ts';
@@ -6,7 +9,10 @@ import { NOTIFY_SETTING, parseEventClasses } from './event-classes.ts';
 import { parseInteger } from '../../redis/integer.ts';
 
 export interface Setting {
-  /** The first cluster version that has the setting. Until it is agreed, a CONFIG SET that names it stays out of the log. */
+  /**
+   * The first cluster version that has the setting. Until it is agreed, a CONFIG SET that names it stays out
+   * of the log.
+   */
   readonly since: number;
   readonly initial: string;
   /** The value as CONFIG GET shows it, or the rule that it breaks. */

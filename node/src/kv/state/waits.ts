@@ -1,14 +1,14 @@
 /**
- * Clients that wait for an element, such as those of `BLPOP`: a part of the state, so that all replicas know
- * who has waited longest.
+ * The clients that are blocked until an element arrives, as in `BLPOP`. They are replicated state, so that
+ * all replicas agree on which client has waited longest.
  *
  *     begin ──► waits ──► an element is there: offered ──► take: the reply, and the wait is over
  *                 ▲                                          │
  *                 └────────── another client took it ────────┘
  *
- * An offer leaves the element where it is. The process whose client waits takes it by a command of its own,
- * and only while the client is there. So no element leaves its collection for a client that is gone, and none
- * has to be put back.
+ * An offer does not remove the element. The blocked client's process takes it with a separate command, and
+ * only while the client is connected. No element is therefore removed for a disconnected client, and none has
+ * to be put back.
  */
 import { Status } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';

@@ -112,8 +112,9 @@ export function* inBatches<Item>(items: Iterable<Item>, costOf: (item: Item) => 
 const NAMED_COST_MIN = 4 * STEP_COST;
 
 /**
- * Changes a collection for each of `count` elements that a command names, and saves it. The reply is `first` plus the number of elements for which
- * `change` is true. The size of a request bounds this work, so it is never refused.
+ * Changes a collection for each of `count` elements that a command names, and saves it. The reply is `first`
+ * plus the number of elements for which `change` is true. The size of a request bounds this work, so it is
+ * never refused.
  */
 export function changeEach(
   collection: { save(): void },

@@ -15,7 +15,10 @@ export const REPLY_TOO_LARGE = limitError(
   `ERR the reply is too large: the limit is ${REPLY_BYTES_MAX} bytes, request it in parts`,
 );
 
-/** In a transaction or a script every replica builds the reply, so it must fit the memory budget of the smallest one. */
+/**
+ * In a transaction or a script every replica builds the reply, so it must fit the memory budget of the
+ * smallest one.
+ */
 export function refuseOverBudget(keyspace: Keyspace, replyBytes: number): ErrorReply | undefined {
   if (replyBytes <= UNCHECKED_REPLY_BYTES_MAX || !keyspace.atomicUnit.rollsBackAtLimit) return undefined;
   const budgetBytes = keyspace.atomicUnit.memoryBudgetBytes;

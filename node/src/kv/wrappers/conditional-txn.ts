@@ -2,7 +2,8 @@
  * A conditional transaction of `/v1/txn`. It atomically executes the first branch if all conditions hold, and
  * the second otherwise. It is encoded as the arguments of one logged command:
  *
- *     n, n × (key, condition's kind, what is expected), commands of the first branch, then each command of both branches: code, m, m × argument
+ *     n, n × (key, condition's kind, what is expected), commands of the first branch,
+ *     then each command of both branches: code, m, m × argument
  *
  * Numbers are decimal strings. Only PaxosKV servers write this encoding, so a malformed one is a bug.
  */

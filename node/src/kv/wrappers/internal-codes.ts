@@ -31,7 +31,9 @@ export const INTERNAL = {
   manageUser: 644,
 } as const;
 
-/** The commands that run scripts. Like wrappers they execute other commands, so their codes are needed here. */
+/**
+ * The commands that run scripts. Like wrappers they execute other commands, so their codes are needed here.
+ */
 export const SCRIPT_CODES = {
   eval: 576,
   evalSha: 577,

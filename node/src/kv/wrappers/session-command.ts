@@ -28,7 +28,9 @@ export function parseSequence(text: string): number | undefined {
   return Number.isSafeInteger(sequence) ? sequence : undefined;
 }
 
-/** `fingerprint`: a hash of the client's whole request, which detects another request with the same number. */
+/**
+ * `fingerprint`: a hash of the client's whole request, which detects another request with the same number.
+ */
 export function encodeOnce(
   { session, sequence }: OnceKey,
   fingerprint: string,

@@ -27,7 +27,9 @@ export function wrappedCommands(code: number, args: readonly string[]): readonly
   return WRAPPERS.get(code)?.(args) ?? NONE;
 }
 
-/** The arguments of `kv.wait.begin` are a process, a number and a ticket, followed by the blocking command. */
+/**
+ * The arguments of `kv.wait.begin` are a process, a number and a ticket, followed by the blocking command.
+ */
 export function commandOfWait(args: readonly string[]): QueuedCommand {
   return { code: Number(args[3]), args: args.slice(4) };
 }

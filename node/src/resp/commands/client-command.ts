@@ -157,7 +157,10 @@ export function clientLine(handle: ClientHandle, nowMs: number): string {
   );
 }
 
-/** The old form names one address and replies OK; the new one takes filters and replies with the number of closed connections. */
+/**
+ * The old form names one address and replies OK; the new one takes filters and replies with the number of
+ * closed connections.
+ */
 function kill(caller: Caller, args: readonly string[]): ClientReply {
   if (args.length === 2) {
     for (const handle of caller.server.clients.values()) {

@@ -1,4 +1,7 @@
-/** CLUSTER and related commands: describe the cluster to clients that choose a node themselves, as Redis Cluster does. */
+/**
+ * CLUSTER and related commands: describe the cluster to clients that choose a node themselves, as Redis
+ * Cluster does.
+ */
 import { parseInteger } from '../../redis/integer.ts';
 import { ErrorReply, MapReply, OK } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
@@ -20,7 +23,10 @@ const NO_CLUSTER = new ErrorReply(
   'CLUSTERDOWN this replica does not belong to a cluster yet: connect to another replica',
 );
 
-/** On the plain port, refuses the command as Redis does with `cluster_enabled` 0, after the checks of subcommand and arity. */
+/**
+ * On the plain port, refuses the command as Redis does with `cluster_enabled` 0, after the checks of
+ * subcommand and arity.
+ */
 function onlyOnClusterPort(command: ConnectionCommand): ConnectionCommand {
   const run: Run = (caller, args) =>
     caller.server.mode === 'cluster' ? command.run(caller, args) : (command.refuse(args) ?? DISABLED);

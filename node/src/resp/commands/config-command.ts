@@ -1,6 +1,7 @@
 /**
- * CONFIG: the settings of the cluster, which change through the log, and the other parameters that Redis clients and tools look at. To set
- * one of these to its present value succeeds, for tools that insist on a value.
+ * CONFIG: the settings of the cluster, which change through the log, and the other parameters that Redis
+ * clients and tools look at. To set one of these to its present value succeeds, for tools that insist on a
+ * value.
  */
 import { CONFIGURE } from '../../kv/commands/internal/server.ts';
 import { SETTING_ALIASES, settingName, settingOf, SETTINGS } from '../../kv/state/settings.ts';

@@ -1,6 +1,6 @@
 /**
- * Declares the commands that a connection answers itself, because they are not about keys. The declarations have the
- * same shape as those of the state machine in `kv/declaration/declaration.ts`.
+ * Declares the commands that a connection answers itself, because they are not about keys. The declarations
+ * have the same shape as those of the state machine in `kv/declaration/declaration.ts`.
  */
 import type { ClientLogin } from '../../auth/passwords.ts';
 import { type Command, wrongArity, fitsArity } from '../../kv/declaration/command.ts';
@@ -87,7 +87,10 @@ export interface CommandFacts extends Description {
 }
 
 export interface ConnectionCommand extends CommandFacts {
-  /** The error for an unknown subcommand or a wrong number of arguments. MULTI asks before it queues the command. */
+  /**
+   * The error for an unknown subcommand or a wrong number of arguments. MULTI asks before it queues the
+   * command.
+   */
   readonly refuse: (args: readonly string[]) => ErrorReply | undefined;
   readonly run: Run;
   readonly delegate?: Delegate | undefined;

@@ -1,4 +1,7 @@
-/** Subscribing, and asking who has subscribed. `PUBLISH` is in `kv/commands/pubsub/publish.ts`, since the log can hold it. */
+/**
+ * Subscribing, and asking who has subscribed. `PUBLISH` is in `kv/commands/pubsub/publish.ts`, since the log
+ * can hold it.
+ */
 import { PATTERN_TOO_LONG } from '../../kv/commands/support/scan-options.ts';
 import { quotable } from '../../kv/error-replies.ts';
 import { Glob } from '../../redis/glob.ts';

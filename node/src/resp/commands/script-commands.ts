@@ -1,4 +1,7 @@
-/** `SCRIPT` and `FUNCTION`. Scripts and libraries belong to the cluster, so the store executes most subcommands. */
+/**
+ * `SCRIPT` and `FUNCTION`. Scripts and libraries belong to the cluster, so the store executes most
+ * subcommands.
+ */
 import assert from 'node:assert/strict';
 import type { Command } from '../../kv/declaration/command.ts';
 import { FUNCTION_SUBCOMMANDS as FUNCTION } from '../../kv/commands/scripting/functions.ts';

@@ -126,7 +126,10 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   }),
 ];
 
-/** Reads this replica's own data, since it is about this process. `SAMPLES` has no effect: all elements are counted. */
+/**
+ * Reads this replica's own data, since it is about this process. `SAMPLES` has no effect: all elements are
+ * counted.
+ */
 function memoryUsage({ server }: Caller, args: Arguments<2>): ClientReply {
   const [, key] = args;
   const reader = new ArgumentReader(args, 2);
@@ -149,7 +152,10 @@ function memoryStats({ server }: Caller): ClientReply {
   ]);
 }
 
-/** Never has to wait: the replies to earlier writes come first, and a write gets its reply when a quorum has it on disk. */
+/**
+ * Never has to wait: the replies to earlier writes come first, and a write gets its reply when a quorum has
+ * it on disk.
+ */
 function wait({ server }: Caller, args: readonly string[]): ClientReply {
   const refused = refuseNumbers(args);
   return refused ?? acknowledging(server.topology.status());

@@ -71,8 +71,8 @@ export function unknownCommand(name: string, args: readonly string[]): ErrorRepl
 }
 
 /**
- * Whether a line belongs to an HTTP request. A web page can make a browser send one to this port, with a body that looks like commands: as
- * in Redis, they must not be executed.
+ * Whether a line belongs to an HTTP request. A web page can make a browser send one to this port, with a body
+ * that looks like commands: as in Redis, they must not be executed.
  */
 export function isHttp(name: string): boolean {
   const lower = name.toLowerCase();

@@ -1,6 +1,6 @@
 /**
- * Every command that a Redis client may send. Those about keys come from `kv/commands/client-commands.ts`. A new file
- * of commands about the connection, the server or the cluster is listed below.
+ * Every command that a Redis client may send. Those about keys come from `kv/commands/client-commands.ts`. A
+ * new file of commands about the connection, the server or the cluster is listed below.
  */
 import type { CommandEntry, TableCommand } from './command-entry.ts';
 import { aclCommand } from '../commands/acl-command.ts';

@@ -1,6 +1,7 @@
 /**
- * Decides who answers a request: the connection itself, its transaction, or the replica. It opens a place in the reply queue for each
- * request, and fills it when the reply is known. `command-table.ts` says which command is answered in which way.
+ * Decides who answers a request: the connection itself, its transaction, or the replica. It opens a place in
+ * the reply queue for each request, and fills it when the reply is known. `command-table.ts` says which
+ * command is answered in which way.
  */
 import type { ClientLogin } from '../../auth/passwords.ts';
 import type { Command } from '../../kv/declaration/command.ts';
@@ -97,7 +98,9 @@ export class Dispatcher implements ReplySink, Caller {
     return entry !== undefined && mustWaitForEarlier(entry, this.#replies, this.#transaction);
   }
 
-  /** Handles the parser's request. False when the request must wait for earlier ones: dispatch it again later. */
+  /**
+   * Handles the parser's request. False when the request must wait for earlier ones: dispatch it again later.
+   */
   dispatch(): boolean {
     const { name, args } = this.#parser;
     const entry = commandEntry(name);

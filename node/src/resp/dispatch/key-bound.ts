@@ -1,6 +1,6 @@
 /**
- * How many keys a command, a transaction or the watches of a connection may name. During an upgrade the lower limit of the older release
- * holds, since all replicas must execute the same commands.
+ * How many keys a command, a transaction or the watches of a connection may name. During an upgrade the lower
+ * limit of the older release holds, since all replicas must execute the same commands.
  */
 import { COMMAND_KEYS_MAX, OLDER_COMMAND_KEYS_MAX } from '../../kv/limits.ts';
 import { ErrorReply } from '../../redis/reply.ts';

@@ -5,7 +5,9 @@ const NO_PAUSE =
 const NO_MASTER =
   'PaxosKV is no replica of a Redis; to copy and follow one, use paxosctl import --from redis://HOST';
 
-/** By name in lower case. The errors still begin like those for any unknown command, which clients look for. */
+/**
+ * By name in lower case. The errors still begin like those for any unknown command, which clients look for.
+ */
 export const MISSING_COMMANDS: ReadonlyMap<string, string> = new Map([
   ['client|pause', NO_PAUSE],
   ['client|unpause', NO_PAUSE],

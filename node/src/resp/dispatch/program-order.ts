@@ -1,6 +1,7 @@
 /**
- * Keeps the requests of one connection in their order. Reads and writes overtake each other inside the replica, so a connection never
- * has both there at once: a read that follows an unanswered write goes through the log too, and a write waits for earlier reads.
+ * Keeps the requests of one connection in their order. Reads and writes overtake each other inside the
+ * replica, so a connection never has both there at once: a read that follows an unanswered write goes through
+ * the log too, and a write waits for earlier reads.
  */
 import type { CommandEntry } from './command-entry.ts';
 import type { ReplyQueue } from '../connection/reply-queue.ts';
@@ -21,7 +22,8 @@ export function mustWaitForEarlier(
   if (entry.data !== undefined) {
     if (transaction.open) return false;
     if (entry.data.access === 'write') return reads > 0;
-    // A long read would block the log. One at a time for each client, so that other clients are served in between.
+    // A long read would block the log. One at a time for each client, so that other clients are served in
+    // between.
     return entry.data.mayTakeLong && writes + reads > 0;
   }
   // A delegated command may write, or read what an earlier one has written.

@@ -1,6 +1,7 @@
 /**
- * `PXKV.SESSION` and `PXKV.ONCE`. A client opens a session and numbers its requests. When it gets no reply to one, it sends the request
- * again, to any replica: the cluster executes it once, and the client gets the same reply. Each request becomes one command of the log.
+ * `PXKV.SESSION` and `PXKV.ONCE`. A client opens a session and numbers its requests. When it gets no reply to
+ * one, it sends the request again, to any replica: the cluster executes it once, and the client gets the same
+ * reply. Each request becomes one command of the log.
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';

@@ -1,6 +1,6 @@
 /**
- * MULTI, EXEC and WATCH of one connection. Commands are queued here. EXEC sends them as one command, with the revisions of the watched
- * keys: it has the same result on any leader.
+ * MULTI, EXEC and WATCH of one connection. Commands are queued here. EXEC sends them as one command, with the
+ * revisions of the watched keys: it has the same result on any leader.
  */
 import type { Request } from '../../kv/acl/selector.ts';
 import { type Command, keysNamed } from '../../kv/declaration/command.ts';

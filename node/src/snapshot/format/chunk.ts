@@ -3,7 +3,7 @@
  *
  *     offset  bytes  field
  *     0       4      length of the body (kind byte and what follows it)
- *     4       4      CRC-32 of length and body, going on from the CRC-32 of the chunk before (the first from 0)
+ *     4       4      CRC-32 of length and body, seeded with the previous chunk's CRC-32 (0 for the first)
  *     8       1      kind
  *     9       …      fields of the kind
  *

@@ -1,11 +1,13 @@
 /**
  * The content digest: a SHA-256 hash of everything that a store holds at one slot.
  *
- * It is computed from the sections of a snapshot, because their items are the canonical form of the state: they do not depend on the
- * memory layout, the hash seed or the history of a replica, and whatever is added to the state is added to them. Each section has a hash
- * of its own, which leaves out the chunk boundaries. A snapshot can therefore be hashed in parts: see `snapshot/trial-load.ts`.
+ * It is computed from the sections of a snapshot, because their items are the canonical form of the state:
+ * they do not depend on the memory layout, the hash seed or the history of a replica, and whatever is added
+ * to the state is added to them. Each section has a hash of its own, which leaves out the chunk boundaries. A
+ * snapshot can therefore be hashed in parts: see `snapshot/trial-load.ts`.
  *
- * Replicas of different releases compare this digest. The encoding of the items may change only with the cluster version.
+ * Replicas of different releases compare this digest. The encoding of the items may change only with the
+ * cluster version.
  */
 import { createHash, type Hash } from 'node:crypto';
 import type { StoreHeader } from '../../kv/database/store-view.ts';
@@ -54,7 +56,10 @@ export function contentDigestOf(snapshot: { next(): Uint8Array | undefined }): s
   return digest.finish();
 }
 
-/** The header without the cluster, the position in the log and the rolling digest, which describe how the contents came about. */
+/**
+ * The header without the cluster, the position in the log and the rolling digest, which describe how the
+ * contents came about.
+ */
 function countersOf(store: StoreHeader): Buffer {
   const applier = { applied: 0, epoch: { round: 0, replica: 0 }, batchNumber: 0, stampMs: 0 };
   const chunk = encodeHeader(

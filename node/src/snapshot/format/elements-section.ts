@@ -1,7 +1,8 @@
 /**
  * The elements of large collections: those in sequences. Since version 3.
  *
- *     key length 4 · bytes of the entries 4 · which sequence of the collection 1 · key · entries, each with its length in front
+ *     key length 4 · bytes of the entries 4 · which sequence of the collection 1 · key ·
+ *     entries, each with its length in front
  *
  * An item holds consecutive entries of one sequence. It ends after a fixed number of bytes, regardless of
  * page boundaries, so replicas that have applied the same slots write the same bytes.

@@ -1,11 +1,12 @@
 /**
  * The records of a snapshot, in the order of their keys.
  *
- *     key length 3 · type 1 · value length 4 · create revision 6 · modify revision 6 · version 6 · create sequence 6 ·
+ *     key length 3 · type 1 · value length 4 · create revision 6 · modify revision 6 · version 6 ·
+ *     create sequence 6 ·
  *     deadline ms 8, all bits of the double, 0 for none · key · value
  *
- * The types are those of `kv/heap/value-type.ts`, a string is 0. The value of a large collection only says how many elements follow in the section
- * behind (`elements-section.ts`).
+ * The types are those of `kv/heap/value-type.ts`, a string is 0. The value of a large collection only says
+ * how many elements follow in the section behind (`elements-section.ts`).
  */
 import { elementPlaces, withoutPages } from '../../kv/collections/collection-value.ts';
 import { Corruption } from '../../errors.ts';

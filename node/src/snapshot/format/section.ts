@@ -1,6 +1,6 @@
 /**
- * A part of a snapshot that consists of many items of one kind, in as many chunks as they need. The fields of each chunk
- * begin with the number of its items, so that a snapshot can be counted without being decoded.
+ * A part of a snapshot that consists of many items of one kind, in as many chunks as they need. The fields of
+ * each chunk begin with the number of its items, so that a snapshot can be counted without being decoded.
  */
 import { Corruption } from '../../errors.ts';
 import type { StoreRestorer } from '../../kv/store-restorer.ts';
@@ -14,7 +14,10 @@ export const COUNT_BYTES = 4;
 /** The offset of the first item from the start of the chunk. It follows the item count. */
 export const ITEMS_OFFSET = CHUNK_HEADER_BYTES + COUNT_BYTES;
 
-/** Writes the section's chunks, not yet sealed, about `CHUNK_FIELDS_BYTES` at a time; undefined after the last. */
+/**
+ * Writes the section's chunks, not yet sealed, about `CHUNK_FIELDS_BYTES` at a time; undefined after the
+ * last.
+ */
 export interface SectionWriter {
   next(buffer: ChunkBuffer): Buffer | undefined;
 }

@@ -1,7 +1,8 @@
 /**
  * The sessions of a snapshot, the least recently used first: their order decides which is evicted next.
  *
- *     sequence 8, a double · id length 1 · fingerprint length 1 · reply kept 1 (0 or 1) · reply length 4 · id · fingerprint · reply
+ *     sequence 8, a double · id length 1 · fingerprint length 1 · reply kept 1 (0 or 1) · reply length 4 ·
+ *     id · fingerprint · reply
  */
 import { Corruption } from '../../errors.ts';
 import type { SessionImage } from '../../kv/state/sessions.ts';

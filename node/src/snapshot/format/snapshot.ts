@@ -2,10 +2,12 @@
  * A snapshot serializes all state that applying the log depends on, at one slot. The bytes are identical on
  * every replica that has applied the slot, and are used for restarts, lagging replicas and backups.
  *
- *     header · records … · deletions … · sessions … · elements … · waits … · definitions … · end        each a chunk or several: `chunk.ts`
+ *     header · records … · deletions … · sessions … · elements … · waits … · definitions … · end
  *
- * The kinds of chunks ascend. The end counts what came before it: chunks 6 · bytes 6 · items of all sections 6. Its
- * checksum is the checksum of the whole snapshot.
+ * Each part takes one or more chunks (`chunk.ts`).
+ *
+ * The kinds of chunks ascend. The end counts what came before it: chunks 6 · bytes 6 · items of all sections
+ * 6. Its checksum is the checksum of the whole snapshot.
  *
  * Snapshots are written and read one chunk at a time, each in a fraction of a millisecond, so that the caller
  * can yield to the event loop between chunks.
@@ -68,7 +70,10 @@ export class SnapshotWriter {
   #bytes = 0;
   #items = 0;
 
-  /** `header.store` is the view's header, and the rest was taken in the same turn in which the view was opened. */
+  /**
+   * `header.store` is the view's header, and the rest was taken in the same turn in which the view was
+   * opened.
+   */
   constructor(header: SnapshotHeader, view: ViewContent) {
     this.#header = header;
     this.#sections = sectionsOf(view);
@@ -174,7 +179,10 @@ export class SnapshotVerifier {
     return chunk;
   }
 
-  /** To be called when all bytes were given and `step` has returned false. Throws `Corruption` unless the snapshot is whole. */
+  /**
+   * To be called when all bytes were given and `step` has returned false. Throws `Corruption` unless the
+   * snapshot is whole.
+   */
   finish(): SnapshotSummary {
     const { offset, pending } = this.#chunks;
     if (!this.ended) throw damageAt(offset + pending, 'it stops before its end');

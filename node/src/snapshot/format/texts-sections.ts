@@ -1,6 +1,6 @@
 /**
- * The sections whose items are lists of texts: clients that wait for an element, and definitions, each in the order in which they were added.
- * Since version 3.
+ * The sections whose items are lists of texts: clients that wait for an element, and definitions, each in the
+ * order in which they were added. Since version 3.
  *
  *     length 4 · texts of `WaitImage` or `DefinitionImage`, each with its length in front
  */

@@ -5,7 +5,10 @@ export interface ElementRules {
   readonly type: ValueType;
   /** False if an element consists only of its name. */
   readonly hasPayload: boolean;
-  /** A collection with more elements than that, or a longer name or payload, is large, as in Redis with its default settings. */
+  /**
+   * A collection with more elements than that, or a longer name or payload, is large, as in Redis with its
+   * default settings.
+   */
   readonly packedMax: number;
   readonly packedBytesMax: number;
   /** Up to this many integers are packed in sorted order, if there are no other elements. 0 disables this. */

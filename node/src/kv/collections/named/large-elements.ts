@@ -1,6 +1,6 @@
 /**
- * The elements of a large hash or set, in a sequence. When fields of a hash have deadlines, these are kept as a sorted set would keep scores: in two
- * sequences more. A field that has expired is hidden until the log deletes it.
+ * The elements of a large hash or set, in a sequence. Field deadlines are stored like the scores of a sorted
+ * set, in two more sequences. A field that has expired is hidden until the log deletes it.
  */
 import { isPast } from '../../heap/key-record.ts';
 import type { CollectionRecord } from '../collection-record.ts';

@@ -2,9 +2,11 @@
  * The bytes of the pages of a sequence. They never leave the process.
  *
  *     leaf    the entries, each with its length in front (`entry-text.ts`)
- *     node    its children, each: page 4 · first leaf below it 4 · entries below it 4 · prefix of its first entry 4
+ *     node    its children, each: page 4 · first leaf below it 4 · entries below it 4 ·
+ *             prefix of its first entry 4
  *
- * A *prefix* is the first four bytes of an entry as a signed number in the same order. Where prefixes differ, a search reads no other page.
+ * A *prefix* is the first four bytes of an entry as a signed number in the same order. Where prefixes differ,
+ * a search reads no other page.
  */
 import { lengthAt, lengthBytes } from './entry-text.ts';
 

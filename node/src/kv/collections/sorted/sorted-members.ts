@@ -1,6 +1,6 @@
 /**
- * The members of a sorted set in the order of score and member: what both forms have in common, and the form of a large set.
- * A member's position in that order is its rank.
+ * The members of a sorted set in the order of score and member: what both forms have in common, and the form
+ * of a large set. A member's position in that order is its rank.
  */
 import type { SequenceRoot, Sequence } from '../pages/sequence.ts';
 import { NamedEntries } from '../named/named-entries.ts';

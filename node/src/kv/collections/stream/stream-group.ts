@@ -1,6 +1,7 @@
 /**
- * A consumer group of a stream while a command works with it. All groups of a stream share one set of rows. Groups and consumers have numbers,
- * so that a pending entry takes the same room however long their names are.
+ * A consumer group of a stream while a command works with it. All groups of a stream share one set of rows.
+ * Groups and consumers have numbers, so that a pending entry takes the same room however long their names
+ * are.
  *
  *     key                                   value
  *     #                                     the last number given out
@@ -66,7 +67,7 @@ export class StreamGroup {
     return rows.count(GROUPS);
   }
 
-  /** In the order of their names. */
+  /** Returns all groups, ordered by name. */
   static all(rows: SortedRows): Iterable<StreamGroup> {
     return rows.within(GROUPS).map(({ key, value }) => new StreamGroup(rows, key, value));
   }
@@ -76,7 +77,7 @@ export class StreamGroup {
     return value === undefined ? undefined : new StreamGroup(rows, name, value);
   }
 
-  /** There is none of this name yet. */
+  /** Creates a group. No group with this name may exist. */
   static create(rows: SortedRows, name: string, position: GroupPosition): StreamGroup {
     const group = new StreamGroup(rows, name, takeNumber(rows) + FIRST_ID);
     group.moveTo(position);
@@ -102,7 +103,7 @@ export class StreamGroup {
     return this.#rows.count(this.#key('c'));
   }
 
-  /** In the order of their names. */
+  /** Returns the consumers, ordered by name. */
   consumers(): Iterable<Consumer> {
     return this.#rows.within(this.#key('c')).map(({ key, value }) => consumerOf(key, value));
   }
@@ -112,7 +113,7 @@ export class StreamGroup {
     return value === undefined ? undefined : consumerOf(name, value);
   }
 
-  /** There is none of this name yet. */
+  /** Creates a consumer. No consumer with this name may exist. */
   createConsumer(name: string, seenMs: number): Consumer {
     const consumer = { name, number: takeNumber(this.#rows), seenMs, activeMs: undefined };
     this.#rows.set(this.#key('n', consumer.number), name);

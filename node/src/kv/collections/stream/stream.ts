@@ -7,7 +7,8 @@
  *     packed     own · entries, each with its length in front
  *     entry      id 16 · fields and values, each with its length in front
  *
- * A stream with consumer groups is never packed. A second sequence holds them (`stream-group.ts`), and what it takes (8) follows `own`.
+ * A stream with consumer groups is never packed. A second sequence holds them (`stream-group.ts`), and its
+ * size (8) follows `own`.
  *
  *     const stream = new Stream(keyspace, key);
  *     stream.add(id, fields);
