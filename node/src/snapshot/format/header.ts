@@ -3,9 +3,8 @@
  *
  *     magic 8 bytes "PaxosKVS" · format version 2 · cluster id 16 · slot 6 · epoch, round 6 · replica 6 ·
  *     batch number 6 · stamp ms 6 · revision 6 · create sequence 6 · digest 4 · 4 ·
- *     revision at which all keys
- *     were last deleted together 6 · data quota 6 · the leader's disk is full 1 · number of keys 6 ·
- *     number of configurations 4 ·
+ *     revision at which all keys were last deleted together 6 · data quota 6 ·
+ *     the leader's disk is full 1 · number of keys 6 · number of configurations 4 ·
  *     configurations, each: from slot 6 · length 4 · configuration, as in an entry
  *
  * No field is specific to a replica, so replicas that have applied the same slots write the same bytes.
