@@ -34,8 +34,8 @@ export async function runEtcdBenchmark(
 }
 
 /**
- * Throws when the output is not the generator's summary, or counts errors. Of fewer than a hundred requests it
- * prints no 99th percentile: that is then the slowest.
+ * Throws when the output is not the generator's summary, or counts errors. Of fewer than a hundred requests
+ * it prints no 99th percentile: that is then the slowest.
  */
 export function parseEtcdBenchmark(output: string): LoadResult {
   const value = (pattern: RegExp, name: string): number => {

@@ -11,7 +11,9 @@ export interface Load {
   readonly valueBytes?: number;
   /** All requests go to one follower; if undefined, to the leader. */
   readonly at?: 'follower';
-  /** What is sent in the place of `SET` or `GET`. Systems that do not speak Redis's protocol skip such a load. */
+  /**
+   * What is sent in the place of `SET` or `GET`. Systems that do not speak Redis's protocol skip such a load.
+   */
   readonly command?: RedisCommand;
   /** The name of a load of the same run that this one is compared with, at PaxosKV. */
   readonly comparedWith?: string;
@@ -21,7 +23,10 @@ export interface Load {
 export const VALUE_BYTES = 256;
 /** Puts and gets draw their keys from this many, unless `--keys` names another number. */
 export const KEYS = 100_000;
-/** Loads with values of their own draw from fewer keys, so that the data of all servers together fits into memory. */
+/**
+ * Loads with values of their own draw from fewer keys, so that the data of all servers together fits into
+ * memory.
+ */
 const SIZED_BYTES_MAX = 64 * 1024 * 1024;
 
 const CURVE_CLIENTS = [1, 3, 10, 30, 100, 300, 1_000];

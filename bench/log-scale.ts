@@ -8,7 +8,10 @@ export interface LogScale {
 
 const STEPS = [1, 2, 5];
 
-/** From the tick below the smallest value, at `start`, to the one above the largest, at `end`. All values are above 0. */
+/**
+ * From the tick below the smallest value, at `start`, to the one above the largest, at `end`. All values are
+ * above 0.
+ */
 export function logScale(values: readonly number[], start: number, end: number): LogScale {
   const [min, max] = [Math.min(...values), Math.max(...values)];
   if (!(min > 0 && Number.isFinite(max))) throw new RangeError('a logarithmic axis needs values above 0');

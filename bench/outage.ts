@@ -36,8 +36,8 @@ export async function measureOutages(
 }
 
 /**
- * Milliseconds until a write is acknowledged. Sends a new one every 10 ms without waiting for those before: one
- * that was on its way to a dead leader may never be answered.
+ * Milliseconds until a write is acknowledged. Sends a new one every 10 ms without waiting for those before:
+ * one that was on its way to a dead leader may never be answered.
  */
 export async function untilWritten(write: () => Promise<unknown>): Promise<number> {
   const startedAt = performance.now();

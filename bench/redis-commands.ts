@@ -1,6 +1,7 @@
 /**
- * Commands about Redis's types, and a script, as redis-benchmark sends them. As in its own tests, each type has one large collection, with as
- * many fields or members as there are keys. Values are as long as those of `SET`, and so are the ten elements of a range together.
+ * Commands about Redis's types, and a script, as redis-benchmark sends them. As in its own tests, each type
+ * has one large collection, with as many fields or members as there are keys. Values are as long as those of
+ * `SET`, and so are the ten elements of a range together.
  */
 import { createHash } from 'node:crypto';
 
@@ -9,7 +10,10 @@ type Words = (value: string) => readonly string[];
 export interface RedisCommand {
   readonly name: string;
   readonly words: Words;
-  /** Sent before the first run, so that the command finds something: some hundred times, or so often for each key. */
+  /**
+   * Sent before the first run, so that the command finds something: some hundred times, or so often for each
+   * key.
+   */
   readonly setup?: { readonly words: Words; readonly timesPerKey: number };
 }
 
@@ -39,7 +43,10 @@ export const TYPE_READS: readonly RedisCommand[] = [
   { name: 'zrange', words: () => ['ZRANGE', 'sorted-set', '0', '9'], setup: { words: zadd, timesPerKey: 1 } },
 ];
 
-/** A token bucket that also counts the requests. In one line, because redis-benchmark prints the command in its results. */
+/**
+ * A token bucket that also counts the requests. In one line, because redis-benchmark prints the command in
+ * its results.
+ */
 const TOKEN_BUCKET = [
   "local now = tonumber(redis.call('TIME')[1])",
   "local bucket = redis.call('HMGET', KEYS[1], 'tokens', 'at')",

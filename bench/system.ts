@@ -32,7 +32,10 @@ export interface System {
   /** Sends that many operations to the leader or to a follower, about keys that are drawn from so many. */
   run(load: Load, operations: number, keys: number): Promise<LoadResult>;
   disturbances?(): Promise<Disturbances>;
-  /** Stops all servers and starts them again: milliseconds from the start to the first write that is acknowledged. */
+  /**
+   * Stops all servers and starts them again: milliseconds from the start to the first write that is
+   * acknowledged.
+   */
   readonly restart?: () => Promise<number>;
   /**
    * Kills the leader's process and starts it again: milliseconds from its death to the next write that a

@@ -1,4 +1,6 @@
-/** The parts of the cluster's chart that are made: values and their schema mirror the description of the spec. */
+/**
+ * The parts of the cluster's chart that are made: values and their schema mirror the description of the spec.
+ */
 import { dump } from 'js-yaml';
 import type { Field, Fields } from '../operator/src/resource/schema/description.ts';
 import { type Schema, structuralSchema } from '../operator/src/resource/schema/structural-schema.ts';

@@ -1,4 +1,7 @@
-/** `manifests/install.yaml`: the operator's chart with its values as they come, for whoever has no Helm. Helm makes it; where there is none, it stays. */
+/**
+ * `manifests/install.yaml`: the operator's chart with its values as they come, for whoever has no Helm. Helm
+ * makes it; where there is none, it stays.
+ */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { globSync, readFileSync } from 'node:fs';

@@ -15,7 +15,10 @@ import { fileURLToPath } from 'node:url';
 
 const root = path.join(path.dirname(fileURLToPath(import.meta.url)), '..');
 const pinnedNode = path.join(root, 'node_modules/.bin/node');
-/** An installation takes less than a minute, but npm waits for ever for a download that stalls in an install script. */
+/**
+ * An installation takes less than a minute, but npm waits for ever for a download that stalls in an install
+ * script.
+ */
 const INSTALL_SECONDS = '300';
 
 if (!isInstalled()) {
@@ -59,8 +62,9 @@ async function install() {
 }
 
 /**
- * `npx paxosctl` must find our own program, never a package of that name from a registry. npm links it, but only when
- * it installs; a checkout that was installed before the program came to be, or moved, gets the link here.
+ * `npx paxosctl` must find our own program, never a package of that name from a registry. npm links it, but
+ * only when it installs; a checkout that was installed before the program came to be, or moved, gets the link
+ * here.
  * @param {string} workspace
  */
 function linkPrograms(workspace) {

@@ -1,6 +1,6 @@
 /**
- * `npm run manifests`: copies the release number from `package.json` to the files that repeat it, and generates the files
- * below `manifests/` and `charts/`. A test fails when one of them is stale.
+ * `npm run manifests`: copies the release number from `package.json` to the files that repeat it, and
+ * generates the files below `manifests/` and `charts/`. A test fails when one of them is stale.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,7 @@
-/** The files of the bundle for OperatorHub and the Operator Lifecycle Manager (OLM), made from `manifests/install.yaml` and the chart. */
+/**
+ * The files of the bundle for OperatorHub and the Operator Lifecycle Manager (OLM), made from
+ * `manifests/install.yaml` and the chart.
+ */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { dump, load, loadAll } from 'js-yaml';
@@ -90,7 +93,10 @@ export function bundleFiles(repository: string): ManifestFile[] {
   ];
 }
 
-/** OLM names the namespaces to manage in an annotation of the pod. The Lease is in the operator's own by default. */
+/**
+ * OLM names the namespaces to manage in an annotation of the pod. The Lease is in the operator's own by
+ * default.
+ */
 function deployment(manifest: Manifest): object {
   const spec = structuredClone(manifest.spec) as DeploymentSpec;
   const [container] = spec.template.spec.containers;

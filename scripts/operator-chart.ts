@@ -1,4 +1,7 @@
-/** The parts of the operator's chart that are made: the definition of PaxosCluster, and the rules of its Roles. */
+/**
+ * The parts of the operator's chart that are made: the definition of PaxosCluster, and the rules of its
+ * Roles.
+ */
 import { dump } from 'js-yaml';
 import {
   CLUSTER_PERMISSIONS,

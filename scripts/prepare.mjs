@@ -1,4 +1,7 @@
-/** npm runs this before it packs PaxosKV or installs it from git or a path. Plain JavaScript, for whatever Node.js the machine has. */
+/**
+ * npm runs this before it packs PaxosKV or installs it from git or a path. Plain JavaScript, for whatever
+ * Node.js the machine has.
+ */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 

@@ -1,4 +1,7 @@
-/** Generated from `monitoring/alerts`: the rules for Prometheus, the head of each runbook, and the table of all alerts. */
+/**
+ * Generated from `monitoring/alerts`: the rules for Prometheus, the head of each runbook, and the table of
+ * all alerts.
+ */
 import { dump } from 'js-yaml';
 import type { Alert } from '../monitoring/alerts/alert.ts';
 import { ALERTS, ruleGroups } from '../monitoring/alerts/rules.ts';
@@ -14,7 +17,10 @@ export function rulesFile(): string {
   return `# Made by \`npm run manifests\`.\n${dump({ groups: ruleGroups() }, { lineWidth: -1, noRefs: true })}`;
 }
 
-/** The runbook with the severity, the duration and the expression of its alert between the title and the first chapter. */
+/**
+ * The runbook with the severity, the duration and the expression of its alert between the title and the first
+ * chapter.
+ */
 export function runbookWith(page: string, { name, severity, for: time, expr }: Alert): string {
   const chapters = page.indexOf(FIRST_CHAPTER);
   if (chapters === -1) throw new Error(`docs/runbooks/${name}.md has no chapter "${FIRST_CHAPTER.trim()}"`);

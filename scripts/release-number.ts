@@ -1,6 +1,7 @@
 /**
- * The `version` in the root `package.json` is the only source of the release number. This module lists the files that
- * repeat it, and `npm run manifests` updates them. Generated files take it from the constants that are listed here.
+ * The `version` in the root `package.json` is the only source of the release number. This module lists the
+ * files that repeat it, and `npm run manifests` updates them. Generated files take it from the constants that
+ * are listed here.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Makes JavaScript of the sources, for the package and the images. Types become blanks and `.ts` becomes `.js`, so every line and column of a
- * stack trace is that of the source.
+ * Makes JavaScript of the sources, for the package and the images. Types become blanks and `.ts` becomes
+ * `.js`, so every line and column of a stack trace is that of the source.
  *
  *     node scripts/strip-types.ts FROM TO      copies a folder that way
  */

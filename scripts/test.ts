@@ -32,7 +32,9 @@ const REPORTERS = { summary: summaryReporter, spec: new spec(), tap, dot, junit 
 const RUNNER_OPTION = /^--test-(?:reporter|concurrency)=/;
 
 const root = path.join(import.meta.dirname, '..');
-/** Each test file is a process that loads much of the same source: compiled once, it takes half a second less. */
+/**
+ * Each test file is a process that loads much of the same source: compiled once, it takes half a second less.
+ */
 const COMPILE_CACHE = path.join(root, 'node_modules/.cache/compiled');
 const wantsClusters = process.argv[2] === '--clusters';
 const given = process.argv.slice(wantsClusters ? 3 : 2);
@@ -47,7 +49,10 @@ const files = globSync('{node,operator,test,bench,monitoring}/**/*.test.ts', { c
       : filters.some((filter) => file.includes(filter)),
   );
 
-/** What stands beside the sources is quick, but for alerts, which Prometheus judges; so is what only reads the repository. */
+/**
+ * What stands beside the sources is quick, but for alerts, which Prometheus judges; so is what only reads the
+ * repository.
+ */
 function startsClusters(file: string): boolean {
   if (file.startsWith('monitoring/alerts/')) return true;
   return file.startsWith('test/') && !file.startsWith('test/repository/');

@@ -1,6 +1,6 @@
 /**
- * The values of a chart as a table for its README, made of the comments in `values.yaml`: a comment that begins with `# --` stands
- * above the value that it explains, and goes on over the lines until there.
+ * The values of a chart as a table for its README, made of the comments in `values.yaml`: a comment that
+ * begins with `# --` stands above the value that it explains, and goes on over the lines until there.
  */
 import { load } from 'js-yaml';
 

@@ -1,4 +1,7 @@
-/** A whole cluster behind passwords, a cluster secret and TLS: it works, it lets nobody else in, and all three can be replaced. */
+/**
+ * A whole cluster behind passwords, a cluster secret and TLS: it works, it lets nobody else in, and all three
+ * can be replaced.
+ */
 import assert from 'node:assert/strict';
 import { execFile, spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** The charts: their values are explained, bounded and of this release; what they make has the rights that the operator needs, and no others. */
+/**
+ * The charts: their values are explained, bounded and of this release; what they make has the rights that the
+ * operator needs, and no others.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

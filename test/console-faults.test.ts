@@ -1,6 +1,7 @@
 /**
- * What the consoles of real replicas say of faults that are made here, and that they say it no more afterwards. Faults that alerts are
- * about, too, are made in test/alerts, where the consoles are asked as well.
+ * What the consoles of real replicas say of faults that are made here, and that they say it no more
+ * afterwards. Faults that alerts are about, too, are made in test/alerts, where the consoles are asked as
+ * well.
  */
 import { test } from 'node:test';
 import { OTHER_SECRET, SECRET, secretsOf } from '../node/src/auth/testing/secret-files.ts';

@@ -1,4 +1,7 @@
-/** One byte changes in the memory of one replica: `paxosctl verify`, the metrics of the alert and the archiver must notice. */
+/**
+ * One byte changes in the memory of one replica: `paxosctl verify`, the metrics of the alert and the archiver
+ * must notice.
+ */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import path from 'node:path';

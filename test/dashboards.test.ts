@@ -1,7 +1,7 @@
 /**
- * The dashboards against a real Prometheus that scrapes live replicas and the operator, with the labels that the monitors attach:
- * every query of every panel is answered, for every choice of the variables, also with a replica down and with another
- * leader; and what is shown changes when a fault is made.
+ * The dashboards against a real Prometheus that scrapes live replicas and the operator, with the labels that
+ * the monitors attach: every query of every panel is answered, for every choice of the variables, also with a
+ * replica down and with another leader; and what is shown changes when a fault is made.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

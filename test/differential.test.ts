@@ -18,7 +18,10 @@ import { requestArbitrary, type Words } from './testing/requests.arbitrary.ts';
 import { isSameApartFromOrderAndClock } from './testing/same-reply.ts';
 
 const REDIS_SERVER = '/usr/bin/redis-server';
-/** The requests are new each time only if a number of runs is given, so that a rare difference does not fail another change. */
+/**
+ * The requests are new each time only if a number of runs is given, so that a rare difference does not fail
+ * another change.
+ */
 const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
 const RUNS = runsGiven === undefined ? { numRuns: 250, seed: 1 } : { numRuns: Number(runsGiven) };
 

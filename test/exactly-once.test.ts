@@ -1,4 +1,7 @@
-/** Clients in sessions, while replicas die: whatever they ask for is done exactly once, over RESP and over HTTP. */
+/**
+ * Clients in sessions, while replicas die: whatever they ask for is done exactly once, over RESP and over
+ * HTTP.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

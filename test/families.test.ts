@@ -1,6 +1,6 @@
 /**
- * Random commands about each type of value, to a store and to a real Redis, where one is installed: both protocol versions of each reply must be
- * the same bytes.
+ * Random commands about each type of value, to a store and to a real Redis, where one is installed: both
+ * protocol versions of each reply must be the same bytes.
  */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
@@ -15,7 +15,10 @@ import { keyArbitrary, one, type Words, words } from './testing/families/family.
 import { FAMILIES } from './testing/families/all-families.ts';
 import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
 
-/** With a number of runs given the requests are new each time; without, always the same, so that a rare difference does not fail another change. */
+/**
+ * With a number of runs given the requests are new each time; without, always the same, so that a rare
+ * difference does not fail another change.
+ */
 const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
 const RUNS = runsGiven === undefined ? { numRuns: 150, seed: 1 } : { numRuns: Number(runsGiven) };
 
@@ -39,7 +42,10 @@ class StoreUnderTest {
   }
 }
 
-/** The elements of a reply in one order. Of a map or pairs each field stays with its value, being next to it in both. */
+/**
+ * The elements of a reply in one order. Of a map or pairs each field stays with its value, being next to it
+ * in both.
+ */
 function sorted(reply: string): string {
   return reply.split('\r\n').toSorted().join('\r\n');
 }

@@ -1,4 +1,7 @@
-/** A disk that is full to the last block: nobody dies, nothing is lost, what frees memory goes on, and it ends by itself. */
+/**
+ * A disk that is full to the last block: nobody dies, nothing is lost, what frees memory goes on, and it ends
+ * by itself.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import {
@@ -29,7 +32,10 @@ const VALUE_BYTES = 64 * 1024;
 const WRITES_MAX = (DISK_MIB * 1024 * 1024) / VALUE_BYTES;
 const OTHER = 'other';
 
-/** Two snapshots of these keys, and 130 MiB of segments: by far no room for as much log as there is data, which is when one is due. */
+/**
+ * Two snapshots of these keys, and 130 MiB of segments: by far no room for as much log as there is data,
+ * which is when one is due.
+ */
 const TIGHT_KEYS = 90;
 const TIGHT_DISK_MIB = 330;
 const TIGHT_WRITES = 400;
@@ -191,7 +197,8 @@ test(
     }
     t.diagnostic(`after ${acknowledged} writes of 64 KiB: ${[...refusals].join()}`);
     assert.match([...refusals].join(), /^-(?:MISCONF|CLUSTERDOWN|UNKNOWNOUTCOME) /);
-    // A leader that can't even write what it has begun steps down: what the replica holds can be read all the same.
+    // A leader that can't even write what it has begun steps down: what the replica holds can be read all the
+    // same.
     const reader = await open(cluster, 0);
     assert.equal(await reader.ask('READONLY'), '+OK\r\n');
     assert.equal(await reader.ask('GET', OTHER), '$4\r\nkept\r\n');

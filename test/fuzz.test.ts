@@ -1,4 +1,7 @@
-/** Whatever bytes come in at a client's port: the process lives, its memory stays, and those who make sense are served. */
+/**
+ * Whatever bytes come in at a client's port: the process lives, its memory stays, and those who make sense
+ * are served.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';

@@ -1,4 +1,7 @@
-/** Entries that cannot be applied: what replicas and tools report, and the ways out. The bugs come from `testing/apply-bugs.ts`. */
+/**
+ * Entries that cannot be applied: what replicas and tools report, and the ways out. The bugs come from
+ * `testing/apply-bugs.ts`.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,7 @@
-/** Random commands to our server and to a real Redis, where one is installed: both must publish the same keyspace notifications. */
+/**
+ * Random commands to our server and to a real Redis, where one is installed: both must publish the same
+ * keyspace notifications.
+ */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
@@ -52,14 +55,17 @@ async function eventsOf(
   await writer.connection.pipeline([['MULTI'], words, ['EXEC']]);
   await client.ask('PING');
   const events = client.pushes.splice(0).map((push) => push.slice('pmessage * __keyevent@0__:'.length));
-  // Here all new keys of a command come first, an overwritten key is not new, and a key that is named twice has one event.
+  // Here all new keys of a command come first, an overwritten key is not new, and a key that is named twice
+  // has one event.
   const mayOverwrite = /^(rename|copy|sort)$/i.test(words[0] ?? '');
   return [...new Set(events)]
     .filter((event) => !(mayOverwrite && event.startsWith('new ')))
     .toSorted((one, other) => Number(other.startsWith('new ')) - Number(one.startsWith('new ')));
 }
 
-/** Here an event follows a change: `LTRIM` may make none, and a `BITFIELD` that fails may lengthen its string. */
+/**
+ * Here an event follows a change: `LTRIM` may make none, and a `BITFIELD` that fails may lengthen its string.
+ */
 function mayDiffer(words: Words, ours: readonly string[]): boolean {
   return words[0] === 'LTRIM' ? ours.length === 0 : words[0] === 'BITFIELD' && words.includes('FAIL');
 }

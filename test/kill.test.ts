@@ -1,4 +1,6 @@
-/** Real processes are killed with -9 under load: what was acknowledged is there, and nothing was done twice. */
+/**
+ * Real processes are killed with -9 under load: what was acknowledged is there, and nothing was done twice.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually } from '../node/src/testing/eventually.ts';

@@ -1,4 +1,7 @@
-/** Very many keys that end in one moment: nobody sees any of them any more, however many are left to be deleted. */
+/**
+ * Very many keys that end in one moment: nobody sees any of them any more, however many are left to be
+ * deleted.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually } from '../node/src/testing/eventually.ts';

@@ -1,4 +1,7 @@
-/** Real processes come and go under load: from one replica to five and back, and nothing that was acknowledged is lost. */
+/**
+ * Real processes come and go under load: from one replica to five and back, and nothing that was acknowledged
+ * is lost.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseReplicaStatus } from '../node/src/admin-api/replica-status.ts';

@@ -11,7 +11,10 @@ import { dataRequestArbitrary, type Words } from './testing/requests.arbitrary.t
 import { type ReplyValue, RespConnection, valueOf } from './testing/resp-connection.ts';
 import { isSameApartFromOrderAndClock } from './testing/same-reply.ts';
 
-/** The requests are new each time only if a number of runs is given, so that a rare difference does not fail another change. */
+/**
+ * The requests are new each time only if a number of runs is given, so that a rare difference does not fail
+ * another change.
+ */
 const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
 const RUNS = runsGiven === undefined ? { numRuns: 250, seed: 1 } : { numRuns: Number(runsGiven) };
 
@@ -71,7 +74,8 @@ test('random requests are answered as by ioredis-mock', async (t) => {
         if (ours instanceof Error) continue;
         const method = (mock as unknown as Record<string, Method>)[nameOf(words).toLowerCase()];
         const theirs = await method?.call(mock, ...words.slice(1));
-        // The mock keeps a deadline that has passed until the key is read, and would apply it to the next value.
+        // The mock keeps a deadline that has passed until the key is read, and would apply it to the next
+        // value.
         await mock.exists(words[1] ?? '');
         assert.ok(
           JSON.stringify(ours) === JSON.stringify(theirs) ||

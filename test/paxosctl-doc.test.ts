@@ -11,7 +11,9 @@ import { RealCluster } from './testing/real-cluster.ts';
 
 const root = path.join(import.meta.dirname, '..');
 
-/** A reader at a terminal: a folder with the data of a cluster that runs, and another process now and then. */
+/**
+ * A reader at a terminal: a folder with the data of a cluster that runs, and another process now and then.
+ */
 class Reader {
   readonly #t: TestContext;
   readonly #cwd: string;
@@ -77,7 +79,10 @@ class Reader {
   };
 }
 
-/** A port of `npm start` (the thousands may be 5 to 9) becomes the one that is `distance` further, and the other way round. */
+/**
+ * A port of `npm start` (the thousands may be 5 to 9) becomes the one that is `distance` further, and the
+ * other way round.
+ */
 function moved(text: string, distance: number): string {
   return text.replaceAll(/(?<=\s|:|^)\d{4,5}(?=\s|,|$)/gm, (digits) => {
     const [from, to] = [Number(digits), Number(digits) + distance];

@@ -1,4 +1,7 @@
-/** `paxosctl import --from` with a real Redis. PAXOSKV_TEST_REDIS names another release of it, PAXOSKV_TEST_SEED another load. */
+/**
+ * `paxosctl import --from` with a real Redis. PAXOSKV_TEST_REDIS names another release of it,
+ * PAXOSKV_TEST_SEED another load.
+ */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -66,7 +66,10 @@ async function dumpCollections(cluster: RealCluster, writes: readonly string[][]
   return payloads.join();
 }
 
-/** What clients of the old cluster remember: a tag of a value that is lost, and a place to watch on from, below or above. */
+/**
+ * What clients of the old cluster remember: a tag of a value that is lost, and a place to watch on from,
+ * below or above.
+ */
 async function assertNoRevisionComesAgain(cluster: RealCluster, revision: number): Promise<void> {
   const { httpPort } = cluster.address(0);
   const url = `http://127.0.0.1:${httpPort}/v1`;
@@ -276,7 +279,8 @@ test('verify checks snapshots, and takes a torn end for what it is', async (t) =
   await cluster.kill(0);
   const sound = succeeded(await paxosctl(['verify', '--dir', directory]));
   assert.match(sound.out, /snapshot-\d{12} +ok +slot \d+, 4 keys/);
-  // What a write leaves that the power failed under: some of its sectors, behind the last one that was synced.
+  // What a write leaves that the power failed under: some of its sectors, behind the last one that was
+  // synced.
   const segment = path.join(directory, 'log-000000000001');
   flipBit(segment, readFileSync(segment).length - 700);
   const torn = succeeded(await paxosctl(['verify', '--dir', directory]));

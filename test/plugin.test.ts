@@ -1,4 +1,7 @@
-/** `kubectl paxoskv` with real replicas behind a stand-in for kubectl. The story `plugin` has the real Kubernetes. */
+/**
+ * `kubectl paxoskv` with real replicas behind a stand-in for kubectl. The story `plugin` has the real
+ * Kubernetes.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';

@@ -1,4 +1,7 @@
-/** Clients that behave badly, many at once: the memory of a replica stays bounded, and a client that behaves is served. */
+/**
+ * Clients that behave badly, many at once: the memory of a replica stays bounded, and a client that behaves
+ * is served.
+ */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

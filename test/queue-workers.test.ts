@@ -1,4 +1,7 @@
-/** A queue as its users write it: each worker moves a job to a list of its own before it works on it, and looks there first. */
+/**
+ * A queue as its users write it: each worker moves a job to a list of its own before it works on it, and
+ * looks there first.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually } from '../node/src/testing/eventually.ts';

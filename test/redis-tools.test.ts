@@ -34,7 +34,10 @@ async function descriptions(port: number): Promise<Map<string, string>> {
   );
 }
 
-/** Redis 7.2 has changed the arity of the first four. The keys of SORT have no specification there, and channels none here. */
+/**
+ * Redis 7.2 has changed the arity of the first four. The keys of SORT have no specification there, and
+ * channels none here.
+ */
 const UNLIKE_REDIS_7_0 = /^(?:zrank|zrevrank|command\|getkeys.*|sort.*|spublish|s(?:un)?subscribe)$/;
 
 test('COMMAND tells the same arities and keys as Redis', { skip }, async (t) => {

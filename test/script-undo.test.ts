@@ -1,4 +1,7 @@
-/** Random commands about all types, called by scripts: what is undone leaves no trace, and a restored replica computes the same. */
+/**
+ * Random commands about all types, called by scripts: what is undone leaves no trace, and a restored replica
+ * computes the same.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -15,7 +18,10 @@ import { keyArbitrary, one, type Words, words } from './testing/families/family.
 const runsGiven = process.env['PAXOSKV_TEST_RUNS'];
 const RUNS = runsGiven === undefined ? { numRuns: 8, seed: 1 } : { numRuns: Number(runsGiven) };
 
-/** Its arguments are commands, each behind the number of its words. With a key it runs out of memory at the end. */
+/**
+ * Its arguments are commands, each behind the number of its words. With a key it runs out of memory at the
+ * end.
+ */
 const SCRIPT = `local at, replies = 1, {}
 while at <= #ARGV do
   replies[#replies + 1] = redis.pcall(unpack(ARGV, at + 1, at + ARGV[at]))

@@ -1,4 +1,7 @@
-/** Scripts and functions, to a server of ours and to a real Redis, where one is installed: the replies must be the same bytes. */
+/**
+ * Scripts and functions, to a server of ours and to a real Redis, where one is installed: the replies must be
+ * the same bytes.
+ */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';

@@ -1,4 +1,7 @@
-/** Five small programs share a cluster whose leader is killed every ten seconds. Each has a client at every replica. */
+/**
+ * Five small programs share a cluster whose leader is killed every ten seconds. Each has a client at every
+ * replica.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually } from '../node/src/testing/eventually.ts';
@@ -74,7 +77,10 @@ function game(): Program {
   };
 }
 
-/** Each request is judged as a limiter in memory would. Time goes by turns, so that no window runs out during an election. */
+/**
+ * Each request is judged as a limiter in memory would. Time goes by turns, so that no window runs out during
+ * an election.
+ */
 function rateLimiter(): Program {
   const allowed = new Map<number, number[]>();
   return {

@@ -1,6 +1,6 @@
 /**
- * A replica that lags behind all logs takes over a snapshot, with real processes: after it was away, while it is killed in the
- * middle of it again and again, and with an empty disk in place of its own.
+ * A replica that lags behind all logs takes over a snapshot, with real processes: after it was away, while it
+ * is killed in the middle of it again and again, and with an empty disk in place of its own.
  */
 import assert from 'node:assert/strict';
 import { readdirSync, rmSync, statSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Stale reads on real processes: answered without a quorum, with an honest age, and never by who was never level. */
+/**
+ * Stale reads on real processes: answered without a quorum, with an honest age, and never by who was never
+ * level.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually } from '../node/src/testing/eventually.ts';

@@ -1,4 +1,7 @@
-/** What `paxosctl recover` makes of the disks that a simulated cluster leaves behind when its power fails in the midst of faults. */
+/**
+ * What `paxosctl recover` makes of the disks that a simulated cluster leaves behind when its power fails in
+ * the midst of faults.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { planRecovery, type RecoveryPlan } from '../node/ctl/offline/recovery-plan.ts';
@@ -83,7 +86,10 @@ function imagesOf(disk: Disk): Map<string, Uint8Array> {
   return new Map([...disk.directory.names].map(([name, inode]) => [name, inode.read(0, inode.size)]));
 }
 
-/** What the log holds for a slot that is known chosen, or what the plan takes; undefined when a snapshot stands for it. */
+/**
+ * What the log holds for a slot that is known chosen, or what the plan takes; undefined when a snapshot
+ * stands for it.
+ */
 async function valueAt(
   base: ReplicaDirectory,
   entries: readonly Entry[],
@@ -139,8 +145,8 @@ test(`${SEEDS} wrecks: recovery invents nothing, a quorum keeps all, and the new
 });
 
 /**
- * Writes the new replica's directory, and reads it as a replica would. Answers 1 when there was a digest to compare what is certain
- * with, else 0.
+ * Writes the new replica's directory, and reads it as a replica would. Answers 1 when there was a digest to
+ * compare what is certain with, else 0.
  */
 async function checkSeed(
   cluster: Cluster,

@@ -1,4 +1,7 @@
-/** Bursts of traced requests, as a busy replica tells them: exporter and collector are real, the requests are told and not made. */
+/**
+ * Bursts of traced requests, as a busy replica tells them: exporter and collector are real, the requests are
+ * told and not made.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { StoreReplica } from '../node/src/replica/testing/store-replica.ts';

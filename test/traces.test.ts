@@ -1,4 +1,6 @@
-/** Traces of requests to real replicas, as a collector gets them; and what happens when there is no collector. */
+/**
+ * Traces of requests to real replicas, as a collector gets them; and what happens when there is no collector.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Collector, type Span } from './testing/collector.ts';
@@ -26,7 +28,10 @@ async function rootOf(collector: Collector, name: string, parts: number): Promis
   );
 }
 
-/** Parts begin and end in their order, within the whole; only the leader's own disk may take longer than the answer. */
+/**
+ * Parts begin and end in their order, within the whole; only the leader's own disk may take longer than the
+ * answer.
+ */
 function assertStory(collector: Collector, root: Span, names: readonly string[]): void {
   const parts = collector.below(root);
   assert.deepEqual(parts.map(({ name }) => name).toSorted(), names.toSorted());

@@ -1,4 +1,7 @@
-/** A replica that can't begin on its directory says whether starting it again helps, by its exit code, and what to do. */
+/**
+ * A replica that can't begin on its directory says whether starting it again helps, by its exit code, and
+ * what to do.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync, type SpawnSyncOptions } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

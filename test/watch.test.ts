@@ -10,7 +10,10 @@ import { eventually } from '../node/src/testing/eventually.ts';
 import { Load } from './testing/load.ts';
 import { RealCluster } from './testing/real-cluster.ts';
 
-/** Watches everything, resumes at the next replica when its own is gone, and writes down each revision that it hears of. */
+/**
+ * Watches everything, resumes at the next replica when its own is gone, and writes down each revision that it
+ * hears of.
+ */
 class Watcher {
   readonly revisions: number[] = [];
   readonly ends: string[] = [];
@@ -148,7 +151,10 @@ test('a restarted replica says from which revision on it knows what changed', as
   assert.deepEqual([created?.data['from'], change?.id], [4, '4']);
 });
 
-/** The page of docs/watch.md, run by the `EventSource` of Node.js; it prints what it holds whenever that changes. */
+/**
+ * The page of docs/watch.md, run by the `EventSource` of Node.js; it prints what it holds whenever that
+ * changes.
+ */
 function startPage(t: TestContext, cluster: RealCluster): { readonly seen: string[]; readonly pid: number } {
   const text = readFileSync(path.join(import.meta.dirname, '../docs/watch.md'), 'utf8');
   const [, page = ''] = /^```javascript\n([^]*?)^```$/m.exec(text) ?? [];

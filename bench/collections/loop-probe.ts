@@ -1,4 +1,7 @@
-/** Loaded into a replica by `--import`: answers each connection to `LOOP_PROBE_PORT` with the pauses of the event loop since the one before. */
+/**
+ * Loaded into a replica by `--import`: answers each connection to `LOOP_PROBE_PORT` with the pauses of the
+ * event loop since the one before.
+ */
 import { createServer } from 'node:net';
 import { threadMs } from './thread-time.ts';
 

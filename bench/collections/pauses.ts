@@ -1,4 +1,6 @@
-/** The life of one large collection of each type, in the steps that a replica takes, and the longest of them. */
+/**
+ * The life of one large collection of each type, in the steps that a replica takes, and the longest of them.
+ */
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { PausedRead, PausedWrite } from '../../node/src/kv/execution/paused-command.ts';

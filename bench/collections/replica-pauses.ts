@@ -1,4 +1,7 @@
-/** The life of one large collection at a real replica, which a second one joins, and the longest pauses of their event loops. */
+/**
+ * The life of one large collection at a real replica, which a second one joins, and the longest pauses of
+ * their event loops.
+ */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

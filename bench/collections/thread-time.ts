@@ -1,4 +1,7 @@
-/** Processor time of the thread of the event loop, collections of garbage included: other programs do not add to it. */
+/**
+ * Processor time of the thread of the event loop, collections of garbage included: other programs do not add
+ * to it.
+ */
 
 export function threadMs(): number {
   // Linux brings the time of a running thread up to date for this call, and not for the next.

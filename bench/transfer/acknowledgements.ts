@@ -1,4 +1,7 @@
-/** When writes were acknowledged, and for how long none was: what a change of the leader costs all clients together. */
+/**
+ * When writes were acknowledged, and for how long none was: what a change of the leader costs all clients
+ * together.
+ */
 
 export class Acknowledgements {
   #times: number[] = [];
@@ -13,8 +16,8 @@ export class Acknowledgements {
   }
 
   /**
-   * The longest time without one that began or ended between `fromMs` and `throughMs`; Infinity if none came before or after,
-   * since then nobody knows how long it was. Forgets everything before `fromMs`.
+   * The longest time without one that began or ended between `fromMs` and `throughMs`; Infinity if none came
+   * before or after, since then nobody knows how long it was. Forgets everything before `fromMs`.
    */
   longestGapMs(fromMs: number, throughMs: number): number {
     const firstInside = this.#times.findIndex((time) => time >= fromMs);

@@ -1,6 +1,7 @@
 /**
- * `npm run bench:transfer`: how long nobody's writes are acknowledged when the lead is handed over. Three replicas as `npm start`
- * runs them, clients at all of them, and one transfer after the other to whichever voter is level.
+ * `npm run bench:transfer`: how long nobody's writes are acknowledged when the lead is handed over. Three
+ * replicas as `npm start` runs them, clients at all of them, and one transfer after the other to whichever
+ * voter is level.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';

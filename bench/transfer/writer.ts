@@ -1,6 +1,7 @@
 /**
- * A client that writes as fast as it is answered, and does what a client should: what was *not done* it sends again, at once and
- * on the same connection. Any other answer but OK, and a connection that breaks, is a failed write, and ends the bench.
+ * A client that writes as fast as it is answered, and does what a client should: what was *not done* it sends
+ * again, at once and on the same connection. Any other answer but OK, and a connection that breaks, is a
+ * failed write, and ends the bench.
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';

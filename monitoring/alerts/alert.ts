@@ -1,6 +1,7 @@
 /**
- * Parts of alerting and recording rules. Alerts identify a cluster by the labels `namespace` and `job`: the operator's monitors give each
- * cluster its own job. For scrape configurations that do not, the rules also use `paxoskv_dev_cluster`.
+ * Parts of alerting and recording rules. Alerts identify a cluster by the labels `namespace` and `job`: the
+ * operator's monitors give each cluster its own job. For scrape configurations that do not, the rules also
+ * use `paxoskv_dev_cluster`.
  */
 
 /** `critical`: clients fail now, or data is in doubt. `warning`: can wait for office hours. */

@@ -9,7 +9,10 @@ const failures = (matcher: string): string =>
   `sum by (namespace, job, paxoskv_dev_cluster, task) (increase(paxoskv_archive_failures_total{${matcher}}[15m])) > 0`;
 
 const LAST_BACKUP = ofArchive('last_backup_timestamp_seconds');
-/** For a large backup to be written and read back. Counted from the schedule, so that the alert fits every schedule. */
+/**
+ * For a large backup to be written and read back. Counted from the schedule, so that the alert fits every
+ * schedule.
+ */
 const OVERDUE_SECONDS_MAX = 3_600;
 /** The log is archived every few seconds, also in an idle cluster. */
 const LOG_AGE_SECONDS_MAX = 300;

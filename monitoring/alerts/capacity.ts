@@ -1,7 +1,10 @@
 /** Disk space, data quota and memory. */
 import { type Alert, AT_LEADER, CLUSTER, REPLICA } from './alert.ts';
 
-/** Between two snapshots the log grows by the size of the data, but at least by this; a snapshot leaves as much behind. */
+/**
+ * Between two snapshots the log grows by the size of the data, but at least by this; a snapshot leaves as
+ * much behind.
+ */
 const SNAPSHOT_BYTES_MIN = 64 * 1024 * 1024;
 /** Upper bound of a trimmed log: twice the above, spare segments, and the writes during a snapshot. */
 const LOG_BYTES = `2 * clamp_min(paxoskv_data_bytes, ${SNAPSHOT_BYTES_MIN}) + ${4 * SNAPSHOT_BYTES_MIN}`;

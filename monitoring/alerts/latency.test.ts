@@ -1,6 +1,8 @@
 import { type CaseSeries, ofReplica, REPLICA_LABELS, testAlerts } from './testing/alert-case.ts';
 
-/** A histogram with 100 observations a minute: below `quick`, or, in the fault, between `quick` and `slow`. */
+/**
+ * A histogram with 100 observations a minute: below `quick`, or, in the fault, between `quick` and `slow`.
+ */
 function histogram(metric: string, quick: string, slow: string): CaseSeries[] {
   const none = { is: { perMinute: 0 } };
   const well = { perMinute: 100 };

@@ -29,7 +29,8 @@ export const LEADERSHIP_ALERTS: readonly Alert[] = [
     name: 'PaxosKVWritesStandStill',
     severity: 'critical',
     for: '1m',
-    // A leader whose own disk hangs steps down. This alert is about hanging disks of the followers, which no other leader could avoid.
+    // A leader whose own disk hangs steps down. This alert is about hanging disks of the followers, which no
+    // other leader could avoid.
     expr: 'max by (namespace, job, paxoskv_dev_cluster) (paxoskv_durable_slot - paxoskv_chosen_slot and paxoskv_is_leader == 1 and changes(paxoskv_chosen_slot[2m]) == 0) > 0',
     summary: `Writes to ${CLUSTER} make no progress`,
     description:

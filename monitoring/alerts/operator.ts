@@ -1,7 +1,10 @@
 /** The operator. Clusters serve clients without it, but are not healed, scaled or updated. */
 import type { Alert } from './alert.ts';
 
-/** Only our operator exports this metric, on all pods. It distinguishes our operator from others, whose metrics have the same names. */
+/**
+ * Only our operator exports this metric, on all pods. It distinguishes our operator from others, whose
+ * metrics have the same names.
+ */
 const OURS = 'paxoskv_operator_informer_age_seconds';
 /** The operator ran within the last day. After a day, its removal counts as intended. */
 const GONE = `count by (namespace, job) (last_over_time(${OURS}[1d])) unless count by (namespace, job) (${OURS})`;

@@ -51,7 +51,10 @@ function ruleOf({ name, expr, for: time, severity, summary, description }: Alert
   };
 }
 
-/** Prometheus evaluates the rules of a group in order, so recording rules come before the alerts that use them. */
+/**
+ * Prometheus evaluates the rules of a group in order, so recording rules come before the alerts that use
+ * them.
+ */
 export function ruleGroups(): RuleGroup[] {
   return [
     { name: 'paxoskv-replicas', rules: [...RECORDING_RULES, ...REPLICA_ALERTS.map(ruleOf)] },

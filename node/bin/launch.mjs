@@ -1,6 +1,7 @@
 /**
- * Starts a program with a Node.js that can run it: this one if it is new enough, else the one that the npm package `node` has put beside PaxosKV,
- * as in a checkout. Plain JavaScript without dependencies, for whatever Node.js the machine has.
+ * Starts a program with a Node.js that can run it: this one if it is new enough, else the one that the npm
+ * package `node` has put beside PaxosKV, as in a checkout. Plain JavaScript without dependencies, for
+ * whatever Node.js the machine has.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, realpathSync } from 'node:fs';
@@ -25,7 +26,8 @@ export async function launch(name, program, heapFlags) {
   }
   const flags = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
   if (heapFlags !== undefined && !/--max.(?:old|semi).space.size/.test(flags)) {
-    // Node.js takes the flags only at its start. The process stays the same, so signals and exit codes need no forwarding.
+    // Node.js takes the flags only at its start. The process stays the same, so signals and exit codes need
+    // no forwarding.
     process.execve(process.execPath, [process.execPath, ...heapFlags, ...args], process.env);
   }
   enableCompileCache();
@@ -36,7 +38,10 @@ export async function launch(name, program, heapFlags) {
   module.flushCompileCache();
 }
 
-/** Not in Node.js's default place, the shared temporary directory, where another user could plant code. A cache that can't be written stays off. */
+/**
+ * Not in Node.js's default place, the shared temporary directory, where another user could plant code. A
+ * cache that can't be written stays off.
+ */
 function enableCompileCache() {
   const { HOME, XDG_CACHE_HOME } = process.env;
   const caches = XDG_CACHE_HOME || (HOME && path.join(HOME, '.cache'));

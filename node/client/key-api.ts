@@ -34,8 +34,8 @@ export interface KeyPage {
 }
 
 /**
- * Where a URL has its key. The query passes any proxy unchanged, but replicas of release 0.1.0 accept only the
- * path.
+ * Where a URL has its key. The query passes any proxy unchanged, but replicas of release 0.1.0 accept only
+ * the path.
  */
 export type KeyAddressing = 'query' | 'path';
 

@@ -36,7 +36,11 @@ function show(frame) {
   for (const panel of panels) panel.show(frame);
 }
 
-/** A page may stay open while its replica is upgraded. It does not reload by itself, since the user may be typing. @param {string | null} name */
+/**
+ * A page may stay open while its replica is upgraded. It does not reload by itself, since the user may be
+ * typing.
+ * @param {string | null} name
+ */
 function pageNamed(name) {
   const isOwn = name === null || name === byId('page').getAttribute('content');
   setHidden(byId('other-release'), isOwn);

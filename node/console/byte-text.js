@@ -19,7 +19,10 @@ export function isText(bytes) {
   }
 }
 
-/** Whether it comes out of a text field as it went in: there each end of a line becomes LF. @param {Uint8Array} bytes */
+/**
+ * Whether it comes out of a text field as it went in: there each end of a line becomes LF.
+ * @param {Uint8Array} bytes
+ */
 export function isEditable(bytes) {
   if (!isText(bytes)) return false;
   const kept = new TextEncoder().encode(textOf(bytes).replaceAll(/\r\n?/g, '\n'));
@@ -43,7 +46,10 @@ export function hexOf(bytes) {
   return lines.join('\n');
 }
 
-/** A key on one line, with nothing in it that looks like something else. @param {string} key one byte per character */
+/**
+ * A key on one line, with nothing in it that looks like something else.
+ * @param {string} key one byte per character
+ */
 export function keyText(key) {
   if (key === '') return '(empty)';
   const shown = Array.from(wholeKeyText(key));

@@ -82,7 +82,10 @@ export function collectionView(page, cursors, turn) {
   ];
 }
 
-/** @param {CollectionPage} page @param {number} first the position of its first element, in a list or sorted set */
+/**
+ * @param {CollectionPage} page
+ * @param {number} first the position of its first element, in a list or sorted set
+ */
 function tableOf({ type, elements }, first) {
   const headings = Object.keys(COLUMNS[type]).map((heading) => make('th', { scope: 'col' }, heading));
   const rows = elements.map((element, index) =>

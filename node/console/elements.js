@@ -1,4 +1,7 @@
-/** Making elements, and changing them only where they differ: what does not change does not flicker, and is not read out again. */
+/**
+ * Making elements, and changing them only where they differ: what does not change does not flicker, and is
+ * not read out again.
+ */
 
 /**
  * @param {string} name of the element, with its class: `p.quiet`

@@ -1,4 +1,6 @@
-/** Keys and values as this port gives them. Keys are bytes, one per character: so binary ones pass unharmed. */
+/**
+ * Keys and values as this port gives them. Keys are bytes, one per character: so binary ones pass unharmed.
+ */
 import { problemText } from './live.js';
 import { authorization } from './session.js';
 
@@ -6,7 +8,10 @@ import { authorization } from './session.js';
 /** @import {CollectionPage} from '../src/http/keys/collection-page.ts' */
 /** @typedef {{key: string, revision: number, type?: CollectionPage['type']}} ListedKey */
 /** @typedef {{keys: ListedKey[], next: string | undefined, revision: number}} KeyPage */
-/** @typedef {{bytes: Uint8Array<ArrayBuffer>, isCut: boolean, revision: string, expiresAtMs: number | undefined}} Value */
+/**
+ * @typedef {{bytes: Uint8Array<ArrayBuffer>, isCut: boolean, revision: string, expiresAtMs: number |
+ *   undefined}} Value
+ */
 
 const PAGE_KEYS = 20;
 const PAGE_ELEMENTS = 20;
@@ -59,8 +64,11 @@ export class KeyStore {
   }
 
   /**
-   * Fails when the key was changed since that revision; '' means that there must be none. A key that expires does so when it would have.
-   * @param {string} key @param {Uint8Array<ArrayBuffer>} bytes @param {Pick<Value, 'revision' | 'expiresAtMs'>} before
+   * Fails when the key was changed since that revision; '' means that there must be none. A key that expires
+   * does so when it would have.
+   * @param {string} key
+   * @param {Uint8Array<ArrayBuffer>} bytes
+   * @param {Pick<Value, 'revision' | 'expiresAtMs'>} before
    */
   async put(key, bytes, { revision, expiresAtMs }) {
     const headers = { ...condition(revision), 'Content-Type': 'application/octet-stream' };
@@ -71,7 +79,10 @@ export class KeyStore {
     });
   }
 
-  /** One that has passed meanwhile is for the replica to refuse, since the key is gone. @param {number | undefined} expiresAtMs */
+  /**
+   * One that has passed meanwhile is for the replica to refuse, since the key is gone.
+   * @param {number | undefined} expiresAtMs
+   */
   #lifetime(expiresAtMs) {
     if (expiresAtMs === undefined) return '';
     return `ttl=${Math.max(1, Math.round(expiresAtMs - Date.now() - this.aheadMs))}ms`;
@@ -134,7 +145,11 @@ function encoded(bytes) {
   );
 }
 
-/** The bytes of a member of an answer, one per character. @param {Readonly<Record<string, unknown>>} record @param {string} name */
+/**
+ * The bytes of a member of an answer, one per character.
+ * @param {Readonly<Record<string, unknown>>} record
+ * @param {string} name
+ */
 export function bytesIn(record, name) {
   const text = String(record[name]);
   return record[`${name}Encoding`] === 'base64' ? atob(text) : bytesOf(text);

@@ -1,4 +1,7 @@
-/** One key: its value as text or in hexadecimal digits, or its elements, and, where the replica allows it, a way to change it. */
+/**
+ * One key: its value as text or in hexadecimal digits, or its elements, and, where the replica allows it, a
+ * way to change it.
+ */
 import { hexOf, isEditable, isText, keyText, textOf } from './byte-text.js';
 import { collectionView, untilText } from './collection-view.js';
 import { make, setText } from './elements.js';
@@ -6,7 +9,9 @@ import { size } from './numbers.js';
 
 /** @import {CollectionPage} from '../src/http/keys/collection-page.ts' */
 /** @import {KeyStore, Value} from './key-store.js' */
-/** @typedef {{isStale: () => boolean, changed: () => unknown, failed: (error: unknown) => void}} Surroundings */
+/**
+ * @typedef {{isStale: () => boolean, changed: () => unknown, failed: (error: unknown) => void}} Surroundings
+ */
 
 export class KeyValue {
   /** Whether the replica takes changes. */
@@ -52,7 +57,9 @@ export class KeyValue {
     return [...parts, note, make('div.row', {}, this.#deleteButton(key, String(page.revision)))];
   }
 
-  /** The button that had the focus is gone afterwards. @param {string} key @param {readonly string[]} cursors */
+  /**
+   * The button that had the focus is gone afterwards. @param {string} key @param {readonly string[]} cursors
+   */
   async #turn(key, cursors) {
     await this.open(key, cursors);
     this.element.querySelector('h3')?.focus();
@@ -67,7 +74,8 @@ export class KeyValue {
   }
 
   /**
-   * On a narrow screen it is below the list, out of sight, so the page scrolls to it, unless the user is typing.
+   * On a narrow screen it is below the list, out of sight, so the page scrolls to it, unless the user is
+   * typing.
    * @param {HTMLElement} title
    */
   #bringIntoView(title) {

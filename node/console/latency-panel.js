@@ -1,4 +1,7 @@
-/** What clients wait for, over the last minute: a slot's round at the leader, the leader's disk, commands at all replicas. */
+/**
+ * What clients wait for, over the last minute: a slot's round at the leader, the leader's disk, commands at
+ * all replicas.
+ */
 import { byId, make, setText } from './elements.js';
 import { grouped, milliseconds } from './numbers.js';
 import { Sparkline } from './sparkline.js';

@@ -1,8 +1,14 @@
-/** The live channel: server-sent events, read by `fetch`, since `EventSource` can't send the cluster secret. It reconnects for ever. */
+/**
+ * The live channel: server-sent events, read by `fetch`, since `EventSource` can't send the cluster secret.
+ * It reconnects for ever.
+ */
 import { authorization } from './session.js';
 
 /** @import {FeedMessage} from '../src/admin/console/feed-message.ts' */
-/** @typedef {{kind: 'live'} | {kind: 'away', why: string} | {kind: 'unauthorized', wasTried: boolean}} Connection */
+/**
+ * @typedef {{kind: 'live'} | {kind: 'away', why: string} | {kind: 'unauthorized', wasTried: boolean}}
+ *   Connection
+ */
 
 const RETRY_MS_MIN = 500;
 const RETRY_MS_MAX = 4_000;
@@ -20,7 +26,8 @@ export class LiveChannel {
 
   /**
    * @param {(frame: FeedMessage) => void} onFrame @param {(connection: Connection) => void} onConnection
-   * @param {(name: string | null) => void} onPage is called with the version of the page that understands the messages; null if the
+   * @param {(name: string | null) => void} onPage is called with the version of the page that understands the
+   *   messages; null if the
    *   replica does not send it
    */
   constructor(onFrame, onConnection, onPage) {

@@ -1,6 +1,6 @@
 /**
- * The log of each replica as bars: how far it has accepted, knows as chosen and has applied, within the last slots of the cluster. The
- * ticks stand at slots, so they move with the log.
+ * The log of each replica as bars: how far it has accepted, knows as chosen and has applied, within the last
+ * slots of the cluster. The ticks stand at slots, so they move with the log.
  */
 import { byId, make, Rows, setAttribute, setText } from './elements.js';
 import { counted, grouped } from './numbers.js';
@@ -51,7 +51,8 @@ export class LogBars {
 }
 
 /**
- * A round number of slots that includes the replica furthest behind. It changes seldom, so that the bars move and not the scale.
+ * A round number of slots that includes the replica furthest behind. It changes seldom, so that the bars move
+ * and not the scale.
  * @param {number} spread
  */
 function spanFor(spread) {

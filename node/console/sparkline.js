@@ -1,4 +1,7 @@
-/** One small chart: a mean and what lies above nearly all, one point a second. Where nothing was measured the line is open. */
+/**
+ * One small chart: a mean and what lies above nearly all, one point a second. Where nothing was measured the
+ * line is open.
+ */
 import { setAttribute } from './elements.js';
 
 /** A minute. */

@@ -59,7 +59,10 @@ export class Verdict {
     if (document.title !== title) document.title = title;
   }
 
-  /** Figures change each second: what is read out is what has come up, or gone. @param {readonly Finding[]} findings */
+  /**
+   * Figures change each second: what is read out is what has come up, or gone.
+   * @param {readonly Finding[]} findings
+   */
   #speak(findings) {
     const all = [...new Set(findings.map(({ code, level }) => `${level} ${code}`))].toSorted().join();
     if (all === this.#spokenOf) return;

@@ -1,4 +1,7 @@
-/** Polls the status of all replicas of a cluster on this machine. A process that runs is not yet a replica that serves. */
+/**
+ * Polls the status of all replicas of a cluster on this machine. A process that runs is not yet a replica
+ * that serves.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseReplicaStatus, type ReplicaStatus } from '../src/admin-api/replica-status.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';

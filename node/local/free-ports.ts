@@ -1,4 +1,7 @@
-/** Checks the ports before the replicas start, so that the error message can name the option that changes them. */
+/**
+ * Checks the ports before the replicas start, so that the error message can name the option that changes
+ * them.
+ */
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 import { InvalidInput } from '../src/errors.ts';
@@ -21,16 +24,16 @@ export async function requireFreePorts(portBase: number, replicas: number): Prom
 }
 
 /**
- * No two of them share a port: a cluster has up to ten ports in each of five thousands. They are away from the
- * default ports, and below those that the kernel assigns to clients.
+ * No two of them share a port: a cluster has up to ten ports in each of five thousands. They are away from
+ * the default ports, and below those that the kernel assigns to clients.
  */
 const PORT_BASES = [17_000, 22_000, 27_000].flatMap((first) =>
   Array.from({ length: 100 }, (_, index) => first + 10 * index),
 );
 
 /**
- * A random port base whose ports are free. No other caller, in any process, gets them until this process ends:
- * the ports of a replica that is starting, or was killed, only look free.
+ * A random port base whose ports are free. No other caller, in any process, gets them until this process
+ * ends: the ports of a replica that is starting, or was killed, only look free.
  */
 export async function freePortBase(replicas: number): Promise<number> {
   const first = Math.floor(Math.random() * PORT_BASES.length);

@@ -1,4 +1,7 @@
-/** `npm start`: starts the replicas, prints what happens to them, kills some on request, and stops all of them. */
+/**
+ * `npm start`: starts the replicas, prints what happens to them, kills some on request, and stops all of
+ * them.
+ */
 import type { CredentialFiles } from '../src/process/options/credential-options.ts';
 import { AdminClient } from './admin-client.ts';
 import { allReady, type ClusterStatus, leaderOf, watchCluster } from './cluster-watch.ts';
@@ -10,8 +13,8 @@ import { Supervisor } from './supervisor.ts';
 const UNREADY_REPORT_MS = 10_000;
 
 /**
- * Runs until the signal aborts or no replica is restarted any more; then all processes have ended. Resolves with the exit code.
- * Throws `InvalidInput` when a password or TLS file is invalid.
+ * Runs until the signal aborts or no replica is restarted any more; then all processes have ended. Resolves
+ * with the exit code. Throws `InvalidInput` when a password or TLS file is invalid.
  */
 export async function runLocalCluster(
   options: LocalOptions & { readonly program: string },

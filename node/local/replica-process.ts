@@ -1,8 +1,9 @@
 /**
  * Runs one replica as a child process, and restarts it when it ends.
  *
- * Its standard input is a pipe from this process: when this process ends, even by kill -9, the kernel closes the pipe and the replica
- * ends, too. It has its own process group, so that Ctrl-C in the terminal reaches only this process, which then stops the replicas.
+ * Its standard input is a pipe from this process: when this process ends, even by kill -9, the kernel closes
+ * the pipe and the replica ends, too. It has its own process group, so that Ctrl-C in the terminal reaches
+ * only this process, which then stops the replicas.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';

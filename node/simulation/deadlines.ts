@@ -1,6 +1,6 @@
 /**
- * At the end of a run: without further writes every key and field with a deadline expires, whatever happened to the
- * clocks.
+ * At the end of a run: without further writes every key and field with a deadline expires, whatever happened
+ * to the clocks.
  */
 import { commandByName } from '../src/kv/execution/registry.ts';
 import type { Outcome } from '../src/replica/replica-api.ts';

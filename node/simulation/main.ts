@@ -1,4 +1,7 @@
-/** `npm run simulate`: many seeds on all processors, or one with its trace. The last line of a failure is the seed. */
+/**
+ * `npm run simulate`: many seeds on all processors, or one with its trace. The last line of a failure is the
+ * seed.
+ */
 import { availableParallelism } from 'node:os';
 import { HELP_OPTIONS, CommandLine, type OptionSpec, optionsOrExit } from '../src/cli/command-line.ts';
 import { refuseOptionsOfNpm } from '../src/cli/npm-options.ts';

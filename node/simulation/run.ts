@@ -51,7 +51,10 @@ const LOAD_LONGER_MS_MAX = 60_000;
 const RECOVERY_MS_MAX = 15_000;
 /** And it must stay stable: for as long as a hidden conflict between candidates takes to show. */
 const STEADY_MS = 3_000;
-/** A key that expires at the end of it is expired at the leader first; the others hear of it with the next heartbeat. */
+/**
+ * A key that expires at the end of it is expired at the leader first; the others hear of it with the next
+ * heartbeat.
+ */
 const SPREAD_MS_MAX = 300;
 /** What a write takes then at most: many round trips of the worst network that is drawn. */
 const LAST_WRITES_MS_MAX = 5_000;

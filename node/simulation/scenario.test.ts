@@ -1,6 +1,7 @@
 /**
- * Golden scenarios: each file in `scenarios/` holds commands for the consensus core and what followed from them. `node --test --test-update-snapshots node/simulation/scenario.test.ts` writes the
- * outcomes anew; commit such a change only if you understand what caused it and want it.
+ * Golden scenarios: each file in `scenarios/` holds commands for the consensus core and what followed from
+ * them. `node --test --test-update-snapshots node/simulation/scenario.test.ts` writes the outcomes anew;
+ * commit such a change only if you understand what caused it and want it.
  */
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,7 @@
-/** The simulator's share of `npm test`: some runs, each of which must be long and hard enough to mean something. */
+/**
+ * The simulator's share of `npm test`: some runs, each of which must be long and hard enough to mean
+ * something.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ANSWERS_MIN } from './run.ts';

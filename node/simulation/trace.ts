@@ -32,7 +32,9 @@ export class Trace {
     for (let index = 0; index < value.length; index += 1) this.#mix(value.charCodeAt(index));
   }
 
-  /** Notes that something happened now. Its text is part of the hash: nothing of this machine belongs in it. */
+  /**
+   * Notes that something happened now. Its text is part of the hash: nothing of this machine belongs in it.
+   */
   event(text: string): void {
     this.number(this.#time.now);
     this.text(text);

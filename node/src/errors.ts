@@ -20,8 +20,8 @@ export class Corruption extends NodeError {
 }
 
 /**
- * Intact data that only a newer release can read: a later cluster version, a later format, or an unknown kind of record
- * under a valid checksum. It is not `Corruption`, so nothing may skip, truncate or replace it.
+ * Intact data that only a newer release can read: a later cluster version, a later format, or an unknown kind
+ * of record under a valid checksum. It is not `Corruption`, so nothing may skip, truncate or replace it.
  */
 export class NewerData extends NodeError {
   readonly code = 'NEWER_DATA';

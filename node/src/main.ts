@@ -69,8 +69,8 @@ const EXIT_USAGE = 2;
 /** The replica has left its cluster for good: a restart does not help, either. */
 const EXIT_RETIRED = { removed: 4, forgot: 5, superseded: 5, outdated: 6 } as const;
 
-// V8 counts new buffers as growth of its heap, which is small here, and would collect all of it for each few megabytes of log. This is the
-// growth between two collections that it allows a busy heap by itself.
+// V8 counts new buffers as growth of its heap, which is small here, and would collect all of it for each few
+// megabytes of log. This is the growth between two collections that it allows a busy heap by itself.
 setFlagsFromString('--heap-growing-percent=300');
 // V8's own cache would keep the code of scripts that our bounded cache has dropped.
 setFlagsFromString('--no-compilation-cache');
@@ -124,7 +124,8 @@ const memoryBytes = usableMemoryBytes({ heapBytes: heapLimitBytes(), memoryBytes
 const scriptMemory = affordableScriptBytes(memoryBytes);
 const incarnation = randomInt(1, 2 ** 48 - 1);
 
-// Opened after the observer, which gets a message when a file changes, and before all other parts, since an invalid file is an invalid option.
+// Opened after the observer, which gets a message when a file changes, and before all other parts, since an
+// invalid file is an invalid option.
 const access = validOrEnd(() =>
   openCredentials(options.access, (text, isValid) =>
     notice(isValid ? 'file-read-again' : 'file-refused', text),
@@ -241,7 +242,8 @@ function halt(failure: ApplyFailure): void {
   if (failure.halt.error !== PROCESS_DIED) trail?.remove();
   trail = undefined;
   observe(haltedEvent(failure));
-  // Watches may have queued part of the failed command. A jump in the revision ends them all, and discards their queues.
+  // Watches may have queued part of the failed command. A jump in the revision ends them all, and discards
+  // their queues.
   hub.reset((replica?.clients.status().revision ?? 0) + 1);
   stopServing?.();
 }

@@ -1,12 +1,16 @@
 /**
- * All clusters, as the operator last heard of them: asked again each second, and changed only where something differs. When the
- * operator is silent, or what it knows is old, the page says so, and never that all is well.
+ * All clusters, as the operator last heard of them: asked again each second, and changed only where something
+ * differs. When the operator is silent, or what it knows is old, the page says so, and never that all is
+ * well.
  */
 
 /** @import {ClusterSummary, Fleet} from '../src/fleet/fleet-view.ts' */
 
 const REFRESH_MS = 1_000;
-/** The operator answers from memory: a connection that is silent for so long is dead, whatever the system says. */
+/**
+ * The operator answers from memory: a connection that is silent for so long is dead, whatever the system
+ * says.
+ */
 const ANSWER_MS_MAX = 3_000;
 /** One answer that takes all its time, and the pause before it. */
 const AGE_MS_MAX = ANSWER_MS_MAX + REFRESH_MS;
@@ -125,7 +129,9 @@ async function ask() {
   show(latest.clusters);
 }
 
-/** One question at a time: a browser has six connections, and those of a silent operator are never free again. */
+/**
+ * One question at a time: a browser has six connections, and those of a silent operator are never free again.
+ */
 async function refresh() {
   if (isAsking) return;
   isAsking = true;

@@ -1,4 +1,7 @@
-/** Reads and changes a PaxosCluster. It is not validated: the plugin must show an invalid one, and one of another release. */
+/**
+ * Reads and changes a PaxosCluster. It is not validated: the plugin must show an invalid one, and one of
+ * another release.
+ */
 import { EXIT } from '../../node/src/cli/exit-code.ts';
 import { CommandFailure, refused } from '../../node/src/cli/failure.ts';
 import { InvalidInput } from '../../node/src/errors.ts';

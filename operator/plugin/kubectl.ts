@@ -1,4 +1,7 @@
-/** All access to Kubernetes goes through the user's kubectl, so that contexts, credential plugins and proxies work as they do there. */
+/**
+ * All access to Kubernetes goes through the user's kubectl, so that contexts, credential plugins and proxies
+ * work as they do there.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { pipeline, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';

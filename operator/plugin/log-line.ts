@@ -12,7 +12,10 @@ export interface LogLine {
 
 const STAMPED = /^(\d{4}-\d\d-\d\dT[\d:]{8})(?:\.(\d+))?(Z|[+-]\d\d:\d\d) (.*)$/s;
 
-/** From `kubectl logs --timestamps`, where each node uses its own time zone. Undefined for a remark of the kubelet. */
+/**
+ * From `kubectl logs --timestamps`, where each node uses its own time zone. Undefined for a remark of the
+ * kubelet.
+ */
 export function parseLogLine(pod: string, container: string, stamped: string): LogLine | undefined {
   const [, seconds, decimals = '', zone, text] = STAMPED.exec(stamped) ?? [];
   if (text === undefined) return undefined;

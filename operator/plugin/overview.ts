@@ -1,4 +1,7 @@
-/** The state of a cluster as `status` shows it. Health comes from the replicas, since the operator may be gone. */
+/**
+ * The state of a cluster as `status` shows it. Health comes from the replicas, since the operator may be
+ * gone.
+ */
 import { CommandFailure } from '../../node/src/cli/failure.ts';
 import type { MemberStatus } from '../../node/src/admin-api/replica-status.ts';
 import { podName } from '../src/desired/names.ts';

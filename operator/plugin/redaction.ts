@@ -1,6 +1,7 @@
 /**
- * Keeps secrets and user data out of a report, in two steps. The first removes the places where users may write anything. The second searches
- * all that is left for the values of the cluster's Secrets and variables, which a message may quote.
+ * Keeps secrets and user data out of a report, in two steps. The first removes the places where users may
+ * write anything. The second searches all that is left for the values of the cluster's Secrets and variables,
+ * which a message may quote.
  */
 import type { PodAdditions } from '../src/resource/spec/pod-template.ts';
 import { type LogLine, recordOf } from './log-line.ts';
@@ -86,7 +87,9 @@ function mayShow(field: string, key: string, fields: Fields, ownContainers: Read
   return fieldPath === '' || ownContainers.has(/\{(.*)\}/.exec(fieldPath)?.[1]);
 }
 
-/** The first step, for logs. Only scripts can log user data, and only JSON tells their lines from the others. */
+/**
+ * The first step, for logs. Only scripts can log user data, and only JSON tells their lines from the others.
+ */
 export function redactedLine(line: LogLine): Fields {
   const record = recordOf(line);
   const { time, pod, container, level, event } = record;

@@ -1,4 +1,6 @@
-/** Reads the Secrets of a cluster. Their values stay in this process: they enter no file and no command line. */
+/**
+ * Reads the Secrets of a cluster. Their values stay in this process: they enter no file and no command line.
+ */
 import type { SecureContextOptions } from 'node:tls';
 import { refused } from '../../node/src/cli/failure.ts';
 import { firstSecret } from '../src/desired/cluster-secret.ts';

@@ -1,4 +1,7 @@
-/** Metrics from the status of each cluster, for dashboards and for alerts that must work without the cluster's pods. */
+/**
+ * Metrics from the status of each cluster, for dashboards and for alerts that must work without the cluster's
+ * pods.
+ */
 import { Gauge, type Registry } from 'prom-client';
 import type { ClusterSummary } from './controller/cluster-summary.ts';
 import { CONDITION_TYPES } from './resource/status/conditions.ts';

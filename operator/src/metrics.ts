@@ -1,4 +1,7 @@
-/** Metrics of the operator, with the names of controller-runtime and client-go, so that existing dashboards and alerts work. */
+/**
+ * Metrics of the operator, with the names of controller-runtime and client-go, so that existing dashboards
+ * and alerts work.
+ */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import { registerClusterMetrics } from './cluster-metrics.ts';
 import type { ClusterSummary } from './controller/cluster-summary.ts';

@@ -1,9 +1,15 @@
-/** What Argo CD would delete: as it decides in gitops-engine (`GetManagedLiveObjs`, `pruneObject`), with its default of tracking by a label. */
+/**
+ * What Argo CD would delete: as it decides in gitops-engine (`GetManagedLiveObjs`, `pruneObject`), with its
+ * default of tracking by a label.
+ */
 import { OWNED_KINDS } from '../src/controller/cluster-objects.ts';
 import { POD, STATEFUL_SET } from '../src/kube/builtin-kinds.ts';
 import type { FakeApiServer } from './fake-api-server.ts';
 
-/** The names of what it takes for objects of an Application, which is in git without them. Pods belong to their stateful set. */
+/**
+ * The names of what it takes for objects of an Application, which is in git without them. Pods belong to
+ * their stateful set.
+ */
 export function prunedByArgoCd(server: FakeApiServer, application: string): string[] {
   const sets = server.list(STATEFUL_SET).map(({ metadata }) => metadata.name);
   return (

@@ -1,4 +1,7 @@
-/** Which permissions the requests need that go through a transport: what an API server with RBAC would look for. */
+/**
+ * Which permissions the requests need that go through a transport: what an API server with RBAC would look
+ * for.
+ */
 import * as builtin from '../src/kube/builtin-kinds.ts';
 import type { Kind } from '../src/kube/kind.ts';
 import type { KubeObject } from '../src/kube/kube-object.ts';

@@ -1,4 +1,6 @@
-/** What tests of crashes rely on in the stand-in: the n-th write, done or lost, is the last that is answered. */
+/**
+ * What tests of crashes rely on in the stand-in: the n-th write, done or lost, is the last that is answered.
+ */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { CONFIG_MAP } from '../src/kube/builtin-kinds.ts';

@@ -1,4 +1,7 @@
-/** Situations of a cluster, with the status that the operator gives them and what Flux and Argo CD must make of it. */
+/**
+ * Situations of a cluster, with the status that the operator gives them and what Flux and Argo CD must make
+ * of it.
+ */
 import { withRefusals } from '../src/controller/refusals.ts';
 import { PROGRESS_DEADLINE_MS, withHealth } from '../src/plan/conditions/health.ts';
 import { decide } from '../src/plan/decide.ts';

@@ -1,4 +1,7 @@
-/** What of an object nobody can change once it is there: those fields that an operator may be tempted to write. */
+/**
+ * What of an object nobody can change once it is there: those fields that an operator may be tempted to
+ * write.
+ */
 import { canonicalJson, isRecord } from '../src/kube/canonical-json.ts';
 import type { Kind } from '../src/kube/kind.ts';
 import type { Json } from './managed-fields.ts';

@@ -13,7 +13,9 @@ export type Owners = Map<string, Set<string>>;
 /** A step is a field's name, or the text of an item's key. */
 type Path = readonly string[];
 
-/** By the list's name: the fields that tell its items apart. An empty list of fields: the items themselves do. */
+/**
+ * By the list's name: the fields that tell its items apart. An empty list of fields: the items themselves do.
+ */
 const KEYED_LISTS: Readonly<Record<string, readonly string[]>> = {
   containers: ['name'],
   initContainers: ['name'],

@@ -1,6 +1,6 @@
 /**
- * What the replicas of a cluster have agreed on, as a model: the agreement itself is proved elsewhere, so here it is one record.
- * It allows and refuses what a leader allows and refuses.
+ * What the replicas of a cluster have agreed on, as a model: the agreement itself is proved elsewhere, so
+ * here it is one record. It allows and refuses what a leader allows and refuses.
  */
 import { quorumOf } from '../src/plan/cluster-view.ts';
 
@@ -24,7 +24,10 @@ export class ModelRefusal extends Error {
 
 /** More than this behind, and a voter counts as not level. */
 const LEVEL = 64;
-/** Between a change that is chosen and one that is complete, so that somebody can look, and something can go wrong, in between. */
+/**
+ * Between a change that is chosen and one that is complete, so that somebody can look, and something can go
+ * wrong, in between.
+ */
 const STEPS_TO_SETTLE = 2;
 
 export class ModelCluster {
@@ -88,7 +91,10 @@ export class ModelCluster {
     this.ballot += 1;
   }
 
-  /** Acknowledges `count` writes if a quorum that is level takes them. `accepting`: of those that run, whose disks write. */
+  /**
+   * Acknowledges `count` writes if a quorum that is level takes them. `accepting`: of those that run, whose
+   * disks write.
+   */
   write(count: number, accepting: ReadonlyMap<string, Directory>): void {
     if (this.leader === undefined) return;
     const level = this.everybody.filter(({ id }) => accepting.get(id)?.applied === this.committed);
@@ -97,7 +103,10 @@ export class ModelCluster {
     for (const { id } of level) (accepting.get(id) as Directory).applied = this.committed;
   }
 
-  /** A leader completes the last change when it can: a quorum of the members of before and one of the new ones hold everything. */
+  /**
+   * A leader completes the last change when it can: a quorum of the members of before and one of the new ones
+   * hold everything.
+   */
   settle(accepting: ReadonlyMap<string, Directory>): void {
     if (this.#before === undefined || this.leader === undefined) return;
     this.#stepsToSettle -= 1;

@@ -1,10 +1,12 @@
 /**
- * Records what the operator of an earlier release makes of a cluster, as `earlier-objects.json`: its objects, with who owns which field, and the
- * requests by which a process of it that has just started writes them again. So a test can put the present operator in its place, and it back.
+ * Records what the operator of an earlier release makes of a cluster, as `earlier-objects.json`: its objects,
+ * with who owns which field, and the requests by which a process of it that has just started writes them
+ * again. So a test can put the present operator in its place, and it back.
  *
  *   node_modules/.bin/node operator/testing/record-release.ts 0.1.0
  *
- * The release's own operator runs against its own stand-in for an API server. Its cluster has been as large as five: two volumes are kept.
+ * The release's own operator runs against its own stand-in for an API server. Its cluster has been as large
+ * as five: two volumes are kept.
  */
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

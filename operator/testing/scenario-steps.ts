@@ -1,4 +1,7 @@
-/** What may runStep to a cluster while the operator looks after it. Each is done only where it leaves a quorum its data. */
+/**
+ * What may runStep to a cluster while the operator looks after it. Each is done only where it leaves a quorum
+ * its data.
+ */
 import { quorumOf } from '../src/plan/cluster-view.ts';
 import { NAME, NO_STATUS, type World, type WorldPod } from './world.ts';
 import { reportOf } from './model-status.ts';
@@ -100,7 +103,10 @@ function strike(world: World, pod: WorldPod, kind: Extract<ScenarioStep, { ordin
   }
 }
 
-/** Only so many disks are lost that the others are a quorum that holds everything; and none before a cluster is known. */
+/**
+ * Only so many disks are lost that the others are a quorum that holds everything; and none before a cluster
+ * is known.
+ */
 function mayLose(world: World, pod: WorldPod): boolean {
   if (world.status.bootstrap !== undefined && world.clusters.size === 0) return false;
   if (

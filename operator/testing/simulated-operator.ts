@@ -1,6 +1,7 @@
 /**
- * The operator's reader and hands in a simulated world. Its caches may lag, each kind by itself; it may die after any write, and the
- * next one knows nothing. Before it takes anything away, the rules are checked against the world itself.
+ * The operator's reader and hands in a simulated world. Its caches may lag, each kind by itself; it may die
+ * after any write, and the next one knows nothing. Before it takes anything away, the rules are checked
+ * against the world itself.
  */
 import { surplusVolumesGo } from '../src/controller/read-objects.ts';
 import { Refused } from '../src/controller/refusals.ts';
@@ -38,7 +39,10 @@ type Picture = Pick<
 };
 
 export interface ReconcileOptions {
-  /** How many pictures old the caches are, for the resource, the stateful set, the pods and the volumes; each may be another age. */
+  /**
+   * How many pictures old the caches are, for the resource, the stateful set, the pods and the volumes; each
+   * may be another age.
+   */
   readonly ages: readonly [number, number, number, number];
   /** It dies after so many writes; undefined: it lives. */
   readonly diesAfter: number | undefined;

@@ -1,6 +1,7 @@
 /**
- * A simulated world behind a stand-in for an API server: what a kubelet and the controllers of Kubernetes do goes to and fro between the two,
- * and the model's replicas answer at real admin ports, on addresses of this machine.
+ * A simulated world behind a stand-in for an API server: what a kubelet and the controllers of Kubernetes do
+ * goes to and fro between the two, and the model's replicas answer at real admin ports, on addresses of this
+ * machine.
  */
 import { randomInt } from 'node:crypto';
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';

@@ -1,6 +1,7 @@
 /**
- * A Kubernetes small enough to think about: a stateful set's controller, a kubelet and volumes, with a model of the replicas in the
- * pods. Every step is taken when somebody asks for it, so that a test decides what happens between two of them.
+ * A Kubernetes small enough to think about: a stateful set's controller, a kubelet and volumes, with a model
+ * of the replicas in the pods. Every step is taken when somebody asks for it, so that a test decides what
+ * happens between two of them.
  */
 import type {
   ObservedPod,

@@ -1,4 +1,7 @@
-/** The source of `docs/openapi.yaml`. The routes say which query parameters they take, and their limits; this file says what they mean. */
+/**
+ * The source of `docs/openapi.yaml`. The routes say which query parameters they take, and their limits; this
+ * file says what they mean.
+ */
 import { GET_PARAMETERS, PUT_PARAMETERS } from '../../node/src/http/keys/kv-routes.ts';
 import { LISTING_PARAMETERS, PAGE_KEYS_MAX } from '../../node/src/http/keys/listing.ts';
 import { WATCH_PARAMETERS, WATCH_PATH } from '../../node/src/http/watch/watch-route.ts';

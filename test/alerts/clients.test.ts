@@ -1,4 +1,6 @@
-/** Clients that don't get to know what became of their writes, that are cut by a limit, or that can't follow. */
+/**
+ * Clients that don't get to know what became of their writes, that are cut by a limit, or that can't follow.
+ */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
@@ -56,7 +58,8 @@ test('requests that never end, and watchers that do not read', { skip }, async (
   for (const socket of sockets.splice(0)) socket.destroy();
 
   for (let index = 0; index < WATCHERS; index += 1) {
-    // On a busy machine the bodies can cost the replica its leadership, and without a leader it refuses watches.
+    // On a busy machine the bodies can cost the replica its leadership, and without a leader it refuses
+    // watches.
     await eventually('a watch begins', async () => {
       const socket = await begin(
         'GET /v1/watch?prefix=w HTTP/1.1\r\nHost: x\r\nAccept: text/event-stream\r\n\r\n',

@@ -58,7 +58,8 @@ test('disks that stand still', { skip: prometheusMissing() }, async (t) => {
   for (const index of cluster.indexes) setFaults(cluster, index);
   await prometheus.resolves('PaxosKVWritesStandStill', 'PaxosKVDiskHangs');
 
-  // The others choose without the leader's disk, so that it has something to write when theirs stand still, too.
+  // The others choose without the leader's disk, so that it has something to write when theirs stand still,
+  // too.
   const leader = await cluster.leader();
   setFaults(cluster, leader, { slowDiskMs: NEVER_MS });
   await faultsNoticed(cluster, leader);

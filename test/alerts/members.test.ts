@@ -1,4 +1,7 @@
-/** A wiped disk, the learner that comes in its place, a release that stays behind, a follower that can't keep up. */
+/**
+ * A wiped disk, the learner that comes in its place, a release that stays behind, a follower that can't keep
+ * up.
+ */
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';

@@ -1,6 +1,6 @@
 /**
- * A real operator that dies, does not lead, fails or hangs, and what it says of clusters that it does not understand, or that nobody
- * else tells of.
+ * A real operator that dies, does not lead, fails or hangs, and what it says of clusters that it does not
+ * understand, or that nobody else tells of.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';

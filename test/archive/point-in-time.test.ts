@@ -65,7 +65,10 @@ async function writeLargeKeys(cluster: RealCluster): Promise<void> {
   }
 }
 
-/** One pipeline for each family of commands, on keys of its own, and one for what depends on time, chance and long work. */
+/**
+ * One pipeline for each family of commands, on keys of its own, and one for what depends on time, chance and
+ * long work.
+ */
 function loadOf(round: number): Words[][] {
   const families = Object.entries(FAMILIES).map(
     ([family, { requests, prepare = (all: readonly Words[]) => all }]) =>

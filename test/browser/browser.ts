@@ -1,4 +1,7 @@
-/** A real browser for tests of pages: Debian's chromium, without a screen. What a page complains of is kept for the test to judge. */
+/**
+ * A real browser for tests of pages: Debian's chromium, without a screen. What a page complains of is kept
+ * for the test to judge.
+ */
 import { existsSync } from 'node:fs';
 import { type Browser, launch, type Page } from 'puppeteer-core';
 

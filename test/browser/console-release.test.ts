@@ -1,4 +1,6 @@
-/** A console that is open while its replica is upgraded, with a real browser and a replica whose files change. */
+/**
+ * A console that is open while its replica is upgraded, with a real browser and a replica whose files change.
+ */
 import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,7 @@
-/** The console of a cluster that speaks TLS, in a real browser: to it, and between the replicas for what it shows. */
+/**
+ * The console of a cluster that speaks TLS, in a real browser: to it, and between the replicas for what it
+ * shows.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Authority, withoutOpenssl } from '../../node/src/tls/testing/certificates.ts';

@@ -1,6 +1,7 @@
 /**
- * The console in a real browser, against a real cluster: what it shows is what the cluster says, through a failover, a lost quorum and
- * the end of the replica that serves it. `RECORD=1 npm test -- browser/console` takes the picture for `docs/console.md`.
+ * The console in a real browser, against a real cluster: what it shows is what the cluster says, through a
+ * failover, a lost quorum and the end of the replica that serves it. `RECORD=1 npm test -- browser/console`
+ * takes the picture for `docs/console.md`.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

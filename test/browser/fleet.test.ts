@@ -1,4 +1,7 @@
-/** The operator's page with all clusters in a real browser, and through it the console of a real replica that wants its secret. */
+/**
+ * The operator's page with all clusters in a real browser, and through it the console of a real replica that
+ * wants its secret.
+ */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

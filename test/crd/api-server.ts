@@ -1,4 +1,7 @@
-/** A real API server, whichever `KUBECONFIG` names, by way of kubectl: the definition of PaxosCluster in it, and a namespace that goes away again. */
+/**
+ * A real API server, whichever `KUBECONFIG` names, by way of kubectl: the definition of PaxosCluster in it,
+ * and a namespace that goes away again.
+ */
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import path from 'node:path';

@@ -1,4 +1,7 @@
-/** The objects that a cluster owns, against a real API server: it takes them as they are, keeps them when they come again, and finds its pods restricted. */
+/**
+ * The objects that a cluster owns, against a real API server: it takes them as they are, keeps them when they
+ * come again, and finds its pods restricted.
+ */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { desiredObjects } from '../../operator/src/desired/desired-objects.ts';

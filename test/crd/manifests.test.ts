@@ -1,4 +1,7 @@
-/** What users apply without Helm, against a real API server: it takes all of it, with no warning, and it says what it means to. */
+/**
+ * What users apply without Helm, against a real API server: it takes all of it, with no warning, and it says
+ * what it means to.
+ */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';

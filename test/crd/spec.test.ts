@@ -1,4 +1,7 @@
-/** The table of specs against a real API server: it refuses what the parser refuses, with a sentence that says what to write instead. */
+/**
+ * The table of specs against a real API server: it refuses what the parser refuses, with a sentence that says
+ * what to write instead.
+ */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { parsePaxosCluster } from '../../operator/src/resource/paxos-cluster.ts';

@@ -1,9 +1,9 @@
 /**
  * Measures the memory of an operator with a hundred clusters of three, and its requests while idle.
  *
- * All API objects are real, but the pods belong to a node that does not exist, so that no replicas run. All pods get the address of
- * one pod that answers for all replicas, and the operator polls it like three hundred healthy ones. Volumes are never bound, so
- * the condition `StorageReady` stays False.
+ * All API objects are real, but the pods belong to a node that does not exist, so that no replicas run. All
+ * pods get the address of one pod that answers for all replicas, and the operator polls it like three hundred
+ * healthy ones. Volumes are never bound, so the condition `StorageReady` stays False.
  */
 import assert from 'node:assert/strict';
 import { mustKubectl } from '../crd/api-server.ts';

@@ -1,6 +1,7 @@
 /**
- * Two admission policies stand in for OpenShift: like the constraint `restricted-v2`, one requires users and groups from the ranges of the
- * namespace. Like `OwnerReferencesPermissionEnforcement`, the other requires the right to delete an object to set its owner.
+ * Two admission policies stand in for OpenShift: like the constraint `restricted-v2`, one requires users and
+ * groups from the ranges of the namespace. Like `OwnerReferencesPermissionEnforcement`, the other requires
+ * the right to delete an object to set its owner.
  */
 import assert from 'node:assert/strict';
 import { mustKubectl } from '../crd/api-server.ts';

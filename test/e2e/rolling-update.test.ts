@@ -9,7 +9,9 @@ import { story } from './testing/story.ts';
 const ROLLED_MS = 240_000;
 const LOOK_MS = 300;
 
-/** Watches the pods until `done`: the order in which they are replaced, and the lowest number of ready pods. */
+/**
+ * Watches the pods until `done`: the order in which they are replaced, and the lowest number of ready pods.
+ */
 async function watchPods(
   cluster: Cluster,
   before: readonly Pod[],

@@ -1,4 +1,7 @@
-/** The libraries of Flux, Argo CD and OperatorHub judge our objects. Go downloads and builds them, which takes two minutes the first time. */
+/**
+ * The libraries of Flux, Argo CD and OperatorHub judge our objects. Go downloads and builds them, which takes
+ * two minutes the first time.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

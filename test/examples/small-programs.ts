@@ -1,4 +1,7 @@
-/** What people build with Redis's types. Each command goes through a session, so that a lost reply does nothing twice. */
+/**
+ * What people build with Redis's types. Each command goes through a session, so that a lost reply does
+ * nothing twice.
+ */
 import type { ExactlyOnce } from './exactly-once.ts';
 
 const CART_SECONDS = 86_400;

@@ -3,7 +3,9 @@
 export interface SuiteFile {
   /** By reason: lines that are left out. */
   readonly omitted?: Readonly<Record<string, string>>;
-  /** Lines of the original that this copy of the suite has turned into comments, or that open and close one. */
+  /**
+   * Lines of the original that this copy of the suite has turned into comments, or that open and close one.
+   */
   readonly restored?: string;
 }
 

@@ -1,7 +1,7 @@
 /**
  * The same scripts in our Lua and in that of a real Redis: results and error messages must be equal.
- * `PAXOSKV_TEST_RUNS=10000` asks more, and other scripts each time. That can show two known differences: Redis
- * names the variable of an operand like `(1 and b)`, and glibc drops the zeros of `%#g` for 999999.5.
+ * `PAXOSKV_TEST_RUNS=10000` asks more, and other scripts each time. That can show two known differences:
+ * Redis names the variable of an operand like `(1 and b)`, and glibc drops the zeros of `%#g` for 999999.5.
  */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Packs PaxosKV, installs it as docs/install.md says, and uses it from there. Needs the npm registry, for dependencies and for other versions of Node.js. */
+/**
+ * Packs PaxosKV, installs it as docs/install.md says, and uses it from there. Needs the npm registry, for
+ * dependencies and for other versions of Node.js.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,7 @@
-/** Programs that were written for Redis do their work on three replicas, while the leader is killed every ten seconds. See README.md. */
+/**
+ * Programs that were written for Redis do their work on three replicas, while the leader is killed every ten
+ * seconds. See README.md.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -11,7 +14,10 @@ import { ProgramRun } from './testing/program-run.ts';
 import { startService } from './testing/service.ts';
 
 const KILLS = Number(process.env['PAXOSKV_TEST_KILLS'] ?? 5);
-/** All programs connect to one replica that is never killed: no reply is cut off, so no job may be lost or done again. */
+/**
+ * All programs connect to one replica that is never killed: no reply is cut off, so no job may be lost or
+ * done again.
+ */
 const SPARED = process.env['PAXOSKV_TEST_UNBROKEN'] === undefined ? undefined : 0;
 const KILL_INTERVAL_MS = 10_000;
 /** So long before a kill the clients send as fast as they can, so that it hits requests on their way. */

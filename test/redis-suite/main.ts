@@ -1,4 +1,7 @@
-/** Redis's own test suite, against the leader of three real replicas and against redis-server: `docs/redis-suite.md`. */
+/**
+ * Redis's own test suite, against the leader of three real replicas and against redis-server:
+ * `docs/redis-suite.md`.
+ */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';

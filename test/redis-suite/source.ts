@@ -1,4 +1,7 @@
-/** Gets Redis's sources, which hold its tests, from Debian. apt checks the signatures; its system-wide state stays as it is. */
+/**
+ * Gets Redis's sources, which hold its tests, from Debian. apt checks the signatures; its system-wide state
+ * stays as it is.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

@@ -2,7 +2,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** Files in the suite's `tests/unit`. The others are about Redis's files, memory, replication and processes. */
+/**
+ * Files in the suite's `tests/unit`. The others are about Redis's files, memory, replication and processes.
+ */
 export const UNITS: readonly string[] = `
   type/string type/incr type/hash type/set type/list type/list-3 type/zset type/stream type/stream-cgroups
   bitops bitfield hyperloglog geo sort expire keyspace scan dump multi scripting functions pubsub tracking
@@ -10,10 +12,16 @@ export const UNITS: readonly string[] = `
   .trim()
   .split(/\s+/);
 
-/** The suite leaves these out in external mode, since they need a server of their own. They get one, for their first block of tests. */
+/**
+ * The suite leaves these out in external mode, since they need a server of their own. They get one, for their
+ * first block of tests.
+ */
 export const ISOLATED_UNITS: readonly string[] = ['pubsubshard', 'acl', 'acl-v2'];
 
-/** Left out for both servers: tests that need Redis's replication, files, eviction or `DEBUG`, or take minutes. */
+/**
+ * Left out for both servers: tests that need Redis's replication, files, eviction or `DEBUG`, or take
+ * minutes.
+ */
 export const DENIED_TAGS: readonly string[] = [
   'needs:repl',
   'needs:debug',
@@ -25,8 +33,8 @@ export const DENIED_TAGS: readonly string[] = [
 ];
 
 /**
- * Reads `skips/<unit>.txt`. Each paragraph is a reason in one line behind `# `, then the names of the tests that it holds for. A name
- * that begins with a slash is a regular expression.
+ * Reads `skips/<unit>.txt`. Each paragraph is a reason in one line behind `# `, then the names of the tests
+ * that it holds for. A name that begins with a slash is a regular expression.
  */
 export function skipsOf(unit: string): string[] {
   const file = path.join(import.meta.dirname, 'skips', `${path.basename(unit)}.txt`);

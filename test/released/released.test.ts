@@ -1,6 +1,7 @@
 /**
- * The two promises to everybody who uses a release: programs written against it keep working, and the data that it
- * stored opens whole. What each release offered and stored is in the folder of its name; `testing/record.ts` made it.
+ * The two promises to everybody who uses a release: programs written against it keep working, and the data
+ * that it stored opens whole. What each release offered and stored is in the folder of its name;
+ * `testing/record.ts` made it.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -27,7 +28,10 @@ import { BLOCKED_CLIENTS } from './testing/stored-types.ts';
 const ROOT = path.join(import.meta.dirname, '../..');
 const DIRECTORIES = ['log-alone', 'trimmed', 'from-a-peer'];
 
-/** Every kind of record, and of value, that a log has had so far; those of batches are what the reader itself goes by. */
+/**
+ * Every kind of record, and of value, that a log has had so far; those of batches are what the reader itself
+ * goes by.
+ */
 const RECORD_KINDS = 'chosen commands configuration header joined noop promise skipped start trimmed'.split(
   ' ',
 );

@@ -1,4 +1,6 @@
-/** The tables of commands in the documents are generated from the declarations. `npm run docs` rewrites them. */
+/**
+ * The tables of commands in the documents are generated from the declarations. `npm run docs` rewrites them.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

@@ -70,7 +70,10 @@ test('every file that the pages about the design name exists', () => {
   assert.deepEqual(lost, []);
 });
 
-/** How assertions, violations and comments name an invariant: in camel case or joined by hyphens, at a text's beginning. */
+/**
+ * How assertions, violations and comments name an invariant: in camel case or joined by hyphens, at a text's
+ * beginning.
+ */
 const ASSERTED = /['`]((?:[A-Z][a-z]+){2,}|[a-z]+(?:-[a-z]+)+)(?:: |'\))/g;
 const VIOLATED = /\bViolation\(\s*['`]([A-Za-z]+): /g;
 const TOLD = /\binvariants? ((?:[A-Z][a-z]+){2,}(?:, (?:[A-Z][a-z]+){2,})*)/g;

@@ -1,4 +1,7 @@
-/** Files that import each other in a circle can't be read one after the other: types that both need belong in a file of their own. */
+/**
+ * Files that import each other in a circle can't be read one after the other: types that both need belong in
+ * a file of their own.
+ */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';

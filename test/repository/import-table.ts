@@ -78,7 +78,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/kv/work/',
     'node/src/kv/wrappers/',
   ],
-  // Data commands see a `Keyspace` and nothing behind it. Only the list of all commands needs the last two files.
+  // Data commands see a `Keyspace` and nothing behind it. Only the list of all commands needs the last two
+  // files.
   'node/src/kv/commands': [
     ...KV_COMMAND_IMPORTS,
     'node/src/kv/commands/internal/exec.ts',

@@ -1,4 +1,7 @@
-/** `docs/limits.md` has the limits as they are in the sources, and each limit in the sources has its reason beside it. */
+/**
+ * `docs/limits.md` has the limits as they are in the sources, and each limit in the sources has its reason
+ * beside it.
+ */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -61,7 +61,9 @@ test('docs/logs.md lists the events of the operator', () => {
   );
 });
 
-/** What a program tells beside the events of its observers: a level and a name, or an exit code and a name. */
+/**
+ * What a program tells beside the events of its observers: a level and a name, or an exit code and a name.
+ */
 const TOLD = /\b(?:log|write)\(\s*(?:'(\w+)'|level),\s*'([a-z-]+)'|\bend\(\s*(EXIT)_\w+,\s*'([a-z-]+)'/g;
 
 test('docs/logs.md lists what programs tell by themselves, with its level', () => {

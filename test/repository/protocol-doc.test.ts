@@ -1,4 +1,6 @@
-/** `docs/protocol.md` speaks of the bytes that the code writes: its tables and examples are held against them. */
+/**
+ * `docs/protocol.md` speaks of the bytes that the code writes: its tables and examples are held against them.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

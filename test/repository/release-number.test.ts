@@ -25,7 +25,9 @@ test('a new release number replaces the current one in packages, programs, chart
   assert.equal(renumbered.get('package-lock.json')?.split('71.2.3-rc.1').length, 5);
 });
 
-/** This also finds generated files that are stale, and files that `scripts/release-number.ts` does not list. */
+/**
+ * This also finds generated files that are stale, and files that `scripts/release-number.ts` does not list.
+ */
 test('no manifest, chart or manual page names an image or a package of another release', () => {
   const files = globSync('{README.md,{charts,deploy,docs,manifests}/**/*.{md,yaml,json,tpl,txt,service}}', {
     cwd: root,

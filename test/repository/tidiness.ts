@@ -40,6 +40,7 @@ export function faultsOfSource(file: string, text: string): string[] {
     ...faultsOfImports(file, code),
     ...faultsOfPurity(file, code),
     ...faultsOfSize(file, text),
+    ...faultsOfComments(file, text),
     ...faultsOfName(file),
     ...faultsOfReferences(file, text),
     ...faultsOfText(file, text),
@@ -84,6 +85,20 @@ function faultsOfWidth(file: string, text: string): string[] {
   return faults;
 }
 
+/** Matches a comment line and captures its text, unless the text is indented like a diagram or an example. */
+const PROSE_COMMENT = /^\s*(?:\/\/|\/\*\*?|\*) {1,4}(\S.*?)(?: \*\/)?$/;
+const DIRECTIVE = /^(?:oxlint-|oxfmt-|@ts-)/;
+
+/** The formatter does not wrap comments. Diagrams, directives and single long words cannot be wrapped. */
+function faultsOfComments(file: string, text: string): string[] {
+  return text.split('\n').flatMap((line, index) => {
+    if (line.length <= COLUMNS_MAX) return [];
+    const prose = PROSE_COMMENT.exec(line)?.[1];
+    if (prose === undefined || DIRECTIVE.test(prose) || !prose.includes(' ')) return [];
+    return [`${file}:${index + 1} has ${line.length} columns: wrap it at ${COLUMNS_MAX}`];
+  });
+}
+
 function faultsOfImports(file: string, code: string): string[] {
   const faults: string[] = [];
   const row = rowOf(path.posix.dirname(file));
@@ -117,7 +132,10 @@ function typeHint(imported: Import, row: string, allowed: readonly string[]): st
   return isAllowed({ ...imported, typeOnly: true }, row, allowed) ? ' (`import type` is allowed)' : '';
 }
 
-/** A folder is ruled by its own row or by its nearest parent's, except that the composition roots have no heirs. */
+/**
+ * A folder is ruled by its own row or by its nearest parent's, except that the composition roots have no
+ * heirs.
+ */
 function rowOf(folder: string): string | undefined {
   if (folder in IMPORT_TABLE) return folder;
   const parent = path.posix.dirname(folder);

@@ -140,6 +140,31 @@ test('neither sources nor documents may refer to a numbered list that the reposi
   ]);
 });
 
+test('faultsOfSource() finds comments that are not wrapped', () => {
+  const long = 'word '.repeat(22).trimEnd();
+  const comments = [`// ${long}`, `  /** ${long} */`, '/**', ` * - ${long}`, ` *   ${long}`, ' */'];
+  assert.deepEqual(faultsOfSource('bench/a.ts', comments.join('\n')), [
+    'bench/a.ts:1 has 112 columns: wrap it at 110',
+    'bench/a.ts:2 has 118 columns: wrap it at 110',
+    'bench/a.ts:4 has 114 columns: wrap it at 110',
+    'bench/a.ts:5 has 114 columns: wrap it at 110',
+  ]);
+});
+
+test('faultsOfSource() allows long diagrams, directives, links and strings', () => {
+  const long = 'word '.repeat(25).trimEnd();
+  const lines = [
+    '/**',
+    ` *     ${long}`,
+    ' */',
+    `// oxlint-disable-next-line some-rule -- ${long}`,
+    `/** https://${'x'.repeat(120)} */`,
+    `const a = '// ${long}';`,
+    `// ${long.slice(0, 107)}`,
+  ];
+  assert.deepEqual(faultsOfSource('bench/a.ts', lines.join('\n')), []);
+});
+
 test('faultsOfText() finds unfinished work and paths of one machine', () => {
   assert.deepEqual(faultsOfText('a.md', `x\n${LEFT_OVER} y\n`), [
     'a.md:2 is left over: do it, or write down why not',

@@ -1,6 +1,7 @@
 /**
- * Preloaded with `--import` into replicas and paxosctl: the store gets bugs that certain keys trigger. Each strikes after the store has begun
- * to change. If `APPLY_BUGS_ONLY_IN` is set, only the replica whose directory has that name gets them.
+ * Preloaded with `--import` into replicas and paxosctl: the store gets bugs that certain keys trigger. Each
+ * strikes after the store has begun to change. If `APPLY_BUGS_ONLY_IN` is set, only the replica whose
+ * directory has that name gets them.
  */
 import type { RecordImage } from '../../node/src/kv/heap/key-record.ts';
 import { Records } from '../../node/src/kv/database/records.ts';

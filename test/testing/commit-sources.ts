@@ -6,7 +6,10 @@ import path from 'node:path';
 const ROOT = path.join(import.meta.dirname, '..', '..');
 const ARCHIVE_BYTES_MAX = 256 * 1024 * 1024;
 
-/** Writes these files and folders of the commit below `directory`, under the same paths; all of them unless given. */
+/**
+ * Writes these files and folders of the commit below `directory`, under the same paths; all of them unless
+ * given.
+ */
 export function writeSources(commit: string, directory: string, paths: readonly string[] = []): void {
   const archive = spawnSync('git', ['archive', commit, ...paths], {
     cwd: ROOT,

@@ -1,10 +1,11 @@
 /**
- * A document whose examples are run. In its `console` blocks each line that begins with `$ paxosctl` is a command, and what
- * follows is what it prints. Ids, numbers and the order of lines may differ from run to run; words may not. Directives
- * in comments, `<!-- try: kill 0 1 2 -->`, do what a reader does with other tools; `<!-- try: perhaps Kept -->` says that lines that
- * begin so depend on the moment.
+ * A document whose examples are run. In its `console` blocks each line that begins with `$ paxosctl` is a
+ * command, and what follows is what it prints. Ids, numbers and the order of lines may differ from run to
+ * run; words may not. Directives in comments, `<!-- try: kill 0 1 2 -->`, do what a reader does with other
+ * tools; `<!-- try: perhaps Kept -->` says that lines that begin so depend on the moment.
  *
- * `PAXOSKV_RECORD_DOCUMENTS=1 npm test -- paxosctl-doc` writes what was printed into the document instead: review it like code.
+ * `PAXOSKV_RECORD_DOCUMENTS=1 npm test -- paxosctl-doc` writes what was printed into the document instead:
+ * review it like code.
  */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -27,7 +28,10 @@ const ASKING: readonly string[] = ['get', 'verify', 'diff', 'log'];
 /** How long, and how often, another answer is asked for. */
 const AGAIN_MS = 15_000;
 const PAUSE_MS = 100;
-/** Ids of clusters wherever they stand; of replicas only where a line begins, which is where they are introduced. */
+/**
+ * Ids of clusters wherever they stand; of replicas only where a line begins, which is where they are
+ * introduced.
+ */
 const INTRODUCED = /\b[0-9a-f]{32}\b|^[0-9a-f]{12}\b/gm;
 
 /** Answers how many commands were run. */
@@ -70,8 +74,9 @@ export async function tryDocument({ file, run, act }: ConsoleDocumentOptions): P
 }
 
 /**
- * The lines that a command prints. On a machine that stands still for a second a cluster elects another leader: what
- * was surely not done, and what nobody could tell, is tried again for a while until it is as the document says.
+ * The lines that a command prints. On a machine that stands still for a second a cluster elects another
+ * leader: what was surely not done, and what nobody could tell, is tried again for a while until it is as the
+ * document says.
  */
 async function insist(
   words: readonly string[],

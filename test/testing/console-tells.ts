@@ -5,7 +5,9 @@ import type { Finding } from '../../node/src/admin/console/finding.ts';
 import { framesOf } from '../../node/src/admin/testing/live-frames.ts';
 import type { RealCluster } from './real-cluster.ts';
 
-/** A sentence waits for the fault to last, some of them for seconds; this only ends a test that has failed. */
+/**
+ * A sentence waits for the fault to last, some of them for seconds; this only ends a test that has failed.
+ */
 const DEADLINE_MS = 60_000;
 
 /** A sentence's code, or that and the index of the replica that the sentence must name. */

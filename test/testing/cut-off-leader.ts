@@ -1,4 +1,7 @@
-/** A leader that has lost its quorum and has not noticed: the others may have gone on without it. A proxy prolongs that moment. */
+/**
+ * A leader that has lost its quorum and has not noticed: the others may have gone on without it. A proxy
+ * prolongs that moment.
+ */
 import { once } from 'node:events';
 import { createServer, get } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,4 +1,7 @@
-/** What there is for dashboards to show, and who looks: two clusters under a gentle load, the operator, and a Prometheus that scrapes them as the monitors say. */
+/**
+ * What there is for dashboards to show, and who looks: two clusters under a gentle load, the operator, and a
+ * Prometheus that scrapes them as the monitors say.
+ */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -46,7 +49,10 @@ export class DashboardScene {
     this.prometheus = prometheus;
   }
 
-  /** Resolves when there is something to see everywhere. The second cluster has one replica and is `single` in `stage`. */
+  /**
+   * Resolves when there is something to see everywhere. The second cluster has one replica and is `single` in
+   * `stage`.
+   */
   static async set(t: TestContext): Promise<DashboardScene> {
     const demo = await RealCluster.start(t, 3);
     const single = await RealCluster.start(t, 1);

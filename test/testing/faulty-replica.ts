@@ -1,6 +1,7 @@
 /**
- * A replica as it is, on a machine that misbehaves: before the real program begins, the ways out of the process are bent. What is wrong
- * at the moment stands in a file beside its data directory, and may change while it runs.
+ * A replica as it is, on a machine that misbehaves: before the real program begins, the ways out of the
+ * process are bent. What is wrong at the moment stands in a file beside its data directory, and may change
+ * while it runs.
  */
 import fs from 'node:fs';
 import { registerHooks } from 'node:module';

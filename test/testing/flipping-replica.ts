@@ -1,6 +1,6 @@
 /**
- * A replica whose memory fails. On SIGUSR2 one byte of the value of the key `victim` changes in place, and the replica does not notice.
- * The variable VERIFY_INTERVAL sets `--verify-interval`.
+ * A replica whose memory fails. On SIGUSR2 one byte of the value of the key `victim` changes in place, and
+ * the replica does not notice. The variable VERIFY_INTERVAL sets `--verify-interval`.
  */
 import { RecordHeap } from '../../node/src/kv/heap/record-heap.ts';
 

@@ -41,7 +41,9 @@ interface Configuration {
   readonly value: string | null;
 }
 
-/** Calls on one key, in any order. Undefined: they are linearizable; else a sentence that says where it ends. */
+/**
+ * Calls on one key, in any order. Undefined: they are linearizable; else a sentence that says where it ends.
+ */
 export function whyNotLinearizable(calls: readonly Call[]): string | undefined {
   const search = new Search(calls);
   return search.run() ? undefined : search.describeFailure();

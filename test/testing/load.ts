@@ -1,7 +1,7 @@
 /**
- * Clients that write and read as fast as a modest application would, and write down what they asked,
- * when, and what they were told. Each waits for every answer; when its connection breaks, the request's
- * outcome is unknown, and it goes on at the next replica; so it does when its replica says that it is shutting down.
+ * Clients that write and read as fast as a modest application would, and write down what they asked, when,
+ * and what they were told. Each waits for every answer; when its connection breaks, the request's outcome is
+ * unknown, and it goes on at the next replica; so it does when its replica says that it is shutting down.
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
@@ -251,7 +251,8 @@ export class Load {
     const watched = this.#fateOf(connection, await connection.ask('WATCH', key));
     const from = watched.kind === 'done' ? await this.#get(connection, key) : undefined;
     if (from === undefined) {
-      // A half-made transaction must not leak into what this client does next. It stays: the next replica may be stopped.
+      // A half-made transaction must not leak into what this client does next. It stays: the next replica may
+      // be stopped.
       if ((await connection.ask('UNWATCH')) !== '+OK\r\n') connection.close();
       return;
     }

@@ -1,4 +1,7 @@
-/** The operator as it is, looking after one cluster of model replicas behind a stand-in for an API server, with its metrics on a port. */
+/**
+ * The operator as it is, looking after one cluster of model replicas behind a stand-in for an API server,
+ * with its metrics on a port.
+ */
 import type { TestContext } from 'node:test';
 import { PaxosClusterController } from '../../operator/src/controller/paxos-cluster-controller.ts';
 import {
@@ -128,7 +131,9 @@ export class ObservedOperator {
     this.#server.watches.cutAll();
   }
 
-  /** A third cluster is asked for, of which nothing may be written; nor may Events, which would tell of that. */
+  /**
+   * A third cluster is asked for, of which nothing may be written; nor may Events, which would tell of that.
+   */
   refuseThirdClusterAndEvents(): void {
     this.#server.fail(
       REFUSALS,

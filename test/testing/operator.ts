@@ -1,4 +1,7 @@
-/** What an operator does by hand: asks the admin port, follows it to the leader, and asks again while it says "not yet". */
+/**
+ * What an operator does by hand: asks the admin port, follows it to the leader, and asks again while it says
+ * "not yet".
+ */
 import assert from 'node:assert/strict';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import type { RealCluster, Status } from './real-cluster.ts';
@@ -33,7 +36,10 @@ export class RealOperator {
     this.#members.add(index);
   }
 
-  /** The answer of whoever leads, whoever that is by then: asked again while nobody leads, or nobody can tell what became of it. */
+  /**
+   * The answer of whoever leads, whoever that is by then: asked again while nobody leads, or nobody can tell
+   * what became of it.
+   */
   async tell(method: string, path: string, body?: unknown): Promise<AdminResponse> {
     return await this.#until(({ status }) => !NOT_FOR_IT.includes(status), method, path, body);
   }

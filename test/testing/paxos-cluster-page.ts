@@ -1,4 +1,7 @@
-/** `docs/paxoscluster.md`: every field of a `PaxosCluster`, generated from the description that the operator and its definition use. */
+/**
+ * `docs/paxoscluster.md`: every field of a `PaxosCluster`, generated from the description that the operator
+ * and its definition use.
+ */
 import { wordWrap } from '../../node/src/cli/word-wrap.ts';
 import type { Field, Node } from '../../operator/src/resource/schema/description.ts';
 import { SPEC } from '../../operator/src/resource/spec/spec.ts';

@@ -74,7 +74,10 @@ export function succeeded(said: Said): Said {
   return said;
 }
 
-/** Whether a command has failed because nobody leads at the moment. As JSON `status` tells only the exit code: see `statusOnceLed`. */
+/**
+ * Whether a command has failed because nobody leads at the moment. As JSON `status` tells only the exit code:
+ * see `statusOnceLed`.
+ */
 export function isLeaderless({ code, error }: Said): boolean {
   return code !== EXIT.ok && /no leader is known|No reachable replica leads/.test(error);
 }
@@ -104,7 +107,10 @@ export async function statusOnceLed(run: () => Promise<Said>): Promise<Said> {
   );
 }
 
-/** Before a kill, for commands that read directories: a replica outside of the quorum may apply a write before its disk has it. */
+/**
+ * Before a kill, for commands that read directories: a replica outside of the quorum may apply a write before
+ * its disk has it.
+ */
 export async function allOnDisk(cluster: RealCluster, lastValue: string): Promise<void> {
   // The status does not tell: its `durable` counts what is chosen, too.
   for (const directory of cluster.indexes.map((index) => cluster.directoryOf(index))) {

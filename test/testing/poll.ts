@@ -2,7 +2,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../node/src/testing/eventually.ts';
 
-/** At the pace of `eventually`, the requests would compete for the processors with what the test waits for. */
+/**
+ * At the pace of `eventually`, the requests would compete for the processors with what the test waits for.
+ */
 const PAUSE_MS = 60;
 
 /** Like `eventually`, for a lasting condition that takes requests to other processes. */

@@ -1,4 +1,7 @@
-/** A real Prometheus, where one is installed, for one test: what it scrapes, and what it answers. Nothing of it is left when the test ends. */
+/**
+ * A real Prometheus, where one is installed, for one test: what it scrapes, and what it answers. Nothing of
+ * it is left when the test ends.
+ */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

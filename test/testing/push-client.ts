@@ -26,7 +26,10 @@ export class PushClient {
     };
   }
 
-  /** Sends requests, whose words are separated by blanks, in one write. Returns the last reply. A subscription names one channel. */
+  /**
+   * Sends requests, whose words are separated by blanks, in one write. Returns the last reply. A subscription
+   * names one channel.
+   */
   async ask(...requests: readonly string[]): Promise<ReplyValue> {
     const last = (await this.connection.pipeline(requests.map((request) => request.split(' ')))).at(-1);
     assert.ok(last !== undefined, 'the connection has ended');

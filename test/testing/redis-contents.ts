@@ -61,7 +61,10 @@ export function randomLoad(seed: number, suffix: number): Words[] {
   });
 }
 
-/** Redis tells no replica of reads, that a `BITFIELD` which overflowed has grown its string, or that a consumer has read its pending entries again. */
+/**
+ * Redis tells no replica of reads, that a `BITFIELD` which overflowed has grown its string, or that a
+ * consumer has read its pending entries again.
+ */
 function isReplicated(command: Words): boolean {
   if (commandByName(command[0] ?? '')?.access === 'read') return false;
   if (command[0] === 'BITFIELD') return !command.some((word) => word.toUpperCase() === 'FAIL');
@@ -136,7 +139,9 @@ export function snapshotExtras(): Words[] {
   ];
 }
 
-/** Every key with its value and deadlines, as far as both servers can tell them. Returns the number of keys. */
+/**
+ * Every key with its value and deadlines, as far as both servers can tell them. Returns the number of keys.
+ */
 export async function assertSameContents(actual: RespConnection, expected: RespConnection): Promise<number> {
   const compare = async (
     request: Words,

@@ -43,8 +43,8 @@ export interface ReleasePrograms {
 }
 
 /**
- * Writes the `node` folder of a release below `directory`. It runs with today's packages: sorted-btree, which only
- * 0.1.0 needs, is a development dependency.
+ * Writes the `node` folder of a release below `directory`. It runs with today's packages: sorted-btree, which
+ * only 0.1.0 needs, is a development dependency.
  */
 export function writePrograms(release: Release, directory: string): ReleasePrograms {
   writeSources(release.commit, directory, ['package.json', 'node']);

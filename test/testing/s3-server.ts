@@ -1,4 +1,7 @@
-/** A real S3 server for one test: SeaweedFS on the loopback address, with one empty bucket. It checks signatures. */
+/**
+ * A real S3 server for one test: SeaweedFS on the loopback address, with one empty bucket. It checks
+ * signatures.
+ */
 import { spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';

@@ -1,11 +1,17 @@
-/** A `kubectl` that answers from files, for what a real Kubernetes would take minutes to show. Its port-forwards name ports of this machine. */
+/**
+ * A `kubectl` that answers from files, for what a real Kubernetes would take minutes to show. Its
+ * port-forwards name ports of this machine.
+ */
 import { renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Said } from './paxosctl.ts';
 import { scratchFolder, type Started, startIn } from './plugin.ts';
 
-/** The name of an answer is made of the arguments that are no options, and of those options that choose something. */
+/**
+ * The name of an answer is made of the arguments that are no options, and of those options that choose
+ * something.
+ */
 const SCRIPT = `#!/bin/sh
 echo "$*" >>calls
 for word; do case $word in

@@ -1,4 +1,7 @@
-/** Today's `paxosctl import` with a replica of release 0.2.0, which cuts a transaction at its work limit instead of rolling it back. */
+/**
+ * Today's `paxosctl import` with a replica of release 0.2.0, which cuts a transaction at its work limit
+ * instead of rolling it back.
+ */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';

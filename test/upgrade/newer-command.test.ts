@@ -1,4 +1,6 @@
-/** A command of version 4 in a cluster that still has replicas of release 0.2.0, with real processes of both. */
+/**
+ * A command of version 4 in a cluster that still has replicas of release 0.2.0, with real processes of both.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
@@ -50,7 +52,10 @@ const REQUESTS: readonly (readonly [Words, RegExp])[] = [
   [lua('acl_check_cmd'), /-ERR Invalid command passed to redis.acl_check_cmd/],
 ];
 
-/** Sends requests on a new connection and returns the last reply. They are sent again if an election interferes. */
+/**
+ * Sends requests on a new connection and returns the last reply. They are sent again if an election
+ * interferes.
+ */
 async function send(cluster: RealCluster, index: number, requests: readonly Words[]): Promise<string> {
   let reply = '';
   await eventually(
@@ -73,7 +78,10 @@ async function send(cluster: RealCluster, index: number, requests: readonly Word
   return reply;
 }
 
-/** Every request in every wrapper, by the default user and by a restricted one, whose commands travel in `kv.as`. */
+/**
+ * Every request in every wrapper, by the default user and by a restricted one, whose commands travel in
+ * `kv.as`.
+ */
 function* allCases(): Generator<{ name: string; command: Words; requests: Words[]; refusal: RegExp }> {
   for (const login of [[], [['AUTH', 'restricted', 'secret']]]) {
     for (const [how, wrap] of Object.entries(WRAPPERS)) {

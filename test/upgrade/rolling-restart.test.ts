@@ -1,6 +1,6 @@
 /**
- * A rolling upgrade under load: replicas of the earlier releases are stopped and started again with newer sources, one
- * after the other, the leader last. No acknowledged write may be lost, and no read may be stale.
+ * A rolling upgrade under load: replicas of the earlier releases are stopped and started again with newer
+ * sources, one after the other, the leader last. No acknowledged write may be lost, and no read may be stale.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,7 +1,7 @@
 /**
- * A cluster version is closed once it is released: today's state machine must apply its log exactly as the release
- * does, or a mixed cluster diverges and a replay changes the data. If this test fails, make the change depend on
- * the newest version (`SINCE`).
+ * A cluster version is closed once it is released: today's state machine must apply its log exactly as the
+ * release does, or a mixed cluster diverges and a replay changes the data. If this test fails, make the
+ * change depend on the newest version (`SINCE`).
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -185,7 +185,8 @@ function scriptsOutOfBudget(): void {
     machines.apply(script("local t, s = {}, ('x'):rep(2^20) for i = 1, 25 do t[i] = s:rep(8) end return #t")),
     ['25'],
   );
-  // Each such script leaves less to those behind it in the batch. The work counted shows at which step each stops.
+  // Each such script leaves less to those behind it in the batch. The work counted shows at which step each
+  // stops.
   const endless = ENDLESS.flatMap((command, index) => wrapped(command, 10 + 2 * index));
   const replies = machines.apply(OUT_OF_MEMORY, OUT_OF_MEMORY, OUT_OF_MEMORY, ...endless, script('return 1'));
   assertSome(replies, /BUSY/);

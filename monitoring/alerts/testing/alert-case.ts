@@ -1,6 +1,7 @@
 /**
- * Tests of alerts. The series are first healthy, then faulty, then healthy again: the alert must fire after its duration, with the
- * expected labels and texts, and must resolve. With series just below its threshold, it must not fire.
+ * Tests of alerts. The series are first healthy, then faulty, then healthy again: the alert must fire after
+ * its duration, with the expected labels and texts, and must resolve. With series just below its threshold,
+ * it must not fire.
  */
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';

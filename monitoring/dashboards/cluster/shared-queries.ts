@@ -3,8 +3,8 @@ import { ofClusters, ofPods, PER_CLUSTER } from '../panels/label-selectors.ts';
 import { max, sum } from '../panels/promql.ts';
 
 /**
- * For each cluster, how many more voters it can lose before it loses its quorum; negative: the quorum is lost. No value for a cluster of
- * which no replica responds.
+ * For each cluster, how many more voters it can lose before it loses its quorum; negative: the quorum is
+ * lost. No value for a cluster of which no replica responds.
  */
 export function spareVoters(): string {
   const readyVoters = sum(
@@ -15,11 +15,17 @@ export function spareVoters(): string {
   return `${readyVoters} - floor(${voters} / 2) - 1`;
 }
 
-/** Adds the peer's address, which in Kubernetes begins with the pod's name, to series that identify a peer only by its id. */
+/**
+ * Adds the peer's address, which in Kubernetes begins with the pod's name, to series that identify a peer
+ * only by its id.
+ */
 export const WITH_ADDRESS = `* on (${PER_CLUSTER}, peer) group_left (address) ${max(ofClusters('paxoskv_member_info'), `${PER_CLUSTER}, peer, address`)}`;
 
 /** Exact, since the leader measures all peers at the same moment; without a leader there is no value. */
 export const LAG_BY_LEADER = ofClusters('paxoskv_peer_lag_slots');
 
-/** Slots behind the most advanced replica. Works without a leader, but is inexact: Prometheus scrapes the replicas one after the other. */
+/**
+ * Slots behind the most advanced replica. Works without a leader, but is inexact: Prometheus scrapes the
+ * replicas one after the other.
+ */
 export const LAG_BY_POSITION = `${max(ofClusters('paxoskv_applied_slot'), PER_CLUSTER)} - on (${PER_CLUSTER}) group_right () ${ofPods('paxoskv_applied_slot')}`;

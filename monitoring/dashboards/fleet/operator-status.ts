@@ -4,8 +4,8 @@ import { max } from '../panels/promql.ts';
 import { CRITICAL, OK, type ValueText, WARNING } from '../panels/thresholds.ts';
 
 /**
- * A metric `paxoskv_operator_cluster_*`, with the cluster's name under the label that the replicas' series use. One series for each
- * cluster, also while one operator pod takes over from another.
+ * A metric `paxoskv_operator_cluster_*`, with the cluster's name under the label that the replicas' series
+ * use. One series for each cluster, also while one operator pod takes over from another.
  */
 export function perCluster(metric: string, matcher?: string): string {
   const renamed = `label_replace(${ofStatuses(metric, matcher)}, "${CLUSTER_LABEL}", "$1", "name", "(.+)")`;

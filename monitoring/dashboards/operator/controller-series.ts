@@ -1,4 +1,7 @@
-/** Selectors for metrics that other operators export under the same names: they select our controller by its name. */
+/**
+ * Selectors for metrics that other operators export under the same names: they select our controller by its
+ * name.
+ */
 import { ofOperator, type Select } from '../panels/label-selectors.ts';
 
 const CONTROLLER = 'paxoscluster';

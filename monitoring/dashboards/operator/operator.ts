@@ -7,7 +7,10 @@ import { apiRequests } from './api-requests.ts';
 import { overview } from './overview.ts';
 import { reconciles } from './reconciles.ts';
 
-/** A metric that every pod of our operator exports, whether it leads or not; the label excludes other operators. */
+/**
+ * A metric that every pod of our operator exports, whether it leads or not; the label excludes other
+ * operators.
+ */
 const ANY_OPERATOR = 'controller_runtime_max_concurrent_reconciles';
 const OURS = 'controller="paxoscluster"';
 

@@ -1,6 +1,6 @@
 /**
- * Selectors for the series that the dashboard's variables choose. They use the labels that the operator's monitors add to every series
- * of a replica.
+ * Selectors for the series that the dashboard's variables choose. They use the labels that the operator's
+ * monitors add to every series of a replica.
  */
 
 /** The cluster's name. Not `cluster`: many Prometheus servers use that label for the Kubernetes cluster. */
@@ -17,7 +17,10 @@ const CLUSTER = `namespace=~"$namespace", ${CLUSTER_LABEL}=~"$cluster"`;
 /** Returns the selector of a metric, with an optional further matcher such as `role="voter"`. */
 export type Select = (metric: string, matcher?: string) => string;
 
-/** All replicas of the selected clusters, whatever pods are selected: for metrics that only the leader counts, and for a whole cluster. */
+/**
+ * All replicas of the selected clusters, whatever pods are selected: for metrics that only the leader counts,
+ * and for a whole cluster.
+ */
 export const ofClusters: Select = (metric, matcher) => selector(metric, CLUSTER, matcher);
 
 /** The selected pods. */

@@ -4,8 +4,8 @@ import type { Select } from './label-selectors.ts';
 /** Grafana's variable: at least four scrape intervals, so that each step has two samples. */
 const STEP = '$__rate_interval';
 /**
- * The shortest step of a panel. Grafana assumes the data source's scrape interval, 15 s by default, but our monitors scrape every
- * 30 s. With this minimum, one missed scrape leaves no gap.
+ * The shortest step of a panel. Grafana assumes the data source's scrape interval, 15 s by default, but our
+ * monitors scrape every 30 s. With this minimum, one missed scrape leaves no gap.
  */
 export const MIN_INTERVAL = '1m';
 /** The time range that the dashboard shows. */

@@ -19,7 +19,9 @@ export interface VariableOptions {
   readonly label: string;
   /** The query that lists the values, such as `label_values(up, pod)`. */
   readonly values: string;
-  /** What "All" matches: any value, or only the listed ones, for metrics that other programs export as well. */
+  /**
+   * What "All" matches: any value, or only the listed ones, for metrics that other programs export as well.
+   */
   readonly all: 'any-value' | 'listed-values';
 }
 

@@ -1,4 +1,7 @@
-/** The three tasks of `paxosctl archive`: log, backups and retention. Each is repeated after a failure, and none waits for another. */
+/**
+ * The three tasks of `paxosctl archive`: log, backups and retention. Each is repeated after a failure, and
+ * none waits for another.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { backoffMs, type BackoffPolicy } from '../../src/retry/backoff.ts';
 import type { ArchiveStatus, ArchiveTask, RunningBackup } from '../../src/admin-api/archive-status.ts';

@@ -8,7 +8,10 @@ export interface LogPosition {
   readonly timeMs: number;
 }
 
-/** The slots of one log file, or of several without a gap. If it only tells that time has passed, `last` is `first` - 1. */
+/**
+ * The slots of one log file, or of several without a gap. If it only tells that time has passed, `last` is
+ * `first` - 1.
+ */
 export interface LogSpan extends LogPosition {
   readonly first: Slot;
 }
@@ -73,7 +76,10 @@ export function windowsOf({ backups, log }: Catalog): RestorableWindow[] {
   return windows;
 }
 
-/** The first slots that are missing between the newest backup and the end of the log, and the last time before them. */
+/**
+ * The first slots that are missing between the newest backup and the end of the log, and the last time before
+ * them.
+ */
 export function openGap(catalog: Catalog): LogSpan | undefined {
   const newest = catalog.backups.at(-1);
   if (newest === undefined) return undefined;
@@ -90,7 +96,9 @@ export function backupsFor({ backups, log }: Catalog, timeMs: number): ArchivedB
     .toReversed();
 }
 
-/** What no kept moment needs. Days count back from the newest backup, so the archiver's clock deletes nothing. */
+/**
+ * What no kept moment needs. Days count back from the newest backup, so the archiver's clock deletes nothing.
+ */
 export function expired({ backups, log }: Catalog, retention: Retention): Catalog {
   const sinceMs = Date.parse(backups.at(-1)?.time ?? '') - retention.days * DAY_MS;
   const oldestByDays = backups.findLastIndex(({ time }) => Date.parse(time) <= sinceMs);

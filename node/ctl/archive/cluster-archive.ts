@@ -1,4 +1,7 @@
-/** The files of one cluster at a destination. No file is ever changed, so any number of processes may work on them. */
+/**
+ * The files of one cluster at a destination. No file is ever changed, so any number of processes may work on
+ * them.
+ */
 import { buffer } from 'node:stream/consumers';
 import type { ArchivedBackup } from '../../src/admin-api/archive-status.ts';
 import { Corruption } from '../../src/errors.ts';
@@ -115,7 +118,10 @@ export class ClusterArchive {
     await this.#destination.remove(`${this.#backups}${name}.backup`);
   }
 
-  /** Removes backups before the log that they need, so that it can stop anywhere. Resolves with what it has removed. */
+  /**
+   * Removes backups before the log that they need, so that it can stop anywhere. Resolves with what it has
+   * removed.
+   */
   async prune(retention: Retention): Promise<Catalog> {
     const catalog = await this.list();
     const old = expired(catalog, retention);

@@ -1,4 +1,7 @@
-/** Where an archive lies: files with names like `a/b/c`, which appear whole or not at all. Failures are `CommandFailure`s or errors of the system. */
+/**
+ * Where an archive lies: files with names like `a/b/c`, which appear whole or not at all. Failures are
+ * `CommandFailure`s or errors of the system.
+ */
 import { NodeError } from '../../src/errors.ts';
 
 export type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;

@@ -1,4 +1,7 @@
-/** Copies the chosen log of one cluster to its archive. It keeps nothing that a restart needs: the archive says where to go on. */
+/**
+ * Copies the chosen log of one cluster to its archive. It keeps nothing that a restart needs: the archive
+ * says where to go on.
+ */
 import { BatchReader } from '../../src/codec/command-batch.ts';
 import { valueSummary } from '../../src/codec/value-checksum.ts';
 import { NodeError } from '../../src/errors.ts';
@@ -8,7 +11,10 @@ import { isEmpty, type LogSpan } from './catalog.ts';
 import type { ClusterArchive } from './cluster-archive.ts';
 import type { LogPiece, ReplicaReader } from './replica-reader.ts';
 
-/** A log file ends with the piece that passes this. While the destination fails, the rest waits on the replicas. */
+/**
+ * A log file ends with the piece that passes this. While the destination fails, the rest waits on the
+ * replicas.
+ */
 const FILE_BYTES = 8 * 1024 * 1024;
 
 export interface LogEvents {
@@ -57,7 +63,10 @@ export class LogFollower {
     return this.#bytes >= FILE_BYTES;
   }
 
-  /** Reads the next entries, from the replica of last time or else from any of `findReplicas`. True if it has reached the end of the log. */
+  /**
+   * Reads the next entries, from the replica of last time or else from any of `findReplicas`. True if it has
+   * reached the end of the log.
+   */
   async read(findReplicas: () => Promise<readonly ReplicaReader[]>): Promise<boolean> {
     const source = this.#source;
     this.#source = undefined;
@@ -137,7 +146,10 @@ export class LogFollower {
     if (last !== undefined) this.#beginAfter(last, 0);
   }
 
-  /** Goes on at once, not after the backup that the gap calls for: during a long one, the log might be trimmed again. */
+  /**
+   * Goes on at once, not after the backup that the gap calls for: during a long one, the log might be trimmed
+   * again.
+   */
   async #skipGap(replica: ReplicaReader): Promise<void> {
     await this.flush();
     const first = (this.#span?.last ?? 0) + 1;

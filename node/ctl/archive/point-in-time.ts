@@ -1,4 +1,7 @@
-/** The state of a cluster at a past moment: a backup, and the archived log up to the first batch of a later time. */
+/**
+ * The state of a cluster at a past moment: a backup, and the archived log up to the first batch of a later
+ * time.
+ */
 import type { ArchivedBackup } from '../../src/admin-api/archive-status.ts';
 import { Corruption } from '../../src/errors.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
@@ -136,7 +139,8 @@ async function replay(
     (slot, { last, timeMs }) => (timeMs >= untilMs ? Math.min(slot, last) : slot),
     reachOf(catalog, backup).last,
   );
-  // Only a later stamp ends it: a file's time may be ahead of the stamps behind it, if clocks were set back and the cluster restarted.
+  // Only a later stamp ends it: a file's time may be ahead of the stamps behind it, if clocks were set back
+  // and the cluster restarted.
   const files = behind.filter((span) => span.last > backup.slot && !isEmpty(span));
   for await (const { span, entries } of inOrder(files, async (file) => ({
     span: file,

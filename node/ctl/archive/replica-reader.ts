@@ -14,7 +14,10 @@ import { decodeEntries } from './format.ts';
 
 /** A replica sends a backup without pauses, and itself gives up on a reader that pauses for less. */
 const SILENCE_MS = 60_000;
-/** A replica that has not applied the slot of a backup so long after the backup was written has no say about it. */
+/**
+ * A replica that has not applied the slot of a backup so long after the backup was written has no say about
+ * it.
+ */
 const CONTENT_WAIT_MS = 5_000;
 
 export interface LogPiece {
@@ -25,8 +28,8 @@ export interface LogPiece {
 }
 
 /**
- * The replicas of one cluster, the best to read from first: ready followers, which have less load. They are of the cluster `known` as long as
- * any replica of it answers.
+ * The replicas of one cluster, the best to read from first: ready followers, which have less load. They are
+ * of the cluster `known` as long as any replica of it answers.
  */
 export async function findReplicas(
   connections: Connections,

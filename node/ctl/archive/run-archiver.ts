@@ -54,7 +54,10 @@ export async function runArchiver({ line, connections, signal }: Invocation): Pr
   }
 }
 
-/** Connections with what the files hold now. The old ones may be in use: replicas close them when they are idle. */
+/**
+ * Connections with what the files hold now. The old ones may be in use: replicas close them when they are
+ * idle.
+ */
 function renewed(old: Connections, line: CommandLine, logger: Logger): Connections {
   try {
     const next = new Connections(line, process.env);

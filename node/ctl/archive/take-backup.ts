@@ -1,4 +1,7 @@
-/** Streams one backup from a replica to the archive, and proves it by loading it and comparing it with the data of the replicas. */
+/**
+ * Streams one backup from a replica to the archive, and proves it by loading it and comparing it with the
+ * data of the replicas.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { ArchivedBackup, RunningBackup } from '../../src/admin-api/archive-status.ts';
 import { Corruption } from '../../src/errors.ts';
@@ -131,8 +134,9 @@ async function load(
 }
 
 /**
- * Compares the backup with the data of the replicas at its slot, and resolves with the number of those that agree. It fails if more of
- * them agree on one other digest. After a tie the backup is kept, because nobody can tell which side is right.
+ * Compares the backup with the data of the replicas at its slot, and resolves with the number of those that
+ * agree. It fails if more of them agree on one other digest. After a tie the backup is kept, because nobody
+ * can tell which side is right.
  */
 async function confirm(
   { source, replicas, warn }: BackupOrder,

@@ -21,7 +21,10 @@ export interface ContentAnswer {
 }
 
 export interface ContentWait {
-  /** How long a replica may take to apply the slot. A check that is running is awaited for as long as it takes. */
+  /**
+   * How long a replica may take to apply the slot. A check that is running is awaited for as long as it
+   * takes.
+   */
   readonly waitMs: number;
   readonly signal: AbortSignal;
   /** Receives the share of the data that the replica has hashed. */

@@ -1,4 +1,7 @@
-/** `paxosctl archive` keeps backups and the log of a cluster at a destination; `paxosctl archive list` shows them. */
+/**
+ * `paxosctl archive` keeps backups and the log of a cluster at a destination; `paxosctl archive list` shows
+ * them.
+ */
 import { LOG_OPTIONS } from '../../src/logging/logging-options.ts';
 import { windowsOf } from '../archive/catalog.ts';
 import { destinationOf, S3_OPTIONS } from '../archive/destination-options.ts';

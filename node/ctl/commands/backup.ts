@@ -65,7 +65,10 @@ export const BACKUP: Command = {
   },
 };
 
-/** Prefers a follower, which has less load. The replica must have applied all that the leader knows to be chosen. */
+/**
+ * Prefers a follower, which has less load. The replica must have applied all that the leader knows to be
+ * chosen.
+ */
 async function sourceOf({
   line,
   connections,
@@ -102,8 +105,8 @@ async function sourceOf({
 }
 
 /**
- * Lets the replica catch up as for a linearizable read. The leader's status is no proof: it may be deposed without knowing, or too new to know
- * all that its predecessor chose.
+ * Lets the replica catch up as for a linearizable read. The leader's status is no proof: it may be deposed
+ * without knowing, or too new to know all that its predecessor chose.
  */
 async function whyUnconfirmed(
   { connections, signal }: Invocation,

@@ -1,4 +1,7 @@
-/** `paxosctl diff`: compares the logs of replicas slot by slot. A chosen slot must have the same value everywhere. */
+/**
+ * `paxosctl diff`: compares the logs of replicas slot by slot. A chosen slot must have the same value
+ * everywhere.
+ */
 import type { Command, Invocation } from '../cli/command.ts';
 import { EXIT, type ExitCode } from '../../src/cli/exit-code.ts';
 import { CommandFailure } from '../../src/cli/failure.ts';

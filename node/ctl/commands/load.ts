@@ -1,6 +1,6 @@
 /**
- * `paxosctl load`: sends random reads and writes for some seconds, then checks that no acknowledged write is lost. Each client writes its own
- * keys with ascending numbers, so that it knows the possible values.
+ * `paxosctl load`: sends random reads and writes for some seconds, then checks that no acknowledged write is
+ * lost. Each client writes its own keys with ascending numbers, so that it knows the possible values.
  */
 import { randomBytes, randomInt } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';

@@ -139,8 +139,8 @@ async function lagText({ connections, signal }: Invocation, id: string): Promise
 }
 
 /**
- * Checks that the replica at the address has the id: a member with a wrong id would never catch up. The request has no cluster secret, since the
- * address may be wrong.
+ * Checks that the replica at the address has the id: a member with a wrong id would never catch up. The
+ * request has no cluster secret, since the address may be wrong.
  */
 async function requireIdentity(
   { connections, output, signal }: Invocation,

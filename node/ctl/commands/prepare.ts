@@ -1,6 +1,7 @@
 /**
- * `paxosctl prepare`: prepares the directory of a replica by the operator's instructions. It runs in the pod before the replica starts, since only
- * the pod has access to its volume. Each change is one rename, so it can be interrupted at any point and repeated.
+ * `paxosctl prepare`: prepares the directory of a replica by the operator's instructions. It runs in the pod
+ * before the replica starts, since only the pod has access to its volume. Each change is one rename, so it
+ * can be interrupted at any point and repeated.
  */
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -29,7 +30,10 @@ import { Progress } from '../../src/cli/progress.ts';
 import { syncDirectory } from '../../src/storage/files/sync-directory.ts';
 import { examine, lockOrRefuse, make } from './recover.ts';
 
-/** A directory of this name replaces the replica's. A recovery has created it, or a user who has restored a backup. */
+/**
+ * A directory of this name replaces the replica's. A recovery has created it, or a user who has restored a
+ * backup.
+ */
 const NEXT = 'next';
 /** Incomplete until it is renamed. */
 const UNFINISHED = 'next.unfinished';
@@ -128,7 +132,8 @@ async function identityOf(directory: string): Promise<DirectoryIdentity | undefi
     if (error instanceof CommandFailure) return undefined;
     if (!(error instanceof Corruption)) throw error;
   }
-  // Without an instruction, the replica itself reports the damage. For a recovery, the directory may have the last copy of some data.
+  // Without an instruction, the replica itself reports the damage. For a recovery, the directory may have the
+  // last copy of some data.
   return { ...namesIn(directory), isDamaged: true };
 }
 

@@ -1,6 +1,7 @@
 /**
- * `paxosctl recover`: creates a new cluster from the directories that are left after the loss of a quorum. This may lose acknowledged writes, so
- * the command first reports that, and acts only when the id of the old cluster is given.
+ * `paxosctl recover`: creates a new cluster from the directories that are left after the loss of a quorum.
+ * This may lose acknowledged writes, so the command first reports that, and acts only when the id of the old
+ * cluster is given.
  */
 import { randomBytes } from 'node:crypto';
 import { realpathSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** `paxosctl restore`: creates the directories of a new cluster from a backup, or from any moment of an archive. */
+/**
+ * `paxosctl restore`: creates the directories of a new cluster from a backup, or from any moment of an
+ * archive.
+ */
 import { randomBytes, randomInt } from 'node:crypto';
 import { statSync } from 'node:fs';
 import path from 'node:path';
@@ -126,8 +129,8 @@ export const RESTORE: Command = {
 };
 
 /**
- * Reads the data of the new cluster; `origin` describes it for people, and `time` is the moment of an archive.
- * A reader loads the store on demand, because that would slow down the start of every other command.
+ * Reads the data of the new cluster; `origin` describes it for people, and `time` is the moment of an
+ * archive. A reader loads the store on demand, because that would slow down the start of every other command.
  */
 type Reader = () => Promise<{
   readonly state: ReplicaState;

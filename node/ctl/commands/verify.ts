@@ -146,7 +146,10 @@ interface CheckedContents {
   readonly verdicts: ReadonlyMap<string, ContentVerdict>;
 }
 
-/** Compares the stored data. Until `--wait` has passed, the check is repeated if it cannot start or if a replica skips it. */
+/**
+ * Compares the stored data. Until `--wait` has passed, the check is repeated if it cannot start or if a
+ * replica skips it.
+ */
 async function checkContents(invocation: Invocation, found: Survey): Promise<CheckedContents> {
   const { connections, line, output, signal } = invocation;
   const replicas = joined(found);

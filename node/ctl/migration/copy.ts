@@ -1,6 +1,6 @@
 /**
- * The copy of a Redis in the cluster. Each transaction stores how far the copy has come together with its writes, so that another paxosctl can
- * continue exactly there.
+ * The copy of a Redis in the cluster. Each transaction stores how far the copy has come together with its
+ * writes, so that another paxosctl can continue exactly there.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
@@ -22,13 +22,18 @@ import { releaseDeadlines } from './held-deadlines.ts';
 import type { Position } from './replication-link.ts';
 import { START_OVER, type TranslatorState, unfollowable } from './translator.ts';
 
-/** A hash: `session` is that of the paxosctl that writes; `checkpoint` is absent while the copy is no state of the source. */
+/**
+ * A hash: `session` is that of the paxosctl that writes; `checkpoint` is absent while the copy is no state of
+ * the source.
+ */
 const STATE_KEY = 'paxosctl-import:state';
 const DELETED = 'ERR the state of the copy is deleted';
 const TAKEN_OVER = 'ERR the copy has another session';
 const REQUIRE_SESSION = `local session = redis.call('HGET', KEYS[1], 'session')
 if session ~= ARGV[1] then return {err = session and '${TAKEN_OVER}' or '${DELETED}'} end`;
-/** Only at a checkpoint: nobody else could complete a write of which the paxosctl before has applied a part. */
+/**
+ * Only at a checkpoint: nobody else could complete a write of which the paxosctl before has applied a part.
+ */
 const REPLACE_SESSION = `local state = redis.call('HMGET', KEYS[1], 'session', 'checkpoint')
 if state[2] then redis.call('HSET', KEYS[1], 'session', ARGV[1]) end
 return state`;
@@ -113,7 +118,8 @@ export class Copy {
 
   /** Makes the copy the cluster's own data. */
   async finish(checkpoint: Checkpoint, signal: AbortSignal): Promise<void> {
-    // Else the paxosctl that began the switch may have deleted the state by now, which a write would take for lost data.
+    // Else the paxosctl that began the switch may have deleted the state by now, which a write would take for
+    // lost data.
     if (checkpoint.isSwitching !== true) {
       await this.add([], { ...checkpoint, isSwitching: true });
       await this.flush();
@@ -169,7 +175,8 @@ export class Copy {
       }
       if (error instanceof UnitRefused) {
         const { start, end } = error.unit;
-        // A single command was tried after the checkpoint had been deleted. It changed nothing, so the checkpoint still holds.
+        // A single command was tried after the checkpoint had been deleted. It changed nothing, so the
+        // checkpoint still holds.
         if (end - start === 1 && batch.boundaries.has(start) && this.stored !== undefined)
           await this.#write(new CommandBatch(), new Map([[0, this.stored]]));
         throw refusedWrites(batch.commands.slice(start, end), error.message);
@@ -202,7 +209,8 @@ export class Copy {
       .execute({ opening, closing })
       .catch(async (error: unknown): Promise<Reply[]> => {
         if (!(error instanceof CommandFailure) || error.problem !== 'REPLYNOTKEPT') throw error;
-        // The reply to a large transaction was lost. It has stored its checkpoint only if every write succeeded.
+        // The reply to a large transaction was lost. It has stored its checkpoint only if every write
+        // succeeded.
         if ((await this.#session.repeatable(['HGET', STATE_KEY, 'checkpoint'])) !== checkpoint[1])
           throw error;
         return [];

@@ -14,7 +14,10 @@ import { canContinue, checkSource, isFailingOver, isShard, requireMaster } from 
 import { type Source, SourceConnection, SourceLost } from './source.ts';
 import { START_OVER, Translator } from './translator.ts';
 
-/** Between two acknowledgements, and between two looks at the source's offset. The switch needs a whole such time without writes. */
+/**
+ * Between two acknowledgements, and between two looks at the source's offset. The switch needs a whole such
+ * time without writes.
+ */
 const TICK_MS = 1_000;
 const RECONNECT_MS = 200;
 /** Commands wait for at most about this time for others to share their transaction. */
@@ -91,7 +94,10 @@ export class Follower {
     }
   }
 
-  /** Before anything changes, for a paxosctl that follows at the moment, too. Returns the source's number of keys. */
+  /**
+   * Before anything changes, for a paxosctl that follows at the moment, too. Returns the source's number of
+   * keys.
+   */
   async #check(found: Checkpoint | undefined): Promise<number> {
     const { source, copy, signal, switches } = this.#parts;
     const info = await SourceConnection.with(source, signal, (connection) => connection.info());
@@ -179,7 +185,10 @@ export class Follower {
     await copy.flush();
   }
 
-  /** Returns for the switch: when the copy has all up to a sample, and no client wrote since the sample before. */
+  /**
+   * Returns for the switch: when the copy has all up to a sample, and no client wrote since the sample
+   * before.
+   */
   async #follow(link: ReplicationLink, observer: SourceConnection): Promise<void> {
     observer.silenceMsMax = SILENCE_MS_MAX;
     // After a snapshot the source waits for this.

@@ -1,6 +1,7 @@
 /**
- * While a Redis is followed, only that Redis may expire keys: a write that extends a key's life can reach us after its old deadline. So deadlines
- * are stored centuries late, and set back at the switch. See docs/decisions/0045.
+ * While a Redis is followed, only that Redis may expire keys: a write that extends a key's life can reach us
+ * after its old deadline. So deadlines are stored centuries late, and set back at the switch. See
+ * docs/decisions/0045.
  */
 import type { Reply } from '../../src/redis/reply.ts';
 import { CommandFailure, throwIfInterrupted } from '../../src/cli/failure.ts';
@@ -10,7 +11,10 @@ import type { RedisSession } from '../redis/redis-session.ts';
 const SPAN_MS = 2 ** 44;
 const SHIFT_MS = 2 ** 45;
 
-/** Keys or fields for one run of a script. Long values need smaller pages: the budget counts what is kept to undo their changes. */
+/**
+ * Keys or fields for one run of a script. Long values need smaller pages: the budget counts what is kept to
+ * undo their changes.
+ */
 const PAGE_ITEMS_MAX = 1_000;
 /** A page shrinks fast and grows slowly, since a run over the budget is wasted. */
 const PAGE_SHRINKING = 4;

@@ -105,8 +105,9 @@ export class ReplicationLink {
 }
 
 /**
- * `FAILOVER` promotes the first replica whose offset equals the master's, so ours must never be equal. One byte less is enough for `WAIT`, because
- * the master sends `REPLCONF GETACK` after the write. No offset is less than 0, but 1 is within the first command and so confirms no write.
+ * `FAILOVER` promotes the first replica whose offset equals the master's, so ours must never be equal. One
+ * byte less is enough for `WAIT`, because the master sends `REPLCONF GETACK` after the write. No offset is
+ * less than 0, but 1 is within the first command and so confirms no write.
  */
 function acknowledgedOffset({ offset }: Position): number {
   return offset === 0 ? 1 : offset - 1;

@@ -36,7 +36,10 @@ export function isShard(info: Info): boolean {
   return info.get('cluster_enabled') === '1';
 }
 
-/** Whether the source has all writes behind a position. After a failover it knows the history of its old master, too. */
+/**
+ * Whether the source has all writes behind a position. After a failover it knows the history of its old
+ * master, too.
+ */
 export function canContinue(info: Info, { replicationId, offset }: Position): boolean {
   const isKnown = [info.get('master_replid'), info.get('master_replid2')].includes(replicationId);
   return isKnown && Number(info.get('repl_backlog_first_byte_offset')) <= offset + 1;

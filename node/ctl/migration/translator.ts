@@ -1,6 +1,7 @@
 /**
- * Turns what a Redis sends to its replicas into commands for PaxosKV: of one database, with held deadlines, and without the syntax of later releases.
- * Redis sends only writes that had an effect, so their conditions held and can be dropped.
+ * Turns what a Redis sends to its replicas into commands for PaxosKV: of one database, with held deadlines,
+ * and without the syntax of later releases. Redis sends only writes that had an effect, so their conditions
+ * held and can be dropped.
  */
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { DEADLINE_KINDS } from '../../src/kv/commands/support/deadline.ts';
@@ -106,7 +107,8 @@ export class Translator {
       case 'XTRIM':
         return streamCommands(words);
       default:
-        // A script would set deadlines that are not held. Redis 5 and later send its effects, unless told not to.
+        // A script would set deadlines that are not held. Redis 5 and later send its effects, unless told not
+        // to.
         if (commandByName(name) === undefined || name.startsWith('EVAL'))
           throw unfollowable(words, 'PaxosKV has no such write');
         return [words];
@@ -187,7 +189,8 @@ function streamCommands(words: RedisCommand): RedisCommand[] {
     else break;
     options.push(option);
   }
-  // An entry that was added arrives with its id. Redis 8.8 also sends a duplicate that it ignored, as the client wrote it.
+  // An entry that was added arrives with its id. Redis 8.8 also sends a duplicate that it ignored, as the
+  // client wrote it.
   if (words[0] === 'XADD' && kept[at]?.endsWith('*') === true) {
     if (options.some((option) => option.startsWith('IDMP'))) return [];
     throw unfollowable(words, 'the source did not send the id of the entry');

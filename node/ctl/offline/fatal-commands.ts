@@ -1,7 +1,7 @@
 /**
- * A command that exhausts the heap would end paxosctl, too, and nothing can catch that. So the log is first replayed in a child process, which
- * only reads. If the child dies, its `ApplyTrail` names the command. The trail goes through a pipe, because there may be no
- * writable directory.
+ * A command that exhausts the heap would end paxosctl, too, and nothing can catch that. So the log is first
+ * replayed in a child process, which only reads. If the child dies, its `ApplyTrail` names the command. The
+ * trail goes through a pipe, because there may be no writable directory.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,6 +1,6 @@
 /**
- * When the data does not fit into memory, an ordinary write is the one that fails, and it may have been acknowledged. So `--on-failure` never
- * drops a command for lack of memory: the operator has to name it.
+ * When the data does not fit into memory, an ordinary write is the one that fails, and it may have been
+ * acknowledged. So `--on-failure` never drops a command for lack of memory: the operator has to name it.
  */
 import { type Halt, haltText } from '../../src/admin-api/halt.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';

@@ -1,6 +1,7 @@
 /**
- * Replays a log without the commands that cannot be applied. A command that throws leaves the store half changed, so the replay starts again
- * from the snapshot and does not begin that command at all. A transaction or script is one command of the log, and is dropped as a whole.
+ * Replays a log without the commands that cannot be applied. A command that throws leaves the store half
+ * changed, so the replay starts again from the snapshot and does not begin that command at all. A transaction
+ * or script is one command of the log, and is dropped as a whole.
  */
 import {
   comparePlaces,
@@ -30,7 +31,10 @@ export interface Dropped extends Place {
   readonly error: string | null;
 }
 
-/** Throws `ReplayFailure` unless the rules say what to do about a failure. `replay` must use its argument as the gate of a new state. */
+/**
+ * Throws `ReplayFailure` unless the rules say what to do about a failure. `replay` must use its argument as
+ * the gate of a new state.
+ */
 export async function replayAround<Result>(
   rules: SkipRules,
   replay: (omissions: Omissions) => Promise<Result>,
@@ -64,7 +68,10 @@ export class Omissions implements ApplyGate {
   readonly #next: ApplyGate | undefined;
   /** How many commands of each name were dropped because they follow the failure. */
   readonly #later = new Map<string, number>();
-  /** Expiry would fail on the same key in each later slot. Expired keys count as absent even before they are deleted. */
+  /**
+   * Expiry would fail on the same key in each later slot. Expired keys count as absent even before they are
+   * deleted.
+   */
   #isExpirySuspended = false;
   #cleared: ClearedKeys | undefined;
 
@@ -101,7 +108,10 @@ export class Omissions implements ApplyGate {
     return true;
   }
 
-  /** Call this after the last entry. Throws `InvalidInput` if an option named a command that the replay did not meet. */
+  /**
+   * Call this after the last entry. Throws `InvalidInput` if an option named a command that the replay did
+   * not meet.
+   */
   conclude({ applier }: ReplicaState): void {
     const end = this.hasStopped ? this.dropped.at(-1) : undefined;
     for (const skip of this.#rules.skips) {

@@ -49,7 +49,10 @@ export class ReplicaDirectory {
     this.#reader = new LogReader(files, recovery.index);
   }
 
-  /** Fails with `Corruption` where a replica would refuse to start, with `CommandFailure` when there is no log at all. */
+  /**
+   * Fails with `Corruption` where a replica would refuse to start, with `CommandFailure` when there is no log
+   * at all.
+   */
   static async open(name: string, files: Files): Promise<ReplicaDirectory> {
     const names = await toPromise<string[]>((done) => files.list(done));
     const covered = Math.max(0, ...names.map((each) => snapshotSlot(each) ?? 0));

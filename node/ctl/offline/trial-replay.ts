@@ -1,4 +1,7 @@
-/** The child process of `offline/fatal-commands.ts`: replays the log as `paxosctl recover` will, and writes nothing but its trail. */
+/**
+ * The child process of `offline/fatal-commands.ts`: replays the log as `paxosctl recover` will, and writes
+ * nothing but its trail.
+ */
 import { writeSync } from 'node:fs';
 import { json } from 'node:stream/consumers';
 import { ApplyTrail } from '../../src/process/apply-trail.ts';

@@ -1,6 +1,7 @@
 /**
- * Detects a restored Kubernetes volume. A volume snapshot keeps inode numbers and birth times, but it is restored
- * into a new PersistentVolumeClaim. So the volume records the UID of its claim, beside the replica's directory.
+ * Detects a restored Kubernetes volume. A volume snapshot keeps inode numbers and birth times, but it is
+ * restored into a new PersistentVolumeClaim. So the volume records the UID of its claim, beside the replica's
+ * directory.
  */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -23,7 +24,9 @@ export interface ClaimCheck {
   readonly signal: AbortSignal;
 }
 
-/** The pod of a new claim may start before the operator has reported that claim, so this waits for the report. */
+/**
+ * The pod of a new claim may start before the operator has reported that claim, so this waits for the report.
+ */
 export async function checkVolumeClaim(
   { directory, file, pod, note, signal }: ClaimCheck,
   waitMs = WAIT_MS_MAX,
@@ -45,7 +48,9 @@ export async function checkVolumeClaim(
   }
 }
 
-/** The operator reports every claim until it is deleted, so a volume that has recorded one now has another. */
+/**
+ * The operator reports every claim until it is deleted, so a volume that has recorded one now has another.
+ */
 function forgetClaim(directory: string): string {
   const file = path.join(path.dirname(directory), CLAIM_NAME);
   const unknown = 'The operator has not reported the volume claim';
@@ -56,7 +61,10 @@ function forgetClaim(directory: string): string {
   return `${unknown}, and the volume had another one before: the replica starts in quarantine.`;
 }
 
-/** Marks the directory as a copy if the volume was last used with another claim, and returns a note for the log. */
+/**
+ * Marks the directory as a copy if the volume was last used with another claim, and returns a note for the
+ * log.
+ */
 function compareClaim(directory: string, uid: string): string | undefined {
   const file = path.join(path.dirname(directory), CLAIM_NAME);
   const recorded = existsSync(file) ? readFileSync(file, 'utf8').trim() : undefined;

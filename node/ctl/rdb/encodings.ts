@@ -126,7 +126,10 @@ function listpackItem(first: number, cursor: Cursor): string {
   return cursor.integer(integerBytes);
 }
 
-/** An item ends with its length, seven bits in a byte. Some releases write a zero before a length that fills its bytes. */
+/**
+ * An item ends with its length, seven bits in a byte. Some releases write a zero before a length that fills
+ * its bytes.
+ */
 function backLengthBytes(length: number, first: number | undefined): number {
   return Math.ceil((32 - Math.clz32(length)) / 7) + (first === 0 ? 1 : 0);
 }

@@ -1,4 +1,7 @@
-/** What modules of Redis add to RDB data. It describes its own layout, so it can be skipped without the module. */
+/**
+ * What modules of Redis add to RDB data. It describes its own layout, so it can be skipped without the
+ * module.
+ */
 import type { ByteInput, Cursor } from '../redis/byte-input.ts';
 import { readBytes, readLength, readUnsigned } from './encodings.ts';
 

@@ -5,8 +5,9 @@ import { KeyCommands } from '../import/key-commands.ts';
 import { RdbReader } from './rdb-reader.ts';
 
 /**
- * Saved by Redis 8.8.0. Database 0 has `plain`, and `hash` and `text` with two classes of a module's metadata each. Database 1 has the arrays `array`
- * (strings, an integer, a float) and `ring` (with an insert position). Database 2 has `last`.
+ * Saved by Redis 8.8.0. Database 0 has `plain`, and `hash` and `text` with two classes of a module's metadata
+ * each. Database 1 has the arrays `array` (strings, an integer, a float) and `ring` (with an insert
+ * position). Database 2 has `last`.
  */
 const OF_REDIS_8_8 = atob(
   'UkVESVMwMDE0+glyZWRpcy12ZXIFOC44LjD6CnJlZGlzLWJpdHPAQPoFY3RpbWXCukYva/oIdXNlZC1tZW3CKBsOAPoIYW9mLWJhc2XAAP4A+wMBAAVwbGFpbgFw8wIJNai1AgcFBG5vdGUEAAAAAAAA+D8ACDaotQKAAAERcAUEbm90ZQQAAAAAAAD4PwAQBGhhc2gMDAAAAAIAgWYCAQH//ABAlFKjAwAA8wIJNai1AgcFBG5vdGUEAAAAAAAA+D8ACDaotQKAAAERcAUEbm90ZQQAAAAAAAD4PwAABHRleHQBdv4B+wIAHAVhcnJheQQABQMFc2hvcnQGAQwAAAAAAAAABwIAAAAAAAD4PwgAGmEgbG9uZ2VyIHRleHQgb2YgdGhlIGFycmF5HARyaW5nAQEAAAMBeP4C+wEAAARsYXN0AWz/GUvFIRaj9QY=',

@@ -110,7 +110,10 @@ function unreadable(opcode: number): CommandFailure {
   );
 }
 
-/** Whether the keys of a database are wanted. Throws `CommandFailure` rather than leave out keys without the user's choice. */
+/**
+ * Whether the keys of a database are wanted. Throws `CommandFailure` rather than leave out keys without the
+ * user's choice.
+ */
 export function isCopied(database: number, chosen: number | undefined): boolean {
   if (chosen !== undefined || database === 0) return database === (chosen ?? 0);
   throw new CommandFailure(

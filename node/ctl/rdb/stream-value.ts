@@ -96,7 +96,8 @@ async function readGroup(input: ByteInput, layout: number, allPending: Set<Strea
     steps.push(['XGROUP CREATECONSUMER', group, consumer]);
     for (const id of await readList(input, readId)) owners.set(id, consumer);
   }
-  // Entries that XNACK has released: they go to a consumer without a name, from which any other can claim them.
+  // Entries that XNACK has released: they go to a consumer without a name, from which any other can claim
+  // them.
   if (layout >= SINCE.released) await readList(input, readId);
   for (const { id, ...delivery } of pending) {
     allPending.add(id);
@@ -115,7 +116,10 @@ async function skipProducers(input: ByteInput): Promise<void> {
   await input.list(2, readUnsigned);
 }
 
-/** A block begins with two counts and the names of its first entry's fields. Ids are differences from `firstId`. */
+/**
+ * A block begins with two counts and the names of its first entry's fields. Ids are differences from
+ * `firstId`.
+ */
 function* entriesOf({ firstId, listpack }: Block): Generator<{ id: StreamId; fields: string[] }> {
   if (firstId.length !== ID_BYTES) throw damaged('an id of a stream has a wrong length');
   const items = listpackItems(listpack);

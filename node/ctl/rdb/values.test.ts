@@ -6,7 +6,10 @@ import { payloadParts } from './values.ts';
 
 const DATED = 'HSET k a 1; HPEXPIREAT k 4000000000000 FIELDS 1 a';
 
-/** What `DUMP` of these releases returned: encodings that Redis 7.0, which the other tests run, does not write. */
+/**
+ * What `DUMP` of these releases returned: encodings that Redis 7.0, which the other tests run, does not
+ * write.
+ */
 const PAYLOADS: readonly (readonly [origin: string, base64: string, commands: string])[] = [
   [
     'Redis 6.2: list',

@@ -1,4 +1,7 @@
-/** A value in the RDB format, in any encoding of Redis up to 8.8 and Valkey up to 9.1, as the parts that `import` sets. */
+/**
+ * A value in the RDB format, in any encoding of Redis up to 8.8 and Valkey up to 9.1, as the parts that
+ * `import` sets.
+ */
 import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from '../../src/kv/limits.ts';
 import { doubleText } from '../../src/redis/double.ts';
 import type { CollectionType } from '../../src/kv/heap/value-type.ts';

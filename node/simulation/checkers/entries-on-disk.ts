@@ -1,4 +1,6 @@
-/** What a replica's log holds for some slots, read from its simulated disk: for each the entry written last. */
+/**
+ * What a replica's log holds for some slots, read from its simulated disk: for each the entry written last.
+ */
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';
 import { scanSegment } from '../../src/storage/segments/segment-scan.ts';

@@ -1,6 +1,6 @@
 /**
- * Exactly once, from what clients saw alone: of all answers to one request of a session at most one says that it was
- * done just then, and all of them give the same reply.
+ * Exactly once, from what clients saw alone: of all answers to one request of a session at most one says that
+ * it was done just then, and all of them give the same reply.
  */
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { Violation } from './violation.ts';

@@ -1,8 +1,8 @@
 /**
- * What any replica has applied is held by a quorum from then on: of the configuration of the last applied slot,
- * because a replica that voted for it holds all slots before. Checked whenever a replica has started: others
- * must hold what it has lost with its power. Replicas that are down count as holders, and a lost disk counts
- * for what had been chosen or voted for before the loss, so this checker reports no false alarm.
+ * What any replica has applied is held by a quorum from then on: of the configuration of the last applied
+ * slot, because a replica that voted for it holds all slots before. Checked whenever a replica has started:
+ * others must hold what it has lost with its power. Replicas that are down count as holders, and a lost disk
+ * counts for what had been chosen or voted for before the loss, so this checker reports no false alarm.
  */
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';

@@ -35,7 +35,10 @@ export class ReplyChecker {
   readonly #byRequest = new Map<string, Operation>();
   readonly #refused = new Map<string, Operation[]>();
   readonly #readsAt = new Map<Slot, Operation[]>();
-  /** Reads that did not see the end of their slot: they must have been done between two commands or expired keys of the next. */
+  /**
+   * Reads that did not see the end of their slot: they must have been done between two commands or expired
+   * keys of the next.
+   */
   readonly #unexplained = new Map<Operation, Violation>();
   readonly #executed = new Set<string>();
   #epoch = BALLOT_NONE;

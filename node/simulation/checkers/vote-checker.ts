@@ -35,7 +35,9 @@ interface Told {
   promised: Ballot;
   /** By ballot: the highest mark that was reported in it. */
   readonly marks: Map<string, Slot>;
-  /** By slot: the ballot in which the replica has reported to have accepted it, when it was not chosen yet. */
+  /**
+   * By slot: the ballot in which the replica has reported to have accepted it, when it was not chosen yet.
+   */
   readonly accepted: Map<Slot, Ballot>;
 }
 
@@ -92,7 +94,10 @@ export class VoteChecker {
     this.#told.delete(id);
   }
 
-  /** Its directory is an old copy: its promises no longer bind it, but its votes still count. Returns its last promise. */
+  /**
+   * Its directory is an old copy: its promises no longer bind it, but its votes still count. Returns its last
+   * promise.
+   */
   forgive(id: ReplicaId): Ballot {
     const told = this.#toldBy(id);
     const { promised } = told;
@@ -111,8 +116,8 @@ export class VoteChecker {
   }
 
   /**
-   * `chosen` is the mark of the new leader. It needs the promises of a quorum of every configuration that rules a slot
-   * above it, as far as any was chosen: it must have found those that it did not know of.
+   * `chosen` is the mark of the new leader. It needs the promises of a quorum of every configuration that
+   * rules a slot above it, as far as any was chosen: it must have found those that it did not know of.
    */
   checkLeads(ballot: Ballot, chosen: Slot): void {
     // It does not send its own promise when there are no other voters.
@@ -150,8 +155,8 @@ export class VoteChecker {
   }
 
   /**
-   * In `ballot` it has everything up to `mark`. Slots that are already chosen do not count: other replicas hold
-   * them.
+   * In `ballot` it has everything up to `mark`. Slots that are already chosen do not count: other replicas
+   * hold them.
    */
   #noteMark(id: ReplicaId, ballot: Ballot, mark: Slot): void {
     const told = this.#toldBy(id);

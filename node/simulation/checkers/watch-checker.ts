@@ -1,6 +1,6 @@
 /**
- * Holds what watchers heard against all that the chosen commands changed, as the naive store has it: etcd's six words, one
- * after the other, over every replica that a watcher went to.
+ * Holds what watchers heard against all that the chosen commands changed, as the naive store has it: etcd's
+ * six words, one after the other, over every replica that a watcher went to.
  */
 import type { Slot } from '../../src/paxos/ballot.ts';
 import type { ChangeEvent } from '../../src/watch/change-event.ts';

@@ -1,18 +1,27 @@
-/** WholeOrNothing: from version 4 on, no limit of ours fails one command of a transaction whose other commands take effect. */
+/**
+ * WholeOrNothing: from version 4 on, no limit of ours fails one command of a transaction whose other commands
+ * take effect.
+ */
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import { commandOfOnce } from '../../src/kv/wrappers/session-command.ts';
 import type { Operation } from './history.ts';
 import { Violation } from './violation.ts';
 
-/** The limits that the workload reaches, told by their texts so that the check does not rely on how the store marks them. */
+/**
+ * The limits that the workload reaches, told by their texts so that the check does not rely on how the store
+ * marks them.
+ */
 const LIMIT_TEXTS = /^(OOM|MISCONF|BUSY) |ran out of its budget|bit offset is not/;
 
 export function isCausedByLimit(reply: unknown): reply is ErrorReply {
   return reply instanceof ErrorReply && LIMIT_TEXTS.test(reply.message);
 }
 
-/** What a client got for its transaction, whether it was sent in a session or not. Undefined for other requests. */
+/**
+ * What a client got for its transaction, whether it was sent in a session or not. Undefined for other
+ * requests.
+ */
 function transactionOutcome({ code, args, outcome }: Operation): unknown {
   if (code === INTERNAL.exec) return outcome;
   const isInSession = code === INTERNAL.once && commandOfOnce(args).code === INTERNAL.exec;

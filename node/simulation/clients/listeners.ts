@@ -1,6 +1,7 @@
 /**
- * Clients that get pushes: one for each process. It subscribes to the channel on which the load publishes through the log, publishes beside the
- * log, and caches keys. What the subscriptions have heard is compared at the end; caches are compared with their replica all the time.
+ * Clients that get pushes: one for each process. It subscribes to the channel on which the load publishes
+ * through the log, publishes beside the log, and caches keys. What the subscriptions have heard is compared
+ * at the end; caches are compared with their replica all the time.
  */
 import type { ChannelMessage } from '../../src/kv/keyspace/channel-message.ts';
 import { commandByName } from '../../src/kv/execution/registry.ts';
@@ -47,7 +48,8 @@ class Listener implements Subscriber {
     const present = this.replica.clients.readStale(INTERNAL.get, [key]);
     if (present instanceof Failure) return;
     const cached = this.#cache.get(key);
-    // A key is absent from its deadline on, as is a hash from that of its last field. Both are invalidated when they are deleted.
+    // A key is absent from its deadline on, as is a hash from that of its last field. Both are invalidated
+    // when they are deleted.
     const hasEnded =
       present === null &&
       Array.isArray(cached) &&

@@ -1,6 +1,6 @@
 /**
- * What one client does in its session: it numbers its requests, and sends one whose answer it has not got once more,
- * until it has. Now and then it also does what a client should not.
+ * What one client does in its session: it numbers its requests, and sends one whose answer it has not got
+ * once more, until it has. Now and then it also does what a client should not.
  */
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { encodeOnce } from '../../src/kv/wrappers/session-command.ts';

@@ -1,7 +1,8 @@
 /**
- * Watchers of a run: each watches a key or a prefix at one replica, takes what comes as fast as it feels like, asks for bookmarks,
- * and when its replica dies or it has had enough, resumes at another one behind what it has heard. What it heard is written
- * down, as one story for as long as nothing may be missing from it.
+ * Watchers of a run: each watches a key or a prefix at one replica, takes what comes as fast as it feels
+ * like, asks for bookmarks, and when its replica dies or it has had enough, resumes at another one behind
+ * what it has heard. What it heard is written down, as one story for as long as nothing may be missing from
+ * it.
  */
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';

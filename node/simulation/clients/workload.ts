@@ -352,7 +352,10 @@ export class Client implements ReplySink {
     return { code: INTERNAL.exec, args: encodeTransaction(watches, watched?.storeRevision ?? 0, commands) };
   }
 
-  /** Changes of several kinds, and then a command that may reach a limit. Some of these make the data larger only in a script. */
+  /**
+   * Changes of several kinds, and then a command that may reach a limit. Some of these make the data larger
+   * only in a script.
+   */
   #drawNearLimits(key: string): Call[] {
     const change = (): Call =>
       this.#random.pick([

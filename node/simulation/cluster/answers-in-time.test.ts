@@ -1,4 +1,7 @@
-/** Usual clients give up after 2 s, and some send a write again then: by that time each has its answer, whatever is wrong. */
+/**
+ * Usual clients give up after 2 s, and some send a write again then: by that time each has its answer,
+ * whatever is wrong.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commandByName } from '../../src/kv/execution/registry.ts';

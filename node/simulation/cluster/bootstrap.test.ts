@@ -1,4 +1,7 @@
-/** Replicas with lists of peers on virtual time: whatever the lists look like, no replica is taken into two clusters. */
+/**
+ * Replicas with lists of peers on virtual time: whatever the lists look like, no replica is taken into two
+ * clusters.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Bootstrap } from '../../src/process/bootstrap/bootstrap.ts';
@@ -146,7 +149,10 @@ function placeOf(host: string): number {
   return Number(/\d$/.exec(host)?.[0]);
 }
 
-/** A list as somebody else would write it: in another order, by other names, this replica left out or named twice. */
+/**
+ * A list as somebody else would write it: in another order, by other names, this replica left out or named
+ * twice.
+ */
 function rewritten(places: readonly number[], own: number, random: Random): PeerAddress[] {
   const spelt = places.map((place) => `${random.pick(NAMES)}${place}`);
   const twice = `${random.pick(NAMES)}${random.pick(places)}`;

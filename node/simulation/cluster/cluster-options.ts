@@ -1,4 +1,7 @@
-/** What a cluster of a run is like: limits far smaller than real ones, so that a run of seconds comes to all of them. */
+/**
+ * What a cluster of a run is like: limits far smaller than real ones, so that a run of seconds comes to all
+ * of them.
+ */
 import { SESSION_BYTES, SESSION_LIMITS, type SessionLimits } from '../../src/kv/state/session-limits.ts';
 import { type Timing, TIMING } from '../../src/paxos/timing.ts';
 import { VERSION, VERSION_OLDEST } from '../../src/paxos/cluster-version.ts';
@@ -15,13 +18,22 @@ const VERSION_CHOICES = [VERSION_OLDEST, 2, 3, VERSION, VERSION, VERSION, VERSIO
 const ALPHA_CHOICES = [2, 4, 16, 256];
 /** From "always" to what a real replica has, which the load of a run never reaches: one batch at a time. */
 const BATCH_EAGER_BYTES_CHOICES = [1, 1, 200, 64 * 1024];
-/** Changes that a hub remembers, and lets wait: from so few that watchers come too late all the time to what a real one has. */
+/**
+ * Changes that a hub remembers, and lets wait: from so few that watchers come too late all the time to what a
+ * real one has.
+ */
 const HISTORY_EVENTS_CHOICES = [10, 50, WATCH_LIMITS.historyEventsMax];
 const HISTORY_BYTES = 1024 * 1024;
-/** Keys and values of one revision that a history takes: so few that some transactions are over it, or as in production. */
+/**
+ * Keys and values of one revision that a history takes: so few that some transactions are over it, or as in
+ * production.
+ */
 const REVISION_BYTES_CHOICES = [50, WATCH_LIMITS.revisionBytesMax, WATCH_LIMITS.revisionBytesMax];
 const QUEUE_EVENTS_CHOICES = [3, 20, WATCH_LIMITS.queueEventsMax];
-/** From "one at a time", so that keys that end together are there long after, to what the load of a run never reaches. */
+/**
+ * From "one at a time", so that keys that end together are there long after, to what the load of a run never
+ * reaches.
+ */
 const EXPIRE_KEYS_CHOICES = [1, 2, 2_500];
 /** From "one command in each turn" to what the load of a run never reaches. */
 const APPLY_WORK_CHOICES = [1, 2, 2_500];
@@ -50,8 +62,8 @@ const SESSION_LIMITS_CHOICES: readonly SessionLimits[] = [
 /** Share of runs in which leaders answer reads by a lease. */
 const LEASE_SHARE = 0.35;
 /**
- * What a real replica has, and one whose lease outlasts everything else: others would lead at once, and the old leader
- * would not step down for long, so that only the lease stands between the two.
+ * What a real replica has, and one whose lease outlasts everything else: others would lead at once, and the
+ * old leader would not step down for long, so that only the lease stands between the two.
  */
 const LONG_LEASE: Timing = {
   heartbeatMs: 50,
@@ -123,8 +135,8 @@ export function drawClusterOptions(random: Random): ClusterOptions {
 }
 
 /**
- * Of one machine. Some differ from the others: whoever keeps much of its log, and lagged behind those that keep nothing, has entries
- * that were never chosen.
+ * Of one machine. Some differ from the others: whoever keeps much of its log, and lagged behind those that
+ * keep nothing, has entries that were never chosen.
  */
 export function drawSnapshotSizes(random: Random, { snapshotSizes }: ClusterOptions): SnapshotSizes {
   if (random.chance(0.5)) return snapshotSizes;

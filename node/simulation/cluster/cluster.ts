@@ -1,4 +1,6 @@
-/** The machines of a run as one cluster: who is a member, what each has applied, and what the nemesis may do. */
+/**
+ * The machines of a run as one cluster: who is a member, what each has applied, and what the nemesis may do.
+ */
 import assert, { AssertionError } from 'node:assert/strict';
 import { Corruption } from '../../src/errors.ts';
 import type { Observer } from '../../src/events/replica-events.ts';
@@ -133,7 +135,9 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     return this.machines.filter(({ place }) => places.includes(place));
   }
 
-  /** Members that run, which clients can use. A removed one does not count, even if no peer can tell it so. */
+  /**
+   * Members that run, which clients can use. A removed one does not count, even if no peer can tell it so.
+   */
   get servers(): Machine[] {
     const { removed } = this;
     return this.machines.filter(
@@ -206,7 +210,8 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     const status = replica.clients.status();
     this.#trace.event(`replica ${machine.place} runs, applied ${status.applied}`);
     this.#appliedBy.set(machine.place, status.applied);
-    // Whoever had applied these may have ended before it could be seen: the log of this one proves that they are chosen.
+    // Whoever had applied these may have ended before it could be seen: the log of this one proves that they
+    // are chosen.
     for (const entry of entriesOnDisk(machine.disk, this.chosen.last + 1, status.applied)) {
       this.chosen.note(machine.place, entry);
     }

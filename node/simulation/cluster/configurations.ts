@@ -1,6 +1,6 @@
 /**
- * Which configuration rules which slot, by what was chosen: worked out anew from the chosen entries, so that checkers do
- * not believe the core's own account. And what must be true of every change of the members:
+ * Which configuration rules which slot, by what was chosen: worked out anew from the chosen entries, so that
+ * checkers do not believe the core's own account. And what must be true of every change of the members:
  *
  * - OneChange: a change is chosen only when the one before it rules, and moves one voter at most;
  * - IdsAreUsedOnce: who was removed is remembered, and is never a member again;

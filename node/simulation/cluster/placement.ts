@@ -1,6 +1,6 @@
 /**
- * Who lives where, whose disk is lost, and who took its leave. A disk that is lost counts until its replica is removed:
- * never more than a minority of the voters at a time, or nobody could promise anything any more.
+ * Who lives where, whose disk is lost, and who took its leave. A disk that is lost counts until its replica
+ * is removed: never more than a minority of the voters at a time, or nobody could promise anything any more.
  */
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Configuration } from '../../src/paxos/configuration.ts';
@@ -62,8 +62,8 @@ export class Placement {
   }
 
   /**
-   * What a supervisor finds who starts it again: of one that was removed the same disk once more, which must end in the
-   * same way, and then an empty one. True when the disk must be made empty.
+   * What a supervisor finds who starts it again: of one that was removed the same disk once more, which must
+   * end in the same way, and then an empty one. True when the disk must be made empty.
    */
   wipesBeforeStart(place: number): boolean {
     const why = this.#retired.get(place);

@@ -43,8 +43,8 @@ export class Process {
   }
 
   /**
-   * Goes on with everything that has waited, in order and all at once: first what came from outside, then its timers, as
-   * a process does that was stopped while it waited for its sockets.
+   * Goes on with everything that has waited, in order and all at once: first what came from outside, then its
+   * timers, as a process does that was stopped while it waited for its sockets.
    */
   resume(): void {
     if (this.#state !== 'paused') return;

@@ -1,4 +1,7 @@
-/** What may happen to the disk and to the clock of one machine, process or not. Each answers whether it happened. */
+/**
+ * What may happen to the disk and to the clock of one machine, process or not. Each answers whether it
+ * happened.
+ */
 import assert from 'node:assert/strict';
 import { drawOffset } from '../cluster/clock.ts';
 import type { Disk } from './disk.ts';
@@ -46,7 +49,8 @@ export class DiskFaults {
     this.#nemesis.count('fullDisk', `of ${place}`);
     const leftBytes = this.#random.integer(0, 4_096);
     disk.capacityBytes = usedBytes + leftBytes;
-    // Every second disk copies on write. No further draw: every seed that was ever recorded would go another way.
+    // Every second disk copies on write. No further draw: every seed that was ever recorded would go another
+    // way.
     disk.overwritesTakeSpace = ([undefined, 'write', undefined, 'sync'] as const)[leftBytes % 4];
     this.#nemesis.later(() => {
       this.#full.delete(place);

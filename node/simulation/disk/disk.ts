@@ -19,7 +19,9 @@ import type { Time } from '../cluster/time.ts';
 import type { Trace } from '../trace.ts';
 
 export interface DiskOptions {
-  /** Every operation takes at least this long; on top comes an exponential share with the mean of its kind. */
+  /**
+   * Every operation takes at least this long; on top comes an exponential share with the mean of its kind.
+   */
   readonly latencyMinMs: number;
   readonly accessMeanMs: number;
   readonly syncMeanMs: number;
@@ -27,7 +29,9 @@ export interface DiskOptions {
   readonly stallProbability: number;
   readonly stallMaxMs: number;
   readonly capacityBytes: number;
-  /** A sync of a snapshot's file takes so many times as long: it has far more to write than one of the log's. */
+  /**
+   * A sync of a snapshot's file takes so many times as long: it has far more to write than one of the log's.
+   */
   readonly snapshotSlowness: number;
 }
 
@@ -61,8 +65,8 @@ export class Disk {
   /** Writes that would grow the files beyond it fail with ENOSPC. */
   capacityBytes: number;
   /**
-   * Overwriting takes new space, as on btrfs and ZFS, and a want of it shows at the write, after a part of it, or only at the sync. Undefined:
-   * it takes none.
+   * Overwriting takes new space, as on btrfs and ZFS, and a want of it shows at the write, after a part of
+   * it, or only at the sync. Undefined: it takes none.
    */
   overwritesTakeSpace: 'write' | 'sync' | undefined;
   #stalls = true;

@@ -16,8 +16,8 @@ export class Inode {
   /** Durable content by sector number; undefined where nothing durable was: zeros. */
   #unsynced = new Map<number, Uint8Array | undefined>();
   /**
-   * What was dirty when a sync failed. The kernel takes those pages for clean from then on: readers see them, later
-   * syncs succeed without writing them, and only who writes them again can make them durable.
+   * What was dirty when a sync failed. The kernel takes those pages for clean from then on: readers see them,
+   * later syncs succeed without writing them, and only who writes them again can make them durable.
    */
   #forgotten = new Map<number, Uint8Array | undefined>();
 

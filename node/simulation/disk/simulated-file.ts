@@ -1,4 +1,7 @@
-/** An open file of a simulated disk: its operations complete in their order, each after the latency that was drawn for it. */
+/**
+ * An open file of a simulated disk: its operations complete in their order, each after the latency that was
+ * drawn for it.
+ */
 import assert from 'node:assert/strict';
 import { bytesOf } from '../../src/codec/bytes.ts';
 import { isZero } from '../../src/storage/segments/zeros.ts';

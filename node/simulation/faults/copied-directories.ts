@@ -1,8 +1,9 @@
 /**
- * Starts replicas from copies of their directories, which they recognize as copies: current ones, as after a move
- * to another disk, and old ones. No peer objects to them, as if all peers had restarted, so only the quarantine
- * protects the cluster. Checks CopyIsQuarantined: when a quarantine ends, the replica has every slot that was
- * chosen before the copy was put in place, and every promise that another replica may still rely on.
+ * Starts replicas from copies of their directories, which they recognize as copies: current ones, as after a
+ * move to another disk, and old ones. No peer objects to them, as if all peers had restarted, so only the
+ * quarantine protects the cluster. Checks CopyIsQuarantined: when a quarantine ends, the replica has every
+ * slot that was chosen before the copy was put in place, and every promise that another replica may still
+ * rely on.
  */
 import assert from 'node:assert/strict';
 import {
@@ -142,7 +143,9 @@ export class CopiedDirectories {
     return isMember && members.every((member) => !placement.lost.has(member.id));
   }
 
-  /** Every quorum must keep a voter that remembers. A copy in which the replica is the only voter asks nobody. */
+  /**
+   * Every quorum must keep a voter that remembers. A copy in which the replica is the only voter asks nobody.
+   */
   #mayForget(id: ReplicaId): boolean {
     const past = this.#world.chosen.configurations.from(2).map(votersOf);
     if (past.some((voters) => voters.size === 1 && voters.has(id))) return false;

@@ -1,4 +1,6 @@
-/** Disks that are lost, or go back in time: who may lose one, and what was told by it that nobody may forget. */
+/**
+ * Disks that are lost, or go back in time: who may lose one, and what was told by it that nobody may forget.
+ */
 import assert from 'node:assert/strict';
 import type { ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Directory } from '../disk/directory.ts';

@@ -8,8 +8,8 @@ export const DURATION_MAX_MS = 6_000;
 export const RELAY_MAX_MS = 3_600;
 
 /**
- * A leader is deposed: what some heartbeats were answered may be held for so long; what is held arrives; then it is cut off
- * for so long. Any of it may outlast a lease, within which the others may start again.
+ * A leader is deposed: what some heartbeats were answered may be held for so long; what is held arrives; then
+ * it is cut off for so long. Any of it may outlast a lease, within which the others may start again.
  */
 export const SOME_HEARTBEATS_MS = 150;
 export const HELD_ANSWERS_MS_MAX = 1_800;
@@ -20,7 +20,9 @@ export const RESTARTS_MS_MAX = 500;
 /** More often than any other kind: a lease can be misjudged only when its leader is deposed. */
 const ISOLATED_LEADER_WEIGHT = 15;
 
-/** How long a long downtime lasts: by then the logs of the others may begin behind this replica's last slot. */
+/**
+ * How long a long downtime lasts: by then the logs of the others may begin behind this replica's last slot.
+ */
 export const ABSENCE_MS = [3_000, 9_000] as const;
 
 export interface FaultOptions {
@@ -35,7 +37,9 @@ export interface FaultOptions {
   readonly leaderShare: number;
   /** Share of restarts that are followed by another crash, at a moment between the parts of a step. */
   readonly crashAgainShare: number;
-  /** Disks lost, or gone back in time, in the whole run; never more than a minority of the voters at a time. */
+  /**
+   * Disks lost, or gone back in time, in the whole run; never more than a minority of the voters at a time.
+   */
   readonly wipesMax: number;
   /** Relative frequency of each kind; 0 for those that this run does not have. */
   readonly weights: Readonly<Record<FaultKind, number>>;

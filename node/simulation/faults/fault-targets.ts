@@ -12,7 +12,9 @@ export interface FaultTargets {
   readonly replicaCount: number;
   /** Where the newest leader is, as far as there is one. */
   readonly leaderPlace: number | undefined;
-  /** False while there is no process, whatever ended it: the nemesis, a disk error, an assertion of its own. */
+  /**
+   * False while there is no process, whatever ended it: the nemesis, a disk error, an assertion of its own.
+   */
   isUp(place: number): boolean;
   /** Ends the process, its links and its mount. Only for one that is up, paused or not. */
   crash(place: number, kind: CrashKind): void;

@@ -1,4 +1,7 @@
-/** What happens to the leader while its clients still reach it. Each answers whether it found one to happen to. */
+/**
+ * What happens to the leader while its clients still reach it. Each answers whether it found one to happen
+ * to.
+ */
 import {
   ARRIVAL_MS,
   DEPOSAL_MS,
@@ -61,9 +64,9 @@ export class LeaderFaults {
   }
 
   /**
-   * Nobody hears the leader for longer than its lease, and what they had answered before comes late, or not at all: it
-   * must not believe in a lease that the others count from when they heard it last. Perhaps the others start again
-   * meanwhile, and do not know what they have granted.
+   * Nobody hears the leader for longer than its lease, and what they had answered before comes late, or not
+   * at all: it must not believe in a lease that the others count from when they heard it last. Perhaps the
+   * others start again meanwhile, and do not know what they have granted.
    */
   isolatedLeader(): boolean {
     const leader = this.#targets.leaderPlace;

@@ -1,7 +1,7 @@
 /**
  * An operator at work: adds and removes replicas, promotes learners, replaces lost voters and transfers
- * leadership, at random. It asks as a program would, through the admin API: any replica answers, perhaps late,
- * sometimes twice, and some requests must be refused.
+ * leadership, at random. It asks as a program would, through the admin API: any replica answers, perhaps
+ * late, sometimes twice, and some requests must be refused.
  */
 import type { ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Configuration, Member } from '../../src/paxos/configuration.ts';

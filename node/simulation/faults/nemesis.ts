@@ -98,7 +98,10 @@ export class Nemesis {
     return this.#options.calmMs - this.#world.time.now;
   }
 
-  /** One guaranteed fault in each of `count` equal parts of the first 85 % of the time, however often it takes. */
+  /**
+   * One guaranteed fault in each of `count` equal parts of the first 85 % of the time, however often it
+   * takes.
+   */
   #spread(count: number, fault: () => boolean): void {
     const partMs = (this.#leftMs * 0.85) / count;
     const attempt = (): void => {
@@ -259,7 +262,10 @@ export class Nemesis {
     if (!this.#isCalm && this.#random.chance(this.#options.crashAgainShare)) this.#crashMidStep(place);
   }
 
-  /** Perhaps, if the run has such losses and this one can be borne: all of the disk, or what was last written to it. */
+  /**
+   * Perhaps, if the run has such losses and this one can be borne: all of the disk, or what was last written
+   * to it.
+   */
   #loseDisk(place: number): void {
     if (!this.#mayLoseDisk(place)) return;
     if (this.#targets.mayRollBack(place) && this.#random.chance(ROLL_BACK_PROBABILITY)) {

@@ -30,7 +30,10 @@ export class VolumeCopies {
     this.#copyNow();
   }
 
-  /** True when there is a copy of the disk of `id` at `place` of which every other replica that runs knows better. */
+  /**
+   * True when there is a copy of the disk of `id` at `place` of which every other replica that runs knows
+   * better.
+   */
   wouldBeNoticed(place: number, id: ReplicaId | undefined): boolean {
     const copy = this.#copies.get(place);
     if (copy === undefined || copy.id !== id) return false;

@@ -1,4 +1,6 @@
-/** Bitmaps, bitfields and HyperLogLogs of the naive store. All are strings, which watchers get byte for byte. */
+/**
+ * Bitmaps, bitfields and HyperLogLogs of the naive store. All are strings, which watchers get byte for byte.
+ */
 import { observe, REGISTER_BITS } from '../../src/kv/commands/hyperloglog/murmur-hash.ts';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 
@@ -16,7 +18,10 @@ export const BITS_MAX = 2 ** 26;
 /** Of a sparse HyperLogLog without a cached count. */
 const HEADER = `HYLL\u0001${'\0'.repeat(10)}\u0080`;
 
-/** `args` are without the key, and `value` is empty for an absent one. Returns the reply and the value afterwards. */
+/**
+ * `args` are without the key, and `value` is empty for an absent one. Returns the reply and the value
+ * afterwards.
+ */
 export function executeOnBits(name: string, args: readonly string[], value: string): [Reply, string] {
   if (name === 'PFCOUNT') return [registersOf(value).size, value];
   if (name === 'PFADD') {
@@ -46,7 +51,10 @@ function overwrite(bits: string, offset: number, part: string): string {
   return all.replaceAll(/.{1,8}/g, (byte) => String.fromCharCode(Number(`0b${byte.padEnd(8, '0')}`)));
 }
 
-/** The workload's few elements have registers far apart: two bytes for a run of zeros alternate with one for a register. */
+/**
+ * The workload's few elements have registers far apart: two bytes for a run of zeros alternate with one for a
+ * register.
+ */
 function registersOf(value: string): Map<number, number> {
   const bytes = Buffer.from(value, 'latin1');
   const registers = new Map<number, number>();

@@ -1,4 +1,6 @@
-/** Sets, sorted sets, geo indexes and streams of the naive store, for the commands that the workload sends. */
+/**
+ * Sets, sorted sets, geo indexes and streams of the naive store, for the commands that the workload sends.
+ */
 import assert from 'node:assert/strict';
 import type { Reply } from '../../src/redis/reply.ts';
 
@@ -26,7 +28,9 @@ export const COLLECTION_COMMANDS: ReadonlyMap<number, string> = new Map([
   [452, 'GEOSEARCH'],
 ]);
 
-/** Longitude and latitude, with the score that Redis gives them. A search around one does not reach the other. */
+/**
+ * Longitude and latitude, with the score that Redis gives them. A search around one does not reach the other.
+ */
 export const PLACES = [
   { position: ['13.361389', '38.115556'], score: '3479099956230698' },
   { position: ['15.087269', '37.502669'], score: '3479447370796909' },

@@ -29,7 +29,10 @@ export function withoutExpired(hash: NaiveHash, nowMs: number): NaiveHash {
   return { ...hash, fields: hash.fields.filter(({ deadlineMs }) => deadlineMs > nowMs) };
 }
 
-/** `args` are without the key; commands on deadlines name one field. Returns the reply, and the hash if it has changed. */
+/**
+ * `args` are without the key; commands on deadlines name one field. Returns the reply, and the hash if it has
+ * changed.
+ */
 export function executeOnHash(
   command: string,
   args: readonly string[],

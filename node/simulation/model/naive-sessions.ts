@@ -1,6 +1,6 @@
 /**
- * What a client may expect of sessions, written down as dumbly as possible and apart from the real table: a list, the
- * least recently named session first, searched from end to end.
+ * What a client may expect of sessions, written down as dumbly as possible and apart from the real table: a
+ * list, the least recently named session first, searched from end to end.
  */
 import { isGrowthRefusal } from '../../src/kv/error-replies.ts';
 import { ErrorReply, type Reply, Status } from '../../src/redis/reply.ts';

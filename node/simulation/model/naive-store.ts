@@ -1,10 +1,11 @@
 /**
- * What a client may expect, written down as dumbly as possible and apart from the real store: plain maps, no index,
- * nothing clever. The checker replays the chosen commands through it in slot order, and whatever a
+ * What a client may expect, written down as dumbly as possible and apart from the real store: plain maps, no
+ * index, nothing clever. The checker replays the chosen commands through it in slot order, and whatever a
  * client saw must be what this says.
  *
- * It knows a handful of commands, well formed in number of arguments; a workload that uses another one is a bug of the
- * simulator. Strings hold bytes, one per character, and an error is an `ErrorReply` with Redis's text.
+ * It knows a handful of commands, well formed in number of arguments; a workload that uses another one is a
+ * bug of the simulator. Strings hold bytes, one per character, and an error is an `ErrorReply` with Redis's
+ * text.
  */
 import assert from 'node:assert/strict';
 import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../../src/kv/error-replies.ts';
@@ -120,8 +121,8 @@ export class NaiveStore {
   /** Everything that ever changed, in order. */
   readonly changes: NaiveChange[] = [];
   /**
-   * Below 2 a transaction is refused as a whole for want of room, or not at all. Below 3 a key is there until it is deleted, whatever
-   * its deadline says.
+   * Below 2 a transaction is refused as a whole for want of room, or not at all. Below 3 a key is there until
+   * it is deleted, whatever its deadline says.
    */
   agreedVersion = VERSION;
   #revision = 0;
@@ -142,7 +143,10 @@ export class NaiveStore {
     return this.#revision;
   }
 
-  /** Every key with its value, deadline (undefined for none) and the revision of its last change, in key order. */
+  /**
+   * Every key with its value, deadline (undefined for none) and the revision of its last change, in key
+   * order.
+   */
   contents(): { key: string; value: string; deadlineMs: number | undefined; revision: number }[] {
     const keys = [...this.#entries.keys()].toSorted(compareBytes);
     return keys.map((key) => ({ key, ...this.#entry(key), revision: this.#changedAt.get(key) ?? 0 }));
@@ -194,8 +198,9 @@ export class NaiveStore {
   }
 
   /**
-   * A transaction: nil when a watched key was changed or deleted since, else the replies in order. `storeRevision` is
-   * the store's when the first key was watched, `revision` of a watch the key's own then, 0 if it was absent.
+   * A transaction: nil when a watched key was changed or deleted since, else the replies in order.
+   * `storeRevision` is the store's when the first key was watched, `revision` of a watch the key's own then,
+   * 0 if it was absent.
    */
   transaction(
     watches: readonly { readonly key: string; readonly revision: number }[],
@@ -263,7 +268,10 @@ export class NaiveStore {
     };
   }
 
-  /** Deletes what is due at the stamp, earliest deadline first, then by key; each takes a revision. Returns how many. */
+  /**
+   * Deletes what is due at the stamp, earliest deadline first, then by key; each takes a revision. Returns
+   * how many.
+   */
   expireDue(stampMs: number, keysMax = Infinity, afterEach?: () => void): number {
     const due = [...this.#entries].filter(([, entry]) => dueMs(entry) <= stampMs);
     due.sort((a, b) => dueMs(a[1]) - dueMs(b[1]) || compareBytes(a[0], b[0]));

@@ -63,8 +63,9 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     why: 'a removed replica does not learn that it was removed, and may come back',
   },
   {
-    // The no-ops behind a change fill the window at once, so that the next change nearly always has a slot that the
-    // first one rules; which quorums must meet then shows only if the leader is lost between the two.
+    // The no-ops behind a change fill the window at once, so that the next change nearly always has a slot
+    // that the first one rules; which quorums must meet then shows only if the leader is lost between the
+    // two.
     name: 'two changes at a time',
     file: LEADER,
     replace: 'return this.#fillThrough > this.#acceptor.chosen;',
@@ -104,8 +105,8 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     why: 'the acceptor began to count when it heard the heartbeat, which may be long ago when its answer comes',
   },
   {
-    // The candidate must have been granted its preVote before the acceptors granted the lease: a round trip earlier, when
-    // they heard no leader. Of thousands of elections hardly one meets that.
+    // The candidate must have been granted its preVote before the acceptors granted the lease: a round trip
+    // earlier, when they heard no leader. Of thousands of elections hardly one meets that.
     name: 'lease granted and not kept',
     file: LEADER_STICKINESS,
     replace: 'return this.#lease.holds(nowMs) && !sameBallot(handedOver, promised);',
@@ -131,7 +132,8 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     why: 'it helps to elect another leader during the lease of the old one',
   },
   {
-    // A quorum must stand still for longer than a lease, go on, and lose its leader before the next heartbeat.
+    // A quorum must stand still for longer than a lease, go on, and lose its leader before the next
+    // heartbeat.
     name: 'lease judged by the time of the last tick',
     file: REPLICA,
     replace: "if (this.#inbox.length > 0) this.step({ kind: 'time', nowMs: this.#options.clock.nowMs() });",
@@ -167,7 +169,8 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     },
   },
   {
-    // A run asks the very memory that is broken here which disk may go back in time, so that somebody is sure to notice.
+    // A run asks the very memory that is broken here which disk may go back in time, so that somebody is sure
+    // to notice.
     name: 'older copy of a disk not detected',
     file: PEER_MEMORY,
     replace: 'if (compareBallots(diskState.promised, known.promised) < 0) {',

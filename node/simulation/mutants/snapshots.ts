@@ -1,4 +1,6 @@
-/** Mutants of snapshots: what stands for the log is on disk before the log goes, and takes no vote with it. */
+/**
+ * Mutants of snapshots: what stands for the log is on disk before the log goes, and takes no vote with it.
+ */
 import type { Mutant } from './mutant.ts';
 
 const ACCEPTOR = 'src/paxos/acceptor.ts';
@@ -10,8 +12,9 @@ const TRIMMER = 'src/storage/log-trimmer.ts';
 
 export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
   {
-    // Whoever needs a snapshot has hardly ever accepted anything above it: its votes end where it fell behind. It
-    // takes a snapshot between what it knows to be chosen and what it has voted for, and that vote's being needed.
+    // Whoever needs a snapshot has hardly ever accepted anything above it: its votes end where it fell
+    // behind. It takes a snapshot between what it knows to be chosen and what it has voted for, and that
+    // vote's being needed.
     name: "acceptances dropped at a snapshot's install",
     file: 'src/paxos/window.ts',
     replace: 'while (this.#first <= slot && this.#entries.size > 0) this.#dropFirst();',

@@ -1,4 +1,6 @@
-/** Runs one test with a copy of the sources, for a mutant that hardly any run of the simulator can come upon. */
+/**
+ * Runs one test with a copy of the sources, for a mutant that hardly any run of the simulator can come upon.
+ */
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import type { Checkout } from './checkout.ts';

@@ -5,7 +5,9 @@ export interface NetworkOptions {
   /** One-way delay: the minimum, and the mean of what comes on top (exponential). */
   readonly delayMinMs: number;
   readonly delayMeanMs: number;
-  /** Share of frames that vanish while the link stays up. No connection does that; consensus must not care. */
+  /**
+   * Share of frames that vanish while the link stays up. No connection does that; consensus must not care.
+   */
   readonly lossProbability: number;
   /** Share of frames that arrive twice, the second at a time of its own. */
   readonly duplicateProbability: number;

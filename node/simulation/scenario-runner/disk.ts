@@ -1,4 +1,6 @@
-/** What a replica of a scenario has on its disk: the writes of the core, as the real log would remember them. */
+/**
+ * What a replica of a scenario has on its disk: the writes of the core, as the real log would remember them.
+ */
 import { provenChosen, type Restored } from '../../src/paxos/acceptor.ts';
 import { type Ballot, BALLOT_NONE, type Slot } from '../../src/paxos/ballot.ts';
 import type { Entry } from '../../src/paxos/entry.ts';

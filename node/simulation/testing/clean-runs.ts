@@ -1,4 +1,6 @@
-/** Runs of the simulator that a test expects to find nothing; a seed that fails is told with how to replay it. */
+/**
+ * Runs of the simulator that a test expects to find nothing; a seed that fails is told with how to replay it.
+ */
 import assert from 'node:assert/strict';
 import type { RunResult } from '../run.ts';
 import { runSeeds } from '../seed-pool.ts';

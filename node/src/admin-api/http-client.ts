@@ -106,7 +106,8 @@ export class HttpClient {
     const cancelTimeouts = startTimeouts(outgoing, request);
     try {
       const response = waitForResponse(outgoing);
-      // With a string as the body, Node.js would encode the headers as UTF-8 and so change a non-ASCII secret.
+      // With a string as the body, Node.js would encode the headers as UTF-8 and so change a non-ASCII
+      // secret.
       outgoing.end(typeof request.body === 'string' ? Buffer.from(request.body) : request.body);
       return await receive(await response);
     } finally {

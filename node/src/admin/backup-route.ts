@@ -1,9 +1,11 @@
 /**
- * `GET /v1/backup`: the state as one snapshot, chunk by chunk, as fast as the client takes it. While it goes out the
- * replica serves on; what changes meanwhile is copied first, so a client that stops reading is cut off.
+ * `GET /v1/backup`: the state as one snapshot, chunk by chunk, as fast as the client takes it. While it goes
+ * out the replica serves on; what changes meanwhile is copied first, so a client that stops reading is cut
+ * off.
  *
- * With the header `PaxosKV-Content-Check: true`, the backup is taken at the slot of a new content check, so that it can be compared with
- * the data of all replicas. The response has the same header if that was possible.
+ * With the header `PaxosKV-Content-Check: true`, the backup is taken at the slot of a new content check, so
+ * that it can be compared with the data of all replicas. The response has the same header if that was
+ * possible.
  */
 import type { Express, Response } from 'express';
 import { busy, sendProblem } from '../http/transport/problem.ts';
@@ -15,7 +17,10 @@ import { type Halting, refuseIfHalted } from './halt-guard.ts';
 
 /** Each backup keeps copies of changed data, so only one runs at a time. */
 const BACKUPS_MAX = 1;
-/** Copies of what changes pile up until the end: who takes less than this, in any window, is cut. 1 GiB in two hours. */
+/**
+ * Copies of what changes pile up until the end: who takes less than this, in any window, is cut. 1 GiB in two
+ * hours.
+ */
 const BYTES_PER_SECOND_MIN = 128 * 1024;
 const WINDOW_MS = 30_000;
 

@@ -1,7 +1,7 @@
 /**
- * What a browser may be made to ask of the admin port by a page that has no business here: to change something, by a request that a
- * form could send; or to read, under a name of the page's own whose owner lets it point here (DNS rebinding). Where a cluster
- * secret is in force the latter gets nowhere without it.
+ * What a browser may be made to ask of the admin port by a page that has no business here: to change
+ * something, by a request that a form could send; or to read, under a name of the page's own whose owner lets
+ * it point here (DNS rebinding). Where a cluster secret is in force the latter gets nowhere without it.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
@@ -25,7 +25,10 @@ export interface BrowserTerms {
 
 const READS: readonly string[] = ['GET', 'HEAD', 'OPTIONS'];
 
-/** The net's own DNS has none of them: `localhost` is this machine, the others are of a cluster, a link or a private network. */
+/**
+ * The net's own DNS has none of them: `localhost` is this machine, the others are of a cluster, a link or a
+ * private network.
+ */
 const PRIVATE_ENDS: readonly string[] = ['.localhost', '.svc', '.local', '.internal'];
 
 /** `host`, `host:port`, `[address]` or `[address]:port`. */

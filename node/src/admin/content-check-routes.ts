@@ -1,4 +1,6 @@
-/** `POST /v1/content-checks` starts a content check on all replicas. `GET` lists the checks of this replica. */
+/**
+ * `POST /v1/content-checks` starts a content check on all replicas. `GET` lists the checks of this replica.
+ */
 import type { Express } from 'express';
 import { failed, sendProblem } from '../http/transport/problem.ts';
 import { sendJson } from '../http/transport/responses.ts';

@@ -1,8 +1,10 @@
 /**
- * `GET /v1/log/entries?from=`: chosen entries as the records of the log, for `paxosctl archive`. The replica keeps nothing for its caller.
+ * `GET /v1/log/entries?from=`: chosen entries as the records of the log, for `paxosctl archive`. The replica
+ * keeps nothing for its caller.
  *
- * If a quorum confirms it, two headers say that every write acknowledged before `PaxosKV-Time` is in a slot up to `PaxosKV-Slot`. So an archive
- * can tell an idle cluster from a replica that is cut off. Without `from`, they are the whole answer.
+ * If a quorum confirms it, two headers say that every write acknowledged before `PaxosKV-Time` is in a slot
+ * up to `PaxosKV-Slot`. So an archive can tell an idle cluster from a replica that is cut off. Without
+ * `from`, they are the whole answer.
  */
 import type { Express, Response } from 'express';
 import { catchUp } from '../auth/replica-as-user.ts';

@@ -1,6 +1,6 @@
 /**
- * `GET /v1/log?from=&limit=`: which value this replica's log holds for each slot, without the values themselves. For
- * comparing replicas slot by slot.
+ * `GET /v1/log?from=&limit=`: which value this replica's log holds for each slot, without the values
+ * themselves. For comparing replicas slot by slot.
  */
 import type { Express, Response } from 'express';
 import { valueSummary } from '../codec/value-checksum.ts';

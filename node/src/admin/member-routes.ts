@@ -1,4 +1,7 @@
-/** Members, leadership transfer and bootstrap, for operators. Only the leader changes members: others say who leads. */
+/**
+ * Members, leadership transfer and bootstrap, for operators. Only the leader changes members: others say who
+ * leads.
+ */
 import type { Express, NextFunction, Request, Response } from 'express';
 import { sendJson } from '../http/transport/responses.ts';
 import { BodyReader } from '../http/transport/body.ts';

@@ -1,6 +1,6 @@
 /**
- * What `/metrics` answers. Anybody may ask for it, and to gather it takes milliseconds: so it is gathered once for all who ask within a
- * moment.
+ * What `/metrics` answers. Anybody may ask for it, and to gather it takes milliseconds: so it is gathered
+ * once for all who ask within a moment.
  */
 
 /** Where the text comes from: see `observe/metrics.ts`. */

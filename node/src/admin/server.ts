@@ -61,7 +61,9 @@ export interface AdminServerOptions {
 /** Public, since a kubelet and Prometheus have no secret. They reveal neither data nor members. */
 const OPEN = new Set(['/livez', '/readyz', '/metrics']);
 
-/** Answered before other requests, since a kubelet kills the process when a probe takes more than a second. */
+/**
+ * Answered before other requests, since a kubelet kills the process when a probe takes more than a second.
+ */
 const PROBES = new Set(['/livez', '/readyz']);
 
 export class AdminServer {
@@ -130,7 +132,8 @@ function addRoutes(
   const onlyReads = onlyMethods('GET', 'HEAD');
   routes
     .route('/livez')
-    // An answer proves that the event loop runs. The id lets clients check the replica before they send a secret.
+    // An answer proves that the event loop runs. The id lets clients check the replica before they send a
+    // secret.
     .get((_request, response) =>
       sendJson(response, 200, { live: true, id: replicaText(replica.status().id) }),
     )

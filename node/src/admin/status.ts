@@ -2,7 +2,10 @@
 import { ballotText, replicaText } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaStatus } from '../replica/replica-api.ts';
 
-/** What does not apply is null, so that every field is always there. `release` is the program's, of this process. */
+/**
+ * What does not apply is null, so that every field is always there. `release` is the program's, of this
+ * process.
+ */
 export function statusRecord(status: ReplicaStatus, release: string): Record<string, unknown> {
   return {
     release,

@@ -1,4 +1,7 @@
-/** `PUT /v1/users`: all users that are managed from outside, as by the operator. Only what differs is written to the log. */
+/**
+ * `PUT /v1/users`: all users that are managed from outside, as by the operator. Only what differs is written
+ * to the log.
+ */
 import type { Express, Response } from 'express';
 import { hashedRule } from '../auth/passwords.ts';
 import { catchUp } from '../auth/replica-as-user.ts';

@@ -22,8 +22,8 @@ export function hashedRule(rule: string): string {
 }
 
 /**
- * Undefined unless the user may log in with this password, or with none. The passwords of the file are those of `default`, who then
- * needs one whatever its rules say.
+ * Undefined unless the user may log in with this password, or with none. The passwords of the file are those
+ * of `default`, who then needs one whatever its rules say.
  */
 export function authenticate(
   users: Users,

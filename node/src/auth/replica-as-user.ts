@@ -1,6 +1,7 @@
 /**
- * The replica as one user may use it. A request is judged by the permissions of the moment at which it takes effect, however far this
- * replica is behind: a write takes the login into the log, and a read is judged when it has been executed.
+ * The replica as one user may use it. A request is judged by the permissions of the moment at which it takes
+ * effect, however far this replica is behind: a write takes the login into the log, and a read is judged when
+ * it has been executed.
  */
 import { type Denial, denialError } from '../kv/acl/denial.ts';
 import { encodeAsUser } from '../kv/wrappers/as-user-command.ts';
@@ -108,7 +109,10 @@ class JudgedSink implements Required<ReplySink> {
   }
 }
 
-/** Calls back when the replica has applied all that was acknowledged before. By way of the log, it also waits for earlier writes. */
+/**
+ * Calls back when the replica has applied all that was acknowledged before. By way of the log, it also waits
+ * for earlier writes.
+ */
 export function catchUp(
   replica: RequestTarget,
   way: 'read' | 'write',

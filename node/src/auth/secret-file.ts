@@ -1,6 +1,6 @@
 /**
- * A file with one or two secrets, one per line. Two are valid while a secret is being replaced: first both are in the file, then only the new
- * one, so that no client is locked out.
+ * A file with one or two secrets, one per line. Two are valid while a secret is being replaced: first both
+ * are in the file, then only the new one, so that no client is locked out.
  */
 import { InvalidInput } from '../errors.ts';
 import { FileReloader, type Report } from '../config-files/file-reloader.ts';
@@ -59,8 +59,8 @@ export class SecretFile {
   }
 
   /**
-   * The secrets for links between replicas, at most two. Older releases take a byte order mark for a part of the secret. So that they can still
-   * connect, one of the two contains the mark.
+   * The secrets for links between replicas, at most two. Older releases take a byte order mark for a part of
+   * the secret. So that they can still connect, one of the two contains the mark.
    */
   get linking(): readonly Secret[] {
     return this.#files.value.linking;

@@ -26,7 +26,10 @@ export function secretLines(field: string, name: string, bytes: Buffer): SecretL
     .filter(({ text }) => text.trim() !== '' && !COMMENT.test(text));
 }
 
-/** Removes the byte order mark and the carriage return that a shell may read from a file of Windows. No secret contains them. */
+/**
+ * Removes the byte order mark and the carriage return that a shell may read from a file of Windows. No secret
+ * contains them.
+ */
 export function givenSecret(text: string): string {
   return withoutMark(text).replace(/\r$/, '');
 }

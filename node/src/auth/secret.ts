@@ -1,6 +1,6 @@
 /**
- * A password or cluster secret. Its text is in a private member, which neither `JSON.stringify` nor `util.inspect` shows, so that it can't get into
- * the log by accident.
+ * A password or cluster secret. Its text is in a private member, which neither `JSON.stringify` nor
+ * `util.inspect` shows, so that it can't get into the log by accident.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 

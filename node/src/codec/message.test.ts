@@ -72,7 +72,8 @@ test('a truncated frame is refused, or has fewer whole entries, snapshot bytes o
         return assert.deepEqual(encodeMessage(cut), frame.subarray(0, at % frame.length));
       const sent = values(message);
       const received = values(cut);
-      // Before a last field that may be left out it is a whole message, of an older version or without that field's say.
+      // Before a last field that may be left out it is a whole message, of an older version or without that
+      // field's say.
       if (received.length === sent.length) return assert.deepEqual(cut, withoutLastField(message));
       assert.ok(received.length < sent.length);
       assert.deepEqual(received, sent.slice(0, received.length));

@@ -1,6 +1,6 @@
 /**
- * Reads small files that people edit: secrets, certificates, lists. A byte order mark and the line ends of any system are not part of the
- * content. Text that is not UTF-8 is refused, since it would be misread.
+ * Reads small files that people edit: secrets, certificates, lists. A byte order mark and the line ends of
+ * any system are not part of the content. Text that is not UTF-8 is refused, since it would be misread.
  */
 import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';

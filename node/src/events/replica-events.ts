@@ -6,7 +6,9 @@ import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 
 export type ClientPort = 'redis' | 'cluster' | 'http' | 'admin';
 
-/** Why a connection was refused or closed, other than by its client, its request, or the end of this process. */
+/**
+ * Why a connection was refused or closed, other than by its client, its request, or the end of this process.
+ */
 export type CutReason =
   | 'too-many'
   | 'memory'
@@ -103,7 +105,9 @@ export type ReplicaEvent =
       readonly bytes: number;
       readonly durationMs: number;
     }
-  /** A peer's snapshot has taken the place of this replica's state; the duration is from the first byte on. */
+  /**
+   * A peer's snapshot has taken the place of this replica's state; the duration is from the first byte on.
+   */
   | {
       readonly kind: 'snapshotInstalled';
       readonly slot: Slot;

@@ -1,4 +1,7 @@
-/** Clients send a request again by themselves when no answer came: what the second attempt hears must not deny the first. */
+/**
+ * Clients send a request again by themselves when no answer came: what the second attempt hears must not deny
+ * the first.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { queued } from './testing/commands.arbitrary.ts';

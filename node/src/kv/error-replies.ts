@@ -19,8 +19,9 @@ export const STRING_TOO_LONG = limitError(
 /** In Redis's words. Nothing was done; what makes the data smaller goes on. */
 export const OUT_OF_MEMORY = limitError("OOM command not allowed when used memory > 'maxmemory'.");
 /**
- * The disk of the leader is full: what makes the data larger waits until there is room. It speaks of the present request alone: a client
- * that got no answer sends a request again by itself, and the first attempt may have been executed.
+ * The disk of the leader is full: what makes the data larger waits until there is room. It speaks of the
+ * present request alone: a client that got no answer sends a request again by itself, and the first attempt
+ * may have been executed.
  */
 export const DISK_FULL = limitError(
   'MISCONF the disk is full: this request was not executed, only reads and commands that free memory are allowed',

@@ -1,6 +1,6 @@
 /**
- * Ends a command with an error in the middle of what it does. Only to be thrown before the command has changed anything: nothing is taken
- * back.
+ * Ends a command with an error in the middle of what it does. Only to be thrown before the command has
+ * changed anything: nothing is taken back.
  */
 import { WRONG_TYPE } from './error-replies.ts';
 import type { ErrorReply } from '../redis/reply.ts';

@@ -69,7 +69,10 @@ export interface Hello {
   readonly announces?: true | undefined;
   /** The newest cluster version that the sender supports. See `paxos/cluster-version.ts`. */
   readonly supports: number;
-  /** The largest memory budget of scripts that the sender can afford, in bytes. Releases before 0.3.0 leave it out. */
+  /**
+   * The largest memory budget of scripts that the sender can afford, in bytes. Releases before 0.3.0 leave it
+   * out.
+   */
   readonly scriptMemory?: number | undefined;
   /** 64 random hexadecimal digits, new for each hello. Undefined if the sender has no cluster secret. */
   readonly nonce: string | undefined;

@@ -1,8 +1,9 @@
 /**
  * The two connections to one peer, `consensus` and `bulk`, and the attempts to open them.
  *
- * The replica with the lower id dials. The other one dials, too, but only after it has been without a link for a while: an unjoined replica
- * knows no peers and can't dial. If both connect, both keep the connection that the lower id opened.
+ * The replica with the lower id dials. The other one dials, too, but only after it has been without a link
+ * for a while: an unjoined replica knows no peers and can't dial. If both connect, both keep the connection
+ * that the lower id opened.
  *
  * The bulk connection exists only while the consensus connection does, and is dialled by the same end.
  */

@@ -1,4 +1,7 @@
-/** The server of the peer port. It limits the time, the bytes and the number of connections that have not completed the handshake. */
+/**
+ * The server of the peer port. It limits the time, the bytes and the number of connections that have not
+ * completed the handshake.
+ */
 import { createServer } from 'node:http';
 import type { IncomingMessage, Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';

@@ -33,7 +33,8 @@ import { channelOf, generateNonce, encodeProofs, secretsProven } from './secret-
 import { discard, refuse } from './web-socket-options.ts';
 
 /**
- * Twice the members that a configuration may have: a new member may connect before the configuration that contains it arrives.
+ * Twice the members that a configuration may have: a new member may connect before the configuration that
+ * contains it arrives.
  */
 const PEERS_MAX = 128;
 
@@ -134,8 +135,8 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   }
 
   /**
-   * Sets the other members, of all configurations that are active or chosen. Removed members are disconnected after a while, so that they still
-   * learn of their removal. `down` is called after this has returned.
+   * Sets the other members, of all configurations that are active or chosen. Removed members are disconnected
+   * after a while, so that they still learn of their removal. `down` is called after this has returned.
    */
   setPeers(peers: readonly Peer[]): void {
     if (this.#closed) return;

@@ -1,4 +1,6 @@
-/** Checks of the arguments of host functions. Places count from 0; with a fallback, an argument may be nil. */
+/**
+ * Checks of the arguments of host functions. Places count from 0; with a fallback, an argument may be nil.
+ */
 import { callStack, hostError, type LuaError } from './call-stack.ts';
 import { toInteger, toNumber, toText } from './numbers.ts';
 import { LuaFunction, LuaTable, type LuaValue, typeName } from './values.ts';

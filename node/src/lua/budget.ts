@@ -2,8 +2,9 @@
  * What the current run may still spend. Every replica must end a script at the same point, so costs depend
  * only on the script and its input, and may change only with the version that the members agree on.
  *
- * Memory is counted twice. `bytes` limits what a script allocates, and is the same in every cluster. The footprint adds
- * the overhead of the host, and is limited by what the machines can afford. Cluster version 3 does not limit the footprint.
+ * Memory is counted twice. `bytes` limits what a script allocates, and is the same in every cluster. The
+ * footprint adds the overhead of the host, and is limited by what the machines can afford. Cluster version 3
+ * does not limit the footprint.
  */
 
 /** Ends a run. It is no `LuaError`, so `pcall` does not catch it. */
@@ -79,7 +80,10 @@ export function resetFootprint(bytesMax: number, listener?: FootprintListener): 
 /** Whether the run has met a limit that the Lua of Redis does not have, such as a shallower stack. */
 export const limits = { wasReached: false };
 
-/** Marks the error of such a limit. A script can catch it, and is rolled back if it fails afterwards, however it passes the error on. */
+/**
+ * Marks the error of such a limit. A script can catch it, and is rolled back if it fails afterwards, however
+ * it passes the error on.
+ */
 export function overLimit<Failure>(failure: Failure): Failure {
   limits.wasReached = true;
   return failure;

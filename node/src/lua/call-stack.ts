@@ -26,7 +26,9 @@ export const callStack: { top: Frame | undefined; bytesMax: number } = {
 const THROW_STEPS = 200;
 const UNWOUND_BYTES_PER_STEP_LOG2 = 4;
 
-/** What `error` throws and `pcall` catches. It is no `Error`, whose stack trace costs more than most scripts. */
+/**
+ * What `error` throws and `pcall` catches. It is no `Error`, whose stack trace costs more than most scripts.
+ */
 export class LuaError {
   readonly value: LuaValue;
   /** The innermost place in a script; none for a syntax error. */

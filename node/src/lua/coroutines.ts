@@ -1,4 +1,7 @@
-/** Functions that can be suspended: generators that yield each of their calls to a loop, which keeps their stack. */
+/**
+ * Functions that can be suspended: generators that yield each of their calls to a loop, which keeps their
+ * stack.
+ */
 import { spendBytes, spendSteps } from './budget.ts';
 import { callStack, type Frame, LuaError } from './call-stack.ts';
 import { call, pushFrame, replaceFrame } from './calls.ts';

@@ -88,7 +88,10 @@ export function numberText(value: number): string {
   return text;
 }
 
-/** `%e`, `%f` or `%g` with a precision below 100. `isAlternate` is the flag `#`. NaN has no sign, which differs between processors. */
+/**
+ * `%e`, `%f` or `%g` with a precision below 100. `isAlternate` is the flag `#`. NaN has no sign, which
+ * differs between processors.
+ */
 export function floatText(
   value: number,
   style: 'e' | 'f' | 'g',

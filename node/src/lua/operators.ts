@@ -122,8 +122,9 @@ export function lengthOf(value: LuaValue, site: Site): LuaValue {
 }
 
 /**
- * V8 copies the parts only when somebody looks at the result. If the first part is a result that nobody has seen
- * or will see, its copy is paid for but never made. So a loop of `text = text .. more` pays for each byte once.
+ * V8 copies the parts only when somebody looks at the result. If the first part is a result that nobody has
+ * seen or will see, its copy is paid for but never made. So a loop of `text = text .. more` pays for each
+ * byte once.
  */
 export function concat(parts: readonly LuaValue[], sites: readonly Site[], isHeadUnseen: boolean): LuaValue {
   spendSteps(2 * parts.length);

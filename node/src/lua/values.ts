@@ -12,7 +12,9 @@ export const NO_RESULTS: readonly LuaValue[] = [];
 /** The array of arguments belongs to the function that is called. */
 export type FunctionBody = (args: LuaValue[], self: LuaFunction) => Results | CallRequest;
 
-/** A call that a function leaves to the loop that runs it: a tail call, or any call of a resumable function. */
+/**
+ * A call that a function leaves to the loop that runs it: a tail call, or any call of a resumable function.
+ */
 export class CallRequest {
   readonly callee: LuaFunction;
   readonly args: LuaValue[];
@@ -71,9 +73,14 @@ const CACHED_FIELDS_MAX = 4096;
 const UNCACHED_LOOKUP_STEPS = 8;
 const NO_FIELDS: LuaValue[] = [];
 
-/** Its order is fixed: the elements from 1 on, then the fields as they were added. No method looks at the metatable. */
+/**
+ * Its order is fixed: the elements from 1 on, then the fields as they were added. No method looks at the
+ * metatable.
+ */
 export class LuaTable {
-  /** The values of the keys from 1 on, of which any may be nil. The key behind the last one is never a field. */
+  /**
+   * The values of the keys from 1 on, of which any may be nil. The key behind the last one is never a field.
+   */
   readonly elements: LuaValue[];
   metatable: LuaTable | undefined = undefined;
   /** Binds scripts, not the host. */
@@ -137,7 +144,9 @@ export class LuaTable {
     return low;
   }
 
-  /** The first position from `start` on that has a value, or -1. Positions count from 0 in the table's order. */
+  /**
+   * The first position from `start` on that has a value, or -1. Positions count from 0 in the table's order.
+   */
   seek(start: number): number {
     const end = this.elements.length + (this.#fields.length >> 1);
     let position = start;

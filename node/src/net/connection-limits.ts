@@ -1,4 +1,7 @@
-/** Limits the number of client connections, for each port and for the process. A connection beyond the limit gets an error and is closed. */
+/**
+ * Limits the number of client connections, for each port and for the process. A connection beyond the limit
+ * gets an error and is closed.
+ */
 import type { Server, Socket } from 'node:net';
 import { LogThrottle } from '../logging/log-throttle.ts';
 
@@ -72,7 +75,8 @@ export class ConnectionLimiter {
       return;
     }
     this.#refusals += 1;
-    // Reads and drops further input: closing with unread input would reset the connection before the client reads the error.
+    // Reads and drops further input: closing with unread input would reset the connection before the client
+    // reads the error.
     socket.resume();
     if (typeof refusal === 'string') socket.end(refusal);
     else {

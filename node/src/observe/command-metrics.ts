@@ -34,7 +34,8 @@ export class CommandMetrics {
       labelNames: ['command', 'outcome'],
       registers: [registry],
     });
-    // There from the start, at 0: a series of its own begins with its first one, and no alert sees a rise in that.
+    // There from the start, at 0: a series of its own begins with its first one, and no alert sees a rise in
+    // that.
     this.#unknownTotal = new Counter({
       name: 'paxoskv_unknown_outcomes_total',
       help: 'Commands of any name with an unknown outcome',
@@ -67,7 +68,10 @@ export class CommandMetrics {
     return { bounds: DURATION_BOUNDS_SECONDS, counts, sum };
   }
 
-  /** Hands the counts to prom-client: outcomes that have not been yet at 0, so that the first ones are seen as a rise. */
+  /**
+   * Hands the counts to prom-client: outcomes that have not been yet at 0, so that the first ones are seen as
+   * a rise.
+   */
   collect(): void {
     this.#total.reset();
     this.#unknownTotal.reset();

@@ -1,15 +1,20 @@
 /**
- * Digests that somebody who only scrapes can compare. Two replicas are never scraped at the same slot, so each also keeps its digest at the
- * last slot that is a multiple of some interval: when two name the same slot, the digests must be the same. A short interval is soon
- * reached on a quiet cluster, a long one stays the same from scrape to scrape on a busy one; so there are several.
+ * Digests that somebody who only scrapes can compare. Two replicas are never scraped at the same slot, so
+ * each also keeps its digest at the last slot that is a multiple of some interval: when two name the same
+ * slot, the digests must be the same. A short interval is soon reached on a quiet cluster, a long one stays
+ * the same from scrape to scrape on a busy one; so there are several.
  *
- * The newest content check is one more checkpoint, with `interval="contents"`, so the same alert rule compares it.
+ * The newest content check is one more checkpoint, with `interval="contents"`, so the same alert rule
+ * compares it.
  */
 import { Gauge, type Registry } from 'prom-client';
 import { Digest } from '../kv/state/digest.ts';
 import { DigestHistory } from '../kv/state/digest-history.ts';
 
-/** Slots, powers of two. With scrapes each 30 s they serve up to about 1, 70 and 4,400 slots a second: more than a cluster chooses. */
+/**
+ * Slots, powers of two. With scrapes each 30 s they serve up to about 1, 70 and 4,400 slots a second: more
+ * than a cluster chooses.
+ */
 export const CHECKPOINT_INTERVALS: readonly number[] = [64, 4_096, 262_144];
 
 /** The shortest divides all others: the one question that is asked at each slot. */
@@ -32,7 +37,10 @@ export class DigestCheckpoints extends DigestHistory {
   readonly #falsified: Digest | undefined;
   readonly #latestCheck: LatestCheck;
 
-  /** `falsify`: every digest that is noted or told is wrong, so that alarms can be tried. The state, and its own digest, stay right. */
+  /**
+   * `falsify`: every digest that is noted or told is wrong, so that alarms can be tried. The state, and its
+   * own digest, stay right.
+   */
   constructor(falsify = false, latestCheck: LatestCheck = () => undefined) {
     super();
     this.#latestCheck = latestCheck;

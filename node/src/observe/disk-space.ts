@@ -1,4 +1,7 @@
-/** What the file system says of its size. A disk that hangs may not even say that, and all other numbers are wanted most then. */
+/**
+ * What the file system says of its size. A disk that hangs may not even say that, and all other numbers are
+ * wanted most then.
+ */
 import type { StatsFs } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 

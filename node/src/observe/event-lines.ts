@@ -1,8 +1,14 @@
-/** Which line of the log an event becomes, and how much it matters. `docs/logs.md` lists them; a test keeps it in step. */
+/**
+ * Which line of the log an event becomes, and how much it matters. `docs/logs.md` lists them; a test keeps it
+ * in step.
+ */
 import type { Level } from '../logging/level.ts';
 import type { NoticeName, ReplicaEvent } from '../events/replica-events.ts';
 
-/** Up to `info`: rare events that operators want to know. Events that clients cause have `debug`, and are counted in metrics. */
+/**
+ * Up to `info`: rare events that operators want to know. Events that clients cause have `debug`, and are
+ * counted in metrics.
+ */
 export const LINE_LEVELS = {
   'leader-changed': 'info',
   'leader-lost': 'warn',

@@ -1,4 +1,7 @@
-/** What surrounds the replica and may bring it down: its process, disk, heap, clock and certificate. Asked for at each scrape. */
+/**
+ * What surrounds the replica and may bring it down: its process, disk, heap, clock and certificate. Asked for
+ * at each scrape.
+ */
 import type { StatsFs } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
@@ -20,8 +23,8 @@ export interface MachineSources {
 const SEMI_SPACE_MIB = 64;
 
 /**
- * Of the limit that V8 tells: three semi-spaces for what is young. Data does not stay there, and the process ends when the rest is full.
- * Of the options of Node.js the last one counts.
+ * Of the limit that V8 tells: three semi-spaces for what is young. Data does not stay there, and the process
+ * ends when the rest is full. Of the options of Node.js the last one counts.
  */
 export function youngBytes(nodeOptions: readonly string[]): number {
   const given = /.*--max.semi.space.size=(\d+)/.exec(nodeOptions.join(' '))?.[1];

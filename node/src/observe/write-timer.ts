@@ -1,4 +1,7 @@
-/** How long the log's writes take, of which there is one at a time, and how long the present one has taken so far. */
+/**
+ * How long the log's writes take, of which there is one at a time, and how long the present one has taken so
+ * far.
+ */
 export class WriteTimer {
   readonly #nowMs: () => number;
   #beganMs: number | undefined;
@@ -19,7 +22,10 @@ export class WriteTimer {
     return tookMs;
   }
 
-  /** Since the present write began; 0 while there is none. A disk that hangs never ends one, so no histogram tells of it. */
+  /**
+   * Since the present write began; 0 while there is none. A disk that hangs never ends one, so no histogram
+   * tells of it.
+   */
   get underWayMs(): number {
     return this.#beganMs === undefined ? 0 : this.#nowMs() - this.#beganMs;
   }

@@ -98,8 +98,8 @@ export class Acceptor {
 
   /**
    * Every slot up to here is known to be chosen by a quorum of the present voters, whichever of them restart.
-   * No replica accepts a slot before the one alpha below it is chosen, so the content of a disk proves it (see
-   * `provenChosen`). Configurations that applied only up to here are no longer needed (invariant
+   * No replica accepts a slot before the one alpha below it is chosen, so the content of a disk proves it
+   * (see `provenChosen`). Configurations that applied only up to here are no longer needed (invariant
    * QuorumTakesOver).
    */
   get settled(): Slot {
@@ -230,8 +230,8 @@ export class Acceptor {
 
 /**
  * The last slot that a disk proves to be chosen, beyond the chosen mark that it stores. A leader proposes a
- * slot only when it knows the one alpha below to be chosen, and streams in slot order. So a replica that holds
- * a slot holds the chosen values up to alpha below it. `entries` are those above `chosen`, ascending.
+ * slot only when it knows the one alpha below to be chosen, and streams in slot order. So a replica that
+ * holds a slot holds the chosen values up to alpha below it. `entries` are those above `chosen`, ascending.
  */
 export function provenChosen(chosen: Slot, entries: readonly Entry[], alpha: number): Slot {
   let held = chosen;

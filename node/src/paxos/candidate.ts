@@ -123,7 +123,10 @@ export class Campaign {
   readonly #timing: Timing;
   readonly #witnesses: () => Iterable<ReplicaId>;
 
-  /** `witnesses` returns the peers that an election with all voters must include, although they are not known as voters. */
+  /**
+   * `witnesses` returns the peers that an election with all voters must include, although they are not known
+   * as voters.
+   */
   constructor(
     self: ReplicaId,
     acceptor: Acceptor,

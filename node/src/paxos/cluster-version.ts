@@ -1,10 +1,11 @@
 /**
- * The cluster version determines which formats may appear in the log and how entries are applied. It is part of the
- * configuration, so the members agree on it like on any other value of the log. A replica uses no feature of a later
- * version, even if it supports it. Replicas of different releases therefore compute the same result for every slot.
+ * The cluster version determines which formats may appear in the log and how entries are applied. It is part
+ * of the configuration, so the members agree on it like on any other value of the log. A replica uses no
+ * feature of a later version, even if it supports it. Replicas of different releases therefore compute the
+ * same result for every slot.
  *
- * A version is closed when it is released. From then on, every change to a reply, an error text, a limit or a work count
- * that is produced while applying an entry needs a feature of the next version.
+ * A version is closed when it is released. From then on, every change to a reply, an error text, a limit or a
+ * work count that is produced while applying an entry needs a feature of the next version.
  */
 
 /** The newest version that this program supports. New clusters start with it. */
@@ -36,7 +37,9 @@ export const SINCE = {
   scripts: 3,
   /** An expired key is absent for every command, whether or not it has been deleted yet. */
   absentWhenExpired: 3,
-  /** Commands and transactions may name more keys, and the work limit of a transaction grows with its keys. */
+  /**
+   * Commands and transactions may name more keys, and the work limit of a transaction grows with its keys.
+   */
   moreKeys: 3,
   /** A key counts 112 instead of 240 bytes towards the data size. */
   smallRecords: 3,
@@ -47,7 +50,10 @@ export const SINCE = {
   /** `WATCH` on an absent key fails only if the key was created after the `WATCH`. */
   watchSeesCreation: 3,
 
-  /** A transaction or a script that reaches one of our limits is rolled back, and the quota is checked only at its start. */
+  /**
+   * A transaction or a script that reaches one of our limits is rolled back, and the quota is checked only at
+   * its start.
+   */
   wholeUnits: 4,
   /** The memory budget of scripts is in the log, and includes the overhead of the host. */
   scriptMemory: 4,

@@ -1,7 +1,7 @@
 /**
- * The members of a cluster. A configuration is itself a value in the log: the entry at slot s applies from slot
- * s + alpha on. So each quorum uses the configuration of its slot, never a list of peers (Lamport, Malkhi,
- * Zhou: "Reconfiguring a State Machine").
+ * The members of a cluster. A configuration is itself a value in the log: the entry at slot s applies from
+ * slot s + alpha on. So each quorum uses the configuration of its slot, never a list of peers (Lamport,
+ * Malkhi, Zhou: "Reconfiguring a State Machine").
  */
 import type { ReplicaId, Slot } from './ballot.ts';
 

@@ -103,7 +103,8 @@ export interface Heartbeat {
 }
 
 /**
- * Answer to `heartbeat`: this replica has promised nothing above the ballot. It also carries the durable mark.
+ * Answer to `heartbeat`: this replica has promised nothing above the ballot. It also carries the durable
+ * mark.
  */
 export interface HeartbeatReply {
   readonly kind: 'heartbeatReply';
@@ -210,7 +211,8 @@ export type Event =
   /** Changes the members. Allowed only while `leading` and `mayConfigure`. */
   | { readonly kind: 'configure'; readonly configuration: Configuration }
   /**
-   * Only while `leading` and `mayTransfer`: transfers leadership to a voter, if it catches up within a second.
+   * Only while `leading` and `mayTransfer`: transfers leadership to a voter, if it catches up within a
+   * second.
    */
   | { readonly kind: 'transfer'; readonly to: ReplicaId }
   /** Registers a batch of reads that had all arrived by `nowMs`. `id` comes back in `Step.reads`. */

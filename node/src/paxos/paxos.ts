@@ -54,7 +54,10 @@ export class Paxos {
   readonly #remoteReads = new ReadIndex();
   readonly #leaderStickiness: LeaderStickiness;
   #role: Role = { kind: 'following', leader: undefined };
-  /** An election in which a quarantined peer did not promise. If it fails, the next attempt waits for all voters. */
+  /**
+   * An election in which a quarantined peer did not promise. If it fails, the next attempt waits for all
+   * voters.
+   */
   #blockedAttempt: Preparing | undefined;
   #unanimousAttempt: PreVoting | undefined;
   #quarantine: Quarantine | undefined;

@@ -6,8 +6,8 @@ export interface Progress {
   /** The highest mark that the member has reported in this ballot: its vote for every slot up to there. */
   mark: Slot;
   /**
-   * The last reported mark. It is lower than `mark` only after a restart that lost the chosen mark. The stream
-   * resumes here.
+   * The last reported mark. It is lower than `mark` only after a restart that lost the chosen mark. The
+   * stream resumes here.
    */
   reported: Slot;
   /** The next slot to send; meaningful while `streaming`. */

@@ -2,12 +2,12 @@
  * Limits the votes of a replica whose directory is a copy, and may therefore have forgotten promises and
  * accepted entries (invariant CopyIsQuarantined, docs/decisions/0027).
  *
- * - Forgotten promises: the replica votes on nothing until every other voter has reported its promised ballot.
- *   A candidate stores its ballot before it asks for promises, so no forgotten promise is higher than these. A
- *   quorum of reports is not enough, because it may not include the candidate.
- * - Forgotten entries: the replica promises only to a candidate that waits for the promises of all voters. This
- *   ends when it has applied a slot that was proposed after its start, and so holds everything that it may
- *   have accepted before.
+ * - Forgotten promises: the replica votes on nothing until every other voter has reported its promised
+ *   ballot. A candidate stores its ballot before it asks for promises, so no forgotten promise is higher than
+ *   these. A quorum of reports is not enough, because it may not include the candidate.
+ * - Forgotten entries: the replica promises only to a candidate that waits for the promises of all voters.
+ *   This ends when it has applied a slot that was proposed after its start, and so holds everything that it
+ *   may have accepted before.
  * - Forgotten voters: the replica answers a leader only when it has caught up with it, and so knows whose
  *   reports it needs. If it is the only voter in its copy, it waits for peers to connect before it
  *   campaigns, and then needs their promises, which tell it what it has missed.
@@ -36,7 +36,10 @@ export function isUnanimous({ ballot, handedOver }: Pick<Prepare, 'ballot' | 'ha
   return sameBallot(ballot, handedOver);
 }
 
-/** No replica grants this pre-vote, but each answers with its promised ballot. A candidate learns from it that a peer is quarantined. */
+/**
+ * No replica grants this pre-vote, but each answers with its promised ballot. A candidate learns from it that
+ * a peer is quarantined.
+ */
 export const QUARANTINE_PROBE = { kind: 'preVote', ballot: BALLOT_NONE } as const;
 
 export function isQuarantineProbe({ ballot }: { readonly ballot: Ballot }): boolean {

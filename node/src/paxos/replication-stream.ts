@@ -2,8 +2,9 @@
  * Phase 2a. Sends the entries of one leadership to each member, in slot order and at the member's own pace.
  * After a new link or a gap, the stream restarts after the last mark that the member has reported.
  *
- * While rounds follow each other quickly, only the members that formed the last quorum get each proposal at once. The others get
- * several in one message, with the next tick at the latest, and sync them with one write (docs/decisions/0042).
+ * While rounds follow each other quickly, only the members that formed the last quorum get each proposal at
+ * once. The others get several in one message, with the next tick at the latest, and sync them with one write
+ * (docs/decisions/0042).
  */
 import assert from 'node:assert/strict';
 import type { Acceptor } from './acceptor.ts';

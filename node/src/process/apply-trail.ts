@@ -1,6 +1,7 @@
 /**
- * Finds a command that ends the process without an exception, for example by exhausting the heap. While the entries that were in the log at
- * the start are applied, a small file records the progress. It needs no sync, since it only has to outlive the process.
+ * Finds a command that ends the process without an exception, for example by exhausting the heap. While the
+ * entries that were in the log at the start are applied, a small file records the progress. It needs no sync,
+ * since it only has to outlive the process.
  *
  * A write for each command would slow every start, so the search takes several starts:
  *
@@ -145,7 +146,9 @@ export class TrailFile implements TrailStorage {
   }
 }
 
-/** Undefined if there is no record. The file is never synced, so it may hold anything after a power failure. */
+/**
+ * Undefined if there is no record. The file is never synced, so it may hold anything after a power failure.
+ */
 function readTrail(file: string): TrailRecord | undefined {
   let record: Partial<TrailRecord> | null;
   try {

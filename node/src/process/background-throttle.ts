@@ -6,7 +6,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 
-/** A pause is twice as long as the work before it: under load, the work takes at most a third of a processor. */
+/**
+ * A pause is twice as long as the work before it: under load, the work takes at most a third of a processor.
+ */
 const PAUSE_PER_WORK = 2;
 
 /**

@@ -5,7 +5,9 @@ import type { NoticeName } from '../events/replica-events.ts';
 import type { CopiedDirectory } from '../replica/members/quarantine-monitor.ts';
 import { copyEvidence, markAsCopy, markAsOriginal, renewStamp } from '../storage/files/directory-mark.ts';
 
-/** A copy that is younger than this may not be recognized when it is written over a replica that has crashed. */
+/**
+ * A copy that is younger than this may not be recognized when it is written over a replica that has crashed.
+ */
 const RENEWAL_MS = 10_000;
 
 export interface CopyCheckOptions {

@@ -1,6 +1,6 @@
 /**
- * Divides the limit of open files: the log, the peers and the admin port have their own share, so that clients which leak connections can
- * only block other clients.
+ * Divides the limit of open files: the log, the peers and the admin port have their own share, so that
+ * clients which leak connections can only block other clients.
  */
 import { InvalidInput } from '../errors.ts';
 import { PENDING_CONNECTIONS_MAX } from '../link/peer-server.ts';
@@ -9,7 +9,10 @@ import { PENDING_CONNECTIONS_MAX } from '../link/peer-server.ts';
 const OWN_MIN = 64;
 /** Two connections to each of sixteen members, twice, since a new connection may replace an old one. */
 const LINKS_MIN = 64;
-/** Peer connections before the handshake, and connections to the admin port, each get a sixteenth of the limit, but at least this. */
+/**
+ * Peer connections before the handshake, and connections to the admin port, each get a sixteenth of the
+ * limit, but at least this.
+ */
 const UNAUTHENTICATED_MIN = 32;
 const ADMIN_MIN = 32;
 const ADMIN_MAX = 1_024;
@@ -53,7 +56,10 @@ export function descriptorsMax(): number {
   return typeof limit === 'number' ? limit : Number.POSITIVE_INFINITY;
 }
 
-/** The part of Node.js's diagnostic report that has the limit: a number, or `unlimited`. Node.js raises the soft limit at its start. */
+/**
+ * The part of Node.js's diagnostic report that has the limit: a number, or `unlimited`. Node.js raises the
+ * soft limit at its start.
+ */
 interface Report {
   readonly userLimits?: { readonly open_files?: { readonly soft: number | string } };
 }

@@ -1,6 +1,7 @@
 /**
- * Collects the garbage of large scripts when memory is short. V8 lets garbage accumulate up to its heap limit, and long strings lie
- * outside of the heap, so a series of scripts that each fit the budget could exceed the limit of a small container.
+ * Collects the garbage of large scripts when memory is short. V8 lets garbage accumulate up to its heap
+ * limit, and long strings lie outside of the heap, so a series of scripts that each fit the budget could
+ * exceed the limit of a small container.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

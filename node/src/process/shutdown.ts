@@ -60,7 +60,10 @@ export class Shutdown {
     this.#stop();
   }
 
-  /** The replica has halted. The process runs until a signal comes, but has no leadership to transfer and no clients to drain. */
+  /**
+   * The replica has halted. The process runs until a signal comes, but has no leadership to transfer and no
+   * clients to drain.
+   */
   noteHalt(): void {
     this.#isHalted = true;
     if (this.#stage === 'leaving') this.#close();

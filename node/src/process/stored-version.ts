@@ -1,6 +1,7 @@
 /**
- * Checks that this release can read a data directory, without writing to it. A start cannot do that by itself: it removes
- * leftover files, repairs the end of the log and counts the start before it has read everything.
+ * Checks that this release can read a data directory, without writing to it. A start cannot do that by
+ * itself: it removes leftover files, repairs the end of the log and counts the start before it has read
+ * everything.
  */
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import path from 'node:path';
@@ -14,8 +15,8 @@ import { scanSegment } from '../storage/segments/segment-scan.ts';
 const HEADER_READ_BYTES = 16 * 1024;
 
 /**
- * Throws `NewerData`. The entry that raised the cluster version precedes everything of that version, so either the log
- * still has it, or the header of the newest snapshot has its configuration.
+ * Throws `NewerData`. The entry that raised the cluster version precedes everything of that version, so
+ * either the log still has it, or the header of the newest snapshot has its configuration.
  */
 export function requireKnownVersion(directory: string): void {
   const names = readdirSync(directory);

@@ -1,6 +1,6 @@
 /**
- * Turns the effects of a command into keyspace notifications. The command's declaration names its events, and the
- * type of each changed key gives their class.
+ * Turns the effects of a command into keyspace notifications. The command's declaration names its events, and
+ * the type of each changed key gives their class.
  */
 import type { Notification } from '../kv/declaration/notifications.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
@@ -21,10 +21,16 @@ const GENERIC: ReadonlySet<string> = new Set(
   'del expire persist rename_from rename_to copy_to restore'.split(' '),
 );
 
-/** Events that take elements away: `del` follows when none is left. Any other command that deletes a key has `del` alone. */
+/**
+ * Events that take elements away: `del` follows when none is left. Any other command that deletes a key has
+ * `del` alone.
+ */
 const TAKES_ELEMENTS = /^([lrs]pop|[ls]rem|ltrim|zrem.*|zpop.*|hdel|hexpired)$/;
 
-/** The messages of one command of the log, in order: those that it has published, and its notifications of these classes. */
+/**
+ * The messages of one command of the log, in order: those that it has published, and its notifications of
+ * these classes.
+ */
 export function messagesOf(effects: readonly Effect[], classes: string): ChannelMessage[] {
   const messages: ChannelMessage[] = [];
   const changes = new Map<string, KeyChange>();

@@ -1,6 +1,6 @@
 /**
- * Splits a command as a person types it: words between blanks, with Redis's two kinds of quotes. Double quotes allow \n \r \t \b \a, \xHH and
- * a backslash before any other character; single quotes allow only \'.
+ * Splits a command as a person types it: words between blanks, with Redis's two kinds of quotes. Double
+ * quotes allow \n \r \t \b \a, \xHH and a backslash before any other character; single quotes allow only \'.
  */
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };

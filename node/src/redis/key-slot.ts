@@ -1,4 +1,7 @@
-/** Redis Cluster's hash slots. Here one shard has all of them, but clients compute slots, and expect one in a `MOVED`. */
+/**
+ * Redis Cluster's hash slots. Here one shard has all of them, but clients compute slots, and expect one in a
+ * `MOVED`.
+ */
 
 export const SLOT_COUNT = 16_384;
 
@@ -9,7 +12,10 @@ const CRC_TABLE = Uint16Array.from({ length: 256 }, (_, byte) => {
   return crc;
 });
 
-/** The slot of a key, which has one character per byte. If it has a part in braces, only the first such part counts. */
+/**
+ * The slot of a key, which has one character per byte. If it has a part in braces, only the first such part
+ * counts.
+ */
 export function keySlot(key: string): number {
   let start = 0;
   let end = key.length;

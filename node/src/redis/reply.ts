@@ -50,8 +50,9 @@ export class ErrorReply {
 }
 
 /**
- * An error for a command that Redis would execute, and that exceeds a limit of PaxosKV. Programs do not expect it, so it rolls back the
- * transaction or script in which it occurs (invariant WholeOrNothing). `rule` names the limit if the message, being that of Redis, does not.
+ * An error for a command that Redis would execute, and that exceeds a limit of PaxosKV. Programs do not
+ * expect it, so it rolls back the transaction or script in which it occurs (invariant WholeOrNothing). `rule`
+ * names the limit if the message, being that of Redis, does not.
  */
 export function limitError(message: string, rule?: string): ErrorReply {
   return new ErrorReply(message, rule === undefined ? message : `${message} (${rule})`);
@@ -131,7 +132,9 @@ export class Resp3Scalar {
   }
 }
 
-/** Nil where an array was expected, such as an aborted EXEC: RESP2 writes it differently from a nil string. */
+/**
+ * Nil where an array was expected, such as an aborted EXEC: RESP2 writes it differently from a nil string.
+ */
 export class NullArray {
   readonly kind = 'nullArray';
 }

@@ -56,7 +56,9 @@ export const UNSENT_BYTES_MAX = MIB;
  */
 export const REPLIES_AHEAD_BYTES_MAX = 64 * MIB;
 
-/** Reads of a new connection that run at the same time, before the server knows how long their replies are. */
+/**
+ * Reads of a new connection that run at the same time, before the server knows how long their replies are.
+ */
 export const FIRST_READS_MAX = 8;
 
 /**
@@ -66,8 +68,8 @@ export const FIRST_READS_MAX = 8;
 export const READING_PAUSE_MS = 100;
 
 /**
- * Replies that are kept for such a client. Beyond this, its further requests wait. Redis has no limit (`client-output-buffer-limit normal`)
- * and may run out of memory.
+ * Replies that are kept for such a client. Beyond this, its further requests wait. Redis has no limit
+ * (`client-output-buffer-limit normal`) and may run out of memory.
  */
 export const UNREAD_BYTES_MAX = 256 * MIB;
 
@@ -78,8 +80,8 @@ export const UNREAD_BYTES_MAX = 256 * MIB;
 export const UNREAD_MS_MAX = 30_000;
 
 /**
- * Memory of the clients of all Redis ports: unfinished requests, queued transactions, unread replies. Beyond this, the client that uses
- * most is disconnected, as with Redis's `maxmemory-clients`.
+ * Memory of the clients of all Redis ports: unfinished requests, queued transactions, unread replies. Beyond
+ * this, the client that uses most is disconnected, as with Redis's `maxmemory-clients`.
  */
 export const CLIENTS_BYTES_MAX = 512 * MIB;
 

@@ -11,7 +11,9 @@ import type { Diagnostics } from './diagnostics/diagnostics.ts';
 import type { Topology } from './topology.ts';
 import type { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
 
-/** `plain` serves every command; `cluster` redirects commands with keys to the leader, as Redis Cluster does. */
+/**
+ * `plain` serves every command; `cluster` redirects commands with keys to the leader, as Redis Cluster does.
+ */
 export type Mode = 'plain' | 'cluster';
 
 /** Counts since the start, for INFO. */

@@ -26,7 +26,10 @@ const BACKLOG = 511;
 /** The error for a client that does not use TLS on a port that does. */
 const TLS_REQUIRED = '-ERR this port speaks TLS: connect with TLS, as redis-cli does with --tls\r\n';
 
-/** Redis's error for a client beyond the limit. A TLS port closes such a connection without it, as Redis does, before the handshake. */
+/**
+ * Redis's error for a client beyond the limit. A TLS port closes such a connection without it, as Redis does,
+ * before the handshake.
+ */
 const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 
 /**
@@ -209,7 +212,10 @@ export class RespServer implements ServerContext {
     });
   }
 
-  /** Collects the connections that the replica answers in this turn, so that each writes all its replies at once. */
+  /**
+   * Collects the connections that the replica answers in this turn, so that each writes all its replies at
+   * once.
+   */
   readonly #schedule = (connection: Connection): void => {
     if (this.#due.push(connection) === 1) setImmediate(this.#workDue);
   };

@@ -1,6 +1,6 @@
 /**
- * The cluster as Redis clients see it: one shard that owns every slot, with the leader as its master and the other members as its
- * replicas. Members appear with their announced host and cluster port, on either port.
+ * The cluster as Redis clients see it: one shard that owns every slot, with the leader as its master and the
+ * other members as its replicas. Members appear with their announced host and cluster port, on either port.
  */
 import { replicaText } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
@@ -66,7 +66,10 @@ export class Topology {
     return { ...status, id, leader, members: [{ ...member, id, addresses, voter: true }] };
   }
 
-  /** The error that sends a request for this key to the leader; undefined if this replica leads. `nowMs` is a monotonic time. */
+  /**
+   * The error that sends a request for this key to the leader; undefined if this replica leads. `nowMs` is a
+   * monotonic time.
+   */
   redirectionOf(key: string, nowMs: number): ErrorReply | undefined {
     const status = this.#recent(nowMs);
     // Behind a load balancer, a client cannot choose a replica. This one forwards the request.

@@ -5,7 +5,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 const DEADLINE_MS = 30_000;
 const POLL_MS = 10;
 
-/** Resolves with the first answer that is neither undefined nor false; rejects with `what` when none comes. */
+/**
+ * Resolves with the first answer that is neither undefined nor false; rejects with `what` when none comes.
+ */
 export async function eventually<Answer>(
   what: string | (() => string),
   ask: () => Answer | Promise<Answer>,

@@ -1,6 +1,6 @@
 /**
- * Guards a TLS port before the handshake: clients without TLS, recognized by their first byte, get an error text, and the time and number of
- * unfinished handshakes is limited.
+ * Guards a TLS port before the handshake: clients without TLS, recognized by their first byte, get an error
+ * text, and the time and number of unfinished handshakes is limited.
  */
 import type { Socket } from 'node:net';
 import type { Server } from 'node:tls';
@@ -58,7 +58,8 @@ function answerPlainly(socket: Socket, answer: string): void {
   socket.on('error', ignore);
   socket.resume();
   socket.end(answer);
-  // Reads and drops further input: closing with unread input would reset the connection before the client reads the error.
+  // Reads and drops further input: closing with unread input would reset the connection before the client
+  // reads the error.
   const cut = setTimeout(() => socket.destroy(), ANSWER_MS);
   socket.once('close', () => clearTimeout(cut));
 }

@@ -1,6 +1,6 @@
 /**
- * Reads certificates and keys in PEM, also with indented lines or a byte order mark. An error says what the file holds instead, since these files
- * are easily confused.
+ * Reads certificates and keys in PEM, also with indented lines or a byte order mark. An error says what the
+ * file holds instead, since these files are easily confused.
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { InvalidInput } from '../errors.ts';
@@ -63,7 +63,10 @@ export function certificatesOf(file: NamedBytes): { certificates: X509Certificat
   return { certificates, pem: Buffer.from(text, 'latin1') };
 }
 
-/** The private key of a file, and its PEM. Errors leave out the reason of the library, which may quote the key. */
+/**
+ * The private key of a file, and its PEM. Errors leave out the reason of the library, which may quote the
+ * key.
+ */
 export function keyOf(file: NamedBytes): { key: KeyObject; pem: Buffer } {
   const { field, name } = file;
   const text = pemText(file, 'a private key');

@@ -1,4 +1,7 @@
-/** Reads the files for TLS: this replica's certificate and key, the CA of all replicas, and the CA of clients that need certificates. */
+/**
+ * Reads the files for TLS: this replica's certificate and key, the CA of all replicas, and the CA of clients
+ * that need certificates.
+ */
 import type { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { InvalidInput } from '../errors.ts';

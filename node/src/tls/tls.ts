@@ -1,11 +1,11 @@
 /**
- * TLS for every port of a replica, from one set of files. New certificates are for new connections; those that
- * are open stay as they are.
+ * TLS for every port of a replica, from one set of files. New certificates are for new connections; those
+ * that are open stay as they are.
  *
- * Between replicas both ends show a certificate that the authority of `--tls-ca-file` has signed. The end that dials
- * also checks that the certificate is for the host that it dials. The end that is dialled knows no name to check: whoever has a
- * certificate of that authority is let in, so the authority must be the cluster's own, or a cluster secret must
- * decide.
+ * Between replicas both ends show a certificate that the authority of `--tls-ca-file` has signed. The end
+ * that dials also checks that the certificate is for the host that it dials. The end that is dialled knows no
+ * name to check: whoever has a certificate of that authority is let in, so the authority must be the
+ * cluster's own, or a cluster secret must decide.
  */
 import type { ConnectionOptions, SecureContextOptions, Server, TlsOptions } from 'node:tls';
 import { isIP } from 'node:net';
@@ -56,8 +56,8 @@ export class Tls {
   }
 
   /**
-   * Keeps the server's certificates up to date, and sends `plainAnswer` to clients without TLS. To be called before other listeners for
-   * connections are added.
+   * Keeps the server's certificates up to date, and sends `plainAnswer` to clients without TLS. To be called
+   * before other listeners for connections are added.
    */
   guard(server: Server, callers: Callers, plainAnswer: string): void {
     this.#files.onChange(() => server.setSecureContext(this.#contextOptions(callers)));

@@ -95,7 +95,10 @@ async function toFile(invocation: Invocation, file: string): Promise<ExitCode> {
   }
 }
 
-/** A replica that has applied all that is chosen by now, if possible a follower. Without a leader, the most advanced one. */
+/**
+ * A replica that has applied all that is chosen by now, if possible a follower. Without a leader, the most
+ * advanced one.
+ */
 async function sourceOf(admin: AdminPorts, name: string): Promise<{ pod: string; upToDate: boolean }> {
   let replicas = await admin.survey();
   const leader = leaderOf(replicas)?.status;

@@ -1,4 +1,7 @@
-/** `report`: an archive for a bug report. What can't be read is listed in it, since reports are made when things are broken. */
+/**
+ * `report`: an archive for a bug report. What can't be read is listed in it, since reports are made when
+ * things are broken.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

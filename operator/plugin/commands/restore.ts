@@ -15,7 +15,10 @@ import { clusterSelector, isReady, REPLICA_CONTAINER, replicaPods, whyNotRunning
 import { type Origin, restoredManifest } from '../restored-manifest.ts';
 import { progressTowards, type Wait, WAIT_OPTIONS, waiterOf } from '../waiting.ts';
 
-/** `paxosctl prepare` takes over a directory `next` when the pod starts again, so only a complete one gets this name. */
+/**
+ * `paxosctl prepare` takes over a directory `next` when the pod starts again, so only a complete one gets
+ * this name.
+ */
 const RESTORE_IN_POD =
   'cd /data && rm -rf next next.unfinished && paxosctl restore - --dir next.unfinished --address "$0" && mv next.unfinished next && sync .';
 

@@ -12,7 +12,10 @@ interface ExistingSecret {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-/** The first of `passwords`, but only when the replicas know it. Until then the existing one stays, if it is still valid. */
+/**
+ * The first of `passwords`, but only when the replicas know it. Until then the existing one stays, if it is
+ * still valid.
+ */
 export function boundPassword(
   passwords: string,
   existing: ExistingSecret | undefined,

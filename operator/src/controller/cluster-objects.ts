@@ -100,7 +100,9 @@ export class CachedObjects implements ObjectSource {
     return (this.#informers.get(kind) ?? []).flatMap(({ cache }) => cache.select()) as LooseObject[];
   }
 
-  /** Time since the last answer of the API server about this kind, in the namespace where it is longest ago. */
+  /**
+   * Time since the last answer of the API server about this kind, in the namespace where it is longest ago.
+   */
   ageMs(kind: Kind): number {
     return Math.max(0, ...(this.#informers.get(kind) ?? []).map((informer) => informer.ageMs()));
   }

@@ -1,10 +1,12 @@
 /**
- * After a node returns, a pod's status may still have an IP address that belongs to another pod by now. Its answer would look as if
- * the first pod had lost its volume, and the operator would remove a healthy voter.
+ * After a node returns, a pod's status may still have an IP address that belongs to another pod by now. Its
+ * answer would look as if the first pod had lost its volume, and the operator would remove a healthy voter.
  */
 import type { ReplicaReport } from '../plan/observed.ts';
 
-/** Drops answers that may come from another pod than the one that was asked. A dropped answer counts as none. */
+/**
+ * Drops answers that may come from another pod than the one that was asked. A dropped answer counts as none.
+ */
 export function dropMisroutedReports(
   answers: ReadonlyMap<string, ReplicaReport>,
 ): Map<string, ReplicaReport> {
@@ -15,7 +17,9 @@ export function dropMisroutedReports(
   return new Map(matching.filter(([, { id }]) => times.get(id) === 1));
 }
 
-/** A member's host name begins with its pod. The rest may differ after a cluster moved to another namespace. */
+/**
+ * A member's host name begins with its pod. The rest may differ after a cluster moved to another namespace.
+ */
 function mayBeFrom(pod: string, { id, members }: ReplicaReport): boolean {
   const own = members.find((member) => member.id === id);
   return own === undefined || own.host.split('.')[0] === pod;

@@ -5,7 +5,10 @@ import type { LooseObject } from './cluster-objects.ts';
 type Data = Readonly<Record<string, string>>;
 type SecretFields = KubeObject & { readonly type?: string; readonly data?: Data };
 
-/** For a Secret of the operator: the desired object with the current type and, if the Secret is immutable, the current data. */
+/**
+ * For a Secret of the operator: the desired object with the current type and, if the Secret is immutable, the
+ * current data.
+ */
 export function withoutImmutableFields(wanted: KubeObject, live: LooseObject): KubeObject {
   const { data = {}, type: _, ...rest } = wanted as SecretFields;
   const present = (live['data'] ?? {}) as Data;
@@ -19,8 +22,9 @@ export function withoutImmutableFields(wanted: KubeObject, live: LooseObject): K
 }
 
 /**
- * For a Secret that a user created with a password, before the cluster: the missing keys that clients need to connect. The Secret gets no
- * label and no owner, so that it outlives the cluster. Undefined if it is immutable or managed by a controller.
+ * For a Secret that a user created with a password, before the cluster: the missing keys that clients need to
+ * connect. The Secret gets no label and no owner, so that it outlives the cluster. Undefined if it is
+ * immutable or managed by a controller.
  */
 export function missingKeysOf(wanted: KubeObject, live: LooseObject): KubeObject | undefined {
   const { apiVersion, kind, metadata, data } = wanted as SecretFields;

@@ -1,4 +1,7 @@
-/** The label by which the Service for reads selects its pods. A Service cannot select by the absence of the leader's label. */
+/**
+ * The label by which the Service for reads selects its pods. A Service cannot select by the absence of the
+ * leader's label.
+ */
 import { FOLLOWER_ROLE, ROLE_LABEL } from '../desired/labels.ts';
 import { POD } from '../kube/builtin-kinds.ts';
 import { Conflict } from '../kube/errors.ts';

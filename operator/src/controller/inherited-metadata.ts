@@ -1,6 +1,6 @@
 /**
- * Passes `spec.inheritedMetadata` on to volume claims and Secrets. Server-side apply cannot do this: the claim template of a StatefulSet is
- * immutable, and it removes nothing that a Secret was created with.
+ * Passes `spec.inheritedMetadata` on to volume claims and Secrets. Server-side apply cannot do this: the
+ * claim template of a StatefulSet is immutable, and it removes nothing that a Secret was created with.
  */
 import type { InheritedMetadata } from '../desired/owned-object.ts';
 import type { ObjectMetadata } from '../kube/kube-object.ts';

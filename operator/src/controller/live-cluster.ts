@@ -1,4 +1,7 @@
-/** Reads and changes one cluster at the API server and its replicas, during one reconcile. Changes apply only to the observed versions and uids. */
+/**
+ * Reads and changes one cluster at the API server and its replicas, during one reconcile. Changes apply only
+ * to the observed versions and uids.
+ */
 import { randomBytes } from 'node:crypto';
 import { firstClaim, restorePod } from '../desired/archive/restore-pod.ts';
 import { firstSecret } from '../desired/cluster-secret.ts';
@@ -232,7 +235,10 @@ export class LiveCluster implements ClusterReader, ClusterWriter {
 
   // --- ClusterWriter ------------------------------------------------------------------------------------
 
-  /** Applies the StatefulSet with its current number of replicas, after which this process can tell whether its template is up to date. */
+  /**
+   * Applies the StatefulSet with its current number of replicas, after which this process can tell whether
+   * its template is up to date.
+   */
   async adoptStatefulSet(): Promise<void> {
     const { objects, credentials } = await this.#lastObservation();
     const live = objects.statefulSet;

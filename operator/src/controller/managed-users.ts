@@ -1,4 +1,7 @@
-/** Brings the users of the spec into the cluster. The replicas get hashes only, and write nothing to their log while nothing differs. */
+/**
+ * Brings the users of the spec into the cluster. The replicas get hashes only, and write nothing to their log
+ * while nothing differs.
+ */
 import { createHash } from 'node:crypto';
 import { secretsIn } from '../desired/cluster-secret.ts';
 import type { DesiredStateInput } from '../desired/desired-state-input.ts';
@@ -32,7 +35,8 @@ export async function applyUsers(
     return users.map((user) => statusOf(user, refused.get(user.name) ?? user.fault));
   } catch (error) {
     if (!(error instanceof ReplicaFailure)) throw error;
-    // Users that have left the spec stay in the status until they are deleted, so that the operator tries again.
+    // Users that have left the spec stay in the status until they are deleted, so that the operator tries
+    // again.
     const leaving = before.filter(({ name }) => !users.some((user) => user.name === name));
     const message = `the users could not be checked or changed: ${error.message}`;
     return [...users, ...leaving].slice(0, USERS_IN_STATUS_MAX).map((user) => statusOf(user, message));

@@ -1,4 +1,7 @@
-/** Creates, updates and deletes the objects of a cluster. It writes only those that differ from the desired ones. */
+/**
+ * Creates, updates and deletes the objects of a cluster. It writes only those that differ from the desired
+ * ones.
+ */
 import {
   desiredObjects,
   type ObjectReference,
@@ -39,7 +42,10 @@ import type { ApplyRefusal } from './refusals.ts';
 
 /** Pods can use objects of these kinds that a user has created. */
 const SHARED_KINDS: readonly Kind[] = [SECRET, SERVICE_ACCOUNT];
-/** How often the operator checks objects of users. It does not watch them, since it needs only a few of all Secrets. */
+/**
+ * How often the operator checks objects of users. It does not watch them, since it needs only a few of all
+ * Secrets.
+ */
 const EXISTING_AGE_MS = 60_000;
 /** How often it retries to enlarge a volume: the StorageClass may allow it later. */
 const REFUSED_AGE_MS = 300_000;
@@ -151,7 +157,10 @@ export class ObjectWriter {
     return { refusals: [...refusals, ...labelRefusals], volumes };
   }
 
-  /** Removes the labels of Argo CD, passes inherited ones on and labels followers and the claims of users. This must happen before the operator applies these objects. */
+  /**
+   * Removes the labels of Argo CD, passes inherited ones on and labels followers and the claims of users.
+   * This must happen before the operator applies these objects.
+   */
   async #updateLabels(
     { tracked: refused }: ClusterRefusals,
     { metadata, spec }: DesiredStateInput,
@@ -234,7 +243,9 @@ export class ObjectWriter {
     await applier.apply(kind, changed, live, { exactly: kind === STATEFUL_SET });
   }
 
-  /** If the values changed, the first apply removes the old ones, and only the second one adds the new ones. */
+  /**
+   * If the values changed, the first apply removes the old ones, and only the second one adds the new ones.
+   */
   async #addMissingKeys(secret: LooseObject, desired: KubeObject): Promise<void> {
     let live: LooseObject = secret;
     for (let times = 0; times < 2; times += 1) {

@@ -1,6 +1,7 @@
 /**
- * Kinds that other operators define: monitors and certificates. They may appear and disappear while the operator runs. It polls the API
- * server for them, since a watch of CustomResourceDefinitions would need a cluster-wide permission.
+ * Kinds that other operators define: monitors and certificates. They may appear and disappear while the
+ * operator runs. It polls the API server for them, since a watch of CustomResourceDefinitions would need a
+ * cluster-wide permission.
  */
 import type { ServedKinds } from '../desired/desired-state-input.ts';
 import { KubeError } from '../kube/errors.ts';

@@ -1,4 +1,7 @@
-/** Reconciles every `PaxosCluster` when one of its objects changes, and at the time that the last reconcile asked for. */
+/**
+ * Reconciles every `PaxosCluster` when one of its objects changes, and at the time that the last reconcile
+ * asked for.
+ */
 import { ARCHIVE_LABEL, CLUSTER_LABEL } from '../desired/labels.ts';
 import type { OperatorPods } from '../desired/desired-state-input.ts';
 import { ServerSideApplier } from '../kube/server-side-apply.ts';
@@ -76,7 +79,8 @@ export class PaxosClusterController {
     const applier = new ServerSideApplier(api);
     const informersOf = (kind: Kind): readonly Informer[] => this.#informersOf(options, kind, applier);
     this.#informers = new Map([PAXOS_CLUSTER, ...OWNED_KINDS].map((kind) => [kind, informersOf(kind)]));
-    // Only backups need Deployments, and roles that were written for an earlier release do not allow to list them.
+    // Only backups need Deployments, and roles that were written for an earlier release do not allow to list
+    // them.
     this.required = this.informers.filter(({ resource }) => resource !== DEPLOYMENT.plural);
     this.#optionalKinds = new OptionalKinds({
       api,
@@ -215,7 +219,10 @@ export class PaxosClusterController {
     return { requeueAfterMs: refused === undefined ? requeueAfterMs : AFTER_REFUSAL_MS };
   }
 
-  /** Changes only three conditions: the other fields must survive a spec of a newer release, which this one cannot read. */
+  /**
+   * Changes only three conditions: the other fields must survive a spec of a newer release, which this one
+   * cannot read.
+   */
   async #reportErrors(resource: LooseObject, faults: readonly string[]): Promise<Reconciled> {
     const status = (resource['status'] ?? {}) as {
       conditions?: readonly { type: string; status: string; lastTransitionTime: string }[];

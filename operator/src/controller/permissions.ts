@@ -1,6 +1,6 @@
 /**
- * The permissions of the operator, from which `npm run manifests` generates its Roles. A test runs the operator and checks that none is
- * missing or unused.
+ * The permissions of the operator, from which `npm run manifests` generates its Roles. A test runs the
+ * operator and checks that none is missing or unused.
  */
 import {
   CONFIG_MAP,
@@ -30,8 +30,8 @@ export interface Permission {
 /** For informers. A Role cannot restrict them to labels, but the operator requests only labelled objects. */
 const WATCHED = ['list', 'watch'] as const;
 /**
- * Server-side apply is a patch that may create. Some API servers, such as OpenShift's, also require `delete` to set the owner of an
- * existing object (OwnerReferencesPermissionEnforcement).
+ * Server-side apply is a patch that may create. Some API servers, such as OpenShift's, also require `delete`
+ * to set the owner of an existing object (OwnerReferencesPermissionEnforcement).
  */
 const APPLIED = ['create', 'patch', 'delete'] as const;
 
@@ -44,7 +44,8 @@ export const CLUSTER_PERMISSIONS: readonly Permission[] = [
   { kind: POD, verbs: [...WATCHED, 'create', 'patch', 'delete'] },
   // Restarts of serving pods respect PodDisruptionBudgets.
   { kind: POD, subresource: 'eviction', verbs: ['create'] },
-  // The StatefulSet creates claims. The operator annotates and enlarges them, and creates the first one for a restore.
+  // The StatefulSet creates claims. The operator annotates and enlarges them, and creates the first one for a
+  // restore.
   { kind: PERSISTENT_VOLUME_CLAIM, verbs: [...WATCHED, 'create', 'patch'] },
   { kind: STATEFUL_SET, verbs: ['get', ...WATCHED, ...APPLIED] },
   // The archiver.

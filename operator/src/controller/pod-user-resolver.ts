@@ -1,4 +1,7 @@
-/** Chooses the user of a cluster's pods: the current one, since a change restarts all pods; for a new cluster, one that the namespace allows. */
+/**
+ * Chooses the user of a cluster's pods: the current one, since a change restarts all pods; for a new cluster,
+ * one that the namespace allows.
+ */
 import { assignedUser, IMAGE_USER, type PodUser } from '../desired/pod-user.ts';
 import { isRefusal } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
@@ -9,7 +12,10 @@ interface Secured {
   readonly securityContext?: Partial<PodUser>;
 }
 
-/** A restarting pod is missing for a shorter time. After this time, the API server seems to refuse the pods with the current user. */
+/**
+ * A restarting pod is missing for a shorter time. After this time, the API server seems to refuse the pods
+ * with the current user.
+ */
 const REFUSED_MS = 10_000;
 
 export class PodUserResolver {

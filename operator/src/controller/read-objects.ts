@@ -168,7 +168,10 @@ function shortfall(claim: LooseObject, wantedSize: string): ObservedVolume['tooS
   return undefined;
 }
 
-/** Whether the claim requests less than the spec. The size of an unbound claim cannot change, so it grows after it is bound. */
+/**
+ * Whether the claim requests less than the spec. The size of an unbound claim cannot change, so it grows
+ * after it is bound.
+ */
 export function mustGrow(claim: LooseObject, wantedSize: string): boolean {
   const { spec, status } = claim as ClaimFields;
   const requested = spec?.resources?.requests?.storage;
@@ -228,9 +231,9 @@ export function isMounted(
 }
 
 /**
- * Whether the StatefulSet may apply `whenScaled: Delete` now. This is so only while surplus pods exist, and only if each of their volumes
- * belongs to a removed replica or was never provisioned. At other times the policy could delete volumes of members, or volumes that
- * were retained earlier.
+ * Whether the StatefulSet may apply `whenScaled: Delete` now. This is so only while surplus pods exist, and
+ * only if each of their volumes belongs to a removed replica or was never provisioned. At other times the
+ * policy could delete volumes of members, or volumes that were retained earlier.
  */
 export function surplusVolumesGo(
   podCount: number,

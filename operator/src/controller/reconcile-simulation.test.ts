@@ -203,7 +203,9 @@ test('an order recovers a cluster that lost its quorum', async () => {
   assert.ok([...world.clusters.values()].at(-1)!.committed >= 100);
 });
 
-/** Scales from three to one until the removal of the second replica is chosen. Then its disk stops writing. */
+/**
+ * Scales from three to one until the removal of the second replica is chosen. Then its disk stops writing.
+ */
 async function stalledInTheLastRemoval(): Promise<[World, SimulatedOperator]> {
   const world = new World({ ...SPEC, retainsWhenScaled: false });
   const operator = new SimulatedOperator(world);

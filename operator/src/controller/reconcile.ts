@@ -1,6 +1,6 @@
 /**
- * One reconcile of one cluster: observe, decide, apply objects, carry out actions, write the status, record events. Before an action that
- * cannot be undone, it observes the cluster again without caches.
+ * One reconcile of one cluster: observe, decide, apply objects, carry out actions, write the status, record
+ * events. Before an action that cannot be undone, it observes the cluster again without caches.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { AlreadyExists, type Forbidden, type Invalid, isRefusal } from '../kube/errors.ts';
@@ -18,7 +18,10 @@ export interface ClusterReader {
 }
 
 export interface ClusterWriter {
-  /** Applies the objects of the cluster that differ from the desired ones. Returns what the API server refuses. */
+  /**
+   * Applies the objects of the cluster that differ from the desired ones. Returns what the API server
+   * refuses.
+   */
   applyObjects(decision: Decision & { readonly podCount: number }): Promise<readonly ApplyRefusal[]>;
   /** Gives the leader the users of the spec, and returns the status with what became of them. */
   applyUsers(status: RecordedStatus): Promise<RecordedStatus>;
@@ -26,7 +29,9 @@ export interface ClusterWriter {
   requestBackup?(status: RecordedStatus): Promise<void>;
   /** Fails if the cluster has another resourceVersion by now. */
   writeStatus(status: RecordedStatus, resourceVersion: string): Promise<void>;
-  /** Throws `Refused` if a replica or a PodDisruptionBudget refuses. The next reconcile then decides again. */
+  /**
+   * Throws `Refused` if a replica or a PodDisruptionBudget refuses. The next reconcile then decides again.
+   */
   execute(action: Action): Promise<void>;
   recordEvent(event: PlannedEvent): void;
 }
@@ -112,7 +117,10 @@ async function safePodCount(
 interface CarriedOut {
   readonly done: Action[];
   readonly refused?: Refused;
-  /** A permanent refusal of the API server. It is written to the status and then thrown, so that retries back off. */
+  /**
+   * A permanent refusal of the API server. It is written to the status and then thrown, so that retries back
+   * off.
+   */
   readonly failure?: { readonly error: Invalid | Forbidden | AlreadyExists; readonly refusal: ApplyRefusal };
 }
 

@@ -1,11 +1,15 @@
 /**
- * What happens if the API server refuses an object, for example because of a quota, an admission policy or an immutable field. Everything
- * that does not depend on it continues, and the status quotes the server's message.
+ * What happens if the API server refuses an object, for example because of a quota, an admission policy or an
+ * immutable field. Everything that does not depend on it continues, and the status quotes the server's
+ * message.
  */
 import type { Action } from '../plan/decision.ts';
 import { type Observed, ordinalOf, type RecordedCondition, type RecordedStatus } from '../plan/observed.ts';
 
-/** A replica refused an action or did not answer in time, or a PodDisruptionBudget does not allow an eviction. The next reconcile decides again. */
+/**
+ * A replica refused an action or did not answer in time, or a PodDisruptionBudget does not allow an eviction.
+ * The next reconcile decides again.
+ */
 export class Refused extends Error {
   override readonly name = 'Refused';
   readonly action: Action;
@@ -48,7 +52,10 @@ export function isHeldBack(
   return ordinal !== undefined && ordinal >= spec.replicas && isRefused('StatefulSet');
 }
 
-/** Adds refusals to the conditions Progressing and Degraded, unless the cluster is degraded for another reason. */
+/**
+ * Adds refusals to the conditions Progressing and Degraded, unless the cluster is degraded for another
+ * reason.
+ */
 export function withRefusals(
   status: RecordedStatus,
   refusals: readonly ApplyRefusal[],
@@ -83,7 +90,10 @@ function textOf({ kind, name, message }: ApplyRefusal): string {
   return cutText(`${kind} ${name}: ${message}`);
 }
 
-/** Cuts between characters. The API server would replace half a character, and the status would differ forever. */
+/**
+ * Cuts between characters. The API server would replace half a character, and the status would differ
+ * forever.
+ */
 function cutText(text: string): string {
   return text.slice(0, REFUSAL_CHARACTERS_MAX).toWellFormed();
 }

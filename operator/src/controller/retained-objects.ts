@@ -1,6 +1,7 @@
 /**
- * Volume claims and Secrets can outlive their PaxosCluster, and then have no owner. Argo CD would delete them if they had its tracking
- * label. StatefulSets and earlier releases of the operator set this label, so the operator removes it.
+ * Volume claims and Secrets can outlive their PaxosCluster, and then have no owner. Argo CD would delete them
+ * if they had its tracking label. StatefulSets and earlier releases of the operator set this label, so the
+ * operator removes it.
  */
 import { CLUSTER_LABEL, retainedLabels, TRACKING_LABEL } from '../desired/labels.ts';
 import { claimName } from '../desired/names.ts';
@@ -14,8 +15,8 @@ import { ordinalOf } from '../plan/observed.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 
 /**
- * Whether the operator or a StatefulSet has set the label. Objects with sync options are skipped: these protect them too, and Argo CD
- * would restore the label of an object that it manages.
+ * Whether the operator or a StatefulSet has set the label. Objects with sync options are skipped: these
+ * protect them too, and Argo CD would restore the label of an object that it manages.
  */
 export function hasArgoCdLabel({ metadata: { labels = {}, annotations = {} } }: LooseObject): boolean {
   const tracked = labels[TRACKING_LABEL];

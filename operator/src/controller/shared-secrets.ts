@@ -1,7 +1,7 @@
 /**
- * The secret that a cluster's replicas share, the password of clients and the certificate authority. The operator generates the first two
- * if they are missing. It creates these Secrets instead of applying them, so that it never overwrites a value of a user or of another
- * operator process.
+ * The secret that a cluster's replicas share, the password of clients and the certificate authority. The
+ * operator generates the first two if they are missing. It creates these Secrets instead of applying them, so
+ * that it never overwrites a value of a user or of another operator process.
  */
 import { randomBytes } from 'node:crypto';
 import { TOKEN_KEY, tokenSecret } from '../desired/archive/archiver.ts';
@@ -197,7 +197,8 @@ export class SharedSecrets {
     } catch (error) {
       if (error instanceof AlreadyExists) {
         const other = dataOf(await this.#api.get<LooseObject>(SECRET, { namespace, name }))?.[key];
-        // If the other Secret lacks the key, the next reconcile adds it. Until then the generated value must not be used.
+        // If the other Secret lacks the key, the next reconcile adds it. Until then the generated value must
+        // not be used.
         if (other === undefined) throw error;
         return { value: decoded(other) };
       }

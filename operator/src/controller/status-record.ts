@@ -1,4 +1,7 @@
-/** Converts the status subresource to the form that decisions use, and back. Both directions must match: otherwise the operator would write the status forever. */
+/**
+ * Converts the status subresource to the form that decisions use, and back. Both directions must match:
+ * otherwise the operator would write the status forever.
+ */
 import { authSecretName } from '../desired/auth-secret.ts';
 import { podSelectorText } from '../desired/labels.ts';
 import { ownAuthSecretName, serviceBindingName } from '../desired/names.ts';
@@ -71,7 +74,8 @@ export function writtenStatus(
       ({ type, reason }) =>
         (type === 'SecretsReady' && reason === 'SecretMissing') || reason === 'ApplyRefused',
     );
-  // Earlier releases name this Secret. Another one would restart the bound applications, whose roles may not allow to read it.
+  // Earlier releases name this Secret. Another one would restart the bound applications, whose roles may not
+  // allow to read it.
   const auth = ownAuthSecretName(metadata.name);
   const isBoundToAuth = last?.binding?.name === auth && authSecretName({ metadata, spec }) === auth;
   const { recovery } = status;

@@ -1,6 +1,6 @@
 /**
- * The Secret with the clients' password and connection details, as the service binding specification defines them. The
- * operator creates it unless the spec names another Secret or turns passwords off.
+ * The Secret with the clients' password and connection details, as the service binding specification defines
+ * them. The operator creates it unless the spec names another Secret or turns passwords off.
  */
 import { base64, secretsIn } from './cluster-secret.ts';
 import { hostAndPort } from './external-addresses.ts';

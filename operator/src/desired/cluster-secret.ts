@@ -23,7 +23,10 @@ export function secretsIn(text: string): string[] {
   return text.split(/\r\n|\r|\n/).filter((line) => line.trim() !== '' && !COMMENT.test(line));
 }
 
-/** The first secret in the file, as the value of an HTTP header: one character per byte. Replicas accept each secret in the file. */
+/**
+ * The first secret in the file, as the value of an HTTP header: one character per byte. Replicas accept each
+ * secret in the file.
+ */
 export function firstSecret(text: string): string | undefined {
   const [first] = secretsIn(text);
   return first === undefined ? undefined : Buffer.from(first).toString('latin1');

@@ -52,7 +52,10 @@ export function desiredObjects(input: DesiredStateInput): OwnedObject[] {
   return objects.filter((object) => object !== undefined);
 }
 
-/** Without the generated value, which is written only when the Secret is created: applying it again could overwrite a newer value of a user. */
+/**
+ * Without the generated value, which is written only when the Secret is created: applying it again could
+ * overwrite a newer value of a user.
+ */
 function withoutGenerated(secret: OwnedObject | undefined, key: string): OwnedObject | undefined {
   if (secret === undefined) return undefined;
   const { data, ...rest } = secret;
@@ -66,7 +69,10 @@ export interface ObjectReference {
   readonly name: string;
 }
 
-/** Objects of an earlier spec that this one does not need. Before the operator deletes one, it checks that the cluster owns it. */
+/**
+ * Objects of an earlier spec that this one does not need. Before the operator deletes one, it checks that the
+ * cluster owns it.
+ */
 export function surplusObjects(input: DesiredStateInput): ObjectReference[] {
   const { name } = input.metadata;
   const { served } = input;

@@ -6,7 +6,10 @@ import type { PodUser } from './pod-user.ts';
 export interface DesiredStateInput {
   readonly metadata: Pick<PaxosCluster['metadata'], 'name' | 'namespace' | 'uid'>;
   readonly spec: PaxosClusterSpec;
-  /** The current number of pods. It can differ from the spec, since members are added and removed one at a time. */
+  /**
+   * The current number of pods. It can differ from the spec, since members are added and removed one at a
+   * time.
+   */
   readonly podCount: number;
   /** Whether the volumes of surplus pods may be deleted: they belong to no member. */
   readonly surplusVolumesGo: boolean;

@@ -11,7 +11,10 @@ export function externalAddress(service: ServiceSettings | undefined): ExternalA
   return { redisPort: redis, clusterPort: cluster, ...service.external };
 }
 
-/** Replicas announce the first. The Service of all pods comes first, since its endpoints do not depend on the operator. */
+/**
+ * Replicas announce the first. The Service of all pods comes first, since its endpoints do not depend on the
+ * operator.
+ */
 export function externalAddresses({
   service,
   writeService,

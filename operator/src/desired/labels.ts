@@ -9,7 +9,10 @@ export const ARCHIVE_LABEL = 'paxoskv.dev/archive-of';
 export const LEADER_ROLE = 'leader';
 export const FOLLOWER_ROLE = 'follower';
 
-/** By default, Argo CD tracks its objects by this label. It deletes objects that have it, have no owner and are not in git. */
+/**
+ * By default, Argo CD tracks its objects by this label. It deletes objects that have it, have no owner and
+ * are not in git.
+ */
 export const TRACKING_LABEL = 'app.kubernetes.io/instance';
 
 /** For objects that are deleted with their cluster. */

@@ -1,6 +1,6 @@
 /**
- * The Service of the leader, for clients that want to avoid the hop from a follower. While no leader is known, it selects all
- * ready pods.
+ * The Service of the leader, for clients that want to avoid the hop from a follower. While no leader is
+ * known, it selects all ready pods.
  */
 import { serviceFor } from './client-service.ts';
 import { LEADER_ROLE } from './labels.ts';

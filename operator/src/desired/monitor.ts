@@ -1,4 +1,6 @@
-/** The ServiceMonitor or PodMonitor, with which Prometheus scrapes the admin ports of all pods, ready or not. */
+/**
+ * The ServiceMonitor or PodMonitor, with which Prometheus scrapes the admin ports of all pods, ready or not.
+ */
 import { CLUSTER_LABEL, podSelector } from './labels.ts';
 import { serviceHost, tlsSecretName } from './names.ts';
 import { ownedMetadata, type OwnedObject } from './owned-object.ts';
@@ -8,8 +10,8 @@ import type { DesiredStateInput } from './desired-state-input.ts';
 const PEER_SERVICE_LABEL = { 'paxoskv.dev/service': 'peers' };
 
 /**
- * Pod labels that become labels of the metrics: `paxoskv_dev_cluster`. The name `cluster` usually means the Kubernetes cluster. A
- * Prometheus that copies all pod labels uses the same name.
+ * Pod labels that become labels of the metrics: `paxoskv_dev_cluster`. The name `cluster` usually means the
+ * Kubernetes cluster. A Prometheus that copies all pod labels uses the same name.
  */
 const SERIES_LABELS = [CLUSTER_LABEL];
 

@@ -1,4 +1,7 @@
-/** Files of a replica from Secrets and ConfigMaps, and the options that name them. Replicas reload changed files without a restart. */
+/**
+ * Files of a replica from Secrets and ConfigMaps, and the options that name them. Replicas reload changed
+ * files without a restart.
+ */
 import { authSecretName, PASSWORD_KEY } from './auth-secret.ts';
 import { CLUSTER_SECRET_KEY } from './cluster-secret.ts';
 import { clusterSecretName, ordersName, tlsSecretName } from './names.ts';

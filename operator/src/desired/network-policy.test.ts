@@ -10,7 +10,10 @@ interface IngressRule {
   readonly ports: readonly { readonly port: number }[];
 }
 
-/** The peers that may reach a port, or `all`. Ports must be numbers, since some networks (OVN) block named ones. */
+/**
+ * The peers that may reach a port, or `all`. Ports must be numbers, since some networks (OVN) block named
+ * ones.
+ */
 function whoReaches(name: PortName, rules: readonly IngressRule[]): unknown {
   const rule = rules.filter(({ ports }) => ports.some(({ port }) => port === PORTS[name]));
   if (rule.some(({ from }) => from === undefined)) return 'all';

@@ -1,4 +1,7 @@
-/** Limits connections to the pods: from each other, from clients, and to the admin port from the operator and monitors. Kubelets always have access. */
+/**
+ * Limits connections to the pods: from each other, from clients, and to the admin port from the operator and
+ * monitors. Kubelets always have access.
+ */
 import { archivePodSelector, podSelector } from './labels.ts';
 import { ownedMetadata, type OwnedObject } from './owned-object.ts';
 import { CLIENT_PORTS, PEER_PORTS, policyPorts, type PortName } from './ports.ts';
@@ -43,7 +46,10 @@ export function networkPolicy(input: DesiredStateInput): OwnedObject | undefined
   };
 }
 
-/** The operator and monitors. Undefined, for all: a policy cannot select an operator outside of Kubernetes. Changes also require a secret. */
+/**
+ * The operator and monitors. Undefined, for all: a policy cannot select an operator outside of Kubernetes.
+ * Changes also require a secret.
+ */
 export function adminPeers({ spec, operator }: DesiredStateInput): object[] | undefined {
   const { monitors = [SCRAPERS] } = spec.networkPolicy;
   return operator === undefined ? undefined : [operatorPeer(operator), ...monitors];
@@ -56,7 +62,10 @@ function operatorPeer({ namespace, labels }: OperatorPods): object {
   };
 }
 
-/** `from` undefined: from anywhere. An empty list gives no rule, since a rule with an empty list would allow all connections. */
+/**
+ * `from` undefined: from anywhere. An empty list gives no rule, since a rule with an empty list would allow
+ * all connections.
+ */
 function allow(from: readonly object[] | undefined, ports: readonly PortName[]): object[] {
   if (from === undefined) return [{ ports: policyPorts(ports) }];
   return from.length === 0 ? [] : [{ from, ports: policyPorts(ports) }];

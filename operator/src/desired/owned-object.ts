@@ -1,4 +1,7 @@
-/** An object of a PaxosCluster, for server-side apply. It is deleted with its owner, unless retained volumes need it. */
+/**
+ * An object of a PaxosCluster, for server-side apply. It is deleted with its owner, unless retained volumes
+ * need it.
+ */
 import { API_VERSION, KIND } from '../resource/release.ts';
 import { retainedLabels, objectLabels } from './labels.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
@@ -32,8 +35,9 @@ export interface OwnerReference {
 /** An instruction to Argo CD. */
 export const SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';
 /**
- * Protects an object from Argo CD, when it syncs and when it deletes an Application. Argo CD deletes only objects without an owner: some of
- * these never have one, and the others have none after `kubectl delete --cascade=orphan`. Without the StatefulSet, the volumes may be deleted.
+ * Protects an object from Argo CD, when it syncs and when it deletes an Application. Argo CD deletes only
+ * objects without an owner: some of these never have one, and the others have none after
+ * `kubectl delete --cascade=orphan`. Without the StatefulSet, the volumes may be deleted.
  */
 export const KEPT_BY_ARGO_CD = { [SYNC_OPTIONS]: 'Prune=false,Delete=false' };
 

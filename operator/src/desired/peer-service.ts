@@ -1,4 +1,7 @@
-/** The headless Service, which gives each pod a DNS name, ready or not: replicas must find each other before they are ready. */
+/**
+ * The headless Service, which gives each pod a DNS name, ready or not: replicas must find each other before
+ * they are ready.
+ */
 import { podSelector } from './labels.ts';
 import { peerServiceName } from './names.ts';
 import { ownedMetadata, type OwnedObject } from './owned-object.ts';

@@ -28,7 +28,8 @@ export function withAdditions(additions: PodAdditions, own: ReplicaPod): object 
     ...own,
     ...additions,
     securityContext: { ...own.securityContext, ...securityContext },
-    // During a recovery, the operator's init container connects to other pods, and may need the proxy of a service mesh.
+    // During a recovery, the operator's init container connects to other pods, and may need the proxy of a
+    // service mesh.
     initContainers: [...initContainers.map(unprivileged), ...own.initContainers],
     containers: [
       {

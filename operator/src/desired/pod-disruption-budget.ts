@@ -20,8 +20,8 @@ export function podDisruptionBudget(input: DesiredStateInput): OwnedObject | und
 }
 
 /**
- * As many pods as the current voters can miss. `maxUnavailable` instead of `minAvailable`, since a learner is also a healthy pod but does
- * not replace a voter.
+ * As many pods as the current voters can miss. `maxUnavailable` instead of `minAvailable`, since a learner is
+ * also a healthy pod but does not replace a voter.
  *
  * A voter that lost its volume cannot be part of the quorum, although its pod is healthy.
  *

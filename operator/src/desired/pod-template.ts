@@ -17,9 +17,14 @@ export const RESTRICTED = { ...UNPRIVILEGED, readOnlyRootFilesystem: true };
 const DATA_DIRECTORY = '/data';
 /** Not the mount itself, which may have a `lost+found` and holds renamed directories. */
 const REPLICA_DIRECTORY = `${DATA_DIRECTORY}/replica`;
-/** A stopping replica serves for this time, until the Services have removed it. This usually takes 1 to 3 s. */
+/**
+ * A stopping replica serves for this time, until the Services have removed it. This usually takes 1 to 3 s.
+ */
 const DRAIN_SECONDS = 5;
-/** The drain, 2 s to transfer leadership, 5 s to finish requests, and a reserve for slow machines. Killing a replica loses no data. */
+/**
+ * The drain, 2 s to transfer leadership, 5 s to finish requests, and a reserve for slow machines. Killing a
+ * replica loses no data.
+ */
 const TERMINATION_GRACE_SECONDS = 30;
 
 export function podTemplate(input: DesiredStateInput): object {

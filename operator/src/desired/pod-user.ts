@@ -18,8 +18,8 @@ const USERS = 'openshift.io/sa.scc.uid-range';
 const GROUPS = 'openshift.io/sa.scc.supplemental-groups';
 
 /**
- * OpenShift assigns users and groups to each namespace, and its constraint `restricted-v2` refuses others. The pods name the first ones, so that
- * they are the same under other constraints, such as `anyuid`.
+ * OpenShift assigns users and groups to each namespace, and its constraint `restricted-v2` refuses others.
+ * The pods name the first ones, so that they are the same under other constraints, such as `anyuid`.
  *
  * Undefined if the namespace has none.
  */

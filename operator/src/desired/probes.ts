@@ -1,6 +1,6 @@
 /**
- * Probes at the admin port, which opens after the replica has read its log. Readiness does not depend on other replicas, so an
- * election or a lost quorum removes no pod from its Services.
+ * Probes at the admin port, which opens after the replica has read its log. Readiness does not depend on
+ * other replicas, so an election or a lost quorum removes no pod from its Services.
  */
 
 /** Half an hour, to read many gigabytes of data. After a restart, the replica would have to begin again. */

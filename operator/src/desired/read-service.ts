@@ -1,4 +1,7 @@
-/** The Service of the followers, which keeps reads away from the leader. While no follower is ready, it selects all ready pods. */
+/**
+ * The Service of the followers, which keeps reads away from the leader. While no follower is ready, it
+ * selects all ready pods.
+ */
 import { serviceFor } from './client-service.ts';
 import { FOLLOWER_ROLE } from './labels.ts';
 import { readServiceName } from './names.ts';

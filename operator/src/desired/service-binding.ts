@@ -1,6 +1,6 @@
 /**
- * The Secret that `status.binding` names (servicebinding.io). It is derived from the Secret that the replicas read, which can belong to
- * the user, and holds two passwords during a change.
+ * The Secret that `status.binding` names (servicebinding.io). It is derived from the Secret that the replicas
+ * read, which can belong to the user, and holds two passwords during a change.
  */
 import { connectionEntries, redisUri, secretOf } from './auth-secret.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';

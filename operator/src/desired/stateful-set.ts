@@ -1,6 +1,6 @@
 /**
- * The pods and their volumes. All pods start at once, since none is ready without a quorum. The operator restarts them
- * (`OnDelete`), since the StatefulSet controller does not respect quorums.
+ * The pods and their volumes. All pods start at once, since none is ready without a quorum. The operator
+ * restarts them (`OnDelete`), since the StatefulSet controller does not respect quorums.
  */
 import { objectLabels, podSelector } from './labels.ts';
 import { DATA_VOLUME, peerServiceName } from './names.ts';
@@ -35,8 +35,9 @@ export function statefulSet(input: DesiredStateInput): OwnedObject {
 }
 
 /**
- * Immutable: the operator enlarges the claims themselves. It must be the same in every release: otherwise the StatefulSet could not be updated
- * after a rollback of the operator. `retained-objects.ts` removes a label from the claims instead.
+ * Immutable: the operator enlarges the claims themselves. It must be the same in every release: otherwise the
+ * StatefulSet could not be updated after a rollback of the operator. `retained-objects.ts` removes a label
+ * from the claims instead.
  */
 function claimTemplate({ metadata, spec, templateSize }: DesiredStateInput): object {
   return {

@@ -1,9 +1,11 @@
 /**
- * Forwards requests of a cluster's console to its replicas, trying one after the other, and returns the answer. It forwards only requests that
- * read data. For the status it adds the cluster secret; for keys the user must enter the password of clients.
+ * Forwards requests of a cluster's console to its replicas, trying one after the other, and returns the
+ * answer. It forwards only requests that read data. For the status it adds the cluster secret; for keys the
+ * user must enter the password of clients.
  *
- * The consoles of all clusters have the same origin here, but not everybody who chooses the image of one cluster may see the others.
- * So the proxy sets the content type itself: a browser never runs an answer of a replica as a script.
+ * The consoles of all clusters have the same origin here, but not everybody who chooses the image of one
+ * cluster may see the others. So the proxy sets the content type itself: a browser never runs an answer of a
+ * replica as a script.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';

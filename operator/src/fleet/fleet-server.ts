@@ -1,7 +1,7 @@
 /**
- * The console of all clusters, with links to the console of each. It has no login and listens only on the loopback interface: users reach it
- * with `kubectl port-forward`, for which the API server checks their permissions. It requires a loopback name in the Host header, which
- * protects against DNS rebinding.
+ * The console of all clusters, with links to the console of each. It has no login and listens only on the
+ * loopback interface: users reach it with `kubectl port-forward`, for which the API server checks their
+ * permissions. It requires a loopback name in the Host header, which protects against DNS rebinding.
  *
  *     /                                        the page
  *     /clusters                                what it shows, as JSON

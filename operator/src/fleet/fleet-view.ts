@@ -1,4 +1,6 @@
-/** The state of all clusters from the informers' caches, for the console. Clusters with problems come first. */
+/**
+ * The state of all clusters from the informers' caches, for the console. Clusters with problems come first.
+ */
 import type { LooseObject } from '../controller/cluster-objects.ts';
 import type { ConditionType } from '../resource/status/conditions.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Reads the files of both pages: the overview and the console of a cluster. Replicas have the console, too, but the operator never
- * serves it from a replica, whose image could contain other scripts.
+ * Reads the files of both pages: the overview and the console of a cluster. Replicas have the console, too,
+ * but the operator never serves it from a replica, whose image could contain other scripts.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';

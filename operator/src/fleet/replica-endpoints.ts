@@ -9,7 +9,9 @@ import { SECRET } from '../kube/builtin-kinds.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import { parsePaxosCluster } from '../resource/paxos-cluster.ts';
 
-/** The operator does not watch these Secrets, and a page retries every second or two while it gets no answer. */
+/**
+ * The operator does not watch these Secrets, and a page retries every second or two while it gets no answer.
+ */
 const AUTHORITY_AGE_MS = 30_000;
 
 export interface ReplicaApi {

@@ -15,8 +15,8 @@ export async function pause(delayMs: number, signal: AbortSignal): Promise<void>
 }
 
 /**
- * An AbortController that is also aborted by its parent signal, or after a timeout. With `AbortSignal.any`, a parent
- * that lives as long as the process would keep a reference to each signal.
+ * An AbortController that is also aborted by its parent signal, or after a timeout. With `AbortSignal.any`, a
+ * parent that lives as long as the process would keep a reference to each signal.
  */
 export class LinkedAbortController {
   readonly #controller = new AbortController();

@@ -1,6 +1,7 @@
 /**
- * Finds the proxy for a server in `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, by the rules of Go and kubectl. Node.js does not support address
- * ranges such as 10.96.0.0/12 in `NO_PROXY`, which usually exclude the API server.
+ * Finds the proxy for a server in `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, by the rules of Go and kubectl.
+ * Node.js does not support address ranges such as 10.96.0.0/12 in `NO_PROXY`, which usually exclude the API
+ * server.
  */
 import { BlockList, isIP } from 'node:net';
 import { InvalidAccess } from './errors.ts';
@@ -50,7 +51,10 @@ function isExcluded(server: URL, list: string): boolean {
     .some((each) => each !== '' && matches(host, port, each));
 }
 
-/** An entry is `*`, an address range, an address, or a domain with its subdomains (`.domain`: only these). The last two may have a port. */
+/**
+ * An entry is `*`, an address range, an address, or a domain with its subdomains (`.domain`: only these). The
+ * last two may have a port.
+ */
 function matches(host: string, port: string, entry: string): boolean {
   if (entry === '*' || entry === host) return true;
   if (entry.includes('/')) return isWithin(host, entry);

@@ -30,7 +30,10 @@ export class ApiError extends KubeError {
 export class NotFound extends ApiError {
   override readonly code = 'NOT_FOUND';
 }
-/** 409, or 422 about the uid: another client was faster, or a precondition (uid, resourceVersion) does not hold. */
+/**
+ * 409, or 422 about the uid: another client was faster, or a precondition (uid, resourceVersion) does not
+ * hold.
+ */
 export class Conflict extends ApiError {
   override readonly code: string = 'CONFLICT';
 }
@@ -90,7 +93,9 @@ export class NotLeading extends KubeError {
   readonly code = 'NOT_LEADING';
 }
 
-/** A permanent refusal: the object is invalid, or a quota, an admission policy or a role forbids the request. */
+/**
+ * A permanent refusal: the object is invalid, or a quota, an admission policy or a role forbids the request.
+ */
 export function isRefusal(error: unknown): error is Forbidden | Invalid {
   return error instanceof Forbidden || error instanceof Invalid;
 }
@@ -112,7 +117,8 @@ export function apiError(asked: string, status: number, body: string, retryAfter
   const retryAfterMs = Number.isNaN(seconds) ? undefined : seconds * 1_000;
   const refusal = { asked, status, reason, message: message || `HTTP status ${status}`, retryAfterMs };
   if (status === 409) return new (reason === 'AlreadyExists' ? AlreadyExists : Conflict)(refusal);
-  // A patch names the expected uid as a field. If the object has another uid, the server calls this field immutable.
+  // A patch names the expected uid as a field. If the object has another uid, the server calls this field
+  // immutable.
   if (status === 422 && fields.includes('metadata.uid')) return new Conflict(refusal);
   // Server-side apply reports an unknown field, or one of the wrong type, as an error of the server.
   if (message.includes('failed to create typed patch object')) return new Invalid(refusal);

@@ -1,6 +1,6 @@
 /**
- * Sends Kubernetes Events, which `kubectl describe` shows. `record()` never fails or waits. Repeated events become
- * one Event with a count, which is sent for the 1st, 2nd, 4th, 8th … time.
+ * Sends Kubernetes Events, which `kubectl describe` shows. `record()` never fails or waits. Repeated events
+ * become one Event with a count, which is sent for the 1st, 2nd, 4th, 8th … time.
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -20,7 +20,9 @@ const REASON_BYTES_MAX = 128;
 const INSTANCE_BYTES_MAX = 128;
 /** Of the object's name in the Event's: with a point and 16 digits it stays below 253. */
 const NAME_CHARACTERS_MAX = 200;
-/** More than the usual number of different events within an hour. Beyond this, the oldest series starts again. */
+/**
+ * More than the usual number of different events within an hour. Beyond this, the oldest series starts again.
+ */
 const SERIES_MAX = 1_000;
 /** The API server deletes an Event an hour after its last change. */
 const SERIES_AGE_MS = 50 * 60_000;

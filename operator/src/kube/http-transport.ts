@@ -1,10 +1,10 @@
 /**
  * Requests to the API server over a shared pool of connections.
  *
- * It uses `node:https` instead of undici, since `KubeConfig.applyToHTTPSOptions` returns options for it, and since its
- * agent separates connections by certificate, so that rotated credentials need no new pool. With HTTP/1.1, each watch
- * has its own connection, and a stuck one blocks no other request. The client library itself would open a new
- * connection for each request.
+ * It uses `node:https` instead of undici, since `KubeConfig.applyToHTTPSOptions` returns options for it, and
+ * since its agent separates connections by certificate, so that rotated credentials need no new pool. With
+ * HTTP/1.1, each watch has its own connection, and a stuck one blocks no other request. The client library
+ * itself would open a new connection for each request.
  */
 import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import https, { type RequestOptions } from 'node:https';
@@ -112,8 +112,8 @@ export class HttpTransport implements Transport {
       try {
         return await exchange(url, options, body);
       } catch (error) {
-        // The server closed an idle connection at the same moment, and has not read the request. If it has, all
-        // methods except POST can be repeated. All idle connections may be closed by now.
+        // The server closed an idle connection at the same moment, and has not read the request. If it has,
+        // all methods except POST can be repeated. All idle connections may be closed by now.
         if (!(error instanceof StaleConnection) || request.method === 'POST' || stale > IDLE_SOCKETS_MAX) {
           throw error;
         }

@@ -27,8 +27,8 @@ export interface InformerTiming {
   /** The length of a watch, plus or minus a third, so that not all watches end together. */
   readonly watchMs: number;
   /**
-   * After so long without data, the connection may be half-open, and the watch is opened again. Servers usually send a bookmark each
-   * minute, but do not have to, so silence is not an error.
+   * After so long without data, the connection may be half-open, and the watch is opened again. Servers
+   * usually send a bookmark each minute, but do not have to, so silence is not an error.
    */
   readonly silenceMs: number;
   /** After this time, all objects are listed again when a watch ends. */
@@ -43,7 +43,10 @@ export const INFORMER_TIMING: InformerTiming = {
   backoff: { initialMs: 200, maxMs: 30_000, jitter: 'equal' },
 };
 
-/** HTTP statuses after which the watch continues from the last version. A new list would only add load to the server. */
+/**
+ * HTTP statuses after which the watch continues from the last version. A new list would only add load to the
+ * server.
+ */
 const NOT_ABOUT_VERSION: readonly number[] = [401, 403, 429, 502, 503];
 
 export interface InformerOptions<T extends KubeObject> {

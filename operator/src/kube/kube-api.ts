@@ -15,7 +15,10 @@ export interface KubeApiOptions {
   readonly transport: Transport;
   /** The owner of the fields that this client sets. It must not change between releases. */
   readonly fieldManager: string;
-  /** Checked before each write, so that a process that was paused does not write after another one has become active. */
+  /**
+   * Checked before each write, so that a process that was paused does not write after another one has become
+   * active.
+   */
   readonly mayWrite?: () => boolean;
   /** Overrides the timeout of the transport, for example to renew a Lease. */
   readonly requestTimeoutMs?: number;
@@ -205,7 +208,8 @@ export class KubeApi {
   /**
    * Deletes the pod with this uid if its PodDisruptionBudget allows this now.
    *
-   * @throws {Unavailable} if it does not, or if several budgets select the pod, which Kubernetes does not support
+   * @throws {Unavailable} if it does not, or if several budgets select the pod, which Kubernetes does not
+   *   support
    * @throws {Conflict} if the pod has another uid by now
    * @throws {NotFound}
    */

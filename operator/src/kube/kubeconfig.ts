@@ -1,7 +1,7 @@
 /**
- * The address of the API server and the credentials, from a kubeconfig or the service account of the pod. Only this
- * file uses the client library, which supports all forms of credentials and reloads tokens: so each request asks
- * it for them again.
+ * The address of the API server and the credentials, from a kubeconfig or the service account of the pod.
+ * Only this file uses the client library, which supports all forms of credentials and reloads tokens: so each
+ * request asks it for them again.
  */
 import { readFileSync } from 'node:fs';
 import type { Agent, RequestOptions } from 'node:https';

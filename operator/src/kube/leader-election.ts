@@ -1,9 +1,10 @@
 /**
  * Leader election with a Lease: one of several processes is active.
  *
- * It does not depend on synchronized clocks. A follower takes the Lease after it has seen it unchanged for the lease
- * duration, by its own clock. The leader gives up earlier: `renewDeadlineMs` after it *sent* its last successful
- * renewal. Its process must then end. After a clean stop the Lease is released, and the next process takes it at once.
+ * It does not depend on synchronized clocks. A follower takes the Lease after it has seen it unchanged for
+ * the lease duration, by its own clock. The leader gives up earlier: `renewDeadlineMs` after it *sent* its
+ * last successful renewal. Its process must then end. After a clean stop the Lease is released, and the next
+ * process takes it at once.
  */
 import assert from 'node:assert/strict';
 import { jittered } from '../../../node/src/retry/backoff.ts';
@@ -83,7 +84,10 @@ export class LeaderElection {
     this.#timing = { leaseMs, renewDeadlineMs, retryMs };
   }
 
-  /** Whether this process is the leader now. False also right after a long pause of the process, before its timers fire. */
+  /**
+   * Whether this process is the leader now. False also right after a long pause of the process, before its
+   * timers fire.
+   */
   get leads(): boolean {
     return this.#state === 'leading' && this.#sinceRenewalMs() < this.#timing.renewDeadlineMs;
   }

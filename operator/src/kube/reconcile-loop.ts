@@ -3,7 +3,10 @@ import { type BackoffPolicy, backoffMs } from '../../../node/src/retry/backoff.t
 import type { RuntimeObserver } from './runtime-event.ts';
 import { WorkQueue } from './work-queue.ts';
 
-/** For failed reconciles. At most a minute, since a user may have solved the problem without changing a watched object. */
+/**
+ * For failed reconciles. At most a minute, since a user may have solved the problem without changing a
+ * watched object.
+ */
 export const RECONCILE_BACKOFF: BackoffPolicy = { initialMs: 100, maxMs: 60_000, jitter: 'equal' };
 
 /** When to reconcile the key again if no object changes; `undefined`: not at all. */

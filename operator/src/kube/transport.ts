@@ -1,4 +1,7 @@
-/** The interface between API requests and the network. {@link HttpTransport} implements it; tests have their own. */
+/**
+ * The interface between API requests and the network. {@link HttpTransport} implements it; tests have their
+ * own.
+ */
 export interface ApiRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly path: string;

@@ -1,6 +1,6 @@
 /**
- * A queue of keys, like the workqueue of client-go. A key is in the queue at most once, and one worker at a time
- * processes it. If it is added meanwhile, it is processed again afterwards.
+ * A queue of keys, like the workqueue of client-go. A key is in the queue at most once, and one worker at a
+ * time processes it. If it is added meanwhile, it is processed again afterwards.
  */
 
 interface Later {

@@ -1,6 +1,6 @@
 /**
- * `status.backup`, and the events of its changes. The archiver's report changes every few seconds, so the status follows it in coarse
- * steps: an idle cluster costs the API server one write in five minutes.
+ * `status.backup`, and the events of its changes. The archiver's report changes every few seconds, so the
+ * status follows it in coarse steps: an idle cluster costs the API server one write in five minutes.
  */
 import { type BackupStatus, REQUEST_CHARACTERS_MAX, statusMessage } from '../resource/status/backup.ts';
 import type { PlannedEvent } from './decision.ts';
@@ -112,7 +112,9 @@ function requestOf({ backupRequest, archiver, status, spec }: Observed): BackupS
   return { id, phase: 'Pending', ...(log !== null && { message: steadyMessage(log, before.message) }) };
 }
 
-/** The archiver tries no backup before it has written to the log, so wrong keys show as an error of the log. */
+/**
+ * The archiver tries no backup before it has written to the log, so wrong keys show as an error of the log.
+ */
 export function backupFailure({ errors, windows }: ArchiverReport): string | null {
   return errors.backup ?? (windows.length === 0 ? errors.log : null);
 }

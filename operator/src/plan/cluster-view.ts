@@ -1,7 +1,7 @@
 /**
- * The cluster as its leader sees it. The operator trusts a leader only if a quorum of its voters confirms it in the same
- * observation: they follow it, and have promised no higher ballot. A process that was frozen may still claim to lead, and
- * report former members.
+ * The cluster as its leader sees it. The operator trusts a leader only if a quorum of its voters confirms it
+ * in the same observation: they follow it, and have promised no higher ballot. A process that was frozen may
+ * still claim to lead, and report former members.
  */
 import {
   type Observed,
@@ -48,8 +48,8 @@ export interface ClusterView {
   /** The leader reports that a change of members is in progress. */
   readonly changeUnderWay: boolean;
   /**
-   * The leader reports that no change is in progress: only the current members are needed. During a change, a quorum may depend on
-   * a previous member that is no longer in the list.
+   * The leader reports that no change is in progress: only the current members are needed. During a change, a
+   * quorum may depend on a previous member that is no longer in the list.
    */
   readonly settled: boolean;
 }

@@ -1,6 +1,7 @@
 /**
- * Decides what to do next, without I/O. The rules are sorted by urgency, and each reconcile carries out the step of one rule: the next
- * one observes its effect. Labels, annotations and startup orders are safe at any time and are updated alongside.
+ * Decides what to do next, without I/O. The rules are sorted by urgency, and each reconcile carries out the
+ * step of one rule: the next one observes its effect. Labels, annotations and startup orders are safe at any
+ * time and are updated alongside.
  */
 import { backupEvents } from './backup-status.ts';
 import { conditionsOf } from './conditions/conditions.ts';
@@ -26,7 +27,10 @@ import type { ClusterView } from './cluster-view.ts';
 const BUSY_MS = 500;
 /** While the operator waits for something. */
 const WAITING_MS = 2_000;
-/** When the cluster matches its spec: often enough to report a lost quorum within 10 s. This polls the replicas, not the API server. */
+/**
+ * When the cluster matches its spec: often enough to report a lost quorum within 10 s. This polls the
+ * replicas, not the API server.
+ */
 const RESTING_MS = 4_000;
 
 export function decide(observed: Observed): Decision {
@@ -55,7 +59,10 @@ export function decide(observed: Observed): Decision {
   };
 }
 
-/** All rules run, so that the status can name what each waits for. Only the first step that has actions is carried out. */
+/**
+ * All rules run, so that the status can name what each waits for. Only the first step that has actions is
+ * carried out.
+ */
 function planOf(state: ClusterState): Plan {
   const { observed, view } = state;
   const proposals: (Step | undefined)[] =

@@ -1,13 +1,16 @@
 /**
- * A hibernated cluster has volumes and no pods. All pods stop at once, as in a power failure, which replicas survive at any moment: so
- * hibernation changes no members and needs no quorum.
+ * A hibernated cluster has volumes and no pods. All pods stop at once, as in a power failure, which replicas
+ * survive at any moment: so hibernation changes no members and needs no quorum.
  */
 import type { ConditionType } from '../resource/status/conditions.ts';
 import type { Condition } from './decision.ts';
 import { type Observed, podName } from './observed.ts';
 import { restore } from './steps/restore.ts';
 
-/** Time to find nodes, attach volumes and read data. Voters that are still missing then are reported as a fault. */
+/**
+ * Time to find nodes, attach volumes and read data. Voters that are still missing then are reported as a
+ * fault.
+ */
 export const WAKING_MS_MAX = 300_000;
 
 const MESSAGES = {
@@ -32,7 +35,10 @@ export function isHibernationReason(reason: string): boolean {
   return Object.hasOwn(MESSAGES, reason);
 }
 
-/** A recovery is completed first: it judges pods by their age and their absence. So is a restore: until then, no volume has the data. */
+/**
+ * A recovery is completed first: it judges pods by their age and their absence. So is a restore: until then,
+ * no volume has the data.
+ */
 export function shouldHibernate(observed: Observed): boolean {
   const { spec, status } = observed;
   return (
@@ -42,7 +48,9 @@ export function shouldHibernate(observed: Observed): boolean {
   );
 }
 
-/** Adds the condition `Hibernated`, and names hibernation as the reason where pods are missing because of it. */
+/**
+ * Adds the condition `Hibernated`, and names hibernation as the reason where pods are missing because of it.
+ */
 export function withHibernation(observed: Observed, conditions: readonly Condition[]): Condition[] {
   const phase = phaseOf(observed, conditions);
   if (phase === undefined) return [...conditions, awake(observed)];

@@ -1,6 +1,6 @@
 /**
- * The observed state as plain values: objects of the API server, and the status that each replica has just reported.
- * A replica without a report did not answer the operator. It may still serve clients.
+ * The observed state as plain values: objects of the API server, and the status that each replica has just
+ * reported. A replica without a report did not answer the operator. It may still serve clients.
  */
 import type { Halt } from '../../../node/src/admin-api/halt.ts';
 import type { ArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
@@ -95,7 +95,10 @@ export interface ObservedVolume extends ObjectIdentity {
 export interface ObservedStatefulSet extends ObjectIdentity {
   readonly replicas: number;
   readonly updateRevision: string;
-  /** It has the pod template of the current spec, and its controller has observed it: `updateRevision` is up to date. */
+  /**
+   * It has the pod template of the current spec, and its controller has observed it: `updateRevision` is up
+   * to date.
+   */
   readonly current: boolean;
 }
 
@@ -222,7 +225,10 @@ export interface Observed {
   readonly spec: PlannedSpec;
   /** The annotation `paxoskv.dev/recover`. */
   readonly recover: string | undefined;
-  /** The annotation `paxoskv.dev/await-restore`: a person restores a backup, so the operator bootstraps no cluster. */
+  /**
+   * The annotation `paxoskv.dev/await-restore`: a person restores a backup, so the operator bootstraps no
+   * cluster.
+   */
   readonly awaitRestore: string | undefined;
   /** The annotation `paxoskv.dev/backup`. */
   readonly backupRequest?: string | undefined;
@@ -256,7 +262,10 @@ export interface Orders {
   readonly removedReplicas: readonly string[];
   /** The same for directories of these clusters. */
   readonly retiredClusters: readonly string[];
-  /** The UID of each pod's volume claim, by the name of the pod. A volume that gets another claim was restored or cloned. */
+  /**
+   * The UID of each pod's volume claim, by the name of the pod. A volume that gets another claim was restored
+   * or cloned.
+   */
   readonly volumeClaims?: Readonly<Record<string, string>> | undefined;
   readonly recovery:
     | {

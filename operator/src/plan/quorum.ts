@@ -1,6 +1,6 @@
 /**
- * Whether the cluster has a quorum, as far as the operator can tell. It is lost only if there is evidence that too many voters are
- * gone: a voter that does not answer the operator may still serve clients.
+ * Whether the cluster has a quorum, as far as the operator can tell. It is lost only if there is evidence
+ * that too many voters are gone: a voter that does not answer the operator may still serve clients.
  */
 import type { Observed, RecordedMember } from './observed.ts';
 import { ordinalOf } from './observed.ts';

@@ -1,4 +1,7 @@
-/** Makes the status of the `PaxosCluster`. Equal observations give equal statuses, so that the operator writes it only on change. */
+/**
+ * Makes the status of the `PaxosCluster`. Equal observations give equal statuses, so that the operator writes
+ * it only on change.
+ */
 import { backupStatusOf } from './backup-status.ts';
 import type { Condition } from './decision.ts';
 import type { Observed, RecordedCondition, RecordedMember, RecordedStatus } from './observed.ts';

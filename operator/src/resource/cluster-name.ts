@@ -1,7 +1,10 @@
 /** Rules for the names of clusters, from which names of Services, pods and labels are derived. */
 import type { Rule } from './schema/description.ts';
 
-/** Names of Services and values of labels have at most 63 characters, including suffixes such as "-cluster-secret". */
+/**
+ * Names of Services and values of labels have at most 63 characters, including suffixes such as
+ * "-cluster-secret".
+ */
 const NAME_CHARACTERS_MAX = 40;
 const NAME = /^[a-z]([-a-z0-9]*[a-z0-9])?$/;
 

@@ -1,6 +1,6 @@
 /**
- * A Prometheus for one test, with the rules as they are shipped but for their times: every range and every `for` is divided by the same
- * number, so that what takes minutes takes seconds.
+ * A Prometheus for one test, with the rules as they are shipped but for their times: every range and every
+ * `for` is divided by the same number, so that what takes minutes takes seconds.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';

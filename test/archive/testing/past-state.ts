@@ -1,4 +1,6 @@
-/** Reads an archive as `paxosctl restore` does, without the time that a process and a cluster take to start. */
+/**
+ * Reads an archive as `paxosctl restore` does, without the time that a process and a cluster take to start.
+ */
 import { destinationOf, S3_OPTIONS } from '../../../node/ctl/archive/destination-options.ts';
 import type { Destination } from '../../../node/ctl/archive/destination.ts';
 import { stateAt } from '../../../node/ctl/archive/point-in-time.ts';

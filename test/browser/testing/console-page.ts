@@ -53,8 +53,8 @@ export async function shownSlot(opened: OpenPage): Promise<number> {
 }
 
 /**
- * Waits for a frame that moves a bar: which elements are the same as before, and how often the verdict was touched. Undefined when none
- * came, or when the page has been stale meanwhile.
+ * Waits for a frame that moves a bar: which elements are the same as before, and how often the verdict was
+ * touched. Undefined when none came, or when the page has been stale meanwhile.
  */
 export async function untouched({
   page,

@@ -142,8 +142,8 @@ export class Namespace {
   }
 
   /**
-   * Crashes the first process of a pod, without running signal handlers. A SIGKILL from within the pod has no effect on process 1, so
-   * this opens the debugger of Node.js with SIGUSR1, and ends the process there.
+   * Crashes the first process of a pod, without running signal handlers. A SIGKILL from within the pod has no
+   * effect on process 1, so this opens the debugger of Node.js with SIGUSR1, and ends the process there.
    */
   async crash(pod: string, container: string): Promise<void> {
     await this.run('exec', pod, `--container=${container}`, '--', 'node', '--eval', CRASH);

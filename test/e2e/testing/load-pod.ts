@@ -1,7 +1,7 @@
 /**
- * The client program, which runs in a pod. It reads and writes through the Service and records its requests and their results.
- * It checks only that every replica returns all acknowledged writes at the end; the test checks the rest. The test controls it
- * over HTTP:
+ * The client program, which runs in a pod. It reads and writes through the Service and records its requests
+ * and their results. It checks only that every replica returns all acknowledged writes at the end; the test
+ * checks the rest. The test controls it over HTTP:
  *
  *     /progress   the number of requests, and the longest time without a write since the last /mark
  *     /mark       resets this time
@@ -167,7 +167,9 @@ async function run(client: number): Promise<void> {
 
 // --- The end ---------------------------------------------------------------------------------
 
-/** The status of a cluster may not show a crash yet, and the name of a new pod may still lead to the old one. */
+/**
+ * The status of a cluster may not show a crash yet, and the name of a new pod may still lead to the old one.
+ */
 async function openServing(host: string): Promise<RespConnection | undefined> {
   const deadlineMs = performance.now() + SERVING_MS;
   while (performance.now() < deadlineMs) {

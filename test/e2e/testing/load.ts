@@ -73,7 +73,10 @@ export class Load {
     return await this.#namespace.askPod(this.#pod, CONTROL_PORT, `/ask?${query.toString()}`);
   }
 
-  /** Stops the client. Every replica must return all acknowledged writes, and the history must be linearizable. */
+  /**
+   * Stops the client. Every replica must return all acknowledged writes, and the history must be
+   * linearizable.
+   */
   async assertNothingLost(): Promise<string> {
     const { spec } = await this.#cluster.read();
     const query = new URLSearchParams();

@@ -11,7 +11,10 @@ const SETTLED_MS = 15_000;
 const LOOK_MS = 2_000;
 const KINDS = 'pxc,statefulsets,services,configmaps,secrets,pvc,pdb,networkpolicies,serviceaccounts';
 
-/** Checks for two minutes that the operator writes only its Lease and that no object changes. Calls `look` meanwhile. */
+/**
+ * Checks for two minutes that the operator writes only its Lease and that no object changes. Calls `look`
+ * meanwhile.
+ */
 export async function assertAtRest(
   world: World,
   look: () => Promise<unknown> = async () => undefined,

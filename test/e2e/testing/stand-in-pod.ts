@@ -1,6 +1,7 @@
 /**
- * A program that answers `/v1/status` for the replicas of many clusters, depending on the Host header: each cluster is healthy, and its
- * first pod leads. An idle operator requests nothing else. `/asked` returns the number of requests.
+ * A program that answers `/v1/status` for the replicas of many clusters, depending on the Host header: each
+ * cluster is healthy, and its first pod leads. An idle operator requests nothing else. `/asked` returns the
+ * number of requests.
  */
 import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';

@@ -15,7 +15,10 @@ export interface History {
 
 export interface Guarantee {
   readonly title: string;
-  /** Of work that goes on after its request is answered: how much may get lost with the connections of one killed replica. */
+  /**
+   * Of work that goes on after its request is answered: how much may get lost with the connections of one
+   * killed replica.
+   */
   readonly lostPerKill?: number;
   check(history: History, kills: number): string;
 }
@@ -31,8 +34,9 @@ export function missing({ answers, done }: History): number[] {
 }
 
 /**
- * A broken connection hides whether its last request was done. So a producer may add a job again, a worker's acknowledgement may be missing, and
- * a worker that pops jobs without keeping them in the store loses the one in the reply.
+ * A broken connection hides whether its last request was done. So a producer may add a job again, a worker's
+ * acknowledgement may be missing, and a worker that pops jobs without keeping them in the store loses the one
+ * in the reply.
  */
 export function queue({
   lostPerKill,

@@ -1,4 +1,6 @@
-/** Installs the programs of each language at their fixed versions, apart from the dependencies of the product. */
+/**
+ * Installs the programs of each language at their fixed versions, apart from the dependencies of the product.
+ */
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

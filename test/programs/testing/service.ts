@@ -1,4 +1,7 @@
-/** One port in front of the replicas, as a Kubernetes Service is: each connection goes to the next one that is ready, and ends with it. */
+/**
+ * One port in front of the replicas, as a Kubernetes Service is: each connection goes to the next one that is
+ * ready, and ends with it.
+ */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';

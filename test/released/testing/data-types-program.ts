@@ -1,4 +1,7 @@
-/** The commands that came with 0.2.0, in the form of `redis-program.ts`. `SET w x` prepares a key of the wrong type. */
+/**
+ * The commands that came with 0.2.0, in the form of `redis-program.ts`. `SET w x` prepares a key of the wrong
+ * type.
+ */
 import { requests } from './redis-program.ts';
 
 const LATER = '4102444800';

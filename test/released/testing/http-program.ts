@@ -1,6 +1,6 @@
 /**
- * What a program may ask over HTTP, of the port for clients and of the admin port: every route, method, parameter and header that a release has. Each
- * answer is compared with the one that the release gave.
+ * What a program may ask over HTTP, of the port for clients and of the admin port: every route, method,
+ * parameter and header that a release has. Each answer is compared with the one that the release gave.
  */
 import type { Addresses } from '../../../node/src/paxos/configuration.ts';
 

@@ -1,6 +1,7 @@
 /**
- * What a release answered wrongly and is mended since, by the release, then by the port and the request as `answers.json` has them. Nothing else may differ: a program that is
- * written against the release keeps working.
+ * What a release answered wrongly and is mended since, by the release, then by the port and the request as
+ * `answers.json` has them. Nothing else may differ: a program that is written against the release keeps
+ * working.
  */
 const STANDALONE =
   'a Redis that is no cluster refuses it, and clients that got an answer went on as if it were one';

@@ -1,6 +1,7 @@
 /**
- * The names that programs, charts and alerts go by, read from the files of a checkout: fields of the resource, values of the charts, metrics, alerts,
- * conditions with their reasons, and the options of each program.
+ * The names that programs, charts and alerts go by, read from the files of a checkout: fields of the
+ * resource, values of the charts, metrics, alerts, conditions with their reasons, and the options of each
+ * program.
  */
 import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** A replica's directory in small files: segments are mostly zeros, which all but vanish when they are compressed. */
+/**
+ * A replica's directory in small files: segments are mostly zeros, which all but vanish when they are
+ * compressed.
+ */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';

@@ -1,4 +1,7 @@
-/** Every command of `paxosctl` with each of its options, in a temporary directory, against a cluster of one: exit codes, and the fields of JSON. */
+/**
+ * Every command of `paxosctl` with each of its options, in a temporary directory, against a cluster of one:
+ * exit codes, and the fields of JSON.
+ */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { RealCluster } from '../../testing/real-cluster.ts';

@@ -3,10 +3,10 @@
  *
  *     node_modules/.bin/node test/released/testing/record.ts 0.2.0
  *
- * It takes the release from git, runs its replicas with the same programs as the tests, and writes `answers.json`,
- * `names.json` and `commands.json` into the folder of the release. Below `data/` it keeps three data directories (of a
- * replica with its whole log, of one whose log was trimmed, and of one that got a snapshot from a peer), a backup and an
- * archive. Record a release once: what is recorded never changes.
+ * It takes the release from git, runs its replicas with the same programs as the tests, and writes
+ * `answers.json`, `names.json` and `commands.json` into the folder of the release. Below `data/` it keeps
+ * three data directories (of a replica with its whole log, of one whose log was trimmed, and of one that got
+ * a snapshot from a peer), a backup and an archive. Record a release once: what is recorded never changes.
  */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,6 @@
 /**
- * What a program may send to the Redis ports: every command that a release has, with each of its options. It runs against an empty cluster of one,
- * and each answer is compared with the one that the release gave.
+ * What a program may send to the Redis ports: every command that a release has, with each of its options. It
+ * runs against an empty cluster of one, and each answer is compared with the one that the release gave.
  */
 import type { RespConnection, ReplyValue } from '../../testing/resp-connection.ts';
 import { valueOf } from '../../testing/resp-connection.ts';
@@ -17,7 +17,9 @@ export interface Fields {
 const LATER = '4102444800';
 const LATER_MS = `${LATER}000`;
 
-/** One connection sends them in this order; `<id>` stands for the id that the last `PXKV.SESSION OPEN` gave. */
+/**
+ * One connection sends them in this order; `<id>` stands for the id that the last `PXKV.SESSION OPEN` gave.
+ */
 export const REDIS_PROGRAM: readonly string[] = requests(`
   PING | PING hello | ECHO hello | SELECT 0 | SELECT 1 | TIME | AUTH default any | SET a 1 | GET a | SET a 2 NX
   SET a 2 XX | SET a 3 GET | SET b 1 EX 1000 | SET b 1 PX 1000000 | SET b 1 EXAT ${LATER}
@@ -49,7 +51,10 @@ export const REDIS_PROGRAM: readonly string[] = requests(`
   HELLO 2 AUTH default any SETNAME you | RESET | QUIT
 `);
 
-/** Their answers differ from run to run: only the kind of answer is compared, and of texts made of fields the names. */
+/**
+ * Their answers differ from run to run: only the kind of answer is compared, and of texts made of fields the
+ * names.
+ */
 const CHANGING = new Set(
   'TIME RANDOMKEY SCAN TTL PTTL PXKV.SESSION ROLE CLIENT COMMAND CONFIG INFO HELLO CLUSTER OBJECT SLOWLOG LATENCY MEMORY KEYS'.split(
     ' ',

@@ -1,4 +1,7 @@
-/** What is written before a release's directories are kept: everything that can stand in a log, in a snapshot, and in the state. */
+/**
+ * What is written before a release's directories are kept: everything that can stand in a log, in a snapshot,
+ * and in the state.
+ */
 import assert from 'node:assert/strict';
 import type { RealCluster } from '../../testing/real-cluster.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';

@@ -92,7 +92,9 @@ export async function blockClients(t: TestContext, cluster: RealCluster, index: 
   }
 }
 
-/** Requests that show the scripts, functions, users and settings. The last ones are sent as the user `writer`. */
+/**
+ * Requests that show the scripts, functions, users and settings. The last ones are sent as the user `writer`.
+ */
 export const DEFINITION_READS: readonly (readonly string[])[] = [
   ['SCRIPT', 'EXISTS', sha1(LOADED), sha1(EVALUATED)],
   ['EVALSHA_RO', sha1(LOADED), '0'],

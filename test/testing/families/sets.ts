@@ -43,7 +43,9 @@ function requests(members: fc.Arbitrary<string>): fc.Arbitrary<Words> {
 
 const SEVERAL = ['SMEMBERS', 'SINTER', 'SUNION', 'SDIFF', 'SPOP', 'SRANDMEMBER', 'SSCAN'];
 
-/** Redis 7.0 keeps small sets of texts without an order, 7.2 in that in which members came, as PaxosKV does. */
+/**
+ * Redis 7.0 keeps small sets of texts without an order, 7.2 in that in which members came, as PaxosKV does.
+ */
 export const SETS: Family = {
   unordered: SEVERAL,
   requests: requests(member),

@@ -43,8 +43,8 @@ function withConsumer(request: Words): Words[] {
 }
 
 /**
- * Without moments, and with idle times in whole thousands of seconds. Also without what Redis 7.2 has changed: consumers have one more field,
- * and trimmed entries count as read.
+ * Without moments, and with idle times in whole thousands of seconds. Also without what Redis 7.2 has
+ * changed: consumers have one more field, and trimmed entries count as read.
  */
 function timeless(reply: string): string {
   return reply

@@ -18,7 +18,9 @@ export const NEXT_VERSION: readonly Edit[] = [
   ['kv/commands/string/strings.ts', /code: 7,\s+since: 1,/, `code: 1023, since: ${VERSION + 1},`],
 ];
 
-/** The leader assumes that members which are down support its version, as if they were rolled back unnoticed. */
+/**
+ * The leader assumes that members which are down support its version, as if they were rolled back unnoticed.
+ */
 export const RAISES_WITHOUT_ABSENT_MEMBERS: Edit = [
   'replica/members/cluster-version-upgrade.ts',
   /(?<=#supported\.get\(peer\) \?\? )0/,

@@ -1,6 +1,6 @@
 /**
- * Commands as release 0.2.0 writes them into the log. The layouts are spelled out here and the codes are the recorded
- * ones, so that a change to the encoders under test cannot change the input.
+ * Commands as release 0.2.0 writes them into the log. The layouts are spelled out here and the codes are the
+ * recorded ones, so that a change to the encoders under test cannot change the input.
  */
 import assert from 'node:assert/strict';
 import { recordedCommands } from '../../released/testing/command-list.ts';

@@ -142,8 +142,8 @@ export class StateMachines {
   }
 
   /**
-   * Applies the commands as one batch, and returns the release's replies. A read is put into a transaction: only
-   * there do all replicas execute it, so that its reply is part of the rules.
+   * Applies the commands as one batch, and returns the release's replies. A read is put into a transaction:
+   * only there do all replicas execute it, so that its reply is part of the rules.
    */
   apply(...given: readonly Words[]): string[] {
     const commands = given.map((words) => (isRead(words) ? multi(words) : words));

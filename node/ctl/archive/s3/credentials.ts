@@ -1,4 +1,7 @@
-/** Finds the keys for S3 where the tools of AWS look for them, except in the metadata of an instance. Files are read at each request. */
+/**
+ * Finds the keys for S3 where the tools of AWS look for them, except in the metadata of an instance. Files
+ * are read at each request.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { EXIT } from '../../../src/cli/exit-code.ts';

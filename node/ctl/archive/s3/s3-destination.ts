@@ -1,4 +1,6 @@
-/** An archive in a bucket. Large files travel in parts, so memory is bounded and a failure repeats one part. */
+/**
+ * An archive in a bucket. Large files travel in parts, so memory is bounded and a failure repeats one part.
+ */
 import { CommandFailure, refused } from '../../../src/cli/failure.ts';
 import { type Chunks, type Destination, MissingFile } from '../destination.ts';
 import type { Bucket } from './bucket.ts';

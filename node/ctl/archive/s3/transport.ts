@@ -43,7 +43,10 @@ export class Transport {
     this.#signal = signal;
   }
 
-  /** `prepare` makes the request for each attempt. Throws `CommandFailure`, whose `problem` is the server's code of the error. */
+  /**
+   * `prepare` makes the request for each attempt. Throws `CommandFailure`, whose `problem` is the server's
+   * code of the error.
+   */
   async send(prepare: () => Promise<HttpRequest>): Promise<HttpResponse> {
     for (let attempt = 0; ; attempt += 1) {
       const outcome = await this.#attempt(await prepare());

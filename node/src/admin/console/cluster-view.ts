@@ -1,4 +1,7 @@
-/** The whole cluster, put together from the status of the replica that serves the console and those of the other members. */
+/**
+ * The whole cluster, put together from the status of the replica that serves the console and those of the
+ * other members.
+ */
 import { compareBallotTexts, type MemberStatus } from '../../admin-api/replica-status.ts';
 import type { ConsoleStatus } from './console-status.ts';
 import type { OutageDurations } from './outage-timers.ts';
@@ -22,7 +25,10 @@ export interface ReplicaView {
   readonly voter: boolean;
   /** It serves this page. */
   readonly isHere: boolean;
-  /** `lost`: another replica, or a member of another cluster, answers at its address, so the disk with its id is gone. */
+  /**
+   * `lost`: another replica, or a member of another cluster, answers at its address, so the disk with its id
+   * is gone.
+   */
   readonly state: MemberState;
   /** A member of another cluster answers at its address. */
   readonly isElsewhere: boolean;
@@ -43,7 +49,10 @@ export interface ReplicaView {
 export interface ClusterView extends OutageDurations {
   readonly here: ConsoleStatus;
   readonly replicas: readonly ReplicaView[];
-  /** Leads in the highest ballot. If it does not answer: the leader that the replica knows that serves the page. */
+  /**
+   * Leads in the highest ballot. If it does not answer: the leader that the replica knows that serves the
+   * page.
+   */
   readonly leader: ReplicaView | undefined;
   readonly votersAnswering: number;
   readonly votersAlive: number;
@@ -52,8 +61,9 @@ export interface ClusterView extends OutageDurations {
 }
 
 /**
- * The answers that count: those of this cluster's members. An address may belong to a replica of another cluster by now. Its list of members
- * must not be followed, since those addresses must not receive the cluster secret.
+ * The answers that count: those of this cluster's members. An address may belong to a replica of another
+ * cluster by now. Its list of members must not be followed, since those addresses must not receive the
+ * cluster secret.
  */
 export function memberStatuses(
   here: ConsoleStatus,

@@ -1,6 +1,6 @@
 /**
- * What a replica answers at `/console/self`: its status, and what only the console shows. The replica that serves the page asks the other
- * members for theirs.
+ * What a replica answers at `/console/self`: its status, and what only the console shows. The replica that
+ * serves the page asks the other members for theirs.
  */
 import { ResponseFields } from '../../admin-api/response-fields.ts';
 import { parseReplicaStatus, type ReplicaStatus } from '../../admin-api/replica-status.ts';

@@ -1,6 +1,6 @@
 /**
- * The console: a web page at the admin port. The page itself is public. Its data requires the cluster secret, like the rest of this port,
- * and access to keys requires the password of clients.
+ * The console: a web page at the admin port. The page itself is public. Its data requires the cluster secret,
+ * like the rest of this port, and access to keys requires the password of clients.
  *
  *     /console/          the page and its files
  *     /console/live      the state of the cluster once a second, as server-sent events
@@ -58,7 +58,10 @@ export class Console {
     });
   }
 
-  /** To be called before the admin port's own check of the secret: the console has public files and routes for clients. */
+  /**
+   * To be called before the admin port's own check of the secret: the console has public files and routes for
+   * clients.
+   */
   add(routes: Express): void {
     const { secrets, observer } = this.#options;
     const own = express.Router({ caseSensitive: true });

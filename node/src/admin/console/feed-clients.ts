@@ -4,12 +4,18 @@ import type { Secret } from '../../auth/secret.ts';
 
 /** Each gets a message a second, of up to 100 KB in a large cluster. */
 export const STREAMS_MAX = 16;
-/** Two messages of a large cluster. A console with more unread data misses messages, each of which has the whole state. */
+/**
+ * Two messages of a large cluster. A console with more unread data misses messages, each of which has the
+ * whole state.
+ */
 const UNSENT_BYTES_MAX = 256 * 1024;
 /** Messages, one a second, that a console may miss before it is disconnected. */
 const MISSED_FRAMES_MAX = 30;
 
-/** A console is not replaced by a new one before this time: pages reconnect by themselves, and would replace each other for ever. */
+/**
+ * A console is not replaced by a new one before this time: pages reconnect by themselves, and would replace
+ * each other for ever.
+ */
 const STAY_MS_MIN = 60_000;
 /** For a browser to read the rest before its connection is destroyed. */
 const END_MS_MAX = 2_000;

@@ -1,4 +1,7 @@
-/** What the page receives each second. Only what it shows: a message of the largest cluster stays below 128 KiB. */
+/**
+ * What the page receives each second. Only what it shows: a message of the largest cluster stays below 128
+ * KiB.
+ */
 import type { ClusterView, ReplicaView } from './cluster-view.ts';
 import type { ConsoleStatus } from './console-status.ts';
 import type { Finding } from './finding.ts';

@@ -1,14 +1,20 @@
 /** One statement about the state of a cluster, with what to do about it. */
 import type { ClusterView, ReplicaView } from './cluster-view.ts';
 
-/** `critical`: clients fail, or data is in doubt. `warning`: clients work, but the next fault may stop them. `notice`: nothing to do. */
+/**
+ * `critical`: clients fail, or data is in doubt. `warning`: clients work, but the next fault may stop them.
+ * `notice`: nothing to do.
+ */
 export type Level = 'critical' | 'warning' | 'notice' | 'healthy';
 
 export interface Finding {
   /** For programs: a code never changes its meaning. */
   readonly code: string;
   readonly level: Level;
-  /** The id of the replica that the finding is about. Code and subject identify a finding while its sentence changes. */
+  /**
+   * The id of the replica that the finding is about. Code and subject identify a finding while its sentence
+   * changes.
+   */
   readonly subject?: string;
   readonly sentence: string;
   /** What to do. */

@@ -1,6 +1,6 @@
 /**
- * Keys and values through the console: the same answers as `/v1/kv` of the HTTP port, and the same that a client must show
- * there. The admin port is no way around the clients' password.
+ * Keys and values through the console: the same answers as `/v1/kv` of the HTTP port, and the same that a
+ * client must show there. The admin port is no way around the clients' password.
  */
 import type { NextFunction, Request, Response } from 'express';
 import type { SecretFile } from '../../auth/secret-file.ts';

@@ -1,6 +1,6 @@
 /**
- * How long things took in the last second, from the histograms that are counted anyway: nothing is recorded for the console's
- * sake, and nothing is read without an open console.
+ * How long things took in the last second, from the histograms that are counted anyway: nothing is recorded
+ * for the console's sake, and nothing is read without an open console.
  */
 import type { BucketCounts, LatencyCounts } from '../../observe/histogram.ts';
 

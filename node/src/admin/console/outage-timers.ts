@@ -1,4 +1,7 @@
-/** How long a cluster has had no leader, and how long its writes have been blocked. Both end within seconds in a healthy cluster. */
+/**
+ * How long a cluster has had no leader, and how long its writes have been blocked. Both end within seconds in
+ * a healthy cluster.
+ */
 import { leaderOf } from './cluster-view.ts';
 import type { ConsoleStatus } from './console-status.ts';
 
@@ -19,7 +22,10 @@ export class OutageTimers {
     this.#chosenAtMs = nowMs;
   }
 
-  /** Takes the present status of the replicas. `hasLeader`: a leader is known, though its admin port may not answer. */
+  /**
+   * Takes the present status of the replicas. `hasLeader`: a leader is known, though its admin port may not
+   * answer.
+   */
   note(statuses: readonly ConsoleStatus[], hasLeader: boolean, nowMs: number): OutageDurations {
     const leader = leaderOf(statuses);
     if (hasLeader) this.#ledAtMs = nowMs;

@@ -1,6 +1,6 @@
 /**
- * The page itself: HTML, style and modules as they lie in `node/console`, read once. They hold no data, so anybody may have them;
- * and they may load nothing but each other, whatever is written into them by mistake.
+ * The page itself: HTML, style and modules as they lie in `node/console`, read once. They hold no data, so
+ * anybody may have them; and they may load nothing but each other, whatever is written into them by mistake.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';

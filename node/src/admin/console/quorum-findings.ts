@@ -1,4 +1,7 @@
-/** Findings about quorum, leader and reachability, as the replica sees them that serves the page: it may itself be cut off. */
+/**
+ * Findings about quorum, leader and reachability, as the replica sees them that serves the page: it may
+ * itself be cut off.
+ */
 import type { ClusterView, ReplicaView } from './cluster-view.ts';
 import { count, type Finding, namesOf } from './finding.ts';
 

@@ -1,4 +1,7 @@
-/** The latest events of this replica that an operator wants to know, as sentences whose subject is the replica. */
+/**
+ * The latest events of this replica that an operator wants to know, as sentences whose subject is the
+ * replica.
+ */
 import { replicaText } from '../../paxos/ballot.ts';
 import type { ReplicaEvent } from '../../events/replica-events.ts';
 

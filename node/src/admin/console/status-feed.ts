@@ -1,6 +1,6 @@
 /**
- * Sends the state of the cluster to all open consoles, once a second, as server-sent events. All consoles share one message and one poll
- * of the other members. Without an open console, nothing runs.
+ * Sends the state of the cluster to all open consoles, once a second, as server-sent events. All consoles
+ * share one message and one poll of the other members. Without an open console, nothing runs.
  */
 import type { Request, Response } from 'express';
 import type { MemberStatus } from '../../admin-api/replica-status.ts';

@@ -1,4 +1,7 @@
-/** `GET /v1/kv/{key}?elements=true`: the elements of a collection as JSON, page by page. Each page is one read. */
+/**
+ * `GET /v1/kv/{key}?elements=true`: the elements of a collection as JSON, page by page. Each page is one
+ * read.
+ */
 import type { ServerResponse } from 'node:http';
 import { InvalidInput } from '../../errors.ts';
 import { parseId } from '../../kv/collections/stream/stream-id.ts';

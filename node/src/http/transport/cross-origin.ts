@@ -27,7 +27,10 @@ export function crossSiteProblem(headers: IncomingHttpHeaders): Problem | undefi
   );
 }
 
-/** Whether `Origin` and `Host` name the same host and port; either may leave out the port that its scheme implies. */
+/**
+ * Whether `Origin` and `Host` name the same host and port; either may leave out the port that its scheme
+ * implies.
+ */
 export function isOfHost(origin: string, host: string | undefined): boolean {
   const page = URL.parse(origin);
   if (page === null || page.host === '' || host === undefined) return false;

@@ -9,7 +9,10 @@ import { Store } from '../store.ts';
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 
-/** Beside so much data, the unused part of the newest slab, up to 1 MiB, is small. Short elements take long to add. */
+/**
+ * Beside so much data, the unused part of the newest slab, up to 1 MiB, is small. Short elements take long to
+ * add.
+ */
 const SIZES = [
   { elementBytes: 24, dataBytes: 10_000_000 },
   { elementBytes: 1_000, dataBytes: 30_000_000 },
@@ -25,7 +28,10 @@ const ARGUMENTS: Record<string, (element: string, score: number) => string[]> = 
   XADD: (element) => ['*', 'field', element],
 };
 
-/** V8 may hold on to the store of an earlier test for a while, and would free it in the middle of a measurement. */
+/**
+ * V8 may hold on to the store of an earlier test for a while, and would free it in the middle of a
+ * measurement.
+ */
 const keptStores: Store[] = [];
 
 function bufferBytes(): number {

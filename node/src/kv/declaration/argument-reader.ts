@@ -1,6 +1,7 @@
 /**
- * Reads the arguments of a command from left to right. A missing or invalid argument ends the command with the
- * given error, by default the one that Redis returns. So a command must read its arguments before it changes anything.
+ * Reads the arguments of a command from left to right. A missing or invalid argument ends the command with
+ * the given error, by default the one that Redis returns. So a command must read its arguments before it
+ * changes anything.
  *
  *     const reader = new ArgumentReader(args, 2);
  *     const { COUNT: count = 10, NOVALUES: withoutValues } = reader.options({ COUNT: readInteger, NOVALUES: flag });
@@ -151,7 +152,9 @@ export function readInteger(reader: ArgumentReader): Integer {
   return reader.integer();
 }
 
-/** Returns the argument at a computed index. Unlike a reader this allocates nothing, which suits hot paths. */
+/**
+ * Returns the argument at a computed index. Unlike a reader this allocates nothing, which suits hot paths.
+ */
 export function argumentAt(args: readonly string[], index: number): string {
   return args[index] ?? refuse(SYNTAX_ERROR);
 }
@@ -161,8 +164,8 @@ export function integerArgument(text: string, invalid: ErrorReply = NOT_AN_INTEG
 }
 
 /**
- * Parses an integer of at least `min`, with one error for anything else. The result is rounded above 2^53, which
- * is harmless for a number of elements.
+ * Parses an integer of at least `min`, with one error for anything else. The result is rounded above 2^53,
+ * which is harmless for a number of elements.
  */
 export function countArgument(text: string, min: number, invalid: ErrorReply): number {
   const count = integerArgument(text, invalid);
@@ -193,7 +196,9 @@ export function orRefuse<Value>(value: Value | ErrorReply): Value {
   return value instanceof ErrorReply ? refuse(value) : value;
 }
 
-/** Returns the error of a refusal instead of throwing it. Code that runs outside of the executor needs this. */
+/**
+ * Returns the error of a refusal instead of throwing it. Code that runs outside of the executor needs this.
+ */
 export function catchRefusal<Value>(read: () => Value): Value | ErrorReply {
   try {
     return read();

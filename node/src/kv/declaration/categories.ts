@@ -40,7 +40,9 @@ export type CommandFlag =
   | 'write'
   /** The command reads keys and changes nothing. */
   | 'readonly'
-  /** The command may make the data larger, so it is refused when the quota is exhausted or the disk is full. */
+  /**
+   * The command may make the data larger, so it is refused when the quota is exhausted or the disk is full.
+   */
   | 'denyoom'
   /** The command takes constant or logarithmic time. It is in `@fast`, and otherwise in `@slow`. */
   | 'fast'

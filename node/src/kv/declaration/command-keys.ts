@@ -9,7 +9,10 @@ export interface KeyUse {
   readonly key: string;
   /** The words of its `KeyAccess`. */
   readonly flags: readonly string[];
-  /** Data of the key gets into the reply or into another key. Neither this nor `writes` holds for a look at its size or type. */
+  /**
+   * Data of the key gets into the reply or into another key. Neither this nor `writes` holds for a look at
+   * its size or type.
+   */
   readonly reads: boolean;
   readonly writes: boolean;
 }
@@ -31,7 +34,10 @@ export function keysOfRequest({ keySpecs, subcommands }: Command, args: readonly
   return keysBySpecs(subcommands.find(({ name }) => name.toLowerCase() === given)?.keySpecs ?? [], args);
 }
 
-/** Malformed arguments may leave keys undetermined. These are omitted, since the command refuses such a request. */
+/**
+ * Malformed arguments may leave keys undetermined. These are omitted, since the command refuses such a
+ * request.
+ */
 export function keysBySpecs(specs: readonly KeySpec[], args: readonly string[]): KeyUse[] {
   const uses: KeyUse[] = [];
   for (const spec of specs) {
@@ -43,7 +49,10 @@ export function keysBySpecs(specs: readonly KeySpec[], args: readonly string[]):
   return uses;
 }
 
-/** Undefined unless a key that the command may create is too long. Longer keys from an older release can be read and deleted. */
+/**
+ * Undefined unless a key that the command may create is too long. Longer keys from an older release can be
+ * read and deleted.
+ */
 export function refuseLongKey(command: Command, args: readonly string[]): ErrorReply | undefined {
   return command.access === 'write' && args.some(isTooLong) && createsLongKey(command, args)
     ? KEY_TOO_LONG

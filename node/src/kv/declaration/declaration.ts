@@ -13,8 +13,8 @@
  *       run(keyspace, [key]) { ... },
  *     })
  *
- * Replicas must apply a log entry identically, so the declaration of a released command may change only in its
- * texts. Any other change needs a new cluster version: see `paxos/cluster-version.ts`.
+ * Replicas must apply a log entry identically, so the declaration of a released command may change only in
+ * its texts. Any other change needs a new cluster version: see `paxos/cluster-version.ts`.
  */
 import assert from 'node:assert/strict';
 import type { ErrorReply, Reply } from '../../redis/reply.ts';
@@ -29,9 +29,9 @@ import { type ArgumentsOf, arityOf, splitSyntax } from './syntax.ts';
 import { catchRefusal } from './argument-reader.ts';
 
 /**
- * Executes a command. `args` do not include its name, and their number has been checked against the syntax. Time
- * and randomness must come from `context`. To fail, return an `ErrorReply`, or throw before the first change as
- * `ArgumentReader` and `Keyspace.findOf` do.
+ * Executes a command. `args` do not include its name, and their number has been checked against the syntax.
+ * Time and randomness must come from `context`. To fail, return an `ErrorReply`, or throw before the first
+ * change as `ArgumentReader` and `Keyspace.findOf` do.
  */
 export type Run<Args extends readonly string[] = readonly string[], Target = Keyspace> = (
   target: Target,
@@ -60,14 +60,16 @@ export interface Declaration<
   readonly group: CommandGroup;
   /**
    * Identifies the command in the log, for ever. A new command takes a code from 256 to 1023 that
-   * `docs/protocol.md` does not list. Reads need one too, because a read that follows an unanswered write of its
-   * connection goes through the log.
+   * `docs/protocol.md` does not list. Reads need one too, because a read that follows an unanswered write of
+   * its connection goes through the log.
    */
   readonly code: number;
   /** The first cluster version that has the command. For a new one, write the current number of `VERSION`. */
   readonly since: number;
   readonly flags: readonly CommandFlag[];
-  /** Where the keys are and what happens to them. ACL rules, redirections and client tracking depend on it. */
+  /**
+   * Where the keys are and what happens to them. ACL rules, redirections and client tracking depend on it.
+   */
   readonly keys?: readonly KeySpec[];
   readonly run: Run<Args, Target>;
 

@@ -1,4 +1,6 @@
-/** Redis's key specifications: where the keys of a command are among its arguments, and what it does to them. */
+/**
+ * Redis's key specifications: where the keys of a command are among its arguments, and what it does to them.
+ */
 
 /** Positions count the command's name as 0. */
 export type KeyPlace =
@@ -12,9 +14,9 @@ export type KeyPlace =
   | { readonly kind: 'streams'; readonly first: number };
 
 /**
- * What a command does to a key: `RO` reads it, `RW` changes it, `OW` overwrites it and `RM` removes it. `access`
- * means that its data reaches the reply or another key, which needs read permission. `insert`, `update` and
- * `delete` say how it changes, and need write permission.
+ * What a command does to a key: `RO` reads it, `RW` changes it, `OW` overwrites it and `RM` removes it.
+ * `access` means that its data reaches the reply or another key, which needs read permission. `insert`,
+ * `update` and `delete` say how it changes, and need write permission.
  */
 export type KeyAccess =
   | `RO${'' | ' access'}`
@@ -64,7 +66,10 @@ export function streamKeys(firstOption: number, access: KeyAccess): KeySpec {
   return { access, place: { kind: 'streams', first: firstOption } };
 }
 
-/** Joins the specifications with fixed positions, which must be adjacent. Without any, all three numbers are 0. */
+/**
+ * Joins the specifications with fixed positions, which must be adjacent. Without any, all three numbers
+ * are 0.
+ */
 export function keyRangeOf(specs: readonly KeySpec[]): KeyRange {
   const ranges = specs.map(({ place }) => place).filter((place) => place.kind === 'range');
   const [head] = ranges;

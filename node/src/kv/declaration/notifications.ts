@@ -1,4 +1,6 @@
-/** The keyspace notifications that a command declares. `pubsub/keyspace-events.ts` turns them into messages. */
+/**
+ * The keyspace notifications that a command declares. `pubsub/keyspace-events.ts` turns them into messages.
+ */
 
 export type Notification = readonly [event: string, key: string];
 

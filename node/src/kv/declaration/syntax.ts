@@ -1,6 +1,6 @@
 /**
- * The notation in which commands declare their arguments. `WORD` stands for itself and `word` for a value. `[…]`
- * is optional, `(…)` groups, `|` separates choices, and `...` repeats what precedes it. The arity, the
+ * The notation in which commands declare their arguments. `WORD` stands for itself and `word` for a value.
+ * `[…]` is optional, `(…)` groups, `|` separates choices, and `...` repeats what precedes it. The arity, the
  * type of the arguments, and the tree that `COMMAND DOCS` returns are derived from it.
  */
 
@@ -58,7 +58,9 @@ export function splitSyntax(syntax: string): { readonly name: string; readonly p
   return { name, parameters: parameters.join(' ') };
 }
 
-/** Redis's convention: the name counts, and −n means at least n words. A subcommand has a name of two words. */
+/**
+ * Redis's convention: the name counts, and −n means at least n words. A subcommand has a name of two words.
+ */
 export function arityOf(parameters: string, nameWords = 1): number {
   const words = nameWords + sum(parseSyntax(parameters).map(leastWords));
   return /\[|\.\.\./.test(parameters) ? -words : words;

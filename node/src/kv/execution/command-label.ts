@@ -1,4 +1,7 @@
-/** Names a command for logs and status pages. A label never contains an argument, which may be a value or a password. */
+/**
+ * Names a command for logs and status pages. A label never contains an argument, which may be a value or a
+ * password.
+ */
 import { commandByCode } from './registry.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
 import { wrappedCommands } from '../wrappers/wrapped-commands.ts';
@@ -12,7 +15,9 @@ const PUBLIC_NAMES: ReadonlyMap<number, string> = new Map([
   [INTERNAL.once, 'PXKV.ONCE'],
 ]);
 
-/** For example `SET`, or `PXKV.ONCE(EXEC(SET, INCR))`. Each distinct command of a transaction is listed once. */
+/**
+ * For example `SET`, or `PXKV.ONCE(EXEC(SET, INCR))`. Each distinct command of a transaction is listed once.
+ */
 export function commandLabel(code: number, args: readonly string[]): string {
   const name = PUBLIC_NAMES.get(code) ?? commandByCode(code)?.name ?? `unknown command ${code}`;
   let inner: string[];

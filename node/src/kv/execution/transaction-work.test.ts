@@ -1,4 +1,7 @@
-/** What a transaction may cost everybody, however little its commands say. Version 3 cuts it short, which shows how work is counted. */
+/**
+ * What a transaction may cost everybody, however little its commands say. Version 3 cuts it short, which
+ * shows how work is counted.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { queued } from '../testing/commands.arbitrary.ts';

@@ -1,4 +1,7 @@
-/** Which cluster version a request needs. Until the members have agreed on it, the request must stay out of the log. */
+/**
+ * Which cluster version a request needs. Until the members have agreed on it, the request must stay out of
+ * the log.
+ */
 import { VERSION } from '../../paxos/cluster-version.ts';
 import { knownCommand } from './registry.ts';
 import { wrappedCommands } from '../wrappers/wrapped-commands.ts';

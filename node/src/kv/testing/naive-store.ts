@@ -1,6 +1,6 @@
 /**
- * The dumb oracle of the store's property tests: a plain map, searched from end to end for everything, with the
- * rules written down a second time and as simply as they can be.
+ * The dumb oracle of the store's property tests: a plain map, searched from end to end for everything, with
+ * the rules written down a second time and as simply as they can be.
  */
 import { commandByCode } from '../execution/registry.ts';
 import type { LogStep } from './commands.arbitrary.ts';
@@ -27,7 +27,9 @@ export class NaiveStore {
   #nowMs = 0;
   #changed = false;
 
-  /** The reply; undefined for commands whose reply it does not model (`SCAN` and transactions that hold it). */
+  /**
+   * The reply; undefined for commands whose reply it does not model (`SCAN` and transactions that hold it).
+   */
   perform(step: LogStep): { reply: Reply } | undefined {
     if (step.kind === 'expire') return { reply: this.#expire(step.stampMs, step.keysMax) };
     this.#changed = false;

@@ -1,4 +1,7 @@
-/** A short request must not fill the heap with copies of long values: in the log it would end every replica, at each start again. */
+/**
+ * A short request must not fill the heap with copies of long values: in the log it would end every replica,
+ * at each start again.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { queued } from '../testing/commands.arbitrary.ts';

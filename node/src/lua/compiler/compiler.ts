@@ -14,7 +14,9 @@ const CHUNK_STEPS = 20_000;
 const CHUNK_BYTES = 4096;
 const STEPS_PER_SOURCE_BYTE = 100;
 const BYTES_PER_SOURCE_BYTE = 100;
-/** The peak for the syntax tree, the JavaScript and V8's compilation of it, measured with the densest code. */
+/**
+ * The peak for the syntax tree, the JavaScript and V8's compilation of it, measured with the densest code.
+ */
 const COMPILING_BYTES_PER_TOKEN = 2048;
 const PROLOGUE = `'use strict';const {${Object.keys(RUNTIME).join()}}=runtime;`;
 

@@ -1,6 +1,6 @@
 /**
- * Expressions become flat sequences of assignments to temporaries, so that V8 never parses anything deeper than
- * the blocks of the script. Methods return an *atom*: a literal, a constant or a variable.
+ * Expressions become flat sequences of assignments to temporaries, so that V8 never parses anything deeper
+ * than the blocks of the script. Methods return an *atom*: a literal, a constant or a variable.
  */
 import type { OperandName } from '../site.ts';
 import type { FunctionCode } from './function-code.ts';

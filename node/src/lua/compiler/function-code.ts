@@ -18,12 +18,18 @@ export interface Unit {
 /** Of the native stack: for a call of a function without variables, and for each variable. */
 const FRAME_BYTES = 288;
 const REGISTER_BYTES = 12;
-/** Optimized code keeps more in its frame: results that it uses again, and variables of the functions that it inlines. */
+/**
+ * Optimized code keeps more in its frame: results that it uses again, and variables of the functions that it
+ * inlines.
+ */
 const OPERATION_BYTES = 4;
 const OPTIMIZED_OPERATIONS_MAX = 32_000;
 const INLINED_OPERATION_BYTES = 8;
 const INLINED_OPERATIONS_MAX = 64;
-/** V8 may parse a function at any of its calls. The first levels fit in the room that is kept for library functions. */
+/**
+ * V8 may parse a function at any of its calls. The first levels fit in the room that is kept for library
+ * functions.
+ */
 const LEVEL_BYTES = 1536;
 const FREE_LEVELS = 64;
 const CAPTURED_VARIABLE_BYTES = 48;

@@ -27,7 +27,10 @@ export interface FunctionNode {
   readonly body: Block;
 }
 
-/** An expression that begins with another one. Their chains are the only part of a tree whose depth has no limit. */
+/**
+ * An expression that begins with another one. Their chains are the only part of a tree whose depth has no
+ * limit.
+ */
 interface Chained<Kind> {
   readonly kind: Kind;
   readonly left: Expression;

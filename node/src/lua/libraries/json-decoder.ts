@@ -50,7 +50,10 @@ class Decoder {
   readonly #text: string;
   readonly #settings: JsonSettings;
   #at = 0;
-  /** Of the current token: its name in messages or what is wrong with it, its start, and its value if it has one. */
+  /**
+   * Of the current token: its name in messages or what is wrong with it, its start, and its value if it has
+   * one.
+   */
   #kind = '';
   #start = 0;
   #scalar: LuaValue = undefined;

@@ -1,4 +1,7 @@
-/** Numbers of about 100 bits, as the sum of two doubles. Factors must be below 2^995, since splitting them multiplies by 2^27. */
+/**
+ * Numbers of about 100 bits, as the sum of two doubles. Factors must be below 2^995, since splitting them
+ * multiplies by 2^27.
+ */
 
 /** `high` is the double that is nearest to the sum. */
 export interface Wide {

@@ -1,6 +1,7 @@
 /**
- * Functions of C's `math.h` from the four operations and square roots, which every processor rounds alike. Those of `Math` differ in the last bit
- * between x64 and arm64. Each sums a Taylor series to 70 bits or more, so its result is nearly always the nearest double.
+ * Functions of C's `math.h` from the four operations and square roots, which every processor rounds alike.
+ * Those of `Math` differ in the last bit between x64 and arm64. Each sums a Taylor series to 70 bits or more,
+ * so its result is nearly always the nearest double.
  */
 import {
   minus,

@@ -1,4 +1,7 @@
-/** Powers that are the same on every machine. V8 leaves `**` to the C library, whose last bit depends on the platform. */
+/**
+ * Powers that are the same on every machine. V8 leaves `**` to the C library, whose last bit depends on the
+ * platform.
+ */
 import { spendSteps } from '../budget.ts';
 
 /** Numbers in fixed point have this many bits behind the point. */

@@ -5,8 +5,8 @@
  * first configuration. The order and spelling of the lists therefore do not matter, and lists that name
  * different replicas bootstrap no cluster.
  *
- * If a cluster exists, a replica with an empty directory waits until it is added: it may be a voter that has lost its disk, and must not vote
- * again (invariant ForgottenNeverVotes).
+ * If a cluster exists, a replica with an empty directory waits until it is added: it may be a voter that has
+ * lost its disk, and must not vote again (invariant ForgottenNeverVotes).
  */
 import { Pledge, ROUND_MS_MAX, sameMembers } from './bootstrap-pledge.ts';
 import type { Hello, Intent } from '../../link/hello.ts';
@@ -58,7 +58,9 @@ export class Bootstrap {
   readonly #pledge = new Pledge();
   readonly #faults: FaultTracker;
   readonly #startedAtMs: number;
-  /** Announced addresses that are not in the list. They are checked, too, since the members will dial them. */
+  /**
+   * Announced addresses that are not in the list. They are checked, too, since the members will dial them.
+   */
   #claimed: readonly Target[] = [];
   #waitsFor: string | undefined;
 

@@ -1,10 +1,12 @@
 /**
- * Updates the addresses of members that moved. A replica may restart with another host or other ports than the configuration has for it. The
- * leader then proposes a new configuration, after it has reached that replica at the new address. It keeps the configured address if that
- * still leads to the replica, since it may have been set on purpose, for NAT or a port map. An address from `--announce-…` always replaces
- * it, and so does any address if the configured one works only on the replica's own machine.
+ * Updates the addresses of members that moved. A replica may restart with another host or other ports than
+ * the configuration has for it. The leader then proposes a new configuration, after it has reached that
+ * replica at the new address. It keeps the configured address if that still leads to the replica, since it
+ * may have been set on purpose, for NAT or a port map. An address from `--announce-…` always replaces it, and
+ * so does any address if the configured one works only on the replica's own machine.
  *
- * If all replicas moved at once, the configuration does not lead to any. Each replica then probes the addresses in its `--peers`.
+ * If all replicas moved at once, the configuration does not lead to any. Each replica then probes the
+ * addresses in its `--peers`.
  */
 import type { Hello } from '../../link/hello.ts';
 import { type FaultClock, FaultTracker } from '../../logging/fault-tracker.ts';

@@ -18,7 +18,10 @@ const PASSWORD_BYTES_MIN = 1;
 /** An attacker who has recorded a handshake can guess offline, and would find a short secret. */
 const CLUSTER_SECRET_BYTES_MIN = 32;
 
-/** Throws `InvalidInput`. `report` gets a message when a file is reloaded or invalid, or has a suspicious line. */
+/**
+ * Throws `InvalidInput`. `report` gets a message when a file is reloaded or invalid, or has a suspicious
+ * line.
+ */
 export function openCredentials(files: CredentialFiles, report: Report): Credentials {
   const { password, clusterSecret, tls } = files;
   const open = (option: string, name: string | undefined, noun: string, bytesMin: number) => {

@@ -57,8 +57,8 @@ const PROTOCOL = 'http/json';
 const SIBLING_PROTOCOL = 'http/protobuf';
 
 /**
- * Throws `InvalidInput` for an invalid option. An invalid variable only causes a log message: variables are often set for all programs of a
- * machine or namespace, and must not keep a database from starting.
+ * Throws `InvalidInput` for an invalid option. An invalid variable only causes a log message: variables are
+ * often set for all programs of a machine or namespace, and must not keep a database from starting.
  */
 export function parseTraces(line: CommandLine, { env }: Surroundings): TracesSettings {
   const variables = isSwitchedOff(env) ? {} : env;

@@ -1,4 +1,7 @@
-/** Sends the same requests to PaxosKV and to a real Redis, if one is installed: the replies must be the same bytes. */
+/**
+ * Sends the same requests to PaxosKV and to a real Redis, if one is installed: the replies must be the same
+ * bytes.
+ */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';

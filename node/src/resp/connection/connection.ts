@@ -1,5 +1,6 @@
 /**
- * One client's connection: reads requests from the socket, and sends replies when they are known. A `SET` goes from top to bottom:
+ * One client's connection: reads requests from the socket, and sends replies when they are known. A `SET`
+ * goes from top to bottom:
  *
  *     Connection     reads bytes and parses a request; `Backpressure` decides when it may be taken
  *     Dispatcher     finds the command, reserves a slot in the `ReplyQueue`, and calls the replica

@@ -1,4 +1,6 @@
-/** Clients that write a whole pipeline before they read the first reply, as programs with blocking sockets do. */
+/**
+ * Clients that write a whole pipeline before they read the first reply, as programs with blocking sockets do.
+ */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';

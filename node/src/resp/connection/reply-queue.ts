@@ -20,10 +20,16 @@ const SHORT_PUSH_BYTES = 1024;
 /** Tokens stay small integers, which V8 passes without allocating. */
 const TOKEN_MASK = 0x3fff_ffff;
 
-/** Who answers a request: the server itself, or the replica by a read, a write or a message. Reads and messages may go through the log. */
+/**
+ * Who answers a request: the server itself, or the replica by a read, a write or a message. Reads and
+ * messages may go through the log.
+ */
 export type Route = 'server' | 'read' | 'write' | 'readInLog' | 'message' | 'messageInLog';
 
-/** Writes whose reply holds values. `SET` with `GET` is not among them: its own value is counted with the request. */
+/**
+ * Writes whose reply holds values. `SET` with `GET` is not among them: its own value is counted with the
+ * request.
+ */
 const WRITES_WITH_VALUES: ReadonlySet<string> = new Set([
   'exec',
   'pxkv.once',
@@ -130,7 +136,10 @@ export class ReplyQueue {
     return this.#long * this.#longBytes;
   }
 
-  /** Adds a request. The caller sets `silent` and `finish`, and must not keep the record after the reply was sent. */
+  /**
+   * Adds a request. The caller sets `silent` and `finish`, and must not keep the record after the reply was
+   * sent.
+   */
   open(
     name: string,
     route: Route,

@@ -1,4 +1,6 @@
-/** Encodes the replies that are next in the queue, in order, and no more of them than the socket has room for. */
+/**
+ * Encodes the replies that are next in the queue, in order, and no more of them than the socket has room for.
+ */
 import { ErrorReply } from '../../redis/reply.ts';
 import { textBytes } from '../../kv/work/reply-size.ts';
 import type { Reply } from '../../redis/reply.ts';

@@ -52,7 +52,10 @@ function shown(words: Words): string {
   return JSON.stringify(words.slice(0, 20).map((word) => word.slice(0, 200)));
 }
 
-/** The encoder has nothing to repair in such a reply, so scripts and HTTP see the same numbers as RESP clients. */
+/**
+ * The encoder has nothing to repair in such a reply, so scripts and HTTP see the same numbers as RESP
+ * clients.
+ */
 function assertExactIntegers(value: unknown): void {
   if (typeof value === 'number') assert.ok(Number.isSafeInteger(value), `${value} is not an exact integer`);
   else if (typeof value === 'bigint') assert.equal(BigInt.asIntN(64, value), value);

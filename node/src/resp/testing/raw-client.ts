@@ -1,4 +1,6 @@
-/** A client without knowledge of the protocol: it sends bytes, and waits for expected bytes with a deadline. */
+/**
+ * A client without knowledge of the protocol: it sends bytes, and waits for expected bytes with a deadline.
+ */
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';

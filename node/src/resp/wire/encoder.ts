@@ -1,6 +1,6 @@
 /**
- * Encodes replies as RESP2 or RESP3 text, one character per byte. Text is joined by concatenation: V8 keeps it as a tree, and copies it
- * once, when the socket takes it.
+ * Encodes replies as RESP2 or RESP3 text, one character per byte. Text is joined by concatenation: V8 keeps
+ * it as a tree, and copies it once, when the socket takes it.
  *
  * The output is well-formed for every `Reply`. The encoder cannot rely on commands to ensure this: under a
  * closed cluster version they must return what they always did, and sessions store such replies.

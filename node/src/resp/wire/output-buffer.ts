@@ -1,5 +1,6 @@
 /**
- * Writes the replies of one connection to its socket, as fast as the client reads them, with one write per turn.
+ * Writes the replies of one connection to its socket, as fast as the client reads them, with one write per
+ * turn.
  *
  * While much output is unsent, the server takes no more requests from this client. A client that reads while
  * it writes is slowed down by this and uses little memory. However, some clients write a whole pipeline

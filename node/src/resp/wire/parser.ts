@@ -2,8 +2,8 @@
  * Parses requests: arrays of bulk strings, as client libraries send them, and inline commands, as people type
  * them. The connection asks for one request at a time, and can stop in the middle of a chunk.
  *
- * No byte is parsed twice, however the stream is split: an unfinished request keeps its finished arguments, and an unfinished bulk string
- * collects its parts until it is complete.
+ * No byte is parsed twice, however the stream is split: an unfinished request keeps its finished arguments,
+ * and an unfinished bulk string collects its parts until it is complete.
  *
  * The parser skips a request that exceeds a limit and keeps nothing of it. Clients send a whole request
  * before they read, so skipping lets them receive an error that names the limit, and keeps their connection
@@ -45,7 +45,8 @@ const DIGITS_MAX = 15;
 /**
  * - `request`: `name`, `args` and `bytes` hold a request
  * - `more`: all bytes are used up
- * - `tooLarge`: the parser has skipped a request; `excess` says which limit it is over, `name` is its name or empty
+ * - `tooLarge`: the parser has skipped a request; `excess` says which limit it is over, `name` is its name or
+ *   empty
  * - `error`: the stream is malformed and cannot be continued; `error` says why
  */
 export type Parsed = 'request' | 'tooLarge' | 'more' | 'error';
@@ -239,7 +240,9 @@ export class RequestParser {
     return 'request';
   }
 
-  /** Notes which limit the request exceeds with an argument of this length, and drops the arguments before it. */
+  /**
+   * Notes which limit the request exceeds with an argument of this length, and drops the arguments before it.
+   */
   #measure(length: number): void {
     const bulkAllowed = this.unauthenticated ? UNAUTHENTICATED_BULK_BYTES_MAX : BULK_BYTES_MAX;
     if (length > bulkAllowed) {

@@ -1,4 +1,6 @@
-/** Snapshots: what is written comes back, whatever happens meanwhile, and what has changed since is noticed. */
+/**
+ * Snapshots: what is written comes back, whatever happens meanwhile, and what has changed since is noticed.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';

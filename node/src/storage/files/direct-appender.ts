@@ -1,5 +1,6 @@
 /**
- * Appends to a file with direct I/O (O_DIRECT and O_DSYNC), which takes half the processor time of a short write through the page cache.
+ * Appends to a file with direct I/O (O_DIRECT and O_DSYNC), which takes half the processor time of a short
+ * write through the page cache.
  *
  * Direct I/O writes whole blocks from aligned memory. A write therefore begins with the existing content of
  * its first block and is padded with zeros, so the disk gets the same blocks as it would from the page cache.

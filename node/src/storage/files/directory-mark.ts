@@ -5,8 +5,8 @@
  * ignore them.
  *
  * A copy that is written over the original keeps the original's files, and so its mark. To recognize that, a
- * running replica keeps replacing a second file, the stamp, which contains its own inode number and birth time.
- * Its name is fixed, because a slow copy would miss a file whose name changes.
+ * running replica keeps replacing a second file, the stamp, which contains its own inode number and birth
+ * time. Its name is fixed, because a slow copy would miss a file whose name changes.
  */
 import {
   closeSync,

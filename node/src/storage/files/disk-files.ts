@@ -15,7 +15,9 @@ import type { Done, File, Files } from './files.ts';
 /** The chunks per system call. This is below IOV_MAX (1,024), so that a short write is always a prefix. */
 const CHUNKS_MAX = 1_000;
 
-/** A log or a snapshot contains all data, whatever passwords protect the ports: only the owner may read it. */
+/**
+ * A log or a snapshot contains all data, whatever passwords protect the ports: only the owner may read it.
+ */
 const FILE_MODE = 0o600;
 /** The mode with which a replica's directory is created. */
 export const DIRECTORY_MODE = 0o700;
@@ -28,8 +30,8 @@ export class DiskFiles implements Files {
   readonly #onNoDescriptors: ((error: Error) => void) | undefined;
 
   /**
-   * `directory` must exist. If the process or the machine runs out of file descriptors, `onNoDescriptors` is called
-   * and the operation is retried. Nothing has been changed at that point, and the disk has not failed.
+   * `directory` must exist. If the process or the machine runs out of file descriptors, `onNoDescriptors` is
+   * called and the operation is retried. Nothing has been changed at that point, and the disk has not failed.
    * Without `onNoDescriptors`, the operation fails.
    */
   constructor(directory: string, onNoDescriptors?: (error: Error) => void) {

@@ -36,9 +36,9 @@ export interface File {
   /** Reads up to `length` bytes; fewer only at the end of the file. The bytes belong to the caller. */
   read(offset: number, length: number, done: Done<Uint8Array>): void;
   /**
-   * Reads as many bytes as `target` has, fewer only at the end of the file, and returns their number. It saves
-   * memory when hundreds of megabytes are read: a new buffer for each piece would make V8 collect the whole
-   * heap again and again.
+   * Reads as many bytes as `target` has, fewer only at the end of the file, and returns their number. It
+   * saves memory when hundreds of megabytes are read: a new buffer for each piece would make V8 collect the
+   * whole heap again and again.
    */
   readInto(offset: number, target: Uint8Array, done: Done<number>): void;
   /** Writes the chunks one after the other, from `offset` on; the file grows as needed. */

@@ -1,4 +1,6 @@
-/** Authorities and certificates for one test, made by `openssl`: Node.js can make keys, and no certificates. */
+/**
+ * Authorities and certificates for one test, made by `openssl`: Node.js can make keys, and no certificates.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -47,7 +49,9 @@ export class Authority {
     );
   }
 
-  /** `names` as in a certificate's alternative names; `usage` as in its extended key usage, empty for none. */
+  /**
+   * `names` as in a certificate's alternative names; `usage` as in its extended key usage, empty for none.
+   */
   issue(names = LOCAL_NAMES, usage = 'serverAuth,clientAuth', days = DAYS): Issued {
     this.#issued += 1;
     const base = path.join(this.directory, `issued-${this.#issued}`);

@@ -6,7 +6,10 @@ import { type InheritedMetadata, inheritedMetadata } from '../owned-object.ts';
 import { ifGiven, podBasics, podTemplate, RESTRICTED } from '../pod-template.ts';
 import type { ArchiveAccess } from './location.ts';
 
-/** No label by which people select replicas: an anti-affinity that counted such a pod would keep a replica off its node. */
+/**
+ * No label by which people select replicas: an anti-affinity that counted such a pod would keep a replica off
+ * its node.
+ */
 export function archivePodMetadata(
   { metadata, spec }: DesiredStateInput,
   component: ArchiveComponent,
@@ -22,7 +25,10 @@ export function archivePodMetadata(
   return { labels, annotations: { ...inherited.annotations, ...spec.pod.annotations } };
 }
 
-/** As in the pods of replicas, whether they come from `spec.scheduling` or `spec.podTemplate`: a restore chooses the node of a volume. */
+/**
+ * As in the pods of replicas, whether they come from `spec.scheduling` or `spec.podTemplate`: a restore
+ * chooses the node of a volume.
+ */
 const SHARED_FIELDS = new Set([
   'nodeSelector',
   'tolerations',
@@ -73,7 +79,10 @@ export function archivePodSpec(
   };
 }
 
-/** Of an archiver, so that a restore from the same claim finds its node. The value of a label has at most 63 characters. */
+/**
+ * Of an archiver, so that a restore from the same claim finds its node. The value of a label has at most 63
+ * characters.
+ */
 export function claimLabel(claimName: string): Readonly<Record<string, string>> {
   return { 'paxoskv.dev/archive-claim': claimName.slice(-63).replace(/^[-.]+/, '') };
 }

@@ -1,4 +1,7 @@
-/** The archiver of a cluster with `spec.backup`: one pod that runs `paxosctl archive`, and the objects around it. */
+/**
+ * The archiver of a cluster with `spec.backup`: one pod that runs `paxosctl archive`, and the objects around
+ * it.
+ */
 import type { PaxosClusterSpec } from '../../resource/spec/spec.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { archivePodSelector } from '../labels.ts';
@@ -51,7 +54,10 @@ const API_VERSIONS = {
   PodMonitor: 'monitoring.coreos.com/v1',
 } as const;
 
-/** The token allows only to ask for a backup. The cluster secret must not travel to the archiver's port, which has no TLS. */
+/**
+ * The token allows only to ask for a backup. The cluster secret must not travel to the archiver's port, which
+ * has no TLS.
+ */
 export function tokenSecret(
   input: Pick<DesiredStateInput, 'metadata' | 'spec'>,
   token?: string,

@@ -1,4 +1,7 @@
-/** The pod that restores an archive onto the volume of the first replica, and that volume: see `docs/decisions/0044`. */
+/**
+ * The pod that restores an archive onto the volume of the first replica, and that volume: see
+ * `docs/decisions/0044`.
+ */
 import type { PaxosClusterSpec } from '../../resource/spec/spec.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { claimName, DATA_VOLUME, podHost, podName, restorePodName } from '../names.ts';
@@ -7,10 +10,16 @@ import { claimSpec } from '../stateful-set.ts';
 import { archivePodMetadata, archivePodSpec, claimLabel } from './archive-pod.ts';
 import { archiveAccess, claimMount, givenOptions } from './location.ts';
 
-/** The generation of the spec that the pod was made for. A pod cannot change, so another generation gets another pod. */
+/**
+ * The generation of the spec that the pod was made for. A pod cannot change, so another generation gets
+ * another pod.
+ */
 export const GENERATION_ANNOTATION = 'paxoskv.dev/generation';
 
-/** Starts afresh each time. Only a complete directory is named `next`, which `paxosctl prepare` gives to the replica. An earlier one may be the last copy. */
+/**
+ * Starts afresh each time. Only a complete directory is named `next`, which `paxosctl prepare` gives to the
+ * replica. An earlier one may be the last copy.
+ */
 const SCRIPT = `set -e
 trap 'cat /dev/termination-log' EXIT
 exec 2>/dev/termination-log
@@ -62,7 +71,10 @@ export function restorePod(
   };
 }
 
-/** Only one node can mount a ReadWriteOnce volume. Not required, since the archiver may be gone with its cluster. */
+/**
+ * Only one node can mount a ReadWriteOnce volume. Not required, since the archiver may be gone with its
+ * cluster.
+ */
 function besideArchiver(claim: string): object {
   const podAffinityTerm = {
     topologyKey: 'kubernetes.io/hostname',

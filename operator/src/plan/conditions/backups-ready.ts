@@ -10,7 +10,10 @@ const RETRY_PATIENCE_MS = 30_000;
 
 type Finding = Omit<Condition, 'type'>;
 
-/** Whether the archive can restore the cluster as it was a moment ago. It affects no other condition, since clients are served either way. */
+/**
+ * Whether the archive can restore the cluster as it was a moment ago. It affects no other condition, since
+ * clients are served either way.
+ */
 export function backupsReady(state: ClusterState): Condition {
   const type = 'BackupsReady';
   const { message, ...finding } = findingOf(state);

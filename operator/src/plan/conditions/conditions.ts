@@ -1,4 +1,7 @@
-/** The status has every condition from the beginning, each with the generation that it describes, and `Unknown` where there is no evidence. */
+/**
+ * The status has every condition from the beginning, each with the generation that it describes, and
+ * `Unknown` where there is no evidence.
+ */
 import type { Condition } from '../decision.ts';
 import type { Plan, ClusterState } from '../cluster-state.ts';
 import { withHibernation } from '../hibernation.ts';

@@ -1,4 +1,7 @@
-/** Sums up the other conditions as `Ready` and `Stalled`, which Flux, `helm --wait` and other users of kstatus understand. */
+/**
+ * Sums up the other conditions as `Ready` and `Stalled`, which Flux, `helm --wait` and other users of kstatus
+ * understand.
+ */
 import assert from 'node:assert/strict';
 import type { Condition } from '../decision.ts';
 import type { Observed, RecordedCondition, RecordedStatus } from '../observed.ts';

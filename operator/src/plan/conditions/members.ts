@@ -2,7 +2,10 @@ import type { Condition } from '../decision.ts';
 import { podName } from '../observed.ts';
 import type { ClusterState } from '../cluster-state.ts';
 
-/** Whether the cluster has exactly the members that the spec asks for, and each is a ready voter that has caught up. */
+/**
+ * Whether the cluster has exactly the members that the spec asks for, and each is a ready voter that has
+ * caught up.
+ */
 export function membersReady({ observed, view, clusterId }: ClusterState): Condition {
   const type = 'MembersReady';
   if (clusterId === undefined) {

@@ -1,7 +1,8 @@
 /**
- * A cluster is bootstrapped only once, and never over existing data. No volume may have the annotation of a cluster, and
- * every pod of the spec and of an existing volume must report an unjoined replica in the same observation. The status holds the
- * cluster id and the seed before the operator contacts the seed, and neither ever changes.
+ * A cluster is bootstrapped only once, and never over existing data. No volume may have the annotation of a
+ * cluster, and every pod of the spec and of an existing volume must report an unjoined replica in the same
+ * observation. The status holds the cluster id and the seed before the operator contacts the seed, and
+ * neither ever changes.
  */
 import {
   type BootstrapLatch,
@@ -20,11 +21,14 @@ export type KnownCluster =
   /** There is data of several clusters. */
   | { readonly kind: 'conflict'; readonly clusterIds: readonly string[] };
 
-/** The status decides. If it has no cluster id yet, the operator adopts the cluster that the replicas report. */
+/**
+ * The status decides. If it has no cluster id yet, the operator adopts the cluster that the replicas report.
+ */
 export function knownCluster(observed: Observed): KnownCluster {
   const { clusterId, bootstrap, recovery } = observed.status;
   if (clusterId !== undefined) return { kind: 'known', clusterId };
-  // The pods of a deleted PaxosCluster of this name still answer while they stop, and their volumes may go with them.
+  // The pods of a deleted PaxosCluster of this name still answer while they stop, and their volumes may go
+  // with them.
   const staying = [...observed.reports].filter(
     ([name]) => !observed.pods.some((pod) => pod.name === name && pod.deleting),
   );
@@ -128,7 +132,10 @@ function startSeed(latch: BootstrapLatch, unjoined: readonly InitialMember[]): S
   };
 }
 
-/** Whether the volume may hold a member: its replica has not reported to be unjoined, and was not removed from the cluster. */
+/**
+ * Whether the volume may hold a member: its replica has not reported to be unjoined, and was not removed from
+ * the cluster.
+ */
 function mayHoldMember(ordinal: number, { name, reports, volumes }: Observed): boolean {
   const report = reports.get(podName(name, ordinal));
   if (report !== undefined && isUnjoined(report)) return false;
@@ -136,7 +143,9 @@ function mayHoldMember(ordinal: number, { name, reports, volumes }: Observed): b
   return volume?.removedReplicaId === undefined || volume.replicaId !== undefined;
 }
 
-/** The remaining volumes cannot restore the cluster, but may be all that is left of it: a person must decide. */
+/**
+ * The remaining volumes cannot restore the cluster, but may be all that is left of it: a person must decide.
+ */
 function lostMembers({ name, volumes }: Observed): Step {
   const kept = volumes
     .filter(({ clusterId }) => clusterId !== undefined)

@@ -1,7 +1,7 @@
 /**
- * Startup orders for pods, in a ConfigMap: which replicas were removed, and which clusters were replaced by a recovery. A pod whose
- * volume holds the directory of one of these renames it (`removed-<id>`) and starts with an empty one. Since ids are never
- * reused, any pod may read an order at any time.
+ * Startup orders for pods, in a ConfigMap: which replicas were removed, and which clusters were replaced by a
+ * recovery. A pod whose volume holds the directory of one of these renames it (`removed-<id>`) and starts
+ * with an empty one. Since ids are never reused, any pod may read an order at any time.
  */
 import type { Step } from '../decision.ts';
 import type { Observed, ObservedPod, Orders } from '../observed.ts';
@@ -35,7 +35,10 @@ export function ordersOf(observed: Observed, view: ClusterView | undefined): Ord
   };
 }
 
-/** See `Orders.volumeClaims`. A claim that is being deleted is left out, so that the pod of its successor does not see its UID. */
+/**
+ * See `Orders.volumeClaims`. A claim that is being deleted is left out, so that the pod of its successor does
+ * not see its UID.
+ */
 export function volumeClaims({ name, volumes }: Observed): Record<string, string> {
   const sorted = volumes
     .filter(({ deleting }) => !deleting)
@@ -44,8 +47,8 @@ export function volumeClaims({ name, volumes }: Observed): Record<string, string
 }
 
 /**
- * Former clusters that a recovery replaced, the newest last. A pod that did not run meanwhile may still belong to any of them. The
- * status has the last one, the stored orders have the others.
+ * Former clusters that a recovery replaced, the newest last. A pod that did not run meanwhile may still
+ * belong to any of them. The status has the last one, the stored orders have the others.
  */
 export function retiredClusters({ status, orders }: Observed): string[] {
   const { clusterId, recovery } = status;

@@ -1,6 +1,6 @@
 /**
- * The spec sets the number of pods, but a pod stays as long as it may run a member. In doubt it stays, since a StatefulSet
- * that scales down may delete the volume, too.
+ * The spec sets the number of pods, but a pod stays as long as it may run a member. In doubt it stays, since
+ * a StatefulSet that scales down may delete the volume, too.
  */
 import { shouldHibernate } from '../hibernation.ts';
 import { type Observed, ordinalOf } from '../observed.ts';
@@ -12,7 +12,8 @@ export function podCountOf(
   view: ClusterView | undefined,
 ): number {
   if (shouldHibernate(observed)) return 0;
-  // Before the cluster is known, any volume may hold it: its replica must start and report. A hibernation, too, may precede the annotations.
+  // Before the cluster is known, any volume may hold it: its replica must start and report. A hibernation,
+  // too, may precede the annotations.
   const isWaking = observed.statefulSet?.replicas === 0;
   const volumes = observed.volumes
     .filter(

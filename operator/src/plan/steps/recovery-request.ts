@@ -1,7 +1,7 @@
 /**
- * Checks a recovery order such as `paxoskv.dev/recover: demo=demo-0,demo-2`. It must name every volume that is left, since each may
- * hold writes that the others lack. The status remembers a refused order: otherwise the operator might carry it out much later,
- * when it becomes possible.
+ * Checks a recovery order such as `paxoskv.dev/recover: demo=demo-0,demo-2`. It must name every volume that
+ * is left, since each may hold writes that the others lack. The status remembers a refused order: otherwise
+ * the operator might carry it out much later, when it becomes possible.
  */
 import { type Observed, ordinalOf, podName, type RefusedRecovery } from '../observed.ts';
 import { reportsOf } from '../cluster-view.ts';

@@ -1,11 +1,12 @@
 /**
- * The operator recovers a lost quorum only on order, since this can lose acknowledged writes. A person names the cluster and
- * the pods whose volumes are left: `paxoskv.dev/recover: demo=demo-0,demo-2`. The operator refuses the order while a quorum may
- * exist, and if a volume is missing in the list.
+ * The operator recovers a lost quorum only on order, since this can lose acknowledged writes. A person names
+ * the cluster and the pods whose volumes are left: `paxoskv.dev/recover: demo=demo-0,demo-2`. The operator
+ * refuses the order while a quorum may exist, and if a volume is missing in the list.
  *
- * The operator records the order in the status, then restarts all pods so that they read it. The seed's directory becomes the first
- * replica of a new cluster, while the other survivors only let it read their data. When the new cluster answers, the others join it
- * with empty directories. Until then, another order can replace this one, and the operator cancels it if the old quorum returns.
+ * The operator records the order in the status, then restarts all pods so that they read it. The seed's
+ * directory becomes the first replica of a new cluster, while the other survivors only let it read their
+ * data. When the new cluster answers, the others join it with empty directories. Until then, another order
+ * can replace this one, and the operator cancels it if the old quorum returns.
  */
 import type { Action, Step } from '../decision.ts';
 import { type Observed, type ObservedPod, ordinalOf, type RecoveryLatch } from '../observed.ts';
@@ -13,7 +14,10 @@ import { type QuorumFinding, quorumRunbook } from '../quorum.ts';
 import { reportsOf } from '../cluster-view.ts';
 import { faultOf, parseRequest, refusal, refusalOf } from './recovery-request.ts';
 
-/** After this time, a pod that still runs as a member of the old cluster has missed the order, and restarts again. */
+/**
+ * After this time, a pod that still runs as a member of the old cluster has missed the order, and restarts
+ * again.
+ */
 const ORDER_PATIENCE_MS = 30_000;
 /** A shorter loss may only be a restart. */
 const LOST_BEFORE_MS = 10_000;
@@ -111,7 +115,10 @@ function continueRecovery(observed: Observed, latch: RecoveryLatch, quorum: Quor
   return start(replaced(observed, latch, request, survivors));
 }
 
-/** The same seed keeps the id of the new cluster, which its directory may have by now. Another seed gets a new id. */
+/**
+ * The same seed keeps the id of the new cluster, which its directory may have by now. Another seed gets a new
+ * id.
+ */
 function replaced(
   observed: Observed,
   latch: RecoveryLatch,
@@ -124,7 +131,10 @@ function replaced(
   return { ...next, seedPod, toCluster: observed.newClusterId };
 }
 
-/** Retires the new cluster instead: the seed may have converted its directory already, and then starts with an empty one. */
+/**
+ * Retires the new cluster instead: the seed may have converted its directory already, and then starts with an
+ * empty one.
+ */
 function cancel(observed: Observed, latch: RecoveryLatch): Step {
   const why = `a quorum of cluster ${latch.fromCluster} is back, so the operator cancels the recovery`;
   const { fromCluster, toCluster } = latch;

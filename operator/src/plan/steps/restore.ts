@@ -1,6 +1,7 @@
 /**
- * A cluster with `spec.bootstrap.recovery` is never bootstrapped empty, and restored only once. While no replica runs, a pod of its own
- * fills the first volume. The status records its success before the replicas start, and the source is never read again.
+ * A cluster with `spec.bootstrap.recovery` is never bootstrapped empty, and restored only once. While no
+ * replica runs, a pod of its own fills the first volume. The status records its success before the replicas
+ * start, and the source is never read again.
  */
 import { type RestoreStatus, statusMessage } from '../../resource/status/backup.ts';
 import type { PlannedEvent, Step } from '../decision.ts';
@@ -75,7 +76,10 @@ function isOpen({ spec, status }: Observed): boolean {
   return spec.restores === true && !isFinal(status.restore);
 }
 
-/** Such volumes may hold a cluster: their replicas must start and report. The pod of the restore checks the first volume itself. */
+/**
+ * Such volumes may hold a cluster: their replicas must start and report. The pod of the restore checks the
+ * first volume itself.
+ */
 function hasOtherData({ volumes }: Observed): boolean {
   return volumes.some(
     ({ deleting, clusterId, ordinal }) => !deleting && (clusterId !== undefined || ordinal > 0),

@@ -1,6 +1,7 @@
 /**
- * Restarts outdated pods. Pods that do not serve go first, so that a bad image can be replaced. The others follow one at a
- * time, each after the previous one is ready and caught up. The leader is last, and transfers leadership before it stops.
+ * Restarts outdated pods. Pods that do not serve go first, so that a bad image can be replaced. The others
+ * follow one at a time, each after the previous one is ready and caught up. The leader is last, and transfers
+ * leadership before it stops.
  */
 import type { Action, DeletionReason, Step } from '../decision.ts';
 import type { Observed, ObservedPod } from '../observed.ts';
@@ -9,9 +10,15 @@ import { type ClusterView, type Member, mayRestart, memberName } from '../cluste
 import { isUnjoined } from './bootstrap.ts';
 import { TRANSFERS_MAX } from './scale-down.ts';
 
-/** After this time without a leader, which is longer than an election takes, restarts cannot interrupt clients. */
+/**
+ * After this time without a leader, which is longer than an election takes, restarts cannot interrupt
+ * clients.
+ */
 export const LEADERLESS_MS = 30_000;
-/** A sidecar that keeps crashing is ready for a moment after each start. Given to all pods, it would leave the Services without endpoints. */
+/**
+ * A sidecar that keeps crashing is ready for a moment after each start. Given to all pods, it would leave the
+ * Services without endpoints.
+ */
 const SIDECAR_STEADY_MS = { first: 15_000, restarted: 60_000 };
 
 export function roll(
@@ -20,7 +27,8 @@ export function roll(
   found: QuorumFinding,
 ): Step | undefined {
   const { statefulSet } = observed;
-  // Which pods are outdated is known only after the StatefulSet's controller has observed the current template.
+  // Which pods are outdated is known only after the StatefulSet's controller has observed the current
+  // template.
   if (statefulSet === undefined || !statefulSet.current) return undefined;
   const outdated = observed.pods.filter(
     ({ revision, deleting }) => revision !== statefulSet.updateRevision && !deleting,
@@ -35,8 +43,8 @@ export function roll(
 }
 
 /**
- * Whether there is evidence that the pod does not serve clients. A missing answer to the operator is not enough: a NetworkPolicy may
- * block only the operator.
+ * Whether there is evidence that the pod does not serve clients. A missing answer to the operator is not
+ * enough: a NetworkPolicy may block only the operator.
  */
 export function isBroken(pod: ObservedPod, observed: Observed, view: ClusterView | undefined): boolean {
   const report = observed.reports.get(pod.name);
@@ -163,8 +171,8 @@ function rollLeaderless(
 }
 
 /**
- * Only a voter that serves is evicted, which respects the PodDisruptionBudget. Other pods are deleted without asking: the new
- * template may be what repairs the cluster, and a single replica is unavailable in any case.
+ * Only a voter that serves is evicted, which respects the PodDisruptionBudget. Other pods are deleted without
+ * asking: the new template may be what repairs the cluster, and a single replica is unavailable in any case.
  */
 function restart(
   pod: ObservedPod,

@@ -1,6 +1,7 @@
 /**
- * Scales down: the member with the highest ordinal transfers leadership and is removed from the cluster; then its volume is
- * annotated, and the StatefulSet deletes its pod and, depending on its policy, the volume. Each step waits for the previous one.
+ * Scales down: the member with the highest ordinal transfers leadership and is removed from the cluster; then
+ * its volume is annotated, and the StatefulSet deletes its pod and, depending on its policy, the volume. Each
+ * step waits for the previous one.
  */
 import type { Step } from '../decision.ts';
 import type { Observed } from '../observed.ts';
@@ -15,7 +16,8 @@ export function removeTopMember(observed: Observed, view: ClusterView): Step | u
     );
   const [highest] = surplus;
   if (highest === undefined) return undefined;
-  // A lower member that lost its volume may have to go first: without its vote, the others may do without the highest one.
+  // A lower member that lost its volume may have to go first: without its vote, the others may do without the
+  // highest one.
   const top = surplus.find((member) => !member.voter || mayRemove(view, member.id));
   if (top === undefined) {
     return {

@@ -1,13 +1,17 @@
 /**
- * Describes the fields of a resource: type, limits, default, documentation and rules. The TypeScript type (`ValueOf`), the parser (`parse.ts`) and
- * the structural schema with CEL rules (`structural-schema.ts`) all derive from this description.
+ * Describes the fields of a resource: type, limits, default, documentation and rules. The TypeScript type
+ * (`ValueOf`), the parser (`parse.ts`) and the structural schema with CEL rules (`structural-schema.ts`) all
+ * derive from this description.
  *
  * Every field has a limit, since the API server refuses rules whose cost it cannot estimate.
  */
 import assert from 'node:assert/strict';
 import { parseQuantity } from '../quantity.ts';
 
-/** A rule for one value. The API server evaluates `cel`, and the parser calls `holds`. Tests check that both agree. */
+/**
+ * A rule for one value. The API server evaluates `cel`, and the parser calls `holds`. Tests check that both
+ * agree.
+ */
 export interface Rule<Value> {
   /** An expression about `self`. */
   readonly cel: string;
@@ -138,7 +142,10 @@ export function optional<Value>(node: Description<Value>): Field<Value, 'optiona
   return { node, presence: 'optional', fallback: undefined };
 }
 
-/** The API server stores the default with the object, so a new default in a later release does not affect existing clusters. */
+/**
+ * The API server stores the default with the object, so a new default in a later release does not affect
+ * existing clusters.
+ */
 export function defaulted<Value>(node: Description<Value>, fallback: Value): Field<Value, 'defaulted'> {
   return { node, presence: 'defaulted', fallback };
 }

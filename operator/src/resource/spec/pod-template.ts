@@ -1,6 +1,7 @@
 /**
- * Any part of a Kubernetes pod. Only the fields that a rule needs are described: the whole schema of a pod would make the definition too
- * large for `kubectl apply`. The API server validates the others as a part of the StatefulSet.
+ * Any part of a Kubernetes pod. Only the fields that a rule needs are described: the whole schema of a pod
+ * would make the definition too large for `kubectl apply`. The API server validates the others as a part of
+ * the StatefulSet.
  */
 import { PORTS } from '../ports.ts';
 import {
@@ -27,7 +28,9 @@ const ARGUMENT_CHARACTERS_MAX = 65_536;
 const NAME = { charactersMin: 1, charactersMax: 63 };
 const PATH = { charactersMax: 512 };
 const NUMBER = { min: 0, max: 2 ** 31 - 1 };
-/** A stopping replica drains for 5 s, transfers leadership for up to 2 s and finishes requests for up to 5 s. */
+/**
+ * A stopping replica drains for 5 s, transfers leadership for up to 2 s and finishes requests for up to 5 s.
+ */
 const GRACE_SECONDS_MIN = 15;
 
 const OWN_VOLUMES: readonly string[] = [

@@ -70,7 +70,8 @@ export const SPEC = record(
       ),
       false,
     ),
-    // Without a default, so that the chart does not claim the field and undo a hibernation at its next upgrade.
+    // Without a default, so that the chart does not claim the field and undo a hibernation at its next
+    // upgrade.
     hibernated: optional(
       boolean(
         'Whether all pods are stopped. Volumes, Secrets and Services stay, and the cluster wakes with all its data.',

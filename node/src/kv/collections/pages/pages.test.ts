@@ -1,4 +1,7 @@
-/** A fuzz of the pages of sequences. `PAXOSKV_TEST_OPERATIONS=1000000` makes it long, `PAXOSKV_TEST_SEED` another one. */
+/**
+ * A fuzz of the pages of sequences. `PAXOSKV_TEST_OPERATIONS=1000000` makes it long, `PAXOSKV_TEST_SEED`
+ * another one.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { keyHash } from '../../heap/key-hash.ts';

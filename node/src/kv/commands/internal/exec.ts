@@ -56,8 +56,9 @@ export const TRANSACTION_TOO_LONG = new ErrorReply(
 );
 
 /**
- * Returns the replies in order, or nil if a watched key has changed. The error of one command does not affect the others, except after
- * `STOP_ON_ERROR` or `ROLLBACK_ON_ERROR`. A single error means that nothing has changed.
+ * Returns the replies in order, or nil if a watched key has changed. The error of one command does not affect
+ * the others, except after `STOP_ON_ERROR` or `ROLLBACK_ON_ERROR`. A single error means that nothing has
+ * changed.
  */
 function execute(store: StoreScope, args: readonly string[], context: Context): Reply {
   const transaction = decodeTransaction(args);
@@ -137,7 +138,10 @@ function rolledBack(reason: string): ErrorReply {
   return new ErrorReply(`ERR the transaction was rolled back and has changed nothing, because ${reason}`);
 }
 
-/** The rules of versions 1 to 3, kept for their logs and for upgrades: a limit fails single commands, and the others take effect. */
+/**
+ * The rules of versions 1 to 3, kept for their logs and for upgrades: a limit fails single commands, and the
+ * others take effect.
+ */
 function executeUntilLimit(
   store: StoreScope,
   commands: readonly QueuedCommand[],

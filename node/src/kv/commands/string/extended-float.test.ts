@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { addExtended, formatExtended, parseExtended } from './extended-float.ts';
 
-/** As `INCRBYFLOAT` prints it; undefined when a text is refused. Expected values are those of redis-server 7.0.15. */
+/**
+ * As `INCRBYFLOAT` prints it; undefined when a text is refused. Expected values are those of redis-server
+ * 7.0.15.
+ */
 function sum(left: string, right: string): string | undefined {
   const [first, second] = [parseExtended(left), parseExtended(right)];
   if (first === undefined || second === undefined) return undefined;

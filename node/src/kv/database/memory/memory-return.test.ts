@@ -23,7 +23,9 @@ test('an idle store returns the memory of deleted keys, although nobody calls th
   assert.ok(share <= 1 / 4, `${share} of the memory is still taken`);
 });
 
-/** Runs a program that calls `note` at each stage, in a process of its own whose memory nothing else changes. */
+/**
+ * Runs a program that calls `note` at each stage, in a process of its own whose memory nothing else changes.
+ */
 function assertMemoryFollowsSize(stages: string): void {
   const program = `
     import { commandByName } from ${JSON.stringify(import.meta.resolve('../../execution/registry.ts'))};

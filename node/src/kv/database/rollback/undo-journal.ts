@@ -1,6 +1,7 @@
 /**
- * Makes the changes of a transaction or a script reversible. The store changes in place. The journal keeps each
- * record and page as it was before its first change, and defers the freeing of deleted records and pages.
+ * Makes the changes of a transaction or a script reversible. The store changes in place. The journal keeps
+ * each record and page as it was before its first change, and defers the freeing of deleted records and
+ * pages.
  *
  * Only values that are overwritten are copied, outside of the JavaScript heap. The journal lives within one
  * command of the log, so no view is opened or read in the meantime.

@@ -1,4 +1,7 @@
-/** Short-lived copies of values, outside of the JavaScript heap. Copies in the record heap would leave gaps there, which are costly to close. */
+/**
+ * Short-lived copies of values, outside of the JavaScript heap. Copies in the record heap would leave gaps
+ * there, which are costly to close.
+ */
 import type { RecordHeap } from '../../heap/record-heap.ts';
 
 /** Enough for most transactions. A longer value gets a buffer of its own. */
