@@ -4,11 +4,11 @@
  * or script is one command of the log, and is dropped as a whole.
  */
 import {
-  comparePlaces,
+  comparePositions,
   EXPIRY_POSITION,
   type Halt,
   outcomeText,
-  type Place,
+  type CommandPosition,
   stepText,
 } from '../../src/admin-api/halt.ts';
 import { InvalidInput } from '../../src/errors.ts';
@@ -25,7 +25,7 @@ import type { Skip, SkipRules } from './skip-rules.ts';
 /** The text report lists at most this many commands. The JSON output lists all. */
 const LISTED_MAX = 50;
 
-export interface Dropped extends Place {
+export interface Dropped extends CommandPosition {
   readonly command: string;
   /** Null if `--skip` or `--stop-at` named it. */
   readonly error: string | null;
@@ -115,7 +115,7 @@ export class Omissions implements ApplyGate {
   conclude({ applier }: ReplicaState): void {
     const end = this.hasStopped ? this.dropped.at(-1) : undefined;
     for (const skip of this.#rules.skips) {
-      const isAfterEnd = end !== undefined && comparePlaces({ position: Infinity, ...skip }, end) > 0;
+      const isAfterEnd = end !== undefined && comparePositions({ position: Infinity, ...skip }, end) > 0;
       if (isAfterEnd || this.dropped.some((each) => names(skip, each))) continue;
       const text = skip.position === undefined ? `${skip.slot}` : keyOf({ position: 0, ...skip });
       throw new InvalidInput(
@@ -173,13 +173,13 @@ function droppedText({ error, ...step }: Dropped): string {
     : `Dropped: ${stepText(step)}, which ${outcomeText(error)}.`;
 }
 
-function names(skip: Skip, { slot, position }: Place): boolean {
+function names(skip: Skip, { slot, position }: CommandPosition): boolean {
   return (
     skip.slot === slot &&
     (skip.position === undefined ? position !== EXPIRY_POSITION : skip.position === position)
   );
 }
 
-function keyOf({ slot, position }: Place): string {
+function keyOf({ slot, position }: CommandPosition): string {
   return `${slot}:${position}`;
 }

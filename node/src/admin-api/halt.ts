@@ -2,7 +2,7 @@
 import type { ResponseFields } from './response-fields.ts';
 
 /** One step of applying the log. */
-export interface Place {
+export interface CommandPosition {
   readonly slot: number;
   /**
    * The commands of a slot are numbered from 1. Position 0 is the deletion of expired keys that precedes
@@ -11,7 +11,7 @@ export interface Place {
   readonly position: number;
 }
 
-export interface Halt extends Place {
+export interface Halt extends CommandPosition {
   /** This contains only command names, never arguments. */
   readonly command: string;
   /** The class of the exception, or `ProcessDied`. The message is only in the replica's log. */
@@ -35,7 +35,7 @@ export function parseHalt(fields: ResponseFields): Halt {
 }
 
 /** The result is negative if `left` comes first in the log. */
-export function comparePlaces(left: Place, right: Place): number {
+export function comparePositions(left: CommandPosition, right: CommandPosition): number {
   return left.slot - right.slot || left.position - right.position;
 }
 
@@ -72,11 +72,11 @@ export function haltAdvice(replicas: readonly Progress[], silent: number): strin
     halt === undefined ? [] : [{ name, halt, chosen }],
   );
   const furthest = halted.toSorted(
-    (left, right) => comparePlaces(right.halt, left.halt) || right.chosen - left.chosen,
+    (left, right) => comparePositions(right.halt, left.halt) || right.chosen - left.chosen,
   )[0];
   if (furthest === undefined) return undefined;
   const { halt } = furthest;
-  const names = halted.filter((each) => comparePlaces(each.halt, halt) === 0).map(({ name }) => name);
+  const names = halted.filter((each) => comparePositions(each.halt, halt) === 0).map(({ name }) => name);
   const finding = `${names.join(', ')} halted: ${haltText(halt)}.`;
   const all = halted.map(({ name }) => name).join(', ');
   const ahead = replicas

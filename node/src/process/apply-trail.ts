@@ -11,7 +11,7 @@
  *     4. After the second crash in the same command, the replica halts before that command.
  */
 import { closeSync, constants, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
-import { comparePlaces, type Place, PROCESS_DIED } from '../admin-api/halt.ts';
+import { comparePositions, type CommandPosition, PROCESS_DIED } from '../admin-api/halt.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import { type ApplyGate, type ApplyStep, stepLabel } from '../replica/apply/apply-failure.ts';
 
@@ -24,7 +24,7 @@ const RECORD_BYTES = 1_024;
 const LABEL_LENGTH_MAX = 800;
 const FILE_MODE = 0o600;
 
-export interface TrailRecord extends Place {
+export interface TrailRecord extends CommandPosition {
   readonly command: string;
   /**
    * How many processes in a row have died in this step. It is 0 if the last one died in this step or in one
@@ -68,7 +68,7 @@ export class ApplyTrail implements ApplyGate {
 
   admits(step: ApplyStep): boolean {
     const { previous } = this;
-    const order = previous === undefined ? -1 : comparePlaces(step, previous);
+    const order = previous === undefined ? -1 : comparePositions(step, previous);
     if (order >= 0 && this.#exactSteps <= STRIDE) {
       this.#exactSteps += 1;
       const deaths = order === 0 ? (previous?.deaths ?? 0) : 0;
@@ -102,7 +102,7 @@ export class ApplyTrail implements ApplyGate {
     this.#storage.remove();
   }
 
-  #write({ slot, position }: Place, label: string, deaths: number): void {
+  #write({ slot, position }: CommandPosition, label: string, deaths: number): void {
     this.#isExact = deaths > 0;
     this.#storage.write({ slot, position, command: label.slice(0, LABEL_LENGTH_MAX), deaths });
   }

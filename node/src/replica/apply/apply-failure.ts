@@ -2,7 +2,7 @@
  * Describes an exception thrown while applying the log, and defines the hook that sees each step before it
  * runs.
  */
-import { EXPIRY_POSITION, type Halt, type Place } from '../../admin-api/halt.ts';
+import { EXPIRY_POSITION, type Halt, type CommandPosition } from '../../admin-api/halt.ts';
 import { commandLabel } from '../../kv/execution/command-label.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
@@ -12,7 +12,7 @@ import type { Slot } from '../../paxos/ballot.ts';
 /** Shorter arguments would match parts of ordinary words. */
 const MASKED_LENGTH_MIN = 3;
 
-export interface ApplyStep extends Place {
+export interface ApplyStep extends CommandPosition {
   /** Undefined for the deletion of expired keys, and where the batch itself cannot be read. */
   readonly command: QueuedCommand | undefined;
 }

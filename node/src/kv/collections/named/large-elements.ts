@@ -46,7 +46,7 @@ export class LargeElements {
   }
 
   /** The number of elements that have expired but are not deleted yet. */
-  get endedCount(): number {
+  get expiredCount(): number {
     return this.#expiredCount;
   }
 

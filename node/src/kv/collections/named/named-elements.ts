@@ -54,8 +54,8 @@ export class NamedElements {
   }
 
   /** The number of expired fields that a large hash still holds. A random choice has to look them up. */
-  get endedCount(): number {
-    return this.#elements instanceof PackedElements ? 0 : this.#elements.endedCount;
+  get expiredCount(): number {
+    return this.#elements instanceof PackedElements ? 0 : this.#elements.expiredCount;
   }
 
   /** Undefined when there is no such element; an element without payload has an empty one. */
@@ -91,7 +91,7 @@ export class NamedElements {
     return this.#elements.all();
   }
 
-  /** Returns the elements in the range [from, to). These positions also count the `endedCount` fields. */
+  /** Returns the elements in the range [from, to). These positions also count the `expiredCount` fields. */
   slice(from: number, to: number): NamedEntry[] {
     return (this.#elements instanceof PackedElements ? this.#elements.all() : this.#elements).slice(from, to);
   }
@@ -120,7 +120,7 @@ export class NamedElements {
   removeExpired(countMax: number): number {
     if (!(this.#elements instanceof PackedElements)) return this.#elements.removeExpired(countMax);
     this.#elements.isChanged = true;
-    return this.#elements.endedCount;
+    return this.#elements.expiredCount;
   }
 
   /** Makes a new small collection keep its elements in insertion order, even if they are integers. */

@@ -25,7 +25,7 @@ const MINUS = 45;
 export class PackedElements {
   isChanged = false;
   /** Fields that had expired at `atMs` are left out. */
-  readonly endedCount: number = 0;
+  readonly expiredCount: number = 0;
   readonly #rules: ElementRules;
   #text = '';
   /** The length is computed lazily. */
@@ -47,7 +47,7 @@ export class PackedElements {
     this.#text = this.#text.slice(DEADLINES_BYTES);
     let at = 0;
     for (; at < this.#text.length && isPast(this.#read(at).deadlineMs, atMs); at = this.#endOf(at)) {
-      this.endedCount += 1;
+      this.expiredCount += 1;
     }
     this.#text = this.#text.slice(at);
   }

@@ -281,9 +281,9 @@ function readAll(
   reply: (entries: NamedEntry[]) => ReplyPart,
 ): Reply | LongWork {
   const hash = openHash(keyspace, key);
-  const { length, endedCount, bytes } = hash;
-  const count = length + endedCount;
-  const cost = endedCount > 0 ? COST.lookup : 2 * COST.read;
+  const { length, expiredCount, bytes } = hash;
+  const count = length + expiredCount;
+  const cost = expiredCount > 0 ? COST.lookup : 2 * COST.read;
   const read = (from: number, to: number): ReplyPart => reply(hash.slice(from, to));
   if (reply !== fieldsOf) return answerRange(keyspace, count, bytes, read, cost);
   // The fields may fit into a reply although the values do not, so the bytes count only toward the cost.
@@ -295,7 +295,7 @@ function randomFields(keyspace: Keyspace, args: Arguments<1>, { random }: Contex
   const choice = args.length === 1 ? undefined : parseChoice(args, 'WITHVALUES');
   const hash = openHash(keyspace, key);
   if (choice === undefined && hash.length === 0) return null;
-  const refusal = refuseLookups(keyspace, hash.endedCount);
+  const refusal = refuseLookups(keyspace, hash.expiredCount);
   if (refusal !== undefined) return refusal;
   if (choice === undefined) return hash.at(Math.floor(random * hash.length)).name;
   return answerChoice(
