@@ -140,7 +140,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     by: '',
     why: 'a process that stood still since its last tick grants a lease that is over already',
     seenBy: {
-      file: 'test/simulated-standstill.test.ts',
+      file: 'simulation/cluster/standstill.test.ts',
       name: 'replicas that stood still for longer than a lease keep the one that they grant when they go on',
     },
   },

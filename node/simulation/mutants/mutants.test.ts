@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { mutate, type Mutant } from './mutant.ts';
@@ -19,6 +19,14 @@ test('no mutant uses a private name that its file has lost, which would make it 
     const declared = new Set(readFileSync(path.join(nodeFolder, file), 'utf8').match(/#\w+/g));
     assert.deepEqual(by.match(/#\w+/g)?.filter((used) => !declared.has(used)) ?? [], [], name);
   }
+});
+
+test('the test that detects a mutant is below node/, which is all that is copied for it', () => {
+  const files = MUTANTS.flatMap(({ seenBy }) => seenBy?.file ?? []);
+  assert.deepEqual(
+    files.filter((file) => !existsSync(path.join(nodeFolder, file))),
+    [],
+  );
 });
 
 test('no two mutants have one name', () => {

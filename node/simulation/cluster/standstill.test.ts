@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TIMING } from '../node/src/paxos/timing.ts';
-import { SINCE } from '../node/src/paxos/cluster-version.ts';
-import { Cluster } from '../node/simulation/cluster/cluster.ts';
-import { drawDiskOptions } from '../node/simulation/disk/disk.ts';
-import { Network } from '../node/simulation/network/network.ts';
-import { drawNetworkOptions } from '../node/simulation/network/network-options.ts';
-import { Random } from '../node/simulation/random.ts';
-import { Time } from '../node/simulation/cluster/time.ts';
-import { Trace } from '../node/simulation/trace.ts';
+import { TIMING } from '../../src/paxos/timing.ts';
+import { SINCE } from '../../src/paxos/cluster-version.ts';
+import { Cluster } from './cluster.ts';
+import { drawDiskOptions } from '../disk/disk.ts';
+import { Network } from '../network/network.ts';
+import { drawNetworkOptions } from '../network/network-options.ts';
+import { Random } from '../random.ts';
+import { Time } from './time.ts';
+import { Trace } from '../trace.ts';
 
 const SEEDS = 400;
 /** What no run needs, by far, to elect a leader and have it settled. */
