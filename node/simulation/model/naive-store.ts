@@ -121,8 +121,8 @@ export class NaiveStore {
   /** Everything that ever changed, in order. */
   readonly changes: NaiveChange[] = [];
   /**
-   * Below 2 a transaction is refused as a whole for want of room, or not at all. Below 3 a key is there until
-   * it is deleted, whatever its deadline says.
+   * Below version 2, a lack of space refuses a transaction as a whole or not at all. Below version 3, a key
+   * exists until it is deleted, even if it has expired.
    */
   agreedVersion = VERSION;
   #revision = 0;

@@ -44,7 +44,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
     why: 'requests of one connection overtake each other, or get lost',
   },
   {
-    // One leader must be elected twice in a row while a second copy of a segment is still under way to it:
+    // One leader must be elected twice in a row while a second copy of a segment is still in flight to it:
     // about one run in a thousand.
     name: 'bundle of another ballot accepted',
     file: INTAKE,

@@ -24,7 +24,7 @@ export class Redial {
     this.#random = random;
   }
 
-  /** Begins after `delayMs` and a backoff; no effect while an attempt is planned or under way. */
+  /** Dials after `delayMs` and a backoff. It has no effect while an attempt is scheduled or in progress. */
   begin(delayMs: number): void {
     if (this.#state.kind !== 'idle') return;
     const waitMs = delayMs + backoffMs(this.#failures, this.#timing.backoff, this.#random);

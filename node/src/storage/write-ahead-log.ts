@@ -330,7 +330,7 @@ export class WriteAheadLog {
     else if (current !== undefined && this.full) this.#writeWhatFits(current);
   }
 
-  /** No new segment is available for now, so the buffered records that fit are written without the rest. */
+  /** The next segment is not ready, so the buffered records that fit are written without the rest. */
   #writeWhatFits(current: Segment): void {
     const room = current.bytes - batchStart(this.#end) - BATCH_RECORD_BYTES;
     const { firstBytes } = this.#buffer;

@@ -122,7 +122,11 @@ export function commandFacts(
 export function connectionCommand<const Syntax extends string>(
   declaration: Declaration<Syntax> & { readonly run: Run<ArgumentsOf<Syntax>> },
 ): ConnectionCommand {
-  return { ...commandFacts(declaration), refuse: () => undefined, run: withCheckedArity(declaration.run) };
+  return {
+    ...commandFacts(declaration),
+    refuse: () => undefined,
+    run: withRefusalsAsReplies(declaration.run),
+  };
 }
 
 export function subcommand<const Syntax extends string>(
@@ -131,13 +135,13 @@ export function subcommand<const Syntax extends string>(
   const { run, delegate } = declaration;
   return {
     ...describe(declaration, 2),
-    run: withCheckedArity(run),
+    run: withRefusalsAsReplies(run),
     delegate: delegate as Delegate | undefined,
   };
 }
 
 /** The cast is safe because the dispatcher has checked the arity. */
-function withCheckedArity<Args extends readonly string[]>(run: Run<Args>): Run {
+function withRefusalsAsReplies<Args extends readonly string[]>(run: Run<Args>): Run {
   return (caller, args) => catchRefusal(() => run(caller, args as Args));
 }
 
