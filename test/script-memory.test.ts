@@ -84,14 +84,14 @@ async function load(cluster: RealCluster, script: string): Promise<string> {
 
 test('the budget follows the smallest member', async (t) => {
   // A replica reads this at each start.
-  const environment = { NODE_OPTIONS: heapOfPod(1024) };
+  const environment = { NODE_OPTIONS: heapOfPod(4096) };
   const cluster = await RealCluster.start(t, 3, { environment });
   const startAs = async (index: number, podMiB: number): Promise<void> => {
     environment.NODE_OPTIONS = heapOfPod(podMiB);
     cluster.restart(index);
     await cluster.ready(index);
   };
-  await budgetBecomes(cluster, 288);
+  await budgetBecomes(cluster, 435);
   const small = ((await cluster.leader()) + 1) % 3;
   const other = (small + 1) % 3;
 
@@ -106,7 +106,7 @@ test('the budget follows the smallest member', async (t) => {
     assert.match(await ask(cluster, other, 'EVAL', MANY_TABLES, '0'), overBudget(32));
     await cluster.assertSameState();
     const lines = cluster.lines(small).join('\n');
-    assert.match(lines, /scripts may use 288 MiB, but this replica can afford only 32 MiB/);
+    assert.match(lines, /scripts may use 435 MiB, but this replica can afford only 32 MiB/);
     assert.doesNotMatch(lines, /a script in slot/);
   });
 
@@ -114,7 +114,7 @@ test('the budget follows the smallest member', async (t) => {
     'it stays low while that member is down, also under a leader that has never seen it',
     async () => {
       await cluster.kill(...cluster.indexes);
-      environment.NODE_OPTIONS = heapOfPod(1024);
+      environment.NODE_OPTIONS = heapOfPod(4096);
       const large = cluster.indexes.filter((index) => index !== small);
       for (const index of large) cluster.restart(index);
       await cluster.ready(...large);
@@ -123,8 +123,8 @@ test('the budget follows the smallest member', async (t) => {
   );
 
   await t.test('it rises when the member returns with more memory', async () => {
-    await startAs(small, 512);
-    await budgetBecomes(cluster, 117);
+    await startAs(small, 2048);
+    await budgetBecomes(cluster, 202);
     await cluster.assertSameState();
   });
 
@@ -144,7 +144,7 @@ test('the budget follows the smallest member', async (t) => {
 });
 
 test('a small replica can join a large one, and can start from its backup', async (t) => {
-  const environment = { NODE_OPTIONS: heapOfPod(1024) };
+  const environment = { NODE_OPTIONS: heapOfPod(4096) };
   const cluster = await RealCluster.startUnjoined(t, 2, { environment });
   const operator = new RealOperator(cluster);
   await operator.found(0);

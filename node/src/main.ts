@@ -36,7 +36,8 @@ import type { ApplyFailure } from './replica/apply/apply-failure.ts';
 import { TICK_MS } from './replica/limits.ts';
 import type { ReplicaApi } from './replica/replica-api.ts';
 import type { AssembledReplica } from './replica/assemble.ts';
-import { affordableScriptBytes, usableMemoryBytes } from './replica/writes/script-budget.ts';
+import { memoryBudget } from './memory/budget.ts';
+import { NO_PRESSURE } from './memory/pressure.ts';
 import { type Started, startReplica } from './replica/start.ts';
 import { BackgroundThrottle } from './process/background-throttle.ts';
 import { ClientMemory } from './resp/connection/client-memory.ts';
@@ -77,6 +78,10 @@ setFlagsFromString('--no-compilation-cache');
 
 const options = optionsOrExit(() => parseOptions(process.argv.slice(2), process));
 const logger = processLogger(options.log);
+const memory = memoryBudget({
+  memoryBytes: memoryLimitBytes(options.memoryLimitBytes),
+  heapBytes: heapLimitBytes(),
+});
 
 const digests = new DigestCheckpoints(options.falsifiesDigests, () => replica?.contentChecks.latest);
 let replica: AssembledReplica | undefined;
@@ -102,6 +107,7 @@ const metrics = new ReplicaMetrics({
   broker: () => replica?.clients.broker,
   digests,
   directory: options.directory,
+  memoryLimitBytes: options.memoryLimitBytes,
   certificateEndMs: () => access.tls?.certificateEndMs,
 });
 const recentEvents = new RecentEvents(Date.now);
@@ -120,8 +126,7 @@ let stopServing: (() => void) | undefined;
 let trail: ApplyTrail | undefined;
 /** Undefined: tracing is off, and its packages are not loaded. */
 const tracing = options.traces === undefined ? undefined : await traces(options.traces);
-const memoryBytes = usableMemoryBytes({ heapBytes: heapLimitBytes(), memoryBytes: memoryLimitBytes() });
-const scriptMemory = affordableScriptBytes(memoryBytes);
+const scriptMemory = memory.commandBytes;
 const incarnation = randomInt(1, 2 ** 48 - 1);
 
 // Opened after the observer, which gets a message when a file changes, and before all other parts, since an
@@ -294,8 +299,9 @@ function start(): void {
       lease: options.lease,
       verifyIntervalMs: options.verifyIntervalMs,
       dataQuotaBytes: options.dataQuotaBytes,
-      affordableScriptBytes: scriptMemory,
-      onScriptGarbage: new ScriptGarbage(memoryBytes, scriptMemory).note,
+      memory,
+      memoryPressure: NO_PRESSURE,
+      onScriptGarbage: new ScriptGarbage(memory.limitBytes, scriptMemory).note,
       makeLinks: ({ replica: self }) => {
         links = makeLinks(self);
         return links;

@@ -203,6 +203,9 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/events/',
   ],
 
+  // The memory budget of a replica, and the guard of its real memory.
+  'node/src/memory': ['node:'],
+
   // How tests of any folder wait.
   'node/src/testing': ['node:'],
 
@@ -230,6 +233,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/replica': [
     'type node/src/admin-api/content-checks.ts',
     'node/src/admin-api/halt.ts',
+    'type node/src/memory/',
     'node/src/pubsub/',
     'node/src/paxos/',
     'node/src/kv/',

@@ -4,6 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import type { Links } from '../../src/link/links.ts';
+import { memoryBudget } from '../../src/memory/budget.ts';
+import { NO_PRESSURE } from '../../src/memory/pressure.ts';
 import type { Observer } from '../../src/events/replica-events.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, type ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
@@ -178,7 +180,8 @@ export class Machine {
         applyWorkMax: this.#owner.options.applyWorkMax,
         unwrittenBytesMax: this.#owner.options.unwrittenBytesMax,
         dataQuotaBytes: this.#owner.options.dataQuotaBytes,
-        affordableScriptBytes: this.affordableScriptBytes,
+        memory: { ...memoryBudget({ memoryBytes: 2 ** 33 }), commandBytes: this.affordableScriptBytes },
+        memoryPressure: NO_PRESSURE,
         makeLinks: (recovered) => {
           this.#attached = true;
           const links = this.#network.attach(process, this.place, recovered.replica, {

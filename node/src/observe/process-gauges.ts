@@ -11,6 +11,8 @@ import { DiskSpace } from './disk-space.ts';
 export interface MachineSources {
   /** Where the log and the snapshots live. */
   readonly directory: string;
+  /** The value of `--memory-limit`, if it is given. */
+  readonly memoryLimitBytes?: number | undefined;
   /** How long the log's present write has taken; 0 while there is none. */
   writeUnderWayMs(): number;
   /** What records that are not on disk yet take of the memory. */
@@ -59,7 +61,7 @@ export function registerMachineGauges(registry: Registry, sources: MachineSource
     name: 'paxoskv_memory_limit_bytes',
     help: "Limit of process_resident_memory_bytes: the container's, or the memory of the machine",
     registers,
-    collect: () => memory.set(memoryLimitBytes()),
+    collect: () => memory.set(memoryLimitBytes(sources.memoryLimitBytes)),
   });
   const clock: Gauge = new Gauge({
     name: 'paxoskv_clock_seconds',
@@ -86,10 +88,12 @@ export function heapLimitBytes(): number {
   return getHeapStatistics().heap_size_limit - youngBytes(nodeOptions);
 }
 
-/** Without a limit the system tells none, or one that no machine has. */
-export function memoryLimitBytes(): number {
-  const limit = process.constrainedMemory();
-  return limit > 0 ? Math.min(limit, totalmem()) : totalmem();
+/**
+ * Returns the lowest of the configured limit, the limit of the cgroup and the memory of the machine. A cgroup
+ * without a limit reports 0, or more than any machine has.
+ */
+export function memoryLimitBytes(configuredBytes = Infinity): number {
+  return Math.min(configuredBytes, process.constrainedMemory() || Infinity, totalmem());
 }
 
 function registerDiskGauges(registry: Registry, directory: string): void {

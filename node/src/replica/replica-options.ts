@@ -3,6 +3,8 @@
  */
 import type { StoreListener } from '../kv/store.ts';
 import type { Links } from '../link/links.ts';
+import type { MemoryBudget } from '../memory/budget.ts';
+import type { MemoryPressure } from '../memory/pressure.ts';
 import type { Restored } from '../paxos/acceptor.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { Timing } from '../paxos/timing.ts';
@@ -54,6 +56,8 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly rest: (resume: () => void) => void;
   /** Is notified of every change to the store, and when a snapshot replaces the store. */
   readonly storeListener?: StoreListener | undefined;
+  readonly memory: MemoryBudget;
+  readonly memoryPressure: MemoryPressure;
   readonly timing: Timing;
   /** See `LeaderOptions`. */
   readonly lease: boolean;

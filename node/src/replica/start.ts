@@ -40,7 +40,6 @@ export type StartOptions = Omit<
   | 'links'
 > & {
   readonly files: Files;
-  readonly affordableScriptBytes: LargeScriptsOptions['affordableScriptBytes'];
   readonly onScriptGarbage?: NonNullable<LargeScriptsOptions['onScriptGarbage']>;
   readonly logOptions: Omit<WalOptions, 'coveredThrough'>;
   /** Records the digest at each slot. */
@@ -81,7 +80,8 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
         // Attach before replay, so that watches get the changes retained in the log and can resume after a
         // restart.
         options.storeListener?.attach(applier.store);
-        const largeScripts = new LargeScripts(applier, options);
+        const affordableScriptBytes = options.memory.commandBytes;
+        const largeScripts = new LargeScripts(applier, { ...options, affordableScriptBytes });
         applier.store.scripts.host = largeScripts;
         const configurations = new ConfigurationHistory(active);
         const replay = new Replay(log, applier, configurations);

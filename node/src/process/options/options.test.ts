@@ -48,6 +48,7 @@ test('parseOptions() gives a replica on its own the default ports', () => {
     join: false,
     drainMs: 0,
     dataQuotaBytes: undefined,
+    memoryLimitBytes: undefined,
     lease: false,
     checksMarks: true,
     crashRoute: false,

@@ -38,6 +38,8 @@ export interface Options extends TracesSettings {
   readonly lease: boolean;
   /** The quota applies while this replica leads. 0 removes the quota, and undefined leaves it unchanged. */
   readonly dataQuotaBytes: number | undefined;
+  /** Lowers the memory that the replica plans with below the limit of its cgroup or machine. */
+  readonly memoryLimitBytes: number | undefined;
   /** Inode numbers and birth times are used to detect a copy of the directory. */
   readonly checksMarks: boolean;
   /** How often this replica starts a content check while it leads. 0 disables the checks. */
@@ -59,6 +61,8 @@ const PEERS_MAX = 64;
 const PEERS_FILE_BYTES_MAX = 64 * 1024;
 /** More than any machine has, and still an exact integer. */
 const DATA_QUOTA_BYTES_MAX = 2 ** 50;
+/** Node.js and the code of a replica take nearly this much. */
+const MEMORY_LIMIT_BYTES_MIN = 128 * 1024 * 1024;
 /** This is longer than any load balancer needs to notice that a replica is unready. */
 const DRAIN_MS_MAX = 600_000;
 /** The maximum length of a DNS name. */
@@ -116,6 +120,11 @@ const SPECS: readonly OptionSpec[] = [
     name: 'data-quota',
     value: 'SIZE',
     help: 'limit for all keys and values, such as 512MiB; 0: none (default: unchanged)',
+  },
+  {
+    name: 'memory-limit',
+    value: 'SIZE',
+    help: 'memory that the replica may use, such as 2GiB (default: that of its cgroup or machine)',
   },
   {
     name: 'drain-time',
@@ -180,6 +189,7 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
     drainMs: line.durationMs('drain-time', 0, DRAIN_MS_MAX) ?? 0,
     lease: line.has('lease'),
     dataQuotaBytes: line.bytes('data-quota', DATA_QUOTA_BYTES_MAX),
+    memoryLimitBytes: parseMemoryLimit(line),
     checksMarks: !line.has('no-copy-check'),
     verifyIntervalMs: line.durationMs('verify-interval', 0) ?? 0,
     crashRoute: line.has('enable-crash-route'),
@@ -252,6 +262,13 @@ function parseLoadBalancer(line: CommandLine, defaultPort: number): Options['loa
     ),
     clusterPort: port === undefined ? defaultPort : parseInteger('--load-balancer (port)', port, 1, 65_535),
   };
+}
+
+function parseMemoryLimit(line: CommandLine): number | undefined {
+  const bytes = line.bytes('memory-limit', DATA_QUOTA_BYTES_MAX);
+  if (bytes !== undefined && bytes < MEMORY_LIMIT_BYTES_MIN)
+    throw new InvalidInput('--memory-limit', line.text('memory-limit'), 'must be at least 128MiB');
+  return bytes;
 }
 
 function parseLog(line: CommandLine, surroundings: Surroundings): LoggingOptions {

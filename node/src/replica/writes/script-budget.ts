@@ -17,31 +17,6 @@ import type { Applier } from '../apply/applier.ts';
 import { leaderBundle } from './space-limit-proposer.ts';
 
 const MIB = 1024 * 1024;
-/** The memory of Node.js, the young generation of the heap, and the buffers of a replica with little data. */
-const BASE_BYTES = 160 * MIB;
-/**
- * A script gets a third of the rest: a long string briefly exists twice, and garbage is not collected at
- * once.
- */
-const SHARES = 3;
-/** The image gives the heap this share of the memory. */
-const HEAP_SHARE = 3 / 4;
-/** The scripts of common libraries need this much to be compiled. */
-const AFFORDABLE_BYTES_MIN = 16 * MIB;
-
-/**
- * Returns the memory that a process should plan with. A heap limit below the image's default is treated like
- * a smaller machine.
- */
-export function usableMemoryBytes(limits: { heapBytes: number; memoryBytes: number }): number {
-  return Math.min(limits.memoryBytes, limits.heapBytes / HEAP_SHARE);
-}
-
-/** Returns the largest budget for a process with this much memory, rounded to whole MiB. */
-export function affordableScriptBytes(memoryBytes: number): number {
-  const bytes = Math.round((memoryBytes - BASE_BYTES) / SHARES / MIB) * MIB;
-  return Math.min(Math.max(bytes, AFFORDABLE_BYTES_MIN), SCRIPT_BUDGET_BYTES_MAX);
-}
 
 export interface ScriptBudgetOptions {
   readonly self: ReplicaId;

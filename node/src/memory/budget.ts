@@ -1,0 +1,110 @@
+/**
+ * Divides the memory of a replica into shares. Every bound on memory is derived from one of them, so that the
+ * parts of a replica cannot together take more than it has. `docs/memory.md` has the resulting table.
+ */
+
+const MIB = 1024 * 1024;
+const GIB = 1024 * MIB;
+
+export interface MemoryBudget {
+  /** The memory that the process must not exceed. */
+  readonly limitBytes: number;
+  /** The largest data size that this replica can hold. The lowest value of all members is the safe quota. */
+  readonly dataBytes: number;
+  /**
+   * What one script, transaction, reply or large request may build. The lowest value of all members is agreed
+   * through the log (`agreedScriptMemory`), and only the agreed value may decide the result of an entry.
+   */
+  readonly commandBytes: number;
+  /** The requests and replies of all Redis and HTTP clients together. */
+  readonly clientsBytes: number;
+  /**
+   * Each queue of log entries: pending, forwarded, unwritten and unapplied. An empty queue must still accept
+   * one larger entry, which `commandBytes` pays for.
+   */
+  readonly logBytes: number;
+  /** The applied entries that are kept for peers that are slightly behind. */
+  readonly logCacheBytes: number;
+  /** The history of changes from which watches can resume. */
+  readonly historyBytes: number;
+  /** The old versions of data that are kept for snapshots and long reads. */
+  readonly copiesBytes: number;
+}
+
+export interface MemoryLimits {
+  /** The limit of the cgroup or of `--memory-limit`, or else the memory of the machine. */
+  readonly memoryBytes: number;
+  /** The limit of the old generation of the JavaScript heap, if it is known. */
+  readonly heapBytes?: number;
+}
+
+/** Node.js, the compiled code and the threads of a replica without data. */
+const RUNTIME_BYTES = 108 * MIB;
+/** The launchers give the heap this share of the memory. */
+const HEAP_SHARE = 3 / 4;
+
+/** The data share at some limits. It is interpolated between them. */
+const DATA_AT: readonly (readonly [limitBytes: number, dataBytes: number])[] = [
+  [0, 0],
+  [192 * MIB, 8 * MIB],
+  [256 * MIB, 36 * MIB],
+  [GIB, 616 * MIB],
+  [4 * GIB, 2464 * MIB],
+];
+/** Above the table, the data gets this share of any further memory. The rest allows for fragmentation. */
+const FURTHER_DATA_SHARE = 3 / 4;
+
+/** A part of the working memory, which is what the runtime and the data leave. */
+interface Share {
+  readonly fraction: number;
+  readonly mebibytesMin: number;
+  readonly mebibytesMax: number;
+}
+
+/**
+ * The fractions leave room for garbage and fragmentation only while some of the shares are unused, as they
+ * nearly always are. `MemoryGuard` watches the real memory for the other case.
+ */
+const SHARES = {
+  // The scripts of common libraries need the minimum to be compiled.
+  command: { fraction: 2 / 7, mebibytesMin: 16, mebibytesMax: 1024 },
+  clients: { fraction: 1 / 5, mebibytesMin: 16, mebibytesMax: 2048 },
+  log: { fraction: 1 / 32, mebibytesMin: 2, mebibytesMax: 64 },
+  logCache: { fraction: 1 / 64, mebibytesMin: 1, mebibytesMax: 16 },
+  history: { fraction: 1 / 32, mebibytesMin: 2, mebibytesMax: 64 },
+  copies: { fraction: 1 / 8, mebibytesMin: 8, mebibytesMax: 4096 },
+} satisfies Record<string, Share>;
+
+/** All shares are whole MiB, so that replicas of nearly the same size agree on them. */
+export function memoryBudget({ memoryBytes, heapBytes = Infinity }: MemoryLimits): MemoryBudget {
+  // Commands build their results in the heap, so for them a small heap is like a small machine.
+  const commandLimitBytes = Math.min(memoryBytes, heapBytes / HEAP_SHARE);
+  return {
+    limitBytes: memoryBytes,
+    dataBytes: dataBytesOf(memoryBytes),
+    commandBytes: shareOf(commandLimitBytes, SHARES.command),
+    clientsBytes: shareOf(memoryBytes, SHARES.clients),
+    logBytes: shareOf(memoryBytes, SHARES.log),
+    logCacheBytes: shareOf(memoryBytes, SHARES.logCache),
+    historyBytes: shareOf(memoryBytes, SHARES.history),
+    copiesBytes: shareOf(memoryBytes, SHARES.copies),
+  };
+}
+
+function dataBytesOf(limitBytes: number): number {
+  let [fromLimit, fromData] = [0, 0];
+  let slope = FURTHER_DATA_SHARE;
+  for (const [limit, data] of DATA_AT) {
+    if (limit > limitBytes) {
+      slope = (data - fromData) / (limit - fromLimit);
+      break;
+    }
+    [fromLimit, fromData] = [limit, data];
+  }
+  return Math.max(1, Math.round((fromData + slope * (limitBytes - fromLimit)) / MIB)) * MIB;
+}
+
+function shareOf(limitBytes: number, { fraction, mebibytesMin, mebibytesMax }: Share): number {
+  const workingBytes = limitBytes - RUNTIME_BYTES - dataBytesOf(limitBytes);
+  return Math.min(Math.max(Math.round((workingBytes * fraction) / MIB), mebibytesMin), mebibytesMax) * MIB;
+}
