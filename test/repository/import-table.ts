@@ -36,7 +36,7 @@ const KV_STORE_COMMAND_IMPORTS = [
 export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // The pure parts: values in, values out.
   'node/src/paxos': [],
-  'node/src/lua': [],
+  'node/src/lua': ['node/src/liveness/progress-counter.ts'],
   // What Redis defines, and both servers and clients need: replies, numbers, patterns.
   'node/src/redis': [],
   'node/src/kv': ['node/src/kv/', 'node/src/redis/'],
@@ -47,7 +47,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/kv/collections/pages/sequence.ts',
     'node/src/redis/',
   ],
-  'node/src/kv/work': [...KV_BASICS, 'node/src/kv/keyspace/'],
+  'node/src/kv/work': [...KV_BASICS, 'node/src/liveness/progress-counter.ts', 'node/src/kv/keyspace/'],
   'node/src/kv/collections': [
     ...KV_BASICS,
     'node/src/kv/heap/',
@@ -205,6 +205,9 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The memory budget of a replica, and the guard of its real memory.
   'node/src/memory': ['node:'],
+
+  // The thread that reports a busy replica as alive, to peers and probes.
+  'node/src/liveness': ['node:'],
 
   // How tests of any folder wait.
   'node/src/testing': ['node:'],

@@ -11,7 +11,7 @@ import { messageText } from '../../src/replica/peers/message-text.ts';
 import { ScenarioReplica } from './replica.ts';
 import { nameOf } from './transcript.ts';
 
-/** Time passes in steps: a core that is not ticked for 600 ms believes that its process stood still. */
+/** Time passes in steps: a core that is not ticked for 100 ms assumes that its process was paused. */
 const TICK_STEP_MS = 50;
 /** Entries in one answer to a fetch: few, so that a story shows several. */
 const FETCH_ENTRIES_MAX = 2;

@@ -6,6 +6,7 @@
  * footprint adds the overhead of the host, and is limited by what the machines can afford. Cluster version 3
  * does not limit the footprint.
  */
+import { noteProgress } from '../liveness/progress-counter.ts';
 
 /** Ends a run. It is no `LuaError`, so `pcall` does not catch it. */
 export class BudgetExceeded extends Error {
@@ -47,6 +48,7 @@ const FREE_LIST_LENGTH_MAX = 32;
 
 /** A step is about as much work as one simple operation of the language. */
 export function spendSteps(count: number): void {
+  noteProgress();
   if ((budget.steps -= count) < 0) throw new BudgetExceeded('steps');
 }
 

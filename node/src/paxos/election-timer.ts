@@ -30,6 +30,16 @@ export class ElectionTimer {
       : nowMs + electionMinMs + this.#random() * (electionMaxMs - electionMinMs);
   }
 
+  /** Extends the timeout by a time in which this replica did not run, and so could not hear a leader. */
+  notePause(pausedMs: number): void {
+    this.#atMs += pausedMs;
+  }
+
+  /** Ends the timeout now. */
+  expire(nowMs: number): void {
+    this.#atMs = nowMs;
+  }
+
   /**
    * Shortens the timeout after the link to the leader has broken, which strongly suggests that it has failed.
    * If it has not, the replicas that still hear the leader refuse the pre-vote.

@@ -247,23 +247,6 @@ test('a leader whose disk is done with everything stays, idle or not', () => {
   assert.equal(replica.core.role, 'leader');
 });
 
-test('a leader whose process stood still steps down before it does anything else', () => {
-  const replica = new CoreUnderTest(A, restored());
-  lead(replica);
-  replica.read(1);
-  const step = replica.tick(700, 700);
-  assert.equal(replica.core.leader, undefined);
-  assert.deepEqual(step.messages, []);
-  assert.deepEqual(step.reads, [{ id: 1, index: 0 }]);
-});
-
-test('a follower whose process stood still does not campaign at once', () => {
-  const replica = new CoreUnderTest(B, restored({ promised: ballot(1, A) }));
-  replica.hear(A, heartbeat(1, A));
-  assert.deepEqual(replica.tick(5_000, 5_000).messages, []);
-  assert.deepEqual(replica.tick(TIMING.electionMinMs - 50).messages, []);
-});
-
 test('a removed candidate gets no promise; an unknown one does, as it may have been promoted', () => {
   const active = { from: 2, configuration: configuration([A, B], 4, [], [C]) };
   const voter = new CoreUnderTest(A, restored({ configurations: [active], chosen: 9 }));

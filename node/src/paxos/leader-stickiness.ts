@@ -11,6 +11,8 @@ export class LeaderStickiness {
   readonly #lease: LeaseGrant;
   /** When the current leader was last heard. */
   #heardAtMs = Number.NEGATIVE_INFINITY;
+  /** When the current leader last sent a pulse. */
+  #busyAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(timing: Timing) {
     this.#timing = timing;
@@ -28,9 +30,25 @@ export class LeaderStickiness {
     this.#heardAtMs = nowMs;
   }
 
+  heardPulse(nowMs: number): void {
+    this.#heardAtMs = nowMs;
+    this.#busyAtMs = nowMs;
+  }
+
+  isLeaderBusy(nowMs: number): boolean {
+    return nowMs - this.#busyAtMs < this.#timing.electionMinMs;
+  }
+
+  /** A time in which this replica did not run is not counted as silence. The lease is not extended. */
+  notePause(pausedMs: number): void {
+    this.#heardAtMs += pausedMs;
+    this.#busyAtMs += pausedMs;
+  }
+
   /** Called when the link to the leader breaks. The leader's lease still holds. */
   lost(): void {
     this.#heardAtMs = Number.NEGATIVE_INFINITY;
+    this.#busyAtMs = Number.NEGATIVE_INFINITY;
   }
 
   /** Returns false if no lease was requested, or if it is too long to grant. */

@@ -10,7 +10,7 @@ import { type Entry, NOOP, type Value } from './entry.ts';
 import { LeaseTerm } from './lease.ts';
 import type { Accepted, HeartbeatReply, ReadIndexRequest } from './message.ts';
 import { newProgress, type Progress } from './progress.ts';
-import { heardSince, quorumClockMs, quorumHeardAtMs } from './quorum-times.ts';
+import { aliveSince, quorumClockMs, quorumHeardAtMs } from './quorum-times.ts';
 import { ReadRounds } from './read-rounds.ts';
 import type { StepBuilder } from './step.ts';
 import { ReplicationStream } from './replication-stream.ts';
@@ -25,7 +25,7 @@ export const TRANSFER_MS_MAX = 1_000;
 
 interface Transfer {
   readonly to: ReplicaId;
-  readonly untilMs: number;
+  untilMs: number;
   /** True once `campaignNow` has been sent to the target. */
   isNotified: boolean;
 }
@@ -279,6 +279,22 @@ export class Leader {
     this.#sendHeartbeats(nowMs, out);
   }
 
+  onPulse(from: ReplicaId, nowMs: number): void {
+    const progress = this.#stream.progress.get(from);
+    if (progress !== undefined) progress.busyAtMs = nowMs;
+  }
+
+  /** Extends every timeout by a time in which this replica did not run. The lease is never extended. */
+  notePause(pausedMs: number): void {
+    this.#ownMarkAtMs += pausedMs;
+    if (this.#transfer !== undefined) this.#transfer.untilMs += pausedMs;
+    for (const progress of this.#stream.progress.values()) {
+      progress.responsiveAtMs += pausedMs;
+      progress.busyAtMs += pausedMs;
+      progress.repeatedAtMs = Math.max(progress.advancedAtMs, progress.repeatedAtMs) + pausedMs;
+    }
+  }
+
   onLinkUp(peer: ReplicaId, nowMs: number, out: StepBuilder): void {
     if (!this.#stream.onLinkUp(peer)) return;
     this.#sendHeartbeats(nowMs, out);
@@ -307,19 +323,28 @@ export class Leader {
   }
 
   /**
-   * True while a quorum has replied recently, no newer ballot is known, and the local disk keeps up. A leader
-   * with a stalled disk still sends heartbeats, so it has to step down by itself.
+   * True while a quorum is alive, no newer ballot is known, and the local disk keeps up. A leader with a
+   * stalled disk still sends heartbeats, so it has to step down by itself, unless no other can replace it.
    */
   isHealthy(nowMs: number): boolean {
     const timeoutMs = this.#timing.electionMaxMs;
-    const heard = heardSince(this.#self, this.#stream.progress, nowMs - timeoutMs);
+    const heard = aliveSince(this.#self, this.#stream.progress, nowMs - timeoutMs);
     const diskStalls = this.#own.mark < this.#last && nowMs - this.#ownMarkAtMs > 2 * timeoutMs;
     return (
-      !diskStalls &&
+      (!diskStalls || this.#isQuorumWith([])) &&
       !this.#superseded &&
       !this.#isOver &&
       this.#acceptor.configurations.isQuorumFrom(this.#acceptor.chosen + 1, heard)
     );
+  }
+
+  /** True while a quorum is alive, but only with members that have recently been busy. */
+  waitsForBusyQuorum(nowMs: number): boolean {
+    const sinceMs = nowMs - this.#timing.electionMinMs;
+    const { progress } = this.#stream;
+    const alive = [...aliveSince(this.#self, progress, sinceMs)];
+    const idle = alive.filter((id) => (progress.get(id)?.busyAtMs ?? Number.NEGATIVE_INFINITY) < sinceMs);
+    return idle.length < alive.length && this.#isQuorumWith(alive) && !this.#isQuorumWith(idle);
   }
 
   #roomInWindow(): boolean {
@@ -366,6 +391,7 @@ export class Leader {
     const progress = this.#stream.progress.get(from);
     if (progress === undefined) return undefined;
     progress.heardAtMs = nowMs;
+    progress.responsiveAtMs = nowMs;
     progress.clockMs = message.clockMs;
     progress.clockAtMs = nowMs;
     return progress;

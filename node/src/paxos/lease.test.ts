@@ -84,7 +84,7 @@ test('a read is judged by its own time, not by that of the last tick', () => {
   const { replica, own } = leader();
   const { round, sentAtMs } = beat(replica);
   replica.hear(B, reply(own, round));
-  // The process was paused after its last tick, but not for long enough to step down.
+  // The process was paused after its last tick.
   assert.deepEqual(replica.step({ kind: 'read', id: 1, nowMs: sentAtMs + 550 }).reads, []);
   assert.equal(replica.core.role, 'leader');
 });

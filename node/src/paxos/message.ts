@@ -223,6 +223,11 @@ export type Event =
   | { readonly kind: 'newSlotApplied' }
   /** An operator ends the quarantine. */
   | { readonly kind: 'trust' }
+  /**
+   * The peer cannot answer now, because it is busy, but it is making progress. `leader` is its
+   * `Paxos.supportedLeader`. A pulse only postpones timeouts: it grants no lease and confirms no read.
+   */
+  | { readonly kind: 'pulse'; readonly from: ReplicaId; readonly leader: ReplicaId | undefined }
   | { readonly kind: 'linkUp'; readonly peer: ReplicaId }
   | { readonly kind: 'linkDown'; readonly peer: ReplicaId };
 

@@ -149,6 +149,25 @@ export class Paxos {
     return this.#role.kind === 'following' ? this.#role.leader : undefined;
   }
 
+  /**
+   * The replica whose leadership this one supports, as its pulses report: itself while it leads, and
+   * otherwise the other replica whose ballot it has promised.
+   */
+  get supportedLeader(): ReplicaId | undefined {
+    if (this.#role.kind === 'leading') return this.#self;
+    const { round, replica } = this.#acceptor.promised;
+    return round === 0 || replica === this.#self || !this.#mayAnswerLeader ? undefined : replica;
+  }
+
+  /**
+   * True while requests wait for a peer that has recently reported being busy and making progress. On a
+   * follower that peer is the leader. On a leader it is a voter without which there is no quorum.
+   */
+  get waitsForBusyPeer(): boolean {
+    if (this.#role.kind === 'leading') return this.#role.waitsForBusyQuorum(this.#nowMs);
+    return this.leader !== undefined && this.#leaderStickiness.isLeaderBusy(this.#nowMs);
+  }
+
   /** This replica's leadership, if it currently leads. */
   get leadership(): Leader | undefined {
     return this.#role.kind === 'leading' ? this.#role : undefined;
@@ -188,6 +207,9 @@ export class Paxos {
       case 'announce':
         this.leadership?.announce(this.#nowMs, out);
         break;
+      case 'pulse':
+        this.#onPulse(event.from, event.leader, out);
+        break;
       case 'linkUp':
         this.#onLinkUp(event.peer, out);
         break;
@@ -217,19 +239,48 @@ export class Paxos {
     this.#acceptor.window.trim(slot, Math.max(withheldThrough, this.leadership?.streamedThrough ?? slot));
   }
 
+  /**
+   * Ticks are much more frequent than heartbeats, so a longer gap means that this replica was busy or paused.
+   * It could not hear its peers during that time, which therefore does not count against them. A leader that
+   * has been replaced in the meantime learns it from the first refusal, and its lease has expired.
+   */
   #passTime(nowMs: number, out: StepBuilder): void {
-    const stalled = this.#started && nowMs - this.#nowMs > this.#timing.electionMinMs;
+    const pausedMs = nowMs - this.#nowMs - this.#timing.heartbeatMs;
     this.#nowMs = Math.max(nowMs, this.#nowMs);
-    if (!this.#started) {
-      this.#started = true;
-      this.#leaderStickiness.start(nowMs, this.#acceptor.promised);
-      if (this.#acceptor.confirmPromise(out)) this.#awaitPromise(out);
-      this.#delayElection();
-    }
-    if (!stalled) return;
-    // The process was paused, and another replica may have become the leader in the meantime. A leader steps
-    // down, and a follower gives its leader time to be heard.
-    return this.#role.kind === 'leading' ? this.#follow(undefined, out) : this.#delayElection();
+    if (!this.#started) return this.#start(out);
+    if (pausedMs <= 0) return;
+    this.#election.notePause(pausedMs);
+    this.#leaderStickiness.notePause(pausedMs);
+    this.leadership?.notePause(pausedMs);
+  }
+
+  #start(out: StepBuilder): void {
+    this.#started = true;
+    if (this.#acceptor.confirmPromise(out)) this.#awaitPromise(out);
+    if (this.#resumesAlone) return this.#election.expire(this.#nowMs);
+    this.#leaderStickiness.start(this.#nowMs, this.#acceptor.promised);
+    this.#delayElection();
+  }
+
+  /**
+   * True for a sole voter whose last promise was to itself. It has no leader to wait for, and any lease that
+   * it granted to another replica ended with that promise.
+   */
+  get #resumesAlone(): boolean {
+    const { promised, configurations, chosen } = this.#acceptor;
+    const isSoleVoter = configurations.isQuorumFrom(chosen + 1, new Set([this.#self]));
+    return isSoleVoter && promised.replica === this.#self && this.#quarantine === undefined;
+  }
+
+  /** A pulse counts only between a leader and a replica that has promised its ballot. */
+  #onPulse(from: ReplicaId, leader: ReplicaId | undefined, out: StepBuilder): void {
+    if (!this.#linked.has(from)) return;
+    if (leader === this.#self) return this.leadership?.onPulse(from, this.#nowMs);
+    if (leader !== from || this.#acceptor.promised.replica !== from) return;
+    // A new leader may become busy before its first heartbeat has left.
+    if (this.leader !== from) this.#follow(from, out);
+    this.#leaderStickiness.heardPulse(this.#nowMs);
+    this.#delayElection();
   }
 
   #onTick(clockMs: number, out: StepBuilder): void {

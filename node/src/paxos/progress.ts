@@ -19,6 +19,12 @@ export interface Progress {
   deferredBytes: number;
   /** When the member last answered at all. */
   heardAtMs: number;
+  /**
+   * When the member last answered, and when it last sent a pulse, for timeouts. Each pause of the leader
+   * moves both times forward by its duration.
+   */
+  responsiveAtMs: number;
+  busyAtMs: number;
   /** When `reported` last increased, or the stream was last rewound. */
   advancedAtMs: number;
   /**
@@ -45,6 +51,8 @@ export function newProgress(id: ReplicaId, nowMs: number, repeatMs: number): Pro
     deferredSlots: 0,
     deferredBytes: 0,
     heardAtMs: nowMs,
+    responsiveAtMs: nowMs,
+    busyAtMs: Number.NEGATIVE_INFINITY,
     advancedAtMs: nowMs,
     repeatMs,
     repeatedAtMs: nowMs,

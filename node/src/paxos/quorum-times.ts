@@ -35,9 +35,11 @@ export function quorumHeardAtMs(
   return quorumMark(configuration, (id) => (id === self ? nowMs : (answers.get(id)?.heardAtMs ?? 0)));
 }
 
-/** Returns the replicas that have replied at `sinceMs` or later. This replica always counts. */
-export function heardSince(self: ReplicaId, answers: Answers, sinceMs: number): ReadonlySet<ReplicaId> {
-  const heard = new Set([self]);
-  for (const { id, heardAtMs } of answers.values()) if (heardAtMs >= sinceMs) heard.add(id);
-  return heard;
+/** Returns this replica, and those that have replied or sent a pulse at `sinceMs` or later. */
+export function aliveSince(self: ReplicaId, answers: Answers, sinceMs: number): Set<ReplicaId> {
+  const alive = new Set([self]);
+  for (const { id, responsiveAtMs, busyAtMs } of answers.values()) {
+    if (responsiveAtMs >= sinceMs || busyAtMs >= sinceMs) alive.add(id);
+  }
+  return alive;
 }

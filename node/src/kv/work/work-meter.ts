@@ -1,3 +1,5 @@
+import { noteProgress } from '../../liveness/progress-counter.ts';
+
 /**
  * Counts the work that commands do. One unit is the cost of changing one key (2 to 4 µs). The limits of
  * transactions and scripts are expressed in this unit, and long tasks use it to decide when to yield.
@@ -19,11 +21,13 @@ export class WorkMeter {
 
   charge(units: number): void {
     this.#counted += units;
+    noteProgress();
   }
 
   /** Charges work that other replicas may not have to do, such as that of a cache miss. */
   chargeLocally(units: number): void {
     this.#uncounted += units;
+    noteProgress();
   }
 
   /** Counts from 0 again. Replicas must agree on the count, and rounding depends on where a sum starts. */

@@ -9,7 +9,7 @@ import { Paxos } from '../paxos.ts';
 import { TIMING } from '../timing.ts';
 import { A, B, C, commands, configuration } from './members.ts';
 
-/** The core assumes that it was paused if ticks are more than 600 ms apart. */
+/** The core assumes that it was paused if ticks are more than 100 ms apart. */
 const TICK_STEP_MS = 50;
 
 export class CoreUnderTest {
