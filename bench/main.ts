@@ -11,9 +11,11 @@ import { LOAD_GROUPS } from './load.ts';
 import { measure } from './measure.ts';
 import { parseBenchOptions } from './options.ts';
 import { measureOutages } from './outage.ts';
+import { describeScenarios } from './overload/scenario-report.ts';
+import { measureScenarios } from './overload/scenarios.ts';
 import { isOnPath } from './processes.ts';
 import { ratiosOf } from './ratios.ts';
-import { describeResults, resultsRecord } from './report.ts';
+import { describeResults, plain, resultsRecord } from './report.ts';
 import type { System } from './system.ts';
 import { etcd } from './systems/etcd.ts';
 import { paxoskv, paxoskvWithFewKeys } from './systems/paxoskv.ts';
@@ -43,15 +45,25 @@ try {
     console.error(`starting ${system.name}: ${system.setting}`);
     await system.start(path.join(directory, system.name), options.keys);
   }
-  const { loads, outages, keys, rounds, runSeconds } = options;
+  const { loads, outages, keys, rounds, runSeconds, scenarios, scenarioSeconds } = options;
   // First, since loads change what is stored.
   const outageTimes = await measureOutages(systems, outages, rounds, progress);
   const measurements = await measure(systems, loads, keys, rounds, runSeconds, progress);
+  const scenarioFigures = await measureScenarios(systems, scenarios, rounds, scenarioSeconds, progress);
   const ratios = ratiosOf(measurements, loads, outageTimes);
   const settings = Object.fromEntries(systems.map((system) => [system.name, system.setting]));
-  const record = resultsRecord(measurements, ratios, { keys, rounds, runSeconds, settings }, outageTimes);
+  const record = {
+    ...resultsRecord(
+      measurements,
+      ratios,
+      { keys, rounds, runSeconds, scenarioSeconds, settings },
+      outageTimes,
+    ),
+    scenarios: plain(scenarioFigures),
+  };
 
-  console.log(`\n${describeResults(measurements, ratios, outageTimes)}\n`);
+  const reports = [describeResults(measurements, ratios, outageTimes), describeScenarios(scenarioFigures)];
+  console.log(`\n${reports.filter((text) => text !== '').join('\n\n')}\n`);
   const name = `${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}Z`;
   keep(`${name}.json`, `${JSON.stringify(record, undefined, 2)}\n`);
   if (options.curve) keep(`${name}.svg`, drawCurves(curvesOf(measurements, LOAD_GROUPS.curve)));

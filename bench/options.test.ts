@@ -36,6 +36,12 @@ test('parseBenchOptions() takes groups and single loads, each load once', () => 
   assert.deepEqual([options.keys, options.besideFewKeys], [5_000_000, true]);
 });
 
+test('parseBenchOptions() gives the loads of scenarios ten seconds, unless told otherwise', () => {
+  const options = parsed('--only', 'overload');
+  assert.deepEqual([options.scenarios, options.scenarioSeconds, options.loads], [['overload'], 10, []]);
+  assert.equal(parsed('--only', 'fairness', '--seconds', '3').scenarioSeconds, 3);
+});
+
 test('parseBenchOptions() names the rule that an option breaks', () => {
   assert.throws(() => parseBenchOptions(['--rounds', '0']), /^InvalidInput: --rounds must be a whole number/);
   assert.throws(

@@ -4,11 +4,15 @@ import { InvalidInput } from '../node/src/errors.ts';
 import { type Environment, refuseOptionsOfNpm } from '../node/src/cli/npm-options.ts';
 import { KEYS, type Load, LOAD_GROUPS, QUICK_LOADS } from './load.ts';
 import { type Outage, OUTAGES } from './outage.ts';
+import { type Scenario, SCENARIOS } from './overload/scenarios.ts';
 
 export interface BenchOptions {
   /** Each name once. */
   readonly loads: readonly Load[];
   readonly outages: readonly Outage[];
+  readonly scenarios: readonly Scenario[];
+  /** How long each load of a scenario lasts. */
+  readonly scenarioSeconds: number;
   /** Draws latency against throughput. */
   readonly curve: boolean;
   /** How many keys each system stores first, and the loads draw from. */
@@ -24,12 +28,14 @@ export interface BenchOptions {
 }
 
 const QUICK_RUN_SECONDS = 1.5;
+/** Several times the deadline of a request, so that a backlog has time to turn into errors. */
+const SCENARIO_SECONDS = 10;
 const RUN_SECONDS_MAX = 600;
 const ROUNDS_MAX = 100;
 /** What redis-benchmark can draw from. */
 const KEYS_MAX = 1_000_000_000;
 
-type Group = keyof typeof LOAD_GROUPS | Outage;
+type Group = keyof typeof LOAD_GROUPS | Outage | Scenario;
 
 const GROUPS: Readonly<Record<Group, string>> = {
   put: 'writes: 1, 50 and 1,000 clients, and 50 with pipelines of 16',
@@ -42,6 +48,8 @@ const GROUPS: Readonly<Record<Group, string>> = {
   curve: 'writes of 1 to 1,000 clients: latency against throughput, as an SVG (5 minutes)',
   restart: 'all servers restart: time until a write is acknowledged',
   failover: 'the leader is killed: time until a write is acknowledged',
+  overload: 'one, two and ten times the capacity: goodput, errors, elections and memory (5 minutes)',
+  fairness: 'the latency of light clients beside pipelines, long scripts and 1 MiB values (4 minutes)',
 };
 const DEFAULT_ONLY = 'put,get,follower';
 /** Options that stand for a value of `--only`. */
@@ -64,7 +72,12 @@ const SPECS: readonly OptionSpec[] = [
     help: 'runs of each load on each system, restarts, failovers',
     fallback: '3',
   },
-  { name: 'seconds', value: 'N', help: 'duration of a run', fallback: '4' },
+  {
+    name: 'seconds',
+    value: 'N',
+    help: `duration of a run; in overload and fairness ${SCENARIO_SECONDS} unless given`,
+    fallback: '4',
+  },
   {
     name: 'keys',
     value: 'N',
@@ -93,6 +106,8 @@ export function parseBenchOptions(
   return Object.freeze({
     loads: loadsOf(names),
     outages: OUTAGES.filter((outage) => names.includes(outage)),
+    scenarios: SCENARIOS.filter((scenario) => names.includes(scenario)),
+    scenarioSeconds: line.has('seconds') ? line.integer('seconds', 1, RUN_SECONDS_MAX) : SCENARIO_SECONDS,
     curve: names.includes('curve'),
     keys: line.integer('keys', 1, KEYS_MAX),
     besideFewKeys: line.has('keys'),

@@ -6,7 +6,7 @@ import { medianOf, type Ratio, type Ratios } from './ratios.ts';
 
 /** Three significant digits: the machine is not steadier than that. */
 const DIGITS = 3;
-const MEGABYTE = 1e6;
+export const MEGABYTE = 1e6;
 
 type Figure = (each: Measurement) => number | undefined;
 
@@ -86,11 +86,11 @@ export function resultsRecord(
   };
 }
 
-function plain(bySystems: ReadonlyMap<string, ReadonlyMap<string, unknown>>): Record<string, unknown> {
+export function plain(bySystems: ReadonlyMap<string, ReadonlyMap<string, unknown>>): Record<string, unknown> {
   return Object.fromEntries([...bySystems].map(([name, bySystem]) => [name, Object.fromEntries(bySystem)]));
 }
 
-function worstOf(values: readonly (number | undefined)[]): number | undefined {
+export function worstOf(values: readonly (number | undefined)[]): number | undefined {
   const known = values.filter((value) => value !== undefined);
   return known.length === 0 ? undefined : Math.max(...known);
 }
@@ -104,14 +104,14 @@ function rounded(value: number): number {
   return Number(value.toPrecision(DIGITS));
 }
 
-function format(value: number | undefined): string {
+export function format(value: number | undefined): string {
   return value === undefined
     ? '-'
     : rounded(value).toLocaleString('en', { maximumSignificantDigits: DIGITS });
 }
 
 /** In columns: the first is text, the others stand right. */
-function textOf(rows: readonly (readonly string[])[]): string {
+export function textOf(rows: readonly (readonly string[])[]): string {
   const widths = rows[0]?.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0))) ?? [];
   return rows
     .map((row) =>

@@ -31,6 +31,8 @@ export interface System {
   pids(): number[];
   /** Sends that many operations to the leader or to a follower, about keys that are drawn from so many. */
   run(load: Load, operations: number, keys: number): Promise<LoadResult>;
+  /** The Redis ports of all servers, once they are ready. Absent if they speak another protocol. */
+  redisPorts?(): Promise<number[]>;
   disturbances?(): Promise<Disturbances>;
   /**
    * Stops all servers and starts them again: milliseconds from the start to the first write that is

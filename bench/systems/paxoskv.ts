@@ -33,6 +33,10 @@ export function paxoskv(program = REPLICA_PROGRAM): System {
       const index = load.at === 'follower' ? followerOf(leader) : leader;
       return await runRedisBenchmark(cluster.redisPort(index), load, operations, keys);
     },
+    async redisPorts() {
+      await cluster.leader();
+      return Array.from({ length: REPLICAS }, (_, index) => cluster.redisPort(index));
+    },
     disturbances: () => cluster.disturbances(),
     restart: () => cluster.restart(),
     killLeader: () => cluster.killLeader(),

@@ -38,6 +38,7 @@ export function redis(): System {
     },
     pids: () => (server === undefined ? [] : [server.pid]),
     run: (load, operations, keys) => runRedisBenchmark(port, load, operations, keys),
+    redisPorts: async () => [port],
     async restart() {
       await server?.stop();
       server = new ServerProcess('redis-server', args);
