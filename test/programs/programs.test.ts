@@ -8,7 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../node/src/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { BROADCAST } from './testing/guarantees.ts';
-import { install } from './testing/languages.ts';
+import { installAll } from './testing/languages.ts';
 import { PROGRAMS } from './testing/program-list.ts';
 import { ProgramRun } from './testing/program-run.ts';
 import { startService } from './testing/service.ts';
@@ -26,10 +26,7 @@ const RUSH_MS = 400;
 const wanted = new RegExp(process.env['PAXOSKV_TEST_PROGRAMS'] ?? '', 'i');
 const programs = PROGRAMS.filter(({ name }) => wanted.test(name));
 assert(programs.length > 0, `PAXOSKV_TEST_PROGRAMS: no program's name matches ${wanted.source}`);
-const languages = new Set(programs.map(({ language }) => language));
-const skipped = new Map(
-  await Promise.all(Array.from(languages, async (language) => [language, await install(language)] as const)),
-);
+const skipped = await installAll(programs.map(({ language }) => language));
 
 async function leaderToKill(cluster: RealCluster): Promise<number> {
   return await eventually('a replica leads that may be killed', async () => {

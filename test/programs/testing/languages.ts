@@ -2,17 +2,21 @@
  * Installs the programs of each language at their fixed versions, apart from the dependencies of the product.
  */
 import { execFile, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 
-export type Language = 'node' | 'python' | 'go' | 'ruby';
+export type Language = 'node' | 'python' | 'go' | 'ruby' | 'java';
 export type CommandLine = readonly [string, ...string[]];
 
 const CACHE = path.join(import.meta.dirname, '../../../node_modules/.cache/programs');
 const PYTHON_ENVIRONMENT = path.join(CACHE, 'python');
 export const PYTHON = path.join(PYTHON_ENVIRONMENT, 'bin/python');
 export const GO_APPLICATIONS = path.join(CACHE, 'go-applications');
+const JAVA_FOLDER = path.join(CACHE, 'java');
+/** A class path: Java itself expands the asterisk. */
+export const JAVA_LIBRARIES = path.join(JAVA_FOLDER, '*');
+const COPY_DEPENDENCIES = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
 
 /** What must be on the machine, and a command that succeeds if it is. */
 const NEEDS: Readonly<Record<Language, readonly [string, CommandLine]>> = {
@@ -23,14 +27,22 @@ const NEEDS: Readonly<Record<Language, readonly [string, CommandLine]>> = {
   ],
   go: ['Go', ['go', 'version']],
   ruby: ['Ruby with Sidekiq (Debian: ruby-sidekiq)', ['sidekiq', '--version']],
+  java: ['JDK 17 or newer with Maven', ['sh', '-c', 'javac --release 17 --version && mvn --version']],
 };
 
 export function folderOf(language: Language): string {
   return path.join(import.meta.dirname, '..', language);
 }
 
-/** Returns why the programs of a language are skipped, if they are. An installation that fails throws. */
-export async function install(language: Language): Promise<string | undefined> {
+/** Returns for each language why its programs are skipped, if they are. An installation that fails throws. */
+export async function installAll(
+  languages: readonly Language[],
+): Promise<ReadonlyMap<Language, string | undefined>> {
+  const installing = Array.from(new Set(languages), async (each) => [each, await install(each)] as const);
+  return new Map(await Promise.all(installing));
+}
+
+async function install(language: Language): Promise<string | undefined> {
   const [needed, [probe, ...probeArguments]] = NEEDS[language];
   if (spawnSync(probe, probeArguments).status !== 0) return `${needed} is not installed`;
   const cwd = folderOf(language);
@@ -56,6 +68,11 @@ export async function install(language: Language): Promise<string | undefined> {
         '-r',
         'requirements.txt',
       );
+    });
+  } else if (language === 'java') {
+    await whenChanged(path.join(cwd, 'pom.xml'), JAVA_FOLDER, async () => {
+      rmSync(JAVA_FOLDER, { recursive: true, force: true });
+      await run('mvn', '--batch-mode', '--quiet', COPY_DEPENDENCIES, `-DoutputDirectory=${JAVA_FOLDER}`);
     });
   }
   return undefined;
