@@ -7,7 +7,6 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
-import { COMMAND_KEYS_MAX } from '../node/src/kv/limits.ts';
 import { UNWRITTEN_BYTES_MAX } from '../node/src/replica/limits.ts';
 import { FAULTY_REPLICA, faultsNoticed, setFaults } from './testing/machine-faults.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
@@ -128,11 +127,11 @@ test('values of the maximum size from many clients at once are all taken, some a
   assert.ok(residentBytesMax(cluster.pid(0)) < RESIDENT_BYTES_MAX, String(residentBytesMax(cluster.pid(0))));
 });
 
-test('commands with as many keys as are allowed are done by all replicas alike, while others are served', async (t) => {
+test('commands with tens of thousands of keys are done by all replicas alike, while others are served', async (t) => {
   const cluster = await RealCluster.start(t, 3);
   const { redisPort } = cluster.address(await cluster.leader());
   const [good, client] = [await RespConnection.open(redisPort), await RespConnection.open(redisPort)];
-  const names = Array.from({ length: COMMAND_KEYS_MAX }, (_, index) => `k${index}`);
+  const names = Array.from({ length: 40_000 }, (_, index) => `k${index}`);
   await servedDuring(
     good,
     (async () => {

@@ -5,6 +5,7 @@ const KV_BASICS = [
   'node/src/kv/limits.ts',
   'node/src/kv/error-replies.ts',
   'node/src/kv/refused-command.ts',
+  'node/src/kv/growing-bytes.ts',
 ];
 const KV_COMMAND_IMPORTS = [
   ...KV_BASICS,

@@ -35,7 +35,6 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     bytes(redis.REQUEST_BYTES_MAX),
     count(redis.ARGUMENTS_MAX),
     count(data.COMMAND_KEYS_MAX),
-    count(data.OLDER_COMMAND_KEYS_MAX),
     count(data.TRANSACTION_COMMANDS_MAX),
     `${count(data.TRANSACTION_WORK_MIN)}, ${count(data.WORK_OF_SCRIPTS)} more with scripts, and ${data.WORK_OF_ARGUMENT} for each argument; at most ${count(data.TRANSACTION_WORK_MAX)}`,
     'the memory budget of a [script](scripts.md#the-budget)',

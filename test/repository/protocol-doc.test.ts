@@ -214,6 +214,7 @@ test('docs/protocol.md lists every kind of chunk with its number', () => {
     context,
   );
   store.state.definitions.set('setting', 'name', 'text');
+  store.executor.execute(INTERNAL.beginUpload, ['1-1-1', '10', '10'], context);
   const kinds = snapshotChunks(store).map((chunk) => String(chunk[8]));
   assert.deepEqual(
     tableOf('chunks').map(([number]) => number),

@@ -63,8 +63,9 @@ export function withRevisions(view: ViewContent, { certain, next }: Revisions): 
     deletions: view.deletions,
     sessions: view.sessions,
     definitions: view.definitions,
-    // The blocked clients belonged to the old cluster, so their waits are dropped.
+    // Blocked clients and unfinished requests belonged to the old cluster, so they are dropped.
     waits: [],
+    uploads: [],
     next(): RecordImage | undefined {
       const image = view.next();
       if (image === undefined || image.modifyRevision <= certain) return image;

@@ -17,6 +17,8 @@ import { SCRIPT, SCRIPT_ENDINGS, SCRIPT_SHA } from '../model/naive-scripts.ts';
 import type { Random } from '../random.ts';
 import { type Call, SessionClient } from './session-client.ts';
 import type { Time } from '../cluster/time.ts';
+import { uploadCall, type UploadConnection } from './uploaded-call.ts';
+import { SINCE } from '../../src/paxos/cluster-version.ts';
 import { drawCollectionRead, drawCollectionWrite } from './collection-calls.ts';
 
 export interface WorkloadOptions {
@@ -33,6 +35,8 @@ export interface WorkloadOptions {
   readonly sessionShare: number;
   /** Share of values that are long. */
   readonly largeShare: number;
+  /** Share of a client's turns in which it sends one write in pieces. */
+  readonly uploadShare: number;
   /** No new calls after this time, once so many operations are answered. */
   readonly endMs: number;
   readonly answersMin: number;
@@ -48,6 +52,7 @@ export function drawWorkloadOptions(random: Random, endMs: number, answersMin: n
     staleShare: random.pick([0, 0.2]),
     sessionShare: random.pick([0, 0.3, 0.8]),
     largeShare: random.pick([0, 0, 0.02]),
+    uploadShare: random.pick([0, 0, 0.1, 0.3]),
     endMs,
     answersMin,
   };
@@ -55,7 +60,7 @@ export function drawWorkloadOptions(random: Random, endMs: number, answersMin: n
 
 /** The same load for a client that changes nothing, and waits for nothing but its reads. */
 export function readingOnly(options: WorkloadOptions): WorkloadOptions {
-  return { ...options, readShare: 1, staleShare: 0, thinkMeanMs: 20, pipelineMax: 1 };
+  return { ...options, readShare: 1, staleShare: 0, uploadShare: 0, thinkMeanMs: 20, pipelineMax: 1 };
 }
 
 const codeOf = (name: string): number => {
@@ -109,6 +114,8 @@ export class Client implements ReplySink {
   /** It is making its calls: some may be answered at once. */
   #acts = false;
   #open = new Map<number, Operation>();
+  /** Receives the outcomes of the steps of an upload, by token. */
+  readonly #uploadSteps = new Map<number, (outcome: Outcome) => void>();
   #token = 0;
   #values = 0;
   readonly #session: SessionClient;
@@ -157,6 +164,8 @@ export class Client implements ReplySink {
       this.#remember(operation, outcome);
       this.#leaves ||= this.#random.chance(LEAVE_SHARE);
     }
+    this.#uploadSteps.get(token)?.(outcome);
+    this.#uploadSteps.delete(token);
     if (this.#open.size === 0 && !this.#acts) this.#think();
   }
 
@@ -192,6 +201,9 @@ export class Client implements ReplySink {
     if (!this.#isConnected || (this.#leaves && this.#open.size === 0)) this.#connect();
     const replica = this.#machine?.replica;
     if (replica === undefined || this.#open.size > 0) return this.#think();
+    const { uploadShare } = this.#options;
+    const mayUpload = uploadShare > 0 && replica.core.configurations.version >= SINCE.largeRequests;
+    if (mayUpload && this.#random.chance(uploadShare)) return this.#upload();
     const calls = this.#random.integer(1, this.#options.pipelineMax);
     let wrote = false;
     this.#acts = true;
@@ -204,6 +216,25 @@ export class Client implements ReplySink {
       if (path === 'read' && this.#mayBeStale(call)) this.#readStale(call);
       else this.#call(path, call);
     }
+    this.#endActing();
+  }
+
+  #upload(): void {
+    this.#acts = true;
+    const connection: UploadConnection = {
+      client: this.#number,
+      number: this.#token,
+      isOpen: () => this.#isConnected,
+      send: (call, done) => {
+        this.#uploadSteps.set(this.#token + 1, done);
+        this.#call('log', call);
+      },
+      ended: () => this.#endActing(),
+    };
+    uploadCall(this.#drawWrite(), connection, this.#random, this.#time);
+  }
+
+  #endActing(): void {
     this.#acts = false;
     if (this.#open.size === 0) return this.#think();
     // A client whose replica dies finds out sooner or later.

@@ -15,6 +15,7 @@ import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { BIT_COMMANDS, executeOnBits } from './naive-bits.ts';
 import { executeOnHash, HASH_COMMANDS, hashBytes, type NaiveHash, withoutExpired } from './naive-hashes.ts';
 import { NaiveScripts } from './naive-scripts.ts';
+import { BEGIN_UPLOAD_CODE, DROP_UPLOAD_CODE, NaiveUploads } from './naive-uploads.ts';
 import { NaiveSessions } from './naive-sessions.ts';
 import { isCausedByLimit } from '../checkers/whole-or-nothing.ts';
 import {
@@ -116,6 +117,7 @@ export class NaiveStore {
   /** The revision at which each key was last created. */
   #cameAt = new Map<string, number>();
   readonly scripts = new NaiveScripts();
+  readonly uploads = new NaiveUploads();
   readonly #sessions: NaiveSessions;
   #flushedAt = 0;
   /** Everything that ever changed, in order. */
@@ -161,6 +163,10 @@ export class NaiveStore {
       const execute = (): Reply => this.execute(Number(inner), own, nowMs);
       return this.#sessions.once(session, Number(sequence), fingerprint, execute);
     }
+    if (code >= BEGIN_UPLOAD_CODE && code <= DROP_UPLOAD_CODE)
+      return this.uploads.execute(code, args, this.scripts.budgetBytes, (...whole) =>
+        this.execute(...whole, nowMs),
+      );
     if (code !== TRANSACTION_CODE) {
       const command = named(code, args);
       return this.#refuseGrowth([command]) ?? this.perform(command, nowMs);

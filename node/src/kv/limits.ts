@@ -66,24 +66,31 @@ export const TXN_REPLY_BYTES_MAX = 16 * 1024 * 1024;
 export const VIEWS_OPEN_MAX = 16;
 
 /**
- * The maximum number of keys in a client's command, or in a whole transaction. `xargs` puts up to 30,000
- * short keys into one command. A logged command is applied atomically, without a pause. Deleting one key out
- * of a million took 8 to 12 µs on a busy processor, so this many take up to 0.4 s, which is less than the 0.6
- * s after which a leader is presumed dead. A command with more keys returns `ERR` and has no effect.
+ * The maximum number of keys in a command, or in a whole transaction: two for each of its commands. A command
+ * with more keys returns `ERR` and has no effect.
  */
-export const COMMAND_KEYS_MAX = 32_768;
+export const COMMAND_KEYS_MAX = 2_097_152;
+
+/** `COMMAND_KEYS_MAX` and `TRANSACTION_COMMANDS_MAX` for clients until the cluster has version 4. */
+export const VERSION_3_COMMAND_KEYS_MAX = 32_768;
 
 /** `COMMAND_KEYS_MAX` until the cluster has agreed on version 3. */
 export const OLDER_COMMAND_KEYS_MAX = 3_000;
 
-/**
- * The key limit for commands that are already in the log. All replicas must apply a command identically,
- * whichever replica accepted it. The limit leaves room for a later, faster release.
- */
+/** The key limit of version 3 for commands that are already in the log, whichever replica accepted them. */
 export const LOGGED_KEYS_MAX = 262_144;
 
 /** `LOGGED_KEYS_MAX` before version 3, and the limit for the commands of a transaction. */
 export const OLDER_LOGGED_KEYS_MAX = 10_000;
+
+/** A larger write passes through the log in pieces. A value of 1 MiB with its key still travels whole. */
+export const WHOLE_REQUEST_BYTES_MAX = 1280 * 1024;
+
+/** The memory of a decoded argument beyond its bytes: the header of its string, and its array slots. */
+export const DECODED_ARGUMENT_BYTES = 40;
+
+/** The pieces of a large request are dropped when the log has advanced this long without a further one. */
+export const UPLOAD_IDLE_MS_MAX = 15_000;
 
 /** The number of records kept for closed views that are freed in one turn, in a fraction of a millisecond. */
 export const RECLAIMED_PER_TURN = 500;
@@ -91,11 +98,8 @@ export const RECLAIMED_PER_TURN = 500;
 /** A command with more keys processes them in key order, which is three times as fast in the index. */
 export const KEYS_UNSORTED_MAX = 256;
 
-/**
- * The maximum number of commands in a transaction, which is also applied without a pause. A further command
- * gets `ERR`, and `EXEC` fails.
- */
-export const TRANSACTION_COMMANDS_MAX = COMMAND_KEYS_MAX;
+/** The maximum number of commands in a transaction. A further command gets `ERR`, and `EXEC` fails. */
+export const TRANSACTION_COMMANDS_MAX = 1_048_576;
 
 /**
  * The work (`WorkMeter`) that every transaction is allowed regardless of its size: 0.1 to 0.4 s. A

@@ -6,6 +6,7 @@ import type { LocatedRecord, RecordImage } from './heap/key-record.ts';
 import type { WaitPlan } from './keyspace/wait-plan.ts';
 import type { DefinitionImage } from './state/definitions.ts';
 import type { SessionImage } from './state/sessions.ts';
+import type { UploadImage } from './state/uploads.ts';
 import type { WaitImage } from './state/waits.ts';
 import type { Store } from './store.ts';
 
@@ -82,6 +83,10 @@ export class StoreRestorer {
 
   restoreDefinition(image: DefinitionImage): void {
     this.store.state.definitions.restore(image);
+  }
+
+  restoreUpload(image: UploadImage): void {
+    this.store.state.uploads.restore(image);
   }
 
   /** `keys` is the number of records that the header has announced. */

@@ -88,10 +88,12 @@ export class Store implements StoreScope {
       sessions: state.sessions.image(),
       waits: state.waits.image(),
       definitions: state.definitions.image(),
+      uploads: state.uploads.image(),
     };
     const view = new StoreView(header, images, records, (closed) => {
       openViews.splice(openViews.indexOf(closed), 1);
       closedViews.push(closed);
+      images.uploads.close();
     });
     openViews.push(view);
     return view;

@@ -59,6 +59,8 @@ export const SINCE = {
   scriptMemory: 4,
   /** `kv.check` makes all replicas compute a digest of their data at its slot. */
   contentChecks: 4,
+  /** A large request passes through the log in pieces, and a long transaction packs its commands. */
+  largeRequests: 4,
   /** A count or an expiry time that does not fit into 64 bits is returned as the largest integer. */
   clampedIntegers: 4,
 } as const;

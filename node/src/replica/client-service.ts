@@ -134,12 +134,13 @@ export class ClientService implements ReplicaApi {
     this.broker.tracking.noteStaleness(this.staleness.ageMs);
   }
 
-  /** Wakes or times out the clients that are blocked in commands such as `BLPOP` and `XREAD BLOCK`. */
+  /** Wakes or times out the clients that are blocked in commands such as `BLPOP`, and continues uploads. */
   serveBlockedClients(): void {
     const { drain, waitingReads, admission, timeKeeper, clock, core, turn } = this.#options;
     if (drain.refusesRequests) this.refuseBlockedClients();
     if (waitingReads.work({ nowMs: timeKeeper.nowMs, random: 0 })) turn.wake();
     admission.waitingClients.work(clock.nowMs(), core.role === 'leader');
+    admission.uploader.work(clock.nowMs());
   }
 
   /** Admits or refuses the writes that wait for a higher cluster version. */
@@ -209,6 +210,7 @@ export class ClientService implements ReplicaApi {
     const { admission, waitingReads, lifecycle } = this.#options;
     admission.versionGate.refuseAll(lifecycle.refusalReason);
     admission.waitingClients.refuseAll(lifecycle.refusalReason);
+    admission.uploader.refuseAll(lifecycle.refusalReason);
     waitingReads.refuseAll(lifecycle.refusalReason);
   }
 

@@ -68,7 +68,8 @@ export interface ReplicaApi {
    * Appends a command to the log, directly or through the leader, and replies when it has been applied here.
    * `code` identifies the command in `kv/execution/registry.ts`. A read-only command is allowed, and then
    * stays ordered after earlier writes. A sink gets its outcomes in the order of its calls, except for
-   * failures.
+   * failures and large writes. Later writes can overtake one that `mayBeUploaded`, so a server that promises
+   * an order waits for its outcome.
    */
   write(code: number, args: readonly string[], sink: ReplySink, token: number): void;
   /**

@@ -138,8 +138,8 @@ test('a trial load finds the digest of the store, even if collections span sever
 
 function bytesWith(changes: Partial<ViewContent>): Buffer {
   const view = filled(600).store.openView();
-  const { header, deletions, sessions, waits, definitions } = view;
-  const parts = { header, deletions, sessions, waits, definitions };
+  const { header, deletions, sessions, waits, definitions, uploads } = view;
+  const parts = { header, deletions, sessions, waits, definitions, uploads };
   const writer = writerOf({
     ...parts,
     next: () => view.next(),

@@ -11,6 +11,7 @@ import type { SequenceRoot } from '../kv/collections/pages/sequence.ts';
 import type { RecordImage } from '../kv/heap/key-record.ts';
 import { StoreRestorer } from '../kv/store-restorer.ts';
 import { Store } from '../kv/store.ts';
+import type { UploadImage } from '../kv/state/uploads.ts';
 import type { StoreView, ViewContent } from '../kv/database/store-view.ts';
 import { ChunkBuffer, type SnapshotChunk } from './format/chunk.ts';
 import { ContentDigest, contentOf } from './format/content-digest.ts';
@@ -98,6 +99,8 @@ class Part extends StoreRestorer {
   readonly #announced = new Map<string, string>();
   /** The sequences of elements, by key. */
   readonly #roots = new Map<string, SequenceRoot[]>();
+  /** A part may begin in the middle of an upload, so these items are not assembled. */
+  readonly #uploads: UploadImage[] = [];
 
   constructor(kind: number, header: SnapshotHeader) {
     super(new Store());
@@ -124,6 +127,10 @@ class Part extends StoreRestorer {
     roots[sequence] = loaded.root;
   }
 
+  override restoreUpload(image: UploadImage): void {
+    this.#uploads.push(image);
+  }
+
   readBack(digest: ContentDigest): void {
     const view = this.store.openView();
     const collections = Array.from(this.#roots, ([key, roots]) => ({ key, roots }));
@@ -148,6 +155,7 @@ class Part extends StoreRestorer {
       sessions,
       waits,
       definitions,
+      uploads: this.#uploads,
       next: () => {
         const image = view.next();
         const value =

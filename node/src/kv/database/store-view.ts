@@ -16,6 +16,7 @@ import { imageOf } from '../heap/key-record.ts';
 import type { RecordImage } from '../heap/key-record.ts';
 import type { Records } from './records.ts';
 import type { SessionImage } from '../state/sessions.ts';
+import type { UploadImage } from '../state/uploads.ts';
 import type { WaitImage } from '../state/waits.ts';
 
 /** The counters and other scalar parts of the state. */
@@ -43,7 +44,7 @@ const READ_AHEAD = 32;
 /** The part of a view that a snapshot writer reads. */
 export type ViewContent = Pick<
   StoreView,
-  'header' | 'deletions' | 'sessions' | 'waits' | 'definitions' | 'next' | 'entriesOf'
+  'header' | 'deletions' | 'sessions' | 'waits' | 'definitions' | 'uploads' | 'next' | 'entriesOf'
 >;
 
 export class StoreView {
@@ -52,6 +53,7 @@ export class StoreView {
   readonly sessions: readonly SessionImage[];
   readonly waits: readonly WaitImage[];
   readonly definitions: readonly DefinitionImage[];
+  readonly uploads: Iterable<UploadImage>;
   readonly #records: Records;
   readonly #reader: OrderReader;
   readonly #onClose: (view: StoreView) => void;
@@ -75,7 +77,8 @@ export class StoreView {
       sessions,
       waits,
       definitions,
-    }: Pick<StoreView, 'deletions' | 'sessions' | 'waits' | 'definitions'>,
+      uploads,
+    }: Pick<StoreView, 'deletions' | 'sessions' | 'waits' | 'definitions' | 'uploads'>,
     records: Records,
     onClose: (view: StoreView) => void,
   ) {
@@ -84,6 +87,7 @@ export class StoreView {
     this.sessions = sessions;
     this.waits = waits;
     this.definitions = definitions;
+    this.uploads = uploads;
     this.#records = records;
     this.#reader = records.byKey.open('');
     this.#onClose = onClose;

@@ -1,5 +1,5 @@
 /** A command as the rest of PaxosKV sees it, and the checks of its number of arguments. */
-import { LOGGED_KEYS_MAX, OLDER_LOGGED_KEYS_MAX } from '../limits.ts';
+import { COMMAND_KEYS_MAX, LOGGED_KEYS_MAX, OLDER_LOGGED_KEYS_MAX } from '../limits.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
@@ -129,6 +129,7 @@ export function refuseArguments(
 
 /** Returns the maximum number of keys in a logged command, for cluster versions that have this limit. */
 export function loggedKeysMax(agreedVersion: number): number {
+  if (agreedVersion >= SINCE.largeRequests) return COMMAND_KEYS_MAX;
   return agreedVersion < SINCE.moreKeys ? OLDER_LOGGED_KEYS_MAX : LOGGED_KEYS_MAX;
 }
 

@@ -10,6 +10,7 @@ import type { NestedExecutor, StoreScope } from '../scope/store-scope.ts';
 import { LongWork, refuseCost, runAtOnce } from '../work/long-work.ts';
 import { decodeAsUser } from '../wrappers/as-user-command.ts';
 import { INTERNAL, runsScript } from '../wrappers/internal-codes.ts';
+import { decodeUploaded } from '../wrappers/uploaded-request.ts';
 import { PausedRead, PausedWrite } from './paused-command.ts';
 import { knownCommand } from './registry.ts';
 
@@ -31,6 +32,7 @@ export class Executor implements NestedExecutor {
   beginBatch(slot: number, checksum: number): void {
     this.#store.scripts.beginBatch();
     this.#store.state.mixBatch(slot, checksum);
+    this.#store.state.uploads.age(this.#store.state.timeMs);
   }
 
   /**
@@ -56,6 +58,10 @@ export class Executor implements NestedExecutor {
     const isRead = command.access === 'read';
     scripts.isReading = isRead;
     if (isRead) return this.#perform(command, args, context, true);
+    if (code === INTERNAL.runUpload) {
+      const uploaded = state.uploads.take(args[0] as string, decodeUploaded);
+      if (uploaded !== undefined) return this.begin(Number(args[1]), uploaded, context);
+    }
     state.beginChange();
     // A session checks the growth of its command itself, once it knows that the request is not a repetition.
     const growthRefusal = code === INTERNAL.once ? undefined : admission.refuseGrowth(code, args);

@@ -12,6 +12,7 @@ import { SCRIPT_SUBCOMMANDS } from '../commands/scripting/scripts.ts';
 import { SERVER_COMMANDS } from '../commands/internal/server.ts';
 import { SESSION_COMMANDS } from '../commands/internal/sessions.ts';
 import { TXN_COMMANDS } from '../commands/internal/txn.ts';
+import { UPLOAD_COMMANDS } from '../commands/internal/uploads.ts';
 import { USER_COMMANDS } from '../commands/internal/users.ts';
 import { WAIT_COMMANDS } from '../commands/internal/waits.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
@@ -37,6 +38,7 @@ const BY_CODE = indexByCode([
   ...USER_COMMANDS,
   ...asUserCommands(knownCommand),
   ...WAIT_COMMANDS,
+  ...UPLOAD_COMMANDS,
 ]);
 
 /**

@@ -5,6 +5,7 @@ import { Digest } from './digest.ts';
 import type { SessionLimits } from './session-limits.ts';
 import { Sessions } from './sessions.ts';
 import { type GrowthBounds, NO_BOUNDS } from './space-limits.ts';
+import { Uploads } from './uploads.ts';
 import { Waits } from './waits.ts';
 
 export class ClusterState {
@@ -20,6 +21,7 @@ export class ClusterState {
   readonly definitions = new Definitions(this.digest);
   readonly sessions: Sessions;
   readonly waits = new Waits();
+  readonly uploads = new Uploads();
   #revision = 0;
   #pendingRevision = 0;
   #createSequence = 0;

@@ -18,6 +18,11 @@ export const INTERNAL = {
   scriptMemory: 221,
   /** Names the slot of a content check: see `replica/apply/content-checks.ts`. */
   check: 222,
+  /** Large requests, which travel in pieces: see `state/uploads.ts`. */
+  beginUpload: 230,
+  uploadPiece: 231,
+  runUpload: 232,
+  dropUpload: 233,
   /** Clients that wait for an element: see `waits.ts`. */
   beginWait: 312,
   takeForWait: 313,

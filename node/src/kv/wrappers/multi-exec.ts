@@ -3,7 +3,12 @@
  *
  *     store revision at WATCH, n, n × (key, its revision), then for each command: code, m, m × argument
  *
- * Numbers are decimal strings. Only PaxosKV servers write this encoding, so a malformed one is a bug.
+ * Since version 4, many commands can be *packed* into one entry, which takes a fraction of their memory:
+ *
+ *     0, 2, the number of arguments that it replaces, text
+ *     text: for each command: code, m, m × (length, bytes), where each number has 7 bits per byte
+ *
+ * Other numbers are decimal strings. Only PaxosKV servers write this encoding, so a malformed one is a bug.
  */
 import assert from 'node:assert/strict';
 import { INTERNAL } from './internal-codes.ts';
@@ -27,6 +32,93 @@ export interface Transaction {
   readonly commands: readonly QueuedCommand[];
 }
 
+/** No command has this code. */
+const PACKED = 0;
+const SEVEN_BITS = 0x7f;
+const MORE_BITS = 0x80;
+const NUMBER_BYTES_MAX = 5;
+/** A packed entry has at most this size. */
+const PACKED_BYTES_MAX = 64 * 1024;
+
+/** Packs consecutive commands of a transaction. */
+export class CommandPacker {
+  readonly #buffer = Buffer.allocUnsafeSlow(PACKED_BYTES_MAX);
+  #bytes = 0;
+  #argumentCount = 0;
+
+  /** Returns false if there is no room for the command. */
+  add(code: number, args: readonly string[]): boolean {
+    let bytes = NUMBER_BYTES_MAX * (2 + args.length);
+    for (const arg of args) bytes += arg.length;
+    if (this.#bytes + bytes > PACKED_BYTES_MAX) return false;
+    this.#addNumber(code);
+    this.#addNumber(args.length);
+    for (const arg of args) {
+      this.#addNumber(arg.length);
+      this.#bytes += this.#buffer.latin1Write(arg, this.#bytes);
+    }
+    this.#argumentCount += 2 + args.length;
+    return true;
+  }
+
+  /** Returns the entry for the commands added since `clear`, or undefined if there are none. */
+  peek(): QueuedCommand | undefined {
+    if (this.#bytes === 0) return undefined;
+    const args = [String(this.#argumentCount), this.#buffer.latin1Slice(0, this.#bytes)];
+    return { code: PACKED, args };
+  }
+
+  clear(): void {
+    this.#bytes = this.#argumentCount = 0;
+  }
+
+  #addNumber(number: number): void {
+    let rest = number;
+    for (; rest > SEVEN_BITS; rest >>>= 7) this.#buffer[this.#bytes++] = (rest & SEVEN_BITS) | MORE_BITS;
+    this.#buffer[this.#bytes++] = rest;
+  }
+}
+
+/** Returns the commands of a packed entry. Any other entry is one command. */
+export function unpack(entry: QueuedCommand): QueuedCommand[] {
+  if (entry.code !== PACKED) return [entry];
+  // Slices of the text would keep all of it in memory.
+  const bytes = Buffer.from(entry.args[1] as string, 'latin1');
+  let at = 0;
+  const nextNumber = (): number => {
+    let number = 0;
+    for (let shift = 0; ; shift += 7) {
+      const byte = bytes[at++] as number;
+      number |= (byte & SEVEN_BITS) << shift;
+      if ((byte & MORE_BITS) === 0) return number;
+    }
+  };
+  const commands: QueuedCommand[] = [];
+  while (at < bytes.length) {
+    const code = nextNumber();
+    // An array that grows by `push` reserves room for 17 elements.
+    // oxlint-disable-next-line unicorn/no-new-array
+    const args = new Array<string>(nextNumber());
+    for (let index = 0; index < args.length; index += 1) {
+      const length = nextNumber();
+      args[index] = bytes.latin1Slice(at, at + length);
+      at += length;
+    }
+    commands.push({ code, args });
+  }
+  return commands;
+}
+
+/** Counts the arguments that the packed entries of an encoded transaction replace. */
+export function packedArgumentCount(args: readonly string[]): number {
+  let count = 0;
+  for (let index = 2 + 2 * Number(args[1]); index < args.length; index += 2 + Number(args[index + 1])) {
+    if (Number(args[index]) === PACKED) count += Number(args[index + 2]);
+  }
+  return count;
+}
+
+/** `commands` may contain packed entries. */
 export function encodeTransaction(
   watches: readonly Watch[],
   storeRevision: number,
@@ -58,7 +150,9 @@ export function decodeCommands(args: readonly string[], first: number): QueuedCo
   while (index < args.length) {
     const start = index + 2;
     const end = start + Number(args[index + 1]);
-    commands.push({ code: Number(args[index]), args: args.slice(start, end) });
+    const entry = { code: Number(args[index]), args: args.slice(start, end) };
+    if (entry.code === PACKED) for (const command of unpack(entry)) commands.push(command);
+    else commands.push(entry);
     index = end;
   }
   assert.equal(index, args.length, 'transaction-is-whole: the arguments end where the last command does');

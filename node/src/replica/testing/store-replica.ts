@@ -92,7 +92,7 @@ export class StoreReplica implements ReplicaApi {
     return {
       id: SELF,
       cluster: '00112233445566778899aabbccddeeff',
-      version: 3,
+      version: this.store.state.agreedVersion,
       role: 'leader',
       leader: SELF,
       ballot: { round: 7, replica: SELF },

@@ -2,8 +2,14 @@
  * Decides whether and when a write enters the queue for the log. A write passes these checks in order:
  *
  *     shutdown ──► version gate ──► blocking commands ──► quota and disk space ──► PendingWrites
+ *
+ * A large write goes to the `Uploader` instead, whose pieces take the last two steps.
  */
 import { commandByCode } from '../../kv/execution/registry.ts';
+import { WHOLE_REQUEST_BYTES_MAX } from '../../kv/limits.ts';
+import { encodedBytes } from '../../kv/wrappers/uploaded-request.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
+import type { ErrorReply } from '../../redis/reply.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { Applier } from '../apply/applier.ts';
@@ -17,6 +23,7 @@ import type { Clock } from '../time/clock.ts';
 import type { Turn } from '../turn.ts';
 import type { PendingWrites } from './pending-writes.ts';
 import { growthRefusal } from './space-limit-proposer.ts';
+import { Uploader } from './uploader.ts';
 import { VersionGate } from './version-gate.ts';
 
 export interface WriteAdmissionOptions {
@@ -36,6 +43,7 @@ export interface WriteAdmissionOptions {
 export class WriteAdmission {
   readonly versionGate: VersionGate;
   readonly waitingClients: WaitingClients;
+  readonly uploader: Uploader;
   readonly #options: WriteAdmissionOptions;
 
   constructor(options: WriteAdmissionOptions) {
@@ -48,6 +56,7 @@ export class WriteAdmission {
       write: this.#route,
     });
     this.waitingClients = new WaitingClients({ self, incarnation, applier, write: this.#enqueue });
+    this.uploader = new Uploader({ self, incarnation, write: this.#enqueue });
   }
 
   /** See `ReplicaApi.write`. */
@@ -58,23 +67,44 @@ export class WriteAdmission {
     this.versionGate.write(code, args, sink, token);
   }
 
-  /** A blocking command, such as `BLPOP`, becomes several internal commands. Any other is queued as it is. */
+  /** A blocking command, such as `BLPOP`, and a large write become several internal commands. */
   readonly #route = (code: number, args: readonly string[], sink: ReplySink, token: number): void => {
     const { waitingReads, clock } = this.#options;
     const waiting = commandByCode(code)?.waiting?.(args);
-    if (waiting === undefined)
-      return this.#enqueue(code, args, waitingReads.wrapSink(code, args, sink), token);
-    this.waitingClients.begin(code, args, waiting, sink, token, clock.nowMs());
+    if (waiting !== undefined) this.waitingClients.begin(code, args, waiting, sink, token, clock.nowMs());
+    else if (this.#needsUpload(code, args)) this.#upload(code, args, sink, token);
+    else this.#enqueue(code, args, waitingReads.wrapSink(code, args, sink), token);
   };
 
+  /** Servers keep large reads out of the log, and apply lower limits until the cluster supports uploads. */
+  #needsUpload(code: number, args: readonly string[]): boolean {
+    return (
+      encodedBytes(args) > WHOLE_REQUEST_BYTES_MAX &&
+      this.#options.core.configurations.version >= SINCE.largeRequests &&
+      commandByCode(code)?.access === 'write'
+    );
+  }
+
+  #upload(code: number, args: readonly string[], sink: ReplySink, token: number): void {
+    const refusal = this.#refusalOf(code, args);
+    if (refusal !== undefined) return sink.settle(token, refusal);
+    this.uploader.add(code, args, sink, token);
+    this.#options.wake();
+  }
+
   readonly #enqueue = (code: number, args: readonly string[], sink: ReplySink, token: number): void => {
-    const { lifecycle, core, applier, pendingWrites, clock, wake } = this.#options;
-    if (lifecycle.isClosed) return sink.settle(token, new Failure('notDone', lifecycle.refusalReason));
-    const isCaughtUp = core.role === 'leader' && applier.applied === core.chosen;
-    const isSizeCurrent = isCaughtUp && !pendingWrites.mayShrink;
-    const refusal = growthRefusal(applier.store, isSizeCurrent, code, args);
+    const { pendingWrites, clock, wake } = this.#options;
+    const refusal = this.#refusalOf(code, args);
     if (refusal !== undefined) return sink.settle(token, refusal);
     pendingWrites.add(code, args, sink, token, clock.nowMs());
     wake();
   };
+
+  #refusalOf(code: number, args: readonly string[]): ErrorReply | Failure | undefined {
+    const { lifecycle, core, applier, pendingWrites } = this.#options;
+    if (lifecycle.isClosed) return new Failure('notDone', lifecycle.refusalReason);
+    const isCaughtUp = core.role === 'leader' && applier.applied === core.chosen;
+    const isSizeCurrent = isCaughtUp && !pendingWrites.mayShrink;
+    return growthRefusal(applier.store, isSizeCurrent, code, args);
+  }
 }

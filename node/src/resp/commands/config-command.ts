@@ -13,7 +13,8 @@ import { quotable } from '../../kv/error-replies.ts';
 import { type Command, wrongArity } from '../../kv/declaration/command.ts';
 import { ErrorReply, MapReply, OK } from '../../redis/reply.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
-import { BULK_BYTES_MAX, CLIENTS_BYTES_MAX } from '../limits.ts';
+import { requestLimitsOf } from '../dispatch/request-limits.ts';
+import { CLIENTS_BYTES_MAX } from '../limits.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { Caller, ConnectionCommand } from './connection-command.ts';
 import { containerCommand, subcommand } from './connection-command.ts';
@@ -71,7 +72,7 @@ function parameters(server: ServerContext): ReadonlyMap<string, string> {
     ['maxmemory-clients', String(CLIENTS_BYTES_MAX)],
     ['maxmemory-policy', 'noeviction'],
     ['port', String(server.port)],
-    ['proto-max-bulk-len', String(BULK_BYTES_MAX)],
+    ['proto-max-bulk-len', String(requestLimitsOf(server.replica).argumentBytes.max)],
     // Not even the length of a password is shown.
     ...(server.passwords === undefined ? [['requirepass', ''] as const] : []),
     ['replicaof', ''],

@@ -15,6 +15,7 @@ import { readWithSharedBuffer } from '../../net/shared-read-buffer.ts';
 import { Backpressure } from './backpressure.ts';
 import type { Client, ConnectionUsage, DispatcherOwner } from '../client/client.ts';
 import { Dispatcher } from '../dispatch/dispatcher.ts';
+import { requestLimitsOf } from '../dispatch/request-limits.ts';
 import { endSocket, Linger } from './linger.ts';
 import { OutputBuffer } from '../wire/output-buffer.ts';
 import { RequestParser } from '../wire/parser.ts';
@@ -30,7 +31,7 @@ export class Connection implements DispatcherOwner {
   readonly #server: ServerContext;
   /** Calls `work()` once at the end of the turn. */
   readonly #schedule: (connection: Connection) => void;
-  readonly #parser = new RequestParser();
+  readonly #parser = new RequestParser(() => requestLimitsOf(this.#server.replica));
   readonly #replies = new ReplyQueue();
   readonly #output: OutputBuffer;
   readonly #backpressure: Backpressure;
@@ -73,6 +74,7 @@ export class Connection implements DispatcherOwner {
       this.#ending = true;
       this.#backpressure.end();
       this.#replies.close();
+      this.#parser.close();
       client.endPushes();
       this.#dispatcher.leave();
     });

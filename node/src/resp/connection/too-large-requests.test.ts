@@ -7,18 +7,27 @@ import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { secretsOf } from '../../auth/testing/secret-files.ts';
 import type { ReplicaEvent } from '../../events/replica-events.ts';
-import { ANNOUNCED_BULK_BYTES_MAX, BULK_BYTES_MAX, UNAUTHENTICATED_BULK_BYTES_MAX } from '../limits.ts';
+import { ANNOUNCED_BULK_BYTES_MAX, UNAUTHENTICATED_BULK_BYTES_MAX } from '../limits.ts';
 import { RawClient, request } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
 
 const REDIS_CLI = '/usr/bin/redis-cli';
-const LONG = 'v'.repeat(BULK_BYTES_MAX + 1);
-const SAID = `ERR 'set' is too large: argument 2 has ${LONG.length} bytes, the limit is ${BULK_BYTES_MAX}; this request was not executed`;
+const AFFORDABLE_BYTES = 16 * 2 ** 20;
+const LONG = 'v'.repeat(AFFORDABLE_BYTES + 1);
+const SAID = `ERR 'set' is too large: argument 2 has ${LONG.length} bytes, the limit is 16777216 (268435456 with more memory); this request was not executed`;
+
+function smallReplica(): StoreReplica {
+  const replica = new StoreReplica();
+  replica.statusChanges = {
+    scriptMemory: { budgetBytes: AFFORDABLE_BYTES, affordableBytes: AFFORDABLE_BYTES },
+  };
+  return replica;
+}
 
 test('ioredis gets an error that names the limit of a value, also in a pipeline, and keeps its connection', async (t) => {
   const events: ReplicaEvent[] = [];
-  const server = await runServer(t, new StoreReplica(), { observer: (event) => events.push(event) });
+  const server = await runServer(t, smallReplica(), { observer: (event) => events.push(event) });
   const redis = new Redis({ port: server.port, host: '127.0.0.1', maxRetriesPerRequest: 0 });
   t.after(() => redis.disconnect());
   await assert.rejects(redis.set('k', LONG), { message: SAID });
@@ -39,7 +48,7 @@ test('ioredis gets an error that names the limit of a value, also in a pipeline,
 });
 
 test('node-redis: a transaction with a value over the limit is not executed', async (t) => {
-  const server = await runServer(t, new StoreReplica());
+  const server = await runServer(t, smallReplica());
   const client = createClient({ socket: { port: server.port, host: '127.0.0.1' } });
   await client.connect();
   t.after(() => client.destroy());
@@ -52,7 +61,7 @@ test(
   'redis-cli -x prints the limit when its input is too large',
   { skip: !existsSync(REDIS_CLI) },
   async (t) => {
-    const { port } = await runServer(t, new StoreReplica());
+    const { port } = await runServer(t, smallReplica());
     const said = await new Promise<string>((resolve) => {
       const cli = execFile(REDIS_CLI, ['-p', String(port), '-x', 'set', 'k'], (_, stdout) => resolve(stdout));
       cli.stdin?.end(LONG, 'latin1');
@@ -62,7 +71,7 @@ test(
 );
 
 test('without a password a large request gets NOAUTH, and the connection stays open', async (t) => {
-  const { port } = await runServer(t, new StoreReplica(), { passwords: secretsOf(t, ['open sesame']).file });
+  const { port } = await runServer(t, smallReplica(), { passwords: secretsOf(t, ['open sesame']).file });
   const client = await RawClient.open(port);
   const noPassword = '-NOAUTH Authentication required.\r\n';
   await client.ask(request('SET', 'k', LONG), noPassword);
@@ -73,7 +82,7 @@ test('without a password a large request gets NOAUTH, and the connection stays o
 });
 
 test('an EXEC that is too large ends its transaction', async (t) => {
-  const { port } = await runServer(t, new StoreReplica());
+  const { port } = await runServer(t, smallReplica());
   const client = await RawClient.open(port);
   client.send(request('MULTI') + request('EXEC', LONG) + request('SET', 'a', '1'));
   await client.expectMatch(
@@ -82,7 +91,7 @@ test('an EXEC that is too large ends its transaction', async (t) => {
 });
 
 test('a client gets its protocol error also if it goes on sending for a while', async (t) => {
-  const { port } = await runServer(t, new StoreReplica());
+  const { port } = await runServer(t, smallReplica());
   const client = await RawClient.open(port);
   client.send(`*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$${ANNOUNCED_BULK_BYTES_MAX + 1}\r\n`);
   client.socket.pause();

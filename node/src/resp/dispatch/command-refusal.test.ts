@@ -39,13 +39,13 @@ test('a long key from an older release can be read, renamed, copied and deleted,
 });
 
 test('a command with too many keys is refused, and the error names the limit', () => {
-  const keys = Array.from({ length: COMMAND_KEYS_MAX }, (_, number) => `k${number}`);
-  const pairs = keys.flatMap((key) => [key, 'v']);
+  const keys = Array.from({ length: COMMAND_KEYS_MAX }, () => 'k');
+  const pairs = [...keys, ...keys];
   assert.equal(refusal('DEL', keys), undefined);
   assert.equal(refusal('MSET', pairs), undefined);
   assert.match(
     refusal('DEL', [...keys, 'one more'])?.message ?? '',
-    /^ERR too many keys: 'del' names 32769, the limit is 32768: use several requests$/,
+    /^ERR too many keys: 'del' names 2097153, the limit is 2097152: use several requests$/,
   );
   assert.ok(refusal('MGET', [...keys, 'one more']) !== undefined);
   assert.ok(refusal('MSET', [...pairs, 'one more', 'v']) !== undefined);
@@ -60,7 +60,7 @@ test('the lower limit of an older release holds until all replicas are upgraded,
   assert.equal(refusalOf(entry, keys, true, replica), undefined);
   assert.match(
     refusalOf(entry, [...keys, 'one more'], true, replica)?.message ?? '',
-    /^ERR too many keys: 'del' names 3001, the limit is 3000 \(32768 when all replicas run this release\)/,
+    /^ERR too many keys: 'del' names 3001, the limit is 3000 \(2097152 when all replicas run this release\)/,
   );
   replica.statusChanges = { version: 3 };
   assert.equal(refusalOf(entry, [...keys, 'one more'], true, replica), undefined);

@@ -8,7 +8,8 @@ import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 import type { Client } from '../client/client.ts';
 import type { CommandEntry } from './command-entry.ts';
-import { refuseKeyCount } from './key-bound.ts';
+import { OLDER_BULK_BYTES_MAX, OLDER_REQUEST_BYTES_MAX } from '../limits.ts';
+import { refuseKeyCount } from './request-limits.ts';
 import { MISSING_COMMANDS } from './missing-commands.ts';
 
 const NO_PASSWORD = new ErrorReply('NOAUTH Authentication required.');
@@ -23,6 +24,28 @@ export function refusalOf(
   if (!fitsArity(entry.arity, args.length)) return wrongArity(entry.name);
   if (!authenticated && !entry.open) return NO_PASSWORD;
   return entry.data === undefined ? undefined : refuseData(entry.data, args, replica);
+}
+
+/** Besides data commands, these keep nothing of their arguments, or pass them to a data command. */
+const TAKES_LARGE_VALUES: ReadonlySet<string> = new Set(['echo', 'ping', 'pxkv.once', 'watch']);
+
+/**
+ * Only data is stored and sent in pieces. The arguments of a blocked client, a subscription or a definition
+ * must fit into one message. `bytes` is the size of the request on the wire.
+ */
+export function refuseLargeRequest(
+  { name, data }: CommandEntry,
+  args: readonly string[],
+  bytes: number,
+): ErrorReply | undefined {
+  if (bytes <= OLDER_BULK_BYTES_MAX || TAKES_LARGE_VALUES.has(name)) return undefined;
+  if (data !== undefined && data.waiting === undefined && data.watching === undefined) return undefined;
+  if (bytes <= OLDER_REQUEST_BYTES_MAX && args.every((arg) => arg.length <= OLDER_BULK_BYTES_MAX))
+    return undefined;
+  return new ErrorReply(
+    `ERR '${name}' is too large: the limit of this command is ${OLDER_BULK_BYTES_MAX} bytes for an argument ` +
+      `and ${OLDER_REQUEST_BYTES_MAX} in all; this request was not executed`,
+  );
 }
 
 /** Logs and returns the error for a request that the parser skipped because it exceeds a limit. */

@@ -8,6 +8,7 @@ import type { Command } from '../../kv/declaration/command.ts';
 import { messageOf } from '../../kv/commands/pubsub/publish.ts';
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { encodedBytes, mayBeUploaded } from '../../kv/wrappers/uploaded-request.ts';
 import { ErrorReply, OK, Status } from '../../redis/reply.ts';
 import type { Failure, Outcome, ReplySink } from '../../replica/replica-api.ts';
 import type { Backpressure } from '../connection/backpressure.ts';
@@ -16,7 +17,13 @@ import { ClientAccess } from '../client/client-access.ts';
 import { type ClientReply, Confirmations, NO_REPLY } from '../wire/client-reply.ts';
 import { subscriberOf } from '../client/client-subscriber.ts';
 import type { CommandEntry, Submit } from './command-entry.ts';
-import { isHttp, refusalOf, refusalOfTooLarge, unknownCommand } from './command-refusal.ts';
+import {
+  isHttp,
+  refusalOf,
+  refusalOfTooLarge,
+  refuseLargeRequest,
+  unknownCommand,
+} from './command-refusal.ts';
 import { commandEntry } from './command-table.ts';
 import { withHashes } from '../commands/acl-command.ts';
 import { type Caller, fullName, type Run } from '../commands/connection-command.ts';
@@ -95,7 +102,9 @@ export class Dispatcher implements ReplySink, Caller {
   mustWait(): boolean {
     if (this.client.subscriber?.isCatchingUp === true) return true;
     const entry = commandEntry(this.#parser.name);
-    return entry !== undefined && mustWaitForEarlier(entry, this.#replies, this.#transaction);
+    return (
+      entry !== undefined && mustWaitForEarlier(entry, this.#parser.bytes, this.#replies, this.#transaction)
+    );
   }
 
   /**
@@ -107,9 +116,10 @@ export class Dispatcher implements ReplySink, Caller {
     if (entry === undefined) return this.#refuseUnknown(name, args);
     const refusal =
       refusalOf(entry, args, this.client.authenticated, this.server.replica) ??
+      refuseLargeRequest(entry, args, this.#parser.bytes) ??
       this.client.subscriber?.refusalOf(entry.name);
     if (refusal !== undefined) return this.#refuseCommand(entry, refusal);
-    if (mustWaitForEarlier(entry, this.#replies, this.#transaction)) return false;
+    if (mustWaitForEarlier(entry, this.#parser.bytes, this.#replies, this.#transaction)) return false;
     if (entry.isPubSub && this.#mustCatchUp(entry)) return false;
     this.client.lastCommand = fullName(entry, args);
     if (this.access.needsChecks || entry.guarded) {
@@ -249,8 +259,14 @@ export class Dispatcher implements ReplySink, Caller {
       replica.read(code, args, this, this.#open(name, 'read').token);
     } else {
       const route = access === 'read' ? 'readInLog' : 'write';
-      replica.write(code, args, this, this.#open(name, route).token);
+      this.#write(code, args, this.#open(name, route).token);
     }
+  }
+
+  /** Later writes would overtake one that travels in pieces, so they wait for its outcome. */
+  #write(code: number, args: readonly string[], token: number): void {
+    this.#awaitsOutcome ||= mayBeUploaded(encodedBytes(args));
+    this.access.replica.write(code, args, this, token);
   }
 
   #readAfterHandover(name: string, code: number, args: readonly string[]): void {
@@ -262,8 +278,9 @@ export class Dispatcher implements ReplySink, Caller {
 
   #publish(name: string, { code }: Command, args: readonly string[]): void {
     const { replica } = this.server;
-    if (this.#replies.writes > 0)
-      this.access.replica.write(code, args, this, this.#openCounted(name, messageOf(code, args)));
+    // Only the log carries a large message in pieces.
+    if (this.#replies.writes > 0 || mayBeUploaded(this.#parser.bytes))
+      this.#write(code, args, this.#openCounted(name, messageOf(code, args)));
     else replica.publish(messageOf(code, args), this, this.#open(name, 'message').token);
   }
 
@@ -300,7 +317,7 @@ export class Dispatcher implements ReplySink, Caller {
     if (data.code === INTERNAL.setUser) {
       const reply = this.#open(entry.name, 'write');
       reply.finish = this.access.beginChange(args[1] as string);
-      this.access.replica.write(data.code, args, this, reply.token);
+      this.#write(data.code, args, reply.token);
     } else this.#execute(entry.name, data, args);
     // Later requests that the connection answers itself may depend on this command.
     this.#awaitsOutcome = true;
@@ -325,7 +342,7 @@ export class Dispatcher implements ReplySink, Caller {
       this.#awaitsOutcome = submission.local;
       const reply = this.#open(name, 'write');
       reply.finish = submission.finish;
-      this.access.replica.write(submission.code, submission.args, this, reply.token);
+      this.#write(submission.code, submission.args, reply.token);
     }
     return true;
   }
@@ -362,7 +379,7 @@ export class Dispatcher implements ReplySink, Caller {
     const reply = this.#open('watch', this.#replies.writes > 0 ? 'write' : 'read');
     reply.finish = this.#transaction.watch(keys, bytes);
     if (reply.route === 'read') this.access.replica.read(INTERNAL.watch, keys, this, reply.token);
-    else this.access.replica.write(INTERNAL.watch, keys, this, reply.token);
+    else this.#write(INTERNAL.watch, keys, reply.token);
   }
 
   #exec(): void {
@@ -376,7 +393,7 @@ export class Dispatcher implements ReplySink, Caller {
     this.#awaitsOutcome = execution.local;
     const reply = this.#open('exec', 'write');
     reply.finish = execution.finish;
-    this.access.replica.write(INTERNAL.exec, execution.args, this, reply.token);
+    this.#write(INTERNAL.exec, execution.args, reply.token);
   }
 
   /** Returns the redirection to the leader on the cluster port, or undefined to serve the request here. */

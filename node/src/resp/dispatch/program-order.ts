@@ -3,6 +3,7 @@
  * replica, so a connection never has both there at once: a read that follows an unanswered write goes through
  * the log too, and a write waits for earlier reads.
  */
+import { mayBeUploaded } from '../../kv/wrappers/uploaded-request.ts';
 import type { CommandEntry } from './command-entry.ts';
 import type { ReplyQueue } from '../connection/reply-queue.ts';
 import type { Transaction } from './transaction.ts';
@@ -10,9 +11,12 @@ import type { Transaction } from './transaction.ts';
 /** Whether a request must wait until the replica has answered earlier ones of its connection. */
 export function mustWaitForEarlier(
   entry: CommandEntry,
+  requestBytes: number,
   { reads, writes, messages }: ReplyQueue,
   transaction: Transaction,
 ): boolean {
+  // A large read must not follow a write into the log, and a large message must not overtake small ones.
+  if (mayBeUploaded(requestBytes) && reads + writes > 0) return true;
   if (entry.isPubSub && !transaction.open) {
     if (entry.data === undefined) return reads + writes > 0;
     // A message follows a pending write through the log. If only messages are pending there, it waits, so

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Failure } from '../../replica/replica-api.ts';
-import { REQUEST_BYTES_MAX } from '../limits.ts';
 import { RawClient, request } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { ScriptedReplica } from '../testing/scripted-replica.ts';
@@ -152,12 +151,13 @@ test('an EXEC with unknown outcome returns UNKNOWNOUTCOME', async (context) => {
 });
 
 test('a queue has a limit, and a command beyond it makes EXEC fail', async (context) => {
-  const { client } = await clients(context);
-  const set = request('SET', 'k', 'v'.repeat(REQUEST_BYTES_MAX / 4));
+  const { replica, client } = await clients(context);
+  replica.statusChanges = { version: 3 };
+  const set = request('SET', 'k', 'v'.repeat(4 * 2 ** 20));
   await client.ask(`multi\r\n${set.repeat(3)}`, `+OK\r\n${'+QUEUED\r\n'.repeat(3)}`);
   client.send(set);
   await client.expectMatch(
-    new RegExp(`^-ERR the transaction is too large: the limit is ${REQUEST_BYTES_MAX} bytes.*\r\n$`),
+    /^-ERR the transaction is too large: the limit is 16777216 \(402653184 when all .*\r\n$/,
   );
   await client.ask('exec\r\n', '-EXECABORT Transaction discarded because of previous errors.\r\n');
 });

@@ -3,9 +3,9 @@
  * revisions of the watched keys: it has the same result on any leader.
  */
 import type { Request } from '../../kv/acl/selector.ts';
-import { type Command, keysNamed } from '../../kv/declaration/command.ts';
+import { keysNamed } from '../../kv/declaration/command.ts';
 import { isPublish, messageOf } from '../../kv/commands/pubsub/publish.ts';
-import { TRANSACTION_COMMANDS_MAX } from '../../kv/limits.ts';
+import { VERSION_3_COMMAND_KEYS_MAX } from '../../kv/limits.ts';
 import { encodeTransaction, type Watch } from '../../kv/wrappers/multi-exec.ts';
 import { ErrorReply, NULL_ARRAY, NullArray, OK } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
@@ -13,31 +13,14 @@ import { Failure } from '../../replica/replica-api.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 import { Confirmations, NoReply, Pushes, Verbatim } from '../wire/client-reply.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
-import { type Caller, fullName, type Run } from '../commands/connection-command.ts';
-import { refuseKeyCount } from './key-bound.ts';
-import { QUEUED_COMMAND_BYTES, REQUEST_BYTES_MAX } from '../limits.ts';
+import { type Caller, fullName } from '../commands/connection-command.ts';
+import { CommandQueue, type QueuedCommand } from './command-queue.ts';
+import { refuseKeyCount, requestLimitsOf } from './request-limits.ts';
+import { OLDER_REQUEST_BYTES_MAX } from '../limits.ts';
 
 const EXEC_ABORT = new ErrorReply('EXECABORT Transaction discarded because of previous errors.');
-const TOO_MANY_COMMANDS = new ErrorReply(
-  `ERR the transaction has too many commands: the limit is ${TRANSACTION_COMMANDS_MAX}, use several transactions`,
-);
-const TOO_LARGE = new ErrorReply(
-  `ERR the transaction is too large: the limit is ${REQUEST_BYTES_MAX} bytes with its watched keys, use several transactions`,
-);
-
-/** A command that can be queued: the replica executes `data`, the connection calls `run`. */
-export interface QueuedCommand {
-  readonly name: string;
-  readonly open: boolean;
-  readonly subcommands: readonly string[];
-  readonly data: Command | undefined;
-  readonly run: Run | undefined;
-}
-
-interface Queued {
-  readonly entry: QueuedCommand;
-  readonly args: readonly string[];
-}
+/** The memory of a watched key beyond its name. */
+const WATCH_BYTES = 64;
 
 /** What EXEC executes. */
 export interface Execution {
@@ -54,8 +37,7 @@ export class Transaction {
   open = false;
   readonly #replica: ReplicaApi;
   #spoiled = false;
-  #queue: Queued[] = [];
-  #queueBytes = 0;
+  #queue = new CommandQueue();
   #queueKeys = 0;
   /** Maps each key to its revision when it was first watched, or to 0 if it did not exist. */
   #watches = new Map<string, number>();
@@ -76,14 +58,14 @@ export class Transaction {
 
   /** The approximate memory that the queue and the watched keys use. */
   get bytes(): number {
-    return this.#queueBytes + this.#queue.length * QUEUED_COMMAND_BYTES + this.#watchBytes;
+    return this.#queue.memoryBytes + this.#watchBytes + this.#watches.size * WATCH_BYTES;
   }
 
   /** The queued commands that need a permission. */
   get requests(): Request[] {
-    return this.#queue
-      .filter(({ entry }) => !entry.open)
-      .map(({ entry, args }) => ({ name: entry.name, args }));
+    const requests: Request[] = [];
+    for (const { entry, args } of this.#queue) if (!entry.open) requests.push({ name: entry.name, args });
+    return requests;
   }
 
   get watchedKeys(): number {
@@ -109,14 +91,33 @@ export class Transaction {
   /** Queues the command, or returns an error if a limit would be exceeded. */
   queue(entry: QueuedCommand, args: readonly string[], bytes: number): ErrorReply | undefined {
     const keys = entry.data === undefined ? 0 : keysNamed(entry.data, args.length);
-    if (this.#queue.length >= TRANSACTION_COMMANDS_MAX) return TOO_MANY_COMMANDS;
-    const refusal = refuseKeyCount('the transaction names', this.#queueKeys + keys, this.#replica);
+    const refusal =
+      this.#refuseCommand() ??
+      refuseKeyCount('the transaction names', this.#queueKeys + keys, this.#replica) ??
+      this.#refuseBytes(bytes);
     if (refusal !== undefined) return refusal;
-    if (this.#queueBytes + this.#watchBytes + bytes > REQUEST_BYTES_MAX) return TOO_LARGE;
-    this.#queue.push({ entry, args });
-    this.#queueBytes += bytes;
+    this.#queue.add(entry, args, bytes);
     this.#queueKeys += keys;
     return undefined;
+  }
+
+  #refuseCommand(): ErrorReply | undefined {
+    if (this.#queue.length < VERSION_3_COMMAND_KEYS_MAX) return undefined;
+    const { max, text } = requestLimitsOf(this.#replica).transactionCommands;
+    if (this.#queue.length < max) return undefined;
+    return new ErrorReply(
+      `ERR the transaction has too many commands: the limit is ${text}, use several transactions`,
+    );
+  }
+
+  #refuseBytes(furtherBytes: number): ErrorReply | undefined {
+    const bytes = this.#queue.bytes + this.#watchBytes + furtherBytes;
+    if (bytes <= OLDER_REQUEST_BYTES_MAX) return undefined;
+    const { max, text } = requestLimitsOf(this.#replica).requestBytes;
+    if (bytes <= max) return undefined;
+    return new ErrorReply(
+      `ERR the transaction is too large: the limit is ${text} bytes with its watched keys, use several transactions`,
+    );
   }
 
   /** Returns an error if the keys may not be watched. */
@@ -124,7 +125,7 @@ export class Transaction {
     if (this.open) return new ErrorReply('ERR WATCH inside MULTI is not allowed');
     const refusal = refuseKeyCount('the connection watches', this.#watches.size + keys, this.#replica);
     if (refusal !== undefined) return refusal;
-    return this.#watchBytes + bytes > REQUEST_BYTES_MAX ? TOO_LARGE : undefined;
+    return this.#refuseBytes(bytes);
   }
 
   /**
@@ -177,8 +178,7 @@ export class Transaction {
   reset(): void {
     this.open = false;
     this.#spoiled = false;
-    this.#queue = [];
-    this.#queueBytes = 0;
+    this.#queue = new CommandQueue();
     this.#queueKeys = 0;
     this.unwatch();
   }
@@ -193,13 +193,11 @@ export class Transaction {
     const storeRevision = this.#storeRevision;
     this.reset();
     if (refused) return EXEC_ABORT;
-    const commands: { code: number; args: readonly string[] }[] = [];
-    for (const { entry, args } of queue)
-      if (entry.data !== undefined) commands.push({ code: entry.data.code, args });
+    const commands = queue.logEntries();
     const nothing = commands.length === 0 && watches.length === 0;
     return {
       args: nothing ? undefined : encodeTransaction(watches, storeRevision, commands),
-      local: commands.length < queue.length,
+      local: queue.hasLocal,
       finish: (outcome) => combine(queue, outcome, caller),
     };
   }
@@ -211,7 +209,7 @@ function aborted(error: ErrorReply): ErrorReply {
 }
 
 /** Runs the connection's own commands, and puts their replies between those of the replica. */
-function combine(queue: readonly Queued[], outcome: ClientReply, caller: Caller): ClientReply {
+function combine(queue: CommandQueue, outcome: ClientReply, caller: Caller): ClientReply {
   if (outcome === null) return NULL_ARRAY;
   if (outcome instanceof ErrorReply) return aborted(outcome);
   if (!Array.isArray(outcome)) return outcome;

@@ -7,17 +7,28 @@ import {
   ANNOUNCED_ARGUMENTS_MAX,
   ANNOUNCED_BULK_BYTES_MAX,
   ARGUMENTS_MAX,
-  BULK_BYTES_MAX,
   LINE_BYTES_MAX,
-  REQUEST_BYTES_MAX,
 } from '../limits.ts';
+import type { Limit } from '../dispatch/request-limits.ts';
 import { eventually } from '../../testing/eventually.ts';
 import { RequestParser } from './parser.ts';
 import { request } from '../testing/raw-client.ts';
 
+const BULK_BYTES_MAX = 9 * 2 ** 20;
+const REQUEST_BYTES_MAX = 17 * 2 ** 20;
+
+const limit = (max: number): Limit => ({ max, text: String(max) });
+
+function newParser(): RequestParser {
+  return new RequestParser(() => ({
+    argumentBytes: limit(BULK_BYTES_MAX),
+    requestBytes: limit(REQUEST_BYTES_MAX),
+  }));
+}
+
 /** Every request in these chunks as words, and the error at the end if there is one. */
 function parseAll(chunks: readonly Buffer[]): { requests: string[][]; error: string } {
-  const parser = new RequestParser();
+  const parser = newParser();
   const requests: string[][] = [];
   for (const [index, bytes] of chunks.entries()) {
     const chunk = Buffer.from(bytes);
@@ -117,7 +128,7 @@ test('a large bulk string may come in many chunks', () => {
 });
 
 test('the next chunk may come before the last request is taken', () => {
-  const parser = new RequestParser();
+  const parser = newParser();
   parser.feed(Buffer.from('PING\r\nECHO'));
   parser.feed(Buffer.from(' a\r\n*1\r\n$4\r\nQ'));
   parser.feed(Buffer.from('UIT\r\n'));
@@ -127,7 +138,7 @@ test('the next chunk may come before the last request is taken', () => {
 });
 
 test('bytes is the length of the request on the wire', () => {
-  const parser = new RequestParser();
+  const parser = newParser();
   const text = request('SET', 'key', 'value');
   parser.feed(Buffer.from(text + text));
   for (let i = 0; i < 2; i += 1) {
@@ -196,7 +207,7 @@ test('the parser skips a request over a limit, and continues with the next', () 
 });
 
 test('the parser keeps nothing of a request over a limit, and reports it after the last byte', () => {
-  const parser = new RequestParser();
+  const parser = newParser();
   const bytes = Buffer.from(request('SET', 'k', `${LONG}x`, 'EX', '10'), 'latin1');
   for (let at = 0; at < bytes.length - 1; at += 1_000) {
     parser.feed(bytes.subarray(at, Math.min(at + 1_000, bytes.length - 1)));
@@ -236,7 +247,7 @@ test('an unfinished request takes no more memory than its bytes, however slowly 
     return process.memoryUsage().arrayBuffers;
   };
   const before = takenBytes();
-  const parsers = Array.from({ length: 500 }, () => new RequestParser());
+  const parsers = Array.from({ length: 500 }, () => newParser());
   for (const text of ['*2\r\n$4\r\nEC', 'HO\r', '\n$', '1']) {
     for (const parser of parsers) {
       parser.feed(Buffer.from(text));

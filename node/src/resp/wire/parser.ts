@@ -9,14 +9,16 @@
  * before they read, so skipping lets them receive an error that names the limit, and keeps their connection
  * open.
  */
+import { GrowingBytes } from '../../kv/growing-bytes.ts';
 import { splitInlineCommand } from '../../redis/inline-command.ts';
+import type { RequestLimits } from '../dispatch/request-limits.ts';
 import {
   ANNOUNCED_ARGUMENTS_MAX,
   ANNOUNCED_BULK_BYTES_MAX,
   ARGUMENTS_MAX,
-  BULK_BYTES_MAX,
   LINE_BYTES_MAX,
-  REQUEST_BYTES_MAX,
+  OLDER_BULK_BYTES_MAX,
+  OLDER_REQUEST_BYTES_MAX,
   SKIPPED_BYTES_MAX,
   UNAUTHENTICATED_ARGUMENTS_MAX,
   UNAUTHENTICATED_BULK_BYTES_MAX,
@@ -39,6 +41,9 @@ const ARGUMENT_BYTES = 32;
 /** The error for a request that is over a limit names the command, if its name is no longer than this. */
 const NAME_BYTES_MAX = 64;
 
+/** A longer bulk string is collected outside of the JavaScript heap, where its string is created, too. */
+const HEAP_BULK_BYTES_MAX = 2 * 1024 * 1024;
+
 /** More digits than any valid number has, and few enough for an exact integer. */
 const DIGITS_MAX = 15;
 
@@ -50,6 +55,8 @@ const DIGITS_MAX = 15;
  * - `error`: the stream is malformed and cannot be continued; `error` says why
  */
 export type Parsed = 'request' | 'tooLarge' | 'more' | 'error';
+
+type ByteLimits = Pick<RequestLimits, 'argumentBytes' | 'requestBytes'>;
 
 export class RequestParser {
   /** The command's name as it was sent, in any case. */
@@ -83,10 +90,19 @@ export class RequestParser {
    * garbage collection for every 64 MiB.
    */
   #parts: string[] = [];
-  /** The bytes of `#parts`, plus any bytes received of the trailing CRLF. */
+  /** Replaces `#parts` for a long bulk string. */
+  #longBulk: GrowingBytes | undefined;
+  /** The bytes of the parts, plus any bytes received of the trailing CRLF. */
   #partsBytes = 0;
   /** The last integer read; NaN when its digits are no integer. */
   #integer = 0;
+
+  readonly #limits: () => ByteLimits;
+
+  /** `limits` is called only for a request that exceeds the limits of an older release. */
+  constructor(limits: () => ByteLimits) {
+    this.#limits = limits;
+  }
 
   /** Adds the next bytes of the stream. The chunk must not change before `release`. */
   feed(chunk: Buffer): void {
@@ -98,6 +114,11 @@ export class RequestParser {
   /** Copies the unparsed rest of the chunk, so that the caller can reuse the chunk's memory. */
   release(): void {
     if (!this.#ownsChunk) this.#copyRest();
+  }
+
+  /** Frees the memory of an incomplete request. Nothing can be parsed afterwards. */
+  close(): void {
+    this.#fail('the connection is closed');
   }
 
   /**
@@ -244,12 +265,15 @@ export class RequestParser {
    * Notes which limit the request exceeds with an argument of this length, and drops the arguments before it.
    */
   #measure(length: number): void {
-    const bulkAllowed = this.unauthenticated ? UNAUTHENTICATED_BULK_BYTES_MAX : BULK_BYTES_MAX;
-    if (length > bulkAllowed) {
+    const alwaysAllowed = this.unauthenticated ? UNAUTHENTICATED_BULK_BYTES_MAX : OLDER_BULK_BYTES_MAX;
+    if (length <= alwaysAllowed && this.bytes <= OLDER_REQUEST_BYTES_MAX) return;
+    const { argumentBytes, requestBytes } = this.#limits();
+    const { max, text } = this.unauthenticated ? { max: alwaysAllowed, text: alwaysAllowed } : argumentBytes;
+    if (length > max) {
       const position = this.#nameMissing ? 'its name' : `argument ${this.args.length + 1}`;
-      this.excess = `${position} has ${length} bytes, the limit is ${bulkAllowed}`;
-    } else if (this.bytes > REQUEST_BYTES_MAX) {
-      this.excess = `it has more than ${REQUEST_BYTES_MAX} bytes in all, which is the limit`;
+      this.excess = `${position} has ${length} bytes, the limit is ${text}`;
+    } else if (this.bytes > requestBytes.max) {
+      this.excess = `it has more than ${requestBytes.text} bytes in all, which is the limit`;
     }
     if (this.excess !== '') this.args = [];
   }
@@ -320,23 +344,31 @@ export class RequestParser {
   }
 
   #addPart(start: number, end: number): void {
-    if (start < end) this.#parts.push(this.#chunk.latin1Slice(start, end));
+    if (start >= end) return;
+    if (this.#bulkLength <= HEAP_BULK_BYTES_MAX) this.#parts.push(this.#chunk.latin1Slice(start, end));
+    else (this.#longBulk ??= new GrowingBytes(this.#bulkLength)).append(this.#chunk.subarray(start, end));
   }
 
   /** `start` and `end` are those of the last part. */
   #joinParts(start: number, end: number): string {
     this.#addPart(start, end);
-    const text = this.#parts.join('');
+    const text = this.#longBulk?.bytes.latin1Slice(0, this.#bulkLength) ?? this.#parts.join('');
+    this.#dropParts();
+    return text;
+  }
+
+  #dropParts(): void {
+    this.#longBulk?.release();
+    this.#longBulk = undefined;
     this.#parts = [];
     this.#partsBytes = 0;
-    return text;
   }
 
   #fail(error: string): Parsed {
     this.error = error;
     this.#chunk = EMPTY;
     this.#at = 0;
-    this.#parts = [];
+    this.#dropParts();
     return 'error';
   }
 }

@@ -2,12 +2,12 @@
  * A snapshot serializes all state that applying the log depends on, at one slot. The bytes are identical on
  * every replica that has applied the slot, and are used for restarts, lagging replicas and backups.
  *
- *     header · records … · deletions … · sessions … · elements … · waits … · definitions … · end
+ *     header · records … · deletions … · sessions … · elements … · waits … · definitions … · uploads … · end
  *
  * Each part takes one or more chunks (`chunk.ts`).
  *
- * The kinds of chunks ascend. The end counts what came before it: chunks 6 · bytes 6 · items of all sections
- * 6. Its checksum is the checksum of the whole snapshot.
+ * The kinds of the sections ascend. The end counts what came before it: chunks 6 · bytes 6 · items of all
+ * sections 6. Its checksum is the checksum of the whole snapshot.
  *
  * Snapshots are written and read one chunk at a time, each in a fraction of a millisecond, so that the caller
  * can yield to the event loop between chunks.
@@ -30,7 +30,15 @@ import { decodeHeader, encodeHeader, KIND_HEADER, type SnapshotHeader } from './
 import { ElementsWriter, KIND_ELEMENTS, readElements } from './elements-section.ts';
 import { KIND_RECORDS, type LargeCollection, readRecords, RecordsWriter } from './records-section.ts';
 import { KIND_SESSIONS, readSessions, SessionsWriter } from './sessions-section.ts';
-import { KIND_DEFINITIONS, KIND_WAITS, readDefinitions, readWaits, TextsWriter } from './texts-sections.ts';
+import {
+  KIND_DEFINITIONS,
+  KIND_UPLOADS,
+  KIND_WAITS,
+  readDefinitions,
+  readUploads,
+  readWaits,
+  TextsWriter,
+} from './texts-sections.ts';
 import { countOf, type SectionReader, type SectionWriter } from './section.ts';
 
 export const KIND_END = 9;
@@ -47,6 +55,7 @@ export function sectionsOf(view: ViewContent): SectionWriter[] {
     new ElementsWriter(view, large),
     new TextsWriter(KIND_WAITS, view.waits),
     new TextsWriter(KIND_DEFINITIONS, view.definitions),
+    new TextsWriter(KIND_UPLOADS, view.uploads),
   ];
 }
 
@@ -57,6 +66,7 @@ const SECTION_READERS: ReadonlyMap<number, SectionReader> = new Map([
   [KIND_ELEMENTS, readElements],
   [KIND_WAITS, readWaits],
   [KIND_DEFINITIONS, readDefinitions],
+  [KIND_UPLOADS, readUploads],
 ]);
 
 /** Yields a snapshot one chunk at a time. The caller must close the view. */

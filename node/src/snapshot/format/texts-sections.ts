@@ -1,8 +1,8 @@
 /**
- * The sections whose items are lists of texts: clients that wait for an element, and definitions, each in the
- * order in which they were added. Since version 3.
+ * The sections whose items are lists of texts: clients that wait for an element, definitions, and uploads,
+ * each in the order in which they were added. Since version 3, and uploads since version 4.
  *
- *     length 4 · texts of `WaitImage` or `DefinitionImage`, each with its length in front
+ *     length 4 · texts of `WaitImage`, `DefinitionImage` or `UploadImage`, each with its length in front
  */
 import { Corruption, NewerData } from '../../errors.ts';
 import { textsIn, withLength } from '../../kv/collections/pages/entry-text.ts';
@@ -15,6 +15,7 @@ import { beginSectionChunk, COUNT_BYTES, countOf, ITEMS_OFFSET, type SectionWrit
 
 export const KIND_WAITS = 6;
 export const KIND_DEFINITIONS = 7;
+export const KIND_UPLOADS = 12;
 /** The size of the length prefix of each item. */
 const LENGTH_BYTES = 4;
 
@@ -22,19 +23,20 @@ type Texts = readonly string[];
 
 export class TextsWriter implements SectionWriter {
   readonly #kind: number;
-  readonly #items: readonly Texts[];
-  #next = 0;
+  readonly #items: Iterator<Texts, undefined>;
 
-  constructor(kind: number, items: readonly Texts[]) {
+  constructor(kind: number, items: Iterable<Texts>) {
     this.#kind = kind;
-    this.#items = items;
+    this.#items = items[Symbol.iterator]();
   }
 
   next(buffer: ChunkBuffer): Buffer | undefined {
     const items: string[] = [];
     let bytes = 0;
-    for (; this.#next < this.#items.length && bytes < CHUNK_FIELDS_BYTES; this.#next += 1) {
-      const item = (this.#items[this.#next] as Texts).map(withLength).join('');
+    while (bytes < CHUNK_FIELDS_BYTES) {
+      const texts = this.#items.next().value;
+      if (texts === undefined) break;
+      const item = texts.map(withLength).join('');
       items.push(item);
       bytes += LENGTH_BYTES + item.length;
     }
@@ -61,6 +63,10 @@ export function readDefinitions(fields: Buffer, _header: SnapshotHeader, restore
     if (name === undefined || text === undefined) throw new Corruption('a definition lacks its text');
     restorer.restoreDefinition([kind, name, text]);
   }
+}
+
+export function readUploads(fields: Buffer, _header: SnapshotHeader, restorer: StoreRestorer): void {
+  for (const image of itemsOf(fields)) restorer.restoreUpload(image);
 }
 
 function itemsOf(fields: Buffer): Texts[] {

@@ -5,7 +5,12 @@ import { isGrowthRefusal } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { COPIED_BYTES, COST_AT_ONCE_MAX } from '../../limits.ts';
 import { COST_OF_WORK } from '../../work/long-work.ts';
-import { decodeTransaction, type QueuedCommand, type Transaction } from '../../wrappers/multi-exec.ts';
+import {
+  decodeTransaction,
+  packedArgumentCount,
+  type QueuedCommand,
+  type Transaction,
+} from '../../wrappers/multi-exec.ts';
 import { ErrorReply, isLimitError, OK, type Reply } from '../../../redis/reply.ts';
 import { textBytes } from '../../work/reply-size.ts';
 import { refuseTransaction, transactionWorkMax } from './transaction-bounds.ts';
@@ -67,7 +72,7 @@ function execute(store: StoreScope, args: readonly string[], context: Context): 
   const refusal = isBounded ? refuseTransaction(store, watches.length, commands) : undefined;
   if (refusal !== undefined) return refusal;
   if (!watchesHold(store, transaction)) return null;
-  const workMax = transactionWorkMax(store, commands, args.length);
+  const workMax = transactionWorkMax(store, commands, args.length + packedArgumentCount(args));
   store.work.restartCount();
   if (store.state.agreedVersion < SINCE.wholeUnits)
     return executeUntilLimit(store, commands, workMax, context);

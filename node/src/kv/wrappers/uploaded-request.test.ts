@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import * as fc from 'fast-check';
+import { encodeAsUser } from './as-user-command.ts';
+import { INTERNAL } from './internal-codes.ts';
+import { CommandPacker, decodeTransaction, encodeTransaction, type QueuedCommand } from './multi-exec.ts';
+import { decodeUploaded, encodedBytes, piecesOf, requestMemoryBytes } from './uploaded-request.ts';
+
+const MIB = 2 ** 20;
+const bytes = fc
+  .uint8Array({ maxLength: 300, size: 'max' })
+  .map((each) => Buffer.from(each).toString('latin1'));
+const words = fc.array(fc.oneof(bytes, fc.constantFrom('', 'a')), { maxLength: 8 });
+
+function packed(commands: readonly QueuedCommand[]): QueuedCommand[] {
+  const packer = new CommandPacker();
+  for (const { code, args } of commands) assert.ok(packer.add(code, args));
+  const entry = packer.peek();
+  return entry === undefined ? [] : [entry];
+}
+
+test('arguments come back unchanged from pieces of any size', () => {
+  fc.assert(
+    fc.property(
+      words,
+      fc.oneof(fc.integer({ min: 1, max: 9 }), fc.integer({ min: 1, max: 700 })),
+      (args, size) => {
+        const pieces = [...piecesOf(args, size)];
+        assert.ok(pieces.slice(0, -1).every(({ length }) => length === size));
+        assert.ok(pieces.every(({ length }) => length > 0 && length <= size));
+        const whole = Buffer.from(pieces.join(''), 'latin1');
+        assert.equal(whole.length, encodedBytes(args));
+        assert.deepEqual(decodeUploaded(whole), args);
+      },
+    ),
+  );
+});
+
+test('a transaction has the same commands whether or not some are packed', () => {
+  const command = fc
+    .tuple(fc.integer({ min: 256, max: 1023 }), words)
+    .map(([code, args]) => ({ code, args }));
+  const commands = fc.array(command, { maxLength: 5 });
+  fc.assert(
+    fc.property(commands, commands, commands, (first, second, third) => {
+      const args = encodeTransaction([{ key: '0', revision: 0 }], 7, [...first, ...packed(second), ...third]);
+      assert.deepEqual(decodeTransaction(args).commands, [...first, ...second, ...third]);
+    }),
+  );
+});
+
+test('the memory of a request includes its packed commands, also inside a wrapper', () => {
+  const entries = packed(Array.from({ length: 1_000 }, () => ({ code: 2, args: ['k', 'v'] })));
+  const args = encodeAsUser({ user: 'u', proof: 'p' }, INTERNAL.exec, encodeTransaction([], 0, entries));
+  assert.ok(requestMemoryBytes(INTERNAL.asUser, args) > 100_000);
+});
+
+test('a request that an older release accepted fits the smallest memory budget', () => {
+  const members = Array.from({ length: 1_000_000 }, () => '12345678');
+  assert.ok(requestMemoryBytes(320, members) <= 16 * MIB);
+});

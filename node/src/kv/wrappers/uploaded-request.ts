@@ -1,0 +1,81 @@
+/**
+ * A request that is too large for one log entry is *uploaded*: its arguments are encoded as one run of bytes,
+ * which is cut into pieces at arbitrary offsets.
+ *
+ *     for each argument: length 4 (little-endian) · bytes
+ */
+import assert from 'node:assert/strict';
+import { DECODED_ARGUMENT_BYTES, WHOLE_REQUEST_BYTES_MAX } from '../limits.ts';
+import { INTERNAL } from './internal-codes.ts';
+import { packedArgumentCount } from './multi-exec.ts';
+import { wrappedCommands } from './wrapped-commands.ts';
+
+/** The size of the length in front of each argument. */
+const LENGTH_BYTES = 4;
+/** `kv.as` adds a user's name and proof after a server has measured the request. */
+const WRAPPER_BYTES_MAX = 128 * 1024;
+/** The largest request of version 3 in this encoding, and the smallest memory budget that a cluster has. */
+const OLDER_REQUEST_BYTES_MAX = 17 * 1024 * 1024;
+const BUDGET_BYTES_MIN = 16 * 1024 * 1024;
+
+export function encodedBytes(args: readonly string[]): number {
+  let bytes = LENGTH_BYTES * args.length;
+  for (const arg of args) bytes += arg.length;
+  return bytes;
+}
+
+/** Whether a request of this encoded size may be uploaded, once it has been wrapped for its user. */
+export function mayBeUploaded(bytes: number): boolean {
+  return bytes > WHOLE_REQUEST_BYTES_MAX - WRAPPER_BYTES_MAX;
+}
+
+/**
+ * Estimates the memory that a replica needs for the decoded request. A request that version 3 accepted fits
+ * every budget, so that an upgrade refuses nothing that worked before.
+ */
+export function requestMemoryBytes(code: number, args: readonly string[]): number {
+  const bytes = encodedBytes(args);
+  const packed = packedArgumentsIn(code, args);
+  const estimate = bytes + DECODED_ARGUMENT_BYTES * (args.length + packed);
+  return packed === 0 && bytes <= OLDER_REQUEST_BYTES_MAX ? Math.min(estimate, BUDGET_BYTES_MIN) : estimate;
+}
+
+function packedArgumentsIn(code: number, args: readonly string[]): number {
+  if (code === INTERNAL.exec) return packedArgumentCount(args);
+  const [inner] = code === INTERNAL.asUser || code === INTERNAL.once ? wrappedCommands(code, args) : [];
+  return inner === undefined ? 0 : packedArgumentsIn(inner.code, inner.args);
+}
+
+/** Yields the encoding in pieces of `pieceBytes`. Only the last one may be shorter. */
+export function* piecesOf(args: readonly string[], pieceBytes: number): Generator<string, void> {
+  // The extra room takes a length that reaches beyond the piece.
+  const piece = Buffer.allocUnsafeSlow(pieceBytes + LENGTH_BYTES);
+  let filled = 0;
+  for (const arg of args) {
+    filled = piece.writeUInt32LE(arg.length, filled);
+    let written = 0;
+    while (filled + arg.length - written >= pieceBytes) {
+      const end = written + Math.max(0, pieceBytes - filled);
+      filled += piece.latin1Write(arg.slice(written, end), filled);
+      written = end;
+      yield piece.latin1Slice(0, pieceBytes);
+      filled = piece.copy(piece, 0, pieceBytes, filled);
+    }
+    filled += piece.latin1Write(written === 0 ? arg : arg.slice(written), filled);
+  }
+  if (filled > 0) yield piece.latin1Slice(0, filled);
+}
+
+/** Node.js creates long strings outside of the JavaScript heap, so large values do not count against it. */
+export function decodeUploaded(bytes: Buffer): string[] {
+  const args: string[] = [];
+  const { length } = bytes;
+  let offset = 0;
+  while (offset < length) {
+    const start = offset + LENGTH_BYTES;
+    offset = start + bytes.readUInt32LE(offset);
+    assert(offset <= length, 'upload-is-whole: the bytes of an upload end where its last argument does');
+    args.push(bytes.latin1Slice(start, offset));
+  }
+  return args;
+}

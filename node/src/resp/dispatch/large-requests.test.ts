@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { OK } from '../../redis/reply.ts';
+import { StoreReplica } from '../../replica/testing/store-replica.ts';
+import { RawClient, request } from '../testing/raw-client.ts';
+import { runServer } from '../testing/running-server.ts';
+import { ScriptedReplica } from '../testing/scripted-replica.ts';
+import { eventually } from '../../testing/eventually.ts';
+import { requestLimits } from './request-limits.ts';
+
+const MIB = 2 ** 20;
+const LARGE = 'v'.repeat(2 * MIB);
+
+function texts(version: number, memoryBytes: number): string[] {
+  const { argumentBytes, transactionCommands } = requestLimits(version, memoryBytes);
+  return [argumentBytes.text, transactionCommands.text];
+}
+
+test('the limits depend on the cluster version and on the memory, and say how to raise them', () => {
+  assert.deepEqual(texts(4, 1024 * MIB), ['268435456', '1048576']);
+  assert.deepEqual(texts(4, 16 * MIB), [
+    '16777216 (268435456 with more memory)',
+    '65536 (1048576 with more memory)',
+  ]);
+  assert.deepEqual(texts(3, 1024 * MIB), [
+    '8388608 (268435456 when all replicas run this release)',
+    '32768 (1048576 when all replicas run this release)',
+  ]);
+});
+
+test('no request of a connection is in flight together with a large one', async (t) => {
+  const replica = new ScriptedReplica();
+  const client = await RawClient.open((await runServer(t, replica)).port);
+  const requests = [
+    ['SET', 'a', '1'],
+    ['SET', 'b', LARGE],
+    ['SET', 'c', '3'],
+    ['MGET', 'd', LARGE],
+    ['PUBLISH', 'e', LARGE],
+  ];
+  client.send(requests.map((words) => request(...words)).join(''));
+  for (const index of requests.keys()) {
+    await replica.called(index + 1);
+    await new Promise((resolve) => setImmediate(resolve));
+    assert.equal(replica.calls.length, index + 1);
+    replica.settle(index, OK);
+  }
+  // A large read stays out of the log, and a large message needs it.
+  assert.deepEqual(
+    replica.calls.map(({ kind, args }) => `${kind} ${args[0]}`),
+    ['write a', 'write b', 'write c', 'read d', 'write e'],
+  );
+});
+
+test('commands whose arguments are not data keep the lower limit', async (t) => {
+  const client = await RawClient.open((await runServer(t, new StoreReplica())).port);
+  const long = 'v'.repeat(8 * MIB + 1);
+  for (const words of [
+    ['BLPOP', long, '0'],
+    ['SUBSCRIBE', long],
+    ['ACL', 'SETUSER', 'u', `~${long}`],
+  ]) {
+    client.send(request(...words));
+    await client.expectMatch(/^-ERR '\w+' is too large: the limit of this command is 8388608 bytes .*\r\n$/);
+  }
+});
+
+test('a long transaction takes little memory in the queue, and keeps its commands in order', async (t) => {
+  const server = await runServer(t, new StoreReplica());
+  const client = await RawClient.open(server.port);
+  const queue = async (text: string, count: number): Promise<number> => {
+    await client.ask(text.repeat(count), '+QUEUED\r\n'.repeat(count));
+    return eventually('the queue is counted', () => server.memory.bytes || undefined);
+  };
+  await client.ask('MULTI\r\n', '+OK\r\n');
+  const before = await queue(request('EXISTS', 'k'), 33_000);
+  assert.ok((await queue(request('EXISTS', 'k'), 5_000)) - before < 5_000 * 40);
+  await queue(request('SET', 'k', 'a'), 1);
+  await queue(request('PING'), 1);
+  await queue(request('APPEND', 'k', 'v'.repeat(100_000)), 1);
+  await queue(request('STRLEN', 'k'), 1);
+  await client.ask('EXEC\r\n', `*38004\r\n${':0\r\n'.repeat(38_000)}+OK\r\n+PONG\r\n:100001\r\n:100001\r\n`);
+});

@@ -1,0 +1,79 @@
+/**
+ * How large a request may be on this replica. During an upgrade the lower limits of the older release hold,
+ * since all replicas must execute the same commands. A replica with little memory also has lower limits, so
+ * that it refuses a request before it has received it. The log then checks what the smallest member affords.
+ */
+import {
+  COMMAND_KEYS_MAX,
+  OLDER_COMMAND_KEYS_MAX,
+  TRANSACTION_COMMANDS_MAX,
+  VERSION_3_COMMAND_KEYS_MAX,
+} from '../../kv/limits.ts';
+import { ErrorReply } from '../../redis/reply.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
+import type { ReplicaApi } from '../../replica/replica-api.ts';
+import {
+  BULK_BYTES_MAX,
+  OLDER_BULK_BYTES_MAX,
+  OLDER_REQUEST_BYTES_MAX,
+  REQUEST_BYTES_MAX,
+} from '../limits.ts';
+
+export interface Limit {
+  readonly max: number;
+  /** The number as an error states it, with the way to raise it. */
+  readonly text: string;
+}
+
+export interface RequestLimits {
+  readonly argumentBytes: Limit;
+  /** Of a request, and of a transaction. */
+  readonly requestBytes: Limit;
+  /** Of a command, of a transaction, and of the watches of a connection. */
+  readonly keys: Limit;
+  readonly transactionCommands: Limit;
+}
+
+/** The memory that a command may need for each of its keys. */
+const KEY_BYTES = 256;
+
+/** The limits at a cluster version, on a replica that can afford `memoryBytes` for one command. */
+export function requestLimits(version: number, memoryBytes: number): RequestLimits {
+  const limit = (older: number, newest: number, affordable: number): Limit => {
+    const current = Math.max(older, Math.min(newest, Math.floor(affordable)));
+    if (version < SINCE.largeRequests && older < current)
+      return { max: older, text: `${older} (${current} when all replicas run this release)` };
+    return {
+      max: current,
+      text: current < newest ? `${current} (${newest} with more memory)` : `${current}`,
+    };
+  };
+  const olderKeys = version < SINCE.moreKeys ? OLDER_COMMAND_KEYS_MAX : VERSION_3_COMMAND_KEYS_MAX;
+  return {
+    argumentBytes: limit(OLDER_BULK_BYTES_MAX, BULK_BYTES_MAX, memoryBytes),
+    requestBytes: limit(OLDER_REQUEST_BYTES_MAX, REQUEST_BYTES_MAX, memoryBytes),
+    keys: limit(olderKeys, COMMAND_KEYS_MAX, memoryBytes / KEY_BYTES),
+    transactionCommands: limit(VERSION_3_COMMAND_KEYS_MAX, TRANSACTION_COMMANDS_MAX, memoryBytes / KEY_BYTES),
+  };
+}
+
+/** The cluster version never decreases, and reading the status costs more than queueing a command. */
+const finalLimits = new WeakMap<ReplicaApi, RequestLimits>();
+
+/** Callers skip this for requests that are within the limits of every version. */
+export function requestLimitsOf(replica: ReplicaApi): RequestLimits {
+  const known = finalLimits.get(replica);
+  if (known !== undefined) return known;
+  const { version = 0, scriptMemory } = replica.status();
+  const limits = requestLimits(version, scriptMemory.affordableBytes);
+  if (version >= SINCE.largeRequests) finalLimits.set(replica, limits);
+  return limits;
+}
+
+/** The error if there are too many keys; `what` is the text before their number, such as `'del' names`. */
+export function refuseKeyCount(what: string, keys: number, replica: ReplicaApi): ErrorReply | undefined {
+  if (keys <= OLDER_COMMAND_KEYS_MAX) return undefined;
+  const { max, text } = requestLimitsOf(replica).keys;
+  if (keys <= max) return undefined;
+  return new ErrorReply(`ERR too many keys: ${what} ${keys}, the limit is ${text}: use several requests`);
+}
