@@ -46,6 +46,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/kv/keyspace': [
     'type node/src/kv/heap/',
     'type node/src/kv/collections/pages/sequence.ts',
+    'type node/src/kv/work/element-meter.ts',
     'node/src/redis/',
   ],
   'node/src/kv/work': [...KV_BASICS, 'node/src/liveness/progress-counter.ts', 'node/src/kv/keyspace/'],
@@ -140,6 +141,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/src/snapshot/format': [
     'type node/src/paxos/',
+    'node/src/paxos/cluster-version.ts',
     'type node/src/kv/',
     'type node/src/redis/',
     'node/src/kv/collections/',

@@ -131,6 +131,9 @@ export const OLDER_WORK_OF_KEY = 2;
 /** Copying this many bytes of a value counts as one unit of work. */
 export const COPIED_BYTES = 8192;
 
+/** Hashing or parsing this many bytes, one at a time, counts as one unit of work. */
+export const SCANNED_BYTES = 1024;
+
 /**
  * The most elements that a command such as `SRANDMEMBER` picks at random, which takes a few tenths of a
  * second. Exceeding the limit returns `ERR`.

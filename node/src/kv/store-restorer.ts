@@ -1,6 +1,9 @@
 /** Fills a new store from the items of a snapshot, in small steps. The store is unusable before `finish`. */
 import assert from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
+import { Corruption } from '../errors.ts';
 import { elementMemory, elementPlaces, placesValue } from './collections/collection-value.ts';
+import type { Sequence } from './collections/pages/sequence.ts';
 import type { StoreHeader } from './database/store-view.ts';
 import type { LocatedRecord, RecordImage } from './heap/key-record.ts';
 import type { WaitPlan } from './keyspace/wait-plan.ts';
@@ -10,10 +13,19 @@ import type { UploadImage } from './state/uploads.ts';
 import type { WaitImage } from './state/waits.ts';
 import type { Store } from './store.ts';
 
+/** Where a piece of a long element belongs. */
+interface PiecePlace {
+  readonly key: string;
+  readonly sequence: number;
+  readonly entryBytes: number;
+  readonly offset: number;
+}
+
 export class StoreRestorer {
   readonly store: Store;
   /** The number of elements that records have announced and that have not arrived yet. */
   #elementsMissing = 0;
+  #nextPiece: PiecePlace | undefined;
 
   constructor(store: Store) {
     this.store = store;
@@ -52,6 +64,27 @@ export class StoreRestorer {
 
   /** Appends elements to one of the sequences of a collection. Each entry is prefixed with its length. */
   restoreElements(key: string, sequence: number, entries: string): void {
+    if (this.isWithinElement) throw new Corruption('an element lacks its last pieces');
+    this.extend(key, sequence, (restored) => restored.append(entries));
+  }
+
+  /** Appends a piece of a long element. The pieces must come in order, with no other elements between them. */
+  restorePiece(place: PiecePlace, piece: string): void {
+    const { key, sequence, entryBytes, offset } = place;
+    if (!isDeepStrictEqual(place, this.#nextPiece ?? { ...place, offset: 0 }))
+      throw new Corruption(`the piece at ${offset} of an element does not follow the piece before it`);
+    this.extend(key, sequence, (restored) => restored.appendPiece(entryBytes, offset, piece));
+    const end = offset + piece.length;
+    this.#nextPiece = end < entryBytes ? { ...place, offset: end } : undefined;
+  }
+
+  /** Whether pieces of an element are missing. */
+  get isWithinElement(): boolean {
+    return this.#nextPiece !== undefined;
+  }
+
+  /** Opens one of the sequences of a collection for `append`, and saves it. */
+  protected extend(key: string, sequence: number, append: (restored: Sequence) => void): void {
     const { storage } = this.store;
     const record = storage.records.get(key);
     const places = record === undefined ? undefined : elementPlaces(record.value);
@@ -61,7 +94,7 @@ export class StoreRestorer {
       'snapshot-is-whole: elements belong to a collection of the snapshot',
     );
     const restored = storage.sequence(root);
-    restored.append(entries);
+    append(restored);
     this.#elementsMissing -= restored.length - root.length;
     const roots = places.roots.with(sequence, restored.root);
     storage.records.setValue(record.id, placesValue({ ...places, roots }));
@@ -91,6 +124,7 @@ export class StoreRestorer {
 
   /** `keys` is the number of records that the header has announced. */
   finish(keys: number): void {
+    if (this.isWithinElement) throw new Corruption('an element lacks its last pieces');
     const { size } = this.store.storage.records;
     assert.equal(size, keys, 'snapshot-is-whole: a snapshot holds as many records as it says');
     assert.equal(

@@ -3,11 +3,12 @@
  * loaded.
  *
  * Its memory use does not grow with the snapshot. The code that a restore uses loads a few MiB of one section
- * at a time into a new store. That store is then read back into the digest, and dropped.
+ * at a time, or one long element, into a new store. That store is then read back into the digest, and
+ * dropped.
  */
 import { Corruption, NodeError } from '../errors.ts';
 import { elementPlaces } from '../kv/collections/collection-value.ts';
-import type { SequenceRoot } from '../kv/collections/pages/sequence.ts';
+import type { Sequence, SequenceRoot } from '../kv/collections/pages/sequence.ts';
 import type { RecordImage } from '../kv/heap/key-record.ts';
 import { StoreRestorer } from '../kv/store-restorer.ts';
 import { Store } from '../kv/store.ts';
@@ -73,7 +74,7 @@ export class TrialLoad {
     if (chunk.kind === KIND_HEADER) return this.#digest.add(chunk);
     if (
       this.#part !== undefined &&
-      (this.#part.kind !== chunk.kind || this.#part.loadedBytes >= this.#partBytes)
+      (this.#part.kind !== chunk.kind || this.#part.hasLoaded(this.#partBytes))
     ) {
       this.#part.readBack(this.#digest);
       this.#elementsMissing += this.#part.elementBalance;
@@ -108,6 +109,11 @@ class Part extends StoreRestorer {
     this.begin({ ...header.store, keys: 0 }, agreedVersionOf(header));
   }
 
+  /** Whether the part has this size and may end here, which it cannot do between the pieces of an element. */
+  hasLoaded(bytes: number): boolean {
+    return this.loadedBytes >= bytes && !this.isWithinElement;
+  }
+
   override restoreRecord(image: RecordImage): void {
     super.restoreRecord(image);
     const places = elementPlaces(image.value);
@@ -116,13 +122,13 @@ class Part extends StoreRestorer {
     for (const { length } of places.roots) this.elementBalance += length;
   }
 
-  override restoreElements(key: string, sequence: number, entries: string): void {
+  protected override extend(key: string, sequence: number, append: (restored: Sequence) => void): void {
     const roots = this.#roots.get(key) ?? [];
     this.#roots.set(key, roots);
     while (roots.length <= sequence) roots.push(this.store.storage.sequence().root);
     const loaded = this.store.storage.sequence(roots[sequence]);
     const before = loaded.length;
-    loaded.append(entries);
+    append(loaded);
     this.elementBalance -= loaded.length - before;
     roots[sequence] = loaded.root;
   }
@@ -132,12 +138,14 @@ class Part extends StoreRestorer {
   }
 
   readBack(digest: ContentDigest): void {
+    if (this.isWithinElement) throw new Corruption('an element lacks its last pieces');
+    const { agreedVersion } = this.store.state;
     const view = this.store.openView();
     const collections = Array.from(this.#roots, ([key, roots]) => ({ key, roots }));
     const sections =
       this.kind === KIND_ELEMENTS
-        ? [new ElementsWriter(view, collections)]
-        : sectionsOf(this.#announcing(view));
+        ? [new ElementsWriter(view, collections, agreedVersion)]
+        : sectionsOf(this.#announcing(view), agreedVersion);
     const buffer = new ChunkBuffer();
     for (const section of sections) {
       for (let chunk = section.next(buffer); chunk !== undefined; chunk = section.next(buffer))

@@ -47,6 +47,8 @@ export class CollectionRecord {
         () => undefined,
       ),
       () => undefined,
+      undefined,
+      this.keyspace.collections.meter,
     );
   }
 

@@ -8,9 +8,11 @@
  */
 import { parseInteger } from '../../redis/integer.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
+import type { ElementMeter } from '../work/element-meter.ts';
 import { CollectionRecord, type Opening } from './collection-record.ts';
 import { packedElements, packedValue, placesValue } from './collection-value.ts';
 import { lengthBytes } from './pages/entry-text.ts';
+import { type StoredEntry, textOf, textsOf } from './pages/long-entry.ts';
 import { PackedEntries } from './pages/packed-entries.ts';
 import type { Sequence } from './pages/sequence.ts';
 
@@ -53,17 +55,22 @@ export class ListElements {
 
   /** The element at a position below `length`. */
   get(position: number): string {
-    return this.#entries.get(position);
+    return textOf(this.#entries.get(position));
   }
 
   /** Iterates from a position in the given direction. The list must not change during the iteration. */
   from(position: number, direction: 1 | -1 = 1): Iterable<string> {
+    return Iterator.from(this.peekFrom(position, direction)).map(textOf);
+  }
+
+  /** Like `from`, but leaves it to the caller to read long elements. */
+  peekFrom(position: number, direction: 1 | -1 = 1): Iterable<StoredEntry> {
     return this.#entries.from(position, direction);
   }
 
   /** Returns the elements in the range [from, to). */
   slice(from: number, to: number): string[] {
-    return this.#entries.slice(from, to);
+    return this.#packed?.slice(from, to) ?? textsOf(this.#entries.slice(from, to));
   }
 
   /** The size of a large list's elements, as counted in the data size. */
@@ -86,7 +93,7 @@ export class ListElements {
   replace(position: number, element: string): void {
     this.#isChanged = true;
     this.#makeRoom(element);
-    if (this.#packed === undefined) this.#bytes += bytesOf(element) - bytesOf(this.get(position));
+    if (this.#packed === undefined) this.#bytes += bytesOf(element) - bytesOf(this.#entries.get(position));
     this.#entries.replace(position, element);
   }
 
@@ -140,16 +147,19 @@ export class ListElements {
   }
 }
 
-function bytesOf(element: string): number {
+function bytesOf(element: StoredEntry): number {
   return lengthBytes(element.length) + element.length + ELEMENT_BYTES;
 }
 
 /**
  * Returns the `OBJECT ENCODING` of Redis 7.2. It depends only on the elements, not on how they are stored.
  */
-export function listEncoding(list: ListElements): 'listpack' | 'quicklist' {
+export function listEncoding(list: ListElements, meter: ElementMeter): 'listpack' | 'quicklist' {
+  // An element takes at least two bytes of a listpack.
+  if (list.length > REDIS_COMPACT_BYTES_MAX / 2) return 'quicklist';
   let bytes = LISTPACK_FRAME_BYTES;
-  for (const element of list.from(0)) {
+  for (const element of list.peekFrom(0)) {
+    meter.visited(1);
     bytes += listpackBytes(element);
     if (bytes > REDIS_COMPACT_BYTES_MAX) return 'quicklist';
   }
@@ -163,8 +173,8 @@ const LISTPACK_FRAME_BYTES = 7;
  * Returns an element's size in a Redis listpack: a header, the bytes unless it is a small integer, and a
  * trailing length of both.
  */
-function listpackBytes(element: string): number {
-  const integer = parseInteger(element);
+function listpackBytes(element: StoredEntry): number {
+  const integer = typeof element === 'string' ? parseInteger(element) : undefined;
   const own = integer === undefined ? textBytes(element.length) : integerBytes(Number(integer));
   if (own < 128) return own + 1;
   return own + (own < 16_383 ? 2 : 3);

@@ -29,7 +29,7 @@ export class SortedSet {
     const { value, places } = this.#record;
     this.#members =
       places === undefined
-        ? new FewMembers(value === undefined ? undefined : packedElements(value))
+        ? new FewMembers(keyspace.collections.meter, value === undefined ? undefined : packedElements(value))
         : new ManyMembers(
             keyspace.collections.sequence(places.roots[0]),
             keyspace.collections.sequence(places.roots[1]),
@@ -75,8 +75,8 @@ export class SortedSet {
     let high = this.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      const other = this.at(middle).member;
-      if (other < member || (orEqual && other === member)) low = middle + 1;
+      const order = this.#members.compareAt(middle, member);
+      if (order < 0 || (orEqual && order === 0)) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -128,6 +128,7 @@ export class SortedSet {
     const isLarge =
       before === undefined && (this.length >= PACKED_MAX || entry.member.length > PACKED_BYTES_MAX);
     if (isLarge && this.#members instanceof FewMembers) {
+      this.#record.keyspace.collections.meter.changed(this.length / 2);
       const members = new ManyMembers(this.#record.sequence(), this.#record.sequence());
       for (const each of this.slice(0, this.length)) members.put(each, undefined);
       this.#members = members;

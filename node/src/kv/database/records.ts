@@ -201,8 +201,7 @@ export class Records {
       const [page, height] = last;
       if (height > 0)
         for (const child of childPages(this.heap.valueOf(page))) this.#abandoned.push([child, height - 1]);
-      this.pageHistory.keep(page);
-      this.heap.remove(page);
+      this.pageHistory.remove(page);
     }
   }
 

@@ -13,6 +13,7 @@ import { Sequence, type SequenceRoot } from '../collections/pages/sequence.ts';
 import { keyHash } from '../heap/key-hash.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import type { ElementMeter } from '../work/element-meter.ts';
 import { DeletionHistory } from './deletion-history.ts';
 import { Records } from './records.ts';
 import type { StoreView } from './store-view.ts';
@@ -65,8 +66,8 @@ export class DatabaseStorage {
   }
 
   /** Opens the elements of a large collection. Without a root, it creates an empty sequence. */
-  sequence(root?: SequenceRoot): Sequence {
-    return new Sequence(this.#pages, this.#abandon, root);
+  sequence(root?: SequenceRoot, meter?: ElementMeter): Sequence {
+    return new Sequence(this.#pages, this.#abandon, root, meter);
   }
 
   /** Frees the elements that a collection holds outside of its value. */
@@ -99,6 +100,7 @@ export class DatabaseStorage {
         this.#pages.journal?.keepPage(records.heap, page);
       },
       records.pageHistory,
+      (page) => this.openViews.some((view) => view.showsPage(records, page)),
     );
   }
 }

@@ -5,6 +5,7 @@
  * is closed.
  */
 import assert from 'node:assert/strict';
+import { isLongLeaf, LongEntry, type StoredEntry } from '../collections/pages/long-entry.ts';
 import { childPages } from '../collections/pages/page-layout.ts';
 import type { SequenceRoot } from '../collections/pages/sequence.ts';
 import type { DefinitionImage } from '../state/definitions.ts';
@@ -18,6 +19,7 @@ import type { Records } from './records.ts';
 import type { SessionImage } from '../state/sessions.ts';
 import type { UploadImage } from '../state/uploads.ts';
 import type { WaitImage } from '../state/waits.ts';
+import { UNMETERED } from '../work/element-meter.ts';
 
 /** The counters and other scalar parts of the state. */
 export interface StoreHeader {
@@ -142,10 +144,16 @@ export class StoreView {
   }
 
   /**
-   * Yields the entries of a sequence as they were, one leaf at a time and prefixed with their lengths. Each
-   * sequence can be read only once.
+   * Yields the entries of a sequence as they were, one leaf at a time and prefixed with their lengths. A long
+   * entry comes alone and without a prefix. Each sequence can be read only once.
    */
-  *entriesOf({ page, height }: SequenceRoot): Generator<string> {
+  *entriesOf({ page, height }: SequenceRoot): Generator<StoredEntry> {
+    const { heap } = this.#records;
+    // The leaf of a long entry never changes, so it has no copy and stays until the view is closed.
+    if (height === 0 && !this.#copiesOf(page).has(page) && isLongLeaf(heap, page)) {
+      yield new LongEntry(heap, page, UNMETERED);
+      return;
+    }
     const bytes = this.#takePage(page);
     if (height === 0) yield bytes;
     else
@@ -166,11 +174,14 @@ export class StoreView {
 
   /** Must be called before a page of a collection changes or is freed. */
   keepPage(records: Records, page: number): void {
-    if (records !== this.#records) return;
-    const { heap } = records;
-    if (heap.modifyRevisionOf(page) > this.header.revision) return;
+    if (!this.showsPage(records, page)) return;
     const copies = this.#copiesOf(page);
-    if (!copies.has(page)) copies.set(page, heap.copy(page));
+    if (!copies.has(page)) copies.set(page, records.heap.copy(page));
+  }
+
+  /** Whether the page has not changed since the view was opened. */
+  showsPage(records: Records, page: number): boolean {
+    return records === this.#records && records.heap.modifyRevisionOf(page) <= this.header.revision;
   }
 
   /** Frees up to `copiesMax` copies of a closed view. Returns whether more remain. */

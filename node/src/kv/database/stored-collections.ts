@@ -6,18 +6,21 @@ import type { ValueType } from '../heap/value-type.ts';
 import type { CollectionStorage } from '../keyspace/keyspace.ts';
 import { COPIED_BYTES } from '../limits.ts';
 import type { Waits } from '../state/waits.ts';
+import { ElementMeter } from '../work/element-meter.ts';
 import type { WorkMeter } from '../work/work-meter.ts';
 import type { RecordWriter } from './record-writer.ts';
 import type { SharedParts } from './shared-parts.ts';
 import type { DatabaseStorage } from './storage.ts';
 
 export class StoredCollections implements CollectionStorage {
+  readonly meter: ElementMeter;
   readonly #waits: Waits;
   readonly #work: WorkMeter;
   readonly #storage: DatabaseStorage;
   readonly #writer: RecordWriter;
 
   constructor({ state, work }: SharedParts, storage: DatabaseStorage, writer: RecordWriter) {
+    this.meter = new ElementMeter(work, state);
     this.#waits = state.waits;
     this.#work = work;
     this.#storage = storage;
@@ -25,11 +28,12 @@ export class StoredCollections implements CollectionStorage {
   }
 
   read(record: KeyRecord): string {
+    this.meter.copied(record.valueBytes);
     return this.#storage.records.collectionValueOf(record.id);
   }
 
   sequence(root?: SequenceRoot): Sequence {
-    return this.#storage.sequence(root);
+    return this.#storage.sequence(root, this.meter);
   }
 
   update(found: KeyRecord, value: string, grownBytes: number): void {

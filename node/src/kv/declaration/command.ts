@@ -1,5 +1,5 @@
 /** A command as the rest of PaxosKV sees it, and the checks of its number of arguments. */
-import { COMMAND_KEYS_MAX, LOGGED_KEYS_MAX, OLDER_LOGGED_KEYS_MAX } from '../limits.ts';
+import { COMMAND_KEYS_MAX, LOGGED_KEYS_MAX, OLDER_LOGGED_KEYS_MAX, SCANNED_BYTES } from '../limits.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
@@ -114,6 +114,16 @@ export function workExpected(target: Command, argumentCount: number): number {
   if (isWrapper(target.code)) return Math.max(1, argumentCount / 3);
   return keysNamed(target, argumentCount);
 }
+
+/** Returns the work that follows from the arguments alone: a command may hash, parse or compare any of them. */
+export function argumentWork(args: readonly string[]): number {
+  let bytes = args.length * ARGUMENT_OVERHEAD_BYTES;
+  for (let index = 0; index < args.length; index += 1) bytes += (args[index] as string).length;
+  return bytes / SCANNED_BYTES;
+}
+
+/** Taking an argument costs as much as scanning this many bytes. */
+const ARGUMENT_OVERHEAD_BYTES = 32;
 
 /** Returns the error if the number of arguments, which does not count the name, is wrong or too high. */
 export function refuseArguments(

@@ -12,6 +12,8 @@ import { ErrorReply } from '../../redis/reply.ts';
 const HEAD = 'PXKV\u0001';
 /** A CRC-32. */
 const CHECKSUM_BYTES = 4;
+/** The checksum is computed in parts of this size, so that a long payload is not copied as a whole. */
+const CHECKED_BYTES = 64 * 1024;
 
 export const BAD_FORMAT = new RefusedCommand(new ErrorReply('ERR Bad data format'));
 
@@ -41,5 +43,8 @@ export function* checkedTexts(content: string): Generator<string, undefined> {
 }
 
 function checksumOf(text: string): string {
-  return integerText(crc32(Buffer.from(text, 'latin1')), CHECKSUM_BYTES);
+  let checksum = 0;
+  for (let at = 0; at < text.length; at += CHECKED_BYTES)
+    checksum = crc32(Buffer.from(text.slice(at, at + CHECKED_BYTES), 'latin1'), checksum);
+  return integerText(checksum, CHECKSUM_BYTES);
 }

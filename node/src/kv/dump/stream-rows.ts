@@ -8,7 +8,6 @@
  *     c · name · seen at · active at                   of the group before it
  *     p · id · delivered at · deliveries               of the consumer before it
  */
-import { withLength } from '../collections/pages/entry-text.ts';
 import type { StreamGroup } from '../collections/stream/stream-group.ts';
 import { FIRST_ID, idText, parseId, type StreamId } from '../collections/stream/stream-id.ts';
 import { Stream } from '../collections/stream/stream.ts';
@@ -101,8 +100,7 @@ class StreamBuilder {
     const [kind, first = '', second = '', third = ''] = row;
     const group = this.#group as StreamGroup;
     if (kind === 's') this.#head = row;
-    else if (kind === 'e')
-      this.#stream.add(parseId(first) as StreamId, row.slice(2).map(withLength).join(''));
+    else if (kind === 'e') this.#stream.add(parseId(first) as StreamId, row.slice(2));
     else if (kind === 'g') {
       this.#group = this.#stream.createGroup(first, {
         lastId: parseId(second) as StreamId,

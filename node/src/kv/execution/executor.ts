@@ -1,9 +1,16 @@
 /** Executes commands: it checks them, gives each the scope that it has declared, and pauses long ones. */
 import assert from 'node:assert/strict';
+import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { Effects } from '../database/changes/effects.ts';
 import type { DatabaseStorage } from '../database/storage.ts';
-import { type Command, type Context, refuseArguments, type Walk } from '../declaration/command.ts';
+import {
+  argumentWork,
+  type Command,
+  type Context,
+  refuseArguments,
+  type Walk,
+} from '../declaration/command.ts';
 import { COST_AT_ONCE_MAX, READ_COST_MAX, STEP_COST, WRITE_COST_MAX } from '../limits.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import type { NestedExecutor, StoreScope } from '../scope/store-scope.ts';
@@ -11,6 +18,7 @@ import { LongWork, refuseCost, runAtOnce } from '../work/long-work.ts';
 import { decodeAsUser } from '../wrappers/as-user-command.ts';
 import { INTERNAL, runsScript } from '../wrappers/internal-codes.ts';
 import { decodeUploaded } from '../wrappers/uploaded-request.ts';
+import { isWrapper } from '../wrappers/wrapped-commands.ts';
 import { PausedRead, PausedWrite } from './paused-command.ts';
 import { knownCommand } from './registry.ts';
 
@@ -112,6 +120,8 @@ export class Executor implements NestedExecutor {
     const store = this.#store;
     // `command` and `storeCommand` guarantee that the function accepts the scope that they name.
     const scope = (command.scope === 'keyspace' ? store.keyspace : store) as never;
+    if (store.state.agreedVersion >= SINCE.chargedBytes && !isWrapper(command.code))
+      store.work.charge(argumentWork(args));
     try {
       let reply = command.execute(scope, args, context);
       if (reply instanceof LongWork) {

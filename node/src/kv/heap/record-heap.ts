@@ -195,6 +195,15 @@ export class RecordHeap {
     return id;
   }
 
+  /** A page of `bytes` bytes that begins with `parts`. The caller writes the rest through `locate`. */
+  addLongPage(parts: readonly string[], bytes: number, revision: number): number {
+    const id = this.allocate('', bytes, 0, revision, revision, 1, 0, 0);
+    const target = this.locate(id);
+    let at = this.start;
+    for (const part of parts) if (part !== '') at += target.latin1Write(part, at, part.length);
+    return id;
+  }
+
   /** Removes a record and frees its id for reuse. Later changes or `tidy` reclaim the gap. */
   remove(id: number): void {
     const number = this.#addresses.slabOf(id);
@@ -508,7 +517,7 @@ export class RecordHeap {
   #reserve(id: number, units: number): Slab {
     let number = this.#newest;
     let slab = this.#slabs[number];
-    if (slab === undefined || slab.end + units > slab.units) {
+    if (slab === undefined || slab.end + units > slab.units || units > OWN_SLAB_UNITS) {
       const usual =
         this.#taken >= LARGE_FROM_UNITS
           ? LARGE_SLAB_UNITS
@@ -588,7 +597,7 @@ export class RecordHeap {
 
   #addSlab(units: number, isOwn: boolean): number {
     const number = this.#freeSlabs.pop() ?? this.#slabs.length;
-    const spare = units === LARGE_SLAB_UNITS ? this.#spare : undefined;
+    const spare = units === LARGE_SLAB_UNITS && !isOwn ? this.#spare : undefined;
     if (spare !== undefined) this.#spare = undefined;
     const slab = spare ?? new Slab(units, isOwn);
     this.#serial += 1;
@@ -620,7 +629,7 @@ export class RecordHeap {
     this.#taken -= slab.end;
     slab.end = 0;
     if (this.#taken < LARGE_FROM_UNITS) this.#spare = undefined;
-    else if (slab.units === LARGE_SLAB_UNITS) this.#spare = slab;
+    else if (slab.units === LARGE_SLAB_UNITS && !slab.isOwn) this.#spare = slab;
     this.#slabs[number] = undefined;
     this.#freeSlabs.push(number);
     if (this.#emptying === number) this.#emptying = NONE;

@@ -8,6 +8,7 @@
 import type { Sequence, SequenceRoot } from '../collections/pages/sequence.ts';
 import type { KeyRecord } from '../heap/key-record.ts';
 import type { ValueType } from '../heap/value-type.ts';
+import type { ElementMeter } from '../work/element-meter.ts';
 import type { ChannelMessage } from './channel-message.ts';
 
 export interface Keyspace {
@@ -76,6 +77,7 @@ export interface KeysReader {
  * the elements that are stored in sequences, and may be negative.
  */
 export interface CollectionStorage {
+  readonly meter: ElementMeter;
   /** Returns the `value` of a collection that has just been found, typically without copying it. */
   read(record: KeyRecord): string;
   /** Opens the elements of a large collection. Without a root, it creates an empty sequence. */

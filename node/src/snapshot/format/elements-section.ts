@@ -6,9 +6,17 @@
  *
  * An item holds consecutive entries of one sequence. It ends after a fixed number of bytes, regardless of
  * page boundaries, so replicas that have applied the same slots write the same bytes.
+ *
+ * Since version 4, an entry that is longer than a piece takes several consecutive items. Their sequence number
+ * has the highest bit set, and in the place of the entries they hold:
+ *
+ *     length of the entry 4 · offset of the piece 4 · piece
  */
 import { Corruption } from '../../errors.ts';
-import { endIn } from '../../kv/collections/pages/entry-text.ts';
+import { integerText } from '../../kv/collections/collection-value.ts';
+import { endIn, withLength } from '../../kv/collections/pages/entry-text.ts';
+import type { SequenceRoot } from '../../kv/collections/pages/sequence.ts';
+import { SINCE, VERSION } from '../../paxos/cluster-version.ts';
 import type { StoreRestorer } from '../../kv/store-restorer.ts';
 import type { ViewContent } from '../../kv/database/store-view.ts';
 import { readUint32, writeUint32 } from '../../codec/bytes.ts';
@@ -20,6 +28,13 @@ import { beginSectionChunk, COUNT_BYTES, countOf, ITEMS_OFFSET, type SectionWrit
 export const KIND_ELEMENTS = 5;
 /** The sum of the fields above. */
 const ITEM_FIXED_BYTES = 9;
+/** Marks the sequence number of an item that holds a piece. */
+const PIECE = 0x80;
+const PIECE_HEAD_BYTES = 8;
+/** Only the last piece of an entry is shorter. The content digest depends on this size. */
+const PIECE_BYTES = 64 * 1024;
+/** No command stores a longer entry. A reader refuses one before it allocates the memory. */
+const ENTRY_BYTES_MAX = 2 ** 30;
 
 interface Item {
   readonly key: string;
@@ -30,10 +45,12 @@ interface Item {
 export class ElementsWriter implements SectionWriter {
   readonly #view: ViewContent;
   readonly #collections: readonly LargeCollection[];
+  readonly #wholeBytesMax: number;
   #items: Generator<Item> | undefined;
 
   /** `collections` must be complete before the first chunk is requested. */
-  constructor(view: ViewContent, collections: readonly LargeCollection[]) {
+  constructor(view: ViewContent, collections: readonly LargeCollection[], agreedVersion = VERSION) {
+    this.#wholeBytesMax = agreedVersion < SINCE.elementPieces ? Number.POSITIVE_INFINITY : PIECE_BYTES;
     this.#view = view;
     this.#collections = collections;
   }
@@ -64,22 +81,38 @@ export class ElementsWriter implements SectionWriter {
 
   *#all(): Generator<Item, undefined> {
     for (const { key, roots } of this.#collections) {
-      for (const [sequence, root] of roots.entries()) {
-        let entries = '';
-        for (let leaf of this.#view.entriesOf(root)) {
-          while (entries.length + leaf.length >= CHUNK_FIELDS_BYTES) {
-            let end = 0;
-            while (entries.length + end < CHUNK_FIELDS_BYTES) end = endIn(leaf, end);
-            yield { key, sequence, entries: entries + leaf.slice(0, end) };
-            entries = '';
-            leaf = leaf.slice(end);
-          }
-          entries += leaf;
-        }
-        if (entries !== '') yield { key, sequence, entries };
-      }
+      for (const [sequence, root] of roots.entries()) yield* this.#itemsOf(key, sequence, root);
     }
     return undefined;
+  }
+
+  *#itemsOf(key: string, sequence: number, root: SequenceRoot): Generator<Item> {
+    let entries = '';
+    for (const stored of this.#view.entriesOf(root)) {
+      if (typeof stored !== 'string' && stored.length > this.#wholeBytesMax) {
+        if (entries !== '') yield { key, sequence, entries };
+        entries = '';
+        for (let offset = 0; offset < stored.length; offset += PIECE_BYTES) {
+          const head = integerText(stored.length, 4) + integerText(offset, 4);
+          yield {
+            key,
+            sequence: sequence | PIECE,
+            entries: head + stored.slice(offset, offset + PIECE_BYTES),
+          };
+        }
+        continue;
+      }
+      let leaf = typeof stored === 'string' ? stored : withLength(stored.slice(0));
+      while (entries.length + leaf.length >= CHUNK_FIELDS_BYTES) {
+        let end = 0;
+        while (entries.length + end < CHUNK_FIELDS_BYTES) end = endIn(leaf, end);
+        yield { key, sequence, entries: entries + leaf.slice(0, end) };
+        entries = '';
+        leaf = leaf.slice(end);
+      }
+      entries += leaf;
+    }
+    if (entries !== '') yield { key, sequence, entries };
   }
 }
 
@@ -92,8 +125,20 @@ export function readElements(fields: Buffer, _header: SnapshotHeader, restorer: 
     const end = entriesOffset + readUint32(fields, offset + 4);
     if (end > fields.length) throw new Corruption(`item ${index} of a chunk does not end in it`);
     const key = fields.latin1Slice(keyOffset, entriesOffset);
-    restorer.restoreElements(key, fields[offset + 8] as number, fields.latin1Slice(entriesOffset, end));
+    const sequence = fields[offset + 8] as number;
+    if (sequence >= PIECE) readPiece(key, sequence - PIECE, fields.subarray(entriesOffset, end), restorer);
+    else restorer.restoreElements(key, sequence, fields.latin1Slice(entriesOffset, end));
     offset = end;
   }
   if (offset !== fields.length) throw new Corruption('a chunk of elements holds more than its items');
+}
+
+function readPiece(key: string, sequence: number, item: Buffer, restorer: StoreRestorer): void {
+  const entryBytes = readUint32(item, 0);
+  const offset = readUint32(item, 4);
+  const piece = item.length > PIECE_HEAD_BYTES ? item.latin1Slice(PIECE_HEAD_BYTES) : '';
+  const isPlausible = entryBytes > PIECE_BYTES && entryBytes <= ENTRY_BYTES_MAX && piece !== '';
+  if (!isPlausible || piece.length !== Math.min(PIECE_BYTES, entryBytes - offset))
+    throw new Corruption(`an element of ${entryBytes} bytes has a piece of ${piece.length} at ${offset}`);
+  restorer.restorePiece({ key, sequence, entryBytes, offset }, piece);
 }

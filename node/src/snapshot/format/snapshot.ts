@@ -46,13 +46,13 @@ export const KIND_END = 9;
 const END_BYTES = 18;
 
 /** The sections of a snapshot, in their order. */
-export function sectionsOf(view: ViewContent): SectionWriter[] {
+export function sectionsOf(view: ViewContent, agreedVersion: number | undefined): SectionWriter[] {
   const large: LargeCollection[] = [];
   return [
     new RecordsWriter(view, large),
     new DeletionsWriter(view.deletions),
     new SessionsWriter(view.sessions),
-    new ElementsWriter(view, large),
+    new ElementsWriter(view, large, agreedVersion),
     new TextsWriter(KIND_WAITS, view.waits),
     new TextsWriter(KIND_DEFINITIONS, view.definitions),
     new TextsWriter(KIND_UPLOADS, view.uploads),
@@ -86,7 +86,7 @@ export class SnapshotWriter {
    */
   constructor(header: SnapshotHeader, view: ViewContent) {
     this.#header = header;
-    this.#sections = sectionsOf(view);
+    this.#sections = sectionsOf(view, agreedVersionOf(header));
   }
 
   /** Bytes that have been yielded. */

@@ -7,6 +7,7 @@ import type { CollectionRecord } from '../collection-record.ts';
 import { placesValue } from '../collection-value.ts';
 import { deadlinesText, hashDeadlines } from './hash-deadlines.ts';
 import { isScanCursor, NamedEntries, type NamedEntry } from './named-entries.ts';
+import type { StoredEntry } from '../pages/long-entry.ts';
 import { ManyMembers } from '../sorted/sorted-members.ts';
 
 /** The overhead of an element: its length prefixes and its share of the page. */
@@ -67,7 +68,7 @@ export class LargeElements {
     return placesValue({ bytes: this.bytes, roots: [root, ...deadlines.roots], own });
   }
 
-  get(name: string): string | undefined {
+  get(name: string): StoredEntry | undefined {
     return this.#isExpired(name) ? undefined : this.#entries.get(name);
   }
 
@@ -75,18 +76,18 @@ export class LargeElements {
     return !this.#isExpired(name) && this.#entries.has(name);
   }
 
-  set(name: string, payload: string, keepsDeadline: boolean): string | undefined {
+  set(name: string, payload: string, keepsDeadline: boolean): number | undefined {
     const deadlineMs = this.#deadlines?.scoreOf(name) ?? 0;
     const isExpired = isPast(deadlineMs, this.#atMs);
-    const before = this.#entries.set(name, payload);
+    const before = this.#entries.payloadBytesOf(name);
     if (before === undefined) this.#entryBytes += name.length + payload.length + ELEMENT_BYTES;
-    else this.#entryBytes += payload.length - before.length;
-    if (before !== payload) this.isChanged = true;
+    else this.#entryBytes += payload.length - before;
+    if (this.#entries.set(name, payload)) this.isChanged = true;
     if (deadlineMs !== 0 && (isExpired || !keepsDeadline)) this.setDeadline(name, 0);
     return isExpired ? undefined : before;
   }
 
-  remove(name: string): string | undefined {
+  remove(name: string): number | undefined {
     if (this.#isExpired(name)) return undefined;
     if (this.#deadlines !== undefined) this.setDeadline(name, 0);
     return this.#removeEntry(name);
@@ -156,11 +157,11 @@ export class LargeElements {
     this.#deadlines?.abandon();
   }
 
-  #removeEntry(name: string): string | undefined {
+  #removeEntry(name: string): number | undefined {
     const before = this.#entries.remove(name);
     if (before === undefined) return undefined;
     this.isChanged = true;
-    this.#entryBytes -= name.length + before.length + ELEMENT_BYTES;
+    this.#entryBytes -= name.length + before + ELEMENT_BYTES;
     return before;
   }
 
@@ -180,12 +181,7 @@ export class LargeElements {
 
   /** Returns the names of the `count` fields that expired first. */
   #expiredNames(count: number): string[] {
-    const names: string[] = [];
-    for (const { member } of this.#deadlines?.from(0, 1) ?? []) {
-      if (names.length === count) break;
-      names.push(member);
-    }
-    return names;
+    return this.#deadlines?.names(0, count) ?? [];
   }
 
   /** Converts a position among the unexpired elements into a position among all entries. */

@@ -34,7 +34,7 @@ export class NamedElements {
     this.#atMs = atMs;
     this.#elements =
       record.places === undefined
-        ? new PackedElements(rules, record.value, atMs)
+        ? new PackedElements(rules, record.value, atMs, keyspace.collections.meter)
         : new LargeElements(record, atMs);
     this.#elements.isChanged = opening === 'new';
   }
@@ -58,17 +58,25 @@ export class NamedElements {
     return this.#elements instanceof PackedElements ? 0 : this.#elements.expiredCount;
   }
 
-  /** Undefined when there is no such element; an element without payload has an empty one. */
-  get(name: string): string | undefined {
-    return this.#elements.get(name);
+  /**
+   * Returns at most `bytesMax` bytes of the payload, or undefined when there is no such element. An element
+   * without payload has an empty one.
+   */
+  get(name: string, bytesMax?: number): string | undefined {
+    return this.#elements.get(name)?.slice(0, bytesMax);
+  }
+
+  /** Returns the length of the payload without reading a long one; undefined when there is no such element. */
+  payloadBytesOf(name: string): number | undefined {
+    return this.#elements.get(name)?.length;
   }
 
   has(name: string): boolean {
     return this.#elements.has(name);
   }
 
-  /** Returns the payload that the element had; undefined when it is new. */
-  set(name: string, payload = '', keepsDeadline?: 'keeps deadline'): string | undefined {
+  /** Returns the length of the payload that the element had; undefined when it is new. */
+  set(name: string, payload = '', keepsDeadline?: 'keeps deadline'): number | undefined {
     if (Math.max(name.length, payload.length) > this.#rules.packedBytesMax) this.#spread();
     const before = this.#elements.set(name, payload, keepsDeadline !== undefined);
     if (before === undefined && this.#elements instanceof PackedElements && this.#elements.isFull)
@@ -76,8 +84,8 @@ export class NamedElements {
     return before;
   }
 
-  /** Returns the payload that the element had; undefined when there was none. */
-  remove(name: string): string | undefined {
+  /** Returns the length of the payload that the element had; undefined when there was none. */
+  remove(name: string): number | undefined {
     return this.#elements.remove(name);
   }
 
@@ -144,6 +152,7 @@ export class NamedElements {
   #spread(): void {
     const packed = this.#elements;
     if (!(packed instanceof PackedElements)) return;
+    this.#record.keyspace.collections.meter.changed(packed.length / 4);
     const large = new LargeElements(this.#record, this.#atMs);
     for (const { name, payload } of packed.all()) {
       large.set(name, payload, false);

@@ -7,7 +7,14 @@
  */
 import { keyHash } from '../../heap/key-hash.ts';
 import { LIST_BYTES_MAX } from '../../limits.ts';
-import { EntryReader, lengthAt, lengthBytes, withLength } from '../pages/entry-text.ts';
+import { EntryReader, lengthAt, lengthBytes, lengthText } from '../pages/entry-text.ts';
+import {
+  compareBytes,
+  isSameEntry,
+  type LongEntry,
+  newEntry,
+  type StoredEntry,
+} from '../pages/long-entry.ts';
 import type { Sequence } from '../pages/sequence.ts';
 import type { CompareEntry } from '../pages/sequence-cursor.ts';
 import type { SequenceCursor } from '../pages/sequence-cursor.ts';
@@ -20,7 +27,9 @@ const HASHES = 2 ** 32;
 
 export interface NamedEntry {
   readonly name: string;
+  /** A long payload is read when it is first used, which must be before the collection changes. */
   readonly payload: string;
+  readonly payloadBytes: number;
 }
 
 export class NamedEntries {
@@ -43,30 +52,35 @@ export class NamedEntries {
   }
 
   /** The payload of an element; undefined when there is none of that name. */
-  get(name: string): string | undefined {
+  get(name: string): StoredEntry | undefined {
     const cursor = this.#find(name);
-    return cursor.isFound ? cursor.entry(HASH_BYTES + lengthBytes(name.length) + name.length) : undefined;
+    return cursor.isFound ? this.#sequence.entryAt(cursor, payloadOffset(name.length)) : undefined;
   }
 
-  /** Does not copy the payload, which may be long. */
   has(name: string): boolean {
     return this.#find(name).isFound;
   }
 
-  /** Returns the payload that the element had; undefined when it is new. */
-  set(name: string, payload: string): string | undefined {
+  /** Returns false if the element had this payload already. */
+  set(name: string, payload: string): boolean {
     const before = this.get(name);
-    if (before === payload) return before;
-    const entry = wordText(this.#hash) + withLength(name) + payload;
+    if (before !== undefined && isSameEntry(before, payload)) return false;
+    const entry = newEntry(wordText(this.#hash) + lengthText(name.length), name, payload);
     if (before === undefined) this.#sequence.insertAt(this.#find(name), entry);
     else this.#sequence.replaceAt(this.#find(name), entry);
     this.#cursor = undefined;
-    return before;
+    return true;
   }
 
-  /** Returns the payload of the removed element; undefined when there was none. */
-  remove(name: string): string | undefined {
-    const before = this.get(name);
+  /** The length of an element's payload; undefined when there is no element of that name. */
+  payloadBytesOf(name: string): number | undefined {
+    const cursor = this.#find(name);
+    return cursor.isFound ? cursor.entryBytes - payloadOffset(name.length) : undefined;
+  }
+
+  /** Returns the length of the removed element's payload; undefined when there was none. */
+  remove(name: string): number | undefined {
+    const before = this.payloadBytesOf(name);
     if (before === undefined) return undefined;
     this.#sequence.removeAt(this.#find(name));
     this.#cursor = undefined;
@@ -85,6 +99,7 @@ export class NamedEntries {
 
   #find(name: string): SequenceCursor {
     if (this.#cursor === undefined || name !== this.#name) {
+      this.#sequence.meter.scanned(name.length);
       this.#name = name;
       this.#hash = keyHash(name);
       this.#cursor = this.#sequence.find(comparison(name), prefixOf(this.#hash));
@@ -115,7 +130,7 @@ export class NamedEntries {
     let last = -1;
     let bytes = 0;
     for (const entry of this.#sequence.from(position)) {
-      const hash = wordIn(entry, 0) >>> 0;
+      const hash = wordIn(entry.slice(0, HASH_BYTES), 0) >>> 0;
       // Elements with the same hash are returned together, because a cursor cannot point between them.
       if ((entries.length >= count || bytes >= LIST_BYTES_MAX) && hash !== last)
         return { cursor: hash, entries };
@@ -137,17 +152,37 @@ function comparison(name: string): CompareEntry {
   return (bytes, start) => {
     const length = lengthAt(bytes, start + HASH_BYTES);
     const nameAt = start + HASH_BYTES + lengthBytes(length);
-    const end = Math.min(length, name.length);
-    for (let index = 0; index < end; index += 1) {
-      const order = (bytes[nameAt + index] as number) - name.charCodeAt(index);
-      if (order !== 0) return order;
-    }
-    return length - name.length;
+    return compareBytes(bytes, nameAt, nameAt + length, name);
   };
 }
 
-function readEntry(entry: string): NamedEntry {
+function payloadOffset(nameBytes: number): number {
+  return HASH_BYTES + lengthBytes(nameBytes) + nameBytes;
+}
+
+function readEntry(entry: StoredEntry): NamedEntry {
+  if (typeof entry !== 'string') return new LongNamedEntry(entry);
   const reader = new EntryReader(entry, HASH_BYTES);
   const name = reader.next();
-  return { name, payload: reader.rest() };
+  const payload = reader.rest();
+  return { name, payload, payloadBytes: payload.length };
+}
+
+class LongNamedEntry implements NamedEntry {
+  readonly name: string;
+  readonly payloadBytes: number;
+  readonly #entry: LongEntry;
+  #payload: string | undefined;
+
+  constructor(entry: LongEntry) {
+    const nameBytes = entry.lengthAt(HASH_BYTES);
+    const payloadAt = payloadOffset(nameBytes);
+    this.name = entry.slice(payloadAt - nameBytes, payloadAt);
+    this.payloadBytes = entry.length - payloadAt;
+    this.#entry = entry;
+  }
+
+  get payload(): string {
+    return (this.#payload ??= this.#entry.slice(this.#entry.length - this.payloadBytes));
+  }
 }

@@ -9,6 +9,7 @@
  */
 import { parseInteger } from '../../../redis/integer.ts';
 import { isPast } from '../../heap/key-record.ts';
+import type { ElementMeter } from '../../work/element-meter.ts';
 import { integerAt, integerText, isSortedValue, packedElements, packedValue } from '../collection-value.ts';
 import type { ElementRules } from './element-rules.ts';
 import { DEADLINES_BYTES, deadlinesText } from './hash-deadlines.ts';
@@ -27,6 +28,7 @@ export class PackedElements {
   /** Fields that had expired at `atMs` are left out. */
   readonly expiredCount: number = 0;
   readonly #rules: ElementRules;
+  readonly #meter: ElementMeter;
   #text = '';
   /** The length is computed lazily. */
   #length: number | undefined;
@@ -36,8 +38,9 @@ export class PackedElements {
   #hasDeadlines = false;
 
   /** Starts empty if `value` is undefined. */
-  constructor(rules: ElementRules, value: string | undefined, atMs: number) {
+  constructor(rules: ElementRules, value: string | undefined, atMs: number, meter: ElementMeter) {
     this.#rules = rules;
+    this.#meter = meter;
     const isSorted = value !== undefined && isSortedValue(value);
     this.#isOfIntegers = rules.integersMax > 0 && (value === undefined || isSorted);
     if (value === undefined) return;
@@ -93,13 +96,13 @@ export class PackedElements {
     return this.#find(name) >= 0;
   }
 
-  set(name: string, payload: string, keepsDeadline: boolean): string | undefined {
+  set(name: string, payload: string, keepsDeadline: boolean): number | undefined {
     const at = this.#find(name);
     if (at >= 0 && (!this.#hasDeadlines || keepsDeadline || this.#read(at).deadlineMs === 0))
-      return this.#rules.hasPayload ? this.#replacePayload(at + 1 + name.length, payload) : '';
+      return this.#rules.hasPayload ? this.#replacePayload(at + 1 + name.length, payload).length : 0;
     this.isChanged = true;
-    const before = at < 0 ? undefined : this.#removeAt(at).payload;
-    this.#add({ name, payload, deadlineMs: 0 });
+    const before = at < 0 ? undefined : this.#removeAt(at).payloadBytes;
+    this.#add({ name, payload, payloadBytes: payload.length, deadlineMs: 0 });
     return before;
   }
 
@@ -111,14 +114,15 @@ export class PackedElements {
     return before;
   }
 
-  remove(name: string): string | undefined {
+  remove(name: string): number | undefined {
     const at = this.#find(name);
     if (at < 0) return undefined;
     this.isChanged = true;
-    return this.#removeAt(at).payload;
+    return this.#removeAt(at).payloadBytes;
   }
 
   at(position: number): NamedEntry {
+    this.#meter.skipped(position);
     let at = 0;
     for (let index = 0; index < position; index += 1) at = this.#endOf(at);
     return this.#read(at);
@@ -127,6 +131,7 @@ export class PackedElements {
   all(): readonly PackedEntry[] {
     const entries: PackedEntry[] = [];
     for (let at = 0; at < this.#text.length; at = this.#endOf(at)) entries.push(this.#read(at));
+    this.#meter.visited(entries.length);
     return entries;
   }
 
@@ -152,8 +157,10 @@ export class PackedElements {
   #find(name: string): number {
     const text = this.#text;
     let count = 0;
-    for (let at = 0; at < text.length; at = this.#endOf(at), count += 1)
-      if (isEntryAt(text, at, name)) return at;
+    let at = 0;
+    for (; at < text.length && !isEntryAt(text, at, name); at = this.#endOf(at)) count += 1;
+    this.#meter.skipped(count);
+    if (at < text.length) return at;
     this.#length = count;
     return -1;
   }
@@ -167,11 +174,16 @@ export class PackedElements {
 
   #read(start: number): PackedEntry {
     const name = partAt(this.#text, start);
-    if (!this.#rules.hasPayload) return { name, payload: '', deadlineMs: 0 };
+    if (!this.#rules.hasPayload) return { name, payload: '', payloadBytes: 0, deadlineMs: 0 };
     const payloadAt = start + 1 + name.length;
     const payload = partAt(this.#text, payloadAt);
     const deadline = this.#hasDeadlines ? partAt(this.#text, payloadAt + 1 + payload.length) : '';
-    return { name, payload, deadlineMs: deadline === '' ? 0 : integerAt(deadline, 0, 6) };
+    return {
+      name,
+      payload,
+      payloadBytes: payload.length,
+      deadlineMs: deadline === '' ? 0 : integerAt(deadline, 0, 6),
+    };
   }
 
   #textOf({ name, payload, deadlineMs }: PackedEntry): string {
@@ -182,6 +194,7 @@ export class PackedElements {
   }
 
   #splice(start: number, end: number, inserted: string): void {
+    this.#meter.copied(this.#text.length);
     this.#text = this.#text.slice(0, start) + inserted + this.#text.slice(end);
   }
 
@@ -213,6 +226,7 @@ export class PackedElements {
     if (deadlineMs === 0 && this.#isOfIntegers) this.#isOfIntegers = parseInteger(name) !== undefined;
     const text = this.#text;
     if (deadlineMs === 0 && !this.#isOfIntegers) return text.length;
+    this.#meter.skipped(this.length);
     let at = 0;
     for (; at < text.length; at = this.#endOf(at)) {
       if (deadlineMs === 0) {

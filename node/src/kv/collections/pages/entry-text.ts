@@ -7,25 +7,20 @@
 export function lengthBytes(length: number): number {
   if (length < 0x80) return 1;
   if (length < 0x4000) return 2;
-  return length < 0x20_0000 ? 3 : 4;
+  if (length < 0x20_0000) return 3;
+  return length < 0x1000_0000 ? 4 : 5;
+}
+
+/** Returns the prefix that encodes `length`. */
+export function lengthText(length: number): string {
+  if (length < 0x80) return String.fromCharCode(length);
+  if (length < 0x4000) return String.fromCharCode((length & 0x7f) | 0x80, length >>> 7);
+  return String.fromCharCode((length & 0x7f) | 0x80) + lengthText(length >>> 7);
 }
 
 /** The text with its length in front. */
 export function withLength(text: string): string {
-  const { length } = text;
-  if (length < 0x80) return String.fromCharCode(length) + text;
-  if (length < 0x4000) return String.fromCharCode((length & 0x7f) | 0x80, length >>> 7) + text;
-  if (length < 0x20_0000) {
-    return String.fromCharCode((length & 0x7f) | 0x80, ((length >>> 7) & 0x7f) | 0x80, length >>> 14) + text;
-  }
-  return (
-    String.fromCharCode(
-      (length & 0x7f) | 0x80,
-      ((length >>> 7) & 0x7f) | 0x80,
-      ((length >>> 14) & 0x7f) | 0x80,
-      length >>> 21,
-    ) + text
-  );
+  return lengthText(text.length) + text;
 }
 
 /** Decodes the length prefix at `offset`. The content starts `lengthBytes` bytes later. */
@@ -34,11 +29,7 @@ export function lengthAt(bytes: Uint8Array, offset: number): number {
   if (first < 0x80) return first;
   const second = bytes[offset + 1] as number;
   if (second < 0x80) return (first & 0x7f) | (second << 7);
-  const third = bytes[offset + 2] as number;
-  if (third < 0x80) return (first & 0x7f) | ((second & 0x7f) << 7) | (third << 14);
-  return (
-    (first & 0x7f) | ((second & 0x7f) << 7) | ((third & 0x7f) << 14) | ((bytes[offset + 3] as number) << 21)
-  );
+  return (first & 0x7f) | ((second & 0x7f) << 7) | (lengthAt(bytes, offset + 2) << 14);
 }
 
 /** Like `lengthAt`, but reads from a string. */

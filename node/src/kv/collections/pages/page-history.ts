@@ -78,12 +78,26 @@ export class PageHistory {
     return this.#shown === undefined ? page : this.#idAt(page, this.#shown);
   }
 
-  /** Must be called before a page is changed or removed. */
+  /** Whether an open moment may read the page as it is now. */
+  needs(page: number): boolean {
+    if (this.#open.length === 0 || this.#heap.modifyRevisionOf(page) > this.#revision) return false;
+    return this.#copies.get(page)?.at(-1)?.moment !== this.#newest;
+  }
+
+  /** Must be called before a page is changed, or removed other than by `remove`. */
   keep(page: number): void {
-    if (this.#open.length === 0 || this.#heap.modifyRevisionOf(page) > this.#revision) return;
+    if (this.needs(page)) this.#add(page, this.#heap.copy(page));
+  }
+
+  /** Frees a page as soon as no open moment needs it. Until then it serves as its own copy. */
+  remove(page: number): void {
+    if (this.needs(page)) this.#add(page, page);
+    else this.#heap.remove(page);
+  }
+
+  #add(page: number, id: number): void {
     const copies = this.#copies.get(page) ?? [];
-    if (copies.at(-1)?.moment === this.#newest) return;
-    const copy: Copy = { page, id: this.#heap.copy(page), moment: this.#newest, next: undefined };
+    const copy: Copy = { page, id, moment: this.#newest, next: undefined };
     copies.push(copy);
     this.#copies.set(page, copies);
     this.#bytes += this.#heap.valueBytesOf(page);

@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { keyHash } from '../../heap/key-hash.ts';
 import { RecordHeap } from '../../heap/record-heap.ts';
 import { textsIn, withLength } from './entry-text.ts';
+import { textsOf } from './long-entry.ts';
 import { PageHistory } from './page-history.ts';
 import { CHILD_BYTES, childPages, COUNT, FIRST_LEAF, PREFIX, prefixOf, wordIn } from './page-layout.ts';
 import { Pages } from './pages.ts';
@@ -23,6 +24,22 @@ class CountedPages extends Pages {
   override create(bytes: string): number {
     this.count += 1;
     return super.create(bytes);
+  }
+
+  override createLong(parts: readonly string[], bytes: number): number {
+    this.count += 1;
+    return super.createLong(parts, bytes);
+  }
+
+  override duplicate(id: number): number {
+    this.count += 1;
+    return super.duplicate(id);
+  }
+
+  override removeIfUnseen(id: number): boolean {
+    const isRemoved = super.removeIfUnseen(id);
+    this.count -= Number(isRemoved);
+    return isRemoved;
   }
 
   override remove(id: number): void {
@@ -49,6 +66,10 @@ function checkTree(pages: Pages, root: SequenceRoot, expected: readonly string[]
     if (height === 0) {
       const entries = textsIn(text);
       assert.ok(entries.length <= SIZES.leafEntries);
+      assert.ok(
+        entries.length === 1 || entries.every(({ length }) => length <= SIZES.leafBytes),
+        'a long entry is alone',
+      );
       for (const [index, entry] of entries.entries()) assert.equal(entry, expected[position + index]);
       position += entries.length;
       return page;
@@ -90,7 +111,7 @@ function change(sequence: Sequence, twin: string[], below: (end: number) => numb
     const from = kind < 75 ? 0 : position;
     sequence.remove(from, from + twin.splice(from, below(60) === 0 ? below(300) : 1).length);
   } else {
-    const tail = sequence.slice(position, twin.length);
+    const tail = textsOf(sequence.slice(position, twin.length));
     sequence.remove(position, twin.length);
     sequence.append(tail.map(withLength).join(''));
   }
@@ -111,7 +132,7 @@ test('after each change every page is sound and none is lost, and earlier moment
     () => undefined,
     history,
   );
-  let sequence = new Sequence(pages, pages.giveBack, undefined, SIZES);
+  let sequence = new Sequence(pages, pages.giveBack, undefined, undefined, SIZES);
   const twin: string[] = [];
   const moments: { moment: number; root: SequenceRoot; entries: string[] }[] = [];
   let heightMax = 0;
@@ -122,7 +143,7 @@ test('after each change every page is sound and none is lost, and earlier moment
       let copied = copying.next();
       while (copied.done !== true) copied = copying.next();
       sequence.abandon();
-      sequence = new Sequence(pages, pages.giveBack, copied.value, SIZES);
+      sequence = new Sequence(pages, pages.giveBack, copied.value, undefined, SIZES);
     }
     assert.equal(checkTree(pages, sequence.root, twin), pages.count);
     heightMax = Math.max(heightMax, sequence.root.height);

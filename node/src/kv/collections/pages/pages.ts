@@ -10,6 +10,8 @@ export interface PageJournal {
   pageCreated(heap: RecordHeap, page: number): void;
   /** Must be called before a page changes. */
   keepPage(heap: RecordHeap, page: number): void;
+  /** Forgets a page that was created since the journal began. Returns false for any other page. */
+  forgetNewPage(heap: RecordHeap, page: number): boolean;
   afterCommit(action: () => void): void;
 }
 
@@ -24,13 +26,17 @@ export class Pages {
    * Returns the current command's revision, so that the pages it creates or changes are newer than all views.
    */
   readonly #revision: () => number;
+  /** Whether an open view may read the page. */
+  readonly #isInView: (id: number) => boolean;
 
   constructor(
     heap: RecordHeap,
     revision: () => number,
     beforeChange: (id: number) => void,
     history = new PageHistory(heap),
+    isInView: (id: number) => boolean = () => false,
   ) {
+    this.#isInView = isInView;
     this.#history = history;
     this.#heap = heap;
     this.#revision = revision;
@@ -66,7 +72,22 @@ export class Pages {
 
   /** `roomBytes` is the size that the page is expected to reach. */
   create(bytes: string, roomBytes?: number): number {
-    const id = this.#heap.addPage(bytes, this.#revision(), roomBytes);
+    return this.#created(this.#heap.addPage(bytes, this.#revision(), roomBytes));
+  }
+
+  /** Creates the leaf of a long entry. See `RecordHeap.addLongPage`. */
+  createLong(parts: readonly string[], bytes: number): number {
+    return this.#created(this.#heap.addLongPage(parts, bytes, this.#revision()));
+  }
+
+  /** Creates a page with the content of another, which must be in the present. */
+  duplicate(id: number): number {
+    const copy = this.#heap.copy(id);
+    this.#heap.touch(copy, this.#revision());
+    return this.#created(copy);
+  }
+
+  #created(id: number): number {
     this.journal?.pageCreated(this.#heap, id);
     return id;
   }
@@ -87,6 +108,14 @@ export class Pages {
     this.#history.keep(id);
     this.#beforeChange(id);
     this.#heap.touch(id, this.#revision());
+  }
+
+  /** Frees a page at once, unless a view, a paused read or a rollback may need it. Returns whether it did. */
+  removeIfUnseen(id: number): boolean {
+    if (this.#isInView(id) || this.#history.needs(id)) return false;
+    if (this.journal?.forgetNewPage(this.#heap, id) === false) return false;
+    this.#heap.remove(id);
+    return true;
   }
 
   remove(id: number): void {

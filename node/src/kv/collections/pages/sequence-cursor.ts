@@ -97,6 +97,16 @@ export class SequenceCursor {
     return this.#arrive(at, index);
   }
 
+  /** The page that the cursor has reached. */
+  get leaf(): number {
+    return this.#page;
+  }
+
+  /** The length of the current entry. */
+  get entryBytes(): number {
+    return lengthAt(this.#pages.locate(this.#page), this.#pages.start + this.#offset);
+  }
+
   /** The number of entries in the sequence that precede the cursor. */
   get position(): number {
     let position = this.index;

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
 import { RecordHeap } from '../../heap/record-heap.ts';
 import { withLength } from './entry-text.ts';
+import { textOf, textsOf } from './long-entry.ts';
 import { Pages } from './pages.ts';
 import { Sequence } from './sequence.ts';
 import type { CompareEntry } from './sequence-cursor.ts';
@@ -24,7 +25,7 @@ function emptySequence(sizes = SIZES) {
     if (height > 0) for (const child of childPages(pages.bytesOf(page))) giveBack(child, height - 1);
     pages.remove(page);
   };
-  return { sequence: new Sequence(pages, giveBack, undefined, sizes), changed };
+  return { sequence: new Sequence(pages, giveBack, undefined, undefined, sizes), changed };
 }
 
 const entry = fc
@@ -94,9 +95,9 @@ describe('Sequence', () => {
           }
           assert.equal(sequence.length, twin.length);
         }
-        assert.deepEqual([...sequence.from(0)], twin);
-        assert.deepEqual([...sequence.from(twin.length - 1, -1)], twin.toReversed());
-        for (const [index, each] of twin.entries()) assert.equal(sequence.get(index), each);
+        assert.deepEqual(textsOf([...sequence.from(0)]), twin);
+        assert.deepEqual(textsOf([...sequence.from(twin.length - 1, -1)]), twin.toReversed());
+        for (const [index, each] of twin.entries()) assert.equal(textOf(sequence.get(index)), each);
         const [from, to] = [Math.floor(twin.length / 4), Math.ceil(twin.length / 2)];
         const bytes = twin.slice(from, to).reduce((sum, each) => sum + withLength(each).length, 0);
         assert.equal(sequence.bytesBetween(from, to), bytes);
@@ -129,7 +130,7 @@ describe('Sequence', () => {
     sequence.replace(0, 'ok');
     sequence.insert(1, 'next');
     sequence.remove(0, 1);
-    assert.deepEqual([...sequence.from(0)], ['next', long]);
+    assert.deepEqual(textsOf([...sequence.from(0)]), ['next', long]);
     assert.ok(!changed.has(page));
   });
 

@@ -2,9 +2,19 @@
  * An ordered sequence of entries, stored as a counted B+ tree in pages outside the JavaScript heap. An entry
  * is found by position or, if the entries are sorted, by comparison. Each change touches a few pages, and
  * ranges are removed without visiting them. `page-layout.ts` defines the format. Most changes stay within a
- * leaf and are made by `sequence-cursor.ts`. The others split or merge pages.
+ * leaf and are made by `sequence-cursor.ts`. The others split or merge pages. A long entry has a leaf of its
+ * own (`long-entry.ts`).
  */
-import { endIn, EntryReader, textsIn, withLength } from './entry-text.ts';
+import { type ElementMeter, UNMETERED } from '../../work/element-meter.ts';
+import { endIn, EntryReader, lengthBytes, lengthText, textsIn, withLength } from './entry-text.ts';
+import {
+  entryLength,
+  isLongLeaf,
+  LongEntry,
+  type NewEntry,
+  SHORT_ENTRY_BYTES_MAX,
+  type StoredEntry,
+} from './long-entry.ts';
 import {
   type Child,
   CHILD_BYTES,
@@ -34,7 +44,7 @@ export interface PageSizes {
 }
 
 /** A search reads half of a leaf on average, and a change moves as much. */
-const PAGE_SIZES: PageSizes = { leafBytes: 4096, leafEntries: 64, children: 128 };
+const PAGE_SIZES: PageSizes = { leafBytes: SHORT_ENTRY_BYTES_MAX, leafEntries: 64, children: 128 };
 
 /**
  * A sequence with this many leaves that grows at one end is likely to keep growing. Its new leaf is therefore
@@ -42,7 +52,14 @@ const PAGE_SIZES: PageSizes = { leafBytes: 4096, leafEntries: 64, children: 128 
  */
 const ROOMY_LEAVES_MIN = 16;
 
+/** A page holds at least this many bytes or entries on average, however a replica has split its pages. */
+const TYPICAL_LEAF = { bytes: 1024, entries: 16 };
+
+/** What is inserted below a node: a short entry with its length prefix, or the leaf of a long one. */
+type Insertion = string | number;
+
 export class Sequence {
+  readonly meter: ElementMeter;
   readonly #pages: Pages;
   readonly #sizes: PageSizes;
   /** Receives a subtree that is no longer used. Its pages are freed later, in steps. */
@@ -56,8 +73,10 @@ export class Sequence {
     pages: Pages,
     abandon: (page: number, height: number) => void,
     root?: SequenceRoot,
+    meter = UNMETERED,
     sizes: PageSizes = PAGE_SIZES,
   ) {
+    this.meter = meter;
     this.#pages = pages;
     this.#abandon = abandon;
     this.#sizes = sizes;
@@ -75,8 +94,23 @@ export class Sequence {
   }
 
   /** The entry at a position below `length`. */
-  get(position: number): string {
-    return this.#cursorAt(position).entry();
+  get(position: number): StoredEntry {
+    return this.entryAt(this.#cursorAt(position));
+  }
+
+  /** Returns the entry at a cursor without its first `skipped` bytes. */
+  entryAt(cursor: SequenceCursor, skipped = 0): StoredEntry {
+    if (this.#isLong(cursor)) return new LongEntry(this.#pages, cursor.leaf, this.meter, skipped);
+    return this.#read(cursor.entry(skipped));
+  }
+
+  #isLong({ leaf, leafBytes }: SequenceCursor): boolean {
+    return leafBytes > this.#sizes.leafBytes && isLongLeaf(this.#pages, leaf, this.#sizes.leafBytes);
+  }
+
+  #read(entry: string): string {
+    this.meter.copied(entry.length);
+    return entry;
   }
 
   /** Finds the target or its insertion point. The entries must be sorted. See `SequenceCursor.seek`. */
@@ -85,32 +119,40 @@ export class Sequence {
   }
 
   /** Returns the entries in the range [from, to), each without its first `skipped` bytes. */
-  slice(from: number, to: number, skipped = 0): string[] {
-    const entries: string[] = [];
+  slice(from: number, to: number, skipped = 0): StoredEntry[] {
+    const entries: StoredEntry[] = [];
+    let bytes = 0;
     for (let at = from; at < to; at = from + entries.length) {
       const cursor = this.#cursorAt(at);
-      const reader = new EntryReader(cursor.text(Math.min(to - at, cursor.count - cursor.index)));
-      while (!reader.isAtEnd) entries.push(reader.next(skipped));
+      if (this.#isLong(cursor)) {
+        entries.push(this.entryAt(cursor, skipped));
+        continue;
+      }
+      const text = cursor.text(Math.min(to - at, cursor.count - cursor.index));
+      bytes += text.length;
+      for (const reader = new EntryReader(text); !reader.isAtEnd;) entries.push(reader.next(skipped));
     }
+    // One charge for all leaves, because the rounding of a sum would depend on where the leaves end.
+    this.meter.copied(bytes);
     return entries;
   }
 
   /** Iterates from a position in the given direction. The sequence must not change during the iteration. */
-  *from(position: number, direction: 1 | -1 = 1): Generator<string> {
+  *from(position: number, direction: 1 | -1 = 1): Generator<StoredEntry> {
     let at = position;
     while (at >= 0 && at < this.#length) {
       const cursor = this.#cursorAt(at);
-      if (direction === 1) {
+      if (this.#isLong(cursor)) {
+        yield this.entryAt(cursor);
+        at += direction;
+      } else if (direction === 1) {
         // Decode lazily, because most callers need only a few entries.
-        for (
-          const reader = new EntryReader(cursor.text(cursor.count - cursor.index));
-          !reader.isAtEnd;
-          at += 1
-        )
-          yield reader.next();
+        const reader = new EntryReader(cursor.text(cursor.count - cursor.index));
+        for (; !reader.isAtEnd; at += 1) yield this.#read(reader.next());
       } else {
         const entries = textsIn(this.#cursorAt(at - cursor.index).text(cursor.index + 1));
-        for (let { index } = cursor; index >= 0; index -= 1, at -= 1) yield entries[index] as string;
+        for (let { index } = cursor; index >= 0; index -= 1, at -= 1)
+          yield this.#read(entries[index] as string);
       }
     }
   }
@@ -119,8 +161,10 @@ export class Sequence {
   *copy(page = this.#root, height = this.#height, length = this.#length): Generator<number, SequenceRoot> {
     let text = '';
     if (height === 0) {
+      yield this.#bytesOf(page);
+      if (isLongLeaf(this.#pages, page, this.#sizes.leafBytes))
+        return { page: this.#pages.duplicate(page), height, length };
       text = this.#pages.bytesOf(page);
-      yield text.length;
     } else {
       for (const { page: child, count } of this.#childrenOf(page)) {
         const copied = yield* this.copy(child, height - 1, count);
@@ -134,7 +178,7 @@ export class Sequence {
     return { page: this.#pages.create(text), height, length };
   }
 
-  insert(position: number, entry: string): void {
+  insert(position: number, entry: NewEntry): void {
     this.insertAt(this.#cursorAt(position), entry);
   }
 
@@ -148,9 +192,19 @@ export class Sequence {
       const cursor = this.#cursorAt(this.#length);
       const fitting = this.#fitting(text, start, cursor);
       end = fitting.end;
-      cursor.splice(0, fitting.count, text.slice(start, end));
+      if (fitting.count > 0) cursor.splice(0, fitting.count, text.slice(start, end));
       this.#length += fitting.count;
     }
+  }
+
+  /**
+   * Appends a piece of a long entry of `entryBytes` bytes. The first piece creates the entry, and the others
+   * must follow before the sequence is used in any other way.
+   */
+  appendPiece(entryBytes: number, offset: number, piece: string): void {
+    if (offset === 0) return this.#insertLong(this.#length, [piece], entryBytes);
+    const bytes = this.#pages.locate(this.#cursorAt(this.#length - 1).leaf);
+    bytes.latin1Write(piece, this.#pages.start + lengthBytes(entryBytes) + offset, piece.length);
   }
 
   /** The entries of a text, from `start` on, that a leaf has room for. */
@@ -170,8 +224,12 @@ export class Sequence {
   }
 
   /** `roomBytes` is the expected size of a new leaf at either end. It defaults to its neighbour's size. */
-  insertAt(cursor: SequenceCursor, entry: string, roomBytes = cursor.leafBytes): void {
-    const text = withLength(entry);
+  insertAt(cursor: SequenceCursor, entry: NewEntry, roomBytes = cursor.leafBytes): void {
+    const length = entryLength(entry);
+    this.meter.copied(length);
+    if (length > this.#sizes.leafBytes)
+      return this.#insertLong(cursor.position, typeof entry === 'string' ? [entry] : entry, length);
+    const text = withLength(joined(entry));
     if (
       cursor.count === 0 ||
       (cursor.count < this.#sizes.leafEntries && cursor.leafBytes + text.length <= this.#sizes.leafBytes)
@@ -183,8 +241,20 @@ export class Sequence {
     const { position } = cursor;
     const isAtEnd = position === 0 || position === this.#length;
     const endLeafBytes = isAtEnd ? Math.min(roomBytes, this.#sizes.leafBytes) : undefined;
+    this.#insertBelowRoot(position, text, endLeafBytes);
+  }
+
+  #insertLong(position: number, parts: readonly string[], length: number): void {
+    const leaf = this.#pages.createLong([lengthText(length), ...parts], lengthBytes(length) + length);
+    if (this.#length > 0) return this.#insertBelowRoot(position, leaf, undefined);
+    this.#discard(this.#root, 0);
+    this.#root = leaf;
+    this.#length = 1;
+  }
+
+  #insertBelowRoot(position: number, insertion: Insertion, endLeafBytes: number | undefined): void {
     if (this.#height === 0) this.#addLevel();
-    const added = this.#insert(this.#root, this.#height, this.#length, position, text, endLeafBytes);
+    const added = this.#insert(this.#root, this.#height, this.#length, position, insertion, endLeafBytes);
     this.#length += 1;
     if (added !== undefined) this.#addLevel(added);
   }
@@ -199,14 +269,17 @@ export class Sequence {
     this.#height += 1;
   }
 
-  replace(position: number, entry: string): void {
+  replace(position: number, entry: NewEntry): void {
     this.replaceAt(this.#cursorAt(position), entry);
   }
 
-  replaceAt(cursor: SequenceCursor, entry: string): void {
-    if (cursor.count === 1 || cursor.leafBytes + entry.length <= 2 * this.#sizes.leafBytes) {
+  replaceAt(cursor: SequenceCursor, entry: NewEntry): void {
+    const length = entryLength(entry);
+    const areShort = length <= this.#sizes.leafBytes && !this.#isLong(cursor);
+    if (areShort && (cursor.count === 1 || cursor.leafBytes + length <= 2 * this.#sizes.leafBytes)) {
       const before = cursor.leafBytes;
-      cursor.splice(1, 1, withLength(entry));
+      this.meter.copied(length);
+      cursor.splice(1, 1, withLength(joined(entry)));
       // Try to merge the leaf each time its size falls below a power of two.
       if (this.#height > 0 && Math.clz32(cursor.leafBytes) > Math.clz32(before))
         this.#joinLeaf(this.#root, this.#height, this.#length, cursor.position);
@@ -236,7 +309,7 @@ export class Sequence {
     const from = cursor.position;
     const to = from + count;
     if (from === 0 && to === this.#length) {
-      this.#abandon(this.#root, this.#height);
+      this.#discard(this.#root, this.#height);
       this.#root = this.#pages.create('');
       this.#height = 0;
       this.#length = 0;
@@ -259,12 +332,21 @@ export class Sequence {
    * range are not read.
    */
   bytesBetween(from: number, to: number): number {
-    return from < to ? this.#bytesBetween(this.#root, this.#height, from, to) : 0;
+    if (from >= to) return 0;
+    const bytes = this.#bytesBetween(this.#root, this.#height, from, to);
+    const count = to - from;
+    this.meter.visited(Math.min(count, count / TYPICAL_LEAF.entries + bytes / TYPICAL_LEAF.bytes));
+    return bytes;
   }
 
   /** Discards the sequence, which must not be used again. Its pages are freed later. */
   abandon(): void {
     this.#abandon(this.#root, this.#height);
+  }
+
+  /** A long entry that is replaced again and again must not leave all its versions until a view closes. */
+  #discard(page: number, height: number): void {
+    if (height > 0 || !this.#pages.removeIfUnseen(page)) this.#abandon(page, height);
   }
 
   #cursorAt(position: number): SequenceCursor {
@@ -338,20 +420,25 @@ export class Sequence {
     height: number,
     count: number,
     position: number,
-    text: string,
+    insertion: Insertion,
     endLeafBytes: number | undefined,
   ): Child | undefined {
-    if (height === 0) return this.#insertIntoLeaf(page, count, position, text);
+    if (height === 0) return this.#insertIntoLeaf(page, count, position, insertion as string);
     const { index, child, before } = this.#childAt(page, count, position);
     const roomBytes = this.#length >= ROOMY_LEAVES_MIN * child.count ? endLeafBytes : undefined;
-    // Splitting a leaf before a long entry would copy that entry.
     const isBeforeLong = position === before && this.#bytesOf(child.page) > this.#sizes.leafBytes;
-    if (height === 1 && (roomBytes !== undefined || isBeforeLong)) {
-      const leaf = this.#pages.create(text, roomBytes);
-      const at = (position === before ? index : index + 1) * CHILD_BYTES;
-      this.#pages.splice(page, at, 0, this.#childText({ page: leaf, firstLeaf: leaf, count: 1 }));
+    if (height === 1 && (typeof insertion === 'number' || roomBytes !== undefined || isBeforeLong)) {
+      const leaf = typeof insertion === 'number' ? insertion : this.#pages.create(insertion, roomBytes);
+      this.#addLeaf(page, index, child, position - before, leaf);
     } else {
-      const added = this.#insert(child.page, height - 1, child.count, position - before, text, endLeafBytes);
+      const added = this.#insert(
+        child.page,
+        height - 1,
+        child.count,
+        position - before,
+        insertion,
+        endLeafBytes,
+      );
       const kept = this.#childText({
         page: child.page,
         firstLeaf: this.#firstLeaf(child.page, height - 1),
@@ -369,6 +456,15 @@ export class Sequence {
     if (children <= this.#sizes.children) return undefined;
     // Split off only the last child when appending, so that pages stay full.
     return this.#divideNode(page, index === children - 2 ? children - 1 : children >>> 1);
+  }
+
+  /** Adds a leaf with one entry at a position within the child at `index`, which is split if necessary. */
+  #addLeaf(node: number, index: number, child: Child, position: number, leaf: number): void {
+    const added = { page: leaf, firstLeaf: leaf, count: 1 };
+    if (position === 0 || position === child.count)
+      return this.#replaceChildren(node, position === 0 ? index : index + 1, 0, [added]);
+    const right = this.#cutLeaf(child.page, child.count, position);
+    this.#replaceChildren(node, index, 1, [{ ...child, count: position }, added, right]);
   }
 
   #insertIntoLeaf(page: number, count: number, position: number, text: string): Child | undefined {
@@ -399,6 +495,14 @@ export class Sequence {
         kept += 1;
       }
     }
+    return this.#cutLeaf(page, count, kept);
+  }
+
+  /** Moves all but the first `kept` entries into a new leaf. */
+  #cutLeaf(page: number, count: number, kept: number): Child {
+    const bytes = this.#pages.locate(page);
+    const { start, end } = this.#pages;
+    const at = entryAt(bytes, start, kept);
     const tail = bytes.latin1Slice(at, end);
     this.#pages.splice(page, at - start, end - at, '');
     const added = this.#pages.create(tail);
@@ -439,8 +543,11 @@ export class Sequence {
       const end = Math.min(to - before, child.count);
       before += child.count;
       if (first >= end) kept.push(child);
-      else if (end - first === child.count) this.#abandon(child.page, height - 1);
-      else {
+      else if (end - first === child.count) {
+        this.#discard(child.page, height - 1);
+        // The leaves on both sides of a long entry may have been one leaf before it was inserted.
+        changed = kept.length - 1;
+      } else {
         this.#remove(child.page, height - 1, child.count, first, end);
         changed = kept.length;
         const firstLeaf = this.#firstLeaf(child.page, height - 1);
@@ -500,4 +607,8 @@ export class Sequence {
     for (let at = start; at < end; at += CHILD_BYTES) children.push(readChild(bytes, at));
     return children;
   }
+}
+
+function joined(entry: NewEntry): string {
+  return typeof entry === 'string' ? entry : entry.join('');
 }

@@ -6,17 +6,20 @@
  *
  * The member and the score each have a one-byte length prefix.
  */
+import type { ElementMeter } from '../../work/element-meter.ts';
 import { isEntryAt, withLength } from '../pages/entry-text.ts';
 import { compareScoreIn, scoreBytes, scoreIn, shortScoreBytes } from './score-bytes.ts';
-import type { ScoredMember, SortedMembers } from './sorted-members.ts';
+import { compareTexts, type ScoredMember, type SortedMembers } from './sorted-members.ts';
 
 export class FewMembers implements SortedMembers {
   length: number;
   /** The packed members, without the leading count. */
   #text: string;
+  readonly #meter: ElementMeter;
 
   /** Takes the result of `pack`. */
-  constructor(packed = '\0') {
+  constructor(meter: ElementMeter, packed = '\0') {
+    this.#meter = meter;
     this.length = packed.charCodeAt(0);
     this.#text = packed.slice(1);
   }
@@ -50,6 +53,10 @@ export class FewMembers implements SortedMembers {
     return this.slice(position, position + 1)[0] as ScoredMember;
   }
 
+  compareAt(position: number, member: string): number {
+    return compareTexts(this.#memberAt(this.#startOf(position)), member);
+  }
+
   slice(from: number, to: number): ScoredMember[] {
     const found: ScoredMember[] = [];
     for (let at = this.#startOf(from); found.length < to - from; at = this.#endOf(at)) {
@@ -74,6 +81,8 @@ export class FewMembers implements SortedMembers {
     const { member, score } = entry;
     const wanted = scoreBytes(score);
     const text = this.#text;
+    this.#meter.skipped(2 * this.length);
+    this.#meter.copied(text.length);
     let at = 0;
     while (at < text.length) {
       const scoreAt = at + 1 + text.charCodeAt(at);
@@ -98,12 +107,14 @@ export class FewMembers implements SortedMembers {
 
   /** Returns the offset of a member in the text, or −1 if it is missing. */
   #find(member: string): number {
+    this.#meter.skipped(this.length);
     const text = this.#text;
     for (let at = 0; at < text.length; at = this.#endOf(at)) if (isEntryAt(text, at, member)) return at;
     return -1;
   }
 
   #startOf(position: number): number {
+    this.#meter.skipped(position);
     let at = 0;
     for (let index = 0; index < position; index += 1) at = this.#endOf(at);
     return at;

@@ -3,6 +3,14 @@
  * of a large set. A member's position in that order is its rank.
  */
 import type { SequenceRoot, Sequence } from '../pages/sequence.ts';
+import {
+  compareBytes,
+  type LongEntry,
+  newEntry,
+  type StoredEntry,
+  textOf,
+  textsOf,
+} from '../pages/long-entry.ts';
 import { NamedEntries } from '../named/named-entries.ts';
 import { SCORE_BYTES, scoreBytes, scoreIn, shortScoreBytes } from './score-bytes.ts';
 import type { SequenceCursor } from '../pages/sequence-cursor.ts';
@@ -10,6 +18,7 @@ import { prefixOf, wordIn } from '../pages/page-layout.ts';
 import { COST, inBatches, type Steps } from '../../work/long-work.ts';
 
 export interface ScoredMember {
+  /** A long member is read when it is first used, which must be before it is removed. */
   readonly member: string;
   readonly score: number;
 }
@@ -23,6 +32,8 @@ export interface SortedMembers {
   /** The position of a member that is there. */
   positionOf(entry: ScoredMember): number;
   at(position: number): ScoredMember;
+  /** The result is negative if the member at a position sorts before `member`, and 0 if it is the same. */
+  compareAt(position: number, member: string): number;
   /** Returns the members in the range [from, to), which must lie within the set. */
   slice(from: number, to: number): ScoredMember[];
   /** Like `slice`, but without the scores. */
@@ -43,6 +54,9 @@ export function changeCost({ member }: ScoredMember): number {
 
 /** The overhead of a member beyond two copies of its bytes: two scores, a hash, lengths and page overhead. */
 const MEMBER_BYTES = 24;
+
+/** Finding a position costs as much as stepping over this many members. */
+const LOOKUP_VISITS = 4;
 
 /**
  * Uses two sequences: one of the members in order, each prefixed with its score, and one of scores by member.
@@ -73,26 +87,28 @@ export class ManyMembers implements SortedMembers {
 
   scoreOf(member: string): number | undefined {
     const score = this.#scores.get(member);
-    return score === undefined ? undefined : scoreIn(score);
+    return score === undefined ? undefined : scoreIn(textOf(score));
   }
 
   countBelow(score: number, orEqual: boolean): number {
     const wanted = scoreBytes(score);
     const ofEqual = orEqual ? -1 : 1;
     return this.#order.find(
-      (bytes, start) => compareBytes(bytes, start, start + SCORE_BYTES, wanted) || ofEqual,
+      (bytes, start) => compareScore(bytes, start, wanted) || ofEqual,
       prefixOf(wordIn(wanted, 0)),
     ).position;
   }
 
   positionOf({ member, score }: ScoredMember): number {
-    return this.#find(scoreBytes(score) + member).position;
+    return this.#find(scoreBytes(score), member).position;
   }
 
-  #find(entry: string): SequenceCursor {
+  #find(score: string, member: string): SequenceCursor {
+    this.#order.meter.scanned(member.length);
     return this.#order.find(
-      (bytes, start, end) => compareBytes(bytes, start, end, entry),
-      prefixOf(wordIn(entry, 0)),
+      (bytes, start, end) =>
+        compareScore(bytes, start, score) || compareBytes(bytes, start + SCORE_BYTES, end, member),
+      prefixOf(wordIn(score, 0)),
     );
   }
 
@@ -100,12 +116,19 @@ export class ManyMembers implements SortedMembers {
     return readEntry(this.#order.get(position));
   }
 
+  compareAt(position: number, member: string): number {
+    this.#order.meter.visited(LOOKUP_VISITS);
+    const entry = this.#order.get(position);
+    if (typeof entry !== 'string') return entry.compare(SCORE_BYTES, member);
+    return compareTexts(entry.slice(SCORE_BYTES), member);
+  }
+
   slice(from: number, to: number): ScoredMember[] {
     return this.#order.slice(from, to).map(readEntry);
   }
 
   names(from: number, to: number): string[] {
-    return this.#order.slice(from, to, SCORE_BYTES);
+    return textsOf(this.#order.slice(from, to, SCORE_BYTES));
   }
 
   *from(position: number, direction: 1 | -1): Generator<ScoredMember> {
@@ -114,14 +137,14 @@ export class ManyMembers implements SortedMembers {
 
   put({ member, score }: ScoredMember, before: number | undefined): void {
     if (before === undefined) this.#bytes += bytesOf(member);
-    else this.#order.removeAt(this.#find(scoreBytes(before) + member));
-    const entry = scoreBytes(score) + member;
-    this.#order.insertAt(this.#find(entry), entry);
+    else this.#order.removeAt(this.#find(scoreBytes(before), member));
+    const head = scoreBytes(score);
+    this.#order.insertAt(this.#find(head, member), newEntry(head, member));
     this.#scores.set(member, shortScoreBytes(score));
   }
 
   remove(entry: ScoredMember): void {
-    this.#order.removeAt(this.#find(scoreBytes(entry.score) + entry.member));
+    this.#order.removeAt(this.#find(scoreBytes(entry.score), entry.member));
     this.#scores.remove(entry.member);
     this.#bytes -= bytesOf(entry.member);
   }
@@ -133,7 +156,7 @@ export class ManyMembers implements SortedMembers {
 
   *removeInSteps(from: number, to: number): Steps<void> {
     // Only the smaller part is visited, so keeping 100 members of a million costs no more than removing 100.
-    if (to - from <= this.length / 2) {
+    if (this.#isCheaperToRemove(from, to)) {
       for (const batch of inBatches(this.from(from, 1).take(to - from), changeCost)) {
         for (const { member } of batch) {
           this.#scores.remove(member);
@@ -154,6 +177,24 @@ export class ManyMembers implements SortedMembers {
       }
       yield;
     }
+  }
+
+  /** Whether removing the members in a range one by one costs less than indexing the others again. */
+  #isCheaperToRemove(from: number, to: number): boolean {
+    const { length } = this;
+    const removed = to - from;
+    const kept = length - removed;
+    const memberBytes = (this.#bytes - length * MEMBER_BYTES) / 2;
+    // Measuring would slow down each pop, so it is skipped when the bytes cannot outweigh the numbers.
+    if (memberBytes * COST.hashedByte < Math.abs(removed - kept) * COST.sortedChange) return removed <= kept;
+    const removedBytes =
+      removed <= kept
+        ? this.bytesBetween(from, to)
+        : memberBytes - this.bytesBetween(0, from) - this.bytesBetween(to, length);
+    const excess = (removed - kept) * COST.sortedChange + (2 * removedBytes - memberBytes) * COST.hashedByte;
+    // The command has been charged for the smaller number of members.
+    if (excess <= 0 !== removed <= kept) this.#order.meter.changed(Math.abs(removed - kept));
+    return excess <= 0;
   }
 
   /** Returns the size of the members in a range, including their scores. */
@@ -182,17 +223,36 @@ function bytesOf(member: string): number {
   return member.length * 2 + MEMBER_BYTES;
 }
 
-function readEntry(entry: string): ScoredMember {
+export function compareTexts(one: string, other: string): number {
+  if (one === other) return 0;
+  return one < other ? -1 : 1;
+}
+
+function readEntry(entry: StoredEntry): ScoredMember {
+  if (typeof entry !== 'string') return new LongScoredMember(entry);
   return { member: entry.slice(SCORE_BYTES), score: scoreIn(entry, SCORE_BYTES) };
 }
 
-/** Compares all but the first four bytes, which are known to be equal. */
-function compareBytes(bytes: Buffer, start: number, end: number, wanted: string): number {
-  const length = end - start;
-  const common = Math.min(length, wanted.length);
-  for (let index = 4; index < common; index += 1) {
+class LongScoredMember implements ScoredMember {
+  readonly score: number;
+  readonly #entry: LongEntry;
+  #member: string | undefined;
+
+  constructor(entry: LongEntry) {
+    this.score = scoreIn(entry.slice(0, SCORE_BYTES));
+    this.#entry = entry;
+  }
+
+  get member(): string {
+    return (this.#member ??= this.#entry.slice(SCORE_BYTES));
+  }
+}
+
+/** Compares all but the first four bytes of a score, which are known to be equal. */
+function compareScore(bytes: Buffer, start: number, wanted: string): number {
+  for (let index = 4; index < SCORE_BYTES; index += 1) {
     const order = (bytes[start + index] as number) - wanted.charCodeAt(index);
     if (order !== 0) return order;
   }
-  return length - wanted.length;
+  return 0;
 }

@@ -4,9 +4,10 @@
  *
  *     row    key, with its length in front · value
  */
-import { EntryReader, lengthAt, lengthBytes, withLength } from '../pages/entry-text.ts';
+import { EntryReader, lengthAt, lengthBytes, lengthText } from '../pages/entry-text.ts';
+import { compareBytes, entryLength, newEntry, type StoredEntry, textOf } from '../pages/long-entry.ts';
 import type { Sequence } from '../pages/sequence.ts';
-import type { CompareEntry } from '../pages/sequence-cursor.ts';
+import type { SequenceCursor } from '../pages/sequence-cursor.ts';
 
 /** The overhead of a row beyond its bytes and its length prefix: its share of the page. */
 const ROW_BYTES = 4;
@@ -32,33 +33,33 @@ export class SortedRows {
   }
 
   get(key: string): string | undefined {
-    const { position, isFound } = this.sequence.find(comparison(key));
-    return isFound ? rowOf(this.sequence.get(position), key).value : undefined;
+    const cursor = this.#find(key);
+    return cursor.isFound ? this.#valueAt(cursor, key) : undefined;
   }
 
   /** Returns the value that it replaces. */
   set(key: string, value: string): string | undefined {
-    const { position, isFound } = this.sequence.find(comparison(key));
-    const row = withLength(key) + value;
-    this.#bytes += bytesOf(row);
-    if (!isFound) {
-      this.sequence.insert(position, row);
+    const cursor = this.#find(key);
+    const row = newEntry(lengthText(key.length), key, value);
+    this.#bytes += bytesOf(entryLength(row));
+    if (!cursor.isFound) {
+      this.sequence.insertAt(cursor, row);
       return undefined;
     }
-    const before = this.sequence.get(position);
-    this.#bytes -= bytesOf(before);
-    this.sequence.replace(position, row);
-    return rowOf(before, key).value;
+    const before = this.#valueAt(cursor, key);
+    this.#bytes -= bytesOf(cursor.entryBytes);
+    this.sequence.replaceAt(cursor, row);
+    return before;
   }
 
   /** Deletes a row and returns its value. */
   delete(key: string): string | undefined {
-    const { position, isFound } = this.sequence.find(comparison(key));
-    if (!isFound) return undefined;
-    const row = this.sequence.get(position);
-    this.#bytes -= bytesOf(row);
-    this.sequence.remove(position, position + 1);
-    return rowOf(row, key).value;
+    const cursor = this.#find(key);
+    if (!cursor.isFound) return undefined;
+    const value = this.#valueAt(cursor, key);
+    this.#bytes -= bytesOf(cursor.entryBytes);
+    this.sequence.removeAt(cursor);
+    return value;
   }
 
   count(prefix: string): number {
@@ -83,33 +84,33 @@ export class SortedRows {
   }
 
   #startOf(prefix: string): number {
-    return this.sequence.find(comparison(prefix)).position;
+    return this.#find(prefix).position;
   }
 
   #endOf(prefix: string): number {
-    return this.sequence.find(comparison(prefix, 'behind all that begin so')).position;
+    return this.#find(prefix, 'behind all that begin so').position;
+  }
+
+  #find(key: string, place?: 'behind all that begin so'): SequenceCursor {
+    this.sequence.meter.scanned(key.length);
+    return this.sequence.find((bytes, start) => {
+      const length = lengthAt(bytes, start);
+      const keyStart = start + lengthBytes(length);
+      if (place === undefined) return compareBytes(bytes, keyStart, keyStart + length, key);
+      return compareBytes(bytes, keyStart, keyStart + Math.min(length, key.length), key) || -1;
+    });
+  }
+
+  #valueAt(cursor: SequenceCursor, key: string): string {
+    return textOf(this.sequence.entryAt(cursor, lengthBytes(key.length) + key.length));
   }
 }
 
-function bytesOf({ length }: string): number {
+function bytesOf(length: number): number {
   return lengthBytes(length) + length + ROW_BYTES;
 }
 
-function rowOf(text: string, prefix: string): Row {
-  const reader = new EntryReader(text);
+function rowOf(row: StoredEntry, prefix: string): Row {
+  const reader = new EntryReader(textOf(row));
   return { key: reader.next().slice(prefix.length), value: reader.rest() };
-}
-
-function comparison(key: string, place?: 'behind all that begin so'): CompareEntry {
-  const wanted = Buffer.from(key, 'latin1');
-  return (bytes, start) => {
-    const length = lengthAt(bytes, start);
-    const keyStart = start + lengthBytes(length);
-    const common = Math.min(length, wanted.length);
-    for (let index = 0; index < common; index += 1) {
-      const order = (bytes[keyStart + index] as number) - (wanted[index] as number);
-      if (order !== 0) return order;
-    }
-    return place === undefined ? length - wanted.length : -1;
-  };
 }

@@ -16,9 +16,17 @@
  */
 import { addIntegers, type Integer } from '../../../redis/integer.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import type { ElementMeter } from '../../work/element-meter.ts';
 import { CollectionRecord, type Opening } from '../collection-record.ts';
 import { packedElements, packedValue, placesValue } from '../collection-value.ts';
-import { lengthBytes, textsIn, withLength } from '../pages/entry-text.ts';
+import { lengthBytes, lengthText, textsIn, withLength } from '../pages/entry-text.ts';
+import {
+  entryLength,
+  type LongEntry,
+  type NewEntry,
+  SHORT_ENTRY_BYTES_MAX,
+  type StoredEntry,
+} from '../pages/long-entry.ts';
 import type { Sequence } from '../pages/sequence.ts';
 import { SortedRows } from '../sorted/sorted-rows.ts';
 import { type GroupPosition, StreamGroup } from './stream-group.ts';
@@ -36,7 +44,7 @@ const PACKED_BYTES_MAX = 512;
 const ENTRY_BYTES = 7;
 export interface StreamEntry {
   readonly id: StreamId;
-  /** Alternating fields and values. */
+  /** Alternating fields and values. Those of a long entry are read when they are first used. */
   readonly fields: readonly string[];
 }
 
@@ -112,16 +120,22 @@ export class Stream {
 
   at(position: number): StreamEntry | undefined {
     if (position < 0 || position >= this.length) return undefined;
-    return entryOf(this.#packed?.[position] ?? this.#entries.get(position));
+    return this.#entryOf(this.#packed?.[position] ?? this.#entries.get(position));
   }
 
   /** Iterates from a position in the given direction. The stream must not change during the iteration. */
   *from(position: number, direction: 1 | -1): Generator<StreamEntry> {
     if (this.#packed === undefined)
-      for (const entry of this.#entries.from(position, direction)) yield entryOf(entry);
+      for (const entry of this.#entries.from(position, direction)) yield this.#entryOf(entry);
     else
       for (let at = position; at >= 0 && at < this.#packed.length; at += direction)
-        yield entryOf(this.#packed[at] as string);
+        yield this.#entryOf(this.#packed[at] as string);
+  }
+
+  #entryOf(entry: StoredEntry): StreamEntry {
+    const { meter } = this.#record.keyspace.collections;
+    if (typeof entry !== 'string') return new LongStreamEntry(entry, meter);
+    return { id: entry.slice(0, ID_BYTES), fields: fieldsIn(entry, ID_BYTES, meter) };
   }
 
   /** Returns the size of the entries in the range [from, to), including their length prefixes. */
@@ -135,19 +149,21 @@ export class Stream {
     return this.#bytes - length * ENTRY_BYTES - others;
   }
 
-  /** `id` must be greater than `lastId`. `fields` holds length-prefixed strings. */
-  add(id: StreamId, fields: string): void {
-    const entry = id + fields;
+  /** `id` must be greater than `lastId`. `fields` are alternating fields and values. */
+  add(id: StreamId, fields: readonly string[]): void {
+    const entry = newEntryOf(id, fields);
     this.lastId = id;
     this.added = addIntegers(this.added, 1) ?? this.added;
-    if (this.#packed === undefined) {
-      this.#entries.insert(this.#entries.length, entry);
-      this.#bytes += bytesOf(entry);
-      return;
+    if (this.#packed !== undefined) {
+      const length = this.#packed.reduce((sum, each) => sum + each.length, entryLength(entry));
+      if (typeof entry === 'string' && length <= PACKED_BYTES_MAX) {
+        this.#packed.push(entry);
+        return;
+      }
+      this.#spread(this.#packed);
     }
-    this.#packed.push(entry);
-    const length = this.#packed.reduce((sum, each) => sum + each.length, 0);
-    if (length > PACKED_BYTES_MAX) this.#spread(this.#packed);
+    this.#entries.insert(this.#entries.length, entry);
+    this.#bytes += bytesOf(entry);
   }
 
   /** Returns whether there was such an entry. */
@@ -232,12 +248,54 @@ export class Stream {
 }
 
 /** Returns the accounted size of an entry in a sequence. */
-function bytesOf({ length }: string): number {
+function bytesOf(entry: NewEntry): number {
+  const length = entryLength(entry);
   return lengthBytes(length) + length + ENTRY_BYTES;
 }
 
-function entryOf(text: string): StreamEntry {
-  return { id: text.slice(0, ID_BYTES), fields: textsIn(text, ID_BYTES) };
+/** Returns the size of fields and values in an entry, including their length prefixes. */
+export function fieldsBytes(fields: readonly string[]): number {
+  let bytes = 0;
+  for (const { length } of fields) bytes += lengthBytes(length) + length;
+  return bytes;
+}
+
+/** Joins the short fields, and keeps each long one as a part of its own. */
+function newEntryOf(id: StreamId, fields: readonly string[]): NewEntry {
+  let parts: string[] | undefined;
+  let text: string = id;
+  for (const field of fields) {
+    text += lengthText(field.length);
+    if (field.length <= SHORT_ENTRY_BYTES_MAX) text += field;
+    else {
+      (parts ??= []).push(text, field);
+      text = '';
+    }
+  }
+  return parts === undefined ? text : [...parts, text];
+}
+
+function fieldsIn(text: string, from: number, meter: ElementMeter): string[] {
+  const fields = textsIn(text, from);
+  meter.visited(fields.length);
+  return fields;
+}
+
+class LongStreamEntry implements StreamEntry {
+  readonly id: StreamId;
+  readonly #entry: LongEntry;
+  readonly #meter: ElementMeter;
+  #fields: readonly string[] | undefined;
+
+  constructor(entry: LongEntry, meter: ElementMeter) {
+    this.id = entry.slice(0, ID_BYTES);
+    this.#entry = entry;
+    this.#meter = meter;
+  }
+
+  get fields(): readonly string[] {
+    return (this.#fields ??= fieldsIn(this.#entry.slice(ID_BYTES), 0, this.#meter));
+  }
 }
 
 function comparison(id: StreamId): (bytes: Buffer, start: number) => number {

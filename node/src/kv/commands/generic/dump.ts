@@ -83,10 +83,11 @@ function* writePayload(type: ValueType, rows: Iterable<Row>): Steps {
   let content = '';
   let count = 0;
   for (const batch of inBatches(
-    Iterator.from(rows).map((row) => withLength(row.map(withLength).join(''))),
+    Iterator.from(rows).map((row) => withLength(row.reduce((text, each) => text + withLength(each), ''))),
     rowCost,
   )) {
-    content += batch.join('');
+    // Unlike `join`, the operator does not copy a long row.
+    content += batch.slice(0, -1).join('') + (batch.at(-1) as string);
     count += batch.length;
     if (content.length > STRING_BYTES_MAX || count > DUMP_ROWS_MAX) return TOO_LARGE;
     yield;

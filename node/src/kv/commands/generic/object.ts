@@ -94,7 +94,8 @@ function inspection(inspect: (keyspace: Keyspace, record: KeyRecord) => Reply): 
 }
 
 function encodingOf(keyspace: Keyspace, record: KeyRecord): Reply {
-  if (record.type === 'list') return listEncoding(new ListElements(keyspace, record.key));
+  if (record.type === 'list')
+    return listEncoding(new ListElements(keyspace, record.key), keyspace.collections.meter);
   if (record.type === 'zset') return new SortedSet(keyspace, record.key).isPacked ? 'listpack' : 'skiplist';
   if (record.type === 'hash') return openHash(keyspace, record.key).encoding;
   if (record.type === 'set') return openSet(keyspace, record.key).encoding;

@@ -252,6 +252,7 @@ function valueFor(keyspace: Keyspace, pattern: string, element: string): string 
   const arrow = pattern.indexOf('->', star + 1);
   const hasField = arrow >= 0 && arrow + 2 < pattern.length;
   const key = pattern.slice(0, star) + element + pattern.slice(star + 1, hasField ? arrow : undefined);
+  keyspace.collections.meter.scanned(key.length);
   if (!hasField) return keyspace.tryGetString(key) ?? undefined;
   return keyspace.find(key)?.type === 'hash'
     ? openHash(keyspace, key).get(pattern.slice(arrow + 2))

@@ -1,8 +1,10 @@
 /** Commands that read and write the fields of a hash. */
+import { SINCE } from '../../../paxos/cluster-version.ts';
 import { addIntegers, parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply, MapReply, OK, PairsReply, type Reply } from '../../../redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
 import type { NamedEntry } from '../../collections/named/named-entries.ts';
+import { SHORT_ENTRY_BYTES_MAX } from '../../collections/pages/long-entry.ts';
 import {
   argumentAt,
   ArgumentReader,
@@ -63,7 +65,7 @@ export const HASH_COMMANDS: readonly Command[] = [
     run(keyspace, [key, field, value]) {
       if (isTooLong(field) || isTooLong(value)) return STRING_TOO_LONG;
       const hash = openHash(keyspace, key);
-      if (hash.get(field) !== undefined) return 0;
+      if (hash.has(field)) return 0;
       hash.set(field, value);
       hash.save();
       return 1;
@@ -132,7 +134,7 @@ export const HASH_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO')],
-    run: (keyspace, [key, field]) => openHash(keyspace, key).get(field)?.length ?? 0,
+    run: (keyspace, [key, field]) => openHash(keyspace, key).payloadBytesOf(field) ?? 0,
   }),
   command({
     syntax: 'HEXISTS key field',
@@ -142,7 +144,7 @@ export const HASH_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO')],
-    run: (keyspace, [key, field]) => (openHash(keyspace, key).get(field) === undefined ? 0 : 1),
+    run: (keyspace, [key, field]) => Number(openHash(keyspace, key).has(field)),
   }),
   command({
     syntax: 'HKEYS key',
@@ -186,7 +188,7 @@ export const HASH_COMMANDS: readonly Command[] = [
     run(keyspace, [key, field, incrementText]) {
       const increment = integerArgument(incrementText);
       const hash = openHash(keyspace, key);
-      const current = parseInteger(hash.get(field) ?? '0');
+      const current = parseInteger(hash.get(field, NUMBER_PREFIX_BYTES) ?? '0');
       if (current === undefined) return NOT_AN_INTEGER_FIELD;
       const sum = addIntegers(current, increment);
       if (sum === undefined) return OUT_OF_RANGE_SUM;
@@ -209,7 +211,7 @@ export const HASH_COMMANDS: readonly Command[] = [
       if (increment === undefined) return NOT_A_FLOAT;
       if (increment === 'infinite') return INFINITE_INCREMENT;
       const hash = openHash(keyspace, key);
-      const current = parseExtended(hash.get(field) ?? '0');
+      const current = parseExtended(hash.get(field, NUMBER_PREFIX_BYTES) ?? '0');
       if (current === undefined) return NOT_A_FLOAT_FIELD;
       const sum = addExtended(current, increment);
       if (sum === 'infinite') return INFINITE_SUM;
@@ -244,14 +246,16 @@ export const HASH_COMMANDS: readonly Command[] = [
       const hash = openHash(keyspace, key);
       if (hash.length === 0) return EMPTY_SCAN;
       const options = new ArgumentReader(args, 2).options(HSCAN_OPTIONS);
-      return scanCollection(keyspace, hash, cursor, options, (entry) =>
-        options.NOVALUES === true ? [entry.name] : pairOf(entry),
-      );
+      const valueOf = options.NOVALUES === true ? undefined : ({ payload }: NamedEntry) => payload;
+      return scanCollection(keyspace, hash, cursor, options, ({ name }) => name, valueOf);
     },
   }),
 ];
 
 const HSCAN_OPTIONS = { ...SCAN_OPTIONS, NOVALUES: flag };
+
+/** No number is this long, so the rest of a longer value need not be read to refuse it. */
+const NUMBER_PREFIX_BYTES = 8192;
 
 const NOT_AN_INTEGER_FIELD = new ErrorReply('ERR hash value is not an integer');
 const NOT_A_FLOAT_FIELD = new ErrorReply('ERR hash value is not a float');
@@ -287,7 +291,8 @@ function readAll(
   const read = (from: number, to: number): ReplyPart => reply(hash.slice(from, to));
   if (reply !== fieldsOf) return answerRange(keyspace, count, bytes, read, cost);
   // The fields may fit into a reply although the values do not, so the bytes count only toward the cost.
-  return answerRange(keyspace, count, 0, read, cost + (bytes * COST.byte) / Math.max(1, length));
+  const readBytes = sparesLongValues(keyspace) ? Math.min(bytes, count * SHORT_ENTRY_BYTES_MAX) : bytes;
+  return answerRange(keyspace, count, 0, read, cost + (readBytes * COST.byte) / Math.max(1, length));
 }
 
 function randomFields(keyspace: Keyspace, args: Arguments<1>, { random }: Context): Reply | LongWork {
@@ -298,16 +303,22 @@ function randomFields(keyspace: Keyspace, args: Arguments<1>, { random }: Contex
   const refusal = refuseLookups(keyspace, hash.expiredCount);
   if (refusal !== undefined) return refusal;
   if (choice === undefined) return hash.at(Math.floor(random * hash.length)).name;
+  const countsValues = choice.isInPairs || !sparesLongValues(keyspace);
   return answerChoice(
     {
       length: hash.length,
       at: (position) => hash.at(position),
-      bytesOf: ({ name, payload }) => name.length + payload.length,
+      bytesOf: ({ name, payloadBytes }) => name.length + (countsValues ? payloadBytes : 0),
       reply: (entries) => (choice.isInPairs ? new PairsReply(entries.map(pairOf)) : fieldsOf(entries)),
     },
     choice.count,
     random,
   );
+}
+
+/** Older versions charge for the values of a hash even if a command returns only its fields. */
+function sparesLongValues({ agreedVersion }: Keyspace): boolean {
+  return agreedVersion >= SINCE.chargedBytes;
 }
 
 function fieldsOf(entries: readonly NamedEntry[]): string[] {

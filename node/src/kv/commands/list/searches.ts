@@ -1,6 +1,8 @@
 /** Commands that search a list for an element, in steps if the list is long. */
+import { SINCE } from '../../../paxos/cluster-version.ts';
 import { ErrorReply, type Reply } from '../../../redis/reply.ts';
 import { ListElements } from '../../collections/list.ts';
+import { isSameEntry, SHORT_ENTRY_BYTES_MAX } from '../../collections/pages/long-entry.ts';
 import {
   ArgumentReader,
   integerArgument,
@@ -31,7 +33,7 @@ export const LIST_SEARCH_COMMANDS: readonly Command[] = [
       const [key, element] = args;
       const options = new ArgumentReader(args, 2).options(LPOS_OPTIONS);
       const list = new ListElements(keyspace, key);
-      return startSearch(list, findPositions(keyspace, list, element, options));
+      return startSearch(keyspace, list, findPositions(keyspace, list, element, options));
     },
   }),
   command({
@@ -46,7 +48,9 @@ export const LIST_SEARCH_COMMANDS: readonly Command[] = [
       const side = keywordArgument(sideText, ['BEFORE', 'AFTER']);
       if (isTooLong(element)) return STRING_TOO_LONG;
       const list = new ListElements(keyspace, key);
-      return list.length === 0 ? 0 : startSearch(list, insertBeside(keyspace, list, side, pivot, element));
+      return list.length === 0
+        ? 0
+        : startSearch(keyspace, list, insertBeside(keyspace, list, side, pivot, element));
     },
   }),
   command({
@@ -60,7 +64,7 @@ export const LIST_SEARCH_COMMANDS: readonly Command[] = [
     run(keyspace, [key, countText, element]) {
       const count = Number(integerArgument(countText));
       const list = new ListElements(keyspace, key);
-      return startSearch(list, removeMatches(keyspace, list, element, count));
+      return startSearch(keyspace, list, removeMatches(keyspace, list, element, count));
     },
   }),
 ];
@@ -104,11 +108,19 @@ interface Search {
  * Executes the first step at once, because most searches end there however long the list is. That step must
  * not change anything unless it is also the last.
  */
-function startSearch(list: ListElements, steps: Steps): Reply | LongWork {
+function startSearch(keyspace: Keyspace, list: ListElements, steps: Steps): Reply | LongWork {
   const first = steps.next();
-  return first.done === true
-    ? first.value
-    : new LongWork(list.length * COMPARISON_COST + list.bytes * COST.byte, steps);
+  if (first.done === true) return first.value;
+  const bytes = Math.min(list.bytes, list.length * passedBytesMax(keyspace));
+  return new LongWork(list.length * COMPARISON_COST + bytes * COST.byte, steps);
+}
+
+/**
+ * Returns the most bytes that passing over an element costs. A long element is read, and charged for, only if
+ * it has the length of the one that is searched for. Older versions charge for all of it.
+ */
+function passedBytesMax({ agreedVersion }: Keyspace): number {
+  return agreedVersion < SINCE.chargedBytes ? Number.POSITIVE_INFINITY : SHORT_ENTRY_BYTES_MAX;
 }
 
 /** Returns the positions of the matching elements, in the direction of the search. */
@@ -118,16 +130,17 @@ function* matches(keyspace: Keyspace, list: ListElements, search: Search): Steps
   let toSkip = skipped;
   let compared = 0;
   let cost = 0;
+  const bytesMax = Math.max(element.length, passedBytesMax(keyspace));
   const first = direction === 1 ? 0 : list.length - 1;
-  for (const each of list.from(first, direction)) {
+  for (const each of list.peekFrom(first, direction)) {
     if (compared >= lengthMax || found.length >= count) break;
     if (found.length > LIST_ELEMENTS_MAX) return TOO_MANY_ELEMENTS;
-    cost += COMPARISON_COST + each.length * COST.byte;
+    cost += COMPARISON_COST + Math.min(each.length, bytesMax) * COST.byte;
     if (cost > STEP_COST) {
       cost = 0;
       yield;
     }
-    if (each === element) {
+    if (isSameEntry(each, element)) {
       if (toSkip > 0) toSkip -= 1;
       else found.push(first + direction * compared);
     }

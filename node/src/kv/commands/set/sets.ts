@@ -167,7 +167,7 @@ export const SET_COMMANDS: readonly Command[] = [
       const set = openSet(keyspace, key);
       if (set.length === 0) return EMPTY_SCAN;
       const options = new ArgumentReader(args, 2).options(SCAN_OPTIONS);
-      return scanCollection(keyspace, set, cursor, options, ({ name }) => [name]);
+      return scanCollection(keyspace, set, cursor, options, ({ name }) => name);
     },
   }),
 ];

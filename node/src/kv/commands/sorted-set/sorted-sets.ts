@@ -110,10 +110,14 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
       const set = new SortedSet(keyspace, key);
       if (set.length === 0) return EMPTY_SCAN;
       const options = new ArgumentReader(args, 2).options(SCAN_OPTIONS);
-      return scanCollection(keyspace, set, cursor, options, ({ member, score }) => [
-        member,
-        doubleText(score),
-      ]);
+      return scanCollection(
+        keyspace,
+        set,
+        cursor,
+        options,
+        ({ member }) => member,
+        ({ score }) => doubleText(score),
+      );
     },
   }),
 ];

@@ -1,7 +1,6 @@
 /** Commands that append entries to a stream and delete them. Entries are ordered by their IDs. */
 import type { Integer } from '../../../redis/integer.ts';
 import { ErrorReply, limitError, OK, type Reply } from '../../../redis/reply.ts';
-import { withLength } from '../../collections/pages/entry-text.ts';
 import {
   FIRST_ID,
   firstIdOf,
@@ -13,7 +12,7 @@ import {
   parseIdOrTime,
   type StreamId,
 } from '../../collections/stream/stream-id.ts';
-import { Stream } from '../../collections/stream/stream.ts';
+import { fieldsBytes, Stream } from '../../collections/stream/stream.ts';
 import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
 import { type Command, type Context, wrongArity } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
@@ -139,9 +138,8 @@ function add(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): R
   const id =
     requested === undefined ? generateId(stream.lastId, nowMs) : completeId(stream.lastId, requested);
   if (id === undefined || id <= stream.lastId) return NOT_ABOVE_LAST;
-  let fields = '';
-  while (reader.remaining > 0) fields += withLength(reader.next());
-  if (fields.length > STRING_BYTES_MAX) return TOO_LARGE;
+  const fields = reader.rest();
+  if (fieldsBytes(fields) > STRING_BYTES_MAX) return TOO_LARGE;
   keyspace.chargeWork(args.length / 16);
   stream.add(id, fields);
   const trimmed = trim(keyspace, stream, options);

@@ -48,19 +48,22 @@ interface Scannable<Entry> {
   scan(cursor: number, count: number): { readonly cursor: number; readonly entries: readonly Entry[] };
 }
 
-/** `textsOf` returns what the reply contains for an entry. The pattern is matched against the first text. */
+/** The reply contains the name of each entry that matches the pattern, and its value if there is `valueOf`. */
 export function scanCollection<Entry>(
   keyspace: Keyspace,
   collection: Scannable<Entry>,
   cursor: number,
   { MATCH: glob, COUNT: count = DEFAULT_SCAN_COUNT }: Options<typeof SCAN_OPTIONS>,
-  textsOf: (entry: Entry) => readonly [string, ...string[]],
+  nameOf: (entry: Entry) => string,
+  valueOf?: (entry: Entry) => string,
 ): Reply {
   const { cursor: nextCursor, entries } = collection.scan(cursor, count);
   const found: string[] = [];
   for (const entry of entries) {
-    const texts = textsOf(entry);
-    if (glob === undefined || glob.matches(texts[0])) found.push(...texts);
+    const name = nameOf(entry);
+    if (glob?.matches(name) === false) continue;
+    found.push(name);
+    if (valueOf !== undefined) found.push(valueOf(entry));
   }
   keyspace.chargeWork(entries.length / 16 + matchingWork(glob));
   return glob?.isSpent === true ? TOO_MANY_STEPS : [String(nextCursor), found];

@@ -105,6 +105,12 @@ export class UndoJournal implements PageJournal {
     if (heap === this.#records.heap) (this.#pages ??= new Map()).set(page, undefined);
   }
 
+  forgetNewPage(heap: RecordHeap, page: number): boolean {
+    // A rollback drops the records that a flush has created as a whole.
+    if (heap !== this.#records.heap) return true;
+    return this.#pages?.get(page) === undefined && this.#pages?.delete(page) === true;
+  }
+
   keepPage(heap: RecordHeap, page: number): void {
     if (heap !== this.#records.heap || this.#pages?.has(page) === true) return;
     const kept = { revision: heap.modifyRevisionOf(page), value: this.#copies.add(heap, page) };

@@ -1,0 +1,52 @@
+/**
+ * Charges the work that collections do on their elements, at the place where they do it. Callers pass only
+ * the lengths and the numbers of elements, never those of pages, which differ between replicas.
+ */
+import { SINCE } from '../../paxos/cluster-version.ts';
+import { COPIED_BYTES, SCANNED_BYTES } from '../limits.ts';
+import type { WorkMeter } from './work-meter.ts';
+
+/** Decoding this many elements, or finding this many pages, is one unit of work. */
+const VISITS_PER_WORK = 32;
+/** So is stepping over this many packed elements. */
+const SKIPS_PER_WORK = 128;
+
+export class ElementMeter {
+  readonly #work: Pick<WorkMeter, 'charge'>;
+  readonly #state: { readonly agreedVersion: number };
+
+  constructor(work: Pick<WorkMeter, 'charge'>, state: { readonly agreedVersion: number }) {
+    this.#work = work;
+    this.#state = state;
+  }
+
+  /** Charges for bytes that are copied or compared as a block. */
+  copied(bytes: number): void {
+    this.#charge(bytes / COPIED_BYTES);
+  }
+
+  /** Charges for bytes that are hashed, parsed or searched for. */
+  scanned(bytes: number): void {
+    this.#charge(bytes / SCANNED_BYTES);
+  }
+
+  visited(count: number): void {
+    this.#charge(count / VISITS_PER_WORK);
+  }
+
+  skipped(count: number): void {
+    this.#charge(count / SKIPS_PER_WORK);
+  }
+
+  /** Charges for elements that are inserted or removed one by one. */
+  changed(count: number): void {
+    this.#charge(count);
+  }
+
+  #charge(units: number): void {
+    if (this.#state.agreedVersion >= SINCE.chargedBytes) this.#work.charge(units);
+  }
+}
+
+/** The meter for work that no command causes, such as loading a snapshot. */
+export const UNMETERED = new ElementMeter({ charge: () => undefined }, { agreedVersion: 0 });
