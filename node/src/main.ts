@@ -39,7 +39,7 @@ import type { AssembledReplica } from './replica/assemble.ts';
 import { memoryBudget } from './memory/budget.ts';
 import { NO_PRESSURE } from './memory/pressure.ts';
 import { type Started, startReplica } from './replica/start.ts';
-import { BackgroundThrottle } from './process/background-throttle.ts';
+import { BackgroundThrottle } from './flow/background-throttle.ts';
 import { ClientMemory } from './resp/connection/client-memory.ts';
 import { CLIENTS_MAX } from './resp/limits.ts';
 import { Diagnostics } from './resp/diagnostics/diagnostics.ts';
@@ -102,7 +102,8 @@ const metrics = new ReplicaMetrics({
   logBytes: () => log?.bytes ?? 0,
   unwrittenBytes: () => log?.unwrittenBytes ?? 0,
   writeUnderWayMs: () => writes.underWayMs,
-  queueDepths: () => replica?.clients.pending ?? { writes: 0, reads: 0 },
+  queueDepths: () => replica?.flowMonitor.queueDepths ?? {},
+  writeRateLimit: () => replica?.flowMonitor.writeRateLimit ?? 0,
   watchCounts: () => hub.counts,
   broker: () => replica?.clients.broker,
   digests,

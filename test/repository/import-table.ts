@@ -235,8 +235,17 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/codec/pubsub-message.ts',
   ],
 
+  // Admission, fairness, timeouts and time slices.
+  'node/src/flow': [
+    'node/src/kv/wrappers/',
+    'type node/src/memory/',
+    'type node/src/paxos/ballot.ts',
+    'node:',
+  ],
+
   // The driver: the only loop.
   'node/src/replica': [
+    'node/src/flow/',
     'type node/src/admin-api/content-checks.ts',
     'node/src/admin-api/halt.ts',
     'type node/src/memory/',
@@ -275,6 +284,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // The servers: clients and operators come in.
   'node/src/resp': [
+    'node/src/flow/',
     'node/src/pubsub/',
     'type node/src/codec/pubsub-message.ts',
     'node/src/paxos/cluster-version.ts',
@@ -292,6 +302,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node:',
   ],
   'node/src/http': [
+    'node/src/flow/',
     'node/src/release.ts',
     'node/src/net/connection-limits.ts',
     'node/src/replica/replica-api.ts',

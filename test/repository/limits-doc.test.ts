@@ -7,7 +7,7 @@ import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { BODIES_BYTES_MAX, BODY_BYTES_MAX } from '../../node/src/http/transport/body.ts';
-import { CALLS_WAITING_BYTES_MAX, CALLS_WAITING_MAX } from '../../node/src/http/request-queue.ts';
+import { CALLS_WAITING_BYTES_MAX } from '../../node/src/http/request-queue.ts';
 import { KEY_BYTES_MAX } from '../../node/src/http/keys/key.ts';
 import {
   CONNECTIONS_MAX,
@@ -19,7 +19,7 @@ import { UNANSWERED_MAX, WAITING_MAX } from '../../node/src/http/transport/reque
 import { UNREAD_BYTES_MAX, UNREAD_MS_MAX } from '../../node/src/http/transport/response-memory.ts';
 import * as data from '../../node/src/kv/limits.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../node/src/pubsub/limits.ts';
-import * as replica from '../../node/src/replica/limits.ts';
+import { STALL_MS_MAX } from '../../node/src/flow/limits.ts';
 import * as redis from '../../node/src/resp/limits.ts';
 import { IN_FLIGHT_MS_MAX } from '../../node/src/process/shutdown.ts';
 
@@ -40,7 +40,6 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     'the memory budget of a [script](scripts.md#the-budget)',
     bytes(redis.REPLY_BYTES_MAX),
     bytes(data.KEYS_BYTES_MAX),
-    time(replica.LONG_READ_MS_MAX),
     count(data.KEYS_IN_TRANSACTION_MAX),
     count(data.SCAN_KEYS_MAX),
     bytes(data.LIST_BYTES_MAX),
@@ -79,18 +78,13 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     count(PAGE_KEYS_MAX),
     count(CONNECTIONS_MAX),
     bytes(BODIES_BYTES_MAX),
-    `${count(CALLS_WAITING_MAX)}, or ${bytes(CALLS_WAITING_BYTES_MAX)}`,
+    bytes(CALLS_WAITING_BYTES_MAX),
     bytes(UNREAD_BYTES_MAX),
     time(UNREAD_MS_MAX),
     count(UNANSWERED_MAX),
     count(WAITING_MAX),
   ],
-  'All clients': [
-    `${count(replica.PENDING_REQUESTS_MAX)}, or ${bytes(replica.PENDING_BYTES_MAX)}`,
-    `${count(replica.PENDING_READS_MAX)}, or ${bytes(replica.PENDING_READS_BYTES_MAX)}`,
-    time(replica.WRITE_DEADLINE_MS),
-    time(IN_FLIGHT_MS_MAX),
-  ],
+  'All clients': [time(STALL_MS_MAX), time(IN_FLIGHT_MS_MAX)],
 };
 
 function count(value: number): string {

@@ -138,6 +138,7 @@ const MESSAGES: readonly PeerMessage[] = [
   { kind: 'subscriptions', number: 1, counts: [] },
   { kind: 'subscriptionsAck', number: 1 },
   { kind: 'invalidate', client: 1, keys: [] },
+  { kind: 'behind', applied: 1 },
 ];
 
 const RECORDS: readonly Exclude<LogRecord, { kind: 'entry' }>[] = [

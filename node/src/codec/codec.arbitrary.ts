@@ -137,6 +137,7 @@ export const someMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
   record({ kind: kind('preVote'), ballot: someBallot }),
   record({ kind: kind('campaignNow'), ballot: someBallot }),
   record({ kind: kind('full') }),
+  record({ kind: kind('behind'), applied: uint48 }),
   record({ kind: kind('logTime'), timeMs: uint48 }),
   record({
     kind: kind('preVoteReply'),

@@ -25,6 +25,7 @@
  *     19 full
  *     20 logTime          ms 6
  *     21 to 27            see `pubsub-message.ts`
+ *     28 behind           applied 6
  */
 import { Corruption } from '../errors.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, sameBallot, type Slot } from '../paxos/ballot.ts';
@@ -80,7 +81,20 @@ export interface LogTimeMessage {
   readonly timeMs: number;
 }
 
-export type PeerMessage = Message | Forward | SnapshotMessage | Full | LogTimeMessage | PubSubMessage;
+/** A follower that lags reports its progress to the leader: see `flow/pacing.ts`. */
+export interface Behind {
+  readonly kind: 'behind';
+  readonly applied: Slot;
+}
+
+export type PeerMessage =
+  | Message
+  | Forward
+  | SnapshotMessage
+  | Full
+  | Behind
+  | LogTimeMessage
+  | PubSubMessage;
 
 const KINDS: readonly Kind[] = [
   'preVote',
@@ -104,6 +118,7 @@ const KINDS: readonly Kind[] = [
   'full',
   'logTime',
   ...PUBSUB_KINDS,
+  'behind',
 ];
 
 /** Phase 1 and what comes before it. */
@@ -186,6 +201,8 @@ function writeMessage(message: PeerMessage, writer: FrameWriter): void {
       return writer.ballot(message.ballot);
     case 'full':
       return;
+    case 'behind':
+      return writer.uint48(message.applied);
     case 'logTime':
       return writer.uint48(message.timeMs);
     default:
@@ -272,6 +289,8 @@ function readMessage(kind: Kind | undefined, reader: FrameReader): PeerMessage {
       return { kind, ballot: reader.ballot() };
     case 'full':
       return { kind };
+    case 'behind':
+      return { kind, applied: reader.uint48() };
     case 'logTime':
       return { kind, timeMs: reader.uint48() };
     case undefined:

@@ -1,9 +1,10 @@
 /**
- * The HTTP server's interface to the replica. Each call has a callback for its outcome. While the replica is
- * congested, calls wait here in order.
+ * The HTTP server's interface to the replica. Each call has a callback for its outcome. Calls that the
+ * replica does not admit yet wait here in order. When many wait, the server starts no further requests.
  */
 import assert from 'node:assert/strict';
 import { ReplicaAsUser } from '../auth/replica-as-user.ts';
+import type { InputGate } from './transport/request-scheduler.ts';
 import type { Login } from '../kv/wrappers/as-user-command.ts';
 import { commandByCode } from '../kv/execution/registry.ts';
 import { ErrorReply } from '../redis/reply.ts';
@@ -18,17 +19,18 @@ import {
 
 export type Answered = (outcome: Outcome) => void;
 
-/**
- * The limit for waiting calls, about one second of this server's throughput. Further calls get 503
- * `not-done`.
- */
-export const CALLS_WAITING_MAX = 4096;
+/** With this many waiting calls, or this many bytes in them, further requests stay in their sockets. */
+const CALLS_WAITING_MAX = 1024;
+const CALLS_WAITING_BYTES_SOFT_MAX = 4 * 1024 * 1024;
 
 /**
- * The limit for the keys and values of waiting calls: eight values of the maximum size, or thousands of
- * typical ones. Further calls get 503 `not-done`.
+ * Requests that have already been started still become calls. This limit bounds the keys and values of all
+ * waiting calls. Further calls get 503 `not-done`.
  */
 export const CALLS_WAITING_BYTES_MAX = 64 * 1024 * 1024;
+
+/** A call that is made within this time after the queue was full is assumed to have waited since then. */
+const RESUMED_MS_MAX = 100;
 
 interface Call {
   readonly login: Login;
@@ -37,6 +39,8 @@ interface Call {
   readonly args: readonly string[];
   readonly answered: Answered;
   /** The `performance.now` time at which the request had been read. */
+  readonly arrivedMs: number;
+  /** The earlier time since which it may have waited unread. */
   readonly sinceMs: number;
   readonly origin: RequestOrigin | undefined;
 }
@@ -48,12 +52,15 @@ export interface RequestOrigin {
   readonly traceparent: string | undefined;
 }
 
-export class RequestQueue implements ReplySink {
+export class RequestQueue implements ReplySink, InputGate {
+  onOpen: (() => void) | undefined;
   readonly #replica: ReplicaApi;
   readonly #inFlight = new Map<number, Call>();
-  readonly #waiting: Call[] = [];
+  #waiting = 0;
   #waitingBytes = 0;
-  #awaitsRelief = false;
+  /** The beginning and the end of the last period in which the queue was full. */
+  #fullFromMs = 0;
+  #fullUntilMs = Number.NEGATIVE_INFINITY;
   #lastToken = 0;
   /** The origin of the current request. Undefined when tracing is off. */
   #origin: RequestOrigin | undefined;
@@ -63,6 +70,10 @@ export class RequestQueue implements ReplySink {
   constructor(replica: ReplicaApi, observer: Observer | undefined) {
     this.#replica = replica;
     this.#observer = observer;
+  }
+
+  get isOpen(): boolean {
+    return this.#waiting < CALLS_WAITING_MAX && this.#waitingBytes < CALLS_WAITING_BYTES_SOFT_MAX;
   }
 
   /** Runs `act`, and attributes the calls that it makes to `origin`. */
@@ -80,7 +91,7 @@ export class RequestQueue implements ReplySink {
 
   readonly originMs = (token: number): number => {
     const call = this.#inFlight.get(token);
-    return call?.origin?.arrivedMs ?? call?.sinceMs ?? 0;
+    return call?.origin?.arrivedMs ?? call?.arrivedMs ?? 0;
   };
 
   readonly traceparent = (token: number): string | undefined =>
@@ -88,28 +99,12 @@ export class RequestQueue implements ReplySink {
 
   /** Puts a command into the log. */
   write(login: Login, code: number, args: readonly string[], answered: Answered): void {
-    this.#submit({
-      login,
-      write: true,
-      code,
-      args,
-      answered,
-      sinceMs: performance.now(),
-      origin: this.#origin,
-    });
+    this.#submit(this.#newCall({ login, write: true, code, args, answered }));
   }
 
   /** A linearizable read. */
   read(login: Login, code: number, args: readonly string[], answered: Answered): void {
-    this.#submit({
-      login,
-      write: false,
-      code,
-      args,
-      answered,
-      sinceMs: performance.now(),
-      origin: this.#origin,
-    });
+    this.#submit(this.#newCall({ login, write: false, code, args, answered }));
   }
 
   /**
@@ -121,10 +116,15 @@ export class RequestQueue implements ReplySink {
     args: readonly string[],
     answered: (outcome: Outcome, age: Staleness) => void,
   ): void {
-    const sinceMs = performance.now();
     const answer = (outcome: Outcome): void => answered(outcome, this.#replica.staleness);
-    const call = { login, write: false, code, args, answered: answer, sinceMs, origin: undefined };
+    const call = this.#newCall({ login, write: false, code, args, answered: answer });
     this.#answer(call, new ReplicaAsUser(this.#replica, login).readStale(code, args));
+  }
+
+  #newCall({ login, write, code, args, answered }: Omit<Call, 'arrivedMs' | 'sinceMs' | 'origin'>): Call {
+    const arrivedMs = performance.now();
+    const sinceMs = this.#waitingSinceMs(arrivedMs);
+    return { login, write, code, args, answered, arrivedMs, sinceMs, origin: this.#origin };
   }
 
   #callOf(token: number): Call {
@@ -139,21 +139,36 @@ export class RequestQueue implements ReplySink {
     this.#answer(call, outcome);
   }
 
+  #waitingSinceMs(nowMs: number): number {
+    return nowMs - this.#fullUntilMs < RESUMED_MS_MAX ? this.#fullFromMs : nowMs;
+  }
+
+  /** Each call counts as a new client of the replica, so calls are admitted in their order of arrival. */
   #submit(call: Call): void {
-    if (this.#waiting.length === 0 && !this.#replica.congested) {
-      this.#send(call);
-      return;
-    }
     const bytes = bytesOf(call);
-    if (this.#waiting.length >= CALLS_WAITING_MAX) {
-      this.#refuse(call, `${CALLS_WAITING_MAX} requests wait already, which is the limit`);
-    } else if (this.#waitingBytes + bytes > CALLS_WAITING_BYTES_MAX) {
-      this.#refuse(call, `${CALLS_WAITING_BYTES_MAX} bytes of requests wait already, which is the limit`);
-    } else {
-      this.#waiting.push(call);
-      this.#waitingBytes += bytes;
-      this.#awaitRelief();
-    }
+    if (this.#waiting > 0 && this.#waitingBytes + bytes > CALLS_WAITING_BYTES_MAX)
+      return this.#refuse(
+        call,
+        `${CALLS_WAITING_BYTES_MAX} bytes of requests wait already, which is the limit`,
+      );
+    const queue = this.#replica.admission[call.write ? 'writes' : 'reads'];
+    const share = queue.open(() => {
+      if (!queue.admits(share)) return;
+      this.#send(call);
+      this.#count(-1, -bytes);
+    });
+    if (queue.admits(share)) this.#send(call);
+    else this.#count(1, bytes);
+  }
+
+  #count(calls: number, bytes: number): void {
+    const wasOpen = this.isOpen;
+    this.#waiting += calls;
+    this.#waitingBytes += bytes;
+    if (this.isOpen === wasOpen) return;
+    if (wasOpen) this.#fullFromMs = this.#waitingSinceMs(performance.now());
+    this.#fullUntilMs = wasOpen ? Number.POSITIVE_INFINITY : performance.now();
+    if (!wasOpen) this.onOpen?.();
   }
 
   #refuse(call: Call, reason: string): void {
@@ -174,27 +189,10 @@ export class RequestQueue implements ReplySink {
       kind: 'commandDone',
       name: commandByCode(call.code)?.name ?? String(call.code),
       outcome: outcomeName(outcome),
-      durationMs: performance.now() - call.sinceMs,
+      durationMs: performance.now() - call.arrivedMs,
     });
     call.answered(outcome);
   }
-
-  #awaitRelief(): void {
-    if (this.#awaitsRelief) return;
-    this.#awaitsRelief = true;
-    this.#replica.whenRelieved(this.#relieved);
-  }
-
-  readonly #relieved = (): void => {
-    this.#awaitsRelief = false;
-    while (!this.#replica.congested) {
-      const call = this.#waiting.shift();
-      if (call === undefined) return;
-      this.#waitingBytes -= bytesOf(call);
-      this.#send(call);
-    }
-    if (this.#waiting.length > 0) this.#awaitRelief();
-  };
 }
 
 function bytesOf({ args }: Call): number {

@@ -88,6 +88,7 @@ export class HttpApiServer {
         secure: tls === undefined ? undefined : { tls, callers: 'clients' },
         limiter: options.limiter,
         upgradePath: WATCH_PATH,
+        gate: calls,
         server: 'http',
         observer,
       },

@@ -21,18 +21,17 @@ import {
 } from './histogram.ts';
 import { type MachineSources, registerMachineGauges } from './process-gauges.ts';
 import { StatusGauges } from './status-gauges.ts';
+import { type FlowSources, registerFlowMetrics } from './flow-metrics.ts';
 import { registerMessageMetrics } from './message-metrics.ts';
 import { WatchMetrics } from './watch-metrics.ts';
 
 /** Where numbers come from that no event carries; asked at each scrape. */
-export interface MetricSources extends MachineSources {
+export interface MetricSources extends MachineSources, FlowSources {
   /** This program's version, for `paxoskv_build_info`. */
   readonly version: string;
   status(): ReplicaStatus;
   /** Bytes that the log's files take on disk. */
   logBytes(): number;
-  /** How many entries wait in each queue, by the queue's name. */
-  queueDepths(): Readonly<Record<string, number>>;
   watchCounts(): HubCounts;
   broker?(): Broker | undefined;
   readonly digests: Pick<DigestCheckpoints, 'register'>;
@@ -116,7 +115,6 @@ export class ReplicaMetrics {
   readonly #applications: Buckets;
 
   readonly #logSize: Gauge;
-  readonly #queueDepth: Gauge;
 
   constructor(sources: MetricSources) {
     const registers = [this.registry];
@@ -169,12 +167,7 @@ export class ReplicaMetrics {
       help: "Size of the log's files, including preallocated space",
       registers,
     });
-    this.#queueDepth = new Gauge({
-      name: 'paxoskv_queue_depth',
-      help: 'Waiting entries, by queue',
-      labelNames: ['queue'],
-      registers,
-    });
+    registerFlowMetrics(this.registry, sources);
     new Gauge({
       name: 'paxoskv_build_info',
       help: 'Always 1; the labels have the versions of the program and of Node.js',
@@ -292,9 +285,6 @@ export class ReplicaMetrics {
       show(this.#linkFailures, labels, numbers.linkFailures);
     }
     this.#logSize.set(this.#sources.logBytes());
-    for (const [queue, depth] of Object.entries(this.#sources.queueDepths())) {
-      this.#queueDepth.set({ queue }, depth);
-    }
   }
 
   #durations(name: string, help: string): Buckets {

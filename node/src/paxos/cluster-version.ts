@@ -67,6 +67,8 @@ export const SINCE = {
   chargedBytes: 4,
   /** A snapshot stores a long element of a collection in pieces. */
   elementPieces: 4,
+  /** A follower that is behind tells the leader, which slows writers down. */
+  pacing: 4,
 } as const;
 
 /** The refusal of a request that needs a later version than the cluster uses. */

@@ -2,20 +2,22 @@
  * Builds a replica from its parts, in layers: each layer uses only the layers before it. The loop is built
  * last, so the parts reach it through `Turn`, which they must not call while they are being constructed.
  */
+import { FlowControl } from '../flow/flow-control.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 import { Paxos } from '../paxos/paxos.ts';
 import { Backups } from '../snapshot/backup.ts';
 import { SNAPSHOT_SIZES, SnapshotKeeper } from '../snapshot/keeper.ts';
 import { ApplyLoop } from './apply/apply-loop.ts';
 import { ContentChecks } from './apply/content-checks.ts';
-import { DelayedAccepts } from './apply/delayed-accepts.ts';
 import { WaitingReads } from './blocking/waiting-reads.ts';
 import { ClientService } from './client-service.ts';
+import { FlowMonitor } from './flow-monitor.ts';
 import { DiskMonitor } from './health/disk-monitor.ts';
 import { Drain } from './health/drain.ts';
 import { Lifecycle } from './health/lifecycle.ts';
 import { Readiness } from './health/readiness.ts';
 import { StatusReporter } from './health/status.ts';
+import { UNWRITTEN_BYTES_MAX } from './limits.ts';
 import { ClusterAdmin } from './members/cluster-admin.ts';
 import { ClusterVersionUpgrade } from './members/cluster-version-upgrade.ts';
 import { QuarantineMonitor } from './members/quarantine-monitor.ts';
@@ -50,6 +52,7 @@ export interface AssembledReplica {
   readonly peerRegistry: PeerRegistry;
   readonly versionUpgrade: ClusterVersionUpgrade;
   readonly drain: Drain;
+  readonly flowMonitor: FlowMonitor;
   readonly snapshots: SnapshotKeeper;
   readonly backups: Backups;
   readonly contentChecks: ContentChecks;
@@ -71,7 +74,8 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
   const state = buildStateKeeping(options, turn, { ...base, ...membership, ...requests });
   const layers = { ...base, ...membership, ...requests, ...state };
   const clients = buildClientService(options, turn, layers);
-  const parts = { ...layers, clients, log, links, applier, pendingWrites, largeScripts };
+  const flowMonitor = new FlowMonitor(layers.flow, { ...layers, applier, pendingWrites, links, clock });
+  const parts = { ...layers, clients, flowMonitor, log, links, applier, pendingWrites, largeScripts };
   const loopOptions = { self, clock, observe, defer, rest, halted, storeListener, traceHook };
   const loop: Replica = new Replica(parts, loopOptions, options.restored.chosen);
   const router = new PeerRouter(loop, { ...parts, observe });
@@ -85,6 +89,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     peerRegistry,
     versionUpgrade,
     drain,
+    flowMonitor,
     snapshots,
     backups,
     contentChecks,
@@ -104,7 +109,9 @@ interface Base {
 }
 
 function buildBase(options: ReplicaOptions): Base {
-  const { self, clock, observe, random, timing, lease, windowBytes, unwrittenBytesMax } = options;
+  const { self, clock, observe, random, timing, lease, windowBytes, memory } = options;
+  // The windows of three replicas may wait for the same disk.
+  const { unwrittenBytesMax = Math.min(3 * memory.logBytes, UNWRITTEN_BYTES_MAX) } = options;
   const { log, applier, pendingWrites } = options;
   const isCopy = options.copied !== undefined;
   const core = new Paxos({ self, timing, lease, random, windowBytes, isCopy }, options.restored);
@@ -161,6 +168,7 @@ interface RequestPaths {
   readonly waitingReads: WaitingReads;
   readonly staleReads: StaleReads;
   readonly relay: MessageRelay;
+  readonly flow: FlowControl;
 }
 
 function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base & Membership): RequestPaths {
@@ -173,6 +181,17 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     readGuard,
   );
   const scriptBudget = new ScriptBudget(core, { self, applier, connected, observe });
+  const pendingReads = new PendingReads(Math.floor(random() * 2 ** 46), readGuard, pendingWrites.costs);
+  const relay = new MessageRelay(core, outbox, {
+    self,
+    incarnation,
+    applier,
+    clock,
+    readiness,
+    connected,
+    wake,
+  });
+  const flow = buildFlowControl(options, pendingReads, relay);
   return {
     admission: new WriteAdmission({
       self,
@@ -194,15 +213,37 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
       observe,
       time: timeKeeper,
       scriptBudget,
+      pacer: flow.pacer,
       batchEagerBytes: options.batchEagerBytes,
       dataQuotaBytes: options.dataQuotaBytes,
       traceHook: options.traceHook,
     }),
-    pendingReads: new PendingReads(Math.floor(random() * 2 ** 46), readGuard),
+    pendingReads,
     waitingReads,
     staleReads: new StaleReads(core, applier, readiness, { clock, random, time: timeKeeper, readFailed }),
-    relay: new MessageRelay(core, outbox, { self, incarnation, applier, clock, readiness, connected, wake }),
+    relay,
+    flow,
   };
+}
+
+function buildFlowControl(
+  options: ReplicaOptions,
+  pendingReads: PendingReads,
+  relay: MessageRelay,
+): FlowControl {
+  const { applier, pendingWrites, memory, memoryPressure, defer } = options;
+  const flow = new FlowControl({
+    writesInFlight: () => pendingWrites.cost,
+    readsInFlight: () => pendingReads.cost + relay.pending.cost,
+    costs: pendingWrites.costs,
+    // The windows of several replicas meet in the log.
+    windowBytesMax: memory.logBytes / 2,
+    pressure: memoryPressure,
+    defer,
+  });
+  applier.onExecuted = (code, args, work) => flow.noteExecuted(flow.writes, code, args, work);
+  pendingReads.onExecuted = (code, args, work) => flow.noteExecuted(flow.reads, code, args, work);
+  return flow;
 }
 
 /** The parts that apply the log, and that save, transfer and verify the resulting state. */
@@ -212,7 +253,6 @@ interface StateKeeping {
   readonly backups: Backups;
   readonly contentChecks: ContentChecks;
   readonly applyLoop: ApplyLoop;
-  readonly delayedAccepts: DelayedAccepts;
   readonly quarantine: QuarantineMonitor;
 }
 
@@ -234,6 +274,8 @@ function buildStateKeeping(
     pendingWrites,
     deliveries: relay.deliveries,
     beginCheck: () => contentChecks.begin(),
+    pacer: parts.flow.pacer,
+    backlogBytesMax: options.memory.logBytes + options.memory.logCacheBytes,
     clock,
     observe,
     applyWorkMax: options.applyWorkMax,
@@ -245,7 +287,6 @@ function buildStateKeeping(
     backups,
     contentChecks,
     applyLoop,
-    delayedAccepts: new DelayedAccepts(applyLoop, () => clock.nowMs()),
     quarantine: new QuarantineMonitor(core, admission, { copied, log, observe, step: turn.step }),
   };
 }

@@ -14,13 +14,8 @@ import type { WaitingReads } from './blocking/waiting-reads.ts';
 import type { Drain } from './health/drain.ts';
 import type { ReadonlyLifecycle } from './health/lifecycle.ts';
 import type { StatusReporter } from './health/status.ts';
-import {
-  LEADERLESS_GRACE_MS,
-  LONG_READ_MS_MAX,
-  READ_DEADLINE_MS,
-  READ_WORK_MAX,
-  WRITE_DEADLINE_MS,
-} from './limits.ts';
+import { LEADERLESS_GRACE_MS, READ_WORK_MAX } from './limits.ts';
+import type { FlowControl } from '../flow/flow-control.ts';
 import type { MessageRelay } from './pubsub/message-relay.ts';
 import type { PendingReads } from './reads/pending-reads.ts';
 import type { StaleReads } from './reads/stale-reads.ts';
@@ -47,33 +42,37 @@ export interface ClientServiceOptions {
   readonly pendingReads: PendingReads;
   readonly waitingReads: WaitingReads;
   readonly staleReads: StaleReads;
-  readonly relay: Pick<MessageRelay, 'publish' | 'broker'>;
+  readonly relay: Pick<MessageRelay, 'publish' | 'broker' | 'pending'>;
+  readonly flow: FlowControl;
   readonly statusReporter: StatusReporter;
 }
 
 export class ClientService implements ReplicaApi {
   readonly broker: Broker;
   readonly handovers: ReplicaApi['handovers'];
+  readonly admission: ReplicaApi['admission'];
   readonly #options: ClientServiceOptions;
-  /** The callbacks of servers that have stopped reading their sockets because the queues are full. */
-  readonly #pausedServers: (() => void)[] = [];
   #leaderlessSinceMs: number | undefined;
 
   constructor(options: ClientServiceOptions) {
     this.#options = options;
     this.broker = options.relay.broker;
+    this.admission = options.flow;
     this.handovers = options.admission.waitingClients.handovers;
   }
 
   // --- Called by the servers --------------------------------------------------------------------
 
   write(code: number, args: readonly string[], sink: ReplySink, token: number): void {
-    this.#options.admission.write(code, args, sink, token);
+    const { flow, admission } = this.#options;
+    flow.noteSubmitted(flow.writes, args);
+    admission.write(code, args, sink, token);
   }
 
   read(code: number, args: readonly string[], sink: ReplySink, token: number): void {
     if (this.#refusesRequests) return this.#refuse(sink, token);
-    const { clock, pendingReads, waitingReads, turn } = this.#options;
+    const { clock, flow, pendingReads, waitingReads, turn } = this.#options;
+    flow.noteSubmitted(flow.reads, args);
     const sinceMs = waitingSinceMs(sink, token, clock.nowMs());
     pendingReads.add(code, args, waitingReads.wrapSink(code, args, sink), token, sinceMs);
     turn.wake();
@@ -85,7 +84,9 @@ export class ClientService implements ReplicaApi {
 
   publish(message: ChannelMessage, sink: ReplySink, token: number): void {
     if (this.#refusesRequests) return this.#refuse(sink, token);
-    this.#options.relay.publish(message, sink, token);
+    const { flow, relay } = this.#options;
+    flow.noteSubmitted(flow.reads, [message.payload]);
+    relay.publish(message, sink, token);
   }
 
   get staleness(): Staleness {
@@ -94,14 +95,6 @@ export class ClientService implements ReplicaApi {
 
   get definitions(): ReadonlyDefinitions {
     return this.#options.applier.store.state.definitions;
-  }
-
-  get congested(): boolean {
-    return this.#options.pendingWrites.isFull || this.#options.pendingReads.isFull;
-  }
-
-  whenRelieved(wake: () => void): void {
-    this.#pausedServers.push(wake);
   }
 
   status(): ReplicaStatus {
@@ -148,11 +141,13 @@ export class ClientService implements ReplicaApi {
     this.#options.admission.versionGate.review();
   }
 
-  /** Fails the requests that have passed their deadline, or that cannot proceed for lack of a leader. */
+  /** Fails the requests that cannot proceed for lack of a leader, a quorum or progress. */
   expireRequests(nowMs: number): void {
-    const { pendingWrites, pendingReads, core } = this.#options;
-    pendingWrites.expire(nowMs - WRITE_DEADLINE_MS);
-    if (pendingReads.count > 0) pendingReads.expire(nowMs - READ_DEADLINE_MS, nowMs - LONG_READ_MS_MAX);
+    const { pendingWrites, pendingReads, relay, core, flow } = this.#options;
+    const { lateBeforeMs } = flow.stalls;
+    pendingWrites.expire(lateBeforeMs);
+    relay.pending.expire(lateBeforeMs);
+    if (pendingReads.count > 0) pendingReads.expire(lateBeforeMs);
     if (core.leader !== undefined) {
       this.#leaderlessSinceMs = undefined;
       return;
@@ -187,17 +182,6 @@ export class ClientService implements ReplicaApi {
     if (pendingReads.run(applied, store, context, store.work.total + READ_WORK_MAX)) turn.wake();
   }
 
-  /** Lets the servers read their sockets again once both queues are well below their limits. */
-  releaseBackpressure(): void {
-    const { pendingWrites, pendingReads } = this.#options;
-    if (
-      this.#pausedServers.length > 0 &&
-      pendingWrites.isBelowLowWatermark &&
-      pendingReads.isBelowLowWatermark
-    )
-      this.#resumeServers();
-  }
-
   /** Moves blocked clients and subscribers to the store of a snapshot that has just been installed. */
   attach(store: Store): void {
     this.#options.admission.waitingClients.attach(store);
@@ -214,13 +198,9 @@ export class ClientService implements ReplicaApi {
     waitingReads.refuseAll(lifecycle.refusalReason);
   }
 
-  /** Fails all pending reads. Paused servers resume, so that their remaining requests are refused too. */
+  /** Fails all pending reads. Waiting clients resume, so that their requests are refused too. */
   close(): void {
     this.#options.pendingReads.close(this.#options.lifecycle.refusalReason);
-    this.#resumeServers();
-  }
-
-  #resumeServers(): void {
-    for (const resume of this.#pausedServers.splice(0)) resume();
+    this.#options.flow.review();
   }
 }

@@ -22,26 +22,14 @@ export const BATCH_EAGER_BYTES = 64 * 1024;
 export const BATCHES_IN_FLIGHT_MAX = 32;
 
 /**
- * Limits on the local writes that are queued or in flight. Above them, servers stop reading their sockets.
- */
-export const PENDING_BYTES_MAX = 64 * 1024 * 1024;
-export const PENDING_REQUESTS_MAX = 200_000;
-
-/** The limit on pending reads. Above it, servers stop reading their sockets. */
-export const PENDING_READS_MAX = 200_000;
-
-/** The limit on the arguments of pending reads. Most are small, but 100,000 key names take megabytes. */
-export const PENDING_READS_BYTES_MAX = 64 * 1024 * 1024;
-
-/**
  * The estimated work (`WorkMeter`) allowed in one batch. If only bytes were limited, a batch of tiny
  * commands would take 0.2 s. A command that exceeds the limit by itself gets its own batch.
  */
 export const BATCH_WORK_MAX = 2_500;
 
 /**
- * After this much work (about 50 ms), a batch pauses before its next command, even if the backlog exceeds
- * `APPLY_BACKLOG_BYTES_MAX`.
+ * After this much work (about 50 ms), a batch pauses before its next command, even if the backlog of
+ * chosen entries is over its limit.
  */
 export const UNPAUSED_WORK_MAX = 20_000;
 
@@ -54,18 +42,6 @@ export const READ_WORK_MAX = 2_500;
  * or on a slow processor.
  */
 export const APPLY_MS_MAX = 4;
-/**
- * When a chosen slot has waited this long, applying gets more time per turn, in proportion to the time that
- * other work takes. This must happen well before `WRITE_DEADLINE_MS`.
- */
-export const APPLY_LATE_MS = 200;
-/** The limit for such an extended turn. It is short compared to the election timeout. */
-export const LATE_APPLY_MS_MAX = 100;
-/**
- * A follower that is late in applying delays an `accept` until the first tick after this time. It cannot wait
- * longer: its vote may be needed, and the leader retransmits after 300 ms.
- */
-export const ACCEPT_DELAY_MS_MAX = 250;
 /** Applying reads the clock only once per this much work. */
 export const UNTIMED_WORK_MAX = 32;
 
@@ -75,14 +51,6 @@ export const UNTIMED_WORK_MAX = 32;
  * turns cost nothing, so long reads on an idle replica are not delayed.
  */
 export const REST_TURNS = 3;
-
-/**
- * The limit on entries that are chosen but not applied. The excess is applied immediately, because bounding
- * memory matters more than the latency of other work.
- */
-export const APPLY_BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
-/** Above this backlog, catch-up stops fetching. The backlog lasts until the request is retried. */
-export const FETCH_BACKLOG_BYTES_MAX = APPLY_BACKLOG_BYTES_MAX / 2;
 
 /** The limit on forwarded bundles that wait for a slot. Further ones are dropped, and their senders retry. */
 export const FORWARDED_WAITING_BYTES_MAX = 64 * 1024 * 1024;
@@ -95,13 +63,6 @@ export const LOG_TIME_MS = 1_000;
 export const LOG_TIME_AHEAD_MS = 5_000;
 
 /**
- * A write that is still unanswered after this time fails as "not done" or "unknown". The time is longer than
- * an election, and shorter than the 2 s after which typical clients give up or retry by themselves.
- */
-export const WRITE_DEADLINE_MS = 1_800;
-/** A read that is still unanswered after this time fails as "not done". */
-export const READ_DEADLINE_MS = 1_800;
-/**
  * A client that is blocked in `BLPOP` and is offered an element normally takes it within two log rounds. If
  * its replica has not taken it after this time, which is longer than an election, other clients get it.
  */
@@ -112,11 +73,6 @@ export const OFFER_MS_MAX = 1_000;
 export const WAITING_READS_PER_TURN = 1_000;
 /** The delay before a failed internal command of a blocked client is retried. */
 export const WAIT_RETRY_MS = 100;
-/**
- * The deadline of a read that visits many keys (`KEYS`). It includes the time spent queued behind other long
- * reads, and it is longer because such a read has no result until it ends.
- */
-export const LONG_READ_MS_MAX = 5_000;
 
 /**
  * When there has been no leader for this long, which is more than an election takes, requests are refused

@@ -6,7 +6,7 @@ import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { Applier } from './apply/applier.ts';
 import type { ApplyLoop } from './apply/apply-loop.ts';
 import type { ContentChecks } from './apply/content-checks.ts';
-import type { DelayedAccepts } from './apply/delayed-accepts.ts';
+import type { FlowMonitor } from './flow-monitor.ts';
 import type { ClientService } from './client-service.ts';
 import type { DiskMonitor } from './health/disk-monitor.ts';
 import type { Drain } from './health/drain.ts';
@@ -34,6 +34,7 @@ export interface LoopParts {
   readonly timeKeeper: TimeKeeper;
   // From clients to the log.
   readonly clients: ClientService;
+  readonly flowMonitor: FlowMonitor;
   readonly pendingWrites: PendingWrites;
   readonly proposer: Proposer;
   readonly scriptBudget: ScriptBudget;
@@ -41,7 +42,6 @@ export interface LoopParts {
   // From the log to the state.
   readonly applier: Applier;
   readonly applyLoop: ApplyLoop;
-  readonly delayedAccepts: DelayedAccepts;
   readonly snapshots: SnapshotKeeper;
   readonly largeScripts: LargeScripts;
   readonly contentChecks: ContentChecks;

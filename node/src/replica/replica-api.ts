@@ -3,6 +3,7 @@
  * a callback in the turn in which it becomes known, so a server can combine the replies for one connection
  * into one socket write.
  */
+import type { Admission } from '../flow/fair-queue.ts';
 import type { Halt } from '../admin-api/halt.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
@@ -93,12 +94,8 @@ export interface ReplicaApi {
    */
   publish(message: ChannelMessage, sink: ReplySink, token: number): void;
   readonly broker: Broker;
-  /**
-   * True when the queues are full. A server then stops reading its sockets until its callback is called: see
-   * `whenRelieved`.
-   */
-  readonly congested: boolean;
-  whenRelieved(wake: () => void): void;
+  /** A server asks here before each call of `write`, `read` or `publish`. */
+  readonly admission: Admission;
   status(): ReplicaStatus;
 }
 

@@ -65,7 +65,7 @@ export interface ReplicaOptions extends ProposalOptions {
    * Defaults to `APPLY_WORK_MAX`. The simulator lowers it so that its small load also takes several turns.
    */
   readonly applyWorkMax?: number;
-  /** See `DiskMonitorOptions`. */
+  /** Overrides the limit that the memory budget gives. The simulator lowers it to match its small load. */
   readonly unwrittenBytesMax?: number;
   /** See `PaxosOptions`. */
   readonly windowBytes?: number;

@@ -62,7 +62,7 @@ export class Replica implements Turn {
     const parts = this.#parts;
     const { clock } = this.#options;
     this.#inbox.push({ kind: 'tick', nowMs: clock.nowMs(), clockMs: Math.floor(clock.clockMs()) });
-    this.#inbox.push(...parts.delayedAccepts.takeDue());
+    parts.flowMonitor.tick(clock.nowMs());
     parts.timeKeeper.tick();
     parts.clients.retryReads();
     parts.drain.review();
@@ -146,7 +146,7 @@ export class Replica implements Turn {
     if (core.isRemoved)
       return this.retire({ kind: 'removed', reason: 'this replica was removed from the cluster' });
     parts.snapshots.endTurn(this.#options.clock.nowMs());
-    clients.releaseBackpressure();
+    parts.flowMonitor.endTurn();
   }
 
   #drainInbox(): void {
@@ -204,12 +204,13 @@ export class Replica implements Turn {
   }
 
   #reviewTimers(): void {
-    const { core, applier, readiness, disk, clients } = this.#parts;
+    const { core, applier, readiness, disk, flowMonitor, clients } = this.#parts;
     const nowMs = this.#options.clock.nowMs();
     const { applied } = applier;
     if (readiness.note(nowMs, applied, core.lastHeard))
       this.#options.observe({ kind: 'caughtUp', slot: applied, slots: applied - this.#appliedAtStart });
     disk.review(nowMs);
+    flowMonitor.reviewProgress(nowMs);
     clients.expireRequests(nowMs);
   }
 

@@ -43,12 +43,6 @@ export const OUTSTANDING_REQUESTS_MAX = 1024;
 export const OUTSTANDING_BYTES_MAX = 4 * MIB;
 
 /**
- * Each argument is charged this many extra bytes. Otherwise 4 MiB of short members would take longer to apply
- * than a write may wait.
- */
-export const OUTSTANDING_ARGUMENT_BYTES = 128;
-
-/**
  * The reply bytes that the socket may buffer. Beyond this, no more replies are encoded, and no requests are
  * read from a client that reads while it writes.
  */
@@ -101,23 +95,8 @@ export const LARGE_REQUESTS_MAX = 4;
  */
 export const LARGE_REQUEST_MS_MAX = 30_000;
 
-/**
- * The bytes read from one connection before it yields to the others. The kernel would deliver 2 MiB at a
- * time.
- */
-export const TURN_BYTES_MAX = 256 * KIB;
-
-/** The time per turn that one connection may spend on locally answered requests before it yields. */
-export const LOCAL_REPLIES_MS_MAX = 5;
-
-/** The time per turn that all connections together may spend on queueing the commands of transactions. */
-export const QUEUEING_MS_MAX = 5;
-
 /** The memory overhead of a queued command: the headers of its arguments, their array, and its queue slot. */
 export const QUEUED_COMMAND_BYTES = 256;
-
-/** The time per turn for sending replies, after which the server yields to the replica. */
-export const SENDING_MS_MAX = 10;
 
 /** A longer array is encoded in parts, as the socket takes them. */
 export const WHOLE_REPLY_BYTES_MAX = 256 * KIB;
@@ -180,6 +159,6 @@ export const CLOSE_TIMEOUT_MS = 5_000;
 export const STATUS_AGE_MS_MAX = 10;
 
 /**
- * A request that is taken within this time after congestion ends is assumed to have waited for the replica.
+ * A request that is taken within this time after a wait for admission is assumed to have waited too.
  */
 export const RESUMED_MS_MAX = 20;

@@ -13,7 +13,9 @@ import { Client } from './client/client.ts';
 import { ClientMemory } from './connection/client-memory.ts';
 import { Connection } from './connection/connection.ts';
 import { Diagnostics } from './diagnostics/diagnostics.ts';
-import { CLIENTS_MAX, CLOSE_TIMEOUT_MS, LINGER_MS, SENDING_MS_MAX } from './limits.ts';
+import { CLIENTS_MAX, CLOSE_TIMEOUT_MS, LINGER_MS } from './limits.ts';
+import { SERVER_SLICE_MS_MIN } from '../flow/limits.ts';
+import { sliceEndMs } from '../flow/time-slice.ts';
 import type { Mode, ServerContext, Statistics } from './server-context.ts';
 import { type LoadBalancer, Topology } from './topology.ts';
 import { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
@@ -222,7 +224,7 @@ export class RespServer implements ServerContext {
 
   readonly #workDue = (): void => {
     const due = this.#due;
-    const endMs = performance.now() + SENDING_MS_MAX;
+    const endMs = sliceEndMs(SERVER_SLICE_MS_MIN);
     let next = 0;
     while (next < due.length && performance.now() < endMs) {
       (due[next] as Connection).work();

@@ -247,12 +247,8 @@ class TracedReplica implements ReplicaApi {
     return this.#replica.definitions;
   }
 
-  get congested(): boolean {
-    return this.#replica.congested;
-  }
-
-  whenRelieved(wake: () => void): void {
-    this.#replica.whenRelieved(wake);
+  get admission(): ReplicaApi['admission'] {
+    return this.#replica.admission;
   }
 
   status(): ReplicaStatus {

@@ -10,7 +10,7 @@ import type { Observer } from '../../events/replica-events.ts';
 import type { Callers, Tls } from '../../tls/tls.ts';
 import { problemBody } from './problem.ts';
 import { splitTarget } from './query.ts';
-import { type RequestHandler, RequestScheduler } from './request-scheduler.ts';
+import { type InputGate, type RequestHandler, RequestScheduler } from './request-scheduler.ts';
 import { ResponseMemory } from './response-memory.ts';
 
 /** A key of 64 KiB, with each byte written as `%XX`, and 16 KiB for the rest, which is Node.js's default. */
@@ -78,6 +78,7 @@ export interface ListenerOptions {
   readonly upgradePath?: string;
   /** The request targets that are handled with priority. */
   readonly first?: ReadonlySet<string>;
+  readonly gate?: InputGate;
   readonly headersTimeoutMs?: number;
 }
 
@@ -96,11 +97,15 @@ export class HttpListener {
   constructor(handle: RequestHandler, options: ListenerOptions) {
     const { server, first = new Set(), observer } = options;
     this.#options = options;
-    const scheduler = new RequestScheduler((request, response) => {
-      // A watch limits its own unread output, whether it is a stream or a WebSocket.
-      const isWatch = splitTarget(request.url ?? '').path === options.upgradePath;
-      if (isWatch || this.#unread.admit(response)) handle(request, response);
-    }, first);
+    const scheduler = new RequestScheduler(
+      (request, response) => {
+        // A watch limits its own unread output, whether it is a stream or a WebSocket.
+        const isWatch = splitTarget(request.url ?? '').path === options.upgradePath;
+        if (isWatch || this.#unread.admit(response)) handle(request, response);
+      },
+      first,
+      options.gate,
+    );
     this.#server = makeServer(options);
     this.#unread = new ResponseMemory(observer);
     this.#server.on('connection', (socket) => {

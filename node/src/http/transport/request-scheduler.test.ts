@@ -5,7 +5,8 @@ import { connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { HttpListener, type ListenerOptions } from './listener.ts';
 import { listening } from '../testing/running-server.ts';
-import { HANDLING_MS_MAX, UNANSWERED_MAX } from './request-scheduler.ts';
+import { CLIENT_SLICE_MS } from '../../flow/limits.ts';
+import { UNANSWERED_MAX } from './request-scheduler.ts';
 
 type Handle = ConstructorParameters<typeof HttpListener>[0];
 
@@ -67,7 +68,7 @@ test('one connection with thousands of requests does not keep another one waitin
   const order: string[] = [];
   const connection = await run(t, ({ url }, response) => {
     order.push(url ?? '');
-    const endMs = performance.now() + HANDLING_MS_MAX / 4;
+    const endMs = performance.now() + CLIENT_SLICE_MS / 4;
     while (performance.now() < endMs);
     response.end('x');
   });
@@ -86,7 +87,7 @@ test('probes are answered before what waits', async (t) => {
   const order: string[] = [];
   const handle: Handle = ({ url }, response) => {
     order.push(url ?? '');
-    const endMs = performance.now() + HANDLING_MS_MAX;
+    const endMs = performance.now() + CLIENT_SLICE_MS;
     while (performance.now() < endMs);
     response.end('x');
   };

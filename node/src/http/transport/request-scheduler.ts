@@ -6,6 +6,8 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { SERVER_SLICE_MS_MIN } from '../../flow/limits.ts';
+import { sliceEndMs } from '../../flow/time-slice.ts';
 
 /**
  * A connection with this many unanswered requests is not read. This exceeds a browser's connections per host.
@@ -18,10 +20,14 @@ export const UNANSWERED_MAX = 16;
  */
 export const WAITING_MAX = 65_536;
 
-/** The time per turn of the event loop for handling requests. */
-export const HANDLING_MS_MAX = 5;
-
 export type RequestHandler = (request: IncomingMessage, response: ServerResponse) => void;
+
+/** Lets the handler keep further requests in their sockets while it has too much to do. */
+export interface InputGate {
+  readonly isOpen: boolean;
+  /** The scheduler sets this. It must be called when the gate opens again. */
+  onOpen: (() => void) | undefined;
+}
 
 interface Exchange {
   readonly request: IncomingMessage;
@@ -66,6 +72,7 @@ export class RequestScheduler {
   readonly #handle: RequestHandler;
   /** The targets that are handled with priority, because they are cheap and urgent. */
   readonly #first: ReadonlySet<string>;
+  readonly #gate: InputGate | undefined;
   readonly #queues = new Map<Socket, ConnectionQueue>();
   /** The connections that have a request ready to be handled. */
   #ready: ConnectionQueue[] = [];
@@ -74,7 +81,9 @@ export class RequestScheduler {
   #turnEndMs = 0;
 
   /** Requests for the targets in `first` do not wait for their turn. */
-  constructor(handle: RequestHandler, first: ReadonlySet<string>) {
+  constructor(handle: RequestHandler, first: ReadonlySet<string>, gate?: InputGate) {
+    this.#gate = gate;
+    if (gate !== undefined) gate.onOpen = () => this.#openTurn();
     this.#handle = handle;
     this.#first = first;
   }
@@ -144,25 +153,29 @@ export class RequestScheduler {
   /** Whether time is left for handling requests in this turn. */
   #hasTime(): boolean {
     this.#openTurn();
-    return performance.now() < this.#turnEndMs;
+    return this.#mayBegin;
+  }
+
+  get #mayBegin(): boolean {
+    return this.#gate?.isOpen !== false && performance.now() < this.#turnEndMs;
   }
 
   #openTurn(): void {
     if (this.#isTurnPending) return;
     this.#isTurnPending = true;
-    this.#turnEndMs = performance.now() + HANDLING_MS_MAX;
+    this.#turnEndMs = sliceEndMs(SERVER_SLICE_MS_MIN);
     setImmediate(this.#turn);
   }
 
   /** Serves one request of each connection in turn. */
   readonly #turn = (): void => {
     this.#isTurnPending = false;
-    if (this.#ready.length === 0) return;
+    if (this.#ready.length === 0 || this.#gate?.isOpen === false) return;
     this.#openTurn();
     const ready = this.#ready;
     this.#ready = [];
     let next = 0;
-    while (next < ready.length && performance.now() < this.#turnEndMs) {
+    while (next < ready.length && this.#mayBegin) {
       const queue = ready[next] as ConnectionQueue;
       next += 1;
       queue.isReady = false;

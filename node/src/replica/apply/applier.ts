@@ -12,6 +12,7 @@
 import assert from 'node:assert/strict';
 import { EXPIRY_POSITION } from '../../admin-api/halt.ts';
 import { batchChecksum, BatchReader } from '../../codec/command-batch.ts';
+import type { WorkListener } from '../../flow/cost-model.ts';
 import type { ApplierState } from '../../snapshot/format/header.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import { type Context } from '../../kv/declaration/command.ts';
@@ -58,6 +59,8 @@ export interface ApplierOptions {
 
 export class Applier {
   gate: ApplyGate | undefined;
+  /** Is told the work of each request of this process just before its reply is delivered. */
+  onExecuted: WorkListener | undefined;
   readonly #readGuard: ReadGuard;
   readonly #incarnation: number;
   readonly #takePending: (firstRequest: number) => PendingBundle | undefined;
@@ -290,11 +293,14 @@ export class Applier {
         const isRead = commandByCode(batch.code)?.access === 'read';
         if (isRead ? pending !== undefined : this.#admits(slot)) {
           context.random = deterministicRandom(slot, index);
+          const workBefore = this.#store.work.total;
           let reply = isRead
             ? this.#readGuard.begin(this.#store, batch.code, batch.args, context)
             : this.#store.executor.begin(batch.code, batch.args, context);
           if (reply instanceof PausedWrite) reply = yield* this.#complete(reply, pending, index);
           answered = index + 1;
+          if (pending !== undefined)
+            this.onExecuted?.(batch.code, batch.args, this.#store.work.total - workBefore);
           if (reply instanceof PausedRead) pending?.settleInSteps(index, reply);
           else pending?.settle(index, reply);
           this.#store.effects.release();

@@ -7,16 +7,12 @@ import { CoreUnderTest, restored } from '../../paxos/testing/core-under-test.ts'
 import { A, B, ballot } from '../../paxos/testing/members.ts';
 import { Applier } from './applier.ts';
 import { ApplyLoop } from './apply-loop.ts';
-import {
-  APPLY_BACKLOG_BYTES_MAX,
-  APPLY_MS_MAX,
-  FETCH_BACKLOG_BYTES_MAX,
-  UNTIMED_WORK_MAX,
-} from '../limits.ts';
+import { APPLY_MS_MAX, UNTIMED_WORK_MAX } from '../limits.ts';
 import { PendingWrites } from '../writes/pending-writes.ts';
 
 const SET = 2;
 const MIB = 1024 * 1024;
+const BACKLOG_BYTES_MAX = 16 * MIB;
 
 /**
  * A follower that has learned this many batches, each of which sets these values. Each change advances its
@@ -42,6 +38,8 @@ function follower(batches: number, values: readonly string[], changeMs: number) 
       applier,
       pendingWrites: new PendingWrites(1),
       deliveries: { deliverDue: () => undefined },
+      pacer: { noteApplied: () => undefined },
+      backlogBytesMax: BACKLOG_BYTES_MAX,
       clock: { nowMs: () => applier.store.state.revision * changeMs, clockMs: () => 0 },
       observe: () => undefined,
     },
@@ -62,13 +60,13 @@ test('a slow replica applies a batch in several turns, and comes to the state of
 });
 
 test('of a long backlog one turn applies what is over the limit, and no more', () => {
-  const { loop, window } = follower(APPLY_BACKLOG_BYTES_MAX / MIB + 5, ['x'.repeat(MIB)], APPLY_MS_MAX);
+  const { loop, window } = follower(BACKLOG_BYTES_MAX / MIB + 5, ['x'.repeat(MIB)], APPLY_MS_MAX);
   assert.equal(loop.run(), true);
-  assert.equal(Math.ceil(window.bytes / MIB), APPLY_BACKLOG_BYTES_MAX / MIB);
+  assert.equal(Math.ceil(window.bytes / MIB), BACKLOG_BYTES_MAX / MIB);
 });
 
 test('catch-up waits until a backlog has shrunk', () => {
-  const { loop } = follower(FETCH_BACKLOG_BYTES_MAX / MIB, ['x'.repeat(MIB)], APPLY_MS_MAX);
+  const { loop } = follower(BACKLOG_BYTES_MAX / 2 / MIB, ['x'.repeat(MIB)], APPLY_MS_MAX);
   assert.equal(loop.isBehind, true);
   assert.equal(loop.run(), true);
   assert.equal(loop.isBehind, false);

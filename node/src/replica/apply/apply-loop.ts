@@ -8,14 +8,9 @@ import { valueBytes } from '../../paxos/entry.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { DeliveryQueue } from '../../pubsub/delivery-queue.ts';
 import type { Applier } from './applier.ts';
-import { ApplyShare } from './apply-share.ts';
-import {
-  APPLY_BACKLOG_BYTES_MAX,
-  APPLY_MS_MAX,
-  APPLY_WORK_MAX,
-  FETCH_BACKLOG_BYTES_MAX,
-  UNTIMED_WORK_MAX,
-} from '../limits.ts';
+import { APPLY_MS_MAX, APPLY_WORK_MAX, UNTIMED_WORK_MAX } from '../limits.ts';
+import { COST_BYTES } from '../../flow/limits.ts';
+import type { Pacer } from '../../flow/pacing.ts';
 import type { TraceHook } from '../writes/proposer.ts';
 import type { Proposer } from '../writes/proposer.ts';
 import type { Clock } from '../time/clock.ts';
@@ -28,6 +23,12 @@ export interface ApplyLoopOptions {
   readonly deliveries: Pick<DeliveryQueue, 'deliverDue'>;
   /** Called at the end of a slot that asks for a content check. */
   readonly beginCheck?: () => void;
+  readonly pacer: Pick<Pacer, 'noteApplied'>;
+  /**
+   * The limit on the entries in memory. Chosen entries beyond it are applied immediately, because bounding
+   * memory matters more than the latency of other work. Catch-up stops fetching at half of it.
+   */
+  readonly backlogBytesMax: number;
   readonly clock: Clock;
   readonly observe: Observer;
   readonly applyWorkMax?: number | undefined;
@@ -39,13 +40,13 @@ export class ApplyLoop {
   readonly #proposer: Pick<Proposer, 'noteApplied'>;
   readonly #snapshots: Pick<SnapshotKeeper, 'noteApplied'>;
   readonly #options: ApplyLoopOptions;
-  readonly #share = new ApplyShare();
   /** The current turn ends when the work counter or the clock reaches these values. */
   #endWork = 0;
   #endMs = 0;
   #workAtLastClockRead = 0;
-  /** The number of bytes by which the backlog exceeds `APPLY_BACKLOG_BYTES_MAX`. */
+  /** The number of bytes by which the backlog exceeds its limit. */
   #excessBytes = 0;
+  #appliedBytes = 0;
 
   constructor(
     core: Paxos,
@@ -62,28 +63,24 @@ export class ApplyLoop {
   /** True while the backlog is so large that catch-up should stop fetching. */
   get isBehind(): boolean {
     const { chosen, window } = this.#core;
-    return this.#options.applier.applied < chosen && window.bytes > FETCH_BACKLOG_BYTES_MAX;
-  }
-
-  /** See `APPLY_LATE_MS`. */
-  get isLate(): boolean {
-    return this.#share.isLate(this.#options.clock.nowMs(), this.#options.applier.applied);
+    return this.#options.applier.applied < chosen && window.bytes > this.#options.backlogBytesMax / 2;
   }
 
   /** Applies for one turn. Returns true if work remains for another turn. */
   run(): boolean {
-    const { applier, applyWorkMax, clock, observe, traceHook } = this.#options;
+    const { applier, applyWorkMax, backlogBytesMax, pacer, clock, observe, traceHook } = this.#options;
     if (traceHook !== undefined) traceHook(this.#core);
     const { store } = applier;
     const isMoreKept = store.reclaimer.reclaim();
     const { chosen, window } = this.#core;
     if (applier.applied === chosen) return isMoreKept;
     const startMs = clock.nowMs();
-    const turnMs = this.#share.beginTurn(startMs, applier.applied, chosen);
-    this.#endWork = store.work.total + (applyWorkMax ?? APPLY_WORK_MAX) * (turnMs / APPLY_MS_MAX);
-    this.#endMs = startMs + turnMs;
-    this.#workAtLastClockRead = store.work.total;
-    this.#excessBytes = window.bytes - APPLY_BACKLOG_BYTES_MAX;
+    const startWork = store.work.total;
+    this.#endWork = startWork + (applyWorkMax ?? APPLY_WORK_MAX);
+    this.#endMs = startMs + APPLY_MS_MAX;
+    this.#workAtLastClockRead = startWork;
+    this.#excessBytes = window.bytes - backlogBytesMax;
+    this.#appliedBytes = 0;
     let commands = 0;
     while (applier.applied < chosen && !this.#isTurnOver()) {
       this.#options.deliveries.deliverDue();
@@ -94,7 +91,7 @@ export class ApplyLoop {
     }
     const slot = applier.applied;
     const endMs = clock.nowMs();
-    this.#share.endTurn(endMs);
+    pacer.noteApplied(startMs, endMs, store.work.total - startWork + this.#appliedBytes / COST_BYTES);
     observe({ kind: 'applied', slot, commands, durationMs: endMs - startMs });
     // This comes after `observe`, because observers may read the entries that the core now evicts.
     this.#core.applied(slot);
@@ -108,7 +105,7 @@ export class ApplyLoop {
       this.#workAtLastClockRead = work;
       if (clock.nowMs() >= this.#endMs) this.#endWork = work;
     }
-    return work >= this.#endWork && this.#excessBytes <= 0;
+    return work >= this.#endWork && this.#appliedBytes >= this.#excessBytes;
   };
 
   #applyNext(): number {
@@ -118,7 +115,7 @@ export class ApplyLoop {
     if (entry === undefined) throw new Error(`ChosenIsHeld: slot ${slot} is chosen and not in the window`);
     const batch = applier.applyStep(entry, this.#isTurnOver);
     if (batch === undefined) return 0;
-    this.#excessBytes -= valueBytes(entry.value);
+    this.#appliedBytes += valueBytes(entry.value);
     this.#snapshots.noteApplied(entry.record?.length ?? 0);
     this.#proposer.noteApplied(slot, batch, clock.nowMs());
     if (applier.checkSlot === slot) this.#options.beginCheck?.();

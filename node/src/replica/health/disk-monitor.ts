@@ -13,7 +13,7 @@ import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { WriteAheadLog } from '../../storage/write-ahead-log.ts';
-import { SPACE_RETRY_MS, UNWRITTEN_BYTES_MAX } from '../limits.ts';
+import { SPACE_RETRY_MS } from '../limits.ts';
 import type { Outbox } from '../peers/outbox.ts';
 import type { PendingWrites } from '../writes/pending-writes.ts';
 import type { LogSpace } from '../writes/proposer.ts';
@@ -30,8 +30,8 @@ const CARRIES_ENTRIES: ReadonlySet<PeerMessage['kind']> = new Set(['accept', 'ch
 export interface DiskMonitorOptions {
   readonly self: ReplicaId;
   readonly log: Pick<WriteAheadLog, 'full' | 'exhausted' | 'retrySpace' | 'unwrittenBytes'>;
-  /** Defaults to `UNWRITTEN_BYTES_MAX`. The simulator lowers it to match its small load. */
-  readonly unwrittenBytesMax?: number | undefined;
+  /** The limit on log records that wait for the disk. */
+  readonly unwrittenBytesMax: number;
   readonly pendingWrites: Pick<PendingWrites, 'refuseUnsubmitted'>;
 }
 
@@ -102,7 +102,7 @@ export class DiskMonitor implements LogSpace {
   }
 
   get #isBacklogged(): boolean {
-    const { log, unwrittenBytesMax = UNWRITTEN_BYTES_MAX } = this.#options;
+    const { log, unwrittenBytesMax } = this.#options;
     return log.unwrittenBytes > unwrittenBytesMax;
   }
 }

@@ -41,6 +41,8 @@ export function messageText(message: PeerMessage, nameOf: (id: number) => string
       return `campaign now, from the leader of ${ballot(message.ballot)}`;
     case 'full':
       return 'my disk is full';
+    case 'behind':
+      return `behind, applied ${message.applied}`;
     case 'logTime':
       return `the time of the log is ${message.timeMs}`;
     case 'readIndexRequest':

@@ -11,7 +11,7 @@ import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
 import type { Applier } from '../apply/applier.ts';
-import type { DelayedAccepts } from '../apply/delayed-accepts.ts';
+import type { FlowMonitor } from '../flow-monitor.ts';
 import type { DiskMonitor } from '../health/disk-monitor.ts';
 import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.ts';
 import type { MessageRelay } from '../pubsub/message-relay.ts';
@@ -50,7 +50,7 @@ export interface PeerRouterOptions {
   readonly relay: MessageRelay;
   readonly disk: DiskMonitor;
   readonly timeKeeper: TimeKeeper;
-  readonly delayedAccepts: DelayedAccepts;
+  readonly flowMonitor: FlowMonitor;
   readonly staleReads: StaleReads;
 }
 
@@ -86,11 +86,9 @@ export class PeerRouter {
   }
 
   linkDown(peer: ReplicaId): void {
-    const { connected, relay, delayedAccepts } = this.#options;
+    const { connected, relay } = this.#options;
     connected.delete(peer);
     relay.linkDown(peer);
-    // If they were delivered after `linkDown`, delayed accepts would make a dead leader look alive.
-    for (const accept of delayedAccepts.takeAll()) this.#loop.receive(accept);
     this.#loop.receive({ kind: 'linkDown', peer });
     this.#loop.wake();
   }
@@ -125,12 +123,13 @@ export class PeerRouter {
       this.#loop.wake();
     } else if (message.kind === 'full') {
       parts.disk.notePeerFull(peer);
+    } else if (message.kind === 'behind') {
+      parts.flowMonitor.noteBehind(peer, message.applied);
     } else if (message.kind === 'logTime') {
       parts.timeKeeper.receiveTime(peer, message.timeMs);
     } else {
       parts.peerRegistry.noteMessage(peer, message);
       const event = { kind: 'message', from: peer, message } as const;
-      if (parts.delayedAccepts.delay(event)) return;
       parts.staleReads.noteMessage(peer);
       this.#loop.receive(event);
     }

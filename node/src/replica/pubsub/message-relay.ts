@@ -76,6 +76,11 @@ export class MessageRelay {
     else sink.settle(token, new Failure('notDone', OLDER_RELEASE));
   }
 
+  /** The messages of this replica's clients that await their reply. */
+  get pending(): Pick<PendingMessages, 'cost' | 'expire'> {
+    return this.#pending;
+  }
+
   linkUp(peer: ReplicaId): void {
     this.broker.exchange.linkUp(peer);
     if (this.#core.role === 'leader') this.#sequencer?.linkUp(peer);

@@ -7,12 +7,11 @@ import { type MessageBatch, messageBytes } from '../../codec/pubsub-message.ts';
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { type Ballot, sameBallot } from '../../paxos/ballot.ts';
 import type { Broker } from '../../pubsub/broker.ts';
-import { FRAME_LIST_BYTES, REPEAT_MS, WAITING_MESSAGES_BYTES_MAX } from '../../pubsub/limits.ts';
+import { FRAME_LIST_BYTES, REPEAT_MS } from '../../pubsub/limits.ts';
 import type { Peers } from '../../pubsub/peers.ts';
-import { WRITE_DEADLINE_MS } from '../limits.ts';
+import { COST_BYTES } from '../../flow/limits.ts';
 import { Failure, type Outcome, type ReplySink, waitingSinceMs } from '../replica-api.ts';
 
-const TOO_BUSY = new Failure('notDone', 'this replica is overloaded with messages');
 const NO_LEADER = new Failure('notDone', 'no leader accepted the message in time');
 const NO_ANSWER = new Failure('unknown', 'the leader did not confirm the message in time');
 
@@ -44,8 +43,12 @@ export class PendingMessages {
     this.#broker = broker;
   }
 
+  /** The cost of the unanswered messages, for flow control. */
+  get cost(): number {
+    return this.#requests.length + this.#bytes / COST_BYTES;
+  }
+
   add(message: ChannelMessage, sink: ReplySink, token: number): void {
-    if (this.#bytes > WAITING_MESSAGES_BYTES_MAX) return sink.settle(token, TOO_BUSY);
     this.#requests.push({ message, sink, token, sinceMs: waitingSinceMs(sink, token, this.#peers.nowMs()) });
     this.#bytes += messageBytes(message);
     this.#peers.wake();
@@ -56,7 +59,6 @@ export class PendingMessages {
     if (this.#requests.length === 0) return;
     const nowMs = this.#peers.nowMs();
     if (leadership !== undefined) this.#retransmit(leadership, nowMs);
-    this.expire(nowMs - WRITE_DEADLINE_MS);
     if (leadership === undefined || this.#inFlight !== undefined || this.#requests.length === 0) return;
     if (this.#declinedIn === undefined || !sameBallot(this.#declinedIn, leadership))
       this.#submit(leadership, nowMs);

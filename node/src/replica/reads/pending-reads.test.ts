@@ -90,9 +90,9 @@ test('a read that waits too long is surely not done, wherever it waits', () => {
   queue.startRound(20);
   queue.add(GET, ['a'], sink, 3, 30);
   queue.add(GET, ['a'], sink, 4, 90);
-  queue.expire(5, 5);
+  queue.expire(5);
   assert.deepEqual(sink.take(), []);
-  queue.expire(30, 30);
+  queue.expire(30);
   assert.deepEqual(
     sink.take().toSorted(([one], [other]) => one - other),
     [
@@ -119,7 +119,7 @@ test('without a leader only what has gathered is refused', () => {
   assert.equal(queue.count, 2);
 });
 
-test('a long read that takes too long is refused with that reason, not with a missing quorum', () => {
+test('a read that needs only this replica any more is never late', () => {
   const queue = new PendingReads(100);
   const reasons: string[] = [];
   const sink: ReplySink = {
@@ -133,13 +133,10 @@ test('a long read that takes too long is refused with that reason, not with a mi
   queue.run(1, store, CONTEXT);
   queue.add(GET, ['a'], sink, 3, 0);
   queue.startRound(0);
-  queue.expire(10, 10);
-  assert.deepEqual(reasons, [
-    'answered',
-    'no quorum answered in time',
-    'a read may take 5 s: read less at a time, with SCAN or in pages',
-  ]);
-  assert.equal(queue.run(1, store, CONTEXT), false);
+  queue.expire(10);
+  while (queue.run(1, store, CONTEXT));
+  assert.deepEqual(reasons, ['answered', 'no quorum answered in time', 'answered']);
+  assert.equal(queue.cost, 0);
 });
 
 test('long reads take a step in one of several turns, so that others are not slowed by each', () => {
@@ -165,7 +162,7 @@ test('a read that has waited at its replica takes no others along when it is lat
     queue.add(GET, ['a'], sink, 2, 200);
     queue.startRound(1_000);
     if (isAnswered) queue.finishRound({ id: 100, index: 7 }, 1_001);
-    queue.expire(200, 0);
+    queue.expire(200);
     assert.deepEqual(
       sink.take().map(([token]) => token),
       [2],

@@ -7,13 +7,8 @@ import { commandByCode } from '../../kv/execution/registry.ts';
 import type { Store } from '../../kv/store.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import type { ReadReady } from '../../paxos/message.ts';
-import {
-  PENDING_READS_BYTES_MAX,
-  PENDING_READS_MAX,
-  LONG_READ_MS_MAX,
-  READ_WORK_MAX,
-  REST_TURNS,
-} from '../limits.ts';
+import { CostModel, costOfBytes, type WorkListener } from '../../flow/cost-model.ts';
+import { READ_WORK_MAX, REST_TURNS } from '../limits.ts';
 import { ReadGuard } from './read-guard.ts';
 import { Failure, handOver, type Outcome, type ReplySink } from '../replica-api.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
@@ -21,7 +16,8 @@ import { PausedRead } from '../../kv/execution/paused-command.ts';
 interface Read {
   readonly code: number;
   readonly args: readonly string[];
-  readonly bytes: number;
+  /** Its expected cost for flow control. */
+  readonly cost: number;
   readonly sink: ReplySink;
   readonly token: number;
   readonly arrivedAtMs: number;
@@ -37,10 +33,10 @@ interface ReadRound {
 }
 
 const NO_QUORUM = 'no quorum answered in time';
-const TOO_BUSY = 'this replica is overloaded with reads';
-const TOO_LONG = `a read may take ${LONG_READ_MS_MAX / 1_000} s: read less at a time, with SCAN or in pages`;
 
 export class PendingReads {
+  /** Is told the work of each read just before its reply is delivered. */
+  onExecuted: WorkListener | undefined;
   #queued: Read[] = [];
   /** Reads whose round failed. They wait for the next tick, because an immediate retry would fail too. */
   #awaitingRetry: Read[] = [];
@@ -56,10 +52,12 @@ export class PendingReads {
   /** Starts at a random value, so that a reply meant for an earlier process matches no round. */
   #nextId: number;
   #count = 0;
-  #bytes = 0;
+  #cost = 0;
+  readonly #costs: CostModel;
   readonly #guard: ReadGuard;
 
-  constructor(firstId: number, guard = new ReadGuard()) {
+  constructor(firstId: number, guard = new ReadGuard(), costs = new CostModel()) {
+    this.#costs = costs;
     this.#guard = guard;
     this.#nextId = firstId;
   }
@@ -68,13 +66,9 @@ export class PendingReads {
     return this.#count;
   }
 
-  get isFull(): boolean {
-    return this.#count > PENDING_READS_MAX || this.#bytes > PENDING_READS_BYTES_MAX;
-  }
-
-  /** True when the queue is below half of its limits, so that paused servers may resume. */
-  get isBelowLowWatermark(): boolean {
-    return this.#count < PENDING_READS_MAX / 2 && this.#bytes < PENDING_READS_BYTES_MAX / 2;
+  /** The expected cost of the unanswered reads, except for long reads, which have their own pace. */
+  get cost(): number {
+    return this.#cost;
   }
 
   get hasQueued(): boolean {
@@ -83,11 +77,11 @@ export class PendingReads {
 
   /** `sinceMs` is the time at which the client began to wait. */
   add(code: number, args: readonly string[], sink: ReplySink, token: number, sinceMs: number): void {
-    let bytes = 0;
-    for (const arg of args) bytes += arg.length;
-    this.#queued.push({ code, args, bytes, sink, token, arrivedAtMs: sinceMs });
+    // Whole numbers keep the sum exact.
+    const cost = Math.round(this.#costs.expectedWork(code, args) + costOfBytes(args));
+    this.#queued.push({ code, args, cost, sink, token, arrivedAtMs: sinceMs });
     this.#count += 1;
-    this.#bytes += bytes;
+    this.#cost += cost;
   }
 
   /** Requeues the reads whose round failed, ahead of newer reads. Called on every tick. */
@@ -155,10 +149,13 @@ export class PendingReads {
 
   #runOne(read: Read, store: Store, context: Context): void {
     if (commandByCode(read.code)?.walk !== undefined) {
-      this.#longReads.push(read);
+      this.#cost -= read.cost;
+      this.#longReads.push({ ...read, cost: 0 });
       return;
     }
+    const workBefore = store.work.total;
     const reply = this.#guard.begin(store, read.code, read.args, context);
+    this.onExecuted?.(read.code, read.args, store.work.total - workBefore);
     this.#settle(read, reply instanceof PausedRead ? handOver(reply, read.sink, read.token) : reply);
   }
 
@@ -193,27 +190,18 @@ export class PendingReads {
     this.#refuse(refused, failure);
   }
 
-  /** Refuses all reads that arrived by `beforeMs`, in every stage. For long reads, `longBeforeMs` applies. */
-  expire(beforeMs: number, longBeforeMs: number): void {
+  /** Refuses the reads that arrived by `beforeMs` and cannot run yet. The others need only this replica. */
+  expire(beforeMs: number): void {
     this.#refuseWaiting(beforeMs, NO_QUORUM);
-    if (isLate(this.#runnable[0], beforeMs))
-      this.#runnable = this.#refuseLate(this.#runnable, beforeMs, TOO_BUSY);
-    if (!isLate(this.#longReads[0], longBeforeMs)) return;
-    this.#abortLongRead();
-    this.#longReads = this.#refuseLate(this.#longReads, longBeforeMs, TOO_LONG);
   }
 
   /** Refuses all reads. */
   close(reason: string): void {
     this.#refuseWaiting(Number.POSITIVE_INFINITY, reason);
     this.#runnable = this.#refuseLate(this.#runnable, Number.POSITIVE_INFINITY, reason);
-    this.#abortLongRead();
-    this.#longReads = this.#refuseLate(this.#longReads, Number.POSITIVE_INFINITY, reason);
-  }
-
-  #abortLongRead(): void {
     this.#walk?.close();
     this.#walk = undefined;
+    this.#longReads = this.#refuseLate(this.#longReads, Number.POSITIVE_INFINITY, reason);
   }
 
   /** Refuses the reads that arrived by `beforeMs`, and returns the others. */
@@ -250,7 +238,7 @@ export class PendingReads {
 
   #settle(read: Read, outcome: Outcome): void {
     this.#count -= 1;
-    this.#bytes -= read.bytes;
+    this.#cost -= read.cost;
     read.sink.settle(read.token, outcome);
   }
 }
@@ -261,6 +249,6 @@ function oldestArrivalMs(reads: readonly Read[]): number {
   return sinceMs;
 }
 
-function isLate(read: Read | undefined, beforeMs: number): boolean {
-  return read !== undefined && read.arrivedAtMs <= beforeMs;
+function isLate(read: Read, beforeMs: number): boolean {
+  return read.arrivedAtMs <= beforeMs;
 }

@@ -2,6 +2,7 @@
  * A test double of `ReplicaApi` with a real store and no cluster. It executes commands immediately, in order.
  */
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
+import { FairQueue } from '../../flow/fair-queue.ts';
 import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
 import { Broker } from '../../pubsub/broker.ts';
@@ -39,13 +40,15 @@ export class StoreReplica implements ReplicaApi {
   writes = 0;
   staleReads = 0;
   readonly staleness: Staleness = { slot: 11, ageMs: 250 };
+  /** While this is true, no request is admitted. */
   congested = false;
+  readonly #queue = new FairQueue(() => !this.congested, setImmediate);
+  readonly admission = { writes: this.#queue, reads: this.#queue };
   nowMs = 1_800_000_000_000;
   /** Runs once before the next write is executed, to simulate a concurrent client. */
   beforeWrite: (() => void) | undefined;
   /** Whether it answers in a later turn, as a cluster does, or within the call. */
   readonly #answersLater: boolean;
-  #wakes: (() => void)[] = [];
 
   constructor(answers: 'later' | 'at once' = 'at once') {
     this.#answersLater = answers === 'later';
@@ -74,18 +77,14 @@ export class StoreReplica implements ReplicaApi {
     return this.#execute(code, args);
   }
 
-  whenRelieved(wake: () => void): void {
-    this.#wakes.push(wake);
-  }
-
   /** The number of connections that are paused by backpressure. */
   get waiting(): number {
-    return this.#wakes.length;
+    return this.#queue.length;
   }
 
   relieve(): void {
     this.congested = false;
-    for (const wake of this.#wakes.splice(0)) wake();
+    this.#queue.review();
   }
 
   status(): ReplicaStatus {

@@ -23,6 +23,10 @@ export class ForwardedWrites {
   #bundles: Bundle[] = [];
   #bytes = 0;
 
+  get count(): number {
+    return this.#bundles.length;
+  }
+
   get bytes(): number {
     return this.#bytes;
   }

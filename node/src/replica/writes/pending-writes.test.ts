@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { bundleHeader } from '../../codec/command-batch.ts';
+import { SCRIPT_CODES } from '../../kv/wrappers/internal-codes.ts';
 import type { Ballot } from '../../paxos/ballot.ts';
 import { Failure, type Outcome } from '../replica-api.ts';
 import { ForwardedWrites } from './forwarded-writes.ts';
-import { BATCH_BYTES_MAX, PENDING_REQUESTS_MAX, WRITE_DEADLINE_MS } from '../limits.ts';
+import { BATCH_BYTES_MAX } from '../limits.ts';
 import { PendingWrites } from './pending-writes.ts';
 import { Outcomes } from '../testing/outcomes.ts';
 
@@ -183,18 +184,16 @@ test('a submission takes what fits, at least one bundle, and the rest later in o
   );
 });
 
-test('the queue is full at its limit, and relieved well below it', () => {
+test('the cost in flight follows what a script has cost before, and ends with its reply', () => {
   const requests = new PendingWrites(PROCESS);
   const sink = new Outcomes();
-  for (let token = 0; token <= PENDING_REQUESTS_MAX; token += 1) {
-    assert.equal(requests.isFull, false);
-    requests.add(SET, [], sink, token, 0);
-  }
-  assert.equal(requests.isFull, true);
-  assert.equal(requests.isBelowLowWatermark, false);
-  requests.refuseUnsubmitted('full');
-  assert.equal(requests.isFull, false);
-  assert.equal(requests.isBelowLowWatermark, true);
+  requests.costs.learn(SCRIPT_CODES.eval, ['slow', '0'], 40_000);
+  requests.add(SCRIPT_CODES.eval, ['slow', '0'], sink, 1, 0);
+  assert.equal(Math.round(requests.cost / 1_000), 40);
+  submit(requests, FIRST);
+  assert.equal(Math.round(requests.cost / 1_000), 40);
+  requests.take(1);
+  assert.ok(requests.cost < 1);
 });
 
 test('whatever happens, every write is answered exactly once, and the counts come back to nothing', () => {
@@ -229,6 +228,7 @@ test('whatever happens, every write is answered exactly once, and the counts com
       );
       assert.equal(requests.count, 0);
       assert.equal(requests.unsubmittedBytes, 0);
+      assert.ok(requests.cost < 1);
     }),
     { numRuns: 500 },
   );
@@ -300,7 +300,12 @@ test('a request that has waited at its replica until it is late is not taken at 
   const requests = new PendingWrites(PROCESS);
   const sink = new Outcomes();
   const late = { settle: sink.settle.bind(sink), sinceMs: () => 1_000 };
-  requests.add(SET, ['a', '1'], late, 1, 1_000 + WRITE_DEADLINE_MS);
+  requests.expire(1_000);
+  requests.add(SET, ['a', '1'], late, 1, 2_800);
   assert.deepEqual(sink.take(), [[1, 'notDone']]);
   assert.equal(requests.hasUnsubmitted, false);
+  // While the cluster makes progress, no wait is too long.
+  requests.expire(Number.NEGATIVE_INFINITY);
+  requests.add(SET, ['a', '1'], late, 2, 60_000);
+  assert.deepEqual(sink.take(), []);
 });

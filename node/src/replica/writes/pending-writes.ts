@@ -10,17 +10,12 @@ import { workExpected } from '../../kv/declaration/command.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import { type Ballot, sameBallot } from '../../paxos/ballot.ts';
 import { Failure, handOver, type Outcome, type ReplySink, waitingSinceMs } from '../replica-api.ts';
-import {
-  BATCH_BYTES_MAX,
-  BATCH_WORK_MAX,
-  PENDING_BYTES_MAX,
-  PENDING_REQUESTS_MAX,
-  WRITE_DEADLINE_MS,
-} from '../limits.ts';
+import { BATCH_BYTES_MAX, BATCH_WORK_MAX } from '../limits.ts';
+import { CostModel } from '../../flow/cost-model.ts';
+import { COST_BYTES } from '../../flow/limits.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
 
 const NOT_ACCEPTED = 'no leader accepted it in time';
-const TOO_BUSY = 'this replica is overloaded with writes';
 const NO_QUORUM = 'no quorum answered in time, it may still be executed';
 
 /** A bundle of local writes that has not been applied yet. */
@@ -29,6 +24,8 @@ export class PendingBundle {
   readonly bytes: Uint8Array;
   /** See `workExpected`. */
   readonly work: number;
+  /** Its expected cost for flow control. */
+  readonly cost: number;
   /** The number of its commands that may shrink the data. */
   readonly shrinking: number;
   readonly arrivedAtMs: number;
@@ -44,8 +41,7 @@ export class PendingBundle {
   constructor(
     first: number,
     bytes: Uint8Array,
-    work: number,
-    shrinking: number,
+    { work, cost, shrinking }: Pick<PendingBundle, 'work' | 'cost' | 'shrinking'>,
     sinks: ReplySink[],
     tokens: readonly number[],
     sinceMs: readonly number[],
@@ -54,6 +50,7 @@ export class PendingBundle {
     this.first = first;
     this.bytes = bytes;
     this.work = work;
+    this.cost = cost;
     this.shrinking = shrinking;
     this.arrivedAtMs = arrivedAtMs;
     this.#sinks = sinks;
@@ -117,6 +114,7 @@ export class PendingBundle {
 }
 
 export class PendingWrites {
+  readonly costs = new CostModel();
   readonly #writer: BundleWriter;
   #sinks: ReplySink[] = [];
   #tokens: number[] = [];
@@ -125,6 +123,7 @@ export class PendingWrites {
   /** The earliest time at which a client began to wait, among the requests that were queued in a server. */
   #oldestServerWaitMs = Number.POSITIVE_INFINITY;
   #work = 0;
+  #expectedWork = 0;
   /** The number of unanswered commands that may shrink the data. */
   #shrinking = 0;
   #shrinkingUnsealed = 0;
@@ -134,20 +133,18 @@ export class PendingWrites {
   #submitted = 0;
   /** The number of submitted bundles that timed out with an unknown outcome. They are the oldest ones. */
   #expired = 0;
-  #bytes = 0;
+  #sealedCost = 0;
   #count = 0;
+  /** The argument of the last call to `expire`. */
+  #lateBeforeMs = Number.NEGATIVE_INFINITY;
 
   constructor(incarnation: number) {
     this.#writer = new BundleWriter(incarnation);
   }
 
-  get isFull(): boolean {
-    return this.#bytes + this.#writer.bytes > PENDING_BYTES_MAX || this.#count > PENDING_REQUESTS_MAX;
-  }
-
-  /** True when the queue is below half of its limits, so that paused servers may resume. */
-  get isBelowLowWatermark(): boolean {
-    return this.#bytes + this.#writer.bytes < PENDING_BYTES_MAX / 2 && this.#count < PENDING_REQUESTS_MAX / 2;
+  /** The expected cost of the unanswered requests. */
+  get cost(): number {
+    return this.#sealedCost + this.#expectedWork + this.#writer.bytes / COST_BYTES;
   }
 
   /** The number of unanswered requests. */
@@ -181,7 +178,7 @@ export class PendingWrites {
 
   add(code: number, args: readonly string[], sink: ReplySink, token: number, nowMs: number): void {
     const sinceMs = waitingSinceMs(sink, token, nowMs);
-    if (nowMs - sinceMs >= WRITE_DEADLINE_MS) return sink.settle(token, new Failure('notDone', TOO_BUSY));
+    if (sinceMs <= this.#lateBeforeMs) return sink.settle(token, new Failure('notDone', NOT_ACCEPTED));
     if (this.#writer.count === 0) this.#arrivedAtMs = nowMs;
     if (sinceMs < nowMs) this.#oldestServerWaitMs = Math.min(this.#oldestServerWaitMs, sinceMs);
     this.#sinceMs.push(sinceMs);
@@ -192,6 +189,7 @@ export class PendingWrites {
     const command = commandByCode(code);
     assert(command !== undefined, 'command-is-known: servers take their commands from the table');
     this.#work += workExpected(command, args.length);
+    this.#expectedWork += this.costs.expectedWork(code, args);
     if (!command.grows) {
       this.#shrinking += 1;
       this.#shrinkingUnsealed += 1;
@@ -306,6 +304,7 @@ export class PendingWrites {
    * have the request, and "not done" otherwise.
    */
   expire(beforeMs: number): void {
+    this.#lateBeforeMs = beforeMs;
     while (this.#expired < this.#submitted) {
       const pending = this.#queue[this.#expired];
       if (pending === undefined || pending.arrivedAtMs > beforeMs) break;
@@ -355,12 +354,13 @@ export class PendingWrites {
     const count = this.#writer.count;
     if (count === 0) return;
     const bytes = this.#writer.seal(this.#nextRequest);
+    // Whole numbers keep the sum exact.
+    const cost = Math.ceil(this.#expectedWork + bytes.length / COST_BYTES);
     this.#queue.push(
       new PendingBundle(
         this.#nextRequest,
         bytes,
-        this.#work,
-        this.#shrinkingUnsealed,
+        { work: this.#work, cost, shrinking: this.#shrinkingUnsealed },
         this.#sinks,
         this.#tokens,
         this.#sinceMs,
@@ -368,8 +368,9 @@ export class PendingWrites {
       ),
     );
     this.#nextRequest += count;
-    this.#bytes += bytes.length;
+    this.#sealedCost += cost;
     this.#work = 0;
+    this.#expectedWork = 0;
     this.#shrinkingUnsealed = 0;
     this.#sinks = [];
     this.#tokens = [];
@@ -377,7 +378,7 @@ export class PendingWrites {
   }
 
   #uncount(pending: PendingBundle): void {
-    this.#bytes -= pending.bytes.length;
+    this.#sealedCost -= pending.cost;
     this.#count -= pending.count;
     this.#shrinking -= pending.shrinking;
   }

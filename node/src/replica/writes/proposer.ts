@@ -6,6 +6,7 @@
 import { encodeBatch } from '../../codec/command-batch.ts';
 import type { Forward } from '../../codec/message.ts';
 import type { Observer } from '../../events/replica-events.ts';
+import type { Pacer } from '../../flow/pacing.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../../paxos/ballot.ts';
 import type { Leader } from '../../paxos/leader.ts';
@@ -40,6 +41,7 @@ export type TraceHook = (core: Pick<Paxos, 'window' | 'durableThrough' | 'chosen
 export interface ProposerOptions extends ProposalOptions {
   readonly time: TimeKeeper;
   readonly scriptBudget: ScriptBudget;
+  readonly pacer: Pick<Pacer, 'mayPropose'>;
 }
 
 export interface ProposalOptions {
@@ -108,6 +110,11 @@ export class Proposer {
     this.#eagerBytes = options.batchEagerBytes ?? BATCH_EAGER_BYTES;
   }
 
+  /** The number of forwarded bundles that wait for a slot. */
+  get forwardedCount(): number {
+    return this.#forwardedWrites.count;
+  }
+
   /** Takes a bundle that a follower has forwarded. */
   offer(forward: Forward): void {
     this.#forwardedWrites.offer(forward);
@@ -159,6 +166,7 @@ export class Proposer {
       return;
     }
     if (!mayWrite || !sameBallot(this.#applier.epoch, leadership.ballot)) return;
+    if (!this.#options.pacer.mayPropose(this.#options.clock.nowMs())) return;
     while (this.#mayProposeMore(leadership))
       this.#proposeBatch(leadership, this.#collectBatch(leadership), step);
   }

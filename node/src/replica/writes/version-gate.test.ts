@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commandByName } from '../../kv/execution/registry.ts';
-import { WRITE_DEADLINE_MS } from '../limits.ts';
+import { STALL_MS_MAX } from '../../flow/limits.ts';
 import type { Failure, ReplySink } from '../replica-api.ts';
 import { VersionGate } from './version-gate.ts';
 
@@ -40,7 +40,7 @@ test('a new command waits for the version with what its client sent later, and o
 test('a new command is refused at once beside an older release, and otherwise when its time is over', () => {
   const world = new World();
   world.send('RPUSH a 1');
-  world.nowMs = WRITE_DEADLINE_MS;
+  world.nowMs = STALL_MS_MAX;
   world.gate.review();
   world.oldestMember = 2;
   world.send('RPUSH a 1');

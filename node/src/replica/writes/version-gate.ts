@@ -5,7 +5,7 @@
  */
 import { isAgreedOn, versionNeeded } from '../../kv/execution/version-needed.ts';
 import { OLDER_RELEASE } from '../../paxos/cluster-version.ts';
-import { WRITE_DEADLINE_MS } from '../limits.ts';
+import { STALL_MS_MAX } from '../../flow/limits.ts';
 import { Failure, type ReplicaApi, type ReplySink } from '../replica-api.ts';
 
 const NOT_AGREED =
@@ -45,7 +45,7 @@ export class VersionGate {
         return sink.settle(token, new Failure('notDone', OLDER_RELEASE));
       this.#held.set(sink, []);
     }
-    this.#held.get(sink)?.push({ code, args, token, deadlineMs: nowMs() + WRITE_DEADLINE_MS });
+    this.#held.get(sink)?.push({ code, args, token, deadlineMs: nowMs() + STALL_MS_MAX });
   }
 
   /** Passes or refuses the held writes. Called in every turn. */

@@ -3,34 +3,31 @@
  *
  * - too many of its requests wait for a reply,
  * - its client does not read the replies,
- * - the queues of the replica are full,
- * - other clients have waited long enough for their turn, or
+ * - the replica does not admit the request yet (see `FairQueue`),
+ * - the time slice for clients is used up, or
  * - its request is large, and other large requests are still arriving (see `ClientMemory`).
  *
  * Waiting requests stay in the socket, so TCP flow control slows the client down.
  */
 import type { CutReason } from '../../events/replica-events.ts';
 import type { MemoryHolder } from './client-memory.ts';
+import type { FairQueue, Share } from '../../flow/fair-queue.ts';
+import { CONNECTION_SLICE_MS_MIN } from '../../flow/limits.ts';
+import { sliceEndMs } from '../../flow/time-slice.ts';
 import {
   LARGE_REQUEST_BYTES,
-  LOCAL_REPLIES_MS_MAX,
   OUTSTANDING_BYTES_MAX,
   OUTSTANDING_REQUESTS_MAX,
   RESUMED_MS_MAX,
-  TURN_BYTES_MAX,
 } from '../limits.ts';
 import type { OutputBuffer } from '../wire/output-buffer.ts';
-import type { ReplyQueue } from './reply-queue.ts';
+import type { ReplyQueue, Route } from './reply-queue.ts';
 import type { ServerContext } from '../server-context.ts';
 
 /** The connection that is slowed down. */
 export interface Throttled {
   /** Resumes the connection. */
   work(): void;
-  /**
-   * Resumes the connection at the end of this turn, because the replica is busy and must not be re-entered.
-   */
-  workLater(): void;
   cut(reason: CutReason, why: string): void;
 }
 
@@ -44,15 +41,14 @@ export class Backpressure implements MemoryHolder {
   #hasLargeRequest = false;
   #awaitsMemory = false;
   #isYielding = false;
-  /** Bytes read since the connection last yielded to other clients. */
-  #turnBytes = 0;
   /**
    * The deadline for local replies in this turn. It is 0 until the first local reply, so that most requests
    * do not read the clock.
    */
   #localRepliesEndMs = 0;
-  #awaitsReplica = false;
-  /** True if the replica was congested and this connection has taken no request since. */
+  readonly #writeShare: Share;
+  readonly #readShare: Share;
+  /** True if the connection had to wait for admission, and has taken no request since. */
   #isThrottled = false;
   #throttledAtMs = Number.POSITIVE_INFINITY;
   #resumedAtMs = 0;
@@ -62,6 +58,9 @@ export class Backpressure implements MemoryHolder {
     this.#server = server;
     this.#replies = replies;
     this.#output = output;
+    const resume = (): void => connection.work();
+    this.#writeShare = server.replica.admission.writes.open(resume);
+    this.#readShare = server.replica.admission.reads.open(resume);
     server.memory.add(this);
   }
 
@@ -73,7 +72,20 @@ export class Backpressure implements MemoryHolder {
     if (this.#awaitsMemory || this.#isYielding || this.#output.isFull) return false;
     const { length, requestBytes } = this.#replies;
     if (length >= OUTSTANDING_REQUESTS_MAX || requestBytes >= OUTSTANDING_BYTES_MAX) return false;
-    return this.#replicaHasRoom();
+    return this.#writeShare.waitsAt === undefined && this.#readShare.waitsAt === undefined;
+  }
+
+  /** Whether the replica admits a request of this kind now. If not, the connection is resumed later. */
+  isAdmitted(kind: 'read' | 'write'): boolean {
+    const { writes, reads } = this.#server.replica.admission;
+    return kind === 'write' ? this.#ask(writes, this.#writeShare) : this.#ask(reads, this.#readShare);
+  }
+
+  /** Called when the replica has executed a request. */
+  executed(route: Route): void {
+    const { writes, reads } = this.#server.replica.admission;
+    if (route === 'read' || route === 'message') reads.noteAnswered(this.#readShare);
+    else writes.noteAnswered(this.#writeShare);
   }
 
   /** Whether the rest of an incomplete request of this size may be read. */
@@ -86,25 +98,14 @@ export class Backpressure implements MemoryHolder {
     return this.#hasLargeRequest;
   }
 
-  received(bytes: number): void {
-    this.#turnBytes += bytes;
-    if (this.#turnBytes > TURN_BYTES_MAX) this.#yieldToOthers();
-  }
-
   beginTaking(): void {
     this.#localRepliesEndMs = 0;
   }
 
-  /** Called when the server has answered a request without the replica, which may have taken a while. */
+  /** Called when the server has answered or queued a request without the replica, which takes time too. */
   repliedLocally(): void {
-    const nowMs = performance.now();
-    if (this.#localRepliesEndMs === 0) this.#localRepliesEndMs = nowMs + LOCAL_REPLIES_MS_MAX;
-    else if (nowMs > this.#localRepliesEndMs) this.#yieldToOthers();
-  }
-
-  /** Called when a command has been queued for EXEC. */
-  queued(): void {
-    if (this.#server.memory.queueing.isOver()) this.#yieldToOthers();
+    if (this.#localRepliesEndMs === 0) this.#localRepliesEndMs = sliceEndMs(CONNECTION_SLICE_MS_MIN);
+    else if (performance.now() > this.#localRepliesEndMs) this.#yieldToOthers();
   }
 
   /**
@@ -140,7 +141,7 @@ export class Backpressure implements MemoryHolder {
   }
 
   /**
-   * The time since which the requests now being taken have waited for a congested replica, or infinity if
+   * The time since which the requests now being taken have waited for admission, or infinity if
    * they have not waited. The wait counts toward the time in which the replica must answer them.
    */
   get waitingSinceMs(): number {
@@ -150,29 +151,20 @@ export class Backpressure implements MemoryHolder {
     return this.#throttledAtMs;
   }
 
-  #replicaHasRoom(): boolean {
-    if (!this.#server.replica.congested) {
-      if (this.#isThrottled) {
-        // The interval starts here, because a busy replica resumes some connections long after the congestion
-        // has ended.
-        this.#isThrottled = false;
-        this.#resumedAtMs = performance.now();
-      }
-      return true;
+  #ask(queue: FairQueue, share: Share): boolean {
+    if (!queue.admits(share)) {
+      this.#throttledAtMs = Math.min(this.waitingSinceMs, performance.now());
+      this.#isThrottled = true;
+      return false;
     }
-    if (this.#awaitsReplica) return false;
-    this.#awaitsReplica = true;
-    this.#throttledAtMs = Math.min(this.waitingSinceMs, performance.now());
-    this.#isThrottled = true;
-    this.#server.replica.whenRelieved(() => {
-      this.#awaitsReplica = false;
-      this.#connection.workLater();
-    });
-    return false;
+    if (this.#isThrottled) {
+      this.#isThrottled = false;
+      this.#resumedAtMs = performance.now();
+    }
+    return true;
   }
 
   #yieldToOthers(): void {
-    this.#turnBytes = 0;
     if (this.#isYielding) return;
     this.#isYielding = true;
     setImmediate(() => {

@@ -1,6 +1,5 @@
 /**
- * The resources that the clients of all Redis ports share: memory, and time for queueing the commands of
- * transactions.
+ * The memory that the clients of all Redis ports share.
  *
  * When the memory limit is exceeded, the server disconnects the client that uses the most, as Redis does with
  * `maxmemory-clients`. To keep that rare, only a few large requests arrive or execute at a time, while the
@@ -8,7 +7,7 @@
  * thus served one after another, and none is disconnected.
  */
 import type { CutReason } from '../../events/replica-events.ts';
-import { CLIENTS_BYTES_MAX, LARGE_REQUEST_MS_MAX, LARGE_REQUESTS_MAX, QUEUEING_MS_MAX } from '../limits.ts';
+import { CLIENTS_BYTES_MAX, LARGE_REQUEST_MS_MAX, LARGE_REQUESTS_MAX } from '../limits.ts';
 
 /** The part of a connection that memory accounting needs. */
 export interface MemoryHolder {
@@ -20,7 +19,6 @@ export interface MemoryHolder {
 }
 
 export class ClientMemory {
-  readonly queueing = new QueueingTime();
   readonly #holders = new Set<MemoryHolder>();
   /** The holders that have an unanswered large request, each with the time at which it was admitted. */
   readonly #large = new Map<MemoryHolder, number>();
@@ -114,26 +112,5 @@ export class ClientMemory {
       if (this.#waiting.size > 0) this.#watchLargeRequests();
     }, leftMs);
     this.#timer.unref();
-  }
-}
-
-/**
- * Limits the time that all clients together spend queueing commands for EXEC in one turn of the event loop.
- * These commands never wait for the replica, so without the limit a hundred clients that fill their queues
- * would starve the others.
- */
-class QueueingTime {
-  #endMs = 0;
-  #isRunning = false;
-
-  /** Call this after each queued command. The budget starts afresh in each turn of the event loop. */
-  isOver(): boolean {
-    if (this.#isRunning) return performance.now() > this.#endMs;
-    this.#isRunning = true;
-    this.#endMs = performance.now() + QUEUEING_MS_MAX;
-    setImmediate(() => {
-      this.#isRunning = false;
-    });
-    return false;
   }
 }

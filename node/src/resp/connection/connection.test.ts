@@ -110,19 +110,6 @@ test('the requests of a connection at the replica are limited, and the next ones
   await client.expect('+OK\r\n'.repeat(count));
 });
 
-test('a pipeline of commands with many short arguments is taken in small parts', async (context) => {
-  const replica = new ScriptedReplica();
-  const server = await runServer(context, replica);
-  const client = await RawClient.open(server.port);
-  client.send(request('SADD', 'k', ...Array.from({ length: 1_000 }, () => 'm')).repeat(100));
-  for (let settled = 0; settled < 100; settled += 1) {
-    await replica.called(Math.min(100, settled + 30));
-    assert.ok(replica.calls.length - settled <= 32);
-    replica.settle(settled, 0);
-  }
-  await client.expect(':0\r\n'.repeat(100));
-});
-
 test('a long pipeline gets all replies from a replica that answers at once', async (context) => {
   const server = await runServer(context, new StoreReplica());
   const client = await RawClient.open(server.port);

@@ -181,7 +181,6 @@ export class Connection implements DispatcherOwner {
     this.client.lastRequestAtMs = this.#server.clock();
     this.#server.diagnostics.input.bytes += chunk.length;
     this.#parser.feed(chunk);
-    this.#backpressure.received(chunk.length);
     if (this.#stalled) {
       // A blocked client's socket stays readable, so that a disconnect is noticed.
       if (!this.#dispatcher.isWaiting || this.#parser.heldBytes > WAITING_INPUT_BYTES_MAX)

@@ -54,7 +54,6 @@ export class PendingReply {
   /** The client has switched replies off. */
   silent = false;
   arrivedMs = 0;
-  /** The size that the request is charged. See `OUTSTANDING_ARGUMENT_BYTES`. */
   requestBytes = 0;
   /** The reply may hold long values. */
   mayBeLong = false;

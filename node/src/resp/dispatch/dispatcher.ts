@@ -28,9 +28,9 @@ import { commandEntry } from './command-table.ts';
 import { withHashes } from '../commands/acl-command.ts';
 import { type Caller, fullName, type Run } from '../commands/connection-command.ts';
 import type { RequestParser } from '../wire/parser.ts';
+import { admissionKind } from './admission-kind.ts';
 import { mustWaitForEarlier } from './program-order.ts';
 import type { PendingReply, ReplyQueue, Route } from '../connection/reply-queue.ts';
-import { OUTSTANDING_ARGUMENT_BYTES } from '../limits.ts';
 import type { ServerContext } from '../server-context.ts';
 import { Transaction } from './transaction.ts';
 import { LongReply } from '../wire/long-reply.ts';
@@ -121,6 +121,8 @@ export class Dispatcher implements ReplySink, Caller {
     if (refusal !== undefined) return this.#refuseCommand(entry, refusal);
     if (mustWaitForEarlier(entry, this.#parser.bytes, this.#replies, this.#transaction)) return false;
     if (entry.isPubSub && this.#mustCatchUp(entry)) return false;
+    const kind = admissionKind(entry, this.#replies, this.#transaction, this.client.readOnly);
+    if (kind !== undefined && !this.#backpressure.isAdmitted(kind)) return false;
     this.client.lastCommand = fullName(entry, args);
     if (this.access.needsChecks || entry.guarded) {
       const verdict = this.access.check(entry, args, this.arrivedMs);
@@ -198,6 +200,7 @@ export class Dispatcher implements ReplySink, Caller {
     this.#endWait();
     const reply = this.#replies.at(token);
     this.#backpressure.replied();
+    this.#backpressure.executed(reply.route);
     if (reply.route === 'read' || reply.route === 'readInLog') this.server.diagnostics.countRead(outcome);
     this.#settleExecuted(reply, reply.finish === undefined ? outcome : reply.finish(outcome));
     if (this.client.tracking !== undefined) {
@@ -351,7 +354,7 @@ export class Dispatcher implements ReplySink, Caller {
   #queue(entry: CommandEntry, args: readonly string[]): true {
     const refusal = entry.refuse?.(args) ?? this.#transaction.queue(entry, args, this.#parser.bytes);
     if (refusal !== undefined) return this.#refuse(entry.name, refusal);
-    this.#backpressure.queued();
+    this.#backpressure.repliedLocally();
     this.#replyUnexecuted(entry.name, QUEUED);
     return true;
   }
@@ -451,8 +454,7 @@ export class Dispatcher implements ReplySink, Caller {
   /** Reserves the current request's slot in the reply queue. */
   #open(name: string, route: Route): PendingReply {
     const { client } = this;
-    const bytes = this.#parser.bytes + this.#parser.args.length * OUTSTANDING_ARGUMENT_BYTES;
-    const reply = this.#replies.open(name, route, client.protocol, this.arrivedMs, bytes);
+    const reply = this.#replies.open(name, route, client.protocol, this.arrivedMs, this.#parser.bytes);
     reply.command = client.lastCommand;
     reply.spelling = this.#parser.name;
     reply.args = this.#parser.args;

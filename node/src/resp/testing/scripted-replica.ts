@@ -16,7 +16,7 @@ export interface Call {
 export class ScriptedReplica implements ReplicaApi {
   readonly calls: Call[] = [];
   readonly broker = new StoreReplica().broker;
-  readonly congested = false;
+  readonly admission = new StoreReplica().admission;
   readonly handovers = new Handovers();
   readonly definitions = new StoreReplica().definitions;
   #changed: () => void = () => undefined;
@@ -39,10 +39,6 @@ export class ScriptedReplica implements ReplicaApi {
 
   get staleness(): Staleness {
     throw new Error('this replica has no stale reads');
-  }
-
-  whenRelieved(): void {
-    throw new Error('this replica is never congested');
   }
 
   status(): ReplicaStatus {

@@ -1,0 +1,94 @@
+/**
+ * Predicts the cost of a request before it is executed. The size of a request says little: a short script may
+ * run for seconds. So the model remembers, for each command and each script, how much work recent requests
+ * did in proportion to their size. Predictions affect only when a request is admitted, never its result.
+ */
+import { INTERNAL, runsScript } from '../kv/wrappers/internal-codes.ts';
+import { wrappedCommands } from '../kv/wrappers/wrapped-commands.ts';
+import { COST_BYTES, KNOWN_SCRIPTS_MAX, WINDOW_COST } from './limits.ts';
+
+/** A longer script is identified by its length and its end, so that the model does not keep its text. */
+const SCRIPT_NAME_BYTES_MAX = 64;
+
+/** However cheap new scripts have been so far, only this many are in flight at a time. */
+const NEW_SCRIPTS_MAX = 16;
+
+/** Is told how much work a request has done. */
+export type WorkListener = (code: number, args: readonly string[], work: number) => void;
+
+/** The work that requests of one kind have recently done for each unit of their size. */
+class Ratio {
+  value: number;
+
+  constructor(value: number) {
+    this.value = value;
+  }
+
+  learn(sample: number): void {
+    this.value = Math.max(1, (this.value + sample) / 2);
+  }
+}
+
+export class CostModel {
+  readonly #commands = new Map<number, Ratio>();
+  readonly #scripts = new Map<string, Ratio>();
+
+  /** The work that a request is expected to do, without the cost of its bytes. */
+  expectedWork(code: number, args: readonly string[]): number {
+    const inner = unwrapped(code, args);
+    if (inner !== undefined) return this.expectedWork(inner.code, inner.args);
+    const size = sizeOf(args);
+    if (!runsScript(code)) return size * (this.#commands.get(code)?.value ?? 1);
+    const known = this.#scripts.get(scriptName(args));
+    if (known !== undefined) return size * known.value;
+    return Math.max(WINDOW_COST / NEW_SCRIPTS_MAX, size * (this.#commands.get(code)?.value ?? WINDOW_COST));
+  }
+
+  /** Records the work that a request has done. */
+  learn(code: number, args: readonly string[], work: number): void {
+    const inner = unwrapped(code, args);
+    if (inner !== undefined) return this.learn(inner.code, inner.args, work);
+    const sample = work / sizeOf(args);
+    if (runsScript(code)) {
+      const name = scriptName(args);
+      const known = this.#scripts.get(name);
+      if (known !== undefined) return known.learn(sample);
+      this.#addScript(name, sample);
+    }
+    // For scripts, this is the prediction for those that have not run yet.
+    const ratio = this.#commands.get(code);
+    if (ratio === undefined) this.#commands.set(code, new Ratio(Math.max(1, sample)));
+    else ratio.learn(sample);
+  }
+
+  #addScript(name: string, sample: number): void {
+    const [oldest] = this.#scripts.keys();
+    if (this.#scripts.size >= KNOWN_SCRIPTS_MAX) this.#scripts.delete(oldest as string);
+    // A part of a string keeps the whole string in memory, unless it is copied.
+    this.#scripts.set(Array.from(name).join(''), new Ratio(Math.max(1, sample)));
+  }
+}
+
+/** The least work that a request with these arguments does. */
+export function sizeOf(args: readonly string[]): number {
+  return 1 + args.length / 2;
+}
+
+/** The cost of carrying these arguments. */
+export function costOfBytes(args: readonly string[]): number {
+  let bytes = 0;
+  for (const arg of args) bytes += arg.length;
+  return bytes / COST_BYTES;
+}
+
+/** Returns the one command inside a wrapper that adds no work of its own. */
+function unwrapped(code: number, args: readonly string[]): ReturnType<typeof wrappedCommands>[0] | undefined {
+  const isThin = code === INTERNAL.asUser || code === INTERNAL.readAsUser || code === INTERNAL.once;
+  return isThin ? wrappedCommands(code, args)[0] : undefined;
+}
+
+/** The first argument is the text of a script, its SHA-1 hash, or the name of a function. */
+function scriptName([script = '']: readonly string[]): string {
+  if (script.length <= SCRIPT_NAME_BYTES_MAX) return script;
+  return `${script.length} ${script.slice(-SCRIPT_NAME_BYTES_MAX)}`;
+}

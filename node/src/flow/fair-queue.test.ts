@@ -1,0 +1,117 @@
+/** A model of a replica that finishes its requests in order, with clients that ask the real queue. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FairQueue, type Share } from './fair-queue.ts';
+
+const WINDOW = 2_500;
+
+interface Request {
+  readonly client: Client;
+  readonly submittedAt: number;
+}
+
+class Replica {
+  /** The work that has been done, which serves as the clock. */
+  now = 0;
+  inFlight = 0;
+  mostInFlight = 0;
+  readonly requests: Request[] = [];
+  readonly #tasks: (() => void)[] = [];
+  readonly queue = new FairQueue(
+    () => this.inFlight < WINDOW,
+    (task) => this.#tasks.push(task),
+  );
+
+  work(until: number): void {
+    while (this.now < until) {
+      const { client, submittedAt } = this.requests.shift() ?? assert.fail('the replica is idle');
+      this.now += client.work;
+      this.inFlight -= client.work;
+      this.queue.noteExecuted(client.work - 1);
+      client.answer(this.now - submittedAt);
+      this.queue.review();
+      for (const task of this.#tasks.splice(0)) task();
+    }
+  }
+}
+
+/** Keeps `depth` requests outstanding. Each has the size 1, whatever work it does. */
+class Client {
+  readonly work: number;
+  readonly latencies: number[] = [];
+  readonly #replica: Replica;
+  readonly #share: Share;
+  readonly #unread: number[];
+  readonly #onAnswer: (() => void) | undefined;
+
+  constructor(replica: Replica, work: number, depth: number, onAnswer?: () => void) {
+    this.#replica = replica;
+    this.work = work;
+    this.#onAnswer = onAnswer;
+    this.#unread = Array.from({ length: depth }, () => replica.now);
+    this.#share = replica.queue.open(() => this.#submit());
+    this.#submit();
+  }
+
+  get served(): number {
+    return this.latencies.length * this.work;
+  }
+
+  answer(latency: number): void {
+    this.#replica.queue.noteAnswered(this.#share);
+    this.latencies.push(latency);
+    if (this.#onAnswer !== undefined) return this.#onAnswer();
+    this.#unread.push(this.#replica.now);
+    this.#submit();
+  }
+
+  #submit(): void {
+    const replica = this.#replica;
+    while (this.#unread.length > 0 && replica.queue.admits(this.#share)) {
+      replica.queue.noteSubmitted(1);
+      replica.requests.push({ client: this, submittedAt: this.#unread.shift() as number });
+      replica.inFlight += this.work;
+      replica.mostInFlight = Math.max(replica.mostInFlight, replica.inFlight);
+    }
+  }
+}
+
+function crowd(replica: Replica, clients: number, work: number, depth: number): Client[] {
+  return Array.from({ length: clients }, () => new Client(replica, work, depth));
+}
+
+for (const [load, work, depth] of [
+  ['deep pipelines', 2, 1_000],
+  ['long scripts', 5_000, 1],
+  ['pipelines of long scripts', 5_000, 100],
+] as const) {
+  test(`beside 100 clients with ${load}, a light client waits only for what is in flight`, () => {
+    const replica = new Replica();
+    crowd(replica, 100, work, depth);
+    replica.work(200 * work + 100_000);
+    const light = new Client(replica, 2, 1);
+    replica.work(replica.now + 400 * work + 100_000);
+    assert.ok(light.latencies.length > 20);
+    assert.ok(Math.max(...light.latencies) <= 2 * (WINDOW + work), String(Math.max(...light.latencies)));
+    assert.ok(replica.mostInFlight < WINDOW + work);
+  });
+}
+
+test('clients get equal shares of the work, however much a request of theirs does', () => {
+  const replica = new Replica();
+  const clients = [2, 50, 4_000].flatMap((work) => crowd(replica, 3, work, 1_000));
+  replica.work(1_800_000);
+  for (const { served, work } of clients)
+    assert.ok(served > 150_000 && served < 250_000, `${work}: ${served}`);
+});
+
+test('a stream of new connections does not starve a client that stays', () => {
+  const replica = new Replica();
+  const staying = new Client(replica, 500, 10);
+  const connect = (): void => void new Client(replica, 100, 1, connect);
+  for (let count = 0; count < 50; count += 1) connect();
+  replica.work(500_000);
+  const before = staying.served;
+  replica.work(2_000_000);
+  assert.ok(staying.served > before);
+});

@@ -1,0 +1,143 @@
+/**
+ * Decides which client may submit the next request. While the replica has room, every client may. Otherwise
+ * clients wait with their requests unread, and the one that has been served least goes first. This is
+ * start-time fair queueing (Goyal, Vin and Cheng, 1996), with cost in place of packet length.
+ */
+import { CREDIT_COST, QUANTUM_COST } from './limits.ts';
+
+/** One client's position in a `FairQueue`. Only the queue changes it. */
+export class Share {
+  /** Called when it is the client's turn. It must submit its requests before it returns. */
+  readonly resume: () => void;
+  /** The virtual time up to which this client has been served. */
+  servedUntil: number;
+  /** The value of `servedUntil` when the client began to wait, or undefined if it is not waiting. */
+  waitsAt: number | undefined = undefined;
+
+  constructor(resume: () => void, servedUntil: number) {
+    this.resume = resume;
+    this.servedUntil = servedUntil;
+  }
+}
+
+export class FairQueue {
+  readonly #hasRoom: () => boolean;
+  readonly #defer: (task: () => void) => void;
+  /** The client whose turn is next comes last. */
+  readonly #waiting: Share[] = [];
+  #virtualTime = 0;
+  /** The client whose turn it is, and the cost that it may still submit. */
+  #resumed: Share | undefined;
+  #quantumLeft = 0;
+  /** The client that was admitted last, until its request is submitted. */
+  #admitted: Share | undefined;
+  #surplus = 0;
+  #isResumeScheduled = false;
+
+  /** `defer` runs a task outside of the replica's turn. */
+  constructor(hasRoom: () => boolean, defer: (task: () => void) => void) {
+    this.#hasRoom = hasRoom;
+    this.#defer = defer;
+  }
+
+  /** The number of clients that wait for their turn. */
+  get length(): number {
+    return this.#waiting.length;
+  }
+
+  // --- Called by the servers --------------------------------------------------------------------
+
+  /** A new client starts with half of the credit: behind the light clients, and ahead of the heavy ones. */
+  open(resume: () => void): Share {
+    return new Share(resume, this.#virtualTime - CREDIT_COST / 2);
+  }
+
+  /** Whether the client may submit one request now. If not, it is resumed when its turn comes. */
+  admits(share: Share): boolean {
+    if (share.waitsAt !== undefined) return false;
+    share.servedUntil = Math.max(share.servedUntil, this.#virtualTime - CREDIT_COST);
+    const hasTurn = this.#waiting.length === 0 || (share === this.#resumed && this.#quantumLeft > 0);
+    if (hasTurn && this.#hasRoom()) {
+      this.#admitted = share;
+      return true;
+    }
+    this.#enqueue(share);
+    return false;
+  }
+
+  /** Charges the client for what its request cost beyond its size. Call it when the reply arrives. */
+  noteAnswered(share: Share): void {
+    share.servedUntil += this.#surplus;
+    this.#advance(this.#surplus);
+    this.#surplus = 0;
+  }
+
+  // --- Called by the replica --------------------------------------------------------------------
+
+  /** Charges the client that was just admitted for the size of its request. */
+  noteSubmitted(cost: number): void {
+    const share = this.#admitted;
+    if (share === undefined) return;
+    this.#admitted = undefined;
+    this.#advance(cost);
+    this.#virtualTime = Math.max(this.#virtualTime, share.servedUntil);
+    share.servedUntil += cost;
+    this.#quantumLeft -= cost;
+  }
+
+  /** Records what the request that is answered next has cost beyond its size. */
+  noteExecuted(surplus: number): void {
+    this.#surplus = surplus;
+  }
+
+  /** Resumes waiting clients soon if there is room. */
+  review(): void {
+    if (this.#waiting.length === 0 || this.#isResumeScheduled || !this.#hasRoom()) return;
+    this.#isResumeScheduled = true;
+    this.#defer(this.#resumeWaiting);
+  }
+
+  readonly #resumeWaiting = (): void => {
+    this.#isResumeScheduled = false;
+    while (this.#hasRoom()) {
+      const share = this.#waiting.pop();
+      if (share === undefined) break;
+      // It has been charged for earlier requests meanwhile.
+      if (share.servedUntil > (share.waitsAt as number)) {
+        this.#enqueue(share);
+        continue;
+      }
+      share.waitsAt = undefined;
+      this.#resumed = share;
+      this.#quantumLeft = QUANTUM_COST;
+      share.resume();
+    }
+    this.#resumed = undefined;
+  };
+
+  /** Time must advance even while only new clients are served, or a stream of them would starve the rest. */
+  #advance(cost: number): void {
+    this.#virtualTime += cost / (2 * (this.#waiting.length + 1));
+  }
+
+  /** Clients that have been served equally keep their order of arrival. */
+  #enqueue(share: Share): void {
+    const waiting = this.#waiting;
+    share.waitsAt = share.servedUntil;
+    let [low, high] = [0, waiting.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (((waiting[middle] as Share).waitsAt as number) > share.waitsAt) low = middle + 1;
+      else high = middle;
+    }
+    waiting.splice(low, 0, share);
+  }
+}
+
+/** Reads have a queue of their own, because they neither wait for the disks nor need them. */
+export interface Admission {
+  /** For requests that go through the log. */
+  readonly writes: FairQueue;
+  /** For linearizable reads and pub/sub messages. */
+  readonly reads: FairQueue;
+}

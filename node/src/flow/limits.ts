@@ -1,0 +1,67 @@
+/**
+ * The limits of flow control, each with its reason. `docs/flow-control.md` has the table of all queues.
+ *
+ * The *cost* of a request is measured in units of work (`WorkMeter`), plus one unit for every `COST_BYTES`.
+ */
+
+/** Sending a request of this size to the peers and the disks takes about as long as one unit of work. */
+export const COST_BYTES = 1024;
+
+/**
+ * The cost that one replica keeps in flight, for writes and again for reads. It is about `WINDOW_MS` of work:
+ * enough for efficient batches, and little for another client to wait behind.
+ */
+export const WINDOW_COST = 2_500;
+export const WINDOW_MS = 10;
+
+/** Long round trips widen the window by up to this factor, which covers links between continents. */
+export const WINDOW_FACTOR_MAX = 16;
+
+/** While memory is nearly exhausted, the window for writes shrinks by this factor. */
+export const PRESSURE_FACTOR = 8;
+
+/** A waiting client may submit this much cost in its turn, so that its replies still share socket writes. */
+export const QUANTUM_COST = 256;
+
+/**
+ * A client that has used less than its fair share is ahead of the others by up to this much cost. A client
+ * with occasional small requests therefore stays at the head of the queue.
+ */
+export const CREDIT_COST = 1024;
+
+/** The number of scripts whose cost is remembered. Programs use a few dozen. */
+export const KNOWN_SCRIPTS_MAX = 256;
+
+/**
+ * A request fails when it has waited this long and the cluster has made no progress in that time. The time is
+ * longer than an election, and shorter than the 2 s after which typical clients give up or retry.
+ */
+export const STALL_MS_MAX = 1_800;
+
+/** A longer gap between two ticks means that this replica was busy or paused, and could not see progress. */
+export const TICK_GAP_MS_MAX = 250;
+
+/** A follower reports that it is behind when a chosen slot is still not applied after this time. */
+export const LAG_MS_MAX = 60;
+
+/** How often a follower that is behind reports, and the leader adjusts its rate. */
+export const PACING_INTERVAL_MS = 100;
+
+/** The leader keeps its rate for this long after a report, because the next one may be delayed. */
+export const LAG_REPORT_MS_MAX = 400;
+
+/**
+ * The leader never limits writes to less than this cost per millisecond, about 10,000 small writes or 20 MB
+ * per second. A very slow member therefore cannot stop the cluster.
+ */
+export const PACED_COST_PER_MS_MIN = 20;
+
+/** The longest pause between two batches. It is short compared to `STALL_MS_MAX`. */
+export const PACING_PAUSE_MS_MAX = 200;
+
+/** The time in each pass of the event loop that the servers together may spend on clients. */
+export const CLIENT_SLICE_MS = 8;
+
+/** When that time is used up, a server or a connection still gets this much, so that none starves. */
+export const SERVER_SLICE_MS_MIN = 2;
+export const CONNECTION_SLICE_MS_MIN = 0.2;

@@ -1,0 +1,28 @@
+/** The metrics of flow control: the length of each queue, and the leader's limit on writes. */
+import { Gauge, type Registry } from 'prom-client';
+
+export interface FlowSources {
+  /** How many entries wait in each queue, by the queue's name. */
+  queueDepths(): Readonly<Record<string, number>>;
+  /** The cost per second to which this leader limits writes, or 0. */
+  writeRateLimit?(): number;
+}
+
+export function registerFlowMetrics(registry: Registry, sources: FlowSources): void {
+  const registers = [registry];
+  const depths: Gauge = new Gauge({
+    name: 'paxoskv_queue_depth',
+    help: 'Waiting entries, by queue',
+    labelNames: ['queue'],
+    registers,
+    collect: () => {
+      for (const [queue, depth] of Object.entries(sources.queueDepths())) depths.set({ queue }, depth);
+    },
+  });
+  const rateLimit: Gauge = new Gauge({
+    name: 'paxoskv_write_rate_limit',
+    help: 'Cost per second to which the leader limits writes for a follower that is behind; 0 without a limit',
+    registers,
+    collect: () => rateLimit.set(sources.writeRateLimit?.() ?? 0),
+  });
+}

@@ -1,0 +1,82 @@
+/** Tells flow control what happens in the log and on the links, and carries its reports between replicas. */
+import type { FlowControl } from '../flow/flow-control.ts';
+import type { Links } from '../link/links.ts';
+import type { ReplicaId, Slot } from '../paxos/ballot.ts';
+import { SINCE } from '../paxos/cluster-version.ts';
+import type { Paxos } from '../paxos/paxos.ts';
+import type { Applier } from './apply/applier.ts';
+import type { Outbox } from './peers/outbox.ts';
+import type { Clock } from './time/clock.ts';
+
+export interface FlowMonitorOptions {
+  readonly core: Pick<Paxos, 'role' | 'leader' | 'leadership' | 'chosen' | 'lastHeard' | 'configurations'>;
+  readonly pendingWrites: { readonly count: number };
+  readonly pendingReads: { readonly count: number };
+  readonly proposer: { readonly forwardedCount: number };
+  readonly applier: Pick<Applier, 'applied' | 'isWithinSlot'>;
+  readonly links: Pick<Links, 'roundTripMs'>;
+  readonly outbox: Pick<Outbox, 'send'>;
+  readonly connected: ReadonlySet<ReplicaId>;
+  readonly clock: Clock;
+}
+
+export class FlowMonitor {
+  readonly #flow: FlowControl;
+  readonly #options: FlowMonitorOptions;
+  #appliedAtReview: Slot;
+
+  constructor(flow: FlowControl, options: FlowMonitorOptions) {
+    this.#flow = flow;
+    this.#options = options;
+    this.#appliedAtReview = options.applier.applied;
+  }
+
+  /** The length of each queue, for metrics. */
+  get queueDepths(): Readonly<Record<string, number>> {
+    const { core, applier, pendingWrites, pendingReads, proposer } = this.#options;
+    return {
+      writers: this.#flow.writes.length,
+      readers: this.#flow.reads.length,
+      writes: pendingWrites.count,
+      reads: pendingReads.count,
+      forwarded: proposer.forwardedCount,
+      unchosen: (core.leadership?.last ?? core.chosen) - core.chosen,
+      unapplied: core.chosen - applier.applied,
+    };
+  }
+
+  /** The cost per second to which writes are limited, or 0 if they are not. */
+  get writeRateLimit(): number {
+    const { costPerMsMax } = this.#flow.pacer;
+    return Number.isFinite(costPerMsMax) ? Math.round(1_000 * costPerMsMax) : 0;
+  }
+
+  tick(nowMs: number): void {
+    const { core, applier, links, outbox, connected } = this.#options;
+    const flow = this.#flow;
+    flow.pacer.tick(nowMs);
+    flow.fitWindow(Array.from(connected, (peer) => [peer, links.roundTripMs(peer)]));
+    const { leader } = core;
+    if (leader === undefined || core.role === 'leader' || core.configurations.version < SINCE.pacing) return;
+    if (flow.lagReporter.isDue(nowMs, applier.applied, core.lastHeard))
+      outbox.send(leader, { kind: 'behind', applied: applier.applied });
+  }
+
+  /** Takes the report of a follower that is behind. */
+  noteBehind(peer: ReplicaId, applied: Slot): void {
+    const { core, applier, clock } = this.#options;
+    if (core.role === 'leader') this.#flow.pacer.noteReport(clock.nowMs(), peer, applied, applier.applied);
+  }
+
+  /** Without a leader, applying what is left of the log brings no waiting request closer to its reply. */
+  reviewProgress(nowMs: number): void {
+    const { core, applier } = this.#options;
+    const hasAdvanced = applier.applied > this.#appliedAtReview || applier.isWithinSlot;
+    this.#appliedAtReview = applier.applied;
+    this.#flow.stalls.review(nowMs, core.leader !== undefined && hasAdvanced);
+  }
+
+  endTurn(): void {
+    this.#flow.review();
+  }
+}
