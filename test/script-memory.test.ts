@@ -148,7 +148,7 @@ test('a small replica can join a large one, and can start from its backup', asyn
   const cluster = await RealCluster.startUnjoined(t, 2, { environment });
   const operator = new RealOperator(cluster);
   await operator.found(0);
-  assert.match(await ask(cluster, 0, 'EVAL', ENDLESS_TABLES, '0'), overBudget(256));
+  assert.match(await ask(cluster, 0, 'EVAL', ENDLESS_TABLES, '0'), overBudget(await budgetMiB(cluster, 0)));
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-restored-'));
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   const backup = path.join(directory, 'backup');

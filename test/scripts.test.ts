@@ -56,6 +56,7 @@ test('scripts on a cluster', async (t) => {
       'the client waits',
       async () => (await ask(cluster, 0, 'INFO', 'clients')).includes('blocked_clients:1') || undefined,
     );
+    assert.equal(await ask(cluster, 0, 'CONFIG', 'SET', 'work-budget', '40000000'), '+OK\r\n');
     const runaway = "redis.call('RPUSH', 'jobs', 'undone') redis.call('DEL', 'runs') while true do end";
     assert.match(await ask(cluster, 1, 'EVAL', runaway, '0'), /ran out of its budget/);
     await ask(cluster, 1, 'EVAL', "redis.call('RPUSH', 'jobs', 'a', 'b') redis.call('LPOP', 'jobs')", '0');

@@ -3,6 +3,7 @@ const KV_BASICS = [
   'node/src/redis/',
   'node/src/paxos/cluster-version.ts',
   'node/src/kv/limits.ts',
+  'node/src/kv/older-limits.ts',
   'node/src/kv/error-replies.ts',
   'node/src/kv/refused-command.ts',
   'node/src/kv/growing-bytes.ts',
@@ -100,6 +101,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/kv/scripts': [
     ...KV_BASICS,
     'node/src/kv/state/',
+    'node/src/kv/work/',
     'node/src/kv/declaration/',
     'node/src/kv/scope/',
     'node/src/kv/commands/support/random-choice.ts',

@@ -2,25 +2,33 @@
 import { hash } from 'node:crypto';
 import { ErrorReply, OK, type Reply } from '../../src/redis/reply.ts';
 
-/** Its second argument says how it ends, after its writes. */
+/**
+ * Its second argument says how it ends, after its writes. `table.insert` is charged billions of steps before
+ * it begins, so the script exceeds any budget without spending the time.
+ */
 export const SCRIPT = `local count = redis.call('INCRBY', 'n' .. KEYS[1], 1)
 local length = redis.call('RPUSH', 'l' .. KEYS[1], ARGV[1])
 redis.call('DEL', KEYS[1])
 if ARGV[2] == 'fails' then error('failed', 0) end
 if ARGV[2] == 'runs away' then string.rep('x', 2 ^ 29) end
 if ARGV[2] == 'is large' then string.rep('x', 40 * 2 ^ 20) end
+if ARGV[2] == 'takes long' then table.insert({}, -2 ^ 31 + 2, 0) end
 return {count, length}`;
 export const SCRIPT_SHA = hash('sha1', SCRIPT);
-export const SCRIPT_ENDINGS = ['returns', 'returns', 'fails', 'runs away', 'is large'];
+export const SCRIPT_ENDINGS = ['returns', 'returns', 'fails', 'runs away', 'is large', 'takes long'];
 
 const DEFINITION_BYTES = 96;
 const MIB = 2 ** 20;
+const STEPS = 4_000_000_000;
+const STEPS_MIN = 1_000_000;
 
 export class NaiveScripts {
   isStored = false;
   /** The memory budget that the log has set for version 4. */
   budgetBytes = 32 * MIB;
   #batchHasRunaway = false;
+  /** From version 4 on, a runaway leaves the script fewer steps for 40 s. */
+  #throttled = { untilMs: 0, steps: STEPS };
 
   get bytes(): number {
     return this.isStored ? DEFINITION_BYTES + SCRIPT_SHA.length + SCRIPT.length : 0;
@@ -38,7 +46,7 @@ export class NaiveScripts {
   /** With the arguments of `EVAL` or `EVALSHA`. */
   run(
     [script, , key = '', value = '', ending]: readonly string[],
-    version: number,
+    { version, nowMs }: { version: number; nowMs: number },
     refuseGrowth: () => Reply | undefined,
     call: (name: string, ...args: string[]) => Reply,
   ): Reply {
@@ -46,21 +54,39 @@ export class NaiveScripts {
     if (!this.isStored) return new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
     const refusal = refuseGrowth();
     if (refusal instanceof ErrorReply) return errorAt(1, refusal.message);
-    const bytesMax = Math.min(256 * MIB, version < 4 ? Infinity : this.budgetBytes);
-    const isTooLarge = ending === 'is large' && (this.#batchHasRunaway || bytesMax <= 40 * MIB);
-    if (ending === 'runs away' || isTooLarge) return this.#runAway(bytesMax);
+    const excess = version < 4 ? this.#olderExcess(ending) : this.#excess(ending, nowMs);
+    if (excess !== undefined) return new ErrorReply(excess);
     const replies = [call('INCRBY', `n${key}`, '1'), call('RPUSH', `l${key}`, value)];
     call('DEL', key);
     return ending === 'fails' ? errorAt(4, 'ERR failed') : replies;
   }
 
-  #runAway(bytesMax: number): Reply {
-    const message = this.#batchHasRunaway
-      ? 'BUSY a script just before this one ran out of its budget, which left too little for this one: it has changed nothing, try again'
-      : `ERR the script ran out of its budget of ${bytesMax} bytes: it has changed nothing, do the work in parts. script: ${SCRIPT_SHA}`;
-    this.#batchHasRunaway = true;
-    return new ErrorReply(message);
+  #excess(ending: string | undefined, nowMs: number): string | undefined {
+    if (ending === 'runs away') return overBudget(`${Math.min(500 * MIB, this.budgetBytes)} bytes`);
+    if (ending === 'is large' && this.budgetBytes <= 40 * MIB) return overBudget(`${this.budgetBytes} bytes`);
+    const isThrottled = nowMs < this.#throttled.untilMs;
+    const { untilMs, steps } = isThrottled ? this.#throttled : { untilMs: nowMs + 40_000, steps: STEPS };
+    // The large string takes 1,300,000 steps.
+    if (ending !== 'takes long' && !(ending === 'is large' && steps === STEPS_MIN)) return undefined;
+    this.#throttled = { untilMs, steps: Math.max(STEPS_MIN, steps / 8) };
+    return isThrottled
+      ? 'BUSY a script ran out of its budget a moment ago, which leaves too little for this one for up to a minute: it has changed nothing, try again later'
+      : overBudget(`${STEPS} steps`, ' or raise work-budget with CONFIG SET');
   }
+
+  #olderExcess(ending: string | undefined): string | undefined {
+    const isAfterRunaway = this.#batchHasRunaway;
+    if (ending !== 'runs away' && ending !== 'takes long' && !(ending === 'is large' && isAfterRunaway))
+      return undefined;
+    this.#batchHasRunaway = true;
+    return isAfterRunaway
+      ? 'BUSY a script just before this one ran out of its budget, which left too little for this one: it has changed nothing, try again'
+      : overBudget(ending === 'takes long' ? '40000000 steps' : `${256 * MIB} bytes`);
+  }
+}
+
+function overBudget(amount: string, remedy = ''): string {
+  return `ERR the script ran out of its budget of ${amount}: it has changed nothing, do the work in parts${remedy}. script: ${SCRIPT_SHA}`;
 }
 
 function errorAt(line: number, message: string): Reply {

@@ -341,7 +341,7 @@ export class NaiveStore {
       case 'EVALSHA':
         return this.scripts.run(
           args,
-          this.agreedVersion,
+          { version: this.agreedVersion, nowMs },
           () => this.#refuseGrowth([{ name: 'INCRBY', args: [] }]),
           (called, ...own) => this.#execute({ name: called, args: own }, nowMs),
         );

@@ -2,39 +2,76 @@
  * What the current run may still spend. Every replica must end a script at the same point, so costs depend
  * only on the script and its input, and may change only with the version that the members agree on.
  *
- * Memory is counted twice. `bytes` limits what a script allocates, and is the same in every cluster. The
- * footprint adds the overhead of the host, and is limited by what the machines can afford. Cluster version 3
- * does not limit the footprint.
+ * Memory is counted twice. `bytes` limits what a script allocates, garbage included, which only cluster
+ * version 3 does. The footprint adds the overhead of the host, and is limited by what the machines can
+ * afford.
+ *
+ * When the real garbage collector runs differs between replicas, so the footprint follows a rule of its own:
+ * what one iteration of a loop has allocated is given back at its end, unless it may still be
+ * reachable. Every operation that stores a value where it outlives the iteration must call `keepAllocated`.
  */
 import { noteProgress } from '../liveness/progress-counter.ts';
 
 /** Ends a run. It is no `LuaError`, so `pcall` does not catch it. */
 export class BudgetExceeded extends Error {
   readonly resource: 'steps' | 'memory';
-  /** The limit of memory that the script could not have stayed within. */
-  readonly bytesMax: number = Math.min(footprint.bytesMax, budget.bytes < 0 ? budget.bytesMax : UNLIMITED);
+  /** The steps or bytes that the script could not have stayed within. */
+  readonly limit: number;
 
-  constructor(resource: 'steps' | 'memory') {
+  constructor(resource: 'steps' | 'memory', bytesMax: number = UNLIMITED) {
     super(`the script has used up its budget of ${resource}`);
     this.resource = resource;
+    this.limit =
+      resource === 'steps'
+        ? budget.stepsMax
+        : Math.min(bytesMax, footprint.bytesMax, budget.bytes < 0 ? budget.bytesMax : UNLIMITED);
   }
 }
 
-/** Below the longest string of V8, so that the budget is always reached first. */
-export const BUDGET_BYTES_MAX = 500 * 1024 * 1024;
+/** Below the longest string of V8. A longer string ends the run, whatever its budget is. */
+const STRING_BYTES_MAX = 500 * 1024 * 1024;
 
 /** Outside of a run, for the libraries that are built at the start. */
 export const UNLIMITED = Number.POSITIVE_INFINITY;
 
-/** What is left. Bytes are never given back: when garbage is collected differs between replicas. */
-export const budget = { steps: UNLIMITED, bytes: UNLIMITED, bytesMax: UNLIMITED };
+/** `steps` and `bytes` are what is left. */
+export const budget = {
+  steps: UNLIMITED,
+  stepsMax: UNLIMITED,
+  nextCheckSteps: 0,
+  bytes: UNLIMITED,
+  bytesMax: UNLIMITED,
+};
 
-/** An upper estimate of the memory that the run has taken from the process so far. */
-const footprint = { bytes: 0, bytesMax: UNLIMITED, nextCheckBytes: UNLIMITED };
+/** An upper estimate of the memory that the run holds. */
+const footprint = {
+  bytes: 0,
+  bytesMax: UNLIMITED,
+  nextCheckBytes: UNLIMITED,
+  /** The part of `bytes` that the host holds for the run. The rest belongs to values of Lua. */
+  heldBytes: 0,
+  /** The part of the values of Lua that is never given back. It is unlimited if nothing is. */
+  keptBytes: UNLIMITED,
+};
 let onGrowth: FootprintListener | undefined;
 
 /** Called about once for each MiB, before the memory is allocated. */
 export type FootprintListener = (bytes: number) => void;
+
+export interface BudgetSettings {
+  readonly steps: number;
+  readonly bytes: number;
+  /** Unlimited unless given. */
+  readonly footprintBytes?: number;
+  /** Whether loops give their garbage back to the footprint. */
+  readonly reclaimsGarbage?: boolean;
+  readonly onFootprint?: FootprintListener | undefined;
+}
+
+export const NO_BUDGET: BudgetSettings = { steps: UNLIMITED, bytes: UNLIMITED };
+
+/** A run reports its progress after this many steps, which take about a millisecond. */
+const CHECK_INTERVAL_STEPS = 100_000;
 
 /** Rare enough to cost nothing, and small against any budget. */
 const CHECK_INTERVAL_BYTES = 1024 * 1024;
@@ -48,8 +85,13 @@ const FREE_LIST_LENGTH_MAX = 32;
 
 /** A step is about as much work as one simple operation of the language. */
 export function spendSteps(count: number): void {
+  if ((budget.steps -= count) < budget.nextCheckSteps) checkSteps();
+}
+
+function checkSteps(): void {
+  if (budget.steps < 0) throw new BudgetExceeded('steps');
+  budget.nextCheckSteps = Math.max(0, budget.steps - CHECK_INTERVAL_STEPS);
   noteProgress();
-  if ((budget.steps -= count) < 0) throw new BudgetExceeded('steps');
 }
 
 export function spendBytes(count: number): void {
@@ -62,6 +104,41 @@ export function spendOverhead(count: number): void {
   if ((footprint.bytes += count) > footprint.nextCheckBytes) checkFootprint();
 }
 
+/** For memory that the host holds until the run ends. It counts only towards the footprint. */
+export function spendHeld(count: number): void {
+  footprint.heldBytes += count;
+  spendOverhead(count);
+}
+
+/** Declares that everything allocated so far may stay reachable until the run ends. */
+export function keepAllocated(): void {
+  footprint.keptBytes = Math.max(footprint.keptBytes, footprint.bytes - footprint.heldBytes);
+}
+
+/** For a value that is assigned to a variable, which may have been declared outside of the loop. */
+export function kept<Value>(value: Value): Value {
+  if (typeof value === 'string' || typeof value === 'object') keepAllocated();
+  return value;
+}
+
+/** Returns the argument for `reclaimGarbage`. It is called before a loop. */
+export function markLoop(): number {
+  return footprint.bytes - footprint.heldBytes;
+}
+
+/**
+ * Gives back what an iteration has allocated since it last stored a value. The size of the largest iteration
+ * stays reserved, because V8 may keep stale references in the frame. Returns the next `reservedBytes`.
+ */
+export function reclaimGarbage(mark: number, reservedBytes: number): number {
+  const { bytes, heldBytes, keptBytes } = footprint;
+  const garbageBytes = bytes - heldBytes - (mark > keptBytes ? mark : keptBytes);
+  if (garbageBytes <= reservedBytes) return reservedBytes;
+  const reserve = Math.max(reservedBytes, garbageBytes - reservedBytes);
+  footprint.bytes = bytes - garbageBytes + reserve;
+  return reserve;
+}
+
 function checkFootprint(): void {
   if (footprint.bytes > footprint.bytesMax) throw new BudgetExceeded('memory');
   footprint.nextCheckBytes = Math.min(footprint.bytesMax, footprint.bytes + CHECK_INTERVAL_BYTES);
@@ -72,11 +149,22 @@ export function footprintBytes(): number {
   return footprint.bytes;
 }
 
-export function resetFootprint(bytesMax: number, listener?: FootprintListener): void {
-  footprint.bytes = 0;
-  footprint.bytesMax = bytesMax;
-  footprint.nextCheckBytes = Math.min(bytesMax, CHECK_INTERVAL_BYTES);
-  onGrowth = listener;
+export function resetBudget(settings: BudgetSettings): void {
+  budget.steps = budget.stepsMax = settings.steps;
+  budget.nextCheckSteps = Math.max(0, settings.steps - CHECK_INTERVAL_STEPS);
+  budget.bytes = budget.bytesMax = settings.bytes;
+  footprint.bytes = footprint.heldBytes = 0;
+  footprint.keptBytes = settings.reclaimsGarbage === true ? 0 : UNLIMITED;
+  footprint.bytesMax = settings.footprintBytes ?? UNLIMITED;
+  footprint.nextCheckBytes = Math.min(footprint.bytesMax, CHECK_INTERVAL_BYTES);
+  onGrowth = settings.onFootprint;
+}
+
+/** What `collectgarbage` reports. */
+export function allocatedBytes(): number {
+  return budget.bytesMax === UNLIMITED
+    ? footprint.bytes - footprint.heldBytes
+    : budget.bytesMax - budget.bytes;
 }
 
 /** Whether the run has met a limit that the Lua of Redis does not have, such as a shallower stack. */
@@ -98,8 +186,15 @@ export function spendScan(length: number): void {
 
 /** To be called before a string of this length is made. */
 export function spendString(length: number): void {
+  // With a limit on allocations, the error must name that one.
+  if (budget.bytesMax === UNLIMITED) checkStringLength(length);
   spendBytes(STRING_HEADER_BYTES + length);
   spendScan(length);
+}
+
+/** To be called before strings are joined to one of this length. */
+export function checkStringLength(length: number): void {
+  if (length > STRING_BYTES_MAX) throw new BudgetExceeded('memory', STRING_BYTES_MAX);
 }
 
 /** For arguments or results. */

@@ -2,7 +2,7 @@
  * Functions that can be suspended: generators that yield each of their calls to a loop, which keeps their
  * stack.
  */
-import { spendBytes, spendSteps } from './budget.ts';
+import { keepAllocated, spendBytes, spendSteps } from './budget.ts';
 import { callStack, type Frame, LuaError } from './call-stack.ts';
 import { call, pushFrame, replaceFrame } from './calls.ts';
 import { perRun, runSettings } from './run.ts';
@@ -67,9 +67,12 @@ export class Coroutine extends LuaOpaque {
     thread.globals = this.#globals;
     callStack.bytesMax -= top?.stackBytes ?? 0;
     callStack.top = this.#top;
+    // Each side of a switch keeps its variables while the loops of the other side go on.
+    keepAllocated();
     const outcome = this.#proceed(args);
     this.status = outcome instanceof LuaError || this.#stack.length === 0 ? 'dead' : 'suspended';
     this.#keepFrames();
+    keepAllocated();
     this.#globals = thread.globals;
     if (resumer !== undefined) resumer.status = 'running';
     thread.coroutine = resumer;

@@ -4,6 +4,7 @@ import { LuaError } from './call-stack.ts';
 import type { Site } from './site.ts';
 import { callHandler } from './calls.ts';
 import { allResults, LuaFunction, LuaTable, type LuaValue, NO_RESULTS } from './values.ts';
+import { kept } from './budget.ts';
 
 export const NEXT = new LuaFunction((args) => {
   const table = tableArgument(args, 0);
@@ -44,7 +45,7 @@ export class Iteration {
     const table = this.#walked;
     if (table === undefined) {
       this.results = allResults(callHandler(this.#iterator, [this.#state, this.key], this.#site));
-      this.key = this.results[0];
+      this.key = kept(this.results[0]);
       this.value = this.results[1];
       return this.key !== undefined;
     }

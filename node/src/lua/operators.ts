@@ -1,5 +1,12 @@
 /** The operators of Lua for any operands, with coercions and metamethods. */
-import { spendBytes, spendScan, spendSteps, spendString } from './budget.ts';
+import {
+  checkStringLength,
+  keepAllocated,
+  spendBytes,
+  spendScan,
+  spendSteps,
+  spendString,
+} from './budget.ts';
 import { errorAt, type LuaError, operandError } from './call-stack.ts';
 import type { Site } from './site.ts';
 import { callHandler } from './calls.ts';
@@ -57,7 +64,10 @@ export function assign(start: LuaValue, key: LuaValue, value: LuaValue, site: Si
       checkWritable(object, site);
       checkKey(key, site);
       handler = object.metatable?.get('__newindex');
-      if (handler === undefined || object.get(key) !== undefined) return object.set(key, value);
+      if (handler === undefined || object.get(key) !== undefined) {
+        object.set(key, value);
+        return keepAllocated();
+      }
     } else {
       handler = metamethod(object, '__newindex');
       if (handler === undefined)
@@ -140,6 +150,7 @@ export function concat(parts: readonly LuaValue[], sites: readonly Site[], isHea
       if (typeof right === 'string') spendString(right.length);
     } else {
       if (place > 0 || !isHeadUnseen) spendCopy(leftText);
+      checkStringLength(leftText.length + rightText.length);
       right = leftText + rightText;
     }
   }

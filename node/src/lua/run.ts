@@ -1,22 +1,10 @@
 /** One run of a script. Nothing of it is left for the next. */
 import assert from 'node:assert/strict';
-import {
-  budget,
-  BUDGET_BYTES_MAX,
-  type FootprintListener,
-  limits,
-  resetFootprint,
-  UNLIMITED,
-} from './budget.ts';
+import { type BudgetSettings, limits, NO_BUDGET, resetBudget } from './budget.ts';
 import { callStack, STACK_BYTES_MAX } from './call-stack.ts';
 import type { LuaTable } from './values.ts';
 
-export interface RunSettings {
-  readonly steps: number;
-  readonly bytes: number;
-  /** Unlimited unless given: see `budget.ts`. */
-  readonly footprintBytes?: number;
-  readonly onFootprint?: FootprintListener | undefined;
+export interface RunSettings extends BudgetSettings {
   /** Of `math.random`; its low 32 bits count. */
   readonly seed: number;
   /** Of the chunks that the script loads. */
@@ -27,21 +15,15 @@ let current: RunSettings | undefined;
 const cleanups: (() => void)[] = [];
 
 export function runLua<Result>(settings: RunSettings, body: () => Result): Result {
-  assert(
-    current === undefined && settings.bytes <= BUDGET_BYTES_MAX,
-    'run-is-alone: no other run is under way, and the budget fits V8',
-  );
+  assert(current === undefined, 'run-is-alone: no other run is under way');
   current = settings;
   limits.wasReached = false;
-  budget.steps = settings.steps;
-  budget.bytes = budget.bytesMax = settings.bytes;
-  resetFootprint(settings.footprintBytes ?? UNLIMITED, settings.onFootprint);
+  resetBudget(settings);
   try {
     return body();
   } finally {
     current = undefined;
-    budget.steps = budget.bytes = budget.bytesMax = UNLIMITED;
-    resetFootprint(UNLIMITED);
+    resetBudget(NO_BUDGET);
     callStack.top = undefined;
     callStack.bytesMax = STACK_BYTES_MAX;
     while (cleanups.length > 0) cleanups.pop()?.();

@@ -1,5 +1,5 @@
 /** All that compiled code can name. */
-import { spendBytes, spendList, spendSteps } from './budget.ts';
+import { kept, markLoop, reclaimGarbage, spendBytes, spendList, spendSteps } from './budget.ts';
 import { errorAt } from './call-stack.ts';
 import type { Site } from './site.ts';
 import { call, requestCall, tailCall } from './calls.ts';
@@ -49,11 +49,14 @@ export const RUNTIME = {
   equals,
   firstResult,
   index,
+  kept,
   lengthOf,
   lessOrEqual,
   lessThan,
   loopNumber,
+  markLoop,
   modulo,
+  reclaimGarbage,
   requestCall,
   resumableClosure,
   setElements,

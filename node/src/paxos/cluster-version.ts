@@ -69,6 +69,8 @@ export const SINCE = {
   elementPieces: 4,
   /** A follower that is behind tells the leader, which slows writers down. */
   pacing: 4,
+  /** The setting `work-budget` and the memory budget replace the limits in `kv/older-limits.ts`. */
+  budgets: 4,
 } as const;
 
 /** The refusal of a request that needs a later version than the cluster uses. */

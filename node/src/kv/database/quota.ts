@@ -23,6 +23,12 @@ export class Quota {
     return records.contentBytes + records.size * recordBytes + definitions.bytes;
   }
 
+  /** How much the data may grow before it reaches the quota, or undefined if there is no quota. */
+  get roomBytes(): number | undefined {
+    const { quotaBytes } = this.#state.growth;
+    return quotaBytes === 0 ? undefined : Math.max(0, quotaBytes - this.usedBytes);
+  }
+
   /** The error for commands that may enlarge the data, or undefined while there is space. */
   get refusal(): ErrorReply | undefined {
     const { agreedVersion, growth } = this.#state;

@@ -1,5 +1,6 @@
 /** A command as the rest of PaxosKV sees it, and the checks of its number of arguments. */
-import { COMMAND_KEYS_MAX, LOGGED_KEYS_MAX, OLDER_LOGGED_KEYS_MAX, SCANNED_BYTES } from '../limits.ts';
+import { COMMAND_KEYS_MAX, SCANNED_BYTES } from '../limits.ts';
+import { OLDER_LOGGED_KEYS } from '../older-limits.ts';
 import { ErrorReply, limitError } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
@@ -115,7 +116,9 @@ export function workExpected(target: Command, argumentCount: number): number {
   return keysNamed(target, argumentCount);
 }
 
-/** Returns the work that follows from the arguments alone: a command may hash, parse or compare any of them. */
+/**
+ * Returns the work that follows from the arguments alone: a command may hash, parse or compare any of them.
+ */
 export function argumentWork(args: readonly string[]): number {
   let bytes = args.length * ARGUMENT_OVERHEAD_BYTES;
   for (let index = 0; index < args.length; index += 1) bytes += (args[index] as string).length;
@@ -140,7 +143,7 @@ export function refuseArguments(
 /** Returns the maximum number of keys in a logged command, for cluster versions that have this limit. */
 export function loggedKeysMax(agreedVersion: number): number {
   if (agreedVersion >= SINCE.largeRequests) return COMMAND_KEYS_MAX;
-  return agreedVersion < SINCE.moreKeys ? OLDER_LOGGED_KEYS_MAX : LOGGED_KEYS_MAX;
+  return agreedVersion < SINCE.moreKeys ? OLDER_LOGGED_KEYS.version2 : OLDER_LOGGED_KEYS.version3;
 }
 
 /** Returns an error if the command names more than `keysMax` keys. */

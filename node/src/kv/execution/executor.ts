@@ -1,7 +1,7 @@
 /** Executes commands: it checks them, gives each the scope that it has declared, and pauses long ones. */
 import assert from 'node:assert/strict';
 import { SINCE } from '../../paxos/cluster-version.ts';
-import type { Reply } from '../../redis/reply.ts';
+import type { ErrorReply, Reply } from '../../redis/reply.ts';
 import type { Effects } from '../database/changes/effects.ts';
 import type { DatabaseStorage } from '../database/storage.ts';
 import {
@@ -11,7 +11,9 @@ import {
   refuseArguments,
   type Walk,
 } from '../declaration/command.ts';
-import { COST_AT_ONCE_MAX, READ_COST_MAX, STEP_COST, WRITE_COST_MAX } from '../limits.ts';
+import { STEP_COST } from '../limits.ts';
+import { OLDER_COSTS } from '../older-limits.ts';
+import { hasBudgets, refuseMemory } from '../work/budgets.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import type { NestedExecutor, StoreScope } from '../scope/store-scope.ts';
 import { LongWork, refuseCost, runAtOnce } from '../work/long-work.ts';
@@ -31,6 +33,8 @@ type Begun = Reply | PausedRead | PausedWrite;
 
 export class Executor implements NestedExecutor {
   readonly #store: ExecutorScope;
+  /** The temporary memory of all paused reads. */
+  #pausedBytes = 0;
 
   constructor(store: ExecutorScope) {
     this.#store = store;
@@ -94,13 +98,13 @@ export class Executor implements NestedExecutor {
     return walk(this.#store.keyspace, args);
   }
 
-  executeWithin(code: number, args: readonly string[], context: Context, costMax = COST_AT_ONCE_MAX): Reply {
+  executeWithin(code: number, args: readonly string[], context: Context): Reply {
     const { state, work } = this.#store;
     const command = knownCommand(code);
     work.charge(1);
     return (
       refuseArguments(command, args.length, state.agreedVersion) ??
-      (this.#perform(command, args, context, false, costMax) as Reply)
+      (this.#perform(command, args, context, false) as Reply)
     );
   }
 
@@ -110,13 +114,7 @@ export class Executor implements NestedExecutor {
     this.#noteExecuted(knownCommand(served.code), served.args, reply);
   }
 
-  #perform(
-    command: Command,
-    args: readonly string[],
-    context: Context,
-    mayPause: boolean,
-    costMax = COST_AT_ONCE_MAX,
-  ): Begun {
+  #perform(command: Command, args: readonly string[], context: Context, mayPause: boolean): Begun {
     const store = this.#store;
     // `command` and `storeCommand` guarantee that the function accepts the scope that they name.
     const scope = (command.scope === 'keyspace' ? store.keyspace : store) as never;
@@ -125,8 +123,10 @@ export class Executor implements NestedExecutor {
     try {
       let reply = command.execute(scope, args, context);
       if (reply instanceof LongWork) {
-        if (mayPause && reply.cost > STEP_COST) return this.#pause(command, args, reply);
-        reply = refuseCost(store.keyspace, reply.cost, costMax) ?? runAtOnce(reply.steps);
+        const refusal = this.#refuseMemory(reply);
+        if (refusal === undefined && mayPause && this.#shouldPause(command, reply))
+          return this.#pause(command, args, reply);
+        reply = refusal ?? refuseCost(store.keyspace, reply.cost) ?? runAtOnce(store.keyspace, reply.steps);
       }
       this.#noteExecuted(command, args, reply);
       return reply;
@@ -151,16 +151,33 @@ export class Executor implements NestedExecutor {
     );
   }
 
+  /** A new collection counts against the memory budget only as far as it exceeds the quota. */
+  #refuseMemory({ heldBytes, storedBytes }: LongWork): ErrorReply | undefined {
+    const { keyspace, quota } = this.#store;
+    return refuseMemory(keyspace, heldBytes + Math.max(0, storedBytes - (quota.roomBytes ?? Infinity)));
+  }
+
+  /** Paused reads share one memory budget. A read that does not fit beside them runs without a pause. */
+  #shouldPause(command: Command, { cost, heldBytes }: LongWork): boolean {
+    const { keyspace, units } = this.#store;
+    if (cost <= STEP_COST) return false;
+    if (command.access !== 'read' || !hasBudgets(keyspace)) return true;
+    return this.#pausedBytes + heldBytes <= units.memoryBudgetBytes;
+  }
+
   #pause(command: Command, args: readonly string[], work: LongWork): Begun {
     const { keyspace, storage, state } = this.#store;
     const isRead = command.access === 'read';
-    const refusal = refuseCost(keyspace, work.cost, isRead ? READ_COST_MAX : WRITE_COST_MAX);
+    const refusal = refuseCost(keyspace, work.cost, isRead ? OLDER_COSTS.read : OLDER_COSTS.write);
     if (refusal !== undefined) return refusal;
     const { pageHistory } = storage.records;
     if (isRead) {
       // The keys count as read now, although the elements follow later.
       this.#noteExecuted(command, args, null);
-      return new PausedRead(work, pageHistory, state.revision);
+      this.#pausedBytes += work.heldBytes;
+      return new PausedRead(work, keyspace, pageHistory, state.revision, () => {
+        this.#pausedBytes -= work.heldBytes;
+      });
     }
     return new PausedWrite(work, pageHistory, state.revision, (reply) => {
       this.#noteExecuted(command, args, reply);

@@ -1,7 +1,9 @@
 /** A long command between two of its steps: see `work/long-work.ts`. */
 import type { PageHistory } from '../collections/pages/page-history.ts';
-import { COST_AT_ONCE_MAX } from '../limits.ts';
-import { type LongWork, type ReplyPart, runAtOnce, type Steps, tooCostly } from '../work/long-work.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
+import { OLDER_COSTS, olderTooCostly } from '../older-limits.ts';
+import { hasBudgets } from '../work/budgets.ts';
+import { type LongWork, type ReplyPart, runAtOnce, type Steps } from '../work/long-work.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import { ErrorReply, type Reply } from '../../redis/reply.ts';
 
@@ -17,8 +19,18 @@ export class PausedRead {
   readonly #steps: Steps;
   readonly #history: PageHistory;
   readonly #moment: number;
+  readonly #keyspace: Keyspace;
+  #onClose: (() => void) | undefined;
 
-  constructor({ cost, steps }: LongWork, history: PageHistory, revision: number) {
+  constructor(
+    { cost, steps }: LongWork,
+    keyspace: Keyspace,
+    history: PageHistory,
+    revision: number,
+    onClose: () => void,
+  ) {
+    this.#keyspace = keyspace;
+    this.#onClose = onClose;
     this.cost = cost;
     this.#steps = withRefusals(steps);
     this.#history = history;
@@ -26,7 +38,10 @@ export class PausedRead {
   }
 
   next(): IteratorResult<ReplyPart | undefined, Reply> {
-    if (!this.#history.isOpen(this.#moment)) return { done: true, value: TOO_MANY_CHANGES };
+    if (!this.#history.isOpen(this.#moment)) {
+      this.close();
+      return { done: true, value: TOO_MANY_CHANGES };
+    }
     const result = this.#history.at(this.#moment, () => this.#step());
     if (result.done === true) this.close();
     return result;
@@ -43,14 +58,18 @@ export class PausedRead {
 
   /** Finishes the read for a caller that cannot take steps. */
   atOnce(): Reply {
-    if (this.cost <= COST_AT_ONCE_MAX) return runAtOnce(this);
+    const isAllowed = hasBudgets(this.#keyspace) || this.cost <= OLDER_COSTS.atOnce;
+    const reply = isAllowed ? runAtOnce(this.#keyspace, this) : olderTooCostly(this.cost, OLDER_COSTS.atOnce);
     this.close();
-    return tooCostly(this.cost, COST_AT_ONCE_MAX);
+    return reply;
   }
 
   /** Must be called if the read is abandoned before its end. */
   close(): void {
+    if (this.#onClose === undefined) return;
     this.#history.close(this.#moment);
+    this.#onClose();
+    this.#onClose = undefined;
   }
 }
 

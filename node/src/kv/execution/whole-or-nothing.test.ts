@@ -56,12 +56,12 @@ function messageOf(reply: Reply): string {
 
 /** Has values that are close to the limits of single commands. */
 function filled(): Caller {
-  const caller = new Caller();
+  const caller = new Caller().setWorkBudget(100_000_000);
+  caller.words('SADD', 'set', ...repeated(5_000, String));
   caller.words('SET', 'live', 'old');
   caller.words('SET', 'long', 'x'.repeat(8 * MIB));
   for (let part = 0; part < 10; part += 1) {
     caller.words('RPUSH', 'list', ...repeated(27_000, String));
-    caller.words('MSET', ...repeated(12_000, (index) => `k${part}.${index}`));
   }
   return caller;
 }
@@ -73,12 +73,10 @@ const OVER_A_LIMIT: readonly (readonly [Words, RegExp])[] = [
   [['BITFIELD', 'other', 'SET', 'u8', String(2 ** 26), '1'], /bit offset/],
   [['BITOP', 'OR', 'other', ...repeated(5, () => 'long')], /source values are too long/],
   [['MGET', ...repeated(9, () => 'long')], /reply is too large/],
-  [['KEYS', '*'], /KEYS in a transaction/],
   [['SCAN', '0', 'MATCH', 'x'.repeat(5_000)], /pattern is longer/],
-  [['SORT', 'list'], /SORT sorts at most/],
-  [['LPOP', 'list', '270000'], /too many elements/],
-  [['DUMP', 'list'], /too large/],
-  [['PFCOUNT', ...repeated(513, String)], /too many keys/],
+  [['SORT', 'list'], /memory budget/],
+  [['SUNION', ...repeated(30, () => 'set')], /raise work-budget/],
+  [['PFCOUNT', ...repeated(7_000, String)], /raise work-budget/],
 ];
 
 test('a command over its own limit rolls back its transaction or script, also through pcall', () => {
@@ -171,6 +169,7 @@ test('after PXKV.ROLLBACKONERROR any error rolls back the transaction', () => {
 test('an XCLAIM that cannot claim all its entries rolls back its transaction', () => {
   const caller = new Caller();
   const ids = repeated(3_000, (index) => `1-${index + 1}`);
+  send(caller, { code: INTERNAL.scriptMemory, args: [String(MIB)] });
   caller.call('XGROUP CREATE s g 0 MKSTREAM');
   for (const id of ids) caller.call(`XADD s ${id} f v`);
   for (let reads = 0; reads < 3; reads += 1) caller.call('XREADGROUP GROUP g a COUNT 1000 STREAMS s >');
@@ -178,7 +177,10 @@ test('an XCLAIM that cannot claim all its entries rolls back its transaction', (
     ['XCLAIM', 's', 'g', 'b', '0', ...ids],
     ['XGROUP', 'DELCONSUMER', 's', 'g', 'a'],
   ];
-  assert.match(messageOf(send(caller, transaction(takeOver))), /changed nothing.*XCLAIM claims at most/);
+  assert.match(
+    messageOf(send(caller, transaction(takeOver))),
+    /changed nothing.*XCLAIM exceed the memory budget/,
+  );
   assert.deepEqual(caller.call('XPENDING s g'), [3_000, '1-1', '1-3000', [['a', '3000']]]);
 });
 
@@ -197,11 +199,14 @@ test('expiring and deleting values does not count against the memory budget', ()
 });
 
 test('a transaction that needs too much work, or too much memory, changes nothing', () => {
-  const caller = new Caller();
+  const caller = new Caller().setWorkBudget(40_000_000);
   caller.words('SET', 'long', 'x'.repeat(4 * MIB));
   send(caller, { code: INTERNAL.scriptMemory, args: [String(1024 * MIB)] });
   const copies = repeated(1_000, () => ['COPY', 'long', 'copy', 'REPLACE']);
-  assert.match(messageOf(send(caller, transaction(copies))), /changed nothing.*work limit after \d+ of 1000/);
+  assert.match(
+    messageOf(send(caller, transaction(copies))),
+    /changed nothing.*work-budget after \d+ of 1000/,
+  );
   send(caller, { code: INTERNAL.scriptMemory, args: [String(64 * MIB)] });
   const reads = [['SET', 'a', '1'], ...repeated(150, () => ['GET', 'long'])];
   assert.match(messageOf(send(caller, transaction(reads))), /changed nothing.*memory budget/);

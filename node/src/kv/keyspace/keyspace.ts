@@ -103,6 +103,8 @@ export interface AtomicUnitLimits {
   readonly rollsBackAtLimit: boolean;
   /** The memory that one transaction or script may use. It is the same on every replica. */
   readonly memoryBudgetBytes: number;
-  /** The part of the budget that earlier commands of the transaction hold. */
+  /** The part of the budget that the script and the earlier commands of the transaction hold. */
   readonly heldBytes: number;
+  /** What the script has left of the work budget. Outside of a script it is the whole budget. */
+  readonly stepsLeft: number;
 }

@@ -10,6 +10,8 @@ export interface ScriptHost {
   readonly affordableBytes: number;
   /** Is told how much memory a script of the log is taking. */
   readonly onFootprint?: FootprintListener;
+  /** A script or a transaction of the log has done this much work, which a replay would repeat. */
+  readonly onWork?: (units: number) => void;
   /** A script has ended or has been compiled, and no longer needs this much memory. */
   readonly onGarbage?: ((bytes: number) => void) | undefined;
 }
@@ -20,10 +22,15 @@ export class ScriptEnvironment {
   onLog: ((text: string) => void) | undefined;
   /** Whether the outermost command is a read, which only this replica executes. The executor sets it. */
   isReading = true;
+  /** See `scripts/runaways.ts`. It is set only until the end of the current command. */
+  unrecordedRunaway: { readonly name: string; readonly steps: number } | undefined;
+  /** The read-only scripts that this replica has throttled: see `scripts/runaways.ts`. */
+  throttledReads: string | undefined;
   #runaways = 0;
 
   /**
-   * The number of scripts in the current batch that have exhausted their budget. It does not apply to reads.
+   * The number of scripts in the current batch that have exhausted their budget. Only version 3 uses it, and
+   * not for reads.
    */
   get runaways(): number {
     return this.isReading ? 0 : this.#runaways;

@@ -49,7 +49,7 @@ export interface AdmissionChecks {
 
 export interface NestedExecutor {
   /** Executes a command as part of the current one, without pausing. Their changes share one revision. */
-  executeWithin(code: number, args: readonly string[], context: Context, costMax?: number): Reply;
+  executeWithin(code: number, args: readonly string[], context: Context): Reply;
   /** Records that a blocking command has been served, so that it causes its keyspace notifications. */
   noteServed(code: number, args: readonly string[], reply: Reply): void;
 }

@@ -50,7 +50,7 @@ export function luaOfReply(reply: Reply, protocol: ScriptProtocol): LuaValue {
 }
 
 /** A short field may be a substring of a page with a large value, for which the script has not paid. */
-function detached(text: string): string {
+export function detached(text: string): string {
   // To take a substring of a concatenation, V8 first copies its parts into one new string.
   return text.length < SLICE_LENGTH_MIN ? text : ` ${text}`.slice(1);
 }

@@ -13,7 +13,7 @@ import { ErrorReply, limitError } from '../../redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { CompiledChunks, refuseLength, TooComplex } from './compiled-chunks.ts';
 import { FUNCTION_GLOBALS, type FunctionInfo, runBody } from './library-body.ts';
-import { COMPILED_BYTES, FUNCTIONS_MAX, LIBRARIES_BYTES_MAX } from './limits.ts';
+import { COMPILED_BYTES, FUNCTIONS_MAX, LIBRARIES_BYTES_MAX, LOAD_STEPS_MAX } from './limits.ts';
 import { errorText, excessText, runningClient, type Script, withinBudget } from './run-script.ts';
 import { LimitReached, ScriptClient } from './script-client.ts';
 import { parseLibraryName } from './shebang.ts';
@@ -28,6 +28,9 @@ export interface Library {
 export type LoadPolicy = 'APPEND' | 'REPLACE' | 'FLUSH';
 
 const NOT_FOUND = new ErrorReply('ERR Function not found');
+/** All loads count as one script when they run away. No function can have this name. */
+const LOADER = { name: 'FUNCTION LOAD', globals: FUNCTION_GLOBALS, stepsMax: LOAD_STEPS_MAX };
+
 const NO_ROOM = limitError(
   `ERR the libraries are too large: the limit is ${FUNCTIONS_MAX} functions and ${LIBRARIES_BYTES_MAX} bytes in all, remove some with FUNCTION DELETE`,
 );
@@ -60,7 +63,7 @@ export function addLibraries(
   if (codes.length > FUNCTIONS_MAX || bytes > LIBRARIES_BYTES_MAX) return NO_ROOM;
   store.work.charge(bytes / COMPILED_BYTES);
   const client = new ScriptClient(store, context, true, undefined);
-  const added = withinBudget(client, FUNCTION_GLOBALS, context.random, () => loadAll(codes));
+  const added = withinBudget(client, LOADER, context, () => loadAll(codes));
   if (added instanceof BudgetExceeded)
     return limitError(`ERR FUNCTION LOAD timeout: the library ${excessText(added)}`);
   if (added instanceof ErrorReply) return added;

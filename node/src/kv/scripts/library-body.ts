@@ -3,7 +3,7 @@
  * each `FCALL`: local variables that lived on between calls would be missing on a replica that starts from a
  * snapshot.
  */
-import { spendSteps } from '../../lua/budget.ts';
+import { keepAllocated, spendSteps } from '../../lua/budget.ts';
 import { call } from '../../lua/calls.ts';
 import { toText } from '../../lua/numbers.ts';
 import type { Chunk } from '../../lua/compiler/compiler.ts';
@@ -77,6 +77,7 @@ function register(args: LuaValue[]): Results {
   const name = registration.name.toLowerCase();
   if (registered.has(name)) raise('ERR Function already exists in the library');
   registered.set(name, registration);
+  keepAllocated();
   return NO_RESULTS;
 }
 

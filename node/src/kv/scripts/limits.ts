@@ -5,25 +5,10 @@
 
 const MIB = 1024 * 1024;
 
-/**
- * The steps of one script, including its commands. They take 0.1 to 0.4 s, and a leader is presumed dead
- * after 0.6 s. A script that exceeds the limit gets `ERR` and is rolled back.
- */
-export const SCRIPT_STEPS_MAX = 40_000_000;
-
-/**
- * The memory that one script may allocate, add to the data and hold for rollback. A script that exceeds the
- * limit gets `ERR` and is rolled back.
- */
-export const SCRIPT_MEMORY_BYTES_MAX = 256 * MIB;
-
 /** The memory budget until the log has set one. It is what a replica with 256 MiB of memory can afford. */
 export const SCRIPT_BUDGET_BYTES_DEFAULT = 32 * MIB;
 
-/**
- * The highest memory budget: enough for `SCRIPT_MEMORY_BYTES_MAX` with its overhead, and to compile the
- * longest script.
- */
+/** The highest memory budget. A script cannot reach the largest array or map of V8 within it. */
 export const SCRIPT_BUDGET_BYTES_MAX = 1024 * MIB;
 
 /** One unit of `WorkMeter` takes as long as this many steps. */
@@ -61,6 +46,12 @@ export const FUNCTIONS_MAX = 4096;
  * returns `ERR`.
  */
 export const LIBRARIES_BYTES_MAX = MIB / 2;
+
+/**
+ * The steps of loading libraries, whose bodies run again for each call. Redis allows 0.5 s. Exceeding the
+ * limit returns `ERR`.
+ */
+export const LOAD_STEPS_MAX = 40_000_000;
 
 /** The nesting depth of a script's result, which may be cyclic. Deeper tables are replaced with `ERR`. */
 export const RESULT_DEPTH_MAX = 128;

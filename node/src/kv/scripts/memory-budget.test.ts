@@ -61,14 +61,12 @@ describe('the memory budget of scripts', () => {
     assert.deepEqual([copy.units.memoryBudgetBytes, copy.quota.usedBytes], [64 * MIB, 0]);
   });
 
-  it('allows at its highest what version 3 allows, to the byte', () => {
+  it('is 256 MiB of allocations in version 3, to the byte', () => {
     const older = new BudgetCaller();
     older.store.state.agreedVersion = 3;
-    for (const caller of [older, new BudgetCaller().agree(1024)]) {
-      // The string has a header of 32 bytes, and the result takes 24.
-      assert.equal(typeof caller.run(fills(56)), 'number');
-      assertError(caller.run(fills(55)), /budget of 268435456 bytes/);
-    }
+    // The string has a header of 32 bytes, and the result takes 24.
+    assert.equal(typeof older.run(fills(56)), 'number');
+    assertError(older.run(fills(55)), /budget of 268435456 bytes/);
   });
 
   for (const version of [3, 4]) {
@@ -81,6 +79,53 @@ describe('the memory budget of scripts', () => {
       assertError(caller.words('EVALSHA_RO', sha1(TAKES_40_MIB), '0'), /budget of 16777216 bytes/);
     });
   }
+
+  it('gets back the garbage of loops', () => {
+    const caller = new BudgetCaller().agree(8);
+    caller.words('SET', 'k', 'x'.repeat(100_000));
+    for (const loop of [
+      "for i = 1, 1000 do local value = redis.call('GET', 'k') n = n + 1 end",
+      "while n < 1000 do local t = cjson.decode('[' .. ('1,'):rep(1000) .. '1]') n = n + 1 end",
+      "repeat n = n + #{('x'):rep(1e5) .. 'y'} until n == 1000",
+      "for _ in ipairs({('x'):rep(1000):byte(1, -1)}) do for j = 1, 10 do local s = ('x'):rep(1e4) end n = n + 1 end",
+    ])
+      assert.equal(caller.run(`local n = 0 ${loop} return n`), 1000, loop);
+  });
+
+  it('does not get back what a loop keeps', () => {
+    for (const keeps of [
+      't[i] = s',
+      't = {t, s}',
+      'rawset(t, i, s)',
+      'table.insert(t, s)',
+      'text = text .. s',
+      'setmetatable(t, {getmetatable(t), s})',
+      'setfenv(push, {getfenv(push), s})',
+      'tostring({s})',
+      'push(s)',
+      'coroutine.resume(holder, s)',
+      "redis.call('PUBLISH', 'c', s)",
+    ]) {
+      const script = `local t, text = {}, ''
+        local function push(s) t = {t, s} end
+        local function hold(s) hold(coroutine.yield()) return s end
+        local holder = coroutine.create(hold)
+        for i = 1, 100 do local s = ('x'):rep(1e5) ${keeps} end`;
+      assertError(new BudgetCaller().agree(8).run(script), /budget of 8388608 bytes/);
+    }
+    const chain =
+      "local n = 0 for t in function(_, t) n = n + 1 return n < 100 and {t, ('x'):rep(1e5)} or nil end do end";
+    assertError(new BudgetCaller().agree(8).run(chain), /budget of 8388608 bytes/);
+  });
+
+  it('counts the data that a script adds only beyond the quota', () => {
+    const caller = new BudgetCaller().agree(8);
+    const script = "for i = 1, 20 do redis.call('SETRANGE', i, 1e6, 'x') end return 1";
+    caller.store.state.growth = { quotaBytes: 10 * MIB, diskFull: false };
+    assertError(caller.run(script), /budget of 8388608 bytes/);
+    caller.store.state.growth = { quotaBytes: 20 * MIB, diskFull: false };
+    assert.equal(caller.run(script), 1);
+  });
 
   it('limits compiling, whether or not this process has compiled the text before', () => {
     const script = `${LONG_BODY} -- not yet in the cache`;
@@ -148,6 +193,22 @@ describe('the memory that a script holds', () => {
       100,
       "redis.call('HKEYS', 'h')",
       "redis.call('HSET', 'h', ('f'):rep(20), ('x'):rep(1e5))",
+    ],
+    [
+      'arguments that are parts of garbage',
+      1,
+      'f()',
+      "local function f() for j = 1, 200 do redis.call('PUBLISH', 'c', (j .. ('x'):rep(1e5)):sub(1, 20)) end return 1 end",
+    ],
+    [
+      'variables of past iterations',
+      1,
+      'f(30)',
+      `local function f(n)
+         for j = 1, 6 do ${[1, 2, 3, 4, 5, 6].map((j) => `if j == ${j} then local ${'_, '.repeat(6 - j)}s = ${'0, '.repeat(6 - j)}('x'):rep(1e5):upper() end`).join(' ')} end
+         if n > 0 then f(n - 1) else redis.log(2, '') end
+         return 1
+       end`,
     ],
     ['messages', 10_000, "redis.call('PUBLISH', 'c', 'm')"],
     ['writes', 10_000, "redis.call('RPUSH', 'l', i)"],

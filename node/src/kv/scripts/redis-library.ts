@@ -1,5 +1,5 @@
 /** The fields of the table `redis`. */
-import { spendOverhead, spendSteps } from '../../lua/budget.ts';
+import { spendHeld, spendOverhead, spendSteps } from '../../lua/budget.ts';
 import { LuaError } from '../../lua/call-stack.ts';
 import { toNumber, toText } from '../../lua/numbers.ts';
 import { type LuaValue, NO_RESULTS, type Results } from '../../lua/values.ts';
@@ -127,7 +127,7 @@ function log([first, ...parts]: LuaValue[]): Results {
   if (level < LOG_NOTICE) return NO_RESULTS;
   spendSteps(LOG_STEPS * parts.length);
   const text = parts.flatMap((part) => toText(part)?.slice(0, LOG_BYTES_MAX) ?? []).join(' ');
-  spendOverhead(LOG_LINE_BYTES + text.length);
+  spendHeld(LOG_LINE_BYTES + text.length);
   runningClient().store.scripts.onLog?.(text.slice(0, LOG_BYTES_MAX));
   return NO_RESULTS;
 }

@@ -3,7 +3,14 @@
  * are rolled back if the script exceeds one of the limits of PaxosKV.
  */
 import assert from 'node:assert/strict';
-import { budget, BudgetExceeded, footprintBytes, limits, spendOverhead } from '../../lua/budget.ts';
+import {
+  budget,
+  BudgetExceeded,
+  footprintBytes,
+  limits,
+  spendOverhead,
+  UNLIMITED,
+} from '../../lua/budget.ts';
 import { LuaError } from '../../lua/call-stack.ts';
 import { numberText } from '../../lua/numbers.ts';
 import { runLua } from '../../lua/run.ts';
@@ -14,10 +21,14 @@ import { isGrowthRefusal } from '../error-replies.ts';
 import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { oneLine, replyOfLua } from './conversions.ts';
-import { SCRIPT_MEMORY_BYTES_MAX, SCRIPT_STEPS_MAX, STEPS_PER_WORK } from './limits.ts';
+import { STEPS_PER_WORK } from './limits.ts';
 import { footprintBytesMax } from './memory-budget.ts';
 import { LimitReached, ScriptClient } from './script-client.ts';
 import type { ScriptFlag } from './shebang.ts';
+import { WORK_BUDGET_SETTING } from '../limits.ts';
+import { OLDER_AFTER_RUNAWAY, OLDER_BUDGET_DIVISORS, OLDER_SCRIPT_BUDGET } from '../older-limits.ts';
+import { hasBudgets, workBudget } from '../work/budgets.ts';
+import { allowedSteps, noteRunaway, recordRunaway, THROTTLED } from './runaways.ts';
 
 export interface Script {
   /** The SHA-1 of a script or the name of a function, as shown in errors. */
@@ -28,6 +39,8 @@ export interface Script {
   run(keys: LuaTable, args: LuaTable): Results;
 }
 
+type Budgeted = Pick<Script, 'name' | 'globals'> & { readonly stepsMax?: number };
+
 export interface Invocation {
   readonly keys: string[];
   readonly args: string[];
@@ -36,15 +49,6 @@ export interface Invocation {
 }
 
 const MAY_WRITE = new ErrorReply('ERR Can not execute a script with write flag using *_ro command.');
-const AFTER_RUNAWAY = limitError(
-  'BUSY a script just before this one ran out of its budget, which left too little for this one: it has changed nothing, try again',
-);
-
-/**
- * Later writes wait for a whole batch of the log, which may hold hundreds of runaway scripts. So each one
- * reduces the budget of the scripts after it. The smallest budget still suffices for fifty commands.
- */
-const BUDGET_DIVISORS = [1, 8, 64, 512] as const;
 
 let running: ScriptClient | undefined;
 
@@ -68,7 +72,7 @@ export function runScript(
     if (growthRefusal !== undefined) return growthRefusal;
   }
   const client = new ScriptClient(store, context, hasNoWrites || invocation.isReadOnly, growthRefusal);
-  const outcome = withinBudget(client, script.globals, context.random, (): Reply => {
+  const outcome = withinBudget(client, script, context, (): Reply => {
     const reply = replyOfRun(script, invocation, client);
     if (!(reply instanceof ErrorReply) || store.state.agreedVersion < SINCE.wholeUnits) return reply;
     // A script may handle these errors. If it fails after one of them, a limit has cut it or its transaction
@@ -80,7 +84,7 @@ export function runScript(
   });
   if (!(outcome instanceof BudgetExceeded)) return outcome;
   return limitError(
-    `ERR the script ${excessText(outcome)}: it has changed nothing, do the work in parts. script: ${script.name}`,
+    `ERR the script ${excessText(outcome)}: it has changed nothing, ${remedyText(store, outcome)}. script: ${script.name}`,
   );
 }
 
@@ -95,25 +99,27 @@ function replyOfRun(script: Script, { keys, args }: Invocation, client: ScriptCl
   }
 }
 
+/** `script.name` identifies the script if it runs away. `script.stepsMax` lowers its budget. */
 export function withinBudget<Result extends Reply | object>(
   client: ScriptClient,
-  globals: LuaTable,
-  random: number,
+  script: Budgeted,
+  { nowMs, random }: Context,
   body: () => Result,
 ): Result | ErrorReply | BudgetExceeded {
   const { store } = client;
-  const divisor = BUDGET_DIVISORS[Math.min(store.scripts.runaways, BUDGET_DIVISORS.length - 1)] as number;
-  const steps = SCRIPT_STEPS_MAX / divisor;
+  const { host, isReading } = store.scripts;
+  const { steps, bytes, wholeSteps } = budgetOf(store, script, nowMs);
   const settings = {
     steps,
-    bytes: SCRIPT_MEMORY_BYTES_MAX / divisor,
+    bytes,
     footprintBytes: footprintBytesMax(store),
-    onFootprint: store.scripts.isReading ? undefined : store.scripts.host.onFootprint,
+    onFootprint: isReading ? undefined : host.onFootprint,
+    reclaimsGarbage: hasBudgets(store.state),
     seed: Math.floor(random * 2 ** 31),
-    globals,
+    globals: script.globals,
   };
   let exceeded: BudgetExceeded | LimitReached | undefined;
-  let stepsLeft = 0;
+  let usedSteps = steps;
   let usedBytes = 0;
   running = client;
   const outcome = store.units.runScript(() => {
@@ -123,7 +129,7 @@ export function withinBudget<Result extends Reply | object>(
           spendOverhead(store.units.heldBytes);
           return body();
         } finally {
-          stepsLeft = Math.max(0, budget.steps);
+          usedSteps = steps - Math.max(0, budget.steps);
           usedBytes = footprintBytes();
         }
       });
@@ -134,12 +140,36 @@ export function withinBudget<Result extends Reply | object>(
     }
   });
   running = undefined;
-  store.scripts.host.onGarbage?.(usedBytes);
-  store.work.charge(Math.max(0, steps - stepsLeft - client.storeSteps) / STEPS_PER_WORK);
+  host.onGarbage?.(usedBytes);
+  store.work.charge(Math.max(0, usedSteps - client.storeSteps) / STEPS_PER_WORK);
+  if (!isReading && !store.units.isInTransaction) host.onWork?.(usedSteps / STEPS_PER_WORK);
   if (exceeded === undefined) return outcome as Result;
+  const isReduced = steps < wholeSteps;
+  if (!hasBudgets(store.state)) {
+    if (exceeded instanceof LimitReached) return rolledBack(exceeded.reply);
+    store.scripts.countRunaway();
+    return isReduced ? OLDER_AFTER_RUNAWAY : exceeded;
+  }
+  noteRunaway(store, script.name, usedSteps);
+  if (!store.units.isInTransaction) recordRunaway(store, nowMs);
   if (exceeded instanceof LimitReached) return rolledBack(exceeded.reply);
-  store.scripts.countRunaway();
-  return divisor === 1 ? exceeded : AFTER_RUNAWAY;
+  return isReduced && exceeded.resource === 'steps' ? THROTTLED : exceeded;
+}
+
+/** `steps` is less than `wholeSteps` after runaway scripts. */
+function budgetOf(
+  store: StoreScope,
+  { name, stepsMax = UNLIMITED }: Budgeted,
+  nowMs: number,
+): { steps: number; bytes: number; wholeSteps: number } {
+  if (hasBudgets(store.state)) {
+    const wholeSteps = Math.min(stepsMax, workBudget(store.keyspace));
+    return { steps: Math.min(stepsMax, allowedSteps(store, name, nowMs)), bytes: UNLIMITED, wholeSteps };
+  }
+  const { steps, bytes } = OLDER_SCRIPT_BUDGET;
+  const level = Math.min(store.scripts.runaways, OLDER_BUDGET_DIVISORS.length - 1);
+  const divisor = OLDER_BUDGET_DIVISORS[level] as number;
+  return { steps: steps / divisor, bytes: bytes / divisor, wholeSteps: steps };
 }
 
 function rolledBack(error: ErrorReply): ErrorReply {
@@ -147,8 +177,13 @@ function rolledBack(error: ErrorReply): ErrorReply {
   return limitError(`${error.limitText}. The script was rolled back and has changed nothing.`);
 }
 
-export function excessText({ resource, bytesMax }: BudgetExceeded): string {
-  return `ran out of its budget of ${resource === 'steps' ? `${SCRIPT_STEPS_MAX} steps` : `${bytesMax} bytes`}`;
+export function excessText({ resource, limit }: BudgetExceeded): string {
+  return `ran out of its budget of ${limit} ${resource === 'steps' ? 'steps' : 'bytes'}`;
+}
+
+function remedyText(store: StoreScope, { resource }: BudgetExceeded): string {
+  const isConfigurable = resource === 'steps' && hasBudgets(store.state);
+  return `do the work in parts${isConfigurable ? ` or raise ${WORK_BUDGET_SETTING} with CONFIG SET` : ''}`;
 }
 
 /** Returns the message of a Lua error, prefixed with an error code. */

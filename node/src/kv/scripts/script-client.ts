@@ -1,7 +1,7 @@
 /**
  * Stands in for a connection during one run of a script: it checks the script's commands and executes them.
  */
-import { spendBytes, spendOverhead, spendSteps, spendString } from '../../lua/budget.ts';
+import { budget, footprintBytes, spendBytes, spendHeld, spendSteps, spendString } from '../../lua/budget.ts';
 import type { LuaValue } from '../../lua/values.ts';
 import { refuseLongKey } from '../declaration/command-keys.ts';
 import { fitsArity, type Command, type Context } from '../declaration/command.ts';
@@ -13,8 +13,10 @@ import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { commandOverheadBytes } from './command-overhead.ts';
 import { CONNECTION_COMMANDS, connectionReply, NO_CODE, NOT_ALLOWED } from './connection-commands.ts';
-import type { ScriptProtocol } from './conversions.ts';
+import { detached, type ScriptProtocol } from './conversions.ts';
 import { STEPS_PER_WORK } from './limits.ts';
+import { hasBudgets, isOverWorkBudget } from '../work/budgets.ts';
+import { textBytes } from '../work/reply-size.ts';
 
 const NO_ARGUMENTS = new ErrorReply('ERR Please specify at least one argument for this redis lib call');
 const NOT_TEXT = new ErrorReply('ERR Lua redis lib command arguments must be strings or integers');
@@ -25,6 +27,8 @@ const READ_ONLY = new ErrorReply('ERR Write commands are not allowed from read-o
 const TOO_LARGE = limitError(`ERR the arguments of a command take at most ${2 * STRING_BYTES_MAX} bytes`);
 
 const ARGUMENT_STEPS = 20;
+/** The header of an argument that the store keeps. */
+const ARGUMENT_BYTES = 24;
 const ERROR_STEPS = 1500;
 const FRACTION_STEPS = 200;
 
@@ -74,6 +78,8 @@ export class ScriptClient {
    * finish.
    */
   #growthRefusal: ErrorReply | undefined;
+  /** The data may grow to this size without counting against the memory budget. */
+  #paidDataBytes: number;
 
   constructor(
     store: StoreScope,
@@ -90,6 +96,7 @@ export class ScriptClient {
     };
     this.#isReadOnly = isReadOnly;
     this.#growthRefusal = growthRefusal;
+    this.#paidDataBytes = store.quota.usedBytes + (store.quota.roomBytes ?? 0);
   }
 
   /** `words` are the name of a command and its arguments. */
@@ -111,7 +118,7 @@ export class ScriptClient {
     return (
       this.#refuse(callable, args) ??
       refuseSize(callable.command, args, bytes) ??
-      this.#execute(callable, args)
+      this.#execute(callable, args, bytes)
     );
   }
 
@@ -137,6 +144,8 @@ export class ScriptClient {
       bytes += text.length;
     }
     spendString(bytes);
+    // The store keeps arguments until the script ends, and they must not keep a longer string alive.
+    for (let index = 0; index < args.length; index += 1) args[index] = detached(args[index] as string);
     // A command may parse any argument, or change its case.
     spendSteps(bytes);
     return { callable: this.#find(name), args, bytes };
@@ -167,7 +176,7 @@ export class ScriptClient {
     return command.grows ? this.#growthRefusal : command.refuseInScript?.(args);
   }
 
-  #execute({ command }: Callable, args: readonly string[]): Reply {
+  #execute({ command }: Callable, args: readonly string[], argumentBytes: number): Reply {
     const { store } = this;
     const context = this.#context;
     if (command.code === NO_CODE) return connectionReply(command.name, args);
@@ -175,15 +184,30 @@ export class ScriptClient {
     context.random = nextRandom(context.random);
     const bytes = store.quota.usedBytes;
     const { undoBytes } = store.units;
+    const isOlder = !hasBudgets(store.state);
+    if (!isOlder) store.units.noteScriptUse(footprintBytes(), budget.steps);
     const workBefore = store.work.counted;
     const reply = store.executor.executeWithin(command.code, args, context);
     const work = store.work.counted - workBefore;
     const steps = Math.ceil((work + 2 * Math.max(0, work - SIMPLE_WORK)) * STEPS_PER_WORK);
     this.storeSteps += work * STEPS_PER_WORK;
     spendSteps(steps * command.scriptStepFactor);
-    spendBytes(Math.max(0, store.quota.usedBytes - bytes) + store.units.undoBytes - undoBytes);
-    spendOverhead(commandOverheadBytes(command, work));
+    if (isOlder) spendBytes(Math.max(0, store.quota.usedBytes - bytes) + store.units.undoBytes - undoBytes);
+    else {
+      // A command that was refused for the steps that are left ends the script like the budget itself.
+      if (isOverWorkBudget(reply)) spendSteps(budget.steps + 1);
+      const replyBytes = command.access === 'read' ? 0 : textBytes(reply);
+      const keptBytes = argumentBytes + replyBytes + store.units.undoBytes - undoBytes + this.#unpaidGrowth();
+      spendHeld(commandOverheadBytes(command, args.length) + ARGUMENT_BYTES * args.length + keptBytes);
+    }
     return reply;
+  }
+
+  /** Returns by how much the last command has grown the data beyond the quota and its earlier peak. */
+  #unpaidGrowth(): number {
+    const bytes = Math.max(0, this.store.quota.usedBytes - this.#paidDataBytes);
+    this.#paidDataBytes += bytes;
+    return bytes;
   }
 }
 

@@ -4,7 +4,8 @@
  * snapshots and of backups.
  */
 import { SINCE } from '../../paxos/cluster-version.ts';
-import { SCRIPT_BUDGET_BYTES_DEFAULT, SCRIPT_MEMORY_BYTES_MAX } from '../scripts/limits.ts';
+import { SCRIPT_BUDGET_BYTES_DEFAULT } from '../scripts/limits.ts';
+import { OLDER_SCRIPT_BUDGET } from '../older-limits.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { LIMIT_PREFIX } from './definitions.ts';
 
@@ -19,7 +20,7 @@ export function loggedScriptMemory({ definitions }: ClusterState): number | unde
 
 /** The memory that one script may use. It is the same on every replica, and fixed in version 3. */
 export function agreedScriptMemory(state: ClusterState): number {
-  if (state.agreedVersion < SINCE.scriptMemory) return SCRIPT_MEMORY_BYTES_MAX;
+  if (state.agreedVersion < SINCE.scriptMemory) return OLDER_SCRIPT_BUDGET.bytes;
   return loggedScriptMemory(state) ?? SCRIPT_BUDGET_BYTES_DEFAULT;
 }
 

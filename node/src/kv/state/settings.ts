@@ -7,6 +7,7 @@ import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ReadonlyDefinitions } from './definitions.ts';
 import { NOTIFY_SETTING, parseEventClasses } from './event-classes.ts';
 import { parseInteger } from '../../redis/integer.ts';
+import { WORK_BUDGET_DEFAULT, WORK_BUDGET_MAX, WORK_BUDGET_MIN, WORK_BUDGET_SETTING } from '../limits.ts';
 
 export interface Setting {
   /**
@@ -22,25 +23,30 @@ export interface Setting {
 /** An entry of the slow log or of `ACL LOG` takes up to 5 KiB. */
 const LOG_ENTRIES_MAX = 10_000;
 
-export const SETTINGS: ReadonlyMap<string, Setting> = settingsSince(SINCE.settings, [
-  ['acllog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
-  ['latency-monitor-threshold', integer(0)],
-  [NOTIFY_SETTING, { initial: '', parse: parseEventClasses }],
-  ['slowlog-log-slower-than', integer(10_000, -1)],
-  ['slowlog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
-  ['stream-node-max-entries', integer(100)],
-  ['tracking-table-max-keys', integer(1_000_000)],
-  // These tune Redis internals. They are stored and shown for programs that set them, but have no effect.
-  ['busy-reply-threshold', integer(5000)],
-  ['hash-max-listpack-entries', integer(128)],
-  ['hash-max-listpack-value', integer(64)],
-  ['list-compress-depth', integer(0)],
-  ['list-max-listpack-size', integer(-2, -(2 ** 31))],
-  ['set-max-intset-entries', integer(512)],
-  ['set-max-listpack-entries', integer(128)],
-  ['set-max-listpack-value', integer(64)],
-  ['zset-max-listpack-entries', integer(128)],
-  ['zset-max-listpack-value', integer(64)],
+export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
+  ...settingsSince(SINCE.settings, [
+    ['acllog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
+    ['latency-monitor-threshold', integer(0)],
+    [NOTIFY_SETTING, { initial: '', parse: parseEventClasses }],
+    ['slowlog-log-slower-than', integer(10_000, -1)],
+    ['slowlog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
+    ['stream-node-max-entries', integer(100)],
+    ['tracking-table-max-keys', integer(1_000_000)],
+    // These tune Redis internals. They are stored and shown for programs that set them, but have no effect.
+    ['busy-reply-threshold', integer(5000)],
+    ['hash-max-listpack-entries', integer(128)],
+    ['hash-max-listpack-value', integer(64)],
+    ['list-compress-depth', integer(0)],
+    ['list-max-listpack-size', integer(-2, -(2 ** 31))],
+    ['set-max-intset-entries', integer(512)],
+    ['set-max-listpack-entries', integer(128)],
+    ['set-max-listpack-value', integer(64)],
+    ['zset-max-listpack-entries', integer(128)],
+    ['zset-max-listpack-value', integer(64)],
+  ]),
+  ...settingsSince(SINCE.budgets, [
+    [WORK_BUDGET_SETTING, integer(WORK_BUDGET_DEFAULT, WORK_BUDGET_MIN, WORK_BUDGET_MAX)],
+  ]),
 ]);
 
 /** Names of older versions of Redis. */

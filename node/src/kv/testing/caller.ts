@@ -12,6 +12,12 @@ export class Caller {
     this.store = store;
   }
 
+  /** Runaway scripts take many seconds under the default. */
+  setWorkBudget(steps: number): this {
+    this.store.state.definitions.set('setting', 'work-budget', String(steps));
+    return this;
+  }
+
   /** Words between spaces; `''` is an empty one. */
   call(line: string): Reply {
     const [name = '', ...args] = line.split(' ').map((word) => (word === "''" ? '' : word));

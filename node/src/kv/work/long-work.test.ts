@@ -61,7 +61,7 @@ describe('commands in steps', () => {
         change();
         return read.next();
       };
-      assert.deepEqual(runAtOnce({ next }), expected, line);
+      assert.deepEqual(runAtOnce(client.store.keyspace, { next }), expected, line);
     }
     assert.ok(changes > 150);
   });
@@ -88,8 +88,9 @@ describe('commands in steps', () => {
     assert.deepEqual(client.call('LRANGE to 0 -1'), client.call('LRANGE long 0 -1'));
   });
 
-  it('are refused before they begin when they cost too much, sooner in a transaction', () => {
+  it('are refused before they begin when they cost too much in version 3, sooner in a transaction', () => {
     const client = filled();
+    client.store.state.agreedVersion = 3;
     const { revision } = client.store.state;
     assertError(begin(client, `SUNIONSTORE to${' set'.repeat(100)}`), /^ERR too many elements.* 2097152;/);
     assertError(begin(client, `SUNION${' set'.repeat(400)}`), /^ERR too many elements.* 16777216;/);

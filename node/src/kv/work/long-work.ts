@@ -2,12 +2,15 @@
  * Commands whose work grows with a collection run in steps, and yield to the event loop between them. Such a
  * command opens its collections, declares its cost, and returns a generator. A read sees the collections as
  * they were when it started. A write saves them in its last step, and is invisible until then. In a
- * transaction or a script, all steps run without yielding, under a lower limit.
+ * transaction or a script, all steps run without yielding.
  */
-import { COST_AT_ONCE_MAX, REPLY_BYTES_MAX, STEP_COST } from '../limits.ts';
+import { REPLY_BYTES_MAX, STEP_COST } from '../limits.ts';
+import { OLDER_COSTS, olderTooCostly } from '../older-limits.ts';
+import { hasBudgets, HEAP_BYTES, overWorkBudget, refuseMemory } from './budgets.ts';
 import { ErrorReply, limitError, MapReply, PairsReply, type Reply, SetReply } from '../../redis/reply.ts';
-import { refuseOverBudget } from './reply-size.ts';
+import { refuseOverBudget, textBytes } from './reply-size.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
+import { noteProgress } from '../../liveness/progress-counter.ts';
 
 /**
  * The cost per element of a sequential read, a lookup by name, an insertion or removal, and an insertion or
@@ -25,6 +28,9 @@ export const COST = {
 /** This much cost counts as one unit of work. */
 export const COST_OF_WORK = 16;
 
+/** One unit of cost takes as long as this many steps of a script. */
+const STEPS_PER_COST = 100;
+
 export const REPLY_TOO_LONG = limitError(
   `ERR the elements are too long for one reply, which has at most ${REPLY_BYTES_MAX} bytes: use several commands`,
 );
@@ -39,32 +45,40 @@ export class LongWork {
   /** The cost depends only on the data, so all replicas refuse the same commands. */
   readonly cost: number;
   readonly steps: Steps;
+  /** An upper estimate of the temporary memory that the steps need. */
+  readonly heldBytes: number;
+  /** An upper estimate of the size of the collection that the steps create. */
+  readonly storedBytes: number;
 
-  constructor(cost: number, steps: Steps) {
+  constructor(cost: number, steps: Steps, memory?: { heldBytes?: number; storedBytes?: number }) {
     this.cost = cost;
     this.steps = steps;
+    this.heldBytes = memory?.heldBytes ?? 0;
+    this.storedBytes = memory?.storedBytes ?? 0;
   }
 }
 
-/** Charges a cost, or returns an error if it exceeds `costMax`. */
+/** Charges a cost, or returns an error if it exceeds the work budget, or `olderMax` in earlier versions. */
 export function refuseCost(
   keyspace: Keyspace,
   cost: number,
-  costMax = COST_AT_ONCE_MAX,
+  olderMax: number = OLDER_COSTS.atOnce,
 ): ErrorReply | undefined {
-  if (cost > costMax) return tooCostly(cost, costMax);
+  if (!fitsBudget(keyspace, cost)) return overWorkBudget(keyspace);
+  if (cost > olderMax && !hasBudgets(keyspace)) return olderTooCostly(cost, olderMax);
   keyspace.chargeWork(cost / COST_OF_WORK);
   return undefined;
 }
 
-export function tooCostly(cost: number, costMax: number): ErrorReply {
-  return limitError(
-    `ERR too many elements: the command costs as much as reading ${Math.ceil(cost)}, and the limit here is ${costMax}; use several commands`,
-  );
+/** One step is always allowed, so most commands need not look the budget up. */
+export function fitsBudget(keyspace: Keyspace, cost: number): boolean {
+  return cost <= STEP_COST || !hasBudgets(keyspace) || cost * STEPS_PER_COST <= keyspace.atomicUnit.stepsLeft;
 }
 
-export function runAtOnce(steps: Pick<Steps, 'next'>): Reply {
+/** Takes all steps, and returns the whole reply if it fits the memory budget. */
+export function runAtOnce(keyspace: Keyspace, steps: Pick<Steps, 'next'>): Reply {
   const parts: ReplyPart[] = [];
+  let bytes = 0;
   for (;;) {
     const { done, value } = steps.next();
     if (done === true) {
@@ -72,13 +86,21 @@ export function runAtOnce(steps: Pick<Steps, 'next'>): Reply {
         ? value
         : joined([...parts, value as ReplyPart]);
     }
-    if (value !== undefined) parts.push(value);
+    // The whole cost was charged in advance.
+    noteProgress();
+    if (value === undefined) continue;
+    parts.push(value);
+    const elements = elementsOf(value);
+    const isNested = typeof elements[0] === 'object';
+    bytes += elements.length * (isNested ? HEAP_BYTES.pair : HEAP_BYTES.text) + textBytes(value);
+    const refusal = refuseMemory(keyspace, bytes);
+    if (refusal !== undefined) return refusal;
   }
 }
 
 function joined(parts: readonly ReplyPart[]): ReplyPart {
   const [first] = parts;
-  const elements = ([] as Reply[]).concat(...parts.map(elementsOf));
+  const elements = parts.flatMap(elementsOf);
   if (first instanceof SetReply) return new SetReply(elements);
   if (first instanceof MapReply) return new MapReply(elements as [Reply, Reply][]);
   return first instanceof PairsReply ? new PairsReply(elements as [Reply, Reply][]) : elements;

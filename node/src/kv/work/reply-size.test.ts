@@ -20,6 +20,12 @@ function filled(): Caller {
   return client;
 }
 
+/** The memory budget must not come before the limit of a reply. */
+function withAmpleMemory(client: Caller): Caller {
+  client.store.executor.execute(INTERNAL.scriptMemory, [String(2 ** 30)], client);
+  return client;
+}
+
 function isRefused(reply: Reply | undefined): boolean {
   return reply instanceof ErrorReply && /too (?:long|large)/.test(reply.message);
 }
@@ -30,7 +36,7 @@ for (const [name, argsOf] of Object.entries({
   XREAD: (times: number) => ` STREAMS${' x'.repeat(times)}${' 0'.repeat(times)}`,
 })) {
   test(`${name} stops reading at the limit of a reply`, () => {
-    const client = filled();
+    const client = withAmpleMemory(filled());
     assert.ok(!(client.call(name + argsOf(15)) instanceof ErrorReply));
     assert.ok(isRefused(client.call(name + argsOf(17))));
   });
@@ -68,7 +74,7 @@ for (const [add, pop, count] of [
   ['ZADD k 1', 'ZPOPMAX k 17', 'ZCARD k'],
 ] as const) {
   test(`${pop} takes no elements for a reply that cannot be sent`, () => {
-    const client = new Caller();
+    const client = withAmpleMemory(new Caller());
     for (let index = 0; index < 18; index += 1) client.call(`${add} ${index}${LONG}`);
     assert.ok(isRefused(client.call(pop)));
     assert.equal(client.call(count), 18);
@@ -95,7 +101,7 @@ for (const [add, pop, count] of [
   ['RPUSH k', 'LMPOP 1 k LEFT COUNT 16', 'LLEN k'],
 ] as const) {
   test(`${pop} takes no elements that fit into a reply only without their framing`, () => {
-    const client = new Caller();
+    const client = withAmpleMemory(new Caller());
     const text = LONG.slice(count === 'ZCARD k' ? 20 : 8);
     for (let index = 0; index < 16; index += 1) client.call(`${add} ${index}${text}`);
     assert.ok(isRefused(client.call(pop)));

@@ -41,6 +41,8 @@ export class FunctionCode {
   temporaryCount = 0;
   readonly #lines: string[] = [];
   readonly #registers = new Set<string>(['m']);
+  /** The temporaries and the declared variables of the innermost loop. */
+  #written = new Set<string>();
   #steps = 0;
   #bytes = 0;
   #depth = 0;
@@ -95,10 +97,31 @@ export class FunctionCode {
     this.#bytes = outerBytes;
   }
 
+  /**
+   * A loop gives back the garbage of each iteration: see `budget.ts`. `head` gets the expression that does
+   * so, which it must evaluate after each iteration. The expression also clears the registers that only the
+   * body uses, so that they keep no garbage alive. It adds no line and no register, because `frameBytes`
+   * decides when a script overflows its stack, and that may change only with the cluster version.
+   */
+  loop(head: (reclaim: string) => string, write: () => void): void {
+    const [mark, reserve] = [`g${this.#depth}`, `h${this.#depth}`];
+    const outer = this.#written;
+    const written = (this.#written = new Set(['m']));
+    const place = this.#lines.length;
+    const { temporaryCount } = this;
+    this.block('', write);
+    this.#written = outer;
+    for (const register of written) outer.add(register);
+    for (let index = 0; index < temporaryCount; index++) written.delete(`t${index}`);
+    const reclaim = `${[...written].join('=')}=undefined,${reserve}=reclaimGarbage(${mark},${reserve})`;
+    this.#lines[place] = `var ${mark}=markLoop(),${reserve}=0;${head(reclaim)}${this.#lines[place]}`;
+  }
+
   /** Evaluates into a temporary, and frees all others from `first` on. */
   store(expression: string, first: number = this.temporaryCount, steps: number = 1): string {
     const temporary = this.#register(`t${first}`);
     this.temporaryCount = first + 1;
+    this.#written.add(temporary);
     if (temporary !== expression) this.emit(`${temporary}=${expression};`, steps);
     return temporary;
   }
@@ -110,6 +133,7 @@ export class FunctionCode {
 
   declare(variable: Variable, value: string): void {
     if (variable.isCaptured) this.#bytes += CAPTURED_VARIABLE_BYTES;
+    else this.#written.add(this.variable(variable));
     this.emit(`${variable.isCaptured ? 'let ' : ''}${this.use(variable)}=${value};`);
   }
 

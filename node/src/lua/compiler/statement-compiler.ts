@@ -76,15 +76,21 @@ class StatementCompiler {
       case 'if':
         return this.#if(statement.clauses, statement.otherwise);
       case 'while':
-        return code.block('for(;;)', () => {
-          code.emit(`if(!${this.#condition(statement.condition)})break;`);
-          this.#statements(statement.body);
-        });
+        return code.loop(
+          (reclaim) => `for(;;${reclaim})`,
+          () => {
+            code.emit(`if(!${this.#condition(statement.condition)})break;`);
+            this.#statements(statement.body);
+          },
+        );
       case 'repeat':
-        return code.block('for(;;)', () => {
-          this.#statements(statement.body);
-          code.emit(`if(${this.#condition(statement.condition)})break;`);
-        });
+        return code.loop(
+          (reclaim) => `for(;;${reclaim})`,
+          () => {
+            this.#statements(statement.body);
+            code.emit(`if(${this.#condition(statement.condition)})break;`);
+          },
+        );
       case 'numeric for':
         return this.#numericFor(statement);
       case 'generic for':
@@ -128,7 +134,7 @@ class StatementCompiler {
   /** Evaluates the table and the key now, and assigns later. */
   #setter(target: Target, line: number): (atom: string) => void {
     const code = this.#code;
-    if ('variable' in target) return (atom) => code.emit(`${code.use(target.variable)}=${atom};`);
+    if ('variable' in target) return (atom) => code.emit(`${code.use(target.variable)}=kept(${atom});`);
     const isGlobal = target.kind === 'global';
     const table = isGlobal ? 'self.environment' : this.#expressions.value(target.left);
     const key = isGlobal ? code.constant(target.name) : this.#expressions.value(target.key);
@@ -140,7 +146,7 @@ class StatementCompiler {
     const code = this.#code;
     const name = code.variable(variable);
     const flag = code.unseenFlag(variable);
-    code.emit(`${name}=${this.#expressions.concat(value, code.store(name), flag)};`);
+    code.emit(`${name}=kept(${this.#expressions.concat(value, code.store(name), flag)});`);
     if (flag !== undefined) code.emit(`${flag}=true;`, 0);
   }
 
@@ -153,8 +159,9 @@ class StatementCompiler {
     );
     // Lua, too, steps back first, which rounds fractions.
     const start = `${counter}=${counter}-${step}+${step}`;
-    code.block(
-      `for(${start};${step}>0?${counter}<=${limit}:${counter}>=${limit};${counter}+=${step})`,
+    code.loop(
+      (reclaim) =>
+        `for(${start};${step}>0?${counter}<=${limit}:${counter}>=${limit};${counter}+=${step},${reclaim})`,
       () => {
         this.#declare(variables, [counter]);
         this.#statements(body);
@@ -168,10 +175,13 @@ class StatementCompiler {
     const atoms = this.#expressions.adjusted(values, 3);
     const site = code.site(line, { kind: 'local', name: '(for generator)' });
     const loop = code.store(`new Iteration(${atoms.join()},${site})`, first, INDEX_STEPS);
-    code.block(`while(${loop}.advance())`, () => {
-      const further = variables.slice(2).map((_, place) => `${loop}.results[${place + 2}]`);
-      this.#declare(variables, [`${loop}.key`, `${loop}.value`, ...further]);
-      this.#statements(body);
-    });
+    code.loop(
+      (reclaim) => `for(;${loop}.advance();${reclaim})`,
+      () => {
+        const further = variables.slice(2).map((_, place) => `${loop}.results[${place + 2}]`);
+        this.#declare(variables, [`${loop}.key`, `${loop}.value`, ...further]);
+        this.#statements(body);
+      },
+    );
   }
 }

@@ -11,7 +11,8 @@ import {
   VALUES_MAX,
 } from '../arguments.ts';
 import {
-  budget,
+  allocatedBytes,
+  keepAllocated,
   overLimit,
   spendBytes,
   spendList,
@@ -27,7 +28,7 @@ import { NEXT, NEXT_ELEMENT } from '../iteration.ts';
 import { metamethod, metatableOf } from '../metatables.ts';
 import { toNumber, toText } from '../numbers.ts';
 import { checkKey, checkWritable, rawEquals } from '../operators.ts';
-import { perRun, runSettings } from '../run.ts';
+import { perRun } from '../run.ts';
 import {
   allResults,
   firstResult,
@@ -99,7 +100,7 @@ export const BASE: Library = {
 };
 
 function kibibytesUsed(): number {
-  return (runSettings().bytes - budget.bytes) / 1024;
+  return allocatedBytes() / 1024;
 }
 
 function raise(args: Arguments): never {
@@ -148,6 +149,7 @@ function functionOrLevel(args: Arguments, fallback?: number): LuaFunction {
 function setfenv(args: Arguments): Results {
   const environment = tableArgument(args, 1);
   const target = functionOrLevel(args);
+  keepAllocated();
   if (toNumber(args[0]) === 0) {
     currentThread().globals = environment;
     return NO_RESULTS;
@@ -182,6 +184,9 @@ function loadChunk(source: string, chunkName: string): Results {
   } catch (error) {
     if (error instanceof LuaError) return [undefined, error.value];
     throw error;
+  } finally {
+    // V8 frees compiled code late.
+    keepAllocated();
   }
 }
 
@@ -201,6 +206,7 @@ function rawset(args: Arguments): Results {
   checkWritable(table);
   checkKey(key);
   table.set(key, value);
+  keepAllocated();
   return table;
 }
 
@@ -221,6 +227,7 @@ function setmetatable(args: Arguments): Results {
   if (metamethod(table, '__metatable') !== undefined) throw hostError('cannot change a protected metatable');
   checkWritable(table);
   table.metatable = metatable;
+  keepAllocated();
   return table;
 }
 
@@ -252,6 +259,7 @@ function tostring(args: Arguments): Results {
   const known = addresses();
   const address = known.get(value) ?? known.size + 1;
   known.set(value, address);
+  keepAllocated();
   return `${typeName(value)}: 0x${address.toString(16).padStart(12, '0')}`;
 }
 

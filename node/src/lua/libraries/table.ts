@@ -6,7 +6,7 @@ import {
   stringArgument,
   tableArgument,
 } from '../arguments.ts';
-import { spendSteps } from '../budget.ts';
+import { keepAllocated, spendSteps } from '../budget.ts';
 import { hostError } from '../call-stack.ts';
 import { call } from '../calls.ts';
 import { toText } from '../numbers.ts';
@@ -104,6 +104,7 @@ function insert(args: Arguments): Results {
     for (; key > position; key--) table.set(key, table.get(key - 1));
   }
   table.set(position, args[args.length - 1]);
+  keepAllocated();
   return NO_RESULTS;
 }
 

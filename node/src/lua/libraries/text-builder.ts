@@ -1,5 +1,5 @@
 /** A string that is made of pieces, each paid for before it is added. */
-import { spendBytes, spendScan, spendSteps, spendString } from '../budget.ts';
+import { checkStringLength, spendBytes, spendScan, spendSteps, spendString } from '../budget.ts';
 
 const PIECE_STEPS = 4;
 /** Joined this often, pieces take no more memory than their bytes. */
@@ -15,6 +15,7 @@ export class TextBuilder {
     spendScan(piece.length);
     spendBytes(piece.length);
     this.length += piece.length;
+    checkStringLength(this.length);
     if (this.#pieces.push(piece) < PIECES_MAX) return;
     this.#joined += this.#pieces.join('');
     this.#pieces = [];

@@ -5,6 +5,9 @@
  *
  * - A replica takes one soon after a large script, in case it is restarted with less memory.
  * - A peer that catches up is offered one instead of a script that it cannot afford.
+ *
+ * A snapshot also spares restarts and peers the work of long scripts and transactions, runaway ones included,
+ * which take only a few bytes of the log.
  */
 import type { Observer } from '../../events/replica-events.ts';
 import { SCRIPT_BUDGET_BYTES_DEFAULT, SCRIPT_BUDGET_BYTES_MAX } from '../../kv/scripts/limits.ts';
@@ -19,6 +22,16 @@ const MIB = 1024 * 1024;
 const SNAPSHOT_INTERVAL_MS = 10_000;
 /** With more data, snapshots are expensive, and the replica cannot be made small anyway. */
 const SNAPSHOT_DATA_BYTES_MAX = 256 * MIB;
+
+/**
+ * Shorter scripts and transactions (some milliseconds) are covered by the snapshots that the log's size
+ * causes.
+ */
+const LONG_WORK_MIN = 1_000;
+/** Replaying less work than this (about a second) is not worth a snapshot. */
+const SNAPSHOT_WORK_MIN = 250_000;
+/** A snapshot of this many bytes of data takes as long as one unit of work. */
+const SNAPSHOT_BYTES_PER_WORK = 512;
 
 type Snapshots = Pick<SnapshotKeeper, 'request'>;
 
@@ -41,6 +54,8 @@ export class LargeScripts implements ScriptHost {
   readonly #unseenThrough: Slot;
   #lastWarnedSlot: Slot = 0;
   #wantsSnapshot = false;
+  /** The work of long scripts and transactions since this class last requested a snapshot. */
+  #longWork = 0;
   #nextSnapshotAtMs = Number.NEGATIVE_INFINITY;
   #snapshot: 'idle' | 'requested' | 'failed' = 'idle';
 
@@ -65,12 +80,22 @@ export class LargeScripts implements ScriptHost {
     this.#observe({ kind: 'notice', name: 'script-too-large', text, slot });
   };
 
-  /** Takes a snapshot if a large script has run since the last one. */
+  readonly onWork = (units: number): void => {
+    if (units >= LONG_WORK_MIN) this.#longWork += units;
+  };
+
+  /** Takes a snapshot after a large script, or when a replay would take longer than the snapshot. */
   review(nowMs: number, snapshots: Snapshots): void {
-    if (!this.#wantsSnapshot || nowMs < this.#nextSnapshotAtMs || this.#snapshot === 'requested') return;
+    if (!this.#wantsSnapshot && this.#longWork < SNAPSHOT_WORK_MIN) return;
+    if (nowMs < this.#nextSnapshotAtMs || this.#snapshot === 'requested') return;
+    const { usedBytes } = this.#applier.store.quota;
+    const isDue =
+      (this.#wantsSnapshot && usedBytes <= SNAPSHOT_DATA_BYTES_MAX) ||
+      this.#longWork >= Math.max(SNAPSHOT_WORK_MIN, usedBytes / SNAPSHOT_BYTES_PER_WORK);
     this.#wantsSnapshot = false;
+    if (!isDue) return;
     this.#nextSnapshotAtMs = nowMs + SNAPSHOT_INTERVAL_MS;
-    if (this.#applier.store.quota.usedBytes <= SNAPSHOT_DATA_BYTES_MAX) this.#request(snapshots);
+    this.#request(snapshots);
   }
 
   /** Returns the last slot that a peer with this budget should not apply, or 0 if there is none. */
@@ -95,6 +120,7 @@ export class LargeScripts implements ScriptHost {
 
   #request(snapshots: Snapshots): void {
     this.#snapshot = 'requested';
+    this.#longWork = 0;
     // The keeper logs a failure of the disk.
     snapshots.request((error) => (this.#snapshot = error === undefined ? 'idle' : 'failed'));
   }

@@ -122,6 +122,7 @@ test('a snapshot of a peer empties caches and disconnects subscribers', async (t
 test('a script that is undone publishes nothing and invalidates nothing', async (t) => {
   const [client, writer] = await clientsOf(t, new StoreReplica(), 'client tracking on bcast\r\nsubscribe c');
   const script = "redis.call('set', 'a', 1) redis.call('publish', 'c', 'm')";
+  await writer.ask('config set work-budget 1000000\r\n', '+OK\r\n');
   writer.send(request('eval', `${script} while true do end`, '0'));
   await writer.expectMatch(/^-.*\r\n$/);
   await client.ask('ping\r\n', '+PONG\r\n');

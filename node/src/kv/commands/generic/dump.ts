@@ -18,8 +18,10 @@ import { COST, inBatches, LongWork, type Steps } from '../../work/long-work.ts';
 import { isPast } from '../../heap/key-record.ts';
 import { VALUE_TYPES, type ValueType } from '../../heap/value-type.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { DUMP_ROWS_MAX, STRING_BYTES_MAX } from '../../limits.ts';
+import { STRING_BYTES_MAX } from '../../limits.ts';
 import { DEADLINE_KINDS, deadlineMs } from '../support/deadline.ts';
+import { OLDER_DUMP_ROWS_MAX } from '../../older-limits.ts';
+import { hasBudgets } from '../../work/budgets.ts';
 
 export const DUMP_COMMANDS: readonly Command[] = [
   command({
@@ -37,9 +39,12 @@ export const DUMP_COMMANDS: readonly Command[] = [
       const { type } = record;
       const places = type === 'string' ? undefined : elementPlaces(record.value);
       const lengths = places?.roots.map(({ length }) => length) ?? [];
-      if ((lengths[0] ?? 0) > DUMP_ROWS_MAX) return TOO_LARGE;
-      const cost = Math.max(0, ...lengths) * COST.lookup + (places?.bytes ?? record.valueBytes) * COST.byte;
-      return new LongWork(cost, writePayload(type, ROW_FORMATS[type].read(keyspace, key)));
+      if ((lengths[0] ?? 0) > rowsMax(keyspace)) return tooLarge(keyspace);
+      const bytes = places?.bytes ?? record.valueBytes;
+      const cost = Math.max(0, ...lengths) * COST.lookup + bytes * COST.byte;
+      return new LongWork(cost, writePayload(keyspace, type, ROW_FORMATS[type].read(keyspace, key)), {
+        heldBytes: bytes,
+      });
     },
   }),
   command({
@@ -56,9 +61,6 @@ export const DUMP_COMMANDS: readonly Command[] = [
   }),
 ];
 
-const TOO_LARGE = limitError(
-  `ERR the value is too large: a DUMP payload holds at most ${DUMP_ROWS_MAX} elements and ${STRING_BYTES_MAX} bytes, read it in parts`,
-);
 const KEY_EXISTS = new ErrorReply('BUSYKEY Target key name already exists.');
 const NEGATIVE_TTL = new ErrorReply('ERR Invalid TTL value, must be >= 0');
 const NEGATIVE_IDLE_TIME = new ErrorReply('ERR Invalid IDLETIME value, must be >= 0');
@@ -79,7 +81,19 @@ const RESTORE_OPTIONS = {
 };
 const RESTORE_RULES = { exclusive: [['IDLETIME', 'FREQ']] } as const;
 
-function* writePayload(type: ValueType, rows: Iterable<Row>): Steps {
+/** From version 4 on, only the size of a payload is limited. A row takes at least one byte. */
+function rowsMax(keyspace: Keyspace): number {
+  return hasBudgets(keyspace) ? STRING_BYTES_MAX : OLDER_DUMP_ROWS_MAX;
+}
+
+function tooLarge(keyspace: Keyspace): ErrorReply {
+  const elements = hasBudgets(keyspace) ? '' : `${OLDER_DUMP_ROWS_MAX} elements and `;
+  return limitError(
+    `ERR the value is too large: a DUMP payload holds at most ${elements}${STRING_BYTES_MAX} bytes, read it in parts`,
+  );
+}
+
+function* writePayload(keyspace: Keyspace, type: ValueType, rows: Iterable<Row>): Steps {
   let content = '';
   let count = 0;
   for (const batch of inBatches(
@@ -89,11 +103,11 @@ function* writePayload(type: ValueType, rows: Iterable<Row>): Steps {
     // Unlike `join`, the operator does not copy a long row.
     content += batch.slice(0, -1).join('') + (batch.at(-1) as string);
     count += batch.length;
-    if (content.length > STRING_BYTES_MAX || count > DUMP_ROWS_MAX) return TOO_LARGE;
+    if (content.length > STRING_BYTES_MAX || count > rowsMax(keyspace)) return tooLarge(keyspace);
     yield;
   }
   const payload = sealPayload(withLength(type) + withLength(String(count)) + content);
-  return payload.length > STRING_BYTES_MAX ? TOO_LARGE : payload;
+  return payload.length > STRING_BYTES_MAX ? tooLarge(keyspace) : payload;
 }
 
 function rowCost(row: string): number {
@@ -114,7 +128,7 @@ function restore(keyspace: Keyspace, args: Arguments<3>, { nowMs }: Context): Re
   if (options.REPLACE !== true && keyspace.find(key) !== undefined) return KEY_EXISTS;
   const ttl = integerArgument(ttlText);
   if (ttl < 0) return NEGATIVE_TTL;
-  if (payload.length > STRING_BYTES_MAX) return TOO_LARGE;
+  if (payload.length > STRING_BYTES_MAX) return tooLarge(keyspace);
   const content = openPayload(payload);
   if (content === undefined) return NOT_A_PAYLOAD;
   const kind = options.ABSTTL === true ? DEADLINE_KINDS.PXAT : DEADLINE_KINDS.PX;
@@ -122,7 +136,7 @@ function restore(keyspace: Keyspace, args: Arguments<3>, { nowMs }: Context): Re
   if (expiresAtMs === undefined) return invalidExpireTime('restore');
   const [name, count] = checkedTexts(content);
   const type = VALUE_TYPES.find((each) => each === name);
-  if (type === undefined || count === '0' || !isCount(count, DUMP_ROWS_MAX)) return BAD_FORMAT.reply;
+  if (type === undefined || count === '0' || !isCount(count, rowsMax(keyspace))) return BAD_FORMAT.reply;
   const rows = Number(count);
   const cost = rows * COST.sortedChange + content.length * COST.hashedByte;
   return new LongWork(cost, build(keyspace, { key, type, rows, content, expiresAtMs }, nowMs));

@@ -185,7 +185,9 @@ function copy(keyspace: Keyspace, args: Arguments<2>): Reply | LongWork {
   if (!replaces && keyspace.find(destination) !== undefined) return 0;
   const places = record.type === 'string' ? undefined : elementPlaces(record.value);
   if (places !== undefined)
-    return new LongWork(places.bytes * COST.byte, copyPages(keyspace, record, places, destination));
+    return new LongWork(places.bytes * COST.byte, copyPages(keyspace, record, places, destination), {
+      storedBytes: places.bytes,
+    });
   keyspace.copy(record, destination);
   return 1;
 }

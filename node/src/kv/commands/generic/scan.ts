@@ -8,7 +8,6 @@ import { command } from '../../declaration/declaration.ts';
 import type { Keyspace, KeysReader } from '../../keyspace/keyspace.ts';
 import {
   KEYS_BYTES_MAX,
-  KEYS_IN_TRANSACTION_MAX,
   KEYS_SLICE,
   MATCH_SLICE_STEPS,
   MATCH_STEPS,
@@ -23,6 +22,9 @@ import {
   SCAN_OPTIONS,
   TOO_MANY_STEPS,
 } from '../support/scan-options.ts';
+import { OLDER_COUNTS } from '../../older-limits.ts';
+import { hasBudgets, HEAP_BYTES, overWorkBudget, refuseElements } from '../../work/budgets.ts';
+import { COST_OF_WORK, fitsBudget } from '../../work/long-work.ts';
 
 export const SCAN_COMMANDS: readonly Command[] = [
   command({
@@ -46,24 +48,28 @@ export const SCAN_COMMANDS: readonly Command[] = [
     flags: ['readonly'],
     categories: ['keyspace', 'dangerous'],
     walk: (keyspace, [pattern]) => new KeysWalk(keyspace, pattern, 'in slices'),
-    run(keyspace, [pattern]) {
-      const walk = new KeysWalk(keyspace, pattern, 'at once');
-      for (let visited = 0; visited < KEYS_IN_TRANSACTION_MAX; visited += KEYS_SLICE) {
-        const reply = walk.step();
-        if (reply !== undefined) return reply;
-      }
-      walk.close();
-      return TOO_MANY_IN_TRANSACTION;
-    },
+    run: (keyspace, [pattern]) => keysAtOnce(keyspace, pattern),
   }),
 ];
 
 const KEY_SCAN_OPTIONS = { ...SCAN_OPTIONS, TYPE: (reader: ArgumentReader) => reader.next().toLowerCase() };
 
 const KEYS_TOO_LARGE = limitError(`ERR the names are over the limit of ${KEYS_BYTES_MAX} bytes, use SCAN`);
-const TOO_MANY_IN_TRANSACTION = limitError(
-  `ERR KEYS in a transaction visits at most ${KEYS_IN_TRANSACTION_MAX} keys, use SCAN`,
-);
+
+/** Lists the keys for a transaction or a script, which cannot pause. */
+function keysAtOnce(keyspace: Keyspace, pattern: string): Reply {
+  const walk = new KeysWalk(keyspace, pattern, 'at once');
+  for (let visited = KEYS_SLICE; ; visited += KEYS_SLICE) {
+    const reply = walk.step();
+    if (reply !== undefined) return reply;
+    const refusal = fitsBudget(keyspace, walk.cost)
+      ? refuseElements(keyspace, visited, walk.heldBytes, OLDER_COUNTS.visitedKeys)
+      : overWorkBudget(keyspace);
+    if (refusal === undefined) continue;
+    walk.close();
+    return refusal;
+  }
+}
 
 /** The cursor is the creation sequence number of the last visited record. A scan begins and ends with 0. */
 function scan(keyspace: Keyspace, args: readonly string[]): Reply {
@@ -115,19 +121,29 @@ class KeysWalk implements Walk {
   /** The reply reflects the moment at which the walk began. */
   readonly #expiryCutoffMs: number;
   #bytes = 0;
+  #work = 0;
 
   constructor(keyspace: Keyspace, pattern: string, mode: 'in slices' | 'at once') {
     this.#keyspace = keyspace;
     this.#expiryCutoffMs = keyspace.expiryCutoffMs;
-    this.#inSlices = mode === 'in slices';
+    this.#inSlices = mode === 'in slices' || hasBudgets(keyspace);
     this.#glob = pattern.length > PATTERN_BYTES_MAX ? undefined : new Glob(pattern);
     if (this.#glob !== undefined) {
       keyspace.chargeWork(matchingWork(this.#glob));
-      // A walk at once is part of the log, so its limit depends on the agreed version.
+      // Earlier versions limit the matching steps of the whole walk, if it is part of the log.
       if (!this.#inSlices && keyspace.agreedVersion >= SINCE.boundedCommands)
         this.#glob.stepsMax = MATCH_STEPS_MAX;
     }
     this.#keys = this.#glob === undefined ? undefined : keyspace.openKeys(this.#glob.prefix);
+  }
+
+  /** The cost of the steps so far. */
+  get cost(): number {
+    return this.#work * COST_OF_WORK;
+  }
+
+  get heldBytes(): number {
+    return this.#bytes + this.#found.length * HEAP_BYTES.text;
   }
 
   step(): Reply | undefined {
@@ -138,7 +154,9 @@ class KeysWalk implements Walk {
       glob,
       this.#inSlices ? stepsBefore + MATCH_SLICE_STEPS : Number.POSITIVE_INFINITY,
     );
-    this.#keyspace.chargeWork(KEYS_SLICE / 16 + (glob.steps - stepsBefore) / MATCH_STEPS);
+    const work = KEYS_SLICE / 16 + (glob.steps - stepsBefore) / MATCH_STEPS;
+    this.#work += work;
+    this.#keyspace.chargeWork(work);
     if (reply !== undefined) this.close();
     return reply;
   }

@@ -1,5 +1,5 @@
 /** `SORT` orders the elements of a collection by their own value, or by keys that a pattern names. */
-import { ErrorReply, limitError, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
 import { ListElements } from '../../collections/list.ts';
 import { openSet } from '../../collections/set.ts';
@@ -24,7 +24,9 @@ import { RefusedCommand } from '../../refused-command.ts';
 import { sortInSteps } from '../../work/sort-in-steps.ts';
 import type { ValueType } from '../../heap/value-type.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { LIST_ELEMENTS_MAX, REPLY_BYTES_MAX, SORT_ELEMENTS_MAX } from '../../limits.ts';
+import { REPLY_BYTES_MAX } from '../../limits.ts';
+import { OLDER_COUNTS } from '../../older-limits.ts';
+import { HEAP_BYTES, refuseElements, refuseMemory, refuseOlderCount } from '../../work/budgets.ts';
 
 export const SORT_COMMANDS: readonly Command[] = [
   command({
@@ -60,6 +62,7 @@ type Mode = 'may store' | 'read-only';
 
 interface Sortable {
   readonly length: number;
+  readonly bytes: number;
   /** Iterates in the collection's own order or in reverse. `BY nosort` keeps this order. */
   elements(isReversed: boolean): Iterable<string>;
 }
@@ -71,23 +74,35 @@ const SORTABLE: Readonly<Partial<Record<ValueType, (keyspace: Keyspace, key: str
     const { length } = list;
     return {
       length,
+      bytes: list.bytes,
       elements: (isReversed) => (isReversed ? list.from(length - 1, -1) : list.from(0)),
     };
   },
   zset: (keyspace, key) => {
     const set = new SortedSet(keyspace, key);
-    return { length: set.length, elements: (isReversed) => set.members(isReversed ? -1 : 1) };
+    return {
+      length: set.length,
+      bytes: set.bytes,
+      elements: (isReversed) => set.members(isReversed ? -1 : 1),
+    };
   },
   // As in Redis, a set is never reversed.
   set: (keyspace, key) => {
     const set = openSet(keyspace, key);
-    return { length: set.length, elements: () => set.names() };
+    return { length: set.length, bytes: set.bytes, elements: () => set.names() };
   },
 };
 
 const INVALID_WEIGHT = new ErrorReply("ERR One or more scores can't be converted into double");
-const TOO_MANY = limitError(`ERR too many elements: SORT sorts at most ${SORT_ELEMENTS_MAX}`);
-const TOO_LONG = limitError(`ERR SORT answers with at most ${LIST_ELEMENTS_MAX} values: use LIMIT`);
+
+/** An element with its weight, and its position in the runs that are being merged. */
+const SORTED_ELEMENT_BYTES = HEAP_BYTES.text + 3 * HEAP_BYTES.number;
+
+interface Sorting {
+  readonly keyspace: Keyspace;
+  /** The memory of all elements, and the bytes of the texts that have been read so far. */
+  heldBytes: number;
+}
 
 interface SortOptions {
   isDescending: boolean;
@@ -147,31 +162,45 @@ function sort(keyspace: Keyspace, args: Arguments<1>, context: Context, mode: Mo
     options.isUnsorted = false;
     options.isAlphabetic = true;
   }
-  const sortable = open?.(keyspace, key) ?? { length: 0, elements: () => [] };
+  const sortable = open?.(keyspace, key) ?? { length: 0, bytes: 0, elements: () => [] };
   const { length } = sortable;
   const { by, count, offset, isUnsorted, patterns } = options;
   const end = count < 0 ? length : Math.min(length, offset + count);
   const lookups = Math.max(0, end - offset) * patterns.length;
-  if (!isUnsorted && length > SORT_ELEMENTS_MAX) return TOO_MANY;
-  if (Math.max(end, lookups) > LIST_ELEMENTS_MAX) return TOO_LONG;
+  const sortedCount = isUnsorted ? 0 : length;
+  const heldBytes = sortedCount * SORTED_ELEMENT_BYTES + (end + lookups) * HEAP_BYTES.text;
+  const refusal =
+    refuseOlderCount(keyspace, sortedCount, OLDER_COUNTS.sortedElements) ??
+    refuseElements(keyspace, Math.max(end, lookups), heldBytes, OLDER_COUNTS.sortResults);
+  if (refusal !== undefined) return refusal;
   const cost = (isUnsorted ? end * COST.read : length * COST.change) + lookups * COST.lookup;
-  const steps = replyOrStore(keyspace, sortable, end, options);
+  const steps = replyOrStore({ keyspace, heldBytes }, sortable, end, options);
   // The log waits for a paused write but not for a paused read, which could see other keys at a later time.
   const mayPause = mode === 'may store' || (lookups === 0 && (by === undefined || isUnsorted));
-  return mayPause ? new LongWork(cost, steps) : (refuseCost(keyspace, cost) ?? runAtOnce(steps));
+  return mayPause
+    ? new LongWork(cost, steps, {
+        heldBytes: heldBytes + (sortable.bytes * Math.max(sortedCount, end)) / Math.max(1, length),
+      })
+    : (refuseCost(keyspace, cost) ?? runAtOnce(keyspace, steps));
 }
 
 /** `end` is the position after the last selected element. */
-function* replyOrStore(keyspace: Keyspace, sortable: Sortable, end: number, options: SortOptions): Steps {
+function* replyOrStore(sorting: Sorting, sortable: Sortable, end: number, options: SortOptions): Steps {
+  const { keyspace } = sorting;
   const { offset, isDescending, isUnsorted, patterns, destination } = options;
-  const ordered = isUnsorted ? sortable.elements(isDescending) : yield* sorted(keyspace, sortable, options);
+  const ordered = isUnsorted ? sortable.elements(isDescending) : yield* sorted(sorting, sortable, options);
   if (ordered instanceof ErrorReply) return ordered;
-  const elements = yield* gather(Iterator.from(ordered).take(end));
+  // Sorted elements are in memory already, and must not count twice.
+  const elements = yield* gather(
+    isUnsorted ? sorting : { keyspace, heldBytes: 0 },
+    Iterator.from(ordered).take(end),
+  );
   const chosen = elements.slice(offset);
   const values =
     patterns.length === 0
       ? chosen
       : yield* gather(
+          sorting,
           chosen
             .values()
             .flatMap((element) =>
@@ -193,11 +222,15 @@ function textCost(text: string | null): number {
 }
 
 /** Collects the texts, and refuses the command if they take too much of the JavaScript heap. */
-function* gather<Text extends string | null>(texts: Iterable<Text>): Steps<Text[]> {
+function* gather<Text extends string | null>(sorting: Sorting, texts: Iterable<Text>): Steps<Text[]> {
   const gathered: Text[] = [];
   let bytes = 0;
   for (const batch of inBatches(texts, textCost)) {
-    for (const text of batch) bytes += text?.length ?? 0;
+    const batchBytes = batch.reduce((sum, text) => sum + (text?.length ?? 0), 0);
+    bytes += batchBytes;
+    sorting.heldBytes += batchBytes;
+    const refusal = refuseMemory(sorting.keyspace, sorting.heldBytes);
+    if (refusal !== undefined) throw new RefusedCommand(refusal);
     if (bytes > REPLY_BYTES_MAX) throw new RefusedCommand(REPLY_TOO_LONG);
     gathered.push(...batch);
     yield;
@@ -206,15 +239,19 @@ function* gather<Text extends string | null>(texts: Iterable<Text>): Steps<Text[
 }
 
 function* sorted(
-  keyspace: Keyspace,
+  sorting: Sorting,
   sortable: Sortable,
   { by, isAlphabetic, isDescending }: SortOptions,
 ): Steps<string[] | ErrorReply> {
-  const elements = yield* gather(sortable.elements(false));
+  const { keyspace } = sorting;
+  const elements = yield* gather(sorting, sortable.elements(false));
   const texts =
     by === undefined
       ? elements
-      : yield* gather(elements.values().map((element) => valueFor(keyspace, by, element) ?? null));
+      : yield* gather(
+          sorting,
+          elements.values().map((element) => valueFor(keyspace, by, element) ?? null),
+        );
   const weights: number[] = [];
   for (const batch of inBatches(isAlphabetic ? [] : texts, textCost)) {
     for (const text of batch) {

@@ -1,6 +1,6 @@
 /** Commands that find the members of a geospatial index within a circle or a box. */
 import { integerOf } from '../../../redis/integer.ts';
-import { ErrorReply, limitError, type Reply } from '../../../redis/reply.ts';
+import { ErrorReply, type Reply } from '../../../redis/reply.ts';
 import { SortedSet, storeSorted } from '../../collections/sorted-set.ts';
 import type { ScoredMember } from '../../collections/sorted/sorted-members.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
@@ -10,7 +10,8 @@ import { keyAfter, keyAt } from '../../declaration/key-specs.ts';
 import { COST, inBatches, LongWork, readInParts, type Steps } from '../../work/long-work.ts';
 import { sortInSteps } from '../../work/sort-in-steps.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { PLACES_FOUND_MAX } from '../../limits.ts';
+import { OLDER_COUNTS } from '../../older-limits.ts';
+import { freeBytes, HEAP_BYTES, refuseElements } from '../../work/budgets.ts';
 import { cellsOf, distanceWithin, type Shape } from './geo-shape.ts';
 import { distanceReply, placeReply } from './geo-texts.ts';
 import { type Place, placeOf, scoresIn } from './geohash.ts';
@@ -105,10 +106,6 @@ export const GEO_SEARCH_COMMANDS: readonly Command[] = [
   }),
 ];
 
-const TOO_MANY = limitError(
-  `ERR too many elements: a search finds at most ${PLACES_FOUND_MAX}, search a smaller area`,
-);
-
 interface Match extends ScoredMember {
   readonly place: Place;
   /** The distance from the center in meters. */
@@ -139,12 +136,15 @@ function search(
   });
   const visited = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
   const candidates = ranges.values().flatMap(({ from, to }) => index.between(from, to));
-  const steps = replyOrStore(keyspace, findMatches(candidates, shape, request), request, access);
-  return new LongWork(visited * COST.lookup, steps);
+  const steps = replyOrStore(keyspace, findMatches(keyspace, candidates, shape, request), request, access);
+  // The number of matches is not known yet, so `findMatches` enforces the memory budget.
+  const heldBytes = Math.min(visited * HEAP_BYTES.record, freeBytes(keyspace));
+  return new LongWork(visited * COST.lookup, steps, { heldBytes });
 }
 
 /** Returns the matches in the order of their cells, and within a cell in the order of their scores. */
 function* findMatches(
+  keyspace: Keyspace,
   candidates: Iterable<ScoredMember>,
   shape: Shape | undefined,
   { acceptsAny, count }: SearchRequest,
@@ -152,14 +152,18 @@ function* findMatches(
   if (shape === undefined) return [];
   const enough = acceptsAny ? count : Number.POSITIVE_INFINITY;
   const matches: Match[] = [];
+  let bytes = 0;
   for (const batch of inBatches(candidates, () => COST.change)) {
     for (const { member, score } of batch) {
       if (matches.length >= enough) return matches;
       const place = placeOf(score);
       const distance = distanceWithin(shape, place);
-      if (distance !== undefined) matches.push({ member, score, place, distance });
+      if (distance === undefined) continue;
+      matches.push({ member, score, place, distance });
+      bytes += HEAP_BYTES.record + member.length;
     }
-    if (matches.length > PLACES_FOUND_MAX) return TOO_MANY;
+    const refusal = refuseElements(keyspace, matches.length, bytes, OLDER_COUNTS.places);
+    if (refusal !== undefined) return refusal;
     yield;
   }
   return matches;

@@ -305,6 +305,7 @@ function randomFields(keyspace: Keyspace, args: Arguments<1>, { random }: Contex
   if (choice === undefined) return hash.at(Math.floor(random * hash.length)).name;
   const countsValues = choice.isInPairs || !sparesLongValues(keyspace);
   return answerChoice(
+    keyspace,
     {
       length: hash.length,
       at: (position) => hash.at(position),

@@ -1,7 +1,7 @@
 /** Commands that estimate the number of distinct elements. A HyperLogLog is a string in Redis's format. */
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { clampedInteger, type Integer } from '../../../redis/integer.ts';
-import { ErrorReply, limitError, OK, type Reply, Status } from '../../../redis/reply.ts';
+import { ErrorReply, OK, type Reply, Status } from '../../../redis/reply.ts';
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
@@ -11,7 +11,9 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import { quotable } from '../../error-replies.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { MERGED_COUNTERS_MAX } from '../../limits.ts';
+import { OLDER_COUNTS } from '../../older-limits.ts';
+import { overWorkBudget, refuseOlderCount } from '../../work/budgets.ts';
+import { COST_OF_WORK, fitsBudget } from '../../work/long-work.ts';
 import { saveString } from '../support/string-values.ts';
 import { countOf, HyperLogLog, isHyperLogLog, REGISTERS, type Run } from './registers.ts';
 
@@ -50,7 +52,8 @@ export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
     keys: [keysFrom(1, 'RW access')],
     scriptStepFactor: 2,
     run(keyspace, keys) {
-      if (keys.length > MERGED_COUNTERS_MAX) return TOO_MANY;
+      const refusal = refuseMerging(keyspace, keys.length);
+      if (refusal !== undefined) return refusal;
       keyspace.chargeWork(keys.length * REGISTERS_WORK);
       const estimate = estimateOf(keyspace, keys);
       // Registers that were overwritten can give any estimate, up to infinity.
@@ -94,7 +97,6 @@ export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
 const NOT_A_HYPERLOGLOG = new RefusedCommand(
   new ErrorReply('WRONGTYPE Key is not a valid HyperLogLog string value.'),
 );
-const TOO_MANY = limitError(`ERR too many keys: at most ${MERGED_COUNTERS_MAX} are merged at a time`);
 const NO_KEY = new ErrorReply('ERR The specified key does not exist');
 const NOT_SPARSE = new ErrorReply('ERR HLL encoding is not sparse');
 
@@ -121,16 +123,23 @@ function estimateOf(keyspace: Keyspace, keys: Arguments<1>): Integer {
   return countOf(registers);
 }
 
+function refuseMerging(keyspace: Keyspace, count: number): ErrorReply | undefined {
+  if (!fitsBudget(keyspace, count * REGISTERS_WORK * COST_OF_WORK)) return overWorkBudget(keyspace);
+  return refuseOlderCount(keyspace, count, OLDER_COUNTS.mergedCounters);
+}
+
 /** The destination is also one of the sources. */
 function merge(keyspace: Keyspace, keys: Arguments<1>): Reply {
   const [destination] = keys;
-  if (keys.length > MERGED_COUNTERS_MAX) return TOO_MANY;
+  const refusal = refuseMerging(keyspace, keys.length);
+  if (refusal !== undefined) return refusal;
   keyspace.chargeWork((keys.length + 1) * REGISTERS_WORK);
   const registers = new Uint8Array(REGISTERS);
-  const counters = keys.map((key) => open(keyspace, key));
-  for (const counter of counters) counter?.mergeInto(registers);
-  const merged = counters[0] ?? new HyperLogLog();
-  if (counters.some((counter) => counter?.isSparse === false)) merged.makeDense();
+  // The sources are opened one at a time, to bound the memory. All must be valid before the first is merged.
+  const areDense = keys.map((key) => open(keyspace, key)?.isSparse === false);
+  for (const key of keys) open(keyspace, key)?.mergeInto(registers);
+  const merged = open(keyspace, destination) ?? new HyperLogLog();
+  if (areDense.includes(true)) merged.makeDense();
   for (const [register, value] of registers.entries())
     if (value > 0) merged.raise({ register, count: value });
   merged.noteChange();

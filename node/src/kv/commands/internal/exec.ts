@@ -3,8 +3,9 @@ import { SINCE } from '../../../paxos/cluster-version.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { isGrowthRefusal } from '../../error-replies.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
-import { COPIED_BYTES, COST_AT_ONCE_MAX } from '../../limits.ts';
-import { COST_OF_WORK } from '../../work/long-work.ts';
+import { COPIED_BYTES, WORK_BUDGET_SETTING } from '../../limits.ts';
+import { commandOverheadBytes } from '../../scripts/command-overhead.ts';
+import { recordRunaway } from '../../scripts/runaways.ts';
 import {
   decodeTransaction,
   packedArgumentCount,
@@ -76,7 +77,10 @@ function execute(store: StoreScope, args: readonly string[], context: Context): 
   store.work.restartCount();
   if (store.state.agreedVersion < SINCE.wholeUnits)
     return executeUntilLimit(store, commands, workMax, context);
-  return store.units.runTransaction(() => executeWhole(store, commands, workMax, context));
+  const reply = store.units.runTransaction(() => executeWhole(store, commands, workMax, context));
+  recordRunaway(store, context.nowMs);
+  store.scripts.host.onWork?.(store.work.counted);
+  return reply;
 }
 
 function watchesHold(store: StoreScope, { watches, storeRevision }: Transaction): boolean {
@@ -97,8 +101,9 @@ function executeWhole(
 ): Reply[] | ErrorReply {
   const replies: Reply[] = [];
   const budgetBytes = store.units.memoryBudgetBytes;
-  const bytesBefore = store.units.bytesWithCopies;
-  let repliesBytes = 0;
+  // Growth counts against the memory budget only as far as it exceeds the quota.
+  const uncountedBytes = store.units.bytesWithCopies + (store.quota.roomBytes ?? 0);
+  let keptBytes = 0;
   let mode: number | undefined;
   for (const { code, args } of commands) {
     if (mode === STOP_ON_ERROR.code && replies.at(-1) instanceof ErrorReply) replies.push(STOPPED);
@@ -108,16 +113,14 @@ function executeWhole(
       replies.push(OK);
     } else {
       if (store.work.counted > workMax)
-        return tooLarge(`it exceeded the work limit after ${replies.length} of ${commands.length} commands`);
-      store.units.hold(repliesBytes + Math.max(0, store.units.bytesWithCopies - bytesBefore));
-      if (store.units.heldBytes > budgetBytes) {
         return tooLarge(
-          `its replies and the values that it wrote exceeded the memory budget of ${budgetBytes} bytes`,
+          `it exceeded ${WORK_BUDGET_SETTING} after ${replies.length} of ${commands.length} commands`,
         );
+      store.units.hold(keptBytes + Math.max(0, store.units.bytesWithCopies - uncountedBytes));
+      if (store.units.heldBytes > budgetBytes) {
+        return tooLarge(`its replies and changes exceeded the memory budget of ${budgetBytes} bytes`);
       }
-      // One long command may use all the work that is left.
-      const costMax = Math.max(COST_AT_ONCE_MAX, (workMax - store.work.counted) * COST_OF_WORK);
-      const reply = store.executor.executeWithin(code, args, context, Math.floor(costMax));
+      const reply = store.executor.executeWithin(code, args, context);
       if (isLimitError(reply)) {
         return isGrowthRefusal(reply)
           ? reply
@@ -127,7 +130,7 @@ function executeWhole(
         return rolledBack(`its command ${replies.length + 1} failed: ${reply.message}`);
       // The texts are held until the whole reply has been sent, and are read for the digest.
       const bytes = textBytes(reply);
-      repliesBytes += bytes;
+      keptBytes += bytes + commandOverheadBytes(store.commands.byCode(code), args.length);
       store.work.charge(bytes / COPIED_BYTES);
       replies.push(reply);
     }

@@ -1,15 +1,10 @@
 /** The limits of a transaction from any server. It is applied without a pause, so other clients must wait. */
 import { keysNamed, loggedKeysMax } from '../../declaration/command.ts';
-import {
-  OLDER_TRANSACTION_WORK_MAX,
-  OLDER_WORK_OF_KEY,
-  TRANSACTION_WORK_MAX,
-  TRANSACTION_WORK_MIN,
-  WORK_OF_ARGUMENT,
-  WORK_OF_SCRIPTS,
-} from '../../limits.ts';
+import { WORK_OF_ARGUMENT } from '../../limits.ts';
+import { OLDER_TRANSACTION_WORK } from '../../older-limits.ts';
+import { hasBudgets, workBudget } from '../../work/budgets.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
-import { SCRIPT_STEPS_MAX, STEPS_PER_WORK, TRANSACTION_SCRIPTS_BYTES_MAX } from '../../scripts/limits.ts';
+import { STEPS_PER_WORK, TRANSACTION_SCRIPTS_BYTES_MAX } from '../../scripts/limits.ts';
 import { scriptText } from '../../scripts/stored-scripts.ts';
 import type { StoreScope } from '../../scope/store-scope.ts';
 import type { QueuedCommand } from '../../wrappers/multi-exec.ts';
@@ -59,15 +54,13 @@ export function transactionWorkMax(
   argumentCount: number,
 ): number {
   const version = store.state.agreedVersion;
-  const hasScripts = commands.some(({ code }) => runsScript(code));
-  if (version >= SINCE.wholeUnits) {
-    const work = TRANSACTION_WORK_MIN + (hasScripts ? WORK_OF_SCRIPTS : 0) + WORK_OF_ARGUMENT * argumentCount;
-    return Math.min(TRANSACTION_WORK_MAX, work);
-  }
+  if (hasBudgets(store.state))
+    return workBudget(store.keyspace) / STEPS_PER_WORK + WORK_OF_ARGUMENT * argumentCount;
   if (version < SINCE.boundedCommands) return Number.POSITIVE_INFINITY;
-  if (version < SINCE.moreKeys) return OLDER_TRANSACTION_WORK_MAX;
-  const ofScripts = hasScripts ? SCRIPT_STEPS_MAX / STEPS_PER_WORK : 0;
-  return OLDER_TRANSACTION_WORK_MAX + ofScripts + OLDER_WORK_OF_KEY * keysOf(store, commands);
+  const { base, ofKey, ofScripts } = OLDER_TRANSACTION_WORK;
+  if (version < SINCE.moreKeys) return base;
+  const hasScripts = commands.some(({ code }) => runsScript(code));
+  return base + (hasScripts ? ofScripts : 0) + ofKey * keysOf(store, commands);
 }
 
 function keysOf(store: StoreScope, commands: readonly QueuedCommand[]): number {

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
 import { WRONG_TYPE } from '../../error-replies.ts';
-import { LIST_ELEMENTS_MAX, SORT_ELEMENTS_MAX } from '../../limits.ts';
 import { ErrorReply, NULL_ARRAY, OK } from '../../../redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 
@@ -122,9 +121,10 @@ describe('lists', () => {
     assert.equal(client.call('EXISTS b'), 0);
   });
 
-  it('refuse what would sort or take too many elements', () => {
+  it('refuse in version 3 what would sort or take too many elements', () => {
     const client = new Caller();
-    const elements = numbersBelow(LIST_ELEMENTS_MAX / 8);
+    client.store.state.agreedVersion = 3;
+    const elements = numbersBelow(32_768);
     for (let part = 0; part < 9; part += 1) client.words('RPUSH', 'l', ...elements);
     for (const line of ['SORT l', 'LPOP l 1000000'])
       assert.match((client.call(line) as ErrorReply).message, /^ERR too many elements/, line);
@@ -157,8 +157,8 @@ describe('lists', () => {
     ]);
     assert.equal(client.call('SORT l BY w_* STORE l'), 3);
     assert.deepEqual(client.call('LRANGE l 0 -1'), ['3', '2', '1']);
-    client.words('RPUSH', 'many', ...numbersBelow(SORT_ELEMENTS_MAX + 1));
-    assert.ok(client.call('SORT many') instanceof ErrorReply);
+    client.words('RPUSH', 'many', ...numbersBelow(65_537));
+    assert.deepEqual(client.call('SORT many DESC LIMIT 0 1'), ['65536']);
     assert.deepEqual(client.call('SORT many BY nosort LIMIT 1 2'), ['1', '2']);
   });
 

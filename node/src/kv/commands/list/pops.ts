@@ -11,9 +11,10 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import { REPLY_TOO_LONG } from '../../work/long-work.ts';
 import { poppedBytesMax } from '../../work/reply-size.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { LIST_ELEMENTS_MAX } from '../../limits.ts';
+import { OLDER_COUNTS } from '../../older-limits.ts';
+import { HEAP_BYTES, refuseElements } from '../../work/budgets.ts';
 import { popCountArgument, readMultiPop } from '../support/pop-arguments.ts';
-import { ELEMENTS_PER_WORK, TOO_MANY_ELEMENTS } from './list-limits.ts';
+import { ELEMENTS_PER_WORK } from './list-limits.ts';
 
 export const ENDS = ['LEFT', 'RIGHT'] as const;
 export type End = (typeof ENDS)[number];
@@ -134,8 +135,12 @@ function elementsBetween(
   to: number,
 ): string[] | ErrorReply {
   if (from >= to) return [];
-  if (to - from > LIST_ELEMENTS_MAX) return TOO_MANY_ELEMENTS;
-  if (list.bytesBetween(from, to) > poppedBytesMax(to - from)) return REPLY_TOO_LONG;
+  const bytes = list.bytesBetween(from, to);
+  // It must be possible to pop any single element.
+  const heldBytes = to - from === 1 ? 0 : bytes + (to - from) * HEAP_BYTES.text;
+  const refusal = refuseElements(keyspace, to - from, heldBytes, OLDER_COUNTS.listElements);
+  if (refusal !== undefined) return refusal;
+  if (bytes > poppedBytesMax(to - from)) return REPLY_TOO_LONG;
   if (to - from === 1) return [list.get(from)];
   keyspace.chargeWork((to - from) / ELEMENTS_PER_WORK);
   return list.slice(from, to);

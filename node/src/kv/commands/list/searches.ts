@@ -16,9 +16,11 @@ import { keyAt } from '../../declaration/key-specs.ts';
 import { STRING_TOO_LONG } from '../../error-replies.ts';
 import { COST, LongWork, type Steps } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { LIST_ELEMENTS_MAX, STEP_COST } from '../../limits.ts';
+import { STEP_COST } from '../../limits.ts';
+import { OLDER_COUNTS } from '../../older-limits.ts';
+import { HEAP_BYTES, refuseElements } from '../../work/budgets.ts';
 import { isTooLong } from '../support/string-values.ts';
-import { ELEMENTS_PER_WORK, TOO_MANY_ELEMENTS } from './list-limits.ts';
+import { ELEMENTS_PER_WORK } from './list-limits.ts';
 
 export const LIST_SEARCH_COMMANDS: readonly Command[] = [
   command({
@@ -134,7 +136,13 @@ function* matches(keyspace: Keyspace, list: ListElements, search: Search): Steps
   const first = direction === 1 ? 0 : list.length - 1;
   for (const each of list.peekFrom(first, direction)) {
     if (compared >= lengthMax || found.length >= count) break;
-    if (found.length > LIST_ELEMENTS_MAX) return TOO_MANY_ELEMENTS;
+    const refusal = refuseElements(
+      keyspace,
+      found.length,
+      found.length * HEAP_BYTES.number,
+      OLDER_COUNTS.listElements,
+    );
+    if (refusal !== undefined) return refusal;
     cost += COMPARISON_COST + Math.min(each.length, bytesMax) * COST.byte;
     if (cost > STEP_COST) {
       cost = 0;

@@ -16,6 +16,11 @@ import { SCRIPT_SUBCOMMANDS } from './scripts.ts';
 const OUT_OF_MEMORY = "string.rep('x', 2 ^ 29)";
 
 class ScriptCaller extends Caller {
+  constructor() {
+    super();
+    this.setWorkBudget(40_000_000);
+  }
+
   run(text: string): Reply {
     return this.words('EVAL', text, '0');
   }
@@ -75,8 +80,9 @@ describe('a script', () => {
     });
   }
 
-  it('has less budget behind runaway scripts of its batch, but not behind those that one replica reads with', () => {
+  it('has less budget in version 3 behind runaway scripts of its batch, unless they only read', () => {
     const caller = new ScriptCaller();
+    caller.store.state.agreedVersion = 3;
     const long = 'for i = 1, 1e6 do end return 1';
     const sha = caller.load(OUT_OF_MEMORY) as string;
     for (let count = 0; count < 5; count += 1) assertError(caller.call(`EVALSHA_RO ${sha} 0`), /^ERR/);

@@ -10,6 +10,7 @@ import { countedKeys, keyAt, keysFrom } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { COST, inBatches, LongWork, readInParts, type Steps } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { PAGED_ELEMENT_BYTES } from '../../work/budgets.ts';
 
 export const SET_OPERATION_COMMANDS: readonly Command[] = [
   command({
@@ -112,7 +113,9 @@ function returnResult(operation: Operation): Run {
     if (selection.sources.length === 1)
       return new LongWork(costOf(selection, COST.read), readSelected(selection));
     const distinct = openSet(keyspace, '', 'temporary');
-    return new LongWork(costOf(selection, COST.change), readDistinct(selection, distinct));
+    return new LongWork(costOf(selection, COST.change), readDistinct(selection, distinct), {
+      heldBytes: bytesOf(selection),
+    });
   };
 }
 
@@ -121,7 +124,9 @@ function storeResult(operation: Operation): Run<Arguments<2>> {
   return (keyspace, [destination, ...keys]) => {
     const selection = operation(openAll(keyspace, keys));
     const result = openSet(keyspace, destination, 'new');
-    return new LongWork(costOf(selection, COST.change), save(selection, result, operation === intersection));
+    return new LongWork(costOf(selection, COST.change), save(selection, result, operation === intersection), {
+      storedBytes: bytesOf(selection),
+    });
   };
 }
 
@@ -156,6 +161,11 @@ function costOf({ sources, lookups }: Selection, memberCost: number): number {
   for (const { length, bytes } of sources)
     cost += length * (memberCost + lookups * COST.lookup) + bytes * (1 + lookups) * COST.hashedByte;
   return cost;
+}
+
+/** Returns the size of the result if all members are kept. */
+function bytesOf({ sources }: Selection): number {
+  return sources.reduce((sum, { length, bytes }) => sum + bytes + length * PAGED_ELEMENT_BYTES, 0);
 }
 
 /** Yields the members that are kept, in one batch for each step. */

@@ -88,7 +88,7 @@ describe('sets', () => {
   });
 
   it('refuse operations over too many members, and do nothing', () => {
-    const client = new Caller();
+    const client = new Caller().setWorkBudget(100_000_000);
     for (let from = 0; from < 70_000; from += 10_000) {
       client.words('SADD', 's', ...Array.from({ length: 10_000 }, (_, index) => String(from + index)));
     }

@@ -16,6 +16,7 @@ import { answerChoice, chosenPositions, parseChoice } from '../support/random-ch
 import { cursorArgument, EMPTY_SCAN, SCAN_OPTIONS, scanCollection } from '../support/scan-options.ts';
 import { isTooLong } from '../support/string-values.ts';
 import { membersBetween } from './set-operations.ts';
+import { HEAP_BYTES, refuseMemory } from '../../work/budgets.ts';
 
 export const SET_COMMANDS: readonly Command[] = [
   command({
@@ -178,7 +179,9 @@ function popMembers(keyspace: Keyspace, args: Arguments<1>, { random }: Context)
   const [key, countText] = args;
   const count = countText === undefined ? 1 : popCountArgument(countText);
   const set = openSet(keyspace, key);
-  const refusal = refuseChanges(keyspace, Math.min(set.length, count));
+  const popped = Math.min(set.length, count);
+  const heldBytes = popped <= 1 ? 0 : popped * (HEAP_BYTES.pair + set.bytes / set.length);
+  const refusal = refuseMemory(keyspace, heldBytes) ?? refuseChanges(keyspace, popped);
   if (refusal !== undefined) return refusal;
   const positions = chosenPositions(set.length, count, random);
   const bytesMax = poppedBytesMax(positions.length);
@@ -194,6 +197,7 @@ function randomMembers(keyspace: Keyspace, args: Arguments<1>, { random }: Conte
   const set = openSet(keyspace, key);
   if (choice === undefined) return set.length === 0 ? null : set.at(Math.floor(random * set.length)).name;
   return answerChoice(
+    keyspace,
     {
       length: set.length,
       at: (position) => set.at(position).name,

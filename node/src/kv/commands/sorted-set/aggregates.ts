@@ -11,6 +11,7 @@ import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { countMembers } from '../set/set-operations.ts';
 import { rangeReply } from './member-replies.ts';
 import { openScored, type ScoredSource } from './scored-source.ts';
+import { PAGED_ELEMENT_BYTES } from '../../work/budgets.ts';
 
 const COMBINING_OPTIONS = ['WEIGHTS', 'AGGREGATE'] as const;
 
@@ -135,7 +136,9 @@ function returnResult(name: string, operation: Operation, keywords: readonly Key
     const request = readRequest(keyspace, new ArgumentReader(args), name, keywords);
     const selection = operation(request);
     const result = new SortedSet(keyspace, '', 'temporary');
-    return new LongWork(costOf(selection, COST.sortedChange), read(selection, request, result));
+    return new LongWork(costOf(selection, COST.sortedChange), read(selection, request, result), {
+      heldBytes: bytesOf(selection),
+    });
   };
 }
 
@@ -146,7 +149,9 @@ function storeResult(name: string, operation: Operation, keywords: readonly Keyw
     const request = readRequest(keyspace, reader, name, keywords);
     const selection = operation(request);
     const result = new SortedSet(keyspace, destination, 'new');
-    return new LongWork(costOf(selection, COST.sortedChange), save(selection, request, result));
+    return new LongWork(costOf(selection, COST.sortedChange), save(selection, request, result), {
+      storedBytes: bytesOf(selection),
+    });
   };
 }
 
@@ -228,6 +233,14 @@ function costOf({ sources, lookups }: Selection, memberCost: number): number {
       cost +
       members.length * (memberCost + lookups * COST.lookup) +
       members.bytes * (1 + lookups) * COST.hashedByte,
+    0,
+  );
+}
+
+/** Returns the size of the result if all members are kept. Each is stored by name and by score. */
+function bytesOf({ sources }: Selection): number {
+  return sources.reduce(
+    (total, { members }) => total + 2 * members.bytes + members.length * PAGED_ELEMENT_BYTES,
     0,
   );
 }

@@ -13,6 +13,7 @@ import { poppedBytesMax } from '../../work/reply-size.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { popCountArgument, readMultiPop } from '../support/pop-arguments.ts';
 import { pairReply } from './member-replies.ts';
+import { HEAP_BYTES, refuseMemory } from '../../work/budgets.ts';
 
 export const ENDS = ['MIN', 'MAX'] as const;
 export type End = (typeof ENDS)[number];
@@ -85,10 +86,12 @@ export function popMembers(
   const from = end === 'MIN' ? reserved : set.length - reserved - count;
   const bytes = set.bytesBetween(from, from + count);
   if (bytes > poppedBytesMax(count)) return REPLY_TOO_LONG;
-  const refusal = refuseCost(
-    keyspace,
-    count * COST.read + set.removalSize(from, from + count) * COST.change + bytes * COST.byte,
-  );
+  const refusal =
+    refuseMemory(keyspace, count === 1 ? 0 : bytes + 2 * count * HEAP_BYTES.pair) ??
+    refuseCost(
+      keyspace,
+      count * COST.read + set.removalSize(from, from + count) * COST.change + bytes * COST.byte,
+    );
   if (refusal !== undefined) return refusal;
   const popped = set.slice(from, from + count, end === 'MIN' ? 1 : -1).map(pairReply);
   set.removeRange(from, from + count);

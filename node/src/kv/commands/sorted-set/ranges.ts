@@ -11,6 +11,7 @@ import { answerRange, COST, LongWork, type ReplyPart, type Steps } from '../../w
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { rangeReply } from './member-replies.ts';
 import { parseBounds, type RangeKind, type Ranks } from './range-bounds.ts';
+import { PAGED_ELEMENT_BYTES } from '../../work/budgets.ts';
 
 export const SORTED_SET_RANGE_COMMANDS: readonly Command[] = [
   command({
@@ -35,8 +36,10 @@ export const SORTED_SET_RANGE_COMMANDS: readonly Command[] = [
       const [destination, source, start, stop] = args;
       const options = readRangeOptions(new ArgumentReader(args, 4), { allowsScores: false });
       const { set, from, to } = openRange(keyspace, source, start, stop, options);
-      const cost = (to - from) * COST.sortedChange + set.bytesBetween(from, to) * COST.hashedByte;
-      return new LongWork(cost, storeSorted(keyspace, destination, set.between(from, to)));
+      const bytes = set.bytesBetween(from, to);
+      const cost = (to - from) * COST.sortedChange + bytes * COST.hashedByte;
+      const storedBytes = 2 * bytes + (to - from) * PAGED_ELEMENT_BYTES;
+      return new LongWork(cost, storeSorted(keyspace, destination, set.between(from, to)), { storedBytes });
     },
   }),
   command({

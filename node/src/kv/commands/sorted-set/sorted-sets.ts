@@ -145,6 +145,7 @@ function randomMembers(keyspace: Keyspace, args: Arguments<1>, { random }: Conte
   const set = new SortedSet(keyspace, key);
   if (choice === undefined) return set.length === 0 ? null : set.at(Math.floor(random * set.length)).member;
   return answerChoice(
+    keyspace,
     {
       length: set.length,
       at: (position) => set.at(position),

@@ -14,10 +14,10 @@ import { noNotifications } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { quotable } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { REPLY_BYTES_MAX, STREAM_ENTRIES_DELIVERED_MAX } from '../../limits.ts';
 import { refuseChanges } from '../support/element-limits.ts';
 import {
   consumerNamed,
+  deliveredEntriesMax,
   DeliveryBudget,
   endDelivery,
   idleMs,
@@ -62,7 +62,7 @@ const VISITS_PER_ENTRY = 10;
 
 const INVALID_COUNT = new ErrorReply('ERR COUNT must be > 0');
 const TOO_MANY_CLAIMS = limitError(
-  `ERR too many entries: XCLAIM claims at most ${STREAM_ENTRIES_DELIVERED_MAX} entries or ${REPLY_BYTES_MAX / 2} bytes at a time`,
+  'ERR too many entries: the entries of XCLAIM exceed the memory budget or the size of a reply; claim them in parts',
 );
 const INVALID_CLAIM_IDLE = new ErrorReply('ERR Invalid min-idle-time argument for XCLAIM');
 const INVALID_AUTOCLAIM_IDLE = new ErrorReply('ERR Invalid min-idle-time argument for XAUTOCLAIM');
@@ -130,7 +130,7 @@ function autoClaim(keyspace: Keyspace, args: Arguments<5>, { nowMs }: Context): 
   const open = openGroup(keyspace, key, groupName);
   const { stream, group } = open;
   const consumer = consumerNamed(open, consumerName, nowMs);
-  const visitedMax = Math.min(count * VISITS_PER_ENTRY, STREAM_ENTRIES_DELIVERED_MAX);
+  const visitedMax = Math.min(count * VISITS_PER_ENTRY, deliveredEntriesMax(keyspace));
   // The additional entry is the cursor for the next call.
   const candidates = group
     .pendingFrom(start)

@@ -6,7 +6,9 @@ import { Stream, type StreamEntry } from '../../collections/stream/stream.ts';
 import { refuse } from '../../declaration/argument-reader.ts';
 import { quotable } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { COPIED_BYTES, REPLY_BYTES_MAX, STREAM_ENTRIES_DELIVERED_MAX } from '../../limits.ts';
+import { COPIED_BYTES, REPLY_BYTES_MAX } from '../../limits.ts';
+import { OLDER_DELIVERED_ENTRIES_MAX } from '../../older-limits.ts';
+import { freeBytes, hasBudgets, HEAP_BYTES } from '../../work/budgets.ts';
 
 export interface OpenGroup {
   readonly stream: Stream;
@@ -54,15 +56,23 @@ export function idleMs(sinceMs: number, nowMs: number): number {
 /** The bytes that a field or a value takes in a reply in addition to its content. */
 const FIELD_BYTES = 16;
 
+/** The entries may take half of the free memory. `DeliveryBudget` leaves the other half to their fields. */
+export function deliveredEntriesMax(keyspace: Keyspace): number {
+  if (!hasBudgets(keyspace)) return OLDER_DELIVERED_ENTRIES_MAX;
+  return Math.max(1, Math.floor(freeBytes(keyspace) / 2 / HEAP_BYTES.record));
+}
+
 /** Limits what one command delivers. At the limit it replies with what it has, and the next gets the rest. */
 export class DeliveryBudget {
   readonly #keyspace: Keyspace;
-  #entries = STREAM_ENTRIES_DELIVERED_MAX;
+  #entries: number;
   /** Everything that is delivered must fit into the reply. The other half is for the last entry. */
   #bytes = REPLY_BYTES_MAX / 2;
 
   constructor(keyspace: Keyspace) {
     this.#keyspace = keyspace;
+    this.#entries = deliveredEntriesMax(keyspace);
+    if (hasBudgets(keyspace)) this.#bytes = Math.max(1, Math.min(this.#bytes, freeBytes(keyspace) / 2));
   }
 
   get entriesLeft(): number {

@@ -3,12 +3,11 @@ import { limitError, type Reply } from '../../../redis/reply.ts';
 import { idText } from '../../collections/stream/stream-id.ts';
 import type { Stream, StreamEntry } from '../../collections/stream/stream.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { COPIED_BYTES, REPLY_BYTES_MAX, STREAM_ENTRIES_READ_MAX } from '../../limits.ts';
+import { COPIED_BYTES, REPLY_BYTES_MAX } from '../../limits.ts';
 import { RefusedCommand } from '../../refused-command.ts';
+import { OLDER_COUNTS } from '../../older-limits.ts';
+import { HEAP_BYTES, refuseElements } from '../../work/budgets.ts';
 
-export const TOO_MANY_ENTRIES = new RefusedCommand(
-  limitError(`ERR too many entries: at most ${STREAM_ENTRIES_READ_MAX} are read at a time, use COUNT`),
-);
 export const TOO_MANY_BYTES = new RefusedCommand(
   limitError(`ERR the entries are too long: at most ${REPLY_BYTES_MAX} bytes are read at a time, use COUNT`),
 );
@@ -17,9 +16,16 @@ export function entryReply({ id, fields }: StreamEntry): Reply {
   return [idText(id), fields];
 }
 
+/** Refuses the command if a reply with `count` entries of `bytes` in all would take too much memory. */
+export function checkEntries(keyspace: Keyspace, count: number, bytes: number): void {
+  const heldBytes = count <= 1 ? 0 : count * HEAP_BYTES.record + bytes;
+  const refusal = refuseElements(keyspace, count, heldBytes, OLDER_COUNTS.streamEntries);
+  if (refusal !== undefined) throw new RefusedCommand(refusal);
+}
+
 /** Returns `count` entries from a position on, and refuses the command if they are too many or too long. */
 export function entriesFrom(keyspace: Keyspace, stream: Stream, position: number, count: number): Reply[] {
-  if (count > STREAM_ENTRIES_READ_MAX) throw TOO_MANY_ENTRIES;
+  checkEntries(keyspace, count, count === 0 ? 0 : stream.bytesBetween(position, position + count));
   keyspace.chargeWork(count / 4);
   const entries: Reply[] = [];
   if (count === 0) return entries;
@@ -46,7 +52,7 @@ export class ListingBudget {
     this.#items += 1;
     this.#bytes += name.length;
     this.#keyspace.chargeWork(1 + name.length / COPIED_BYTES);
-    if (this.#items > STREAM_ENTRIES_READ_MAX) throw TOO_MANY_ENTRIES;
+    checkEntries(this.#keyspace, this.#items, this.#bytes);
     if (this.#bytes > REPLY_BYTES_MAX) throw TOO_MANY_BYTES;
     return name;
   }

@@ -10,7 +10,7 @@ import { streamKeys } from '../../declaration/key-specs.ts';
 import { noNotifications } from '../../declaration/notifications.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { GroupWaitPlan } from '../../keyspace/wait-plan.ts';
-import { COPIED_BYTES, STREAM_ENTRIES_DELIVERED_MAX, STRING_BYTES_MAX } from '../../limits.ts';
+import { COPIED_BYTES, GROUP_READ_STREAMS_MAX, STRING_BYTES_MAX } from '../../limits.ts';
 import {
   consumerNamed,
   DeliveryBudget,
@@ -47,6 +47,12 @@ const LAST_ID_IN_GROUP = new ErrorReply(
   'ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.',
 );
 
+/**
+ * The most entries that are reserved for one blocked consumer. It may take more. The number is part of the
+ * replicated state, so it may change only with the cluster version.
+ */
+const OFFERED_ENTRIES_MAX = 2_000;
+
 interface GroupRead extends ReadRequest {
   readonly groupName: string;
   readonly consumerName: string;
@@ -65,11 +71,10 @@ function parseGroupRead(args: readonly string[]): GroupRead {
   const { groupName, consumerName } = request.member ?? refuse(NO_GROUP_OPTION);
   // Each stream may get a new consumer, with its own copy of the name.
   const nameBytes = groupName.length + consumerName.length;
-  const streamsMax = Math.min(STREAM_ENTRIES_DELIVERED_MAX, Math.ceil(STRING_BYTES_MAX / nameBytes));
+  const streamsMax = Math.min(GROUP_READ_STREAMS_MAX, Math.ceil(STRING_BYTES_MAX / nameBytes));
   if (request.streams.length > streamsMax)
     refuse(limitError(`ERR too many streams: this consumer reads at most ${streamsMax} at a time`));
-  const count = Math.min(request.count || Number.POSITIVE_INFINITY, STREAM_ENTRIES_DELIVERED_MAX);
-  return { ...request, groupName, consumerName, count };
+  return { ...request, groupName, consumerName, count: request.count || Number.POSITIVE_INFINITY };
 }
 
 function planWait(args: readonly string[]): GroupWaitPlan | undefined {
@@ -80,7 +85,7 @@ function planWait(args: readonly string[]): GroupWaitPlan | undefined {
     type: 'stream',
     keys: streams.map(({ key }) => key),
     end: groupName,
-    count,
+    count: Math.min(count, OFFERED_ENTRIES_MAX),
     timeoutMs: blockMs,
     length: (keyspace, key) => {
       const stream = keyspace.find(key)?.type === 'stream' ? new Stream(keyspace, key) : undefined;

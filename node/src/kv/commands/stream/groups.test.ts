@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OUT_OF_MEMORY } from '../../error-replies.ts';
-import { REPLY_BYTES_MAX, STREAM_ENTRIES_DELIVERED_MAX } from '../../limits.ts';
 import { ErrorReply, type KeyedReply, type MapReply, NULL_ARRAY } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
@@ -55,9 +54,10 @@ describe('consumer groups', () => {
     assert.deepEqual(idsIn(client.call('XREADGROUP GROUP g a STREAMS s >')), ['1-0']);
   });
 
-  it('deliver and claim a long backlog in parts, each entry once', () => {
-    const most = STREAM_ENTRIES_DELIVERED_MAX;
+  it('deliver and claim a long backlog in parts in version 3, each entry once', () => {
+    const most = 2_000;
     const client = withGroup(most + 1);
+    client.store.state.agreedVersion = 3;
     assert.equal(new Set(idsIn(client.call('XREADGROUP GROUP g a STREAMS s >'))).size, most);
     assert.deepEqual(idsIn(client.call('XREADGROUP GROUP g a STREAMS s >')), [`1-${most}`]);
     const [cursor] = client.call('XAUTOCLAIM s g b 0 - COUNT 1000000 JUSTID') as Reply[];
@@ -66,8 +66,8 @@ describe('consumer groups', () => {
     assert.deepEqual(client.call('XPENDING s g'), [1, cursor, cursor, [['a', '1']]]);
   });
 
-  it('end a reply of long entries early, and leave the others unread', () => {
-    const client = withGroup(9, 'x'.repeat(REPLY_BYTES_MAX / 16));
+  it('end a reply at half of the memory budget, and leave the others unread', () => {
+    const client = withGroup(9, 'x'.repeat(2 * 1024 * 1024));
     assert.equal(idsIn(client.call('XREADGROUP GROUP g a STREAMS s >')).length, 8);
     assert.deepEqual(idsIn(client.call('XREADGROUP GROUP g a STREAMS s >')), ['1-8']);
   });

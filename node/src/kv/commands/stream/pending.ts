@@ -11,7 +11,9 @@ import { keyAt } from '../../declaration/key-specs.ts';
 import { noNotifications } from '../../declaration/notifications.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { COST_AT_ONCE_MAX, STREAM_ENTRIES_READ_MAX } from '../../limits.ts';
+import { OLDER_PENDING_VISITS } from '../../older-limits.ts';
+import { hasBudgets, overWorkBudget } from '../../work/budgets.ts';
+import { COST_OF_WORK, fitsBudget } from '../../work/long-work.ts';
 import { refuseChanges } from '../support/element-limits.ts';
 import { idleMs, openGroup } from './delivery.ts';
 import { ListingBudget } from './entry-replies.ts';
@@ -98,15 +100,17 @@ function listRange(keyspace: Keyspace, group: StreamGroup, range: PendingRange, 
   const consumer = consumerName === undefined ? undefined : group.consumer(consumerName);
   if (consumer === undefined && consumerName !== undefined) return [];
   const budget = new ListingBudget(keyspace);
-  // The entries of one consumer need a lookup each, so their limit is lower.
-  const visitedMax = consumer === undefined ? COST_AT_ONCE_MAX / 2 : STREAM_ENTRIES_READ_MAX;
+  // The entries of one consumer need a lookup each.
+  const visitWork = consumer === undefined ? 1 / 8 : 1;
+  const visitedMax = OLDER_PENDING_VISITS[consumer === undefined ? 'group' : 'consumer'];
   const found: Reply[] = [];
   let visited = 0;
   for (const pending of group.pendingFrom(first, consumer)) {
     if (found.length >= count || pending.id > last) break;
     visited += 1;
-    keyspace.chargeWork(STREAM_ENTRIES_READ_MAX / visitedMax);
-    if (visited > visitedMax)
+    keyspace.chargeWork(visitWork);
+    if (!fitsBudget(keyspace, visited * visitWork * COST_OF_WORK)) return overWorkBudget(keyspace);
+    if (visited > visitedMax && !hasBudgets(keyspace))
       return limitError(
         `ERR too many entries: XPENDING looks at ${visitedMax} at most, use a narrower range or XAUTOCLAIM`,
       );

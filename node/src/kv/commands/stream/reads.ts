@@ -8,10 +8,10 @@ import { command } from '../../declaration/declaration.ts';
 import { keyAt, streamKeys } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { REPLY_BYTES_MAX, STREAM_ENTRIES_READ_MAX } from '../../limits.ts';
+import { REPLY_BYTES_MAX } from '../../limits.ts';
 import { answerRange, COST, type LongWork } from '../../work/long-work.ts';
 import { refuseOverBudget } from '../../work/reply-size.ts';
-import { entriesFrom, entryReply, TOO_MANY_BYTES, TOO_MANY_ENTRIES } from './entry-replies.ts';
+import { checkEntries, entriesFrom, entryReply, TOO_MANY_BYTES } from './entry-replies.ts';
 import { endArgument, idArgument, startArgument } from './id-arguments.ts';
 import { parseReadRequest, refuseBlockInScript } from './read-request.ts';
 
@@ -110,8 +110,8 @@ function readStreams(keyspace: Keyspace, args: readonly string[]): Reply {
     const length = Math.min(stream.length - position, count === 0 ? Number.POSITIVE_INFINITY : count);
     if (length === 0) continue;
     entries += length;
-    if (entries > STREAM_ENTRIES_READ_MAX) throw TOO_MANY_ENTRIES;
     bytes += stream.bytesBetween(position, position + length);
+    checkEntries(keyspace, entries, bytes);
     if (bytes > REPLY_BYTES_MAX) throw TOO_MANY_BYTES;
     const refusal = refuseOverBudget(keyspace, bytes);
     if (refusal !== undefined) return refusal;

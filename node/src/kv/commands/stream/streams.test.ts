@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { STREAM_ENTRIES_READ_MAX } from '../../limits.ts';
 import { ErrorReply, KeyedReply, type MapReply, NULL_ARRAY, OK, type Reply } from '../../../redis/reply.ts';
 import { Caller } from '../../testing/caller.ts';
 
@@ -133,15 +132,14 @@ describe('streams', () => {
     assert.equal(client.call('XREAD STREAMS b 1'), NULL_ARRAY);
   });
 
-  it('answer with so many entries at a time', () => {
+  it('answer with at most 32,768 entries in version 3', () => {
     const client = new Caller();
-    addMany(client, 's', 1, STREAM_ENTRIES_READ_MAX + 2);
-    const refusal = new ErrorReply(
-      `ERR too many entries: at most ${STREAM_ENTRIES_READ_MAX} are read at a time, use COUNT`,
-    );
+    client.store.state.agreedVersion = 3;
+    addMany(client, 's', 1, 32_770);
+    const refusal = new ErrorReply(`ERR too many entries: at most 32768 are read at a time, use COUNT`);
     for (const line of ['XREAD STREAMS s 0', 'XINFO STREAM s FULL COUNT 0'])
       assert.deepEqual(client.call(line), refusal, line);
-    assert.equal((client.call('XRANGE s (1 +') as Reply[]).length, STREAM_ENTRIES_READ_MAX);
+    assert.equal((client.call('XRANGE s (1 +') as Reply[]).length, 32_768);
   });
 
   it('have a last id that can be set, never below an entry that is there or was deleted', () => {

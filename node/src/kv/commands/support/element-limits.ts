@@ -1,4 +1,4 @@
-/** A command that cannot pause is refused before it begins if it would delay other clients for too long. */
+/** A command that takes no steps is refused before it begins if its work exceeds the budget. */
 import type { ErrorReply } from '../../../redis/reply.ts';
 import { COST, refuseCost } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';

@@ -3,7 +3,7 @@
  * derived from the one number that the log supplies, so that all replicas make the same choice.
  */
 import type { Integer } from '../../../redis/integer.ts';
-import { ErrorReply, limitError } from '../../../redis/reply.ts';
+import { ErrorReply } from '../../../redis/reply.ts';
 import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
 import {
   COST,
@@ -13,7 +13,10 @@ import {
   type ReplyPart,
   type Steps,
 } from '../../work/long-work.ts';
-import { RANDOM_ELEMENTS_MAX, REPLY_BYTES_MAX, STEP_COST } from '../../limits.ts';
+import { REPLY_BYTES_MAX, STEP_COST } from '../../limits.ts';
+import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { OLDER_COUNTS } from '../../older-limits.ts';
+import { refuseOlderCount } from '../../work/budgets.ts';
 
 /** Redis's `LONG_MAX`. */
 const COUNT_MAX = 2n ** 63n - 1n;
@@ -21,7 +24,6 @@ const OUT_OF_RANGE = new ErrorReply(
   `ERR value is out of range, value must between ${-COUNT_MAX} and ${COUNT_MAX}`,
 );
 const TOO_LARGE_FOR_PAIRS = new ErrorReply('ERR value is out of range');
-const TOO_MANY = limitError(`ERR value is out of range, at most ${RANDOM_ELEMENTS_MAX} elements at a time`);
 
 /** The multiples of this number are spread evenly over [0, 1). */
 const GOLDEN_RATIO = 0.618_033_988_749_895;
@@ -59,13 +61,15 @@ interface Choosable<Element> {
 
 /** `count` is that of `Choice`. */
 export function answerChoice<Element>(
+  keyspace: Keyspace,
   source: Choosable<Element>,
   count: Integer,
   random: number,
 ): LongWork | ErrorReply {
   const { length } = source;
   const chosen = count < 0 && length > 0 ? -Number(count) : Math.min(length, Math.abs(Number(count)));
-  if (chosen > RANDOM_ELEMENTS_MAX) return TOO_MANY;
+  const refusal = refuseOlderCount(keyspace, chosen, OLDER_COUNTS.randomElements);
+  if (refusal !== undefined) return refusal;
   const cost = chosen * COST.lookup;
   let positions: IteratorObject<number>;
   if (count < 0) positions = positionsWithRepeats(length, random);

@@ -8,6 +8,8 @@ import type { Quota } from '../quota.ts';
 import type { SharedParts } from '../shared-parts.ts';
 import type { DatabaseStorage } from '../storage.ts';
 import { UndoJournal } from './undo-journal.ts';
+import { WORK_BUDGET_SETTING } from '../../limits.ts';
+import { settingOf } from '../../state/settings.ts';
 
 interface OpenTransaction {
   readonly mayGrow: boolean;
@@ -21,6 +23,9 @@ export class AtomicUnits implements AtomicUnitLimits {
   readonly #quota: Quota;
   #transaction: OpenTransaction | undefined;
   #isInScript = false;
+  /** Set by a script before each of its commands, from version 4 on. */
+  #scriptHeldBytes: number | undefined;
+  #scriptStepsLeft: number | undefined;
 
   constructor(shared: SharedParts, storage: DatabaseStorage, quota: Quota) {
     this.#shared = shared;
@@ -45,7 +50,17 @@ export class AtomicUnits implements AtomicUnitLimits {
   }
 
   get heldBytes(): number {
-    return this.#transaction?.heldBytes ?? 0;
+    return this.#scriptHeldBytes ?? this.#transaction?.heldBytes ?? 0;
+  }
+
+  get stepsLeft(): number {
+    return this.#scriptStepsLeft ?? Number(settingOf(this.#shared.state.definitions, WORK_BUDGET_SETTING));
+  }
+
+  /** Sets `heldBytes` and `stepsLeft` before the next command of a script. */
+  noteScriptUse(heldBytes: number, stepsLeft: number): void {
+    this.#scriptHeldBytes = heldBytes;
+    this.#scriptStepsLeft = stepsLeft;
   }
 
   /** Sets `heldBytes` before the next command of a transaction. */
@@ -100,6 +115,7 @@ export class AtomicUnits implements AtomicUnitLimits {
       });
     } finally {
       this.#isInScript = false;
+      this.#scriptHeldBytes = this.#scriptStepsLeft = undefined;
     }
   }
 
