@@ -71,6 +71,8 @@ export const SINCE = {
   pacing: 4,
   /** The setting `work-budget` and the memory budget replace the limits in `kv/older-limits.ts`. */
   budgets: 4,
+  /** The limit on keys also counts those without a fixed position, as after `numkeys` or `STREAMS`. */
+  movableKeysCount: 4,
 } as const;
 
 /** The refusal of a request that needs a later version than the cluster uses. */

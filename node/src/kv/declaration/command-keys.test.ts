@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { keysOfCommand, optionWithKeyPattern } from '../acl/catalog.ts';
+import { commandByName } from '../execution/registry.ts';
+import { type Command, refuseArguments } from './command.ts';
 import { COMMANDS } from '../commands/client-commands.ts';
 import { type Argument, parseSyntax } from './syntax.ts';
 
@@ -49,4 +51,14 @@ test('every command whose syntax has a key declares where its keys are', () => {
     .filter(({ parameters, keySpecs }) => parseSyntax(parameters).some(hasKey) && keySpecs.length === 0)
     .map(({ name }) => name);
   assert.deepEqual(missing, []);
+});
+
+test('the log refuses too many keys after numkeys at version 4, and ignores them at version 3', () => {
+  const args = ['2097153'].concat(
+    Array.from({ length: 2_097_153 }, () => 'k'),
+    'LEFT',
+  );
+  const command = commandByName('LMPOP') as Command;
+  assert.match(refuseArguments(command, args, 4)?.message ?? '', /^ERR too many keys/);
+  assert.equal(refuseArguments(command, args, 3), undefined);
 });

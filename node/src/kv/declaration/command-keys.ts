@@ -49,6 +49,10 @@ export function keysBySpecs(specs: readonly KeySpec[], args: readonly string[]):
   return uses;
 }
 
+export function countKeys(specs: readonly KeySpec[], args: readonly string[]): number {
+  return specs.reduce((count, { place }) => count + keysAt(place, args).length, 0);
+}
+
 /**
  * Undefined unless a key that the command may create is too long. Longer keys from an older release can be
  * read and deleted.

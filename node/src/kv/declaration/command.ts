@@ -64,6 +64,8 @@ export interface Command extends Subcommand {
   readonly flags: readonly string[];
   readonly subcommands: readonly Subcommand[];
   readonly keys: KeyRange;
+  /** Counts the keys of a request. It is defined if some are not at the fixed positions of `keys`. */
+  readonly countKeys: ((args: readonly string[]) => number) | undefined;
   /** Whether `execute` takes the `Keyspace` or the `StoreScope`. */
   readonly scope: 'keyspace' | 'store';
   /** Only the executor can call it, because the type of the first parameter depends on `scope`. */
@@ -99,7 +101,17 @@ export interface WatchPlan {
   argsFrom(keyspace: Keyspace): readonly string[];
 }
 
-/** Returns how many keys a command with this many arguments names. A keyless command counts as one key. */
+/**
+ * Returns how many keys count towards the limit on keys. A keyless command counts as one key. Older versions
+ * count only the keys at fixed positions.
+ */
+export function keysCounted(target: Command, args: readonly string[], agreedVersion: number): number {
+  if (target.countKeys === undefined || agreedVersion < SINCE.movableKeysCount)
+    return keysNamed(target, args.length);
+  return Math.max(1, target.countKeys(args));
+}
+
+/** Returns how many keys a command with this many arguments has at fixed positions, or 1 if it has none. */
 export function keysNamed({ keys }: Command, argumentCount: number): number {
   if (keys.first === 0) return 1;
   const last = keys.last < 0 ? argumentCount + 1 + keys.last : Math.min(keys.last, argumentCount);
@@ -113,7 +125,7 @@ export function keysNamed({ keys }: Command, argumentCount: number): number {
 export function workExpected(target: Command, argumentCount: number): number {
   if (target.expectedWork !== undefined) return target.expectedWork;
   if (isWrapper(target.code)) return Math.max(1, argumentCount / 3);
-  return keysNamed(target, argumentCount);
+  return target.countKeys === undefined ? keysNamed(target, argumentCount) : Math.max(1, argumentCount / 2);
 }
 
 /**
@@ -131,13 +143,11 @@ const ARGUMENT_OVERHEAD_BYTES = 32;
 /** Returns the error if the number of arguments, which does not count the name, is wrong or too high. */
 export function refuseArguments(
   target: Command,
-  argumentCount: number,
+  args: readonly string[],
   agreedVersion: number,
 ): ErrorReply | undefined {
-  if (!fitsArity(target.arity, argumentCount)) return wrongArity(target.name.toLowerCase());
-  return agreedVersion < SINCE.boundedCommands
-    ? undefined
-    : refuseKeys(target, argumentCount, loggedKeysMax(agreedVersion));
+  if (!fitsArity(target.arity, args.length)) return wrongArity(target.name.toLowerCase());
+  return agreedVersion < SINCE.boundedCommands ? undefined : refuseKeys(target, args, agreedVersion);
 }
 
 /** Returns the maximum number of keys in a logged command, for cluster versions that have this limit. */
@@ -146,9 +156,9 @@ export function loggedKeysMax(agreedVersion: number): number {
   return agreedVersion < SINCE.moreKeys ? OLDER_LOGGED_KEYS.version2 : OLDER_LOGGED_KEYS.version3;
 }
 
-/** Returns an error if the command names more than `keysMax` keys. */
-function refuseKeys(target: Command, argumentCount: number, keysMax: number): ErrorReply | undefined {
-  if (argumentCount <= keysMax || keysNamed(target, argumentCount) <= keysMax) return undefined;
+function refuseKeys(target: Command, args: readonly string[], agreedVersion: number): ErrorReply | undefined {
+  const keysMax = loggedKeysMax(agreedVersion);
+  if (args.length <= keysMax || keysCounted(target, args, agreedVersion) <= keysMax) return undefined;
   // Replicas must agree on replies, so this text must match that of older releases exactly.
   return limitError(`ERR too many keys: a command or a transaction names at most ${keysMax}`);
 }

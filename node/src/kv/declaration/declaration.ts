@@ -22,6 +22,7 @@ import type { LongWork } from '../work/long-work.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
 import { type Category, categoriesOfCommand, type CommandFlag, type CommandGroup } from './categories.ts';
+import { countKeys } from './command-keys.ts';
 import type { Command, Context, Subcommand, Walk, WatchPlan } from './command.ts';
 import { type KeySpec, keyRangeOf } from './key-specs.ts';
 import type { Notification } from './notifications.ts';
@@ -159,6 +160,7 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     group,
     arity: arityOf(parameters),
     access: isWrite ? 'write' : 'read',
+    countKeys: hasMovableKeys ? (args) => countKeys(keySpecs, args) : undefined,
     flags: hasMovableKeys ? [...flags, 'movablekeys'] : flags,
     // ACL rules apply to the subcommands, so their container has no category of its own.
     categories: subcommands.length === 0 ? categories : ['slow'],

@@ -65,7 +65,7 @@ export class Executor implements NestedExecutor {
     const command = knownCommand(code);
     work.charge(1);
     if (effects.recordsKeys) effects.dropReads();
-    const refusal = refuseArguments(command, args.length, state.agreedVersion);
+    const refusal = refuseArguments(command, args, state.agreedVersion);
     if (refusal !== undefined) return refusal;
     const isRead = command.access === 'read';
     scripts.isReading = isRead;
@@ -103,7 +103,7 @@ export class Executor implements NestedExecutor {
     const command = knownCommand(code);
     work.charge(1);
     return (
-      refuseArguments(command, args.length, state.agreedVersion) ??
+      refuseArguments(command, args, state.agreedVersion) ??
       (this.#perform(command, args, context, false) as Reply)
     );
   }
@@ -146,7 +146,7 @@ export class Executor implements NestedExecutor {
       return this.#perform(outer, outerArgs, context, false);
     const command = knownCommand(code);
     return (
-      refuseArguments(command, args.length, this.#store.state.agreedVersion) ??
+      refuseArguments(command, args, this.#store.state.agreedVersion) ??
       this.#perform(command, args, context, true)
     );
   }

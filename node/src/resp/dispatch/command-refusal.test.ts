@@ -51,6 +51,24 @@ test('a command with too many keys is refused, and the error names the limit', (
   assert.ok(refusal('MSET', [...pairs, 'one more', 'v']) !== undefined);
 });
 
+test('keys after numkeys or STREAMS count towards the limit, once all replicas are upgraded', () => {
+  const keys = Array.from({ length: COMMAND_KEYS_MAX }, () => 'k');
+  const count = String(keys.length);
+  assert.equal(refusal('ZUNION', [count].concat(keys)), undefined);
+  const older = new StoreReplica();
+  older.statusChanges = { version: 3 };
+  for (const [name, args] of [
+    ['ZUNIONSTORE', ['one more', count].concat(keys)],
+    ['EVAL', ['return', String(keys.length + 1), 'one more'].concat(keys)],
+    ['XREAD', ['STREAMS', 'one more'].concat(keys, '0', keys)],
+  ] as const) {
+    assert.match(refusal(name, args)?.message ?? '', /^ERR too many keys: '\w+' names 2097153,/);
+    const entry = commandEntry(name);
+    assert.ok(entry !== undefined);
+    assert.equal(refusalOf(entry, args, true, older), undefined);
+  }
+});
+
 test('the lower limit of an older release holds until all replicas are upgraded, and the error says so', () => {
   const replica = new StoreReplica();
   replica.statusChanges = { version: 2 };

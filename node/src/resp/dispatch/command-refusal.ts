@@ -1,5 +1,6 @@
 /** Why a request is refused before it is executed or queued. */
-import { keysNamed, wrongArity, fitsArity } from '../../kv/declaration/command.ts';
+import { OLDER_COMMAND_KEYS_MAX } from '../../kv/limits.ts';
+import { wrongArity, fitsArity } from '../../kv/declaration/command.ts';
 import type { Command } from '../../kv/declaration/command.ts';
 import { refuseLongKey } from '../../kv/declaration/command-keys.ts';
 import { quotable } from '../../kv/error-replies.ts';
@@ -9,7 +10,7 @@ import type { ReplicaApi } from '../../replica/replica-api.ts';
 import type { Client } from '../client/client.ts';
 import type { CommandEntry } from './command-entry.ts';
 import { OLDER_BULK_BYTES_MAX, OLDER_REQUEST_BYTES_MAX } from '../limits.ts';
-import { refuseKeyCount } from './request-limits.ts';
+import { countedKeysOf, refuseKeyCount } from './request-limits.ts';
 import { MISSING_COMMANDS } from './missing-commands.ts';
 
 const NO_PASSWORD = new ErrorReply('NOAUTH Authentication required.');
@@ -72,7 +73,7 @@ export function refuseData(
 ): ErrorReply | undefined {
   const refusal = refuseKeyCount(
     `'${command.name.toLowerCase()}' names`,
-    keysNamed(command, args.length),
+    args.length <= OLDER_COMMAND_KEYS_MAX ? args.length : countedKeysOf(command, args, replica),
     replica,
   );
   return refusal ?? refuseLongKey(command, args);

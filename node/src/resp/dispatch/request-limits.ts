@@ -3,6 +3,7 @@
  * since all replicas must execute the same commands. A replica with little memory also has lower limits, so
  * that it refuses a request before it has received it. The log then checks what the smallest member affords.
  */
+import { type Command, keysCounted, keysNamed } from '../../kv/declaration/command.ts';
 import {
   COMMAND_KEYS_MAX,
   OLDER_COMMAND_KEYS_MAX,
@@ -26,6 +27,7 @@ export interface Limit {
 }
 
 export interface RequestLimits {
+  readonly version: number;
   readonly argumentBytes: Limit;
   /** Of a request, and of a transaction. */
   readonly requestBytes: Limit;
@@ -50,6 +52,7 @@ export function requestLimits(version: number, memoryBytes: number): RequestLimi
   };
   const olderKeys = version < SINCE.moreKeys ? OLDER_COMMAND_KEYS_MAX : VERSION_3_COMMAND_KEYS_MAX;
   return {
+    version,
     argumentBytes: limit(OLDER_BULK_BYTES_MAX, BULK_BYTES_MAX, memoryBytes),
     requestBytes: limit(OLDER_REQUEST_BYTES_MAX, REQUEST_BYTES_MAX, memoryBytes),
     keys: limit(olderKeys, COMMAND_KEYS_MAX, memoryBytes / KEY_BYTES),
@@ -68,6 +71,12 @@ export function requestLimitsOf(replica: ReplicaApi): RequestLimits {
   const limits = requestLimits(version, scriptMemory.affordableBytes);
   if (version >= SINCE.largeRequests) finalLimits.set(replica, limits);
   return limits;
+}
+
+/** Returns how many keys of a command count towards the limit, at the version of the replica's cluster. */
+export function countedKeysOf(command: Command, args: readonly string[], replica: ReplicaApi): number {
+  if (command.countKeys === undefined) return keysNamed(command, args.length);
+  return keysCounted(command, args, requestLimitsOf(replica).version);
 }
 
 /** The error if there are too many keys; `what` is the text before their number, such as `'del' names`. */

@@ -3,7 +3,6 @@
  * revisions of the watched keys: it has the same result on any leader.
  */
 import type { Request } from '../../kv/acl/selector.ts';
-import { keysNamed } from '../../kv/declaration/command.ts';
 import { isPublish, messageOf } from '../../kv/commands/pubsub/publish.ts';
 import { VERSION_3_COMMAND_KEYS_MAX } from '../../kv/limits.ts';
 import { encodeTransaction, type Watch } from '../../kv/wrappers/multi-exec.ts';
@@ -15,7 +14,7 @@ import { Confirmations, NoReply, Pushes, Verbatim } from '../wire/client-reply.t
 import type { ClientReply } from '../wire/client-reply.ts';
 import { type Caller, fullName } from '../commands/connection-command.ts';
 import { CommandQueue, type QueuedCommand } from './command-queue.ts';
-import { refuseKeyCount, requestLimitsOf } from './request-limits.ts';
+import { countedKeysOf, refuseKeyCount, requestLimitsOf } from './request-limits.ts';
 import { OLDER_REQUEST_BYTES_MAX } from '../limits.ts';
 
 const EXEC_ABORT = new ErrorReply('EXECABORT Transaction discarded because of previous errors.');
@@ -90,7 +89,7 @@ export class Transaction {
 
   /** Queues the command, or returns an error if a limit would be exceeded. */
   queue(entry: QueuedCommand, args: readonly string[], bytes: number): ErrorReply | undefined {
-    const keys = entry.data === undefined ? 0 : keysNamed(entry.data, args.length);
+    const keys = entry.data === undefined ? 0 : countedKeysOf(entry.data, args, this.#replica);
     const refusal =
       this.#refuseCommand() ??
       refuseKeyCount('the transaction names', this.#queueKeys + keys, this.#replica) ??

@@ -1,5 +1,5 @@
 /** The limits of a transaction from any server. It is applied without a pause, so other clients must wait. */
-import { keysNamed, loggedKeysMax } from '../../declaration/command.ts';
+import { keysCounted, loggedKeysMax } from '../../declaration/command.ts';
 import { WORK_OF_ARGUMENT } from '../../limits.ts';
 import { OLDER_TRANSACTION_WORK } from '../../older-limits.ts';
 import { hasBudgets, workBudget } from '../../work/budgets.ts';
@@ -65,6 +65,7 @@ export function transactionWorkMax(
 
 function keysOf(store: StoreScope, commands: readonly QueuedCommand[]): number {
   let keys = 0;
-  for (const { code, args } of commands) keys += keysNamed(store.commands.byCode(code), args.length);
+  for (const { code, args } of commands)
+    keys += keysCounted(store.commands.byCode(code), args, store.state.agreedVersion);
   return keys;
 }
