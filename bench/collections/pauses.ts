@@ -6,8 +6,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { PausedRead, PausedWrite } from '../../node/src/kv/execution/paused-command.ts';
 import { ErrorReply } from '../../node/src/redis/reply.ts';
 import { Store } from '../../node/src/kv/store.ts';
-import { UNSENT_BYTES_MAX } from '../../node/src/resp/limits.ts';
-import { LongReply } from '../../node/src/resp/wire/long-reply.ts';
+import { STREAMED_BYTES_MAX } from '../../node/src/resp/limits.ts';
+import { ReplyStream } from '../../node/src/resp/wire/reply-stream.ts';
 import { SnapshotWriter } from '../../node/src/snapshot/format/snapshot.ts';
 import { SNAPSHOT_PIECE_BYTES } from '../../node/src/snapshot/limits.ts';
 import { SnapshotRestore } from '../../node/src/snapshot/restore.ts';
@@ -140,11 +140,13 @@ function* execute(store: Store, line: string): Work {
   const begun = store.executor.begin(codeOf(name), args, CONTEXT);
   yield;
   if (begun instanceof PausedRead) {
-    const reply = new LongReply(begun, 2, () => undefined);
-    while (reply.step()) yield;
-    const { bytes, isError } = reply;
-    while (reply.take(UNSENT_BYTES_MAX) !== '') yield;
-    return isError ? 'failed' : megabytes(bytes);
+    const stream = new ReplyStream(begun, 2);
+    let bytes = 0;
+    while (!stream.isDone) {
+      bytes += stream.take(STREAMED_BYTES_MAX).length;
+      yield;
+    }
+    return stream.isError ? 'failed' : megabytes(bytes);
   }
   if (begun instanceof PausedWrite) while (begun.step() === undefined) yield;
   while (store.reclaimer.reclaim()) yield;

@@ -455,7 +455,7 @@ function makeClientServers(served: ReplicaApi): (RespServer | HttpApiServer)[] {
     ...shared,
     diagnostics,
     passwords: access.passwords,
-    memory: new ClientMemory(),
+    memory: new ClientMemory(memory.clientsBytes),
     loadBalancer: options.loadBalancer,
     clock: Date.now,
   };

@@ -104,6 +104,10 @@ class JudgedSink implements Required<ReplySink> {
     return this.#judge(null) === null && this.#sink.takeSteps?.(token, read) === true;
   }
 
+  lacksRoom(token: number): boolean {
+    return this.#sink.lacksRoom?.(token) === true;
+  }
+
   traceparent(token: number): string | undefined {
     return this.#sink.traceparent?.(token);
   }

@@ -125,10 +125,7 @@ export const SCANNED_BYTES = 1024;
  */
 export const COMBINED_BYTES_MAX = 4 * STRING_BYTES_MAX;
 
-/**
- * The maximum size of the elements in a reply, plus one element of any length. Exceeding the limit returns
- * `ERR`.
- */
+/** The maximum size of the elements in a reply before version 4. See `work/reply-size.ts`. */
 export const REPLY_BYTES_MAX = 64 * 1024 * 1024;
 
 /** The cost of one step of a long command (see `COST` in `long-work.ts`): 1 to 2 ms. */

@@ -50,6 +50,11 @@ export interface ReplySink {
    * with their result instead of the outcome that follows.
    */
   readonly takeSteps?: (token: number, read: PausedRead) => boolean;
+  /**
+   * Returns true while the server has no memory for the reply to this request. The replica then delays its
+   * execution and asks again in the next turn. The server ends the wait within about a second.
+   */
+  readonly lacksRoom?: (token: number) => boolean;
   /** Returns the `traceparent` header that the client sent with the request. */
   readonly traceparent?: (token: number) => string | undefined;
 }

@@ -43,16 +43,37 @@ export const OUTSTANDING_REQUESTS_MAX = 1024;
 export const OUTSTANDING_BYTES_MAX = 4 * MIB;
 
 /**
- * The reply bytes that the socket may buffer. Beyond this, no more replies are encoded, and no requests are
- * read from a client that reads while it writes.
+ * The memory of all Redis clients if the server is given no other figure: unfinished requests, queued
+ * transactions and unread replies. See `ClientMemory`.
  */
-export const UNSENT_BYTES_MAX = MIB;
+export const CLIENTS_BYTES_DEFAULT = 512 * MIB;
 
-/**
- * The known and expected reply bytes of one connection, enough for eight values of the maximum size. Later
- * requests in its pipeline wait.
- */
-export const REPLIES_AHEAD_BYTES_MAX = 64 * MIB;
+/** The bounds of one connection. They are shares of the memory of all clients. */
+export interface ConnectionBounds {
+  /**
+   * The reply bytes that the socket may buffer. Beyond this, no more replies are encoded, and no requests are
+   * read from a client that reads while it writes.
+   */
+  readonly unsentBytes: number;
+  /** The known and expected reply bytes. Later requests of the pipeline wait. */
+  readonly aheadBytes: number;
+  /**
+   * The replies that are kept for a client that writes its whole pipeline first. Beyond this, its further
+   * requests wait. Redis has no limit (`client-output-buffer-limit normal`) and may run out of memory.
+   */
+  readonly unreadBytes: number;
+}
+
+export function connectionBounds(clientsBytes: number): ConnectionBounds {
+  return {
+    unsentBytes: Math.min(Math.max(Math.floor(clientsBytes / 256), UNSENT_BYTES_MIN), MIB),
+    aheadBytes: Math.min(clientsBytes / 8, 64 * MIB),
+    unreadBytes: clientsBytes / 2,
+  };
+}
+
+/** The reply bytes that a socket may buffer while memory is scarce. It is also its high-water mark. */
+export const UNSENT_BYTES_MIN = 16 * KIB;
 
 /**
  * Reads of a new connection that run at the same time, before the server knows how long their replies are.
@@ -61,27 +82,25 @@ export const FIRST_READS_MAX = 8;
 
 /**
  * A client that reads nothing for this long may be writing its whole pipeline first, so its requests are
- * served and the replies are buffered. In this time a 100 Mbit/s network transfers `UNSENT_BYTES_MAX`.
+ * served and the replies are buffered. In this time a 100 Mbit/s network transfers 1 MiB.
  */
 export const READING_PAUSE_MS = 100;
 
-/**
- * Replies that are kept for such a client. Beyond this, its further requests wait. Redis has no limit
- * (`client-output-buffer-limit normal`) and may run out of memory.
- */
-export const UNREAD_BYTES_MAX = 256 * MIB;
-
-/**
- * A client at `UNREAD_BYTES_MAX` is disconnected if it reads nothing for this long. A client that reads 0.3
- * MiB/s receives the largest value in time.
- */
+/** A client that reads nothing for this long is disconnected if its replies are at a limit. */
 export const UNREAD_MS_MAX = 30_000;
 
 /**
- * Memory of the clients of all Redis ports: unfinished requests, queued transactions, unread replies. Beyond
- * this, the client that uses most is disconnected, as with Redis's `maxmemory-clients`.
+ * How long the replica waits for clients to read when their memory is used up, before it disconnects the
+ * slowest. It is shorter than the time after which a request fails for lack of progress.
  */
-export const CLIENTS_BYTES_MAX = 512 * MIB;
+export const EXHAUSTED_WAIT_MS = 1_000;
+
+/** After such a wait has failed, later ones end after `IMPATIENT_WAIT_MS` for this long. */
+export const IMPATIENT_MS = 5_000;
+export const IMPATIENT_WAIT_MS = 20;
+
+/** This many reads in steps may run even while memory is scarce, so that none waits for ever. */
+export const STREAMS_MIN = 2;
 
 /** A request with more bytes is large: only `LARGE_REQUESTS_MAX` of these arrive or execute at a time. */
 export const LARGE_REQUEST_BYTES = MIB;
@@ -98,14 +117,11 @@ export const LARGE_REQUEST_MS_MAX = 30_000;
 /** The memory overhead of a queued command: the headers of its arguments, their array, and its queue slot. */
 export const QUEUED_COMMAND_BYTES = 256;
 
-/** A longer array is encoded in parts, as the socket takes them. */
-export const WHOLE_REPLY_BYTES_MAX = 256 * KIB;
+/** A longer reply is encoded in pieces, as the socket takes them. */
+export const WHOLE_REPLY_BYTES_MAX = 64 * KIB;
 
-/** How many replies of incremental reads are built concurrently. Each may reach `REPLY_BYTES_MAX`. */
-export const LONG_REPLIES_BUILT_MAX = 4;
-
-/** The size of one reply, which is held in memory until it is sent. */
-export const REPLY_BYTES_MAX = 64 * MIB;
+/** The most text of a long reply that is encoded at a time. With short elements it takes about 3 ms. */
+export const STREAMED_BYTES_MAX = 256 * KIB;
 
 /** Connections of one port; Redis's own default. */
 export const CLIENTS_MAX = 10_000;

@@ -13,7 +13,7 @@ import { Client } from './client/client.ts';
 import { ClientMemory } from './connection/client-memory.ts';
 import { Connection } from './connection/connection.ts';
 import { Diagnostics } from './diagnostics/diagnostics.ts';
-import { CLIENTS_MAX, CLOSE_TIMEOUT_MS, LINGER_MS } from './limits.ts';
+import { CLIENTS_MAX, CLOSE_TIMEOUT_MS, LINGER_MS, UNSENT_BYTES_MIN } from './limits.ts';
 import { SERVER_SLICE_MS_MIN } from '../flow/limits.ts';
 import { sliceEndMs } from '../flow/time-slice.ts';
 import type { Mode, ServerContext, Statistics } from './server-context.ts';
@@ -160,6 +160,8 @@ export class RespServer implements ServerContext {
       // A client may half-close the connection after its last request and still wait for the replies.
       allowHalfOpen: true,
       noDelay: true,
+      // A socket reports that it has drained only after it has buffered this much.
+      highWaterMark: UNSENT_BYTES_MIN,
       keepAlive: true,
       keepAliveInitialDelay: KEEP_ALIVE_DELAY_MS,
     };

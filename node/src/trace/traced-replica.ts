@@ -134,6 +134,11 @@ export class Tracing implements ReplySink {
     return request?.sink.takeSteps?.(request.token, read) ?? false;
   };
 
+  readonly lacksRoom = (token: number): boolean => {
+    const request = this.#requests.get(token);
+    return request?.sink.lacksRoom?.(request.token) === true;
+  };
+
   readonly beginWait = (token: number, leave: () => void, isTaking?: () => boolean): void => {
     const request = this.#requests.get(token);
     request?.sink.beginWait?.(

@@ -111,7 +111,10 @@ class StateMachine {
     const settle = (_index: number, reply: unknown): void => {
       this.#outcomes.push({ reply: replyText(reply), ...countersOf(this.#applier.store) });
     };
-    return new this.#sources.Applier(PROCESS, () => ({ settle }) as unknown as PendingBundle);
+    return new this.#sources.Applier(
+      PROCESS,
+      () => ({ settle, lacksRoom: () => false }) as unknown as PendingBundle,
+    );
   }
 }
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
 import { OUT_OF_MEMORY } from '../error-replies.ts';
-import { elementsOf, type ReplyPart } from '../work/long-work.ts';
+import { elementsOf, type ReplyPart } from '../work/lazy-reply.ts';
 import { Caller } from '../testing/caller.ts';
 
 /** How an element `#` is added to the key `$` and removed, and how all are read. */

@@ -126,7 +126,7 @@ export class Executor implements NestedExecutor {
         const refusal = this.#refuseMemory(reply);
         if (refusal === undefined && mayPause && this.#shouldPause(command, reply))
           return this.#pause(command, args, reply);
-        reply = refusal ?? refuseCost(store.keyspace, reply.cost) ?? runAtOnce(store.keyspace, reply.steps);
+        reply = this.#finish(reply, refusal);
       }
       this.#noteExecuted(command, args, reply);
       return reply;
@@ -165,11 +165,20 @@ export class Executor implements NestedExecutor {
     return this.#pausedBytes + heldBytes <= units.memoryBudgetBytes;
   }
 
+  #finish(work: LongWork, refusal: ErrorReply | undefined): Reply {
+    const { keyspace } = this.#store;
+    try {
+      return refusal ?? refuseCost(keyspace, work.cost) ?? runAtOnce(keyspace, work.steps);
+    } finally {
+      work.release?.();
+    }
+  }
+
   #pause(command: Command, args: readonly string[], work: LongWork): Begun {
     const { keyspace, storage, state } = this.#store;
     const isRead = command.access === 'read';
     const refusal = refuseCost(keyspace, work.cost, isRead ? OLDER_COSTS.read : OLDER_COSTS.write);
-    if (refusal !== undefined) return refusal;
+    if (refusal !== undefined) return this.#finish(work, refusal);
     const { pageHistory } = storage.records;
     if (isRead) {
       // The keys count as read now, although the elements follow later.
@@ -177,6 +186,7 @@ export class Executor implements NestedExecutor {
       this.#pausedBytes += work.heldBytes;
       return new PausedRead(work, keyspace, pageHistory, state.revision, () => {
         this.#pausedBytes -= work.heldBytes;
+        work.release?.();
       });
     }
     return new PausedWrite(work, pageHistory, state.revision, (reply) => {

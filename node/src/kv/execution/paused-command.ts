@@ -3,7 +3,7 @@ import type { PageHistory } from '../collections/pages/page-history.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { OLDER_COSTS, olderTooCostly } from '../older-limits.ts';
 import { hasBudgets } from '../work/budgets.ts';
-import { type LongWork, type ReplyPart, runAtOnce, type Steps } from '../work/long-work.ts';
+import { type LongWork, type ReadSteps, runAtOnce, type Steps } from '../work/long-work.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import { ErrorReply, type Reply } from '../../redis/reply.ts';
 
@@ -14,57 +14,58 @@ const TOO_MANY_CHANGES = new ErrorReply(
 /** The read sees the pages as they were when it began, whatever is written between its steps. */
 export class PausedRead {
   readonly cost: number;
+  /** See `LongWork`. */
+  readonly heldBytes: number;
+  /** These steps, and the parts of a lazy reply that they return, may only be taken inside `resume`. */
+  readonly steps: ReadSteps;
   /** Turns an exception in a step into the reply. Without it, the exception propagates. */
-  onError: ((error: unknown) => Reply) | undefined;
-  readonly #steps: Steps;
+  onError: ((error: unknown) => ErrorReply) | undefined;
+  readonly #keyspace: Keyspace;
   readonly #history: PageHistory;
   readonly #moment: number;
-  readonly #keyspace: Keyspace;
   #onClose: (() => void) | undefined;
 
   constructor(
-    { cost, steps }: LongWork,
+    work: LongWork,
     keyspace: Keyspace,
     history: PageHistory,
     revision: number,
     onClose: () => void,
   ) {
-    this.#keyspace = keyspace;
+    this.cost = work.cost;
+    this.heldBytes = work.heldBytes;
+    this.steps = work.steps;
     this.#onClose = onClose;
-    this.cost = cost;
-    this.#steps = withRefusals(steps);
+    this.#keyspace = keyspace;
     this.#history = history;
     this.#moment = history.open(revision);
   }
 
-  next(): IteratorResult<ReplyPart | undefined, Reply> {
-    if (!this.#history.isOpen(this.#moment)) {
-      this.close();
-      return { done: true, value: TOO_MANY_CHANGES };
-    }
-    const result = this.#history.at(this.#moment, () => this.#step());
-    if (result.done === true) this.close();
-    return result;
-  }
-
-  #step(): IteratorResult<ReplyPart | undefined, Reply> {
-    try {
-      return this.#steps.next();
-    } catch (error) {
-      if (this.onError === undefined) throw error;
-      return { done: true, value: this.onError(error) };
-    }
+  /** Runs `work` on the data of the read's moment. After an error, the read cannot continue. */
+  resume<Result>(work: () => Result): Result | ErrorReply {
+    if (!this.#history.isOpen(this.#moment)) return TOO_MANY_CHANGES;
+    return this.#history.at(this.#moment, () => {
+      try {
+        return work();
+      } catch (error) {
+        if (error instanceof RefusedCommand) return error.reply;
+        if (this.onError === undefined) throw error;
+        return this.onError(error);
+      }
+    });
   }
 
   /** Finishes the read for a caller that cannot take steps. */
   atOnce(): Reply {
     const isAllowed = hasBudgets(this.#keyspace) || this.cost <= OLDER_COSTS.atOnce;
-    const reply = isAllowed ? runAtOnce(this.#keyspace, this) : olderTooCostly(this.cost, OLDER_COSTS.atOnce);
+    const reply = isAllowed
+      ? this.resume(() => runAtOnce(this.#keyspace, this.steps))
+      : olderTooCostly(this.cost, OLDER_COSTS.atOnce);
     this.close();
     return reply;
   }
 
-  /** Must be called if the read is abandoned before its end. */
+  /** Must be called when the read has ended or is abandoned. */
   close(): void {
     if (this.#onClose === undefined) return;
     this.#history.close(this.#moment);
@@ -80,7 +81,7 @@ export class PausedWrite {
   readonly #end: (reply: Reply) => Reply;
 
   constructor({ steps }: LongWork, history: PageHistory, revision: number, end: (reply: Reply) => Reply) {
-    this.#steps = withRefusals(steps);
+    this.#steps = withRefusals(steps as Steps);
     this.#history = history;
     this.#end = end;
     history.hideChanges(revision);

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { commandByName } from '../execution/registry.ts';
-import { runAtOnce } from './long-work.ts';
+import { encodeReply } from '../../resp/wire/encoder.ts';
+import { ReplyStream } from '../../resp/wire/reply-stream.ts';
 import { PausedRead, PausedWrite } from '../execution/paused-command.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import type { Store } from '../store.ts';
@@ -57,11 +58,10 @@ describe('commands in steps', () => {
       return { line, expected: client.call(line), read: beginRead(client, line) };
     });
     for (const { line, expected, read } of reads) {
-      const next = (): ReturnType<PausedRead['next']> => {
-        change();
-        return read.next();
-      };
-      assert.deepEqual(runAtOnce(client.store.keyspace, { next }), expected, line);
+      const stream = new ReplyStream(read, 3);
+      let text = '';
+      for (; !stream.isDone; text += stream.take(100_000)) change();
+      assert.equal(text, encodeReply(expected, 3), line);
     }
     assert.ok(changes > 150);
   });

@@ -4,11 +4,11 @@
  * they were when it started. A write saves them in its last step, and is invisible until then. In a
  * transaction or a script, all steps run without yielding.
  */
-import { REPLY_BYTES_MAX, STEP_COST } from '../limits.ts';
+import { STEP_COST } from '../limits.ts';
 import { OLDER_COSTS, olderTooCostly } from '../older-limits.ts';
-import { hasBudgets, HEAP_BYTES, overWorkBudget, refuseMemory } from './budgets.ts';
-import { ErrorReply, limitError, MapReply, PairsReply, type Reply, SetReply } from '../../redis/reply.ts';
-import { refuseOverBudget, textBytes } from './reply-size.ts';
+import { hasBudgets, overWorkBudget } from './budgets.ts';
+import type { ErrorReply, Reply } from '../../redis/reply.ts';
+import { buildWhole, isLazy, type LazyReply } from './lazy-reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { noteProgress } from '../../liveness/progress-counter.ts';
 
@@ -31,30 +31,36 @@ export const COST_OF_WORK = 16;
 /** One unit of cost takes as long as this many steps of a script. */
 const STEPS_PER_COST = 100;
 
-export const REPLY_TOO_LONG = limitError(
-  `ERR the elements are too long for one reply, which has at most ${REPLY_BYTES_MAX} bytes: use several commands`,
-);
+export type Steps<Result = Reply> = Generator<undefined, Result, undefined>;
 
-/** Some elements of a long reply, in the same reply type as the whole. */
-export type ReplyPart = readonly Reply[] | SetReply | MapReply | PairsReply;
+/** Only a read may return a lazy reply. */
+export type ReadSteps = Steps<Reply | LazyReply>;
 
-/** A read that has yielded parts returns the last part, or an error that replaces them all. */
-export type Steps<Result = Reply> = Generator<ReplyPart | undefined, Result, undefined>;
+interface Resources {
+  /**
+   * An upper estimate of the temporary memory that the steps need. A read holds it until its reply is sent.
+   */
+  readonly heldBytes?: number;
+  /** An upper estimate of the size of the collection that the steps create. */
+  readonly storedBytes?: number;
+  /** Called when a read ends or is abandoned, which may be before its first step. */
+  readonly release?: (() => void) | undefined;
+}
 
 export class LongWork {
   /** The cost depends only on the data, so all replicas refuse the same commands. */
   readonly cost: number;
-  readonly steps: Steps;
-  /** An upper estimate of the temporary memory that the steps need. */
+  readonly steps: ReadSteps;
   readonly heldBytes: number;
-  /** An upper estimate of the size of the collection that the steps create. */
   readonly storedBytes: number;
+  readonly release: (() => void) | undefined;
 
-  constructor(cost: number, steps: Steps, memory?: { heldBytes?: number; storedBytes?: number }) {
+  constructor(cost: number, steps: ReadSteps, resources: Resources = {}) {
     this.cost = cost;
     this.steps = steps;
-    this.heldBytes = memory?.heldBytes ?? 0;
-    this.storedBytes = memory?.storedBytes ?? 0;
+    this.heldBytes = resources.heldBytes ?? 0;
+    this.storedBytes = resources.storedBytes ?? 0;
+    this.release = resources.release;
   }
 }
 
@@ -75,51 +81,27 @@ export function fitsBudget(keyspace: Keyspace, cost: number): boolean {
   return cost <= STEP_COST || !hasBudgets(keyspace) || cost * STEPS_PER_COST <= keyspace.atomicUnit.stepsLeft;
 }
 
-/** Takes all steps, and returns the whole reply if it fits the memory budget. */
-export function runAtOnce(keyspace: Keyspace, steps: Pick<Steps, 'next'>): Reply {
-  const parts: ReplyPart[] = [];
-  let bytes = 0;
-  for (;;) {
-    const { done, value } = steps.next();
-    if (done === true) {
-      return parts.length === 0 || value instanceof ErrorReply
-        ? value
-        : joined([...parts, value as ReplyPart]);
-    }
-    // The whole cost was charged in advance.
-    noteProgress();
-    if (value === undefined) continue;
-    parts.push(value);
-    const elements = elementsOf(value);
-    const isNested = typeof elements[0] === 'object';
-    bytes += elements.length * (isNested ? HEAP_BYTES.pair : HEAP_BYTES.text) + textBytes(value);
-    const refusal = refuseMemory(keyspace, bytes);
-    if (refusal !== undefined) return refusal;
-  }
+/** Runs all steps, and builds a lazy reply as a whole if it fits the memory budget. */
+export function runAtOnce(keyspace: Keyspace, steps: ReadSteps): Reply {
+  let step = steps.next();
+  // The whole cost was charged in advance.
+  for (; step.done !== true; step = steps.next()) noteProgress();
+  const reply = step.value;
+  return isLazy(reply) ? buildWhole(keyspace, reply) : reply;
 }
 
-function joined(parts: readonly ReplyPart[]): ReplyPart {
-  const [first] = parts;
-  const elements = parts.flatMap(elementsOf);
-  if (first instanceof SetReply) return new SetReply(elements);
-  if (first instanceof MapReply) return new MapReply(elements as [Reply, Reply][]);
-  return first instanceof PairsReply ? new PairsReply(elements as [Reply, Reply][]) : elements;
-}
-
-/** Returns the elements of a part. A pair counts as one element. */
-export function elementsOf(part: ReplyPart): readonly Reply[] {
-  if (part instanceof SetReply) return part.elements;
-  return part instanceof MapReply || part instanceof PairsReply ? part.entries : part;
-}
-
-/** Groups items into batches that each cost about one step. */
-export function* inBatches<Item>(items: Iterable<Item>, costOf: (item: Item) => number): Generator<Item[]> {
+/** Groups items into batches that each cost about `batchCost`. */
+export function* inBatches<Item>(
+  items: Iterable<Item>,
+  costOf: (item: Item) => number,
+  batchCost = STEP_COST,
+): Generator<Item[]> {
   let batch: Item[] = [];
   let cost = 0;
   for (const item of items) {
     batch.push(item);
     cost += costOf(item);
-    if (cost < STEP_COST) continue;
+    if (cost < batchCost) continue;
     yield batch;
     batch = [];
     cost = 0;
@@ -176,30 +158,4 @@ function countTrue(from: number, to: number, change: (index: number) => boolean)
   let count = 0;
   for (let index = from; index < to; index += 1) if (change(index)) count += 1;
   return count;
-}
-
-/** Reads the elements of a reply in the range [from, to). */
-type ReadPart = (from: number, to: number) => ReplyPart;
-
-/** Replies with `count` elements of about `bytes` bytes in total, in steps if necessary. */
-export function answerRange(
-  keyspace: Keyspace,
-  count: number,
-  bytes: number,
-  read: ReadPart,
-  elementCost: number = COST.read,
-): Reply | LongWork {
-  const refusal = bytes > REPLY_BYTES_MAX ? REPLY_TOO_LONG : refuseOverBudget(keyspace, bytes);
-  if (refusal !== undefined) return refusal;
-  const cost = count * elementCost + bytes * COST.byte;
-  if (cost <= STEP_COST) return refuseCost(keyspace, cost) ?? read(0, count);
-  return new LongWork(cost, readInParts(count, cost, read));
-}
-
-/** Reads a reply of `count` elements in parts that each cost about one step. */
-export function* readInParts(count: number, cost: number, read: ReadPart): Steps {
-  const perStep = Math.ceil((count * STEP_COST) / Math.max(1, cost));
-  let from = 0;
-  for (; from + perStep < count; from += perStep) yield read(from, from + perStep);
-  return read(from, count);
 }

@@ -27,7 +27,7 @@ function withAmpleMemory(client: Caller): Caller {
 }
 
 function isRefused(reply: Reply | undefined): boolean {
-  return reply instanceof ErrorReply && /too (?:long|large)/.test(reply.message);
+  return reply instanceof ErrorReply && /too (?:long|large)|memory budget/.test(reply.message);
 }
 
 for (const [name, argsOf] of Object.entries({
@@ -35,8 +35,11 @@ for (const [name, argsOf] of Object.entries({
   HMGET: (times: number) => ` h${' f'.repeat(times)}`,
   XREAD: (times: number) => ` STREAMS${' x'.repeat(times)}${' 0'.repeat(times)}`,
 })) {
-  test(`${name} stops reading at the limit of a reply`, () => {
-    const client = withAmpleMemory(filled());
+  test(`${name} stops reading at the limit of a reply that is built as a whole`, () => {
+    const client = filled();
+    assert.ok(!(client.call(name + argsOf(7)) instanceof ErrorReply));
+    assert.match((client.call(name + argsOf(9)) as ErrorReply).message, /memory budget of 33554432 bytes/);
+    client.store.state.agreedVersion = 3;
     assert.ok(!(client.call(name + argsOf(15)) instanceof ErrorReply));
     assert.ok(isRefused(client.call(name + argsOf(17))));
   });
@@ -74,7 +77,7 @@ for (const [add, pop, count] of [
   ['ZADD k 1', 'ZPOPMAX k 17', 'ZCARD k'],
 ] as const) {
   test(`${pop} takes no elements for a reply that cannot be sent`, () => {
-    const client = withAmpleMemory(new Caller());
+    const client = new Caller();
     for (let index = 0; index < 18; index += 1) client.call(`${add} ${index}${LONG}`);
     assert.ok(isRefused(client.call(pop)));
     assert.equal(client.call(count), 18);
@@ -100,8 +103,9 @@ for (const [add, pop, count] of [
   ['ZADD k 0.1234567', 'ZMPOP 1 k MIN COUNT 16', 'ZCARD k'],
   ['RPUSH k', 'LMPOP 1 k LEFT COUNT 16', 'LLEN k'],
 ] as const) {
-  test(`${pop} takes no elements that fit into a reply only without their framing`, () => {
-    const client = withAmpleMemory(new Caller());
+  test(`${pop} takes no elements that fit into a reply only without their framing in version 3`, () => {
+    const client = new Caller();
+    client.store.state.agreedVersion = 3;
     const text = LONG.slice(count === 'ZCARD k' ? 20 : 8);
     for (let index = 0; index < 16; index += 1) client.call(`${add} ${index}${text}`);
     assert.ok(isRefused(client.call(pop)));

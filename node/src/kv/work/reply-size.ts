@@ -1,4 +1,9 @@
-/** Each text of a reply is a copy in the JavaScript heap, so commands count their bytes while they read. */
+/**
+ * Limits the replies that are built as a whole, because each of their texts is a copy in memory. Every
+ * replica builds the reply of a write, a transaction or a script, so it must fit the memory budget of the
+ * smallest one. Other long replies are streamed, and have no limit (see `lazy-reply.ts`).
+ */
+import { freeBytes, hasBudgets } from './budgets.ts';
 import { COPIED_BYTES, CREATED_KEY_BYTES_MAX, REPLY_BYTES_MAX } from '../limits.ts';
 import {
   type ErrorReply,
@@ -11,22 +16,13 @@ import {
 } from '../../redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 
+/** These two errors are those of version 3. */
 export const REPLY_TOO_LARGE = limitError(
   `ERR the reply is too large: the limit is ${REPLY_BYTES_MAX} bytes, request it in parts`,
 );
-
-/**
- * In a transaction or a script every replica builds the reply, so it must fit the memory budget of the
- * smallest one.
- */
-export function refuseOverBudget(keyspace: Keyspace, replyBytes: number): ErrorReply | undefined {
-  if (replyBytes <= UNCHECKED_REPLY_BYTES_MAX || !keyspace.atomicUnit.rollsBackAtLimit) return undefined;
-  const budgetBytes = keyspace.atomicUnit.memoryBudgetBytes;
-  if (keyspace.atomicUnit.heldBytes + replyBytes <= budgetBytes) return undefined;
-  return limitError(
-    `ERR the reply is too large for the memory budget of ${budgetBytes} bytes, request it in parts`,
-  );
-}
+export const REPLY_TOO_LONG = limitError(
+  `ERR the elements are too long for one reply, which has at most ${REPLY_BYTES_MAX} bytes: use several commands`,
+);
 
 /** Smaller replies are negligible for any budget, so most commands skip the budget lookup. */
 const UNCHECKED_REPLY_BYTES_MAX = 1024 * 1024;
@@ -34,11 +30,42 @@ const UNCHECKED_REPLY_BYTES_MAX = 1024 * 1024;
 /** The most that RESP adds to a popped element: lengths, line ends and a score. */
 const FRAMING_BYTES = 64;
 
+/** Whether a long reply of the current command may be streamed. */
+export function mayStream(keyspace: Keyspace): boolean {
+  return hasBudgets(keyspace) && !keyspace.atomicUnit.rollsBackAtLimit;
+}
+
+/** Checks the size of a reply that is built as a whole. `older` is the command's error in version 3. */
+export function refuseBuilt(keyspace: Keyspace, bytes: number, older: ErrorReply): ErrorReply | undefined {
+  if (bytes <= UNCHECKED_REPLY_BYTES_MAX) return undefined;
+  if (!hasBudgets(keyspace)) return bytes > REPLY_BYTES_MAX ? older : undefined;
+  if (bytes <= freeBytes(keyspace)) return undefined;
+  return limitError(
+    `ERR the reply is too large for the memory budget of ${keyspace.atomicUnit.memoryBudgetBytes} bytes, request it in parts`,
+  );
+}
+
+/** Like `refuseBuilt`, for a reply that is streamed unless a transaction or a script needs it. */
+export function refuseUnstreamed(
+  keyspace: Keyspace,
+  bytes: number,
+  older: ErrorReply,
+): ErrorReply | undefined {
+  return mayStream(keyspace) ? undefined : refuseBuilt(keyspace, bytes, older);
+}
+
 /**
- * Returns the maximum size of `count` popped elements, so that the reply fits with its framing and the key.
+ * Checks the size of `count` elements before they are popped. One element is always allowed, because
+ * otherwise it would block its queue. In version 3 the reply must fit with its framing and the key.
  */
-export function poppedBytesMax(count: number): number {
-  return REPLY_BYTES_MAX - CREATED_KEY_BYTES_MAX - (count + 1) * FRAMING_BYTES;
+export function refusePopped(
+  keyspace: Keyspace,
+  count: number,
+  bytes: number,
+  older = REPLY_TOO_LONG,
+): ErrorReply | undefined {
+  if (hasBudgets(keyspace)) return count > 1 ? refuseBuilt(keyspace, bytes, older) : undefined;
+  return refuseBuilt(keyspace, bytes + CREATED_KEY_BYTES_MAX + (count + 1) * FRAMING_BYTES, older);
 }
 
 /** Returns the total size of the bulk strings in a reply, at any depth. */
@@ -60,14 +87,14 @@ export function readTexts<Item, Text extends string | null>(
   keyspace: Keyspace,
   items: readonly Item[],
   read: (item: Item) => Text,
-  bytesMax = REPLY_BYTES_MAX,
+  refuse = (bytes: number): ErrorReply | undefined => refuseBuilt(keyspace, bytes, REPLY_TOO_LARGE),
 ): Text[] | ErrorReply {
   const texts: Text[] = [];
   let bytes = 0;
   for (const item of items) {
     const text = read(item);
     bytes += text?.length ?? 0;
-    const refusal = bytes > bytesMax ? REPLY_TOO_LARGE : refuseOverBudget(keyspace, bytes);
+    const refusal = refuse(bytes);
     if (refusal !== undefined) {
       // A transaction or a script can't tell from the error how much was copied.
       keyspace.chargeWork(bytes / COPIED_BYTES);

@@ -287,6 +287,7 @@ export class Applier {
         this.#hasCommand = true;
         if (this.#store.work.total > this.#pauseAtWork || this.#isTurnOver?.() === true)
           yield* this.#pause(pending, index);
+        while (pending?.lacksRoom(index) === true) yield* this.#pause(pending, index);
         if (batch.code === INTERNAL.check) this.#checkSlot = slot;
         // A read is in the log only to stay ordered after the writes of its connection. Only the replica that
         // received it executes it.

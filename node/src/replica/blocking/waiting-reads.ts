@@ -9,7 +9,8 @@ import { NULL_ARRAY } from '../../redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
 import { WAITING_READS_PER_TURN } from '../limits.ts';
 import { ReadGuard } from '../reads/read-guard.ts';
-import { Failure, type Outcome, type ReplySink } from '../replica-api.ts';
+import { Failure, handOver, type Outcome, type ReplySink } from '../replica-api.ts';
+import { PausedRead } from '../../kv/execution/paused-command.ts';
 
 interface WaitingRead {
   readonly code: number;
@@ -59,6 +60,8 @@ export class WaitingReads {
         if (outcome === NULL_ARRAY) this.#begin(code, plan, sink, token);
         else sink.settle(token, outcome);
       },
+      takeSteps: (token, read) => sink.takeSteps?.(token, read) === true,
+      lacksRoom: (token) => sink.lacksRoom?.(token) === true,
       sinceMs: (token) => sink.sinceMs?.(token) ?? Number.POSITIVE_INFINITY,
     };
   }
@@ -68,10 +71,11 @@ export class WaitingReads {
     if (this.#nowMs() >= this.#firstDeadlineMs) this.#expire();
     let left = WAITING_READS_PER_TURN;
     for (const read of this.#changed) {
-      if (left === 0) return true;
+      if (left === 0 || read.sink.lacksRoom?.(read.token) === true) return true;
       left -= 1;
       this.#changed.delete(read);
-      const reply = this.#guard.execute(this.#store(), read.code, read.args, context);
+      const begun = this.#guard.begin(this.#store(), read.code, read.args, context);
+      const reply = begun instanceof PausedRead ? handOver(begun, read.sink, read.token) : begun;
       // A key of another type may become a stream again.
       if (reply !== NULL_ARRAY && reply !== WRONG_TYPE) this.#answer(read, reply);
     }

@@ -126,7 +126,9 @@ export class PendingReads {
     if (this.#awaitingApply.length > 0) this.#release(applied, store);
     let next = 0;
     for (; next < this.#runnable.length && store.work.total <= workEnd; next += 1) {
-      this.#runOne(this.#runnable[next] as Read, store, context);
+      const read = this.#runnable[next] as Read;
+      if (read.sink.lacksRoom?.(read.token) === true) break;
+      this.#runOne(read, store, context);
     }
     this.#runnable = this.#runnable.slice(next);
     if (this.#longReads.length > 0) this.#stepLongRead(store);

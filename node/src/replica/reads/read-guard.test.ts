@@ -30,7 +30,7 @@ test('an exception in a step of a long read becomes its reply, and later reads s
   t.mock.restoreAll();
   assert.deepEqual(reports, ['LRANGE: cannot parse "***" of ***']);
   store.executor.execute(codeOf('LSET'), ['secret-key', '100', 'changed'], CONTEXT);
-  assert.equal(guard.execute(store, codeOf('LINDEX'), ['secret-key', '100'], CONTEXT), 'changed');
+  assert.equal(guard.begin(store, codeOf('LINDEX'), ['secret-key', '100'], CONTEXT), 'changed');
 });
 
 test('an exception in KEYS becomes its reply', (t) => {
@@ -53,7 +53,7 @@ test('an exception in a read-only script becomes its reply, and later scripts ru
     CONTEXT,
   );
   const guard = new ReadGuard(() => {});
-  const read = () => guard.execute(store, codeOf('EVALSHA_RO'), [sha as string, '0'], CONTEXT);
+  const read = () => guard.begin(store, codeOf('EVALSHA_RO'), [sha as string, '0'], CONTEXT);
   t.mock.method(store.keyspace, 'tryGetString', bug);
   assert.ok(read() instanceof ErrorReply);
   t.mock.restoreAll();

@@ -30,11 +30,6 @@ export class ReadGuard {
     }
   }
 
-  execute(store: Store, code: number, args: readonly string[], context: Context): Reply {
-    const reply = this.begin(store, code, args, context);
-    return reply instanceof PausedRead ? reply.atOnce() : reply;
-  }
-
   walk(store: Store, code: number, args: readonly string[]): Walk {
     let walk: Walk | undefined;
     return {
@@ -51,7 +46,7 @@ export class ReadGuard {
     };
   }
 
-  #fail(code: number, args: readonly string[], error: unknown): Reply {
+  #fail(code: number, args: readonly string[], error: unknown): ErrorReply {
     if (this.#report === undefined) throw error;
     this.#report(commandLabel(code, args), errorDetails(error, args));
     return INTERNAL_ERROR;

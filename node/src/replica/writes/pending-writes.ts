@@ -71,6 +71,11 @@ export class PendingBundle {
     this.#sinks[index]?.settle(this.#tokens[index] ?? 0, outcome);
   }
 
+  /** See `ReplySink.lacksRoom`. */
+  lacksRoom(index: number): boolean {
+    return this.#sinks[index]?.lacksRoom?.(this.#tokens[index] ?? 0) === true;
+  }
+
   settleInSteps(index: number, read: PausedRead): void {
     const sink = this.#sinks[index];
     if (sink === undefined) read.close();

@@ -14,7 +14,6 @@ import { type Command, wrongArity } from '../../kv/declaration/command.ts';
 import { ErrorReply, MapReply, OK } from '../../redis/reply.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
 import { requestLimitsOf } from '../dispatch/request-limits.ts';
-import { CLIENTS_BYTES_MAX } from '../limits.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { Caller, ConnectionCommand } from './connection-command.ts';
 import { containerCommand, subcommand } from './connection-command.ts';
@@ -69,7 +68,7 @@ function parameters(server: ServerContext): ReadonlyMap<string, string> {
     ['hll-sparse-max-bytes', String(SPARSE_BYTES_MAX)],
     ['maxclients', String(server.clientsMax)],
     ['maxmemory', String(server.topology.status().data.quotaBytes)],
-    ['maxmemory-clients', String(CLIENTS_BYTES_MAX)],
+    ['maxmemory-clients', String(server.memory.limitBytes)],
     ['maxmemory-policy', 'noeviction'],
     ['port', String(server.port)],
     ['proto-max-bulk-len', String(requestLimitsOf(server.replica).argumentBytes.max)],

@@ -1,59 +1,67 @@
 /**
  * The memory that the clients of all Redis ports share.
  *
- * When the memory limit is exceeded, the server disconnects the client that uses the most, as Redis does with
- * `maxmemory-clients`. To keep that rare, only a few large requests arrive or execute at a time, while the
- * others wait unread in the kernel's buffers. A thousand clients that send their largest values at once are
- * thus served one after another, and none is disconnected.
+ * Requests and replies count against one limit, and the server waits rather than exceed it. `ReplyMemory`
+ * delays replies. Only a few large requests arrive or execute at a time, while the others wait unread in the
+ * kernel's buffers. If memory grows beyond the limit nevertheless, the server disconnects the client that
+ * uses the most, as Redis does with `maxmemory-clients`.
+ *
+ * One request, transaction or reply may be larger than the whole limit. The memory budget of a command pays
+ * for it, so the connection that uses the most does not count against the others.
  */
-import type { CutReason } from '../../events/replica-events.ts';
-import { CLIENTS_BYTES_MAX, LARGE_REQUEST_MS_MAX, LARGE_REQUESTS_MAX } from '../limits.ts';
+import {
+  CLIENTS_BYTES_DEFAULT,
+  type ConnectionBounds,
+  connectionBounds,
+  LARGE_REQUEST_MS_MAX,
+  LARGE_REQUESTS_MAX,
+} from '../limits.ts';
+import { MemoryPool, type PoolMember } from './memory-pool.ts';
+import { ReplyMemory } from './reply-memory.ts';
 
-/** The part of a connection that memory accounting needs. */
-export interface MemoryHolder {
-  /** The memory usage that the holder last reported. */
-  readonly memoryBytes: number;
+/** The unfinished request and the queued transaction of a connection. */
+export interface MemoryHolder extends PoolMember {
   /** Called when the holder's waiting large request may be read. */
   admitLargeRequest(): void;
-  cut(reason: CutReason, why: string): void;
 }
 
 export class ClientMemory {
-  readonly #holders = new Set<MemoryHolder>();
+  readonly limitBytes: number;
+  readonly bounds: ConnectionBounds;
+  readonly replies: ReplyMemory;
+  readonly #requests = new MemoryPool<MemoryHolder>();
   /** The holders that have an unanswered large request, each with the time at which it was admitted. */
   readonly #large = new Map<MemoryHolder, number>();
   /** The holders whose large request is waiting, in order of arrival. */
   readonly #waiting = new Set<MemoryHolder>();
-  #bytes = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  get bytes(): number {
-    return this.#bytes;
+  constructor(limitBytes = CLIENTS_BYTES_DEFAULT) {
+    this.limitBytes = limitBytes;
+    this.bounds = connectionBounds(limitBytes);
+    this.replies = new ReplyMemory(limitBytes, this.#requests, () => this.#enforceLimit());
   }
 
-  /**
-   * True when over half of the limit is in use. Connections then buffer less for slow readers, so that no
-   * client has to be disconnected.
-   */
-  get isScarce(): boolean {
-    return this.#bytes > CLIENTS_BYTES_MAX / 2;
+  get bytes(): number {
+    return this.#requests.bytes + this.replies.pool.bytes;
   }
 
   add(holder: MemoryHolder): void {
-    this.#holders.add(holder);
+    this.#requests.members.add(holder);
   }
 
   remove(holder: MemoryHolder): void {
-    if (!this.#holders.delete(holder)) return;
-    this.#bytes -= holder.memoryBytes;
+    if (!this.#requests.remove(holder)) return;
     this.#waiting.delete(holder);
     this.endLargeRequest(holder);
+    this.replies.review();
   }
 
   /** Records that a holder's `memoryBytes` has changed by `bytes`. */
   changed(bytes: number): void {
-    this.#bytes += bytes;
-    while (this.#bytes > CLIENTS_BYTES_MAX && this.#cutLargest());
+    this.#requests.bytes += bytes;
+    if (bytes > 0) this.#enforceLimit();
+    else this.replies.review();
   }
 
   /**
@@ -78,19 +86,31 @@ export class ClientMemory {
     next.admitLargeRequest();
   }
 
+  #enforceLimit(): void {
+    const replies = this.replies.pool;
+    while (
+      this.bytes > this.limitBytes &&
+      this.#requests.bytesBesideLargest + replies.bytesBesideLargest > this.limitBytes &&
+      this.#cutLargest()
+    );
+  }
+
+  /** A second large reply may be made while the first is being sent, so the limit leaves room for both. */
   #cutLargest(): boolean {
-    let largest: MemoryHolder | undefined;
-    for (const holder of this.#holders) {
-      if (holder.memoryBytes > (largest?.memoryBytes ?? 0)) largest = holder;
-    }
-    if (largest === undefined) return false;
-    largest.cut(
+    const [request] = this.#requests.twoLargest();
+    const [reply, second] = this.replies.pool.twoLargest();
+    const [requestBytes, replyBytes] = [request?.memoryBytes ?? 0, reply?.memoryBytes ?? 0];
+    const othersReplyBytes = this.replies.pool.bytes - replyBytes - (second?.memoryBytes ?? 0);
+    const othersRequestBytes = this.#requests.bytes - requestBytes;
+    if (othersRequestBytes + othersReplyBytes <= this.limitBytes) return false;
+    const largest = othersRequestBytes > othersReplyBytes ? request : reply;
+    largest?.cut(
       'memory',
-      `all clients together use more than ${CLIENTS_BYTES_MAX} bytes of memory, and this client uses the most, ` +
+      `all clients together use more than ${this.limitBytes} bytes of memory, and this client uses the most, ` +
         `${largest.memoryBytes} bytes: send fewer requests at a time, and read the replies`,
     );
-    this.remove(largest);
-    return true;
+    if (request !== undefined && largest === request) this.remove(request);
+    return largest !== undefined;
   }
 
   /** Disconnects a client whose large request takes too long while other large requests are waiting. */

@@ -73,7 +73,6 @@ export class Connection implements DispatcherOwner {
       this.#closed = true;
       this.#ending = true;
       this.#backpressure.end();
-      this.#replies.close();
       this.#parser.close();
       client.endPushes();
       this.#dispatcher.leave();
@@ -99,6 +98,7 @@ export class Connection implements DispatcherOwner {
     this.#ending = true;
     this.#closed = true;
     this.#socket.destroy();
+    this.#output.close();
   }
 
   cut(reason: CutReason, why?: string): void {
@@ -245,6 +245,7 @@ export class Connection implements DispatcherOwner {
 
   #accountMemory(): void {
     if (this.#closed) return;
-    this.#backpressure.account(this.#parser.heldBytes + this.#dispatcher.heldBytes + this.#output.heldBytes);
+    this.#backpressure.account(this.#parser.heldBytes + this.#dispatcher.heldBytes);
+    this.#output.account();
   }
 }

@@ -4,10 +4,11 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { test } from 'node:test';
 import type { ReplySink } from '../../replica/replica-api.ts';
-import { CLIENTS_BYTES_MAX, READING_PAUSE_MS } from '../limits.ts';
+import { READING_PAUSE_MS } from '../limits.ts';
 import { RawClient, request } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
+import { ClientMemory } from './client-memory.ts';
 
 const LONG = 'v'.repeat(8 * 1024 * 1024);
 
@@ -33,7 +34,8 @@ class LateReplica extends StoreReplica {
   }
 }
 
-const COUNT = Math.ceil((1.1 * CLIENTS_BYTES_MAX) / LONG.length);
+const CLIENTS_BYTES = 128 * 1024 * 1024;
+const COUNT = Math.ceil((1.1 * CLIENTS_BYTES) / LONG.length);
 const GETS = request('GET', 'long').repeat(COUNT);
 const GETS_BYTES = COUNT * (LONG.length + `$${LONG.length}\r\n\r\n`.length);
 
@@ -54,7 +56,7 @@ const PIPELINES: readonly (readonly [string, string, number])[] = [
 
 for (const [name, text, answersBytes] of PIPELINES) {
   test(`a client that pauses gets all replies to its pipeline, however long they are: ${name}`, async (t) => {
-    const { port } = await runServer(t, new LateReplica());
+    const { port } = await runServer(t, new LateReplica(), { memory: new ClientMemory(CLIENTS_BYTES) });
     const client = await RawClient.open(port);
     await client.ask(request('SET', 'long', LONG), '+OK\r\n');
     const socket = connect(port, '127.0.0.1');

@@ -11,14 +11,16 @@ import { connect as connectSecurely } from 'node:tls';
 import type { ReplicaEvent } from '../../events/replica-events.ts';
 import { Authority, withoutOpenssl } from '../../tls/testing/certificates.ts';
 import { Tls } from '../../tls/tls.ts';
-import { READING_PAUSE_MS, UNREAD_BYTES_MAX, UNREAD_MS_MAX } from '../limits.ts';
+import { READING_PAUSE_MS, UNREAD_MS_MAX } from '../limits.ts';
 import { RawClient, request } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
+import { ClientMemory } from './client-memory.ts';
 
 const KIB = 1024;
 /** More than the socket buffers of both sides hold. */
 const PIPELINE_BYTES = 24 * KIB * KIB;
+const CLIENTS_BYTES = 64 * KIB * KIB;
 const DEADLINE_MS = 30_000;
 
 /** Reads nothing until all of the text is written, then all replies up to the last one. */
@@ -107,12 +109,12 @@ test('so does one over TLS', { skip: withoutOpenssl }, async (t) => {
 });
 
 test('a client that reads may get more bytes of replies than are kept for one that does not', async (t) => {
-  const { port } = await runServer(t, new StoreReplica());
+  const { port } = await runServer(t, new StoreReplica(), { memory: new ClientMemory(CLIENTS_BYTES) });
   const client = await RawClient.open(port);
   const value = 'v'.repeat(4 * KIB * KIB);
   await client.ask(request('SET', 'long', value), '+OK\r\n');
   const socket = await open(t, port);
-  const count = (3 * UNREAD_BYTES_MAX) / value.length;
+  const count = (1.5 * CLIENTS_BYTES) / value.length;
   let bytes = 0;
   socket.on('data', (chunk: Buffer) => {
     bytes += chunk.length;
@@ -124,7 +126,10 @@ test('a client that reads may get more bytes of replies than are kept for one th
 
 test('a client that reads nothing for long is disconnected at the limit, and the log says why', async (t) => {
   const events: ReplicaEvent[] = [];
-  const { port } = await runServer(t, new StoreReplica(), { observer: (event) => events.push(event) });
+  const { port } = await runServer(t, new StoreReplica(), {
+    observer: (event) => events.push(event),
+    memory: new ClientMemory(CLIENTS_BYTES),
+  });
   const client = await RawClient.open(port);
   await client.ask(request('SET', 'long', 'v'.repeat(KIB * KIB)), '+OK\r\n');
   const socket = await open(t, port);

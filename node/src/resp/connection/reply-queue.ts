@@ -4,19 +4,20 @@
  * idle connection is cheap.
  */
 import assert from 'node:assert/strict';
-import { KeyedReply, MapReply, OK, PairsReply, SetReply } from '../../redis/reply.ts';
-import { NO_REPLY, Pushes, Verbatim } from '../wire/client-reply.ts';
+import { memoryOf, NO_REPLY, Pushes } from '../wire/client-reply.ts';
 import type { ClientReply, Protocol } from '../wire/client-reply.ts';
-import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, REPLIES_AHEAD_BYTES_MAX } from '../limits.ts';
-import type { LongReply } from '../wire/long-reply.ts';
+import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
+import type { ReplyStream } from '../wire/reply-stream.ts';
 import { COMMANDS } from '../../kv/commands/client-commands.ts';
 
 const NO_ARGUMENTS: readonly string[] = [];
 const RING_START = 8;
-/** Consecutive pushes are concatenated up to this size. */
-const PUSHES_BYTES = 64 * 1024;
+/** Consecutive pushes are concatenated up to this size, so pushes that are being streamed never grow. */
+const PUSHES_BYTES = WHOLE_REPLY_BYTES_MAX;
 /** A longer push is not copied, so that all its subscribers share its bytes. */
 const SHORT_PUSH_BYTES = 1024;
+/** Less growth than this is accounted at the end of the turn. */
+const REPORTED_BYTES = 2048;
 /** Tokens stay small integers, which V8 passes without allocating. */
 const TOKEN_MASK = 0x3fff_ffff;
 
@@ -40,6 +41,15 @@ function mayBeLong(name: string, route: Route): boolean {
   return route === 'read' || route === 'readInLog' || (route === 'write' && WRITES_WITH_VALUES.has(name));
 }
 
+/** Accounts for the memory of a queue. */
+export interface ReplyAccount {
+  grew(): void;
+  /** See `ReplyMemory.mustWait`. */
+  mustWait(): boolean;
+  /** See `ReplyMemory.share`. */
+  share(text: string): () => void;
+}
+
 /** One request and its reply. Only the queue makes and reuses these records. */
 export class PendingReply {
   token = 0;
@@ -61,10 +71,10 @@ export class PendingReply {
   value: ClientReply = NO_REPLY;
   /** Roughly what `value` holds in memory. */
   valueBytes = 0;
-  /** The number of elements of a long array that have been encoded, or −1 if encoding has not begun. */
-  encoded = -1;
-  /** The reply of an incremental read. It is sent instead of `value`. */
-  long: LongReply | undefined = undefined;
+  /** Encodes a long `value` in pieces. The stream of a read in steps is sent instead of `value`. */
+  stream: ReplyStream | undefined = undefined;
+  /** Releases a long push, which all its subscribers share. */
+  unshare: (() => void) | undefined = undefined;
   /** Makes the reply from the replica's outcome; only transactions and sessions need it. */
   finish: ((outcome: ClientReply) => ClientReply) | undefined = undefined;
 }
@@ -88,7 +98,21 @@ export class ReplyQueue {
   /** Unsettled requests whose replies may be long. */
   #long = 0;
   /** The expected size of each such reply, estimated from earlier replies. */
-  #longBytes = REPLIES_AHEAD_BYTES_MAX / FIRST_READS_MAX;
+  #longBytes = 0;
+  #account: ReplyAccount | undefined;
+  /** The growth of `heldBytes` that has not been reported to the account. */
+  #unreportedBytes = 0;
+
+  /** Must be called before the first request. */
+  reportTo(account: ReplyAccount, aheadBytes: number): void {
+    this.#account = account;
+    this.#longBytes = aheadBytes / FIRST_READS_MAX;
+  }
+
+  /** Whether the replica must wait before it executes this request, because its reply may not fit. */
+  mustWait(token: number): boolean {
+    return this.at(token).mayBeLong && this.#account?.mustWait() === true;
+  }
 
   /** Requests whose replies have not been sent. */
   get length(): number {
@@ -127,7 +151,7 @@ export class ReplyQueue {
 
   /** Roughly the bytes of replies that are known and not sent. */
   get heldBytes(): number {
-    return this.#heldBytes + this.#pushBytes;
+    return this.#heldBytes + this.#pushBytes + (this.ready()?.stream?.heldBytes ?? 0);
   }
 
   /** Roughly the bytes of replies that are not known yet. */
@@ -161,7 +185,6 @@ export class ReplyQueue {
     reply.requestBytes = requestBytes;
     reply.done = false;
     reply.finish = undefined;
-    reply.encoded = -1;
     this.#length += 1;
     this.#unsettled += 1;
     reply.mayBeLong = mayBeLong(name, route);
@@ -180,16 +203,27 @@ export class ReplyQueue {
 
   /** Records the reply to a request. */
   settle(reply: PendingReply, value: ClientReply): void {
-    reply.value = value;
-    reply.valueBytes = reply.long?.expectedBytes ?? bytesOf(value);
+    reply.value = this.isClosed ? NO_REPLY : value;
+    // A read in steps holds its arguments until it ends.
+    reply.valueBytes = reply.stream === undefined ? memoryOf(reply.value) : reply.requestBytes;
     reply.done = true;
     reply.args = NO_ARGUMENTS;
     this.#heldBytes += reply.valueBytes;
     this.#unsettled -= 1;
     if (reply.route !== 'server') this.#count(reply, -1);
-    if (!reply.mayBeLong) return;
-    this.#long -= 1;
-    this.#longBytes = Math.max(reply.valueBytes, this.#longBytes / 2);
+    if (reply.mayBeLong) {
+      this.#long -= 1;
+      this.#longBytes = Math.max(reply.valueBytes, this.#longBytes / 2);
+    }
+    this.#grew(reply.valueBytes);
+  }
+
+  /** The replica may produce many replies in one turn, so their memory cannot wait for its end. */
+  #grew(bytes: number): void {
+    this.#unreportedBytes += bytes;
+    if (this.#unreportedBytes < REPORTED_BYTES) return;
+    this.#unreportedBytes = 0;
+    this.#account?.grew();
   }
 
   /** Keeps later pushes from overtaking this reply, even if earlier replies are still unknown. */
@@ -206,11 +240,13 @@ export class ReplyQueue {
     while (ahead < this.#length && this.#ring[(this.#first + ahead) & (this.#ring.length - 1)]?.done === true)
       ahead += 1;
     this.#pushToken = (this.#first + ahead) & TOKEN_MASK;
+    const isLong = encoded.length > PUSHES_BYTES;
     let last = this.#pushes.at(-1);
-    if (last?.token !== this.#pushToken || last.valueBytes >= PUSHES_BYTES) {
+    if (last?.token !== this.#pushToken || last.valueBytes >= PUSHES_BYTES || isLong) {
       last = new PendingReply();
       last.token = this.#pushToken;
       last.value = new Pushes();
+      if (isLong) last.unshare = this.#account?.share(encoded);
       this.#pushes.push(last);
     }
     (last.value as Pushes).encoded += encoded;
@@ -219,6 +255,7 @@ export class ReplyQueue {
     // A concatenated string takes several times its length in memory until it is flattened.
     if (last.valueBytes >= PUSHES_BYTES && encoded.length < SHORT_PUSH_BYTES)
       (last.value as Pushes).flatten();
+    this.#grew(encoded.length);
   }
 
   get #repliesAheadOfPushes(): number {
@@ -226,46 +263,46 @@ export class ReplyQueue {
     return ahead > this.#length ? 0 : ahead;
   }
 
-  get #isPushNext(): boolean {
+  get isPushNext(): boolean {
     return this.#pushBytes > 0 && this.#pushes[0]?.token === this.#first;
   }
 
   /** Returns what is sent next: pushes, or the oldest request if its reply is known. */
   ready(): PendingReply | undefined {
-    if (this.#isPushNext) return this.#pushes[0];
+    if (this.isPushNext) return this.#pushes[0];
     if (this.#length === 0) return undefined;
     const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingReply;
-    // A long reply is built only at this point, so a connection holds at most one at a time.
-    return reply.done && (reply.long === undefined || reply.long.make()) ? reply : undefined;
+    return reply.done ? reply : undefined;
   }
 
   /** Removes the record that `ready` returned, after it has been encoded. */
   shift(): void {
-    if (this.#isPushNext) {
-      this.#pushBytes -= (this.#pushes.shift() as PendingReply).valueBytes;
+    if (this.isPushNext) {
+      const pushes = this.#pushes.shift() as PendingReply;
+      this.#pushBytes -= pushes.valueBytes;
+      pushes.unshare?.();
       return;
     }
     const reply = this.#ring[this.#first & (this.#ring.length - 1)] as PendingReply;
     this.#heldBytes -= reply.valueBytes;
     reply.value = NO_REPLY;
     reply.valueBytes = 0;
-    reply.long = undefined;
+    reply.stream?.close();
+    reply.stream = undefined;
     reply.finish = undefined;
     this.#first = (this.#first + 1) & TOKEN_MASK;
     this.#length -= 1;
   }
 
-  /** Updates the memory accounting once the reply of an incremental read has been built. */
-  noteBuilt(reply: PendingReply): void {
-    const bytes = reply.long?.bytes ?? 0;
-    this.#heldBytes += bytes - reply.valueBytes;
-    reply.valueBytes = bytes;
-  }
-
-  /** Called when the connection closes. Cancels its incremental reads. */
+  /** Called when the connection closes. Drops its replies, and cancels its reads in steps. */
   close(): void {
     this.isClosed = true;
-    for (const reply of this.#ring) reply.long?.close();
+    for (const reply of [...this.#ring, ...this.#pushes.splice(0)]) {
+      reply.stream?.close();
+      reply.unshare?.();
+      reply.value = NO_REPLY;
+    }
+    this.#pushBytes = 0;
   }
 
   #count(reply: PendingReply, change: 1 | -1): void {
@@ -285,26 +322,4 @@ export class ReplyQueue {
     for (const reply of old) ring[reply.token & (ring.length - 1)] = reply;
     this.#ring = ring;
   }
-}
-
-/** The overhead of one array element, both in memory and on the wire. */
-const ELEMENT_BYTES = 16;
-/** The size of a longer array is estimated by sampling, because visiting a million elements takes 0.1 s. */
-const COUNTED_ELEMENTS_MAX = 10_000;
-
-function bytesOf(value: ClientReply): number {
-  if (typeof value === 'string') return value.length;
-  if (value === OK || typeof value === 'number') return 0;
-  if (value instanceof Verbatim) return value.text.length;
-  if (value instanceof SetReply) return bytesOf(value.elements);
-  if (value instanceof MapReply || value instanceof PairsReply || value instanceof KeyedReply)
-    return bytesOf(value.entries);
-  if (!Array.isArray(value)) return 0;
-  const elements = value as readonly ClientReply[];
-  const stride = Math.ceil(elements.length / COUNTED_ELEMENTS_MAX);
-  let bytes = 0;
-  for (let index = 0; index < elements.length; index += stride) {
-    bytes += bytesOf(elements[index] as ClientReply);
-  }
-  return bytes * stride + ELEMENT_BYTES * elements.length;
 }

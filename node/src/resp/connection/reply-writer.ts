@@ -2,67 +2,51 @@
  * Encodes the replies that are next in the queue, in order, and no more of them than the socket has room for.
  */
 import { ErrorReply } from '../../redis/reply.ts';
-import { textBytes } from '../../kv/work/reply-size.ts';
-import type { Reply } from '../../redis/reply.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import { Failure } from '../../replica/replica-api.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
-import { encodeArrayHeader, encodeReply, REPLY_NOT_SENT } from '../wire/encoder.ts';
-import { REPLY_BYTES_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
+import { encodeReply } from '../wire/encoder.ts';
+import { ReplyStream } from '../wire/reply-stream.ts';
+import { STREAMED_BYTES_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
 import type { PendingReply, ReplyQueue } from './reply-queue.ts';
 
 /**
- * Encodes and removes replies until there are `room` bytes of text. A long array may be taken only in part.
+ * Encodes and removes replies until there are `room` bytes of text. A long reply may be taken only in part.
+ * It stops at a reply for which `mayStream` is false, and at a stream that has failed.
  */
-export function takeReplies(replies: ReplyQueue, room: number, observer: Observer | undefined): string {
+export function takeReplies(
+  replies: ReplyQueue,
+  room: number,
+  observer: Observer | undefined,
+  mayStream: (stream: ReplyStream) => boolean,
+): string {
   const nowMs = observer === undefined ? 0 : performance.now();
   let text = '';
   let reply = replies.ready();
   while (reply !== undefined && text.length < room) {
     if (!reply.silent) {
-      if (reply.long !== undefined) {
-        text += reply.long.take(room - text.length);
-        if (reply.long.bytes > 0) return text;
-      } else if (reply.valueBytes <= WHOLE_REPLY_BYTES_MAX || !Array.isArray(reply.value)) {
+      if (reply.stream === undefined && reply.valueBytes <= WHOLE_REPLY_BYTES_MAX) {
         text += encodeReply(reply.value, reply.protocol);
       } else {
-        text += encodePart(reply, reply.value as readonly Reply[], room - text.length);
-        if (reply.encoded < reply.value.length) return text;
+        const stream = (reply.stream ??= new ReplyStream(reply.value, reply.protocol));
+        if (mayStream(stream)) text += stream.take(Math.min(room - text.length, STREAMED_BYTES_MAX));
+        if (!stream.isDone || stream.failure !== undefined) return text;
       }
     }
-    if (observer !== undefined && reply.name !== '') {
-      const durationMs = nowMs - reply.arrivedMs;
-      observer({
-        kind: 'commandDone',
-        name: reply.name,
-        outcome: reply.long?.isError === true ? 'error' : outcomeOf(reply.value),
-        durationMs,
-      });
-    }
+    if (observer !== undefined && reply.name !== '') observeDone(observer, reply, nowMs);
     replies.shift();
     reply = replies.ready();
   }
   return text;
 }
 
-/** Encodes the next part of a long array, starting at `reply.encoded`. */
-function encodePart(reply: PendingReply, elements: readonly Reply[], room: number): string {
-  let text = '';
-  if (reply.encoded < 0) {
-    // `valueBytes` is only an estimate. Check the exact size, since the elements may have been popped
-    // already.
-    if (reply.valueBytes > REPLY_BYTES_MAX && textBytes(elements) > REPLY_BYTES_MAX) {
-      reply.encoded = elements.length;
-      return encodeReply(REPLY_NOT_SENT, reply.protocol);
-    }
-    text = encodeArrayHeader(elements.length);
-    reply.encoded = 0;
-  }
-  while (reply.encoded < elements.length && text.length < room) {
-    text += encodeReply(elements[reply.encoded] as Reply, reply.protocol);
-    reply.encoded += 1;
-  }
-  return text;
+function observeDone(observer: Observer, reply: PendingReply, nowMs: number): void {
+  observer({
+    kind: 'commandDone',
+    name: reply.name,
+    outcome: reply.stream?.isError === true ? 'error' : outcomeOf(reply.value),
+    durationMs: nowMs - reply.arrivedMs,
+  });
 }
 
 function outcomeOf(value: ClientReply): 'ok' | 'error' | 'notDone' | 'unknown' {

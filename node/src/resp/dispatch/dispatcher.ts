@@ -33,7 +33,7 @@ import { mustWaitForEarlier } from './program-order.ts';
 import type { PendingReply, ReplyQueue, Route } from '../connection/reply-queue.ts';
 import type { ServerContext } from '../server-context.ts';
 import { Transaction } from './transaction.ts';
-import { LongReply } from '../wire/long-reply.ts';
+import { ReplyStream } from '../wire/reply-stream.ts';
 import type { PausedRead } from '../../kv/execution/paused-command.ts';
 import { keysOfCommand } from '../../kv/acl/catalog.ts';
 import { SUBSCRIBE_COMMANDS } from '../../kv/acl/other-commands.ts';
@@ -212,12 +212,13 @@ export class Dispatcher implements ReplySink, Caller {
 
   takeSteps(token: number, read: PausedRead): true {
     const reply = this.#replies.at(token);
-    reply.long = new LongReply(read, reply.protocol, () => {
-      this.#replies.noteBuilt(reply);
-      this.#connection.replied();
-    });
-    if (this.#replies.isClosed) reply.long.close();
+    reply.stream = new ReplyStream(read, reply.protocol);
+    if (this.#replies.isClosed) reply.stream.close();
     return true;
+  }
+
+  lacksRoom(token: number): boolean {
+    return this.#replies.mustWait(token);
   }
 
   sinceMs(): number {

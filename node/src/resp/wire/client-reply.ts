@@ -1,7 +1,17 @@
 /**
  * The replies that a client can receive: outcomes from the replica, and types specific to the Redis protocol.
  */
-import type { Reply } from '../../redis/reply.ts';
+import {
+  ErrorReply,
+  KeyedReply,
+  MapReply,
+  OK,
+  PairsReply,
+  type Reply,
+  Resp3Scalar,
+  SetReply,
+  Status,
+} from '../../redis/reply.ts';
 import type { Outcome } from '../../replica/replica-api.ts';
 
 /** Sends nothing, as after `CLIENT REPLY OFF`. */
@@ -40,3 +50,40 @@ export type ClientReply = Outcome | NoReply | Verbatim | Confirmations | Pushes;
 
 /** The protocol version of a connection: RESP2 until `HELLO 3`. */
 export type Protocol = 2 | 3;
+
+/** A reply that contains other replies. */
+export type Aggregate = readonly Reply[] | SetReply | MapReply | PairsReply | KeyedReply;
+
+export function isAggregate(reply: ClientReply): reply is Aggregate {
+  return (
+    Array.isArray(reply) ||
+    reply instanceof SetReply ||
+    reply instanceof MapReply ||
+    reply instanceof PairsReply ||
+    reply instanceof KeyedReply
+  );
+}
+
+/** Returns the elements of an aggregate, or its pairs. */
+export function membersOf(reply: Aggregate): readonly Reply[] {
+  if (Array.isArray(reply)) return reply as readonly Reply[];
+  return reply instanceof SetReply ? reply.elements : (reply as MapReply).entries;
+}
+
+/** The overhead of one element, both in memory and on the wire. */
+const ELEMENT_BYTES = 16;
+
+/** Returns about how much memory a reply holds. */
+export function memoryOf(reply: ClientReply): number {
+  if (typeof reply === 'string') return reply.length;
+  if (reply === OK || reply === null || typeof reply !== 'object') return 0;
+  if (isAggregate(reply)) {
+    let bytes = 0;
+    for (const element of membersOf(reply)) bytes += ELEMENT_BYTES + memoryOf(element);
+    return bytes;
+  }
+  if (reply instanceof Status || reply instanceof Verbatim) return reply.text.length;
+  if (reply instanceof ErrorReply) return reply.message.length;
+  if (reply instanceof Confirmations) return memoryOf(reply.pushes);
+  return reply instanceof Resp3Scalar ? reply.signed.length : 0;
+}

@@ -14,7 +14,7 @@ import { Failure } from '../../replica/replica-api.ts';
 import { NO_REPLY } from './client-reply.ts';
 import type { ClientReply } from './client-reply.ts';
 import { encodeReply } from './encoder.ts';
-import { REPLY_BYTES_MAX } from '../limits.ts';
+import { piecesOf } from './reply-pieces.ts';
 
 const CASES: readonly (readonly [string, ClientReply, string, string])[] = [
   ['a bulk string', 'h\xe9\r\n', '$4\r\nh\xe9\r\n\r\n', '$4\r\nh\xe9\r\n\r\n'],
@@ -64,6 +64,8 @@ for (const [what, answer, resp2, resp3] of CASES) {
   test(`${what} in both protocols`, () => {
     assert.equal(encodeReply(answer, 2), resp2);
     assert.equal(encodeReply(answer, 3), resp3);
+    assert.equal([...piecesOf(answer, 2)].join(''), resp2);
+    assert.equal([...piecesOf(answer, 3)].join(''), resp3);
   });
 }
 
@@ -76,13 +78,4 @@ test('the two kinds of failure have different first words, and claim nothing abo
     encodeReply(new Failure('unknown', 'timed out'), 2),
     /^-UNKNOWNOUTCOME timed out .*may.*\r\n$/,
   );
-});
-
-test('a reply over the limit becomes an error that names the limit', () => {
-  const large = 'v'.repeat(8 * 1024 * 1024);
-  const text = encodeReply(
-    Array.from({ length: 100 }, () => large),
-    2,
-  );
-  assert.match(text, new RegExp(`^-ERR the reply is too large: the limit is ${REPLY_BYTES_MAX} bytes`));
 });

@@ -21,33 +21,29 @@ import {
 } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { Failure } from '../../replica/replica-api.ts';
-import { Confirmations, NoReply, Pushes, Verbatim } from './client-reply.ts';
-import type { ClientReply, Protocol } from './client-reply.ts';
-import { REPLY_BYTES_MAX } from '../limits.ts';
-
-/** Unlike the store's refusal of a large reply, this error is sent after a write has taken effect. */
-export const REPLY_NOT_SENT = new ErrorReply(
-  `ERR the reply is too large: the limit is ${REPLY_BYTES_MAX} bytes; this request was executed, read its result in parts`,
-);
+import { Confirmations, membersOf, NoReply, Pushes, Verbatim } from './client-reply.ts';
+import type { Aggregate, ClientReply, Protocol } from './client-reply.ts';
 
 const LINE_ENDS = /[\r\n]/g;
 const BIG_NUMBER = /^\([+-]?\d+$/;
 
-/** The beginning of an array, before its elements. */
-export function encodeArrayHeader(length: number): string {
-  return `*${length}\r\n`;
+/** Whether the pairs of a reply follow one another without a header for each. */
+export function hasFlatPairs(type: Aggregate, protocol: Protocol): boolean {
+  return type instanceof MapReply || type instanceof (protocol === 3 ? KeyedReply : PairsReply);
 }
 
-export function encodeElement(element: Reply, protocol: Protocol): string {
-  return appendReply('', element, protocol);
+/** Encodes the line before the elements of a reply of this type. A pair counts as one element. */
+export function encodeHeader(type: Aggregate, length: number, protocol: Protocol): string {
+  if (hasFlatPairs(type, protocol)) return protocol === 3 ? `%${length}\r\n` : `*${2 * length}\r\n`;
+  return `${protocol === 3 && type instanceof SetReply ? '~' : '*'}${length}\r\n`;
 }
 
 /** Encodes a push. RESP3 has a type for pushes, and RESP2 sends an array. */
 export function encodePush(elements: readonly Reply[], protocol: Protocol): string {
-  return appendElements('', protocol === 3 ? '>' : '*', elements, protocol);
+  return appendElements(`${protocol === 3 ? '>' : '*'}${elements.length}\r\n`, elements, protocol);
 }
 
-/** Returns the text to send, or an error that names the limit if the reply exceeds `REPLY_BYTES_MAX`. */
+/** Encodes a reply as a whole. `reply-pieces.ts` encodes long ones. */
 export function encodeReply(reply: ClientReply, protocol: Protocol): string {
   if (typeof reply === 'string') return encodeBulk(reply);
   if (reply instanceof Status) return encodeStatus(reply);
@@ -56,9 +52,7 @@ export function encodeReply(reply: ClientReply, protocol: Protocol): string {
   if (reply instanceof Confirmations) return reply.pushes.map((push) => encodePush(push, protocol)).join('');
   if (reply instanceof NoReply) return '';
   if (reply instanceof Verbatim) return encodeVerbatim(reply.text, protocol);
-  const text = appendReply('', reply, protocol);
-  if (text.length <= REPLY_BYTES_MAX) return text;
-  return encodeError(REPLY_NOT_SENT.message);
+  return appendReply('', reply, protocol);
 }
 
 function appendReply(text: string, reply: Reply, protocol: Protocol): string {
@@ -68,43 +62,18 @@ function appendReply(text: string, reply: Reply, protocol: Protocol): string {
   if (reply instanceof Status) return text + encodeStatus(reply);
   if (reply instanceof ErrorReply) return text + encodeError(reply.message);
   if (reply instanceof Double) return text + encodeDouble(reply, protocol);
-  if (reply instanceof MapReply) return appendMap(text, reply, protocol);
-  if (reply instanceof SetReply)
-    return appendElements(text, protocol === 3 ? '~' : '*', reply.elements, protocol);
-  if (reply instanceof PairsReply)
-    return protocol === 3
-      ? appendElements(text, '*', reply.entries, protocol)
-      : appendMap(text, reply, protocol);
-  if (reply instanceof KeyedReply)
-    return protocol === 3
-      ? appendMap(text, reply, protocol)
-      : appendElements(text, '*', reply.entries, protocol);
   if (reply instanceof NullArray) return text + (protocol === 3 ? '_\r\n' : '*-1\r\n');
   if (reply instanceof Resp3Scalar) return text + encodeScalar(reply, protocol);
-  return appendElements(text, '*', reply, protocol);
-}
-
-function appendElements(
-  text: string,
-  sign: '*' | '~' | '>',
-  elements: readonly Reply[],
-  protocol: Protocol,
-): string {
-  let joined = `${text}${sign}${elements.length}\r\n`;
-  for (const element of elements) {
-    joined = appendReply(joined, element, protocol);
-    if (joined.length > REPLY_BYTES_MAX) return joined;
-  }
+  const elements = membersOf(reply);
+  let joined = text + encodeHeader(reply, elements.length, protocol);
+  if (!hasFlatPairs(reply, protocol)) return appendElements(joined, elements, protocol);
+  for (const pair of elements) joined = appendElements(joined, pair as readonly Reply[], protocol);
   return joined;
 }
 
-function appendMap(text: string, map: MapReply | KeyedReply | PairsReply, protocol: Protocol): string {
-  const { entries } = map;
-  let joined = `${text}${protocol === 3 ? `%${entries.length}` : `*${entries.length * 2}`}\r\n`;
-  for (const [field, value] of entries) {
-    joined = appendReply(appendReply(joined, field, protocol), value, protocol);
-    if (joined.length > REPLY_BYTES_MAX) return joined;
-  }
+function appendElements(text: string, elements: readonly Reply[], protocol: Protocol): string {
+  let joined = text;
+  for (const element of elements) joined = appendReply(joined, element, protocol);
   return joined;
 }
 
@@ -128,7 +97,7 @@ function encodeVerbatim(text: string, protocol: Protocol): string {
 function encodeScalar({ signed, inResp2 }: Resp3Scalar, protocol: Protocol): string {
   // A script can return any text as a big number.
   const isMalformed = signed.startsWith('(') && !BIG_NUMBER.test(signed);
-  if (protocol === 2 || isMalformed) return encodeElement(inResp2, protocol);
+  if (protocol === 2 || isMalformed) return appendReply('', inResp2, protocol);
   return signed.startsWith('=') ? `=${signed.length - 1}\r\n${signed.slice(1)}\r\n` : `${signed}\r\n`;
 }
 

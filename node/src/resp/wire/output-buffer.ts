@@ -5,7 +5,7 @@
  * While much output is unsent, the server takes no more requests from this client. A client that reads while
  * it writes is slowed down by this and uses little memory. However, some clients write a whole pipeline
  * before they read the first reply, and would deadlock. So when a client has read nothing for
- * `READING_PAUSE_MS`, its requests are served anyway, and its replies are buffered up to `UNREAD_BYTES_MAX`.
+ * `READING_PAUSE_MS`, its requests are served anyway, and its replies are buffered up to `unreadBytes`.
  * At that limit, a client that reads nothing for `UNREAD_MS_MAX` is disconnected.
  */
 import type { Socket } from 'node:net';
@@ -14,15 +14,15 @@ import { DirectWriter } from '../../net/direct-writer.ts';
 import {
   OUTSTANDING_REQUESTS_MAX,
   READING_PAUSE_MS,
-  REPLIES_AHEAD_BYTES_MAX,
-  UNREAD_BYTES_MAX,
+  STREAMED_BYTES_MAX,
   UNREAD_MS_MAX,
-  UNSENT_BYTES_MAX,
-  WHOLE_REPLY_BYTES_MAX,
+  UNSENT_BYTES_MIN,
 } from '../limits.ts';
-import type { ReplyQueue } from '../connection/reply-queue.ts';
+import type { ReplyAccount, ReplyQueue } from '../connection/reply-queue.ts';
+import type { ReplyHolder } from '../connection/reply-memory.ts';
 import { takeReplies } from '../connection/reply-writer.ts';
 import type { ServerContext } from '../server-context.ts';
+import type { ReplyStream } from './reply-stream.ts';
 
 /** The part of a connection that its output buffer needs. */
 export interface OutputOwner {
@@ -31,7 +31,12 @@ export interface OutputOwner {
   cut(reason: CutReason, why: string): void;
 }
 
-export class OutputBuffer {
+/** The most bytes that one connection sends before it yields to the others. */
+const SENT_BYTES_MAX = 1024 * 1024;
+
+export class OutputBuffer implements ReplyHolder, ReplyAccount {
+  memoryBytes = 0;
+  readAtMs = 0;
   readonly #socket: Socket;
   readonly #writer: DirectWriter;
   readonly #replies: ReplyQueue;
@@ -44,6 +49,9 @@ export class OutputBuffer {
   /** The timeout after which `#onReadingPause` runs if the client reads nothing, or 0 if no timer is set. */
   #readTimeoutMs = 0;
   #timer: NodeJS.Timeout | undefined;
+  /** The read in steps that has been allowed to begin. */
+  #stream: ReplyStream | undefined;
+  #awaitsRoom = false;
 
   constructor(socket: Socket, replies: ReplyQueue, server: ServerContext, owner: OutputOwner) {
     this.#socket = socket;
@@ -53,10 +61,13 @@ export class OutputBuffer {
     this.#owner = owner;
     socket.on('drain', () => {
       this.#readsLater = false;
+      this.readAtMs = performance.now();
       this.#waitForReading(0);
       owner.work();
     });
-    socket.on('close', () => this.#waitForReading(0));
+    socket.on('close', () => this.close());
+    server.memory.replies.add(this);
+    replies.reportTo(this, server.memory.bounds.aheadBytes);
   }
 
   /** Whether every reply has been handed to the socket. */
@@ -72,63 +83,146 @@ export class OutputBuffer {
 
   /** Whether requests must wait, because the client has to read first or long replies are in flight. */
   get isFull(): boolean {
-    if (this.#readsLater) {
-      return this.#isOverLimit || this.heldBytes + this.#replies.expectedBytes > UNREAD_BYTES_MAX;
-    }
+    const { bounds } = this.#server.memory;
+    if (this.#readsLater)
+      return this.#isScarce || this.heldBytes + this.#replies.expectedBytes > bounds.unreadBytes;
     if (this.#isUnread) return true;
-    const aheadBytesMax = this.#server.memory.isScarce ? 0 : REPLIES_AHEAD_BYTES_MAX;
-    return this.#replies.heldBytes + this.#replies.expectedBytes > aheadBytesMax;
+    return this.#replies.heldBytes + this.#replies.expectedBytes > (this.#isScarce ? 0 : bounds.aheadBytes);
   }
 
   /** Writes what the socket has room for. True when more can be written at once. */
   send(): boolean {
     const isMore = this.#sendSome();
+    const failure = this.#stream?.failure;
+    if (failure !== undefined) {
+      this.#owner.cut(
+        'unread-answers',
+        `a long read failed while its reply was being sent: ${failure.message}`,
+      );
+      return false;
+    }
+    this.#endStreamIfDone();
     this.#watchReading();
-    return isMore;
+    return isMore && !this.#awaitsRoom;
+  }
+
+  /** Reports the current memory usage of replies. */
+  account(): void {
+    const change = this.heldBytes - this.memoryBytes;
+    if (change === 0 || this.#replies.isClosed) return;
+    if (this.memoryBytes === 0) this.readAtMs = performance.now();
+    this.memoryBytes += change;
+    this.#server.memory.replies.changed(change);
+  }
+
+  grew(): void {
+    // A burst of messages for many subscribers may not fit into memory until the end of the turn.
+    if (this.#replies.isPushNext && this.#isScarce && this.#socket.writableLength + this.#encoded.bytes === 0)
+      this.#write(takeReplies(this.#replies, UNSENT_BYTES_MIN, this.#server.observer, () => false));
+    this.account();
+  }
+
+  mustWait(): boolean {
+    return this.#server.memory.replies.mustWait(this);
+  }
+
+  share(text: string): () => void {
+    return this.#server.memory.replies.share(text);
+  }
+
+  resume(): void {
+    this.#owner.work();
+  }
+
+  cut(reason: CutReason, why: string): void {
+    this.#owner.cut(reason, why);
+  }
+
+  /** Drops all replies. It is called as soon as the connection is known to end, to release their memory. */
+  close(): void {
+    if (this.#replies.isClosed) return;
+    this.#waitForReading(0);
+    this.#replies.close();
+    this.#encoded.clear();
+    this.#server.memory.replies.remove(this);
+  }
+
+  get #isScarce(): boolean {
+    return this.#server.memory.replies.isScarceFor(this);
+  }
+
+  /** The bytes that the socket may still buffer. It is negative if the socket holds more. */
+  get #room(): number {
+    const unsentBytes = this.#isScarce ? UNSENT_BYTES_MIN : this.#server.memory.bounds.unsentBytes;
+    return unsentBytes - this.#socket.writableLength;
   }
 
   get #isUnread(): boolean {
-    return this.#socket.writableLength + this.#encoded.bytes >= UNSENT_BYTES_MAX;
-  }
-
-  get #isOverLimit(): boolean {
-    return this.heldBytes > UNREAD_BYTES_MAX || this.#server.memory.isScarce;
+    return this.#encoded.bytes >= this.#room;
   }
 
   #sendSome(): boolean {
-    while (this.#encoded.bytes > 0 && this.#socket.writableLength < UNSENT_BYTES_MAX) {
-      this.#socket.write(this.#encoded.take() as Buffer);
-    }
-    const room = UNSENT_BYTES_MAX - this.#socket.writableLength;
-    if (room > 0) {
+    this.#awaitsRoom = false;
+    while (this.#encoded.bytes > 0 && this.#room > 0) this.#socket.write(this.#encoded.take() as Buffer);
+    if (this.#room <= 0) return this.#encodeAhead();
+    const endBytes = this.#server.diagnostics.output.bytes + SENT_BYTES_MAX;
+    for (;;) {
+      const room = this.#room;
       const text = this.#take(room);
-      if (text !== '') this.#writer.write(text);
-      return this.#replies.ready() !== undefined && this.#socket.writableLength < UNSENT_BYTES_MAX;
+      this.#write(text);
+      if (this.#replies.ready() === undefined || this.#room <= 0) return false;
+      // A stream returns less than it may when it has worked for long enough.
+      if (text.length < room || this.#server.diagnostics.output.bytes >= endBytes) return true;
     }
-    // Replies stay in the queue unencoded, which avoids a copy, until the queue is full and blocks new
-    // requests.
-    if (!this.#readsLater || !this.#isQueueFull || this.#isOverLimit) return false;
-    this.#encoded.add(this.#take(WHOLE_REPLY_BYTES_MAX));
-    return this.#isQueueFull;
+  }
+
+  /**
+   * Encodes replies for a client that does not read. They normally stay in the queue, which avoids a copy.
+   * But a full queue blocks new requests, and the store keeps the data for a read in steps only within a
+   * limit.
+   */
+  #encodeAhead(): boolean {
+    const { bounds, bytes, limitBytes } = this.#server.memory;
+    const next = this.#replies.ready();
+    if (!this.#readsLater || next === undefined) return false;
+    const isNeeded =
+      this.#replies.length >= OUTSTANDING_REQUESTS_MAX
+        ? this.heldBytes <= bounds.unreadBytes && !this.#isScarce
+        : next.stream?.isReading === true && this.heldBytes < bounds.aheadBytes && bytes < limitBytes / 4;
+    if (!isNeeded) return false;
+    const text = this.#take(STREAMED_BYTES_MAX);
+    this.#server.diagnostics.output.bytes += text.length;
+    this.#encoded.add(text);
+    return true;
   }
 
   #take(bytesMax: number): string {
-    const text = takeReplies(this.#replies, bytesMax, this.#server.observer);
-    this.#server.diagnostics.output.bytes += text.length;
-    return text;
+    return takeReplies(this.#replies, bytesMax, this.#server.observer, this.#mayStream);
   }
 
-  get #isQueueFull(): boolean {
-    return this.#replies.length >= OUTSTANDING_REQUESTS_MAX && this.#replies.ready() !== undefined;
+  #write(text: string): void {
+    if (text === '') return;
+    this.#server.diagnostics.output.bytes += text.length;
+    this.#writer.write(text);
+    if (this.memoryBytes > 0 && this.#socket.writableLength === 0) this.readAtMs = performance.now();
+  }
+
+  readonly #mayStream = (stream: ReplyStream): boolean => {
+    if (stream.hasBegun || !stream.isReading) return true;
+    this.#endStreamIfDone();
+    this.#awaitsRoom = !this.#server.memory.replies.beginStream(this);
+    if (!this.#awaitsRoom) this.#stream = stream;
+    return !this.#awaitsRoom;
+  };
+
+  #endStreamIfDone(): void {
+    if (this.#stream?.isDone !== true) return;
+    this.#stream = undefined;
+    this.#server.memory.replies.endStream(this);
   }
 
   #watchReading(): void {
-    let timeoutMs = 0;
-    if (this.#isUnread) {
-      if (!this.#readsLater) timeoutMs = READING_PAUSE_MS;
-      else if (this.isFull) timeoutMs = UNREAD_MS_MAX;
-    }
-    this.#waitForReading(timeoutMs);
+    this.#waitForReading(this.#isUnread ? (this.#readsLater ? UNREAD_MS_MAX : READING_PAUSE_MS) : 0);
   }
 
   #waitForReading(timeoutMs: number): void {
@@ -174,6 +268,12 @@ class EncodedReplies {
     this.#bytes += text.length;
     this.#pending += text;
     if (this.#pending.length >= PIECE_BYTES) this.#seal();
+  }
+
+  clear(): void {
+    this.#pieces = [];
+    this.#pending = '';
+    this.#bytes = 0;
   }
 
   /** The oldest piece; undefined when nothing is left. */

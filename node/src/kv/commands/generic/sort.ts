@@ -11,22 +11,14 @@ import { command } from '../../declaration/declaration.ts';
 import { keyAfter, keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { SYNTAX_ERROR, WRONG_TYPE } from '../../error-replies.ts';
-import {
-  COST,
-  inBatches,
-  LongWork,
-  refuseCost,
-  REPLY_TOO_LONG,
-  runAtOnce,
-  type Steps,
-} from '../../work/long-work.ts';
+import { COST, inBatches, LongWork, refuseCost, runAtOnce, type Steps } from '../../work/long-work.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import { sortInSteps } from '../../work/sort-in-steps.ts';
 import type { ValueType } from '../../heap/value-type.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { REPLY_BYTES_MAX } from '../../limits.ts';
 import { OLDER_COUNTS } from '../../older-limits.ts';
 import { HEAP_BYTES, refuseElements, refuseMemory, refuseOlderCount } from '../../work/budgets.ts';
+import { refuseBuilt, REPLY_TOO_LONG } from '../../work/reply-size.ts';
 
 export const SORT_COMMANDS: readonly Command[] = [
   command({
@@ -229,9 +221,10 @@ function* gather<Text extends string | null>(sorting: Sorting, texts: Iterable<T
     const batchBytes = batch.reduce((sum, text) => sum + (text?.length ?? 0), 0);
     bytes += batchBytes;
     sorting.heldBytes += batchBytes;
-    const refusal = refuseMemory(sorting.keyspace, sorting.heldBytes);
+    const refusal =
+      refuseMemory(sorting.keyspace, sorting.heldBytes) ??
+      refuseBuilt(sorting.keyspace, bytes, REPLY_TOO_LONG);
     if (refusal !== undefined) throw new RefusedCommand(refusal);
-    if (bytes > REPLY_BYTES_MAX) throw new RefusedCommand(REPLY_TOO_LONG);
     gathered.push(...batch);
     yield;
   }

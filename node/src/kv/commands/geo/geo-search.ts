@@ -7,7 +7,7 @@ import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command, type Run } from '../../declaration/declaration.ts';
 import { keyAfter, keyAt } from '../../declaration/key-specs.ts';
-import { COST, inBatches, LongWork, readInParts, type Steps } from '../../work/long-work.ts';
+import { COST, inBatches, LongWork, type ReadSteps, type Steps } from '../../work/long-work.ts';
 import { sortInSteps } from '../../work/sort-in-steps.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { OLDER_COUNTS } from '../../older-limits.ts';
@@ -21,6 +21,7 @@ import {
   readSearchRequest,
   type SearchRequest,
 } from './search-request.ts';
+import { readInParts } from '../../work/long-reads.ts';
 
 export const GEO_SEARCH_COMMANDS: readonly Command[] = [
   command({
@@ -174,7 +175,7 @@ function* replyOrStore(
   finding: Steps<Match[] | ErrorReply>,
   request: SearchRequest,
   access: Command['access'],
-): Steps {
+): ReadSteps {
   let matches = yield* finding;
   if (matches instanceof ErrorReply) return matches;
   const { count, order, acceptsAny, destination } = request;
@@ -187,9 +188,9 @@ function* replyOrStore(
   if (destination !== undefined) return yield* storeMatches(keyspace, destination, chosen, request);
   const read = (from: number, to: number): Reply[] =>
     chosen.slice(from, to).map((match) => matchReply(match, request));
-  // Only a read can yield its reply in parts.
+  // Only a read can stream its reply.
   return access === 'read'
-    ? yield* readInParts(chosen.length, chosen.length * COST.change, read)
+    ? readInParts(chosen.length, chosen.length * COST.change, read)
     : read(0, chosen.length);
 }
 

@@ -18,13 +18,14 @@ import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { NOT_A_FLOAT, OUT_OF_RANGE_SUM, STRING_TOO_LONG } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { answerRange, changeEach, COST, LongWork, type ReplyPart, type Steps } from '../../work/long-work.ts';
-import { readTexts } from '../../work/reply-size.ts';
+import { changeEach, COST, LongWork, type Steps } from '../../work/long-work.ts';
 import { addExtended, formatExtended, parseExtended } from '../string/extended-float.ts';
 import { refuseLookups } from '../support/element-limits.ts';
 import { answerChoice, parseChoice } from '../support/random-choice.ts';
 import { cursorArgument, EMPTY_SCAN, SCAN_OPTIONS, scanCollection } from '../support/scan-options.ts';
 import { isTooLong } from '../support/string-values.ts';
+import { answerEach, answerRange } from '../../work/long-reads.ts';
+import { type ReplyPart } from '../../work/lazy-reply.ts';
 
 export const HASH_COMMANDS: readonly Command[] = [
   command({
@@ -93,7 +94,7 @@ export const HASH_COMMANDS: readonly Command[] = [
       const [key] = args;
       const hash = openHash(keyspace, key);
       keyspace.chargeWork(args.length / 8);
-      return readTexts(keyspace, args.slice(1), (field) => hash.get(field) ?? null);
+      return answerEach(keyspace, args.slice(1), (field) => hash.get(field) ?? null);
     },
   }),
   command({
@@ -274,7 +275,7 @@ function setFields(keyspace: Keyspace, args: Arguments<3>, name: string): number
   return changeEach(hash, args.length >>> 1, COST.change, setField);
 }
 
-function* replyOk(steps: Steps): Steps {
+function* replyOk(steps: LongWork['steps']): Steps {
   yield* steps;
   return OK;
 }
@@ -289,10 +290,12 @@ function readAll(
   const count = length + expiredCount;
   const cost = expiredCount > 0 ? COST.lookup : 2 * COST.read;
   const read = (from: number, to: number): ReplyPart => reply(hash.slice(from, to));
-  if (reply !== fieldsOf) return answerRange(keyspace, count, bytes, read, cost);
+  if (reply !== fieldsOf) return answerRange(keyspace, count, bytes, read, cost, { length });
   // The fields may fit into a reply although the values do not, so the bytes count only toward the cost.
   const readBytes = sparesLongValues(keyspace) ? Math.min(bytes, count * SHORT_ENTRY_BYTES_MAX) : bytes;
-  return answerRange(keyspace, count, 0, read, cost + (readBytes * COST.byte) / Math.max(1, length));
+  return answerRange(keyspace, count, 0, read, cost + (readBytes * COST.byte) / Math.max(1, length), {
+    length,
+  });
 }
 
 function randomFields(keyspace: Keyspace, args: Arguments<1>, { random }: Context): Reply | LongWork {

@@ -9,9 +9,10 @@ import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { NO_SUCH_KEY, STRING_TOO_LONG } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { answerRange, changeEach, COST, type LongWork } from '../../work/long-work.ts';
+import { changeEach, COST, type LongWork } from '../../work/long-work.ts';
 import { isTooLong } from '../support/string-values.ts';
 import type { End } from './pops.ts';
+import { answerRange } from '../../work/long-reads.ts';
 
 export const LIST_COMMANDS: readonly Command[] = [
   command({
@@ -76,9 +77,10 @@ export const LIST_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RO access')],
     run(keyspace, args) {
       const { list, from, to } = openRange(keyspace, args);
-      return answerRange(keyspace, to - from, list.bytesBetween(from, to), (first, end) =>
-        list.slice(from + first, from + end),
-      );
+      const read = (first: number, end: number): string[] => list.slice(from + first, from + end);
+      const bytesBetween = (first: number, end: number): number =>
+        list.bytesBetween(from + first, from + end);
+      return answerRange(keyspace, to - from, list.bytesBetween(from, to), read, COST.read, { bytesBetween });
     },
   }),
   command({

@@ -8,13 +8,12 @@ import { command } from '../../declaration/declaration.ts';
 import { countedKeys, keyAt } from '../../declaration/key-specs.ts';
 import type { Notification } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import { REPLY_TOO_LONG } from '../../work/long-work.ts';
-import { poppedBytesMax } from '../../work/reply-size.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { OLDER_COUNTS } from '../../older-limits.ts';
 import { HEAP_BYTES, refuseElements } from '../../work/budgets.ts';
 import { popCountArgument, readMultiPop } from '../support/pop-arguments.ts';
 import { ELEMENTS_PER_WORK } from './list-limits.ts';
+import { refusePopped } from '../../work/reply-size.ts';
 
 export const ENDS = ['LEFT', 'RIGHT'] as const;
 export type End = (typeof ENDS)[number];
@@ -138,9 +137,10 @@ function elementsBetween(
   const bytes = list.bytesBetween(from, to);
   // It must be possible to pop any single element.
   const heldBytes = to - from === 1 ? 0 : bytes + (to - from) * HEAP_BYTES.text;
-  const refusal = refuseElements(keyspace, to - from, heldBytes, OLDER_COUNTS.listElements);
+  const refusal =
+    refuseElements(keyspace, to - from, heldBytes, OLDER_COUNTS.listElements) ??
+    refusePopped(keyspace, to - from, bytes);
   if (refusal !== undefined) return refusal;
-  if (bytes > poppedBytesMax(to - from)) return REPLY_TOO_LONG;
   if (to - from === 1) return [list.get(from)];
   keyspace.chargeWork((to - from) / ELEMENTS_PER_WORK);
   return list.slice(from, to);

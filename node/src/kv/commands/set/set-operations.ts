@@ -8,9 +8,11 @@ import type { Command } from '../../declaration/command.ts';
 import { command, type Run } from '../../declaration/declaration.ts';
 import { countedKeys, keyAt, keysFrom } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import { COST, inBatches, LongWork, readInParts, type Steps } from '../../work/long-work.ts';
+import { COST, inBatches, LongWork, type ReadSteps, type Steps } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { PAGED_ELEMENT_BYTES } from '../../work/budgets.ts';
+import { answerLazily, PART_COST, readInParts } from '../../work/long-reads.ts';
+import { LazyList } from '../../work/lazy-reply.ts';
 
 export const SET_OPERATION_COMMANDS: readonly Command[] = [
   command({
@@ -111,7 +113,7 @@ function returnResult(operation: Operation): Run {
   return (keyspace, keys) => {
     const selection = operation(openAll(keyspace, keys));
     if (selection.sources.length === 1)
-      return new LongWork(costOf(selection, COST.read), readSelected(selection));
+      return answerLazily(costOf(selection, COST.read), readSelected(selection));
     const distinct = openSet(keyspace, '', 'temporary');
     return new LongWork(costOf(selection, COST.change), readDistinct(selection, distinct), {
       heldBytes: bytesOf(selection),
@@ -169,20 +171,32 @@ function bytesOf({ sources }: Selection): number {
 }
 
 /** Yields the members that are kept, in one batch for each step. */
-function* select({ sources, lookups, isKept }: Selection): Generator<string[]> {
+function* select({ sources, lookups, isKept }: Selection, batchCost?: number): Generator<string[]> {
   const members = sources.values().flatMap((set) => set.names());
   const cost = (member: string): number => (2 + lookups) * (COST.lookup + member.length * COST.hashedByte);
-  for (const batch of inBatches(members, cost)) yield batch.filter(isKept);
+  for (const batch of inBatches(members, cost, batchCost)) yield batch.filter(isKept);
 }
 
-function* readSelected(selection: Selection): Steps {
-  for (const members of select(selection)) yield new SetReply(members);
-  return new SetReply([]);
+/** The members are selected twice, to count and to send them, so that they are never held together. */
+function readSelected(selection: Selection): LazyList {
+  function* count(): Steps<number> {
+    let length = 0;
+    for (const members of select(selection)) {
+      length += members.length;
+      yield;
+    }
+    return length;
+  }
+  function* parts(): Generator<SetReply> {
+    yield new SetReply([]);
+    for (const members of select(selection, 4 * PART_COST)) yield new SetReply(members);
+  }
+  return new LazyList(count(), parts());
 }
 
-function* readDistinct(selection: Selection, set: NamedElements): Steps {
+function* readDistinct(selection: Selection, set: NamedElements): ReadSteps {
   yield* gather(selection, set, false);
-  return yield* readInParts(set.length, set.length + set.bytes * COST.byte, (from, to) =>
+  return readInParts(set.length, set.length + set.bytes * COST.byte, (from, to) =>
     membersBetween(set, from, to),
   );
 }

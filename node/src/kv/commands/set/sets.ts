@@ -8,8 +8,7 @@ import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { STRING_TOO_LONG, SYNTAX_ERROR } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { answerRange, changeEach, COST, type LongWork } from '../../work/long-work.ts';
-import { poppedBytesMax, readTexts } from '../../work/reply-size.ts';
+import { changeEach, COST, type LongWork } from '../../work/long-work.ts';
 import { refuseChanges } from '../support/element-limits.ts';
 import { popCountArgument } from '../support/pop-arguments.ts';
 import { answerChoice, chosenPositions, parseChoice } from '../support/random-choice.ts';
@@ -17,6 +16,8 @@ import { cursorArgument, EMPTY_SCAN, SCAN_OPTIONS, scanCollection } from '../sup
 import { isTooLong } from '../support/string-values.ts';
 import { membersBetween } from './set-operations.ts';
 import { HEAP_BYTES, refuseMemory } from '../../work/budgets.ts';
+import { answerRange } from '../../work/long-reads.ts';
+import { readTexts, refusePopped, REPLY_TOO_LARGE } from '../../work/reply-size.ts';
 
 export const SET_COMMANDS: readonly Command[] = [
   command({
@@ -184,8 +185,8 @@ function popMembers(keyspace: Keyspace, args: Arguments<1>, { random }: Context)
   const refusal = refuseMemory(keyspace, heldBytes) ?? refuseChanges(keyspace, popped);
   if (refusal !== undefined) return refusal;
   const positions = chosenPositions(set.length, count, random);
-  const bytesMax = poppedBytesMax(positions.length);
-  const members = orRefuse(readTexts(keyspace, positions, (position) => set.at(position).name, bytesMax));
+  const refuseBytes = (bytes: number) => refusePopped(keyspace, positions.length, bytes, REPLY_TOO_LARGE);
+  const members = orRefuse(readTexts(keyspace, positions, (position) => set.at(position).name, refuseBytes));
   for (const member of members) set.remove(member);
   set.save();
   return countText === undefined ? (members[0] ?? null) : new SetReply(members);

@@ -6,12 +6,13 @@ import { ArgumentReader, doubleArgument, refuse } from '../../declaration/argume
 import type { Command } from '../../declaration/command.ts';
 import { command, type Run } from '../../declaration/declaration.ts';
 import { countedKeys, keyAt } from '../../declaration/key-specs.ts';
-import { COST, inBatches, LongWork, readInParts, type Steps } from '../../work/long-work.ts';
+import { COST, inBatches, LongWork, type ReadSteps, type Steps } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { countMembers } from '../set/set-operations.ts';
 import { rangeReply } from './member-replies.ts';
 import { openScored, type ScoredSource } from './scored-source.ts';
 import { PAGED_ELEMENT_BYTES } from '../../work/budgets.ts';
+import { readInParts } from '../../work/long-reads.ts';
 
 const COMBINING_OPTIONS = ['WEIGHTS', 'AGGREGATE'] as const;
 
@@ -266,9 +267,9 @@ function* gather(selection: Selection, join: Join, set: SortedSet): Steps<void> 
   }
 }
 
-function* read(selection: Selection, { join, withScores }: Request, set: SortedSet): Steps {
+function* read(selection: Selection, { join, withScores }: Request, set: SortedSet): ReadSteps {
   yield* gather(selection, join, set);
-  return yield* readInParts(set.length, 2 * set.length + set.bytes * COST.byte, (from, to) =>
+  return readInParts(set.length, 2 * set.length + set.bytes * COST.byte, (from, to) =>
     rangeReply(set, from, to, 1, withScores),
   );
 }

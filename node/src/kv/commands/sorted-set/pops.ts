@@ -8,12 +8,12 @@ import { command } from '../../declaration/declaration.ts';
 import { countedKeys, keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
-import { COST, refuseCost, REPLY_TOO_LONG } from '../../work/long-work.ts';
-import { poppedBytesMax } from '../../work/reply-size.ts';
+import { COST, refuseCost } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { popCountArgument, readMultiPop } from '../support/pop-arguments.ts';
 import { pairReply } from './member-replies.ts';
 import { HEAP_BYTES, refuseMemory } from '../../work/budgets.ts';
+import { refusePopped } from '../../work/reply-size.ts';
 
 export const ENDS = ['MIN', 'MAX'] as const;
 export type End = (typeof ENDS)[number];
@@ -85,8 +85,8 @@ export function popMembers(
   const count = Math.min(countMax, set.length - reserved);
   const from = end === 'MIN' ? reserved : set.length - reserved - count;
   const bytes = set.bytesBetween(from, from + count);
-  if (bytes > poppedBytesMax(count)) return REPLY_TOO_LONG;
   const refusal =
+    refusePopped(keyspace, count, bytes) ??
     refuseMemory(keyspace, count === 1 ? 0 : bytes + 2 * count * HEAP_BYTES.pair) ??
     refuseCost(
       keyspace,

@@ -7,11 +7,13 @@ import { command, type Run } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
-import { answerRange, COST, LongWork, type ReplyPart, type Steps } from '../../work/long-work.ts';
+import { COST, LongWork, type Steps } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { rangeReply } from './member-replies.ts';
 import { parseBounds, type RangeKind, type Ranks } from './range-bounds.ts';
 import { PAGED_ELEMENT_BYTES } from '../../work/budgets.ts';
+import { answerRange } from '../../work/long-reads.ts';
+import { type ReplyPart } from '../../work/lazy-reply.ts';
 
 export const SORTED_SET_RANGE_COMMANDS: readonly Command[] = [
   command({
@@ -176,7 +178,9 @@ function returnRange(variant: Variant = {}): Run<Arguments<3>> {
         ? rangeReply(set, to - end, to - first, -1, withScores)
         : rangeReply(set, from + first, from + end, 1, withScores);
     const memberCost = withScores ? 2 * COST.read : COST.read;
-    return answerRange(keyspace, to - from, set.bytesBetween(from, to), read, memberCost);
+    const bytesBetween = (first: number, end: number): number =>
+      isReverse ? set.bytesBetween(to - end, to - first) : set.bytesBetween(from + first, from + end);
+    return answerRange(keyspace, to - from, set.bytesBetween(from, to), read, memberCost, { bytesBetween });
   };
 }
 

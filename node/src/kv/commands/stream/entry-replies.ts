@@ -7,10 +7,17 @@ import { COPIED_BYTES, REPLY_BYTES_MAX } from '../../limits.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import { OLDER_COUNTS } from '../../older-limits.ts';
 import { HEAP_BYTES, refuseElements } from '../../work/budgets.ts';
+import { refuseBuilt } from '../../work/reply-size.ts';
 
-export const TOO_MANY_BYTES = new RefusedCommand(
-  limitError(`ERR the entries are too long: at most ${REPLY_BYTES_MAX} bytes are read at a time, use COUNT`),
+/** The error of version 3. */
+export const TOO_MANY_BYTES = limitError(
+  `ERR the entries are too long: at most ${REPLY_BYTES_MAX} bytes are read at a time, use COUNT`,
 );
+
+function checkSize(keyspace: Keyspace, replyBytes: number): void {
+  const refusal = refuseBuilt(keyspace, replyBytes, TOO_MANY_BYTES);
+  if (refusal !== undefined) throw new RefusedCommand(refusal);
+}
 
 export function entryReply({ id, fields }: StreamEntry): Reply {
   return [idText(id), fields];
@@ -29,7 +36,7 @@ export function entriesFrom(keyspace: Keyspace, stream: Stream, position: number
   keyspace.chargeWork(count / 4);
   const entries: Reply[] = [];
   if (count === 0) return entries;
-  if (stream.bytesBetween(position, position + count) > REPLY_BYTES_MAX) throw TOO_MANY_BYTES;
+  checkSize(keyspace, stream.bytesBetween(position, position + count));
   for (const entry of stream.from(position, 1)) {
     entries.push(entryReply(entry));
     if (entries.length === count) break;
@@ -53,7 +60,7 @@ export class ListingBudget {
     this.#bytes += name.length;
     this.#keyspace.chargeWork(1 + name.length / COPIED_BYTES);
     checkEntries(this.#keyspace, this.#items, this.#bytes);
-    if (this.#bytes > REPLY_BYTES_MAX) throw TOO_MANY_BYTES;
+    checkSize(this.#keyspace, this.#bytes);
     return name;
   }
 }

@@ -8,12 +8,14 @@ import { command } from '../../declaration/declaration.ts';
 import { keyAt, streamKeys } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { REPLY_BYTES_MAX } from '../../limits.ts';
-import { answerRange, COST, type LongWork } from '../../work/long-work.ts';
-import { refuseOverBudget } from '../../work/reply-size.ts';
+import { STEP_COST } from '../../limits.ts';
+import { COST, type LongWork } from '../../work/long-work.ts';
 import { checkEntries, entriesFrom, entryReply, TOO_MANY_BYTES } from './entry-replies.ts';
 import { endArgument, idArgument, startArgument } from './id-arguments.ts';
 import { parseReadRequest, refuseBlockInScript } from './read-request.ts';
+import { answerLazily, answerRange, readInParts } from '../../work/long-reads.ts';
+import { LazyKeyed, type LazyList } from '../../work/lazy-reply.ts';
+import { mayStream, refuseUnstreamed } from '../../work/reply-size.ts';
 
 export const STREAM_READ_COMMANDS: readonly Command[] = [
   command({
@@ -80,21 +82,41 @@ function readRange(
   const from = stream.countBefore(first);
   const to = stream.countThrough(last);
   const found = Math.min(Math.max(0, to - from), count);
-  const lowest = direction === 1 ? from : to - found;
-  const readPart = (begin: number, stop: number): Reply[] =>
-    stream
-      .from(direction === 1 ? from + begin : to - 1 - begin, direction)
-      .take(stop - begin)
-      .map(entryReply)
-      .toArray();
-  return answerRange(keyspace, found, stream.bytesBetween(lowest, lowest + found), readPart, ENTRY_COST);
+  const range = entryRange(stream, direction === 1 ? from : to - 1, direction);
+  return answerRange(keyspace, found, range.bytesBetween(0, found), range.read, ENTRY_COST, range);
+}
+
+interface EntryRange {
+  readonly read: (from: number, to: number) => Reply[];
+  readonly bytesBetween: (from: number, to: number) => number;
+}
+
+/** Reads and measures entries by their position in a reply that starts with the entry at `first`. */
+function entryRange(stream: Stream, first: number, direction: 1 | -1): EntryRange {
+  return {
+    read: (from, to) =>
+      stream
+        .from(first + direction * from, direction)
+        .take(to - from)
+        .map(entryReply)
+        .toArray(),
+    bytesBetween: (from, to) =>
+      direction === 1
+        ? stream.bytesBetween(first + from, first + to)
+        : stream.bytesBetween(first + 1 - to, first + 1 - from),
+  };
+}
+
+function lazyEntries(stream: Stream, position: number, count: number): LazyList {
+  const range = entryRange(stream, position, 1);
+  return readInParts(count, count * ENTRY_COST + range.bytesBetween(0, count) * COST.byte, range.read, range);
 }
 
 /**
  * Replies at once even with `BLOCK`, as in a transaction. For a blocked client, its replica executes the
  * command again when one of the streams has grown.
  */
-function readStreams(keyspace: Keyspace, args: readonly string[]): Reply {
+function readStreams(keyspace: Keyspace, args: readonly string[]): Reply | LongWork {
   const { streams, count } = parseReadRequest(args, 'xread');
   const starts = streams.map(({ key, after }) => {
     const stream = new Stream(keyspace, key);
@@ -111,13 +133,19 @@ function readStreams(keyspace: Keyspace, args: readonly string[]): Reply {
     if (length === 0) continue;
     entries += length;
     bytes += stream.bytesBetween(position, position + length);
-    checkEntries(keyspace, entries, bytes);
-    if (bytes > REPLY_BYTES_MAX) throw TOO_MANY_BYTES;
-    const refusal = refuseOverBudget(keyspace, bytes);
+    if (!mayStream(keyspace)) checkEntries(keyspace, entries, bytes);
+    const refusal = refuseUnstreamed(keyspace, bytes, TOO_MANY_BYTES);
     if (refusal !== undefined) return refusal;
     found.push({ key, stream, position, length });
   }
   if (found.length === 0) return NULL_ARRAY;
+  const cost = entries * ENTRY_COST + bytes * COST.byte;
+  if (cost > STEP_COST && mayStream(keyspace)) {
+    const lists = found.map(
+      ({ key, stream, position, length }) => [key, lazyEntries(stream, position, length)] as const,
+    );
+    return answerLazily(cost, new LazyKeyed(lists));
+  }
   return new KeyedReply(
     found.map(({ key, stream, position, length }) => [key, entriesFrom(keyspace, stream, position, length)]),
   );

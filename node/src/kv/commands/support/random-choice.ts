@@ -5,18 +5,14 @@
 import type { Integer } from '../../../redis/integer.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
-import {
-  COST,
-  inBatches,
-  LongWork,
-  REPLY_TOO_LONG,
-  type ReplyPart,
-  type Steps,
-} from '../../work/long-work.ts';
+import { COST, inBatches, LongWork, type ReadSteps } from '../../work/long-work.ts';
 import { REPLY_BYTES_MAX, STEP_COST } from '../../limits.ts';
+import { answerLazily, PART_COST } from '../../work/long-reads.ts';
+import { LazyList, type ReplyPart } from '../../work/lazy-reply.ts';
+import { REPLY_TOO_LONG } from '../../work/reply-size.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { OLDER_COUNTS } from '../../older-limits.ts';
-import { refuseOlderCount } from '../../work/budgets.ts';
+import { hasBudgets, refuseOlderCount } from '../../work/budgets.ts';
 
 /** Redis's `LONG_MAX`. */
 const COUNT_MAX = 2n ** 63n - 1n;
@@ -76,20 +72,40 @@ export function answerChoice<Element>(
   else
     positions =
       cost > STEP_COST ? permutation(length, random) : chosenPositions(length, chosen, random).values();
-  return new LongWork(cost, readChosen(source, positions.take(chosen)));
+  positions = positions.take(chosen);
+  if (!hasBudgets(keyspace)) return new LongWork(cost, readWithinLimit(source, positions));
+  return answerLazily(cost, new LazyList(chosen, readChosen(source, positions)));
+}
+
+function batchesOf<Element>(
+  { at, bytesOf }: Choosable<Element>,
+  positions: IteratorObject<number>,
+  batchCost: number,
+): Generator<Element[]> {
+  return inBatches(positions.map(at), (element) => COST.lookup + bytesOf(element) * COST.byte, batchCost);
 }
 
 function* readChosen<Element>(
-  { at, bytesOf, reply }: Choosable<Element>,
+  source: Choosable<Element>,
   positions: IteratorObject<number>,
-): Steps {
+): Generator<ReplyPart> {
+  for (const batch of batchesOf(source, positions, PART_COST)) yield source.reply(batch);
+  yield source.reply([]);
+}
+
+/** The rule of version 3, where an error replaces a reply that is too large. */
+function* readWithinLimit<Element>(source: Choosable<Element>, positions: IteratorObject<number>): ReadSteps {
+  const parts: ReplyPart[] = [];
   let bytes = 0;
-  for (const batch of inBatches(positions.map(at), (element) => COST.lookup + bytesOf(element) * COST.byte)) {
-    for (const element of batch) bytes += bytesOf(element);
+  let length = 0;
+  for (const batch of batchesOf(source, positions, STEP_COST)) {
+    for (const element of batch) bytes += source.bytesOf(element);
     if (bytes > REPLY_BYTES_MAX) return REPLY_TOO_LONG;
-    yield reply(batch);
+    length += batch.length;
+    parts.push(source.reply(batch));
+    yield;
   }
-  return reply([]);
+  return new LazyList(length, [...parts, source.reply([])]);
 }
 
 /**

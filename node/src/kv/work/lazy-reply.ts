@@ -1,0 +1,119 @@
+/**
+ * A lazy reply is read from the store part by part while it is sent, so its memory does not grow with its
+ * size. A read in steps may return one as its result. Its parts must be taken at the moment of that read (see
+ * `PausedRead`), and only once.
+ */
+import { noteProgress } from '../../liveness/progress-counter.ts';
+import type { Keyspace } from '../keyspace/keyspace.ts';
+import { HEAP_BYTES, refuseMemory } from './budgets.ts';
+import {
+  type ErrorReply,
+  KeyedReply,
+  MapReply,
+  PairsReply,
+  type Reply,
+  SetReply,
+} from '../../redis/reply.ts';
+import { textBytes } from './reply-size.ts';
+
+export type LazyReply = LazyText | LazyList | LazyKeyed;
+
+/** Some elements of a long reply, in the same reply type as the whole. */
+export type ReplyPart = readonly Reply[] | SetReply | MapReply | PairsReply;
+
+/** Elements of an array, which may be lazy themselves. */
+export type LazyPart = readonly (Reply | LazyReply)[];
+
+/** A bulk string. */
+export class LazyText {
+  readonly length: number;
+  readonly pieces: Iterable<string>;
+
+  constructor(length: number, pieces: Iterable<string>) {
+    this.length = length;
+    this.pieces = pieces;
+  }
+}
+
+/** An array, a set, a map or a list of pairs. */
+export class LazyList {
+  /**
+   * The number of elements, or the steps that count them. RESP needs the number first. The steps are skipped
+   * if the reply is built as a whole.
+   */
+  readonly length: number | Generator<undefined, number, undefined>;
+  /** The first part determines the type of the reply. Parts may be empty. */
+  readonly parts: Iterable<ReplyPart | LazyPart>;
+
+  constructor(length: LazyList['length'], parts: LazyList['parts']) {
+    this.length = length;
+    this.parts = parts;
+  }
+}
+
+/** The lazy form of `KeyedReply`. */
+export class LazyKeyed {
+  readonly entries: readonly (readonly [string, LazyList])[];
+
+  constructor(entries: LazyKeyed['entries']) {
+    this.entries = entries;
+  }
+}
+
+export function isLazy(reply: Reply | LazyReply): reply is LazyReply {
+  return reply instanceof LazyText || reply instanceof LazyList || reply instanceof LazyKeyed;
+}
+
+/** Returns the elements of a part. A pair counts as one element. */
+export function elementsOf(part: ReplyPart | LazyPart): LazyPart {
+  if (part instanceof SetReply) return part.elements;
+  return part instanceof MapReply || part instanceof PairsReply ? part.entries : part;
+}
+
+/** Builds a reply as a whole. Returns an error as soon as it exceeds the memory budget. */
+export function buildWhole(keyspace: Keyspace, reply: LazyReply): Reply {
+  const builder = new WholeBuilder(keyspace);
+  const whole = builder.build(reply);
+  return builder.refusal ?? whole;
+}
+
+class WholeBuilder {
+  refusal: ErrorReply | undefined;
+  readonly #keyspace: Keyspace;
+  #bytes = 0;
+
+  constructor(keyspace: Keyspace) {
+    this.#keyspace = keyspace;
+  }
+
+  build(reply: Reply | LazyReply): Reply {
+    if (!isLazy(reply)) {
+      this.#bytes += textBytes(reply) + (typeof reply === 'object' ? HEAP_BYTES.pair : HEAP_BYTES.text);
+      return reply;
+    }
+    if (reply instanceof LazyText) this.#bytes += reply.length;
+    if (!this.#fits()) return null;
+    if (reply instanceof LazyText) return [...reply.pieces].join('');
+    if (reply instanceof LazyList) return this.#buildList(reply);
+    return new KeyedReply(reply.entries.map(([key, list]) => [key, this.build(list)]));
+  }
+
+  #fits(): boolean {
+    this.refusal ??= refuseMemory(this.#keyspace, this.#bytes);
+    return this.refusal === undefined;
+  }
+
+  #buildList({ parts }: LazyList): Reply {
+    const elements: Reply[] = [];
+    let first: ReplyPart | LazyPart | undefined;
+    for (const part of parts) {
+      first ??= part;
+      for (const element of elementsOf(part)) elements.push(this.build(element));
+      noteProgress();
+      if (!this.#fits()) return null;
+    }
+    if (first instanceof SetReply) return new SetReply(elements);
+    if (first instanceof MapReply) return new MapReply(elements as [Reply, Reply][]);
+    return first instanceof PairsReply ? new PairsReply(elements as [Reply, Reply][]) : elements;
+  }
+}
