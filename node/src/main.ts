@@ -19,6 +19,7 @@ import { HttpApiServer } from './http/server.ts';
 import { processLogger } from './logging/process-logger.ts';
 import { LogThrottle } from './logging/log-throttle.ts';
 import { WebSocketLinks } from './link/websocket-links.ts';
+import { LivenessThread } from './liveness/liveness-thread.ts';
 import { DigestCheckpoints } from './observe/digest-checkpoints.ts';
 import type { NoticeName, ReplicaEvent } from './events/replica-events.ts';
 import { logLines } from './observe/log-lines.ts';
@@ -138,6 +139,9 @@ const access = validOrEnd(() =>
   ),
 );
 const descriptors = validOrEnd(() => shareDescriptors(descriptorsMax()));
+const liveness = new LivenessThread(({ message }) =>
+  end(EXIT_TRY_AGAIN, 'liveness-failed', `the liveness thread failed, so this replica stops: ${message}`),
+);
 
 function validOrEnd<T>(make: () => T): T {
   try {
@@ -187,6 +191,7 @@ function makeLinks(self: ReplicaId): WebSocketLinks {
       secrets: access.clusterSecrets,
       tls: access.tls,
       pendingMax: descriptors.unauthenticated,
+      pulseDialler: liveness,
     },
     {
       hello: (peer, hello) => {
@@ -201,6 +206,7 @@ function makeLinks(self: ReplicaId): WebSocketLinks {
       mustStop: (kind, reason) => replica?.loop.retire({ kind, reason }),
       up: (peer) => replica?.router.linkUp(peer),
       down: (peer) => replica?.router.linkDown(peer),
+      pulse: (peer, leader) => replica?.router.pulse(peer, leader),
       frame: (peer, bytes) => replica?.router.frame(peer, bytes),
     },
   );
@@ -295,6 +301,7 @@ function start(): void {
       storeListener: hub,
       makeGate: (through) => applyTrail.begin(through),
       halted: halt,
+      noteLeader: liveness.noteLeader,
       readFailed: (command, details) => observe(readFailedEvent(command, details)),
       traceHook: tracing?.traceHook,
       lease: options.lease,
@@ -364,6 +371,7 @@ function makeAdminServer(started: Started): AdminServer {
     tls: access.tls,
     observer: observe,
     limiter: limiterFor(descriptors.admin),
+    liveness,
     metrics,
     log: started.log,
     digests,

@@ -187,6 +187,8 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/net/',
     'node/src/logging/',
     'node/src/retry/',
+    'node/src/liveness/pulse-format.ts',
+    'type node/src/liveness/',
     'ws',
     'node:',
   ],
@@ -212,7 +214,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/memory': ['node:'],
 
   // The thread that reports a busy replica as alive, to peers and probes.
-  'node/src/liveness': ['node:'],
+  'node/src/liveness': ['type node/src/paxos/ballot.ts', 'node:'],
 
   // How tests of any folder wait.
   'node/src/testing': ['node:'],
@@ -339,6 +341,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/codec/wal-record.ts',
     'node/src/net/reachable-host.ts',
     'type node/src/snapshot/backup.ts',
+    'type node/src/liveness/',
     // The admin port speaks HTTP, too.
     'node/src/http/',
     'node/src/auth/',

@@ -46,7 +46,14 @@ function sorted(rows: readonly Row[]): Row[] {
 }
 
 test('docs/logs.md lists the events of a replica', () => {
-  const others = ['bad-option', 'cannot-listen', 'refused-directory', 'directory-unavailable', 'disk-failed'];
+  const others = [
+    'bad-option',
+    'cannot-listen',
+    'refused-directory',
+    'directory-unavailable',
+    'disk-failed',
+    'liveness-failed',
+  ];
   assert.deepEqual(
     sorted(rowsBelow('Events of a replica').filter(({ event }) => !others.includes(event))),
     sorted(EVENT_EXAMPLES.map((event) => rowOf(logLines, event))),

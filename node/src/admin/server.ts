@@ -11,13 +11,14 @@ import { parseQuery, splitTarget } from '../http/transport/query.ts';
 import { application, onlyMethods } from '../http/transport/routes.ts';
 import type { DigestHistory } from '../kv/state/digest-history.ts';
 import type { Observer } from '../events/replica-events.ts';
-import { replicaText } from '../paxos/ballot.ts';
+import type { LivenessThread } from '../liveness/liveness-thread.ts';
 import type { BackupSource } from '../snapshot/backup.ts';
 import type { ReplicaAdmin } from '../replica/admin-api.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { Tls } from '../tls/tls.ts';
 import { addBackupRoute } from './backup-route.ts';
 import { refusedBrowser } from './browser-guard.ts';
+import { BusyProbes } from './busy-probes.ts';
 import { Console, type ConsoleParts } from './console/console.ts';
 import { addContentCheckRoutes, type ContentChecking } from './content-check-routes.ts';
 import { refuseWhileHalted } from './halt-guard.ts';
@@ -27,7 +28,7 @@ import { addLogEntriesRoute } from './log-entries-route.ts';
 import { addLogRoute, type ReadableLog } from './log-route.ts';
 import { addSnapshotRoute, type SnapshotTaking } from './snapshot-route.ts';
 import { addMemberRoutes } from './member-routes.ts';
-import { statusRecord } from './status.ts';
+import { livenessAnswer, readinessAnswer, statusRecord } from './status.ts';
 import { addUsersRoute } from './users-route.ts';
 
 export interface AdminServerOptions {
@@ -56,6 +57,8 @@ export interface AdminServerOptions {
   /** Separate from those of clients, so that clients can't block operators. No limit by default. */
   readonly limiter?: ConnectionLimiter;
   readonly console: ConsoleParts;
+  /** Answers probes while the main thread is busy. Without it, they wait like any other request. */
+  readonly liveness?: Pick<LivenessThread, 'sharePort' | 'unsharePort' | 'setProbeAnswers'>;
 }
 
 /** Public, since a kubelet and Prometheus have no secret. They reveal neither data nor members. */
@@ -66,10 +69,14 @@ const OPEN = new Set(['/livez', '/readyz', '/metrics']);
  */
 const PROBES = new Set(['/livez', '/readyz']);
 
+/** The connections that the liveness thread may hold for requests that wait for the main thread. */
+const RELAYED_MAX = 256;
+
 export class AdminServer {
   readonly #options: AdminServerOptions;
   readonly #listener: HttpListener;
   readonly #console: Console;
+  #busyProbes: BusyProbes | undefined;
 
   constructor(options: AdminServerOptions) {
     this.#options = options;
@@ -102,12 +109,26 @@ export class AdminServer {
 
   /** Completes with the port that it listens on, or with the system's error. */
   listen(done: Listened): void {
-    this.#listener.listen(this.#options.listenHost, this.#options.listenPort, done);
+    this.#listener.listen(this.#options.listenHost, this.#options.listenPort, (error, port) => {
+      if (error === undefined) this.#sharePort();
+      done(error, port);
+    });
+  }
+
+  #sharePort(): void {
+    const { liveness, limiter, replica, tls } = this.#options;
+    const { descriptor } = this.#listener;
+    if (liveness === undefined || descriptor === undefined) return;
+    const connectionsMax = Math.min(RELAYED_MAX, limiter?.max ?? RELAYED_MAX);
+    liveness.sharePort(descriptor, connectionsMax, (connection) => this.#listener.adopt(connection));
+    this.#busyProbes = new BusyProbes(liveness, replica, tls);
   }
 
   /** Stops listening; requests under way get some seconds to finish. */
   close(done: () => void): void {
     this.#console.close();
+    this.#busyProbes?.close();
+    this.#options.liveness?.unsharePort();
     this.#listener.close(done);
   }
 }
@@ -132,11 +153,10 @@ function addRoutes(
   const onlyReads = onlyMethods('GET', 'HEAD');
   routes
     .route('/livez')
-    // An answer proves that the event loop runs. The id lets clients check the replica before they send a
-    // secret.
-    .get((_request, response) =>
-      sendJson(response, 200, { live: true, id: replicaText(replica.status().id) }),
-    )
+    .get((_request, response) => {
+      const { code, body } = livenessAnswer(replica.status());
+      sendJson(response, code, body);
+    })
     .all(onlyReads);
   routes
     .route('/readyz')
@@ -172,11 +192,8 @@ function answerReadiness(
   response: Response,
 ): void {
   const status = replica.status();
-  sendJson(response, status.ready ? 200 : 503, {
-    ready: status.ready,
-    reasons: status.unreadyReasons,
-    ...(verbose ? { status: statusRecord(status, release) } : {}),
-  });
+  const { code, body } = readinessAnswer(status);
+  sendJson(response, code, verbose ? { ...body, status: statusRecord(status, release) } : body);
 }
 
 function answerMetrics(page: MetricsPage, response: Response): void {

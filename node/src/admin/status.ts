@@ -2,6 +2,21 @@
 import { ballotText, replicaText } from '../paxos/ballot.ts';
 import type { PeerStatus, ReplicaStatus } from '../replica/replica-api.ts';
 
+export interface ProbeAnswer {
+  /** The HTTP status code. */
+  readonly code: number;
+  readonly body: Record<string, unknown>;
+}
+
+/** The id lets clients check the replica before they send a secret. */
+export function livenessAnswer({ id }: ReplicaStatus): ProbeAnswer {
+  return { code: 200, body: { live: true, id: replicaText(id) } };
+}
+
+export function readinessAnswer({ ready, unreadyReasons }: ReplicaStatus): ProbeAnswer {
+  return { code: ready ? 200 : 503, body: { ready, reasons: unreadyReasons } };
+}
+
 /**
  * What does not apply is null, so that every field is always there. `release` is the program's, of this
  * process.

@@ -25,6 +25,8 @@ import { FRAME_BYTES_MAX } from './web-socket-options.ts';
 export const QUEUE_BYTES_MAX = 2 * FRAME_BYTES_MAX;
 
 const PING_BYTES = 8;
+/** A pong of this length answers no ping, and carries a ticket: see `PulseLink`. */
+export const TICKET_BYTES = 16;
 /** The close code of RFC 6455 for data of a type that this end cannot accept. */
 const CLOSE_UNSUPPORTED = 1003;
 
@@ -35,6 +37,7 @@ export interface ConnectionOwner {
   /** The callee takes ownership of the bytes. */
   frame(connection: Connection, bytes: Uint8Array): void;
   roundTrip(connection: Connection, durationMs: number): void;
+  ticketReceived(connection: Connection, ticket: Buffer): void;
   /** Called when the peer has refused this replica after the handshake. `ended` follows. */
   refused(connection: Connection, refusal: Refusal): void;
   /** Called once, as the last call for a connection. */
@@ -138,6 +141,15 @@ export class Connection {
     this.#webSocket.ping(sentMs);
   }
 
+  sendTicket(ticket: Buffer): void {
+    if (this.open) this.#webSocket.pong(ticket);
+  }
+
+  /** A peer that sends pulses is not silent, although it answers no pings. */
+  notePulse(): void {
+    this.#silentPings = 0;
+  }
+
   /** Closes the connection, and calls `ended` before it returns. */
   end(reason: string): void {
     if (this.#ended) return;
@@ -167,7 +179,9 @@ export class Connection {
   }
 
   #onPong(data: Buffer): void {
-    if (this.#ended || data.length !== PING_BYTES) return;
+    if (this.#ended) return;
+    if (data.length === TICKET_BYTES) return this.#owner.ticketReceived(this, data);
+    if (data.length !== PING_BYTES) return;
     const durationMs = performance.now() - data.readDoubleLE(0);
     // The payload comes from the network, so an implausible value is ignored.
     if (durationMs >= 0 && durationMs < Number.MAX_SAFE_INTEGER) this.#owner.roundTrip(this, durationMs);

@@ -30,6 +30,8 @@ export interface LinkListener {
   /** Called when the handshake is complete and both directions work. */
   up(peer: ReplicaId): void;
   down(peer: ReplicaId): void;
+  /** Called while the peer is busy and making progress. `leader` is the leader that it supports. */
+  pulse?(peer: ReplicaId, leader: ReplicaId | undefined): void;
   /** The listener takes ownership of the bytes. */
   frame(peer: ReplicaId, bytes: Uint8Array): void;
 }

@@ -5,7 +5,8 @@
  * for a while: an unjoined replica knows no peers and can't dial. If both connect, both keep the connection
  * that the lower id opened.
  *
- * The bulk connection exists only while the consensus connection does, and is dialled by the same end.
+ * The bulk connection exists only while the consensus connection does, and is dialled by the same end. The
+ * pulse connections (`PulseLink`) end with the consensus connection, too.
  */
 import type { Socket } from 'node:net';
 
@@ -25,6 +26,7 @@ import type { Dialled } from './dial.ts';
 import type { Ends, Hello, Purpose, Refusal } from './hello.ts';
 import type { LinkTiming } from './link-timing.ts';
 import type { LinkListener } from './links.ts';
+import { type PulseDialler, PulseLink } from './pulse-link.ts';
 import { Redial } from './redial.ts';
 import { discard, refuse } from './web-socket-options.ts';
 
@@ -52,6 +54,8 @@ export interface PeerLinkOwner {
   readonly random: () => number;
   /** Undefined if links are not encrypted. */
   readonly tls: Tls | undefined;
+  /** Undefined if this replica neither sends nor receives pulses. */
+  readonly pulseDialler: PulseDialler | undefined;
   /** The valid secrets; empty when none is required. */
   readonly secrets: readonly Secret[];
   myHello(purpose: Purpose, receiver: ReplicaId | undefined): Hello;
@@ -73,6 +77,7 @@ export class PeerLink implements ConnectionOwner {
   #target: PeerTarget | undefined;
   #consensus: Connection | undefined;
   #bulk: Connection | undefined;
+  #pulses: PulseLink | undefined;
   #roundTripMs: number | undefined;
 
   constructor(id: ReplicaId, self: ReplicaId, owner: PeerLinkOwner) {
@@ -97,6 +102,11 @@ export class PeerLink implements ConnectionOwner {
     return this.#roundTripMs;
   }
 
+  /** Undefined while there is no link. */
+  get pulses(): Pick<PulseLink, 'hasIssued' | 'accept'> | undefined {
+    return this.#pulses;
+  }
+
   send(parts: readonly Uint8Array[]): boolean {
     return this.#consensus !== undefined && this.#consensus.send(parts);
   }
@@ -117,6 +127,7 @@ export class PeerLink implements ConnectionOwner {
   /** Sets the address to dial. An open connection stays open. */
   setTarget(target: PeerTarget): void {
     this.#target = target;
+    this.#pulses?.setTarget(target);
     this.#scheduleDial();
   }
 
@@ -173,6 +184,10 @@ export class PeerLink implements ConnectionOwner {
     this.#owner.observer({ kind: 'peerRoundTrip', peer: this.id, durationMs });
   }
 
+  ticketReceived(connection: Connection, ticket: Buffer): void {
+    if (connection === this.#consensus) this.#pulses?.setPeerTicket(ticket);
+  }
+
   refused(_connection: Connection, refusal: Refusal): void {
     this.#owner.refusedBy(`replica ${replicaText(this.id)}`, refusal);
   }
@@ -187,6 +202,8 @@ export class PeerLink implements ConnectionOwner {
     if (connection !== this.#consensus) return;
     this.#consensus = undefined;
     this.#roundTripMs = undefined;
+    this.#pulses?.close();
+    this.#pulses = undefined;
     this.#bulkRedial.stop();
     this.#bulk?.end('the consensus connection ended');
     this.#redial.lost(livedMs);
@@ -321,9 +338,30 @@ export class PeerLink implements ConnectionOwner {
     }
     this.#redial.postpone();
     this.#consensus = connection;
+    this.#openPulses(connection);
     this.#owner.observer({ kind: 'linkUp', peer: this.id });
     this.#owner.listener.hello?.(this.id, hello);
     this.#owner.listener.up(this.id);
     if (dialledHere) this.#scheduleBulkDial();
+  }
+
+  #openPulses(consensus: Connection): void {
+    const { pulseDialler: dialler, timing, random, tls, listener } = this.#owner;
+    if (dialler === undefined) return;
+    const name = `replica ${replicaText(this.id)} (pulses)`;
+    this.#pulses = new PulseLink({
+      dialler,
+      timing,
+      random,
+      tls,
+      onPulse: (leader) => {
+        consensus.notePulse();
+        this.#bulk?.notePulse();
+        listener.pulse?.(this.id, leader);
+      },
+      onUnreachable: (where, reason) => this.#owner.reportUnreachable(name, where, reason),
+    });
+    if (this.#target !== undefined) this.#pulses.setTarget(this.#target);
+    consensus.sendTicket(this.#pulses.ticket);
   }
 }

@@ -55,6 +55,7 @@ async function open(context: TestContext, handshakeMsMax: number): Promise<Port>
         webSocket.send('welcome');
       },
       refused: (from, reason) => refused.push(`${from} ${reason}`),
+      acceptPulses: () => false,
       failed: (error) => assert.fail(error),
     },
     { ...LINK_TIMING, handshakeMsMax },

@@ -12,6 +12,7 @@ import type { TLSSocket } from 'node:tls';
 import { WebSocketServer } from 'ws';
 import type { WebSocket } from 'ws';
 
+import { PULSE_PATH, TICKET_HEADER } from '../liveness/pulse-format.ts';
 import type { Tls } from '../tls/tls.ts';
 import { receiveFirstFrame } from './handshake-frames.ts';
 import { HELLO_BYTES_MAX } from './hello.ts';
@@ -23,7 +24,7 @@ import { PEER_PATH, WEB_SOCKET_OPTIONS, discard, refuse } from './web-socket-opt
 const PLAIN_ANSWER =
   'HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\nThis port speaks TLS.\n';
 
-/** The limit for connections without a hello. It allows three for each peer of the largest cluster. */
+/** The limit for connections without a hello. It allows four for each peer of the largest cluster. */
 export const PENDING_CONNECTIONS_MAX = 256;
 
 /** An upgrade request is about 200 bytes. */
@@ -47,6 +48,8 @@ export interface PeerServerOwner {
    * soon.
    */
   helloReceived(received: ReceivedHello, webSocket: WebSocket, socket: Socket, admit: () => void): void;
+  /** Takes a pulse connection. Returns false if no open link has issued the ticket. */
+  acceptPulses(ticket: string, socket: Socket, head: Buffer): boolean;
   /** `from` is the remote address, for the log. */
   refused(from: string, reason: string): void;
   failed(error: Error): void;
@@ -97,7 +100,8 @@ export class PeerServer {
       socket.destroy();
     });
     this.#server.on('upgrade', (request, stream, head) => {
-      this.#upgrade(request, stream, head);
+      if (request.url === PULSE_PATH) this.#upgradeToPulses(request, head);
+      else this.#upgrade(request, stream, head);
     });
   }
 
@@ -162,6 +166,14 @@ export class PeerServer {
   #settle(name: string): void {
     clearTimeout(this.#pending.get(name)?.timer);
     this.#pending.delete(name);
+  }
+
+  /** A ticket is no longer valid once its link has ended, so an unknown one is not worth a log message. */
+  #upgradeToPulses({ headers, socket }: IncomingMessage, head: Buffer): void {
+    const ticket = headers[TICKET_HEADER];
+    const name = nameOf(socket);
+    if (typeof ticket === 'string' && this.#owner.acceptPulses(ticket, socket, head)) this.#settle(name);
+    else socket.destroy();
   }
 
   #upgrade(request: IncomingMessage, stream: Duplex, head: Buffer): void {

@@ -29,6 +29,7 @@ import type { LinkTiming } from './link-timing.ts';
 import type { Links } from './links.ts';
 import { PeerLink } from './peer-link.ts';
 import type { PeerLinkOwner, PeerListener, PeerTarget } from './peer-link.ts';
+import type { PulseDialler } from './pulse-link.ts';
 import { channelOf, generateNonce, encodeProofs, secretsProven } from './secret-challenge.ts';
 import { discard, refuse } from './web-socket-options.ts';
 
@@ -81,6 +82,8 @@ export interface WebSocketLinksOptions {
    * Overrides the limit for connections that have not sent a hello, for when the limit of open files is low.
    */
   readonly pendingMax?: number | undefined;
+  /** Without it, this replica neither sends nor receives pulses. */
+  readonly pulseDialler?: PulseDialler;
 }
 
 /** Receives an error unless a replica of this protocol version answers. */
@@ -92,6 +95,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   readonly timing: LinkTiming;
   readonly random: () => number;
   readonly tls: Tls | undefined;
+  readonly pulseDialler: PulseDialler | undefined;
   readonly #options: WebSocketLinksOptions;
   readonly #acceptor: PeerServer;
   readonly #links = new Map<ReplicaId, PeerLink>();
@@ -110,6 +114,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     this.timing = options.timing ?? LINK_TIMING;
     this.random = options.random;
     this.tls = options.tls;
+    this.pulseDialler = options.pulseDialler;
     this.#options = options;
     this.#acceptor = new PeerServer(this, this.timing, options.tls, options.pendingMax);
     options.secrets?.onChange(() => {
@@ -255,6 +260,12 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     if (mine.nonce !== undefined) this.#prove(received, answer, webSocket, socket, admit);
     else if (hello.purpose === 'probe') this.#probed(hello, webSocket);
     else this.#linkTo(hello.sender).accept(hello, webSocket, socket, [], admit);
+  }
+
+  acceptPulses(ticket: string, socket: Socket, head: Buffer): boolean {
+    const link = this.#links.values().find(({ pulses }) => pulses?.hasIssued(ticket) === true);
+    link?.pulses?.accept(socket, head);
+    return link !== undefined;
   }
 
   /** Nothing in the hello is trusted until its sender has proven the secret. */

@@ -7,7 +7,7 @@ import { PENDING_CONNECTIONS_MAX } from '../link/peer-server.ts';
 
 /** Descriptors for the runtime, the log, snapshots and ports. This is the measured 45 plus a margin. */
 const OWN_MIN = 64;
-/** Two connections to each of sixteen members, twice, since a new connection may replace an old one. */
+/** Four connections for each of sixteen members: consensus, bulk, and pulses in both directions. */
 const LINKS_MIN = 64;
 /**
  * Peer connections before the handshake, and connections to the admin port, each get a sixteenth of the

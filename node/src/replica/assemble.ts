@@ -59,7 +59,7 @@ export interface AssembledReplica {
 }
 
 export function assembleReplica(options: ReplicaOptions): AssembledReplica {
-  const { self, clock, observe, defer, rest, halted, storeListener, traceHook } = options;
+  const { self, clock, observe, defer, rest, halted, noteLeader, storeListener, traceHook } = options;
   const { log, links, applier, pendingWrites, largeScripts } = options;
   const turn: Turn = {
     step: (event) => loop.step(event),
@@ -76,7 +76,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
   const clients = buildClientService(options, turn, layers);
   const flowMonitor = new FlowMonitor(layers.flow, { ...layers, applier, pendingWrites, links, clock });
   const parts = { ...layers, clients, flowMonitor, log, links, applier, pendingWrites, largeScripts };
-  const loopOptions = { self, clock, observe, defer, rest, halted, storeListener, traceHook };
+  const loopOptions = { self, clock, observe, defer, rest, halted, noteLeader, storeListener, traceHook };
   const loop: Replica = new Replica(parts, loopOptions, options.restored.chosen);
   const router = new PeerRouter(loop, { ...parts, observe });
   const { admin, core, peerRegistry, versionUpgrade, drain, snapshots, backups, contentChecks } = parts;

@@ -59,5 +59,5 @@ export interface LoopParts {
 
 export type LoopOptions = Pick<
   ReplicaOptions,
-  'self' | 'clock' | 'observe' | 'defer' | 'rest' | 'halted' | 'storeListener' | 'traceHook'
+  'self' | 'clock' | 'observe' | 'defer' | 'rest' | 'halted' | 'noteLeader' | 'storeListener' | 'traceHook'
 >;

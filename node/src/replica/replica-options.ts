@@ -6,6 +6,7 @@ import type { Links } from '../link/links.ts';
 import type { MemoryBudget } from '../memory/budget.ts';
 import type { MemoryPressure } from '../memory/pressure.ts';
 import type { Restored } from '../paxos/acceptor.ts';
+import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { Timing } from '../paxos/timing.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
@@ -39,6 +40,8 @@ export interface ReplicaOptions extends ProposalOptions {
    * propagates, which the simulator relies on.
    */
   readonly halted?: ((failure: ApplyFailure) => void) | undefined;
+  /** Receives `Paxos.supportedLeader` in each turn, before any long work, for use in pulses. */
+  readonly noteLeader?: ((leader: ReplicaId | undefined) => void) | undefined;
   /** See `ReadGuard`. */
   readonly readFailed?: ReadFailed | undefined;
   readonly applier: Applier;

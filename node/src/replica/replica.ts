@@ -117,6 +117,7 @@ export class Replica implements Turn {
     const { core, applier, clients } = parts;
     if (parts.lifecycle.isClosed) return;
     this.#drainInbox();
+    this.#options.noteLeader?.(core.supportedLeader);
     // Many votes change nothing: their slot is already chosen, or they do not complete a quorum yet.
     if (!this.#needsFullTurn && core.leader === this.#lastLeader) return;
     this.#needsFullTurn = false;

@@ -14,7 +14,7 @@ import type { KubeApi } from '../kube/kube-api.ts';
 import { keyOf, type KubeObject, nameOfKey } from '../kube/kube-object.ts';
 import { type Reconciled, ReconcileLoop } from '../kube/reconcile-loop.ts';
 import type { RuntimeObserver } from '../kube/runtime-event.ts';
-import { ReplicaClient } from '../replica-client/replica-client.ts';
+import { ReplicaBusy, ReplicaClient } from '../replica-client/replica-client.ts';
 import { parsePaxosCluster } from '../resource/paxos-cluster.ts';
 import { faultText } from '../resource/schema/parse.ts';
 import {
@@ -39,6 +39,8 @@ const MANAGED_BY = { 'app.kubernetes.io/managed-by': 'paxoskv-operator' };
 const AFTER_CONFLICT_MS = 200;
 /** After a replica or a PodDisruptionBudget refused an action. */
 const AFTER_REFUSAL_MS = 1_000;
+/** A busy replica is not down, but nothing can be decided without its report. */
+const AFTER_BUSY_MS = 1_000;
 /** A reconcile mostly waits for answers of replicas. */
 const CONCURRENCY = 8;
 
@@ -201,6 +203,7 @@ export class PaxosClusterController {
       );
     } catch (error) {
       if (error instanceof Conflict) return { requeueAfterMs: AFTER_CONFLICT_MS };
+      if (error instanceof ReplicaBusy) return { requeueAfterMs: AFTER_BUSY_MS };
       if (isRefusal(error)) this.#recordRefusal(resource, error);
       throw error;
     }

@@ -1,6 +1,7 @@
 /** The operator's requests to the admin ports of replicas and archivers. */
 import { ResponseFields, MalformedResponse } from '../../../node/src/admin-api/response-fields.ts';
 import { parseArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
+import { BUSY_HEADER } from '../../../node/src/admin-api/busy-header.ts';
 import { HttpClient, type HttpTarget } from '../../../node/src/admin-api/http-client.ts';
 import { parseProblem } from '../../../node/src/admin-api/problem.ts';
 import {
@@ -11,8 +12,10 @@ import {
 import { parseJsonBody } from '../../../node/src/admin-api/response-body.ts';
 import type { ArchiverReport, ReplicaReport } from '../plan/observed.ts';
 
-/** A replica responds from memory. If it takes longer than this, it is not serving clients either. */
+/** A replica responds from memory. If it takes longer than this, it is either busy or down. */
 export const STATUS_TIMEOUT_MS = 2_000;
+/** After this time without a status, the replica is asked whether it is busy. Both requests end together. */
+const ASK_IF_BUSY_MS = STATUS_TIMEOUT_MS / 2;
 /** This exceeds the five seconds after which a replica gives up a change. */
 export const CHANGE_TIMEOUT_MS = 8_000;
 /** A status of 64 members and 1,024 removed ids has 40 KiB. */
@@ -60,6 +63,11 @@ export class ReplicaFailure extends Error {
   }
 }
 
+/** The replica is making progress with a long command, and cannot report its status until that has ended. */
+export class ReplicaBusy extends Error {
+  override readonly name = 'ReplicaBusy';
+}
+
 interface JsonResponse {
   readonly status: number;
   readonly body: unknown;
@@ -71,6 +79,8 @@ export class ReplicaClient {
     idleSocketsMax: IDLE_SOCKETS_MAX,
     bodyBytesMax: BODY_BYTES_MAX,
   });
+  /** A busy replica answers probes only on new connections. */
+  readonly #probes = new HttpClient({ keepAlive: false, bodyBytesMax: BODY_BYTES_MAX });
   readonly #mayAct: () => boolean;
 
   /**
@@ -81,9 +91,29 @@ export class ReplicaClient {
     this.#mayAct = mayAct;
   }
 
-  /** Returns undefined if the replica does not respond with a valid status. */
+  /**
+   * Returns undefined if the replica does not respond with a valid status.
+   * @throws {ReplicaBusy}
+   */
   async status(endpoint: ReplicaEndpoint): Promise<ReplicaReport | undefined> {
-    return await this.#status(endpoint, (body) => reportOf(parseReplicaStatus(body)));
+    let isBusy = Promise.resolve(false);
+    const timer = setTimeout(() => (isBusy = this.#isBusy(endpoint)), ASK_IF_BUSY_MS);
+    const asked = this.#status(endpoint, (body) => reportOf(parseReplicaStatus(body)));
+    const report = await asked.finally(() => clearTimeout(timer));
+    if (report === undefined && (await isBusy)) throw new ReplicaBusy(`${endpoint.host} is busy`);
+    return report;
+  }
+
+  /** Releases before 0.3.0 never report that they are busy. */
+  async #isBusy(endpoint: ReplicaEndpoint): Promise<boolean> {
+    const request = { path: '/livez', timeoutMs: STATUS_TIMEOUT_MS - ASK_IF_BUSY_MS };
+    try {
+      const { headers } = await this.#probes.send(targetOf({ ...endpoint, secret: undefined }), request);
+      return headers[BUSY_HEADER] !== undefined;
+    } catch {
+      // A replica that does not answer a probe either is down, whatever the error.
+      return false;
+    }
   }
 
   /** Returns undefined if the archiver does not respond with a valid status. */

@@ -5,6 +5,7 @@
 import { createServer, type IncomingMessage, type Server, ServerResponse, STATUS_CODES } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { ConnectionLimiter } from '../../net/connection-limits.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { Callers, Tls } from '../../tls/tls.ts';
@@ -123,7 +124,7 @@ export class HttpListener {
       if (this.#closing) response.shouldKeepAlive = false;
       scheduler.take(request, response);
     });
-    this.#server.on('clientError', (error, socket) => this.#refuse(error, socket as Socket));
+    this.#server.on('clientError', (error, socket) => this.#onClientError(error, socket as Socket));
     const { limiter = new ConnectionLimiter(), secure } = options;
     limiter.guard(this.#server, {
       callers: `${server} connections`,
@@ -134,6 +135,15 @@ export class HttpListener {
     this.#server.on('upgrade', (request, socket, head) =>
       answerUpgrade(handle, request, socket as Socket, head),
     );
+  }
+
+  /** After a long command, timeouts fire before the sockets are read, where the request may be waiting. */
+  #onClientError(error: NodeJS.ErrnoException, socket: Socket): void {
+    if (error.code !== 'ERR_HTTP_REQUEST_TIMEOUT' || socket.bytesRead !== 0)
+      return this.#refuse(error, socket);
+    setImmediate(() => {
+      if (socket.bytesRead === 0) this.#refuse(error, socket);
+    });
   }
 
   #refuse(error: NodeJS.ErrnoException, socket: Socket): void {
@@ -165,6 +175,17 @@ export class HttpListener {
       });
       done(undefined, (this.#server.address() as AddressInfo).port);
     });
+  }
+
+  /** The descriptor of the listening socket. Undefined before `listen` has completed, and on Windows. */
+  get descriptor(): number | undefined {
+    const descriptor = (this.#server as { _handle?: { fd?: number } | null })._handle?.fd ?? -1;
+    return descriptor < 0 ? undefined : descriptor;
+  }
+
+  /** Serves a connection that another thread has accepted, and decrypts if the port uses TLS. */
+  adopt(connection: Duplex): void {
+    this.#server.emit(this.#options.secure === undefined ? 'connection' : 'secureConnection', connection);
   }
 
   /**

@@ -8,17 +8,23 @@ import type { PeerRegistry } from '../peers/peer-registry.ts';
 import { quarantineReason } from '../members/quarantine-monitor.ts';
 import { BEHIND_MS, BEHIND_SLOTS_MAX } from '../limits.ts';
 
+/** A longer turn counts only this much, so that one long command does not make a replica unready. */
+const COUNTED_TURN_MS_MAX = 200;
+
 export class Readiness {
   /** True once the replica has caught up with a leader since it started. It is never reset. */
   #wasCaughtUp = false;
-  #caughtUpAtMs = 0;
+  #notedAtMs = 0;
+  #behindMs = 0;
 
   /**
    * Records the current lag. Returns true when the replica has caught up with a leader for the first time.
    * `lastHeard` is 0 until a leader, which may be this replica, has reported its progress.
    */
   note(nowMs: number, applied: Slot, lastHeard: Slot): boolean {
-    if (lastHeard - applied <= BEHIND_SLOTS_MAX) this.#caughtUpAtMs = nowMs;
+    const passedMs = Math.min(nowMs - this.#notedAtMs, COUNTED_TURN_MS_MAX);
+    this.#notedAtMs = nowMs;
+    this.#behindMs = lastHeard - applied > BEHIND_SLOTS_MAX ? this.#behindMs + passedMs : 0;
     if (this.#wasCaughtUp || lastHeard === 0 || applied < lastHeard) return false;
     this.#wasCaughtUp = true;
     return true;
@@ -30,7 +36,6 @@ export class Readiness {
   }
 
   reasons(
-    nowMs: number,
     { membership, waitsFor }: Pick<PeerRegistry, 'membership' | 'waitsFor'>,
     quarantine?: QuarantineStatus,
   ): string[] {
@@ -40,8 +45,7 @@ export class Readiness {
       return ['it is catching up, and has not reached its own addition to the cluster yet'];
     const reasons: string[] = quarantine === undefined ? [] : [quarantineReason(quarantine)];
     if (!this.#wasCaughtUp) reasons.push('it has not caught up with a leader since it started');
-    if (nowMs - this.#caughtUpAtMs > BEHIND_MS)
-      reasons.push(`it is more than ${BEHIND_SLOTS_MAX} slots behind`);
+    if (this.#behindMs > BEHIND_MS) reasons.push(`it is more than ${BEHIND_SLOTS_MAX} slots behind`);
     return reasons;
   }
 }

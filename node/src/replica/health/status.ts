@@ -39,7 +39,7 @@ export class StatusReporter {
     const nowMs = clock.nowMs();
     const unreadyReasons = lifecycle.isClosed
       ? [lifecycle.refusalReason]
-      : [...drain.reasons, ...readiness.reasons(nowMs, peerRegistry, core.quarantine)];
+      : [...drain.reasons, ...readiness.reasons(peerRegistry, core.quarantine)];
     return statusOf(this.#sources, unreadyReasons, nowMs - this.#startedAtMs);
   }
 }

@@ -93,6 +93,10 @@ export class PeerRouter {
     this.#loop.wake();
   }
 
+  pulse(peer: ReplicaId, leader: ReplicaId | undefined): void {
+    this.#loop.receive({ kind: 'pulse', from: peer, leader });
+  }
+
   frame(peer: ReplicaId, bytes: Uint8Array): void {
     const { applier, disk, observe } = this.#options;
     if (applier.failure !== undefined) return;

@@ -1,0 +1,106 @@
+/**
+ * Answers probes while the main thread is busy. Both threads hold the listening socket of the admin port, but
+ * this one accepts connections only while it is active. It cannot know what a connection asks for before it
+ * has accepted it, so it relays all other requests to the main thread, where they wait for their turn.
+ */
+import { createServer, type Socket } from 'node:net';
+import type { SecureContext } from 'node:tls';
+import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import { PortStream } from './port-stream.ts';
+import type { ProbeAnswers } from './thread-protocol.ts';
+
+/** The time that a client has to begin its request, and to read the answer to a probe. */
+const CLIENT_MS_MAX = 10_000;
+/** Connections that may be accepted beyond the limit of relayed ones, so that probes still get through. */
+const UNRELAYED_MAX = 16;
+
+const REQUEST_LINE = /^GET (\S+) HTTP\/1\.[01]\r\n/;
+
+/**
+ * Node.js has no public way to stop accepting without closing the descriptor, which the main thread still
+ * uses. These two methods of the server's handle start and stop the polling of the descriptor.
+ */
+interface ListeningHandle {
+  readStart(): number;
+  readStop(): number;
+}
+
+type Relay = (port: MessagePort, remoteAddress: string | undefined) => void;
+
+export class ProbeResponder {
+  readonly #relay: Relay;
+  #handle: ListeningHandle | undefined;
+  #answers: ProbeAnswers | undefined;
+  #secureContext: SecureContext | undefined;
+  #isActive = false;
+  #relayed = 0;
+  #relayedMax = 0;
+
+  constructor(relay: Relay) {
+    this.#relay = relay;
+  }
+
+  sharePort(descriptor: number, connectionsMax: number): void {
+    const server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
+    server.maxConnections = connectionsMax + UNRELAYED_MAX;
+    this.#relayedMax = connectionsMax;
+    // A connection could not be accepted. The main thread reports the cause when it meets it, too.
+    server.on('error', () => this.setActive(false));
+    server.listen({ fd: descriptor });
+    this.#handle = (server as { _handle?: ListeningHandle | null })._handle ?? undefined;
+    // Stopping has an effect only after a start.
+    this.#handle?.readStart();
+    this.#handle?.readStop();
+  }
+
+  setAnswers(answers: ProbeAnswers): void {
+    this.#answers = answers;
+    this.#secureContext = undefined;
+  }
+
+  setActive(isActive: boolean): void {
+    if (this.#handle === undefined || this.#answers === undefined || isActive === this.#isActive) return;
+    this.#isActive = isActive;
+    if (isActive) this.#handle.readStart();
+    else this.#handle.readStop();
+  }
+
+  #accept(accepted: Socket): void {
+    const socket = this.#decrypted(accepted);
+    const timer = setTimeout(() => socket.destroy(), CLIENT_MS_MAX);
+    socket.on('error', () => socket.destroy());
+    socket.once('close', () => clearTimeout(timer));
+    socket.once('data', (chunk: Buffer) => {
+      const target = REQUEST_LINE.exec(chunk.toString('latin1'))?.[1] ?? '';
+      const response = this.#answers?.responses.get(target);
+      if (response !== undefined) return void socket.end(response);
+      clearTimeout(timer);
+      if (this.#relayed < this.#relayedMax) this.#relayConnection(socket, chunk);
+      else socket.destroy();
+    });
+  }
+
+  #decrypted(socket: Socket): Socket {
+    const options = this.#answers?.tls;
+    if (options === undefined) return socket;
+    const { createSecureContext, TLSSocket } = process.getBuiltinModule('node:tls');
+    this.#secureContext ??= createSecureContext(options);
+    socket.on('error', () => socket.destroy());
+    return new TLSSocket(socket, { isServer: true, secureContext: this.#secureContext });
+  }
+
+  #relayConnection(socket: Socket, firstChunk: Buffer): void {
+    const { port1, port2 } = new MessageChannel();
+    const stream = new PortStream(port1);
+    this.#relayed += 1;
+    port1.once('close', () => {
+      this.#relayed -= 1;
+    });
+    stream.on('error', () => socket.destroy());
+    stream.once('close', () => socket.destroySoon());
+    socket.once('close', () => stream.destroy());
+    stream.write(firstChunk);
+    socket.pipe(stream).pipe(socket);
+    this.#relay(port2, socket.remoteAddress);
+  }
+}

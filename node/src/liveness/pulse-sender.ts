@@ -1,0 +1,45 @@
+/** The connections on which the liveness thread sends pulses. The main thread opens and closes them. */
+import { connect, type Socket } from 'node:net';
+import type { ReplicaId } from '../paxos/ballot.ts';
+import { encodePulse, PULSE_KEEP_ALIVE_MS, pulseRequest } from './pulse-format.ts';
+import type { PulseTarget } from './thread-protocol.ts';
+
+export class PulseSender {
+  readonly #sockets = new Map<number, Socket>();
+  readonly #onClosed: (id: number, reason: string) => void;
+
+  constructor(onClosed: (id: number, reason: string) => void) {
+    this.#onClosed = onClosed;
+  }
+
+  connect(id: number, { address: host, port, tls, ticket }: PulseTarget): void {
+    // The TLS module costs memory, so it is loaded only if it is needed.
+    const socket =
+      tls === undefined
+        ? connect({ host, port })
+        : process.getBuiltinModule('node:tls').connect({ ...tls, host, port });
+    let reason = 'the peer closed the connection';
+    this.#sockets.set(id, socket);
+    socket.setNoDelay(true).setKeepAlive(true, PULSE_KEEP_ALIVE_MS);
+    socket.on('error', (error) => {
+      reason = error.message;
+    });
+    socket.on('close', () => {
+      if (this.#sockets.delete(id)) this.#onClosed(id, reason);
+    });
+    // The response is not needed, because a peer that refuses the request closes the connection.
+    socket.resume().write(pulseRequest(ticket));
+  }
+
+  disconnect(id: number): void {
+    this.#sockets.get(id)?.destroy();
+    this.#sockets.delete(id);
+  }
+
+  send(leader: ReplicaId | undefined): void {
+    const pulse = encodePulse(leader);
+    for (const socket of this.#sockets.values()) {
+      if (socket.writable && socket.writableLength === 0) socket.write(pulse);
+    }
+  }
+}

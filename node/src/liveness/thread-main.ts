@@ -1,0 +1,45 @@
+/** The program of the liveness thread. It speaks for the main thread while that one is busy. */
+import assert from 'node:assert/strict';
+import { parentPort, workerData } from 'node:worker_threads';
+import { ActivityMonitor, CHECK_INTERVAL_MS } from './activity-monitor.ts';
+import { ProbeResponder } from './probe-responder.ts';
+import { PulseSender } from './pulse-sender.ts';
+import type { FromThread, SharedState, ToThread } from './thread-protocol.ts';
+
+/**
+ * Probes wait this long for the main thread. With TLS it needs four passes of its event loop to answer one,
+ * and the shortest timeout of a kubelet is a second.
+ */
+const PROBE_WAIT_MS = 200;
+
+assert(parentPort !== null, 'this program runs as a worker thread');
+const mainThread = parentPort;
+const shared = workerData as SharedState;
+const monitor = new ActivityMonitor();
+const pulses = new PulseSender((id, reason) =>
+  mainThread.postMessage({ kind: 'disconnected', id, reason } satisfies FromThread, []),
+);
+const probes = new ProbeResponder((port, remoteAddress) =>
+  mainThread.postMessage({ kind: 'relay', port, remoteAddress } satisfies FromThread, [port]),
+);
+
+const isPortOpen = (): boolean => Atomics.load(shared.isPortOpen, 0) === 1;
+
+mainThread.on('message', (message: ToThread) => {
+  switch (message.kind) {
+    case 'connect':
+      return pulses.connect(message.id, message.target);
+    case 'disconnect':
+      return pulses.disconnect(message.id);
+    case 'sharePort':
+      return isPortOpen() ? probes.sharePort(message.descriptor, message.connectionsMax) : undefined;
+    case 'answers':
+      return probes.setAnswers(message.answers);
+  }
+});
+
+setInterval(() => {
+  const isBusy = monitor.check(Atomics.load(shared.ticks, 0), Atomics.load(shared.steps, 0)) === 'busy';
+  if (isBusy) pulses.send(shared.leader[0] === 0 ? undefined : shared.leader[0]);
+  probes.setActive(isBusy && monitor.blockedMs >= PROBE_WAIT_MS && isPortOpen());
+}, CHECK_INTERVAL_MS);
