@@ -25,7 +25,7 @@ const CONCURRENCY = { clusters: 3, quick: availableParallelism() + 2 } as const;
 const TEST_TIMEOUT_MS = 600_000;
 
 /** Tests with a script of their own, such as `npm run test:crd`. */
-const APART = /^test.(?:containers|crd|ecosystem|lua-suite|e2e|package|alerts|programs|simulation)\b/;
+const APART = /^test.(?:containers|crd|ecosystem|lua-suite|e2e|memory|package|alerts|programs|simulation)\b/;
 
 const REPORTERS = { summary: summaryReporter, spec: new spec(), tap, dot, junit };
 /** The options that concern the whole run rather than the process of a file. */

@@ -2,6 +2,10 @@
  * Process 1 of the image: a replica with defaults for a container. With `--dir` none of them applies, so that
  * no port opens unasked.
  */
+import { applyRuntimeSettings } from './replica-runtime.mjs';
+
+applyRuntimeSettings();
+
 const isGiven = (/** @type {string} */ option) => process.argv.some((word) => word.split('=')[0] === option);
 
 if (!isGiven('--dir')) {

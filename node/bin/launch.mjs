@@ -15,21 +15,16 @@ const [MAJOR, MINOR] = [24, 12];
 /**
  * @param {string} name of the command, for errors
  * @param {string} program its file below `node`, without the extension
- * @param {readonly string[]} [heapFlags] limit the heap, unless the user has done so
+ * @param {() => void} [prepare] runs first, once the version of Node.js is known to be new enough
  */
-export async function launch(name, program, heapFlags) {
+export async function launch(name, program, prepare) {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   const args = [...process.execArgv, ...process.argv.slice(1)];
   if (major < MAJOR || (major === MAJOR && minor < MINOR)) {
     runWithOtherNode(name, args);
     return;
   }
-  const flags = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
-  if (heapFlags !== undefined && !/--max.(?:old|semi).space.size/.test(flags)) {
-    // Node.js takes the flags only at its start. The process stays the same, so signals and exit codes need
-    // no forwarding.
-    process.execve(process.execPath, [process.execPath, ...heapFlags, ...args], process.env);
-  }
+  prepare?.();
   enableCompileCache();
   // Checkouts have the sources, images and installed packages have `dist`.
   const source = new URL(`../${program}.ts`, import.meta.url);

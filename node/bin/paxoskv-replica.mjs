@@ -1,8 +1,6 @@
 #!/usr/bin/env node
-/** Runs one replica, with the same limit for the heap as the image has. */
+/** Runs one replica, with the same settings of the runtime as in the image. */
 import { launch } from './launch.mjs';
+import { applyRuntimeSettings } from './replica-runtime.mjs';
 
-await launch('paxoskv-replica', 'src/main', [
-  '--max-old-space-size-percentage=75',
-  '--max-semi-space-size=16',
-]);
+await launch('paxoskv-replica', 'src/main', applyRuntimeSettings);

@@ -265,6 +265,7 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
   const { last } = cluster.chosen;
   const { dataQuotaBytes } = cluster.options;
   const smallest = Math.min(...cluster.members.map((machine) => machine.affordableScriptBytes));
+  const leastData = Math.min(...cluster.members.map((machine) => machine.dataBytes));
   // A member that still runs an earlier release does not say what it can afford.
   const allStateBudget = cluster.members.every((machine) => machine.supports >= SINCE.scriptMemory);
   // The budget does not rise while a member is absent, because that member may be small.
@@ -276,13 +277,16 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
     if (!ready) return `Liveness: replica ${place} is not ready: ${unreadyReasons.join(', ')}`;
     const isAgreeable =
       dataQuotaBytes !== undefined && replica.core.configurations.version >= SINCE.spaceLimits;
-    if (isAgreeable && data.quotaBytes !== dataQuotaBytes) {
+    if (isAgreeable && data.configuredQuotaBytes !== dataQuotaBytes) {
       return `Liveness: replica ${place} does not know the quota of ${dataQuotaBytes} bytes`;
     }
     const hasBudget = allStateBudget && replica.core.configurations.version >= SINCE.scriptMemory;
     const { budgetBytes } = scriptMemory;
     if (hasBudget && (hasLostMember ? budgetBytes > smallest : budgetBytes !== smallest)) {
       return `ScriptsFitEveryMember: replica ${place} allows scripts ${budgetBytes} bytes, and the smallest member can afford ${smallest}`;
+    }
+    if (hasBudget && (hasLostMember ? data.safeQuotaBytes > leastData : data.safeQuotaBytes !== leastData)) {
+      return `DataFitsEveryMember: replica ${place} has a safe quota of ${data.safeQuotaBytes} bytes, and the smallest member can hold ${leastData}`;
     }
   }
   const [lingering] = cluster.lingering;

@@ -38,7 +38,8 @@ import { TICK_MS } from './replica/limits.ts';
 import type { ReplicaApi } from './replica/replica-api.ts';
 import type { AssembledReplica } from './replica/assemble.ts';
 import { memoryBudget } from './memory/budget.ts';
-import { NO_PRESSURE } from './memory/pressure.ts';
+import { MemoryGuard } from './memory/guard.ts';
+import { garbageCollector, residentMemoryMeter } from './memory/process-memory.ts';
 import { type Started, startReplica } from './replica/start.ts';
 import { BackgroundThrottle } from './flow/background-throttle.ts';
 import { ClientMemory } from './resp/connection/client-memory.ts';
@@ -46,7 +47,7 @@ import { CLIENTS_MAX } from './resp/limits.ts';
 import { Diagnostics } from './resp/diagnostics/diagnostics.ts';
 import { RespServer } from './resp/server.ts';
 import { PAXOSKV_VERSION } from './release.ts';
-import { ScriptGarbage } from './process/script-garbage.ts';
+import { memoryLowNotices } from './process/memory-notices.ts';
 import { Shutdown } from './process/shutdown.ts';
 import { DIRECTORY_MODE, DiskFiles } from './storage/files/disk-files.ts';
 import { copyOnWriteFileSystem, copyOnWriteWarning } from './storage/files/file-system.ts';
@@ -58,7 +59,7 @@ import { missingPackagesText } from './trace/missing-packages.ts';
 import type { TracingParts } from './trace/open-tracing.ts';
 import type { TracesChoice } from './process/options/traces-options.ts';
 import { WatchHub } from './watch/watch-hub.ts';
-import { WATCH_LIMITS } from './watch/limits.ts';
+import { watchLimitsFor } from './watch/limits.ts';
 
 /** One segment of the log: a second or two of the fastest writing. */
 const SEGMENT_BYTES = 32 * 1024 * 1024;
@@ -92,7 +93,10 @@ let memberAddresses: MemberAddresses | undefined;
 let diagnostics: Diagnostics | undefined;
 let log: WriteAheadLog | undefined;
 const writes = new WriteTimer(() => performance.now());
-const hub = new WatchHub({ defer: setImmediate, limits: WATCH_LIMITS });
+const hub = new WatchHub({
+  defer: setImmediate,
+  limits: watchLimitsFor(memory.historyBytes, memory.commandBytes),
+});
 
 const metrics = new ReplicaMetrics({
   version: PAXOSKV_VERSION,
@@ -128,7 +132,14 @@ let stopServing: (() => void) | undefined;
 let trail: ApplyTrail | undefined;
 /** Undefined: tracing is off, and its packages are not loaded. */
 const tracing = options.traces === undefined ? undefined : await traces(options.traces);
-const scriptMemory = memory.commandBytes;
+const memoryGuard = new MemoryGuard(memory, {
+  residentBytes: residentMemoryMeter(),
+  collect: garbageCollector(),
+  nowMs: () => performance.now(),
+  onChange: memoryLowNotices(memory.limitBytes, (text) => notice('memory-low', text)),
+});
+// The replay at startup needs the guard, too, so it does not wait for the ticks of the replica.
+setInterval(memoryGuard.review, TICK_MS).unref();
 const incarnation = randomInt(1, 2 ** 48 - 1);
 
 // Opened after the observer, which gets a message when a file changes, and before all other parts, since an
@@ -180,7 +191,8 @@ function makeLinks(self: ReplicaId): WebSocketLinks {
         const { cluster, diskState } = replica.peerRegistry;
         const bootstrapped = cluster !== undefined && replica.core.role !== 'unjoined';
         const intent = cluster === undefined ? bootstrap?.intent : undefined;
-        return { cluster, replica: self, bootstrapped, intent, diskState, supports: VERSION, scriptMemory };
+        const figures = { scriptMemory: memory.commandBytes, dataMemory: memory.dataBytes };
+        return { cluster, replica: self, bootstrapped, intent, diskState, supports: VERSION, ...figures };
       },
       listenHost: options.listenHost,
       listenPort: options.listenPorts.peerPort,
@@ -308,8 +320,8 @@ function start(): void {
       verifyIntervalMs: options.verifyIntervalMs,
       dataQuotaBytes: options.dataQuotaBytes,
       memory,
-      memoryPressure: NO_PRESSURE,
-      onScriptGarbage: new ScriptGarbage(memory.limitBytes, scriptMemory).note,
+      memoryPressure: memoryGuard,
+      onScriptGarbage: memoryGuard.review,
       makeLinks: ({ replica: self }) => {
         links = makeLinks(self);
         return links;

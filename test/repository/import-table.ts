@@ -196,6 +196,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // The state after one slot: taken, kept on disk, sent to other replicas and restored.
   'node/src/snapshot': [
     'node/src/snapshot/format/',
+    'type node/src/memory/',
     'node/src/paxos/cluster-version.ts',
     'type node/src/paxos/',
     'type node/src/kv/',

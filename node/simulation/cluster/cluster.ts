@@ -3,6 +3,7 @@
  */
 import assert, { AssertionError } from 'node:assert/strict';
 import { Corruption } from '../../src/errors.ts';
+import type { MemoryFigures } from '../../src/replica/writes/script-budget.ts';
 import type { Observer } from '../../src/events/replica-events.ts';
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Member } from '../../src/paxos/configuration.ts';
@@ -276,11 +277,11 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
     return this.#machineOf(peer)?.supports ?? VERSION_OLDEST;
   }
 
-  affordableScriptBytes(peer: ReplicaId): number | undefined {
+  memoryFigures(peer: ReplicaId): MemoryFigures {
     const machine = this.#machineOf(peer);
     return machine === undefined || machine.supports < SINCE.scriptMemory
-      ? undefined
-      : machine.affordableScriptBytes;
+      ? {}
+      : { scriptMemory: machine.affordableScriptBytes, dataMemory: machine.dataBytes };
   }
 
   clusterOf(peer: ReplicaId): string | undefined {
@@ -378,7 +379,8 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   }
 
   #noteContents({ place, replica }: Machine): void {
-    const snapshot = replica?.backups.mustWait === false ? replica.backups.openBackup() : undefined;
+    const snapshot =
+      replica?.backups.mustWait === false ? replica.backups.openBackup(() => undefined) : undefined;
     if (snapshot === undefined) return;
     const digest = contentDigestOf(snapshot);
     snapshot.close();

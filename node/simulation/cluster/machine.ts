@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import type { Links } from '../../src/link/links.ts';
-import { memoryBudget } from '../../src/memory/budget.ts';
+import { type MemoryBudget, memoryBudget } from '../../src/memory/budget.ts';
 import { NO_PRESSURE } from '../../src/memory/pressure.ts';
 import type { Observer } from '../../src/events/replica-events.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, type ReplicaId } from '../../src/paxos/ballot.ts';
@@ -17,6 +17,7 @@ import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import type { SnapshotSizes } from '../../src/snapshot/keeper.ts';
 import type { PermanentExit } from '../../src/replica/peers/peer-registry.ts';
 import { type Started, startReplica } from '../../src/replica/start.ts';
+import type { MemoryFigures } from '../../src/replica/writes/script-budget.ts';
 import { WatchHub } from '../../src/watch/watch-hub.ts';
 import type { Clock } from './clock.ts';
 import type { ClusterOptions } from './cluster-options.ts';
@@ -35,6 +36,11 @@ const AFFORDABLE_SCRIPT_MIB_CHOICES = [16, 32, 64, 64, 64, 1024, 1024, 1024];
 /** As long as real links are kept: see `LinkTiming`. */
 const FAREWELL_MS = 2_000;
 
+/** What a process can hold, as a multiple of the configured quota. */
+const SAFE_QUOTA_FACTORS = [0.75, 1, 2, 4];
+/** With the smaller one, a replica near its quota frees its data before it loads the snapshot of a peer. */
+const COPIES_BYTES_CHOICES = [64, 2 ** 28];
+
 export interface MachineOwner {
   readonly options: ClusterOptions;
   snapshotSizesOf(machine: Machine): SnapshotSizes;
@@ -47,7 +53,7 @@ export interface MachineOwner {
   /** The newest version that a peer's program knows, as its hello would say. */
   supports(peer: ReplicaId): number;
   /** The memory that a peer can afford for scripts, as its hello would say. */
-  affordableScriptBytes(peer: ReplicaId): number | undefined;
+  memoryFigures(peer: ReplicaId): MemoryFigures;
   /** The cluster that a peer belongs to, as its hello would say. */
   clusterOf(peer: ReplicaId): string | undefined;
   /** A removed member's link to this machine has been kept long enough. */
@@ -64,6 +70,8 @@ export class Machine {
   /** The newest version that its program knows: this one's, or an older release's. */
   supports = VERSION;
   affordableScriptBytes = 0;
+  /** The data size that the current process can hold. */
+  dataBytes = 0;
   readonly disk: Disk;
   readonly clock: Clock;
   readonly #time: Time;
@@ -143,7 +151,7 @@ export class Machine {
     const process = new Process(this.#time);
     this.#process = process;
     this.incarnation = random.integer(1, REPLICA_ID_MAX);
-    this.affordableScriptBytes = random.fork('memory').pick(AFFORDABLE_SCRIPT_MIB_CHOICES) * 2 ** 20;
+    const memory = this.#chooseMemory(random.fork('memory'));
     const coreRandom = random.fork('core');
     const hub = new WatchHub({
       defer: (turn) => process.after(0, turn),
@@ -174,13 +182,12 @@ export class Machine {
         batchEagerBytes: this.#owner.options.batchEagerBytes,
         storeListener: hub,
         snapshotSizes: this.#owner.snapshotSizesOf(this),
-        windowBytes: this.#owner.options.windowBytes,
         sessionLimits: this.#owner.options.sessionLimits,
         expireKeysMax: this.#owner.options.expireKeysMax,
         applyWorkMax: this.#owner.options.applyWorkMax,
         unwrittenBytesMax: this.#owner.options.unwrittenBytesMax,
         dataQuotaBytes: this.#owner.options.dataQuotaBytes,
-        memory: { ...memoryBudget({ memoryBytes: 2 ** 33 }), commandBytes: this.affordableScriptBytes },
+        memory,
         memoryPressure: NO_PRESSURE,
         makeLinks: (recovered) => {
           this.#attached = true;
@@ -299,6 +306,20 @@ export class Machine {
     for (const peer of waiting) this.#linkUp(peer);
   }
 
+  #chooseMemory(random: Random): MemoryBudget {
+    this.affordableScriptBytes = random.pick(AFFORDABLE_SCRIPT_MIB_CHOICES) * 2 ** 20;
+    // Only a workload that expects a quota gets a safe one that it can reach.
+    const quotaBytes = this.#owner.options.dataQuotaBytes ?? 2 ** 32;
+    this.dataBytes = Math.ceil(quotaBytes * random.pick(SAFE_QUOTA_FACTORS));
+    return {
+      ...memoryBudget({ memoryBytes: 2 ** 33 }),
+      commandBytes: this.affordableScriptBytes,
+      dataBytes: this.dataBytes,
+      copiesBytes: random.pick(COPIES_BYTES_CHOICES),
+      logCacheBytes: this.#owner.options.windowBytes,
+    };
+  }
+
   #linkUp(peer: ReplicaId): void {
     const replica = this.replica;
     if (replica === undefined || !this.#owner.mayLink(this, peer)) {
@@ -309,7 +330,7 @@ export class Machine {
     replica.router.hello(peer, {
       cluster: this.#owner.clusterOf(peer),
       supports: this.#owner.supports(peer),
-      scriptMemory: this.#owner.affordableScriptBytes(peer),
+      ...this.#owner.memoryFigures(peer),
     });
     replica.router.linkUp(peer);
   }

@@ -80,6 +80,7 @@ const NAMES = new Map([
   [220, 'kv.growth'],
   [486, 'DELIFEQ'],
   [221, 'kv.scriptmemory'],
+  [226, 'kv.safequota'],
   [576, 'EVAL'],
   [577, 'EVALSHA'],
   [584, 'kv.script.flush'],
@@ -131,6 +132,7 @@ export class NaiveStore {
   /** The log's time. */
   nowMs = 0;
   #quotaBytes = 0;
+  #safeQuotaBytes = Infinity;
   #diskFull = false;
   /** The present transaction began when there was room. */
   #mayGrow = false;
@@ -186,7 +188,9 @@ export class NaiveStore {
   #refuseGrowth(commands: readonly NaiveCommand[]): Reply | undefined {
     if (this.#mayGrow || !commands.some(({ name }) => GROWING.has(name))) return undefined;
     if (this.#diskFull) return this.agreedVersion < 3 ? OLDER_DISK_FULL : DISK_FULL;
-    return this.#quotaBytes !== 0 && this.bytes > this.#quotaBytes ? OUT_OF_MEMORY : undefined;
+    return this.bytes > Math.min(this.#quotaBytes || Infinity, this.#safeQuotaBytes)
+      ? OUT_OF_MEMORY
+      : undefined;
   }
 
   /** What the quota is compared with. */
@@ -351,6 +355,9 @@ export class NaiveStore {
         return 0;
       case 'kv.scriptmemory':
         this.scripts.budgetBytes = Number(key);
+        return OK;
+      case 'kv.safequota':
+        this.#safeQuotaBytes = second === '1' ? Number(key) : Infinity;
         return OK;
       case 'kv.growth':
         this.#quotaBytes = Number(key);

@@ -156,8 +156,8 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   {
     name: 'budget of scripts follows the leader alone',
     file: 'src/replica/writes/script-budget.ts',
-    replace: 'this.#affordable.get(id) ?? current',
-    by: 'this.#affordable.get(self) ?? current',
+    replace: 'this.#figures.get(id)?.[figure] ??',
+    by: 'this.#figures.get(self)?.[figure] ??',
     why: 'a script that fits the leader exhausts the memory of a smaller member',
   },
   {

@@ -123,8 +123,8 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     // A replica must have led alone, lagged so far that it took over a snapshot, and be asked for its log.
     name: 'entries handed out that a snapshot skipped',
     file: KEEPER,
-    replace: '      options.log.skipThrough(header.applier.applied);\n',
-    by: '',
+    replace: 'options.log.skipThrough(header.applier.applied)',
+    by: 'void header',
     why: 'what was accepted here, and lost, is told to peers as chosen',
   },
   {

@@ -47,7 +47,7 @@ export function addBackupRoute(
       );
       return;
     }
-    const backup = source.openBackup();
+    const backup = source.openBackup(() => response.destroy());
     if (backup === undefined) {
       sendProblem(response, busy('this replica belongs to no cluster, or has applied nothing yet'));
       return;

@@ -45,6 +45,7 @@ export class Store implements StoreScope {
   readonly expiry: ActiveExpiry;
 
   readonly #hashSeed: number;
+  #isReleased = false;
 
   /**
    * The limits affect how commands apply, so every replica of a cluster must have the same ones. The seed is
@@ -68,6 +69,20 @@ export class Store implements StoreScope {
   /** Creates an empty store with the same limits, into which a snapshot can be restored. */
   createEmpty(): Store {
     return new Store(this.state.sessions.limits, this.#hashSeed);
+  }
+
+  /**
+   * Drops all keys, to make room for the store that will replace this one. The rest of the state stays,
+   * because clients still have to authenticate. No command may run on this store afterwards.
+   */
+  release(): void {
+    this.#isReleased = true;
+    this.storage.replaceRecords();
+    this.storage.closedViews.length = 0;
+  }
+
+  get isReleased(): boolean {
+    return this.#isReleased;
   }
 
   /** Captures the whole state, to be read over many turns. The caller must close the view. */

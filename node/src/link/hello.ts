@@ -74,6 +74,8 @@ export interface Hello {
    * out.
    */
   readonly scriptMemory?: number | undefined;
+  /** The largest data size that the sender can hold, in bytes. */
+  readonly dataMemory?: number | undefined;
   /** 64 random hexadecimal digits, new for each hello. Undefined if the sender has no cluster secret. */
   readonly nonce: string | undefined;
 }
@@ -97,6 +99,7 @@ export function encodeHello(hello: Hello): string {
     held: hello.held,
     supports: hello.supports,
     scriptMemory: hello.scriptMemory,
+    dataMemory: hello.dataMemory,
     addresses: hello.addresses,
     announces: hello.announces === true,
   });
@@ -132,6 +135,7 @@ export function parseHello(value: unknown): Hello {
     ...(fields['scriptMemory'] === undefined
       ? {}
       : { scriptMemory: count(fields['scriptMemory'], 'scriptMemory') }),
+    ...(fields['dataMemory'] === undefined ? {} : { dataMemory: count(fields['dataMemory'], 'dataMemory') }),
     addresses: decodeAddresses(fields['addresses']),
     ...(fields['announces'] === true ? { announces: true } : {}),
     nonce,

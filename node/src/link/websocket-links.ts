@@ -51,6 +51,7 @@ export interface Identity {
   readonly supports: number;
   /** See `Hello`. */
   readonly scriptMemory?: number;
+  readonly dataMemory?: number;
 }
 
 export interface Peer extends PeerTarget {
@@ -231,7 +232,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   // Builds this replica's hello, for the peer server and the peer links.
 
   myHello(purpose: Purpose, receiver: ReplicaId | undefined): Hello {
-    const { cluster, replica, bootstrapped, intent, diskState, supports, scriptMemory } =
+    const { cluster, replica, bootstrapped, intent, diskState, supports, scriptMemory, dataMemory } =
       this.#options.identity();
     const { addresses, announces, secrets } = this.#options;
     const nonce = secrets === undefined ? undefined : generateNonce();
@@ -241,6 +242,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
       receiver,
       ...own,
       ...(scriptMemory === undefined ? {} : { scriptMemory }),
+      ...(dataMemory === undefined ? {} : { dataMemory }),
       nonce,
       ...(announces === true ? { announces } : {}),
     };

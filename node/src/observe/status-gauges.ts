@@ -52,7 +52,12 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
     'Size of the data as the quota counts it: keys, values and overhead',
     (status) => status.data.bytes,
   ],
-  ['paxoskv_data_quota_bytes', 'The data quota; 0 without one', (status) => status.data.quotaBytes],
+  ['paxoskv_data_quota_bytes', 'The data quota in effect; 0 without one', (status) => status.data.quotaBytes],
+  [
+    'paxoskv_data_safe_quota_bytes',
+    'Data size that the member with the least memory can hold; 0 until the cluster has agreed on it',
+    (status) => status.data.safeQuotaBytes,
+  ],
   [
     'paxoskv_growth_stopped_by_disk',
     "1 while the leader's disk is full and writes that need space are refused",

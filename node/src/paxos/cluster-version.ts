@@ -57,6 +57,8 @@ export const SINCE = {
   wholeUnits: 4,
   /** The memory budget of scripts is in the log, and includes the overhead of the host. */
   scriptMemory: 4,
+  /** The data size that the smallest member can hold is in the log, and acts as a quota. */
+  safeQuota: 4,
   /** `kv.check` makes all replicas compute a digest of their data at its slot. */
   contentChecks: 4,
   /** A large request passes through the log in pieces, and a long transaction packs its commands. */

@@ -64,6 +64,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
   const turn: Turn = {
     step: (event) => loop.step(event),
     wake: () => loop.wake(),
+    releaseStore: (header) => loop.releaseStore(header),
     installSnapshot: (header, store) => loop.installSnapshot(header, store),
     retire: (exit) => loop.retire(exit),
   };
@@ -109,10 +110,11 @@ interface Base {
 }
 
 function buildBase(options: ReplicaOptions): Base {
-  const { self, clock, observe, random, timing, lease, windowBytes, memory } = options;
+  const { self, clock, observe, random, timing, lease, memory } = options;
   // The windows of three replicas may wait for the same disk.
   const { unwrittenBytesMax = Math.min(3 * memory.logBytes, UNWRITTEN_BYTES_MAX) } = options;
   const { log, applier, pendingWrites } = options;
+  const windowBytes = memory.logCacheBytes;
   const isCopy = options.copied !== undefined;
   const core = new Paxos({ self, timing, lease, random, windowBytes, isCopy }, options.restored);
   const outbox = new Outbox(options.links, observe);
@@ -180,7 +182,8 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     () => clock.nowMs(),
     readGuard,
   );
-  const scriptBudget = new ScriptBudget(core, { self, applier, connected, observe });
+  const own = { scriptMemory: options.memory.commandBytes, dataMemory: options.memory.dataBytes };
+  const scriptBudget = new ScriptBudget(core, { self, own, applier, connected, observe });
   const pendingReads = new PendingReads(Math.floor(random() * 2 ** 46), readGuard, pendingWrites.costs);
   const relay = new MessageRelay(core, outbox, {
     self,
@@ -204,6 +207,7 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
       versionUpgrade,
       drain,
       lifecycle,
+      memoryPressure: options.memoryPressure,
       wake,
     }),
     scriptBudget,
@@ -264,7 +268,7 @@ function buildStateKeeping(
   const { clock, observe, defer, rest, log, applier, pendingWrites, verifyIntervalMs, copied } = options;
   const { core, outbox, peerRegistry, admission, proposer, relay } = parts;
   const snapshots = buildSnapshotKeeper(options, turn, parts);
-  const backups = new Backups(applier, core, () => peerRegistry.cluster);
+  const backups = new Backups(applier, core, () => peerRegistry.cluster, options);
   const contentChecks = new ContentChecks(
     { core, backups, write: (code, args, sink, token) => admission.write(code, args, sink, token) },
     { applier, clock, observe, defer, rest, verifyIntervalMs },
@@ -309,6 +313,9 @@ function buildSnapshotKeeper(options: ReplicaOptions, turn: Turn, base: Base): S
     cluster: () => identity.joined,
     sizes: options.snapshotSizes ?? SNAPSHOT_SIZES,
     grownBytes: options.replayedBytes,
+    memory: options.memory,
+    memoryPressure: options.memoryPressure,
+    release: turn.releaseStore,
     install: turn.installSnapshot,
     outdated: ({ message }) => turn.retire({ kind: 'outdated', reason: message }),
   });

@@ -176,7 +176,7 @@ export class ClientService implements ReplicaApi {
   /** Executes the reads whose read index has been applied, up to the work limit of one turn. */
   runReads(): void {
     const { pendingReads, applier, timeKeeper, random, turn } = this.#options;
-    if (pendingReads.count === 0) return;
+    if (pendingReads.count === 0 || applier.store.isReleased) return;
     const { store, applied } = applier;
     const context = { nowMs: timeKeeper.nowMs, random: random() };
     if (pendingReads.run(applied, store, context, store.work.total + READ_WORK_MAX)) turn.wake();

@@ -1,6 +1,7 @@
 /** The parts that the loop in `replica.ts` drives, and the options that it uses itself. */
 import type { Links } from '../link/links.ts';
 import type { Paxos } from '../paxos/paxos.ts';
+import type { Backups } from '../snapshot/backup.ts';
 import type { SnapshotKeeper } from '../snapshot/keeper.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { Applier } from './apply/applier.ts';
@@ -37,6 +38,7 @@ export interface LoopParts {
   readonly flowMonitor: FlowMonitor;
   readonly pendingWrites: PendingWrites;
   readonly proposer: Proposer;
+  readonly backups: Backups;
   readonly scriptBudget: ScriptBudget;
   readonly relay: MessageRelay;
   // From the log to the state.

@@ -128,8 +128,12 @@ export interface PeerStatus {
 export interface DataStatus {
   /** The estimated memory of keys and values. It is equal on all replicas at the same slot. */
   readonly bytes: number;
-  /** The quota for `bytes`, or 0 if there is none. */
+  /** The quota for `bytes` that is in effect, or 0 if there is none. */
   readonly quotaBytes: number;
+  /** The quota of `--data-quota`, or 0 if there is none. */
+  readonly configuredQuotaBytes: number;
+  /** The data size that the smallest member can hold, or 0 until the cluster has agreed on it. */
+  readonly safeQuotaBytes: number;
   /** True while the leader's disk is full. Commands that would grow the data are then refused. */
   readonly diskFull: boolean;
 }

@@ -70,8 +70,6 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly applyWorkMax?: number;
   /** Overrides the limit that the memory budget gives. The simulator lowers it to match its small load. */
   readonly unwrittenBytesMax?: number;
-  /** See `PaxosOptions`. */
-  readonly windowBytes?: number;
   /** See `ContentCheckOptions`. */
   readonly verifyIntervalMs?: number;
   /** Defaults to `SNAPSHOT_SIZES`. */

@@ -70,6 +70,7 @@ export class Replica implements Turn {
     parts.largeScripts.review(clock.nowMs(), parts.snapshots);
     if (!parts.lifecycle.isClosed) parts.quarantine.tick();
     parts.contentChecks.tick();
+    parts.backups.review();
     this.#needsFullTurn = true;
     this.#turn();
     parts.clients.updateStaleness();
@@ -248,18 +249,29 @@ export class Replica implements Turn {
 
   // --- Replacing the state, and stopping --------------------------------------------------------
 
+  releaseStore(header: SnapshotHeader): void {
+    const { applier, backups } = this.#parts;
+    backups.abortAll('this replica is replacing its data with a snapshot');
+    applier.releaseStore();
+    this.#skipTo(header);
+  }
+
   installSnapshot(header: SnapshotHeader, store: Store): void {
-    const { pendingWrites, applier, contentChecks, clients, peerRegistry } = this.#parts;
-    const slot = header.applier.applied;
+    const { pendingWrites, applier, contentChecks, clients, core } = this.#parts;
     pendingWrites.forgetSubmitted();
     applier.takeOver(header.applier, store);
     contentChecks.abandon('this replica has replaced its data with a snapshot');
     this.#options.storeListener?.attach(store);
     clients.attach(store);
-    this.step({ kind: 'installed', slot, configurations: header.configurations });
-    this.#chosenDurable = slot;
-    peerRegistry.review();
+    if (core.chosen < header.applier.applied) this.#skipTo(header);
     this.wake();
+  }
+
+  /** Tells the core that the slots of a snapshot are chosen and durable. */
+  #skipTo({ applier, configurations }: SnapshotHeader): void {
+    this.step({ kind: 'installed', slot: applier.applied, configurations });
+    this.#chosenDurable = applier.applied;
+    this.#parts.peerRegistry.review();
   }
 
   retire(exit: PermanentExit): void {

@@ -9,6 +9,10 @@ export interface Turn {
   readonly step: (event: Event) => void;
   /** Schedules a full turn. */
   readonly wake: () => void;
+  /**
+   * Continues after the slot of a peer's snapshot, and frees the data until `installSnapshot` replaces it.
+   */
+  readonly releaseStore: (header: SnapshotHeader) => void;
   /** Replaces the state with a peer's snapshot, which is already durable here. */
   readonly installSnapshot: (header: SnapshotHeader, store: Store) => void;
   /** Stops the replica permanently: it no longer answers or votes, and its process must exit. */

@@ -1,7 +1,10 @@
 /** Streams the current state to a client in the snapshot format, without writing a file. */
 import { SnapshotWriter } from './format/snapshot.ts';
+import type { Observer } from '../events/replica-events.ts';
+import type { StoreView } from '../kv/database/store-view.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import type { Paxos } from '../paxos/paxos.ts';
+import { CopyAllowance, type CopyLimits } from './copy-allowance.ts';
 import type { AppliedState } from './parts.ts';
 
 /** A snapshot that is being read. */
@@ -24,18 +27,28 @@ export interface OpenBackup {
 
 /** What the admin server needs in order to make a backup. */
 export interface BackupSource {
-  /** Returns undefined while this replica belongs to no cluster, or has applied nothing. */
-  openBackup(): OpenBackup | undefined;
+  /**
+   * Returns undefined while this replica belongs to no cluster, or has applied nothing. `onAbort` is called
+   * if the replica needs the memory back. The backup is then closed, and must not be read any further.
+   */
+  openBackup(onAbort: () => void): OpenBackup | undefined;
   /** True while a slot is partly applied. No backup may be opened then. */
   readonly mustWait?: boolean;
+}
+
+export interface BackupOptions extends CopyLimits {
+  readonly observe: Observer;
 }
 
 export class Backups implements BackupSource {
   readonly #applier: AppliedState;
   readonly #core: Paxos;
   readonly #cluster: () => string | undefined;
+  readonly #options: BackupOptions;
+  readonly #open = new Map<StoreView, { readonly copies: CopyAllowance; readonly onAbort: () => void }>();
 
-  constructor(applier: AppliedState, core: Paxos, cluster: () => string | undefined) {
+  constructor(applier: AppliedState, core: Paxos, cluster: () => string | undefined, options: BackupOptions) {
+    this.#options = options;
     this.#applier = applier;
     this.#core = core;
     this.#cluster = cluster;
@@ -45,12 +58,27 @@ export class Backups implements BackupSource {
     return this.#applier.isWithinSlot;
   }
 
-  openBackup(): OpenBackup | undefined {
+  /**
+   * Aborts the backups whose copies take too much memory. A snapshot slows the writers down instead, but the
+   * reader of a backup may be arbitrarily slow.
+   */
+  review(): void {
+    for (const [view, { copies }] of this.#open)
+      if (copies.usedShare > 1)
+        this.#abort(view, 'the data has changed so much meanwhile that memory is short');
+  }
+
+  abortAll(reason: string): void {
+    for (const view of this.#open.keys()) this.#abort(view, reason);
+  }
+
+  openBackup(onAbort: () => void): OpenBackup | undefined {
     const applier = this.#applier;
     const cluster = this.#cluster();
     const slot = applier.applied;
     if (cluster === undefined || slot === 0) return undefined;
     const view = applier.store.openView();
+    this.#open.set(view, { copies: new CopyAllowance(applier.store, this.#options), onAbort });
     const configurations = this.#core.configurations.through(slot);
     const writer = new SnapshotWriter(
       { cluster, applier: applier.state, configurations, store: view.header },
@@ -63,7 +91,20 @@ export class Backups implements BackupSource {
       keys: view.header.keys,
       estimatedBytes: applier.store.quota.usedBytes,
       next: () => writer.next(),
-      close: () => view.close(),
+      close: () => this.#close(view),
     };
+  }
+
+  #abort(view: StoreView, reason: string): void {
+    const open = this.#open.get(view);
+    this.#close(view);
+    const text = `aborted a backup or a content check: ${reason}`;
+    this.#options.observe({ kind: 'notice', name: 'backup-aborted', text });
+    open?.onAbort();
+  }
+
+  #close(view: StoreView): void {
+    this.#open.delete(view);
+    view.close();
   }
 }

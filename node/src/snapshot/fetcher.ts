@@ -9,6 +9,9 @@
  * When the file is complete and valid, it gets the name of a snapshot, and only when that is on disk does the
  * replica switch to the new store. Until then a crash leaves the old state.
  *
+ * If both stores do not fit into memory, the pieces are only verified. Once the file is on disk, the replica
+ * frees its data, and then loads the file. That cannot depend on any peer, and a start would load it, too.
+ *
  * If the sender fails, another peer can continue, because all snapshots of one slot are identical. The
  * received data survives even a restart, and is then restored from the file. A newer snapshot is fetched only
  * when no peer has the current one any more.
@@ -18,6 +21,7 @@ import type { SnapshotOffer, SnapshotPiece } from '../codec/snapshot-message.ts'
 import { NewerData } from '../errors.ts';
 import type { Store } from '../kv/store.ts';
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';
+import type { Done } from '../storage/files/files.ts';
 import type { SnapshotPart } from './snapshot-part.ts';
 import {
   RESTORE_BYTES,
@@ -28,7 +32,7 @@ import {
   SNAPSHOT_SPACE_RETRY_MS,
 } from './limits.ts';
 import type { SnapshotParts } from './parts.ts';
-import { type RestoredSnapshot, SnapshotRestore } from './restore.ts';
+import { restoreSnapshot, SnapshotRestore } from './restore.ts';
 
 interface Piece {
   readonly length: number;
@@ -60,23 +64,28 @@ interface Transfer {
   isFinished: boolean;
 }
 
+/** The steps by which a replica switches to a fetched snapshot that is on disk. */
+export interface SnapshotInstaller {
+  /** The switch is certain from here on. */
+  accept(header: SnapshotHeader): void;
+  /** Frees the current data. It is called only if the snapshot has yet to be loaded. */
+  release(header: SnapshotHeader): void;
+  install(header: SnapshotHeader, store: Store): void;
+}
+
 export class SnapshotFetcher {
   readonly #parts: SnapshotParts;
   readonly #pieceBytes: number;
-  readonly #install: (header: SnapshotHeader, store: Store) => void;
+  readonly #installer: SnapshotInstaller;
   readonly #readBuffer = new Uint8Array(RESTORE_BYTES);
   #transfer: Transfer | undefined;
   #notBeforeMs = 0;
   #closed = false;
 
-  constructor(
-    parts: SnapshotParts,
-    pieceBytes: number,
-    install: (header: SnapshotHeader, store: Store) => void,
-  ) {
+  constructor(parts: SnapshotParts, pieceBytes: number, installer: SnapshotInstaller) {
     this.#parts = parts;
     this.#pieceBytes = pieceBytes;
-    this.#install = install;
+    this.#installer = installer;
   }
 
   /** Handles a peer's offer of a snapshot in place of entries that it cannot send. */
@@ -226,6 +235,7 @@ export class SnapshotFetcher {
     if (damage instanceof NewerData) return this.#refuseNewer(transfer, part, damage);
     const fault = damage?.message ?? (restore.header && this.#faultOf(transfer, restore.header));
     if (fault !== undefined) return this.#discard(transfer, part, fault);
+    if (!this.#fitsBesideOwnData(transfer)) restore.dropStore();
     if (bytes.length > RESTORE_STEP_BYTES)
       return this.#parts.defer(() => this.#restore(transfer, part, bytes.subarray(RESTORE_STEP_BYTES)));
     this.#parts.rest(() => {
@@ -237,6 +247,14 @@ export class SnapshotFetcher {
     });
   }
 
+  #fitsBesideOwnData({ bytes, restore }: Transfer): boolean {
+    const { applier, memory } = this.#parts;
+    const ownBytes = applier.store.quota.usedBytes;
+    // The data size of the snapshot is not known in advance, but it is rarely less than the size of its file.
+    const newBytes = Math.max(bytes, restore.store?.quota.usedBytes ?? 0);
+    return Math.min(ownBytes, ownBytes + newBytes - memory.dataBytes) <= memory.copiesBytes;
+  }
+
   #complete(transfer: Transfer): void {
     const { part, restore } = transfer;
     if (part === undefined) return;
@@ -244,7 +262,7 @@ export class SnapshotFetcher {
     const fault = restore.finish()?.message;
     if (fault !== undefined) return this.#discard(transfer, part, fault);
     if (!this.#isWanted(transfer.slot)) return this.#discard(transfer, part, 'it is not needed any more');
-    this.#publish(transfer, part, { header: restore.header as SnapshotHeader, store: restore.store });
+    this.#publish(transfer, part, restore.header as SnapshotHeader);
   }
 
   #faultOf(transfer: Transfer, { cluster, applier }: SnapshotHeader): string | undefined {
@@ -252,9 +270,9 @@ export class SnapshotFetcher {
     return applier.applied === transfer.slot ? undefined : `it is of slot ${applier.applied}`;
   }
 
-  #publish(transfer: Transfer, part: SnapshotPart, { header, store }: RestoredSnapshot): void {
-    const { clock, core, observe, snapshots } = this.#parts;
-    const { slot, bytes, startedAtMs } = transfer;
+  #publish(transfer: Transfer, part: SnapshotPart, header: SnapshotHeader): void {
+    const { clock, core, snapshots } = this.#parts;
+    const { slot, restore } = transfer;
     snapshots.publish(part, (error) => {
       if (this.#closed) return;
       this.#transfer = undefined;
@@ -265,9 +283,32 @@ export class SnapshotFetcher {
       // The replica may have been elected or have caught up meanwhile. The file then remains as an ordinary
       // snapshot.
       if (slot <= core.chosen || core.role === 'leader') return;
-      this.#install(header, store);
-      observe({ kind: 'snapshotInstalled', slot, bytes, durationMs: clock.nowMs() - startedAtMs });
+      this.#installer.accept(header);
+      if (restore.store === undefined) this.#loadInPlace(transfer, header);
+      else this.#install(transfer, header, restore.store);
     });
+  }
+
+  #loadInPlace(transfer: Transfer, header: SnapshotHeader): void {
+    const { applier, snapshots, failed } = this.#parts;
+    // No other transfer may begin until this one is installed.
+    this.#transfer = transfer;
+    this.#installer.release(header);
+    const readInto = (offset: number, target: Uint8Array, done: Done<number>): void => {
+      if (!this.#closed) snapshots.readInto(transfer.slot, offset, target, done);
+    };
+    restoreSnapshot(applier.store.createEmpty(), readInto, (error, restored) => {
+      if (this.#closed) return;
+      if (error !== undefined) return failed('loading a snapshot', error);
+      this.#transfer = undefined;
+      this.#install(transfer, header, restored.store);
+    });
+  }
+
+  #install({ slot, bytes, startedAtMs }: Transfer, header: SnapshotHeader, store: Store): void {
+    const { clock, observe } = this.#parts;
+    this.#installer.install(header, store);
+    observe({ kind: 'snapshotInstalled', slot, bytes, durationMs: clock.nowMs() - startedAtMs });
   }
 
   #discard(transfer: Transfer, part: SnapshotPart, why: string): void {

@@ -44,6 +44,8 @@ export interface SnapshotKeeperOptions extends Omit<SnapshotParts, 'failed'> {
   readonly fatal: (error: Error) => void;
   /** Called when a peer has sent a snapshot that only a newer release can read. */
   readonly outdated: (error: NewerData) => void;
+  /** See `SnapshotInstaller.release`. */
+  readonly release: (header: SnapshotHeader) => void;
   /** Switches to the state of a fetched snapshot, which is durable and ahead of the slots chosen here. */
   readonly install: (header: SnapshotHeader, store: Store) => void;
 }
@@ -60,13 +62,28 @@ export class SnapshotKeeper {
     const { sizes } = options;
     this.#taker = new SnapshotTaker(parts, sizes.everyBytes, options.grownBytes, () => this.#compact());
     this.#server = new SnapshotServer(parts, sizes.pieceBytes);
-    this.#fetcher = new SnapshotFetcher(parts, sizes.pieceBytes, (header, store) => {
+    this.#fetcher = new SnapshotFetcher(parts, sizes.pieceBytes, {
       // This must happen before the replica can report these slots as chosen.
-      options.log.skipThrough(header.applier.applied);
-      options.install(header, store);
-      this.#taker.noteInstalled();
-      this.#compact();
+      accept: (header) => options.log.skipThrough(header.applier.applied),
+      release: options.release,
+      install: (header, store) => {
+        options.install(header, store);
+        this.#taker.noteInstalled();
+        this.#compact();
+      },
     });
+  }
+
+  /** True while the replica must apply nothing. This ends without anything being applied. */
+  get delaysApplying(): boolean {
+    return this.#options.applier.store.isReleased || this.#taker.isOutrun;
+  }
+
+  /** The old pages that long reads may keep. They can use the part of the data's share that is free. */
+  get keptBytesMax(): number {
+    const { memory, memoryPressure, applier } = this.#options;
+    if (memoryPressure.isHigh) return memory.copiesBytes / 2;
+    return memory.copiesBytes + Math.max(0, memory.dataBytes - applier.store.quota.usedBytes);
   }
 
   /** Records that an entry of this size has been applied. */

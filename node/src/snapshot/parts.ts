@@ -5,6 +5,7 @@ import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Paxos } from '../paxos/paxos.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
+import type { CopyLimits } from './copy-allowance.ts';
 import type { ApplierState } from './format/header.ts';
 import type { Snapshots } from './snapshots.ts';
 
@@ -26,7 +27,7 @@ export interface SnapshotOutbox {
   sendPiece(to: ReplicaId, frame: Uint8Array, slot: Slot, offset: number, sent: () => void): boolean;
 }
 
-export interface SnapshotParts {
+export interface SnapshotParts extends CopyLimits {
   readonly self: ReplicaId;
   readonly log: Pick<WriteAheadLog, 'full' | 'holdBack'>;
   readonly snapshots: Snapshots;

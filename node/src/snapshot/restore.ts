@@ -2,7 +2,7 @@
  * Builds a new store from the bytes of a snapshot, and verifies all of them. It works in pieces, so that it
  * never blocks the event loop for long. It is used at startup, and while a snapshot is received from a peer.
  */
-import { SnapshotReader } from './format/snapshot.ts';
+import { SnapshotReader, type SnapshotVerifier } from './format/snapshot.ts';
 import type { SnapshotHeader } from './format/header.ts';
 import { Corruption, NewerData } from '../errors.ts';
 import type { Store } from '../kv/store.ts';
@@ -16,15 +16,26 @@ export interface RestoredSnapshot {
 
 /** Loads one snapshot into a store. */
 export class SnapshotRestore {
-  readonly store: Store;
-  readonly #reader: SnapshotReader;
+  #store: Store | undefined;
+  #reader: SnapshotReader | SnapshotVerifier;
   /** The number of bytes consumed so far. */
   bytes = 0;
 
   /** `store` must be empty. */
   constructor(store: Store) {
-    this.store = store;
+    this.#store = store;
     this.#reader = new SnapshotReader(store);
+  }
+
+  /** Undefined after `dropStore`. */
+  get store(): Store | undefined {
+    return this.#store;
+  }
+
+  /** Discards what has been loaded. The remaining bytes are only verified. */
+  dropStore(): void {
+    if (this.#reader instanceof SnapshotReader) this.#reader = this.#reader.verifier;
+    this.#store = undefined;
   }
 
   /** Undefined until the header has been read. */

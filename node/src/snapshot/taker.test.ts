@@ -37,6 +37,8 @@ class Cluster {
     heldBackBytes: 0,
     holdBack: (bytes: number): void => void (this.log.heldBackBytes = bytes),
   };
+  readonly memory = { dataBytes: 2 ** 30, copiesBytes: 2 ** 27 };
+  readonly memoryPressure = { isHigh: false };
   rest = (resume: () => void): void => resume();
   #grownBytes = 0;
 
@@ -67,6 +69,8 @@ class Cluster {
       observe,
       rest: (resume: () => void) => this.rest(resume),
       defer: setImmediate,
+      memory: this.memory,
+      memoryPressure: this.memoryPressure,
       cluster: () => '00112233445566778899aabbccddeeff',
       failed: (what: string, error: Error) => assert.fail(`${what}: ${error.message}`),
     };
@@ -198,3 +202,37 @@ test('without space for the log a snapshot is taken at once, and room for the ne
     Array.from(MEMBERS, () => [2 * STEP_BYTES]),
   );
 });
+
+for (const [when, tighten] of [
+  ['the real memory is short', (cluster: Cluster) => (cluster.memoryPressure.isHigh = true)],
+  ['the data has reached its share', (cluster: Cluster) => (cluster.memory.dataBytes = 1)],
+] as const) {
+  test(`writes wait for a snapshot whose copies outrun it, if ${when}`, async () => {
+    const cluster = await Cluster.start();
+    cluster.memory.copiesBytes = 1_000_000;
+    const [{ applier, taker }] = cluster.members as [Member];
+    const store = new Store();
+    const overwrite = (): void => {
+      for (let index = 0; index < 100; index += 1) {
+        const { code, args } = queued(['SET', `key:${index}`, 'x'.repeat(50_000)]);
+        store.executor.execute(code, args, { nowMs: 1, random: 0.5 });
+        if (taker.isOutrun) return;
+      }
+    };
+    overwrite();
+    applier.takeOver({ applied: 1, epoch: { round: 1, replica: 1 }, batchNumber: 1, stampMs: 1 }, store);
+    const taken = toPromise<number>((done) => taker.request(done));
+    const bytesBefore = store.reclaimer.takenBytes;
+    taker.takeIfDue(0);
+    tighten(cluster);
+    overwrite();
+    assert.ok(taker.isOutrun);
+    assert.ok(store.reclaimer.takenBytes < 1.1 * bytesBefore + 1_000_000);
+
+    cluster.rest = () => assert.fail('the snapshot is throttled');
+    await settle();
+    taker.takeIfDue(0);
+    assert.equal(await taken, 1);
+    assert.ok(!taker.isOutrun);
+  });
+}

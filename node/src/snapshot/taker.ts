@@ -10,13 +10,15 @@
  *
  * A snapshot yields to clients, but not indefinitely, because the log cannot be truncated until it is
  * complete. Once the log has grown by twice the minimum interval since the snapshot began, the snapshot is no
- * longer throttled, and is written twice as fast as the log grows.
+ * longer throttled, and is written twice as fast as the log grows. It is not throttled either when its copies
+ * make memory tight. If changes outrun it even then, applying waits for it, in proportion to its progress.
  */
 import { SnapshotWriter } from './format/snapshot.ts';
 import type { StoreView } from '../kv/database/store-view.ts';
 import type { Slot } from '../paxos/ballot.ts';
 import { OLDER_RELEASE, SINCE } from '../paxos/cluster-version.ts';
 import type { Done } from '../storage/files/files.ts';
+import { CopyAllowance } from './copy-allowance.ts';
 import type { SnapshotPart } from './snapshot-part.ts';
 import {
   SNAPSHOT_LATE_WRITE_BYTES_MAX,
@@ -33,6 +35,11 @@ interface SnapshotInProgress {
   readonly view: StoreView;
   readonly writer: SnapshotWriter;
   readonly startedAtMs: number;
+  readonly copies: CopyAllowance;
+  /** The data size when it began, which its file hardly exceeds. */
+  readonly dataBytes: number;
+  /** The bytes that had been written when memory became tight. */
+  tightFromBytes: number | undefined;
   /** The value of `#grownBytes` when it began. */
   readonly grownBytes: number;
   /** True if it began at about the moment at which it became due. */
@@ -53,6 +60,12 @@ const REQUESTS_MAX = 16;
  * A snapshot that begins later than this fraction of its interval may coincide with those of other replicas.
  */
 const LATE_SHARE = 0.1;
+
+/** This share of the allowance for copies is free at once. The progress of the snapshot releases the rest. */
+const FREE_COPIES_SHARE = 1 / 4;
+
+/** The buffer of a late snapshot takes at most an eighth as much as its copies. */
+const LATE_WRITE_SHARE = 8;
 
 export class SnapshotTaker {
   readonly #parts: SnapshotParts;
@@ -80,6 +93,18 @@ export class SnapshotTaker {
     this.#grownBytes = grownBytes;
     this.#isSynchronized = parts.snapshots.newest === undefined;
     this.#onTaken = onTaken;
+  }
+
+  /** True while the copies for the current snapshot are ahead of its progress. */
+  get isOutrun(): boolean {
+    const current = this.#current;
+    if (current === undefined || current.view.isClosed) return false;
+    const { usedShare } = current.copies;
+    if (usedShare === 0) return false;
+    const { bytes } = current.writer;
+    const fromBytes = (current.tightFromBytes ??= bytes);
+    const progress = (bytes - fromBytes) / Math.max(1, current.dataBytes - fromBytes);
+    return usedShare > FREE_COPIES_SHARE + (1 - FREE_COPIES_SHARE) * progress;
   }
 
   /** Records that an entry of this size has been applied. */
@@ -175,7 +200,18 @@ export class SnapshotTaker {
     const header = { cluster, applier: applier.state, configurations, store: view.header };
     const writer = new SnapshotWriter(header, view);
     const piece = Buffer.allocUnsafeSlow(SNAPSHOT_WRITE_BYTES);
-    const current = { slot, view, writer, startedAtMs: nowMs, grownBytes: this.#grownBytes, isOnTime, piece };
+    const current: SnapshotInProgress = {
+      slot,
+      view,
+      writer,
+      startedAtMs: nowMs,
+      copies: new CopyAllowance(applier.store, this.#parts),
+      dataBytes: applier.store.quota.usedBytes,
+      tightFromBytes: undefined,
+      grownBytes: this.#grownBytes,
+      isOnTime,
+      piece,
+    };
     this.#current = current;
     this.#unwritten = undefined;
     snapshots.create(slot, (error, part) => {
@@ -199,21 +235,24 @@ export class SnapshotTaker {
     });
   }
 
-  /** Returns by how many bytes the snapshot lags behind the growth of the log. */
-  #lateBytes({ grownBytes, writer }: SnapshotInProgress): number {
+  /** Returns by how many bytes the snapshot lags behind the growth of the log or of its copies. */
+  #lateBytes({ grownBytes, writer, tightFromBytes }: SnapshotInProgress): number {
+    if (tightFromBytes !== undefined) return Infinity;
     return 2 * (this.#grownBytes - grownBytes - 2 * this.#everyBytes) - writer.bytes;
   }
 
   /** Returns as many chunks as fit, but at least one. The result is empty when the snapshot is complete. */
   #nextPiece(current: SnapshotInProgress): Uint8Array {
-    const { clock } = this.#parts;
-    const bytesMax = Math.min(
-      SNAPSHOT_WRITE_BYTES + Math.max(0, this.#lateBytes(current)),
+    const { clock, memory } = this.#parts;
+    const lateBytesMax = Math.min(
       SNAPSHOT_LATE_WRITE_BYTES_MAX,
+      Math.ceil(memory.copiesBytes / LATE_WRITE_SHARE),
     );
+    const bytesMax =
+      SNAPSHOT_WRITE_BYTES +
+      Math.min(Math.max(0, this.#lateBytes(current)), Math.max(0, lateBytesMax - SNAPSHOT_WRITE_BYTES));
     // The large buffer uses physical memory only where it is written to.
-    if (bytesMax > current.piece.length)
-      current.piece = Buffer.allocUnsafeSlow(SNAPSHOT_LATE_WRITE_BYTES_MAX);
+    if (bytesMax > current.piece.length) current.piece = Buffer.allocUnsafeSlow(lateBytesMax);
     const { piece, writer } = current;
     const endMs = clock.nowMs() + SNAPSHOT_LATE_WRITE_MS_MAX;
     let chunk = this.#unwritten ?? writer.next();

@@ -55,6 +55,9 @@ class World {
   );
   /** While this is false, only the consensus connections are up. */
   isBulkUp = true;
+  readonly memory = { dataBytes: 2 ** 30, copiesBytes: 100 };
+  /** The slot of the newest snapshot on disk at each time at which the laggard has freed its data. */
+  readonly released: (number | undefined)[] = [];
   fetcher: SnapshotFetcher | undefined;
   snapshots: Snapshots | undefined;
   nowMs = 0;
@@ -81,6 +84,8 @@ class World {
       observe,
       rest: (resume) => resume(),
       defer: setImmediate,
+      memory: this.memory,
+      memoryPressure: { isHigh: false },
       cluster: () => CLUSTER,
       failed: (what, error) => assert.fail(`${what}: ${error.message}`),
     };
@@ -94,11 +99,16 @@ class World {
   }
 
   /** The laggard's process starts, on the files that are there. */
-  async startFetcher(): Promise<SnapshotFetcher> {
+  async startFetcher(ownData?: Store): Promise<SnapshotFetcher> {
     const parts = await this.partsOf(LAGGARD, this.files);
+    const state = { applied: 1, epoch: { round: 1, replica: 1 }, batchNumber: 1, stampMs: 1 };
+    if (ownData !== undefined) (parts.applier as Applier).takeOver(state, ownData);
     this.snapshots = parts.snapshots;
-    const fetcher = new SnapshotFetcher(parts, PIECE_BYTES, ({ applier }, store) => {
-      this.installed.push({ slot: applier.applied, digest: store.state.digest.text });
+    const fetcher = new SnapshotFetcher(parts, PIECE_BYTES, {
+      accept: () => undefined,
+      release: () => void this.released.push(parts.snapshots.newest?.slot),
+      install: ({ applier }, store) =>
+        void this.installed.push({ slot: applier.applied, digest: store.state.digest.text }),
     });
     this.fetcher = fetcher;
     return fetcher;
@@ -180,6 +190,40 @@ test('nothing is offered before the pieces have a connection to come by', async 
   await world.run();
   // No request was lost, so none had to be repeated.
   assert.deepEqual([world.installed.length, world.nowMs], [1, 0]);
+});
+
+for (const [room, dataBytes, released] of [
+  ['keeps its data until the snapshot is loaded, if both fit', 100_000, []],
+  ['frees its data once the snapshot is on disk, if the file is too large', 12_000, [50]],
+  ['frees its data once the snapshot is on disk, if its keys turn out too large', 24_000, [50]],
+] as const) {
+  test(`a replica ${room}`, async () => {
+    const world = new World();
+    world.memory.dataBytes = dataBytes;
+    await world.addServer(1, 50);
+    await world.startFetcher(storeAt(1));
+    world.servers.get(1)?.offer(LAGGARD, 1);
+    await world.run();
+    assert.deepEqual(world.released, released);
+    assert.deepEqual(world.installed, [{ slot: 50, digest: storeAt(50).state.digest.text }]);
+  });
+}
+
+test('a full replica keeps its data if the snapshot is damaged', async () => {
+  const world = new World();
+  world.memory.dataBytes = 12_000;
+  await world.addServer(1, 50);
+  await world.startFetcher(storeAt(1));
+  world.servers.get(1)?.offer(LAGGARD, 1);
+  for (await settle(); world.frames.length > 0; await settle()) {
+    for (const frame of world.frames.splice(0)) {
+      const { message } = frame;
+      if (message.kind === 'snapshotChunk' && message.offset === 10 * PIECE_BYTES) message.bytes.fill(0);
+      world.deliver(frame);
+    }
+  }
+  assert.ok(world.events.some((event) => event.kind === 'notice' && event.name === 'snapshot-dropped'));
+  assert.deepEqual([world.released, world.installed], [[], []]);
 });
 
 test('a snapshot arrives whole over links that lose, repeat and reorder frames', async () => {

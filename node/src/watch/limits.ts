@@ -44,6 +44,22 @@ export const WATCH_LIMITS: WatchLimits = {
 };
 
 /**
+ * Returns the limits for a replica that can spare `historyBytes` for the history. A revision exists only
+ * until it is delivered, so it may take `commandBytes`, the memory of the command that made it.
+ */
+export function watchLimitsFor(historyBytes: number, commandBytes: number): WatchLimits {
+  return {
+    ...WATCH_LIMITS,
+    historyBytesMax: Math.min(WATCH_LIMITS.historyBytesMax, historyBytes),
+    revisionBytesMax: Math.min(WATCH_LIMITS.revisionBytesMax, commandBytes / 2),
+    queuesBytesMax: Math.min(
+      WATCH_LIMITS.queuesBytesMax,
+      Math.max(2 * historyBytes, WATCH_LIMITS.queueBytesMax),
+    ),
+  };
+}
+
+/**
  * The watches of one connection. This is enough for a cache with many parts, and takes only a few
  * milliseconds to set up again on another replica.
  */

@@ -10,7 +10,7 @@ import type { Latencies, Latency } from './latency-meter.ts';
 import type { RecentEvent } from './recent-events.ts';
 
 export interface ConsoleStatus extends ReplicaStatus {
-  readonly data: DataStatus;
+  readonly data: Pick<DataStatus, 'bytes' | 'quotaBytes' | 'diskFull'>;
   /** Undefined until the replica has measured for a second or two. */
   readonly latencies: Latencies | undefined;
   /** How long the log's present write has taken; 0 while there is none. */

@@ -158,8 +158,9 @@ function quotaReached({ here, leader }: ClusterView): Finding[] {
       sentence: isUsedUp
         ? `The data quota is used up (${share}). The cluster refuses writes that add data; reads and deletes still work.`
         : `${share} of the data quota is used.`,
-      advice: 'Delete keys, or restart the replicas with a larger --data-quota.',
-      document: 'limits.md',
+      advice:
+        'Delete keys, or restart the replicas with more memory, and with a larger --data-quota if one is set.',
+      document: 'memory.md',
     },
   ];
 }

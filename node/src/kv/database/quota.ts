@@ -4,6 +4,7 @@ import type { ErrorReply } from '../../redis/reply.ts';
 import { DISK_FULL, OLDER_DISK_FULL, OUT_OF_MEMORY } from '../error-replies.ts';
 import { OLDER_RECORD_BYTES, RECORD_BYTES } from '../limits.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { effectiveQuotaBytes } from '../state/safe-quota.ts';
 import type { DatabaseStorage } from './storage.ts';
 
 export class Quota {
@@ -33,6 +34,7 @@ export class Quota {
   get refusal(): ErrorReply | undefined {
     const { agreedVersion, growth } = this.#state;
     if (growth.diskFull) return agreedVersion < SINCE.errorsAboutThisRequest ? OLDER_DISK_FULL : DISK_FULL;
-    return growth.quotaBytes !== 0 && this.usedBytes > growth.quotaBytes ? OUT_OF_MEMORY : undefined;
+    const quotaBytes = effectiveQuotaBytes(this.#state);
+    return quotaBytes !== 0 && this.usedBytes > quotaBytes ? OUT_OF_MEMORY : undefined;
   }
 }

@@ -95,6 +95,15 @@ export class StoreView {
     this.#onClose = onClose;
   }
 
+  /** The records that the view reads. After a flush, only the view keeps them in memory. */
+  get records(): Records {
+    return this.#records;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
   /** Returns an immutable image of the next record in key order, or undefined after the last. */
   next(): RecordImage | undefined {
     const id = this.#isClosed ? undefined : this.#nextId();

@@ -18,6 +18,8 @@ export const INTERNAL = {
   scriptMemory: 221,
   /** Names the slot of a content check: see `replica/apply/content-checks.ts`. */
   check: 222,
+  /** The safe quota, which the leader proposes: see `state/safe-quota.ts`. */
+  safeQuota: 226,
   /** Large requests, which travel in pieces: see `state/uploads.ts`. */
   beginUpload: 230,
   uploadPiece: 231,

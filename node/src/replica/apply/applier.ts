@@ -114,7 +114,7 @@ export class Applier {
 
   /** True while the store holds part of the slot after `applied`. No snapshot may be taken then. */
   get isWithinSlot(): boolean {
-    return this.#applying !== undefined || this.#failure !== undefined;
+    return this.#applying !== undefined || this.#failure !== undefined || this.#store.isReleased;
   }
 
   /** Set when applying has thrown. The store then holds part of a command, and must never be used again. */
@@ -166,6 +166,13 @@ export class Applier {
     store.scripts.onLog = previous.scripts.onLog;
     store.scripts.host = previous.scripts.host;
     store.state.definitions.replace(previous.state.definitions);
+  }
+
+  /** Frees the data ahead of `takeOver`. Nothing may be applied or read until then. */
+  releaseStore(): void {
+    this.abandonReplies();
+    this.#applying = undefined;
+    this.#store.release();
   }
 
   /** The digest of the applied slots, as this replica reports it. */

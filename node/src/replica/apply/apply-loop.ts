@@ -17,6 +17,8 @@ import type { Clock } from '../time/clock.ts';
 import type { PendingWrites } from '../writes/pending-writes.ts';
 import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
 
+type Snapshots = Pick<SnapshotKeeper, 'noteApplied' | 'delaysApplying' | 'keptBytesMax'>;
+
 export interface ApplyLoopOptions {
   readonly applier: Applier;
   readonly pendingWrites: PendingWrites;
@@ -38,7 +40,7 @@ export interface ApplyLoopOptions {
 export class ApplyLoop {
   readonly #core: Paxos;
   readonly #proposer: Pick<Proposer, 'noteApplied'>;
-  readonly #snapshots: Pick<SnapshotKeeper, 'noteApplied'>;
+  readonly #snapshots: Snapshots;
   readonly #options: ApplyLoopOptions;
   /** The current turn ends when the work counter or the clock reaches these values. */
   #endWork = 0;
@@ -51,7 +53,7 @@ export class ApplyLoop {
   constructor(
     core: Paxos,
     proposer: Pick<Proposer, 'noteApplied'>,
-    snapshots: Pick<SnapshotKeeper, 'noteApplied'>,
+    snapshots: Snapshots,
     options: ApplyLoopOptions,
   ) {
     this.#core = core;
@@ -66,14 +68,19 @@ export class ApplyLoop {
     return this.#options.applier.applied < chosen && window.bytes > this.#options.backlogBytesMax / 2;
   }
 
+  /** True while a snapshot keeps a full backlog from being applied. Further entries must be dropped then. */
+  get isBlocked(): boolean {
+    return this.#core.window.bytes > this.#options.backlogBytesMax && this.#snapshots.delaysApplying;
+  }
+
   /** Applies for one turn. Returns true if work remains for another turn. */
   run(): boolean {
     const { applier, applyWorkMax, backlogBytesMax, pacer, clock, observe, traceHook } = this.#options;
     if (traceHook !== undefined) traceHook(this.#core);
     const { store } = applier;
-    const isMoreKept = store.reclaimer.reclaim();
+    const isMoreKept = store.reclaimer.reclaim(this.#snapshots.keptBytesMax);
     const { chosen, window } = this.#core;
-    if (applier.applied === chosen) return isMoreKept;
+    if (applier.applied === chosen || this.#snapshots.delaysApplying) return isMoreKept;
     const startMs = clock.nowMs();
     const startWork = store.work.total;
     this.#endWork = startWork + (applyWorkMax ?? APPLY_WORK_MAX);

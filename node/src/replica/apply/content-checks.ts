@@ -122,7 +122,10 @@ export class ContentChecks {
 
   /** A slot that holds `kv.check` has just been applied completely. */
   begin(): void {
-    const snapshot = this.#replica.backups.openBackup();
+    const snapshot: OpenBackup | undefined = this.#replica.backups.openBackup(() => {
+      const index = this.#open.findIndex((check) => check.snapshot === snapshot);
+      this.#open.splice(index, 1);
+    });
     if (snapshot === undefined) return this.abandon('this replica belongs to no cluster');
     // A replica that is catching up meets many checks in a row. Keep the running one and the newest ones.
     if (this.#open.length === OPEN_CHECKS_MAX) this.#open.splice(1, 1)[0]?.snapshot.close();

@@ -9,6 +9,7 @@ import type { PeerStatus, ReplicaStatus } from '../replica-api.ts';
 import type { Clock } from '../time/clock.ts';
 import type { Drain } from './drain.ts';
 import type { ReadonlyLifecycle } from './lifecycle.ts';
+import { dataStatus } from './data-status.ts';
 import type { Readiness } from './readiness.ts';
 
 export interface StatusSources {
@@ -71,7 +72,7 @@ function statusOf(
     expiredKeys: store.storage.expiredKeys,
     expiringKeys: store.storage.records.expiring,
     meanDeadlineMs: () => store.storage.records.meanDeadlineMs,
-    data: { bytes: store.quota.usedBytes, ...store.state.growth },
+    data: dataStatus(store),
     scriptMemory: {
       budgetBytes: store.units.memoryBudgetBytes,
       affordableBytes: store.scripts.host.affordableBytes,

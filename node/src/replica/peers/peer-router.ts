@@ -11,6 +11,7 @@ import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
 import type { Applier } from '../apply/applier.ts';
+import type { ApplyLoop } from '../apply/apply-loop.ts';
 import type { FlowMonitor } from '../flow-monitor.ts';
 import type { DiskMonitor } from '../health/disk-monitor.ts';
 import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.ts';
@@ -20,18 +21,16 @@ import type { Replica } from '../replica.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 import type { LargeScripts } from '../writes/large-scripts.ts';
 import type { Proposer } from '../writes/proposer.ts';
-import type { ScriptBudget } from '../writes/script-budget.ts';
+import type { MemoryFigures, ScriptBudget } from '../writes/script-budget.ts';
 import type { CatchUpServer } from './catch-up-server.ts';
 import { messageText } from './message-text.ts';
 import type { PeerRegistry } from './peer-registry.ts';
 
 /** The fields of a peer's hello that the replica uses. */
-export interface PeerHello {
+export interface PeerHello extends MemoryFigures {
   readonly cluster: string | undefined;
   /** The highest cluster version that the peer supports. */
   readonly supports: number;
-  /** The largest script memory budget that the peer can afford, in bytes. */
-  readonly scriptMemory?: number | undefined;
 }
 
 export interface PeerRouterOptions {
@@ -40,6 +39,7 @@ export interface PeerRouterOptions {
   readonly connected: Set<ReplicaId>;
   readonly core: Pick<Paxos, 'applied'>;
   readonly applier: Pick<Applier, 'applied' | 'failure'>;
+  readonly applyLoop: Pick<ApplyLoop, 'isBlocked'>;
   readonly peerRegistry: PeerRegistry;
   readonly versionUpgrade: ClusterVersionUpgrade;
   readonly scriptBudget: ScriptBudget;
@@ -70,7 +70,7 @@ export class PeerRouter {
     const { peerRegistry, versionUpgrade, scriptBudget } = this.#options;
     if (hello.cluster !== undefined) peerRegistry.join(hello.cluster);
     versionUpgrade.note(peer, hello.supports);
-    scriptBudget.note(peer, hello.scriptMemory);
+    scriptBudget.note(peer, hello);
   }
 
   linkUp(peer: ReplicaId): void {
@@ -98,13 +98,14 @@ export class PeerRouter {
   }
 
   frame(peer: ReplicaId, bytes: Uint8Array): void {
-    const { applier, disk, observe } = this.#options;
+    const { applier, applyLoop, disk, observe } = this.#options;
     if (applier.failure !== undefined) return;
     try {
       const message = decodeMessage(bytes);
       observe({ kind: 'received', peer, bytes: bytes.length, text: () => messageText(message) });
       if (disk.mustDrop(message)) observe({ kind: 'droppedForDisk', peer });
-      else this.#route(peer, message);
+      // The leader sends a dropped entry again, or this replica fetches it.
+      else if (message.kind !== 'accept' || !applyLoop.isBlocked) this.#route(peer, message);
     } catch (error) {
       if (error instanceof NewerData) return this.#loop.retire({ kind: 'outdated', reason: error.message });
       if (!(error instanceof Corruption)) throw error;

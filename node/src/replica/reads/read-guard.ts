@@ -12,6 +12,8 @@ const INTERNAL_ERROR = new ErrorReply(
   "ERR this read failed because of an internal error: nothing was changed, and the server's log has the details",
 );
 
+const LOADING = new ErrorReply('LOADING this replica is loading a snapshot: try again later');
+
 export class ReadGuard {
   readonly #report: ReadFailed | undefined;
 
@@ -21,6 +23,7 @@ export class ReadGuard {
   }
 
   begin(store: Store, code: number, args: readonly string[], context: Context): Reply | PausedRead {
+    if (store.isReleased) return LOADING;
     try {
       const reply = store.executor.beginRead(code, args, context);
       if (reply instanceof PausedRead) reply.onError = (error) => this.#fail(code, args, error);

@@ -90,6 +90,7 @@ export class StaleReads {
       return new Failure('notDone', 'this replica has not caught up with a leader since it started');
     }
     const { store } = this.#applier;
+    if (store.isReleased) return new Failure('notDone', 'this replica is loading a snapshot');
     const reply = this.#guard.begin(store, code, args, { nowMs: this.#time.nowMs, random: this.#random() });
     return reply instanceof PausedRead ? handOver(reply, sink, token) : reply;
   }

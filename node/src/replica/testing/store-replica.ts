@@ -3,6 +3,7 @@
  */
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { FairQueue } from '../../flow/fair-queue.ts';
+import { dataStatus } from '../health/data-status.ts';
 import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
 import { Broker } from '../../pubsub/broker.ts';
@@ -108,7 +109,7 @@ export class StoreReplica implements ReplicaApi {
       expiredKeys: this.store.storage.expiredKeys,
       expiringKeys: this.store.storage.records.expiring,
       meanDeadlineMs: () => this.store.storage.records.meanDeadlineMs,
-      data: { bytes: this.store.quota.usedBytes, ...this.store.state.growth },
+      data: dataStatus(this.store),
       scriptMemory: { budgetBytes: this.store.units.memoryBudgetBytes, affordableBytes: 2 ** 30 },
       sessions: { open: this.store.state.sessions.size, evicted: this.store.state.sessions.evicted },
       digest: { slot: 11, value: this.store.state.digest.text },

@@ -1,25 +1,37 @@
 /**
- * Chooses the memory budget of scripts. Every replica states in its hello what it can afford. The leader
- * proposes the smallest of these figures in front of its next batch, so the scripts of that batch already run
- * under it.
+ * Chooses the limits that must fit every member: the memory budget of scripts and the safe quota. Every
+ * replica states in its hello what it can afford. The leader proposes the smallest figures in front of its
+ * next batch, so the commands of that batch already run under them.
  *
- * A figure counts for lowering the budget even after its link has gone down. Raising it needs a link to every
+ * A figure counts for lowering a limit even after its link has gone down. Raising it needs a link to every
  * member, because an absent member may be small, or may have been restarted with less memory.
  */
 import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import { SCRIPT_BUDGET_BYTES_DEFAULT, SCRIPT_BUDGET_BYTES_MAX } from '../../kv/scripts/limits.ts';
+import { encodeSafeQuota, loggedSafeQuota, type SafeQuota } from '../../kv/state/safe-quota.ts';
 import { loggedScriptMemory } from '../../kv/state/script-memory.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { Applier } from '../apply/applier.ts';
+import { chooseSafeQuota } from './safe-quota-choice.ts';
 import { leaderBundle } from './space-limit-proposer.ts';
 
 const MIB = 1024 * 1024;
 
+/** What a replica can afford, in bytes. Release 0.2.0 states neither figure. */
+export interface MemoryFigures {
+  /** The largest memory budget of scripts. */
+  readonly scriptMemory?: number | undefined;
+  /** The largest data size. */
+  readonly dataMemory?: number | undefined;
+}
+
 export interface ScriptBudgetOptions {
   readonly self: ReplicaId;
+  readonly own: MemoryFigures;
   readonly applier: Pick<Applier, 'store'>;
   readonly connected: ReadonlySet<ReplicaId>;
   readonly observe: Observer;
@@ -28,51 +40,67 @@ export interface ScriptBudgetOptions {
 export class ScriptBudget {
   readonly #core: Pick<Paxos, 'configurations'>;
   readonly #options: ScriptBudgetOptions;
-  readonly #affordable = new Map<ReplicaId, number>();
+  readonly #figures = new Map<ReplicaId, MemoryFigures>();
   /**
    * The last budget that the current leadership has proposed. Its batches apply in order, so this one will be
    * in force.
    */
   #proposedBytes: number | undefined;
+  #proposedQuota: SafeQuota | undefined;
   #reportedBytes: number | undefined;
+  #reportedQuota: SafeQuota | undefined;
 
   constructor(core: Pick<Paxos, 'configurations'>, options: ScriptBudgetOptions) {
     this.#core = core;
     this.#options = options;
-    this.#affordable.set(options.self, options.applier.store.scripts.host.affordableBytes);
+    this.#figures.set(options.self, options.own);
   }
 
-  /** Records the budget that a peer's hello says it can afford. Release 0.2.0 does not send one. */
-  note(peer: ReplicaId, bytes: number | undefined): void {
-    if (bytes === undefined) this.#affordable.delete(peer);
-    else this.#affordable.set(peer, bytes);
+  /** Records the figures in a peer's hello. */
+  note(peer: ReplicaId, { scriptMemory, dataMemory }: MemoryFigures): void {
+    this.#figures.set(peer, { scriptMemory, dataMemory });
   }
 
   affordableBy(peer: ReplicaId): number | undefined {
-    return this.#affordable.get(peer);
+    return this.#figures.get(peer)?.scriptMemory;
   }
 
   /** Resets the state for a new leadership. */
   begin(): void {
     this.#proposedBytes = undefined;
+    this.#proposedQuota = undefined;
   }
 
   /**
-   * True if a different budget should be proposed. Valid only on a leader that has applied its first batch.
+   * True if a different limit should be proposed. Valid only on a leader that has applied its first batch.
    */
   get isDue(): boolean {
-    return (
-      this.#core.configurations.version >= SINCE.scriptMemory && this.#wantedBytes !== this.#currentBytes
-    );
+    return this.#dueBudgetBytes() !== undefined || this.#dueQuota() !== undefined;
   }
 
+  /** Returns a bundle with the limits that are due. */
   bundle(): Uint8Array {
-    this.#proposedBytes = this.#wantedBytes;
-    return leaderBundle(INTERNAL.scriptMemory, [String(this.#proposedBytes)]);
+    const commands: QueuedCommand[] = [];
+    const bytes = this.#dueBudgetBytes();
+    if (bytes !== undefined) {
+      this.#proposedBytes = bytes;
+      commands.push({ code: INTERNAL.scriptMemory, args: [String(bytes)] });
+    }
+    const quota = this.#dueQuota();
+    if (quota !== undefined) {
+      this.#proposedQuota = quota;
+      commands.push({ code: INTERNAL.safeQuota, args: encodeSafeQuota(quota) });
+    }
+    return leaderBundle(commands);
   }
 
-  /** Warns once for each budget that is too large for this replica. */
+  /** Warns once about each agreed limit that does not protect this replica. */
   review(): void {
+    this.#reviewBudget();
+    this.#reviewQuota();
+  }
+
+  #reviewBudget(): void {
     const { store } = this.#options.applier;
     const bytes = store.units.memoryBudgetBytes;
     if (bytes === this.#reportedBytes || !this.#core.configurations.known) return;
@@ -87,21 +115,53 @@ export class ScriptBudget {
     this.#options.observe({ kind: 'notice', name: 'script-budget-too-large', text });
   }
 
-  get #currentBytes(): number | undefined {
-    return this.#proposedBytes ?? loggedScriptMemory(this.#options.applier.store.state);
+  #reviewQuota(): void {
+    const quota = loggedSafeQuota(this.#options.applier.store.state);
+    if (quota === undefined || quota.isEnforced || isSameQuota(quota, this.#reportedQuota)) return;
+    this.#reportedQuota = quota;
+    const text =
+      `the smallest member can safely hold ${mebibytesText(quota.bytes)} of data, but this is not enforced, because the cluster ` +
+      'had more than half of that, or a higher quota, when it was upgraded. Give the members more memory, or set a data quota of at most that size';
+    this.#options.observe({ kind: 'notice', name: 'safe-quota-not-enforced', text });
   }
 
-  get #wantedBytes(): number {
+  #dueBudgetBytes(): number | undefined {
+    if (this.#core.configurations.version < SINCE.scriptMemory) return undefined;
+    const current = this.#proposedBytes ?? loggedScriptMemory(this.#options.applier.store.state);
+    const smallest = this.#smallest('scriptMemory', current, SCRIPT_BUDGET_BYTES_DEFAULT);
+    const bytes = Math.min(smallest, SCRIPT_BUDGET_BYTES_MAX);
+    return bytes === current ? undefined : bytes;
+  }
+
+  #dueQuota(): SafeQuota | undefined {
+    if (this.#core.configurations.version < SINCE.safeQuota) return undefined;
+    const { state, quota } = this.#options.applier.store;
+    const current = this.#proposedQuota ?? loggedSafeQuota(state);
+    const bytes = this.#smallest('dataMemory', current?.bytes, Infinity);
+    if (bytes === Infinity) return undefined;
+    const wanted = chooseSafeQuota(bytes, current, {
+      isNew: state.revision === 0,
+      usedBytes: quota.usedBytes,
+      configuredBytes: state.growth.quotaBytes,
+    });
+    return isSameQuota(wanted, current) ? undefined : wanted;
+  }
+
+  /** `unknownBytes` stands in for a member that has stated nothing, as long as the log has set no limit. */
+  #smallest(figure: keyof MemoryFigures, currentBytes: number | undefined, unknownBytes: number): number {
     const { self, connected } = this.#options;
-    const current = this.#currentBytes;
-    let bytes = SCRIPT_BUDGET_BYTES_MAX;
+    let bytes = Infinity;
     for (const { id } of this.#core.configurations.latest?.members ?? []) {
-      const affordable = this.#affordable.get(id) ?? current ?? SCRIPT_BUDGET_BYTES_DEFAULT;
+      const affordable = this.#figures.get(id)?.[figure] ?? currentBytes ?? unknownBytes;
       const isPresent = id === self || connected.has(id);
-      bytes = Math.min(bytes, affordable, isPresent ? affordable : (current ?? affordable));
+      bytes = Math.min(bytes, affordable, isPresent ? affordable : (currentBytes ?? affordable));
     }
     return bytes;
   }
+}
+
+function isSameQuota(one: SafeQuota, other: SafeQuota | undefined): boolean {
+  return one.bytes === other?.bytes && one.isEnforced === other.isEnforced;
 }
 
 export function mebibytesText(bytes: number): string {

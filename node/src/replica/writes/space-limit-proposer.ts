@@ -7,6 +7,7 @@ import { BundleWriter } from '../../codec/command-batch.ts';
 import { encodeGrowth, type GrowthBounds } from '../../kv/state/space-limits.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { keyOfOnce } from '../../kv/wrappers/session-command.ts';
+import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
 import type { Slot } from '../../paxos/ballot.ts';
@@ -15,10 +16,10 @@ import { Failure } from '../replica-api.ts';
 /** The process number of the leader's own bundles. No client waits for their replies. */
 const NO_PROCESS = 0;
 
-/** Encodes a bundle with one command that the leader itself issues. */
-export function leaderBundle(code: number, args: readonly string[]): Uint8Array {
+/** Encodes a bundle with commands that the leader itself issues. */
+export function leaderBundle(commands: readonly QueuedCommand[]): Uint8Array {
   const writer = new BundleWriter(NO_PROCESS);
-  writer.add(code, args);
+  for (const { code, args } of commands) writer.add(code, args);
   return writer.seal(0);
 }
 
@@ -47,7 +48,7 @@ export class SpaceLimitProposer {
   /** Returns the bundle for the batch in `slot`. */
   bundle(slot: Slot, current: GrowthBounds, diskFull: boolean): Uint8Array {
     this.#slot = slot;
-    return leaderBundle(INTERNAL.growth, encodeGrowth(this.#wanted(current, diskFull)));
+    return leaderBundle([{ code: INTERNAL.growth, args: encodeGrowth(this.#wanted(current, diskFull)) }]);
   }
 
   #wanted(current: GrowthBounds, diskFull: boolean): GrowthBounds {

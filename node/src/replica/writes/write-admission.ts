@@ -1,13 +1,14 @@
 /**
  * Decides whether and when a write enters the queue for the log. A write passes these checks in order:
  *
- *     shutdown ──► version gate ──► blocking commands ──► quota and disk space ──► PendingWrites
+ *     shutdown ──► version gate ──► blocking commands ──► quota, disk and memory ──► PendingWrites
  *
  * A large write goes to the `Uploader` instead, whose pieces take the last two steps.
  */
 import { commandByCode } from '../../kv/execution/registry.ts';
 import { WHOLE_REQUEST_BYTES_MAX } from '../../kv/limits.ts';
 import { encodedBytes } from '../../kv/wrappers/uploaded-request.ts';
+import type { MemoryPressure } from '../../memory/pressure.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ErrorReply } from '../../redis/reply.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
@@ -22,6 +23,7 @@ import { Failure, type ReplySink } from '../replica-api.ts';
 import type { Clock } from '../time/clock.ts';
 import type { Turn } from '../turn.ts';
 import type { PendingWrites } from './pending-writes.ts';
+import { pressureRefusal } from './pressure-refusal.ts';
 import { growthRefusal } from './space-limit-proposer.ts';
 import { Uploader } from './uploader.ts';
 import { VersionGate } from './version-gate.ts';
@@ -37,6 +39,7 @@ export interface WriteAdmissionOptions {
   readonly versionUpgrade: Pick<ClusterVersionUpgrade, 'hasMemberBelow'>;
   readonly drain: Pick<Drain, 'refusesRequests'>;
   readonly lifecycle: ReadonlyLifecycle;
+  readonly memoryPressure: MemoryPressure;
   readonly wake: Turn['wake'];
 }
 
@@ -101,10 +104,11 @@ export class WriteAdmission {
   };
 
   #refusalOf(code: number, args: readonly string[]): ErrorReply | Failure | undefined {
-    const { lifecycle, core, applier, pendingWrites } = this.#options;
+    const { lifecycle, core, applier, pendingWrites, memoryPressure } = this.#options;
     if (lifecycle.isClosed) return new Failure('notDone', lifecycle.refusalReason);
     const isCaughtUp = core.role === 'leader' && applier.applied === core.chosen;
     const isSizeCurrent = isCaughtUp && !pendingWrites.mayShrink;
-    return growthRefusal(applier.store, isSizeCurrent, code, args);
+    const refusal = growthRefusal(applier.store, isSizeCurrent, code, args);
+    return refusal ?? (memoryPressure.isCritical ? pressureRefusal(code, args) : undefined);
   }
 }

@@ -100,6 +100,8 @@ function memoryFields(server: ServerContext, status: ReplicaStatus): Fields {
     used_memory_dataset: status.data.bytes,
     maxmemory: status.data.quotaBytes,
     maxmemory_human: megabytes(status.data.quotaBytes),
+    data_quota_configured: status.data.configuredQuotaBytes,
+    data_quota_safe: status.data.safeQuotaBytes,
     mem_fragmentation_ratio: (usage.rss / used).toFixed(2),
     mem_clients_normal: server.memory.bytes,
     number_of_cached_scripts: definitions.all('script').size + definitions.all('evaluated').size,

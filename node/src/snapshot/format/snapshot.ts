@@ -256,6 +256,11 @@ export class SnapshotReader {
     return this.#verifier.ended;
   }
 
+  /** It can verify the rest of the snapshot after this reader and its store have been discarded. */
+  get verifier(): SnapshotVerifier {
+    return this.#verifier;
+  }
+
   /** As `SnapshotVerifier.push`. */
   push(bytes: Uint8Array): void {
     this.#verifier.push(bytes);

@@ -107,9 +107,9 @@ export class PageHistory {
   }
 
   /** Frees up to `copiesMax` copies that no open moment needs. Returns whether more remain. */
-  reclaim(copiesMax: number): boolean {
+  reclaim(copiesMax: number, bytesMax = KEPT_PAGE_BYTES_MAX): boolean {
     const oldest = this.#open[0];
-    if (this.#bytes > KEPT_PAGE_BYTES_MAX && this.#unused === undefined && oldest !== this.#beforeWrite) {
+    if (this.#bytes > bytesMax && this.#unused === undefined && oldest !== this.#beforeWrite) {
       this.#open.splice(0, this.#open.lastIndexOf(oldest as number) + 1);
     }
     for (let left = copiesMax; left > 0; left -= 1) {

@@ -3,6 +3,7 @@ import { OK } from '../../../redis/reply.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { storeCommand } from '../../scope/store-scope.ts';
+import { setSafeQuota } from '../../state/safe-quota.ts';
 import { setScriptMemory } from '../../state/script-memory.ts';
 import { decodeGrowth } from '../../state/space-limits.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
@@ -35,6 +36,18 @@ export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
     flags: ['write'],
     run(store, args) {
       store.state.growth = decodeGrowth(args);
+      return OK;
+    },
+  }),
+  storeCommand({
+    syntax: 'kv.safequota bytes is-enforced',
+    summary: 'Set the data size that the smallest member can hold',
+    group: 'internal',
+    code: INTERNAL.safeQuota,
+    since: 4,
+    flags: ['write'],
+    run(store, args) {
+      setSafeQuota(store.state, args);
       return OK;
     },
   }),

@@ -23,15 +23,29 @@ export class MemoryReclaimer {
     this.#quota = quota;
   }
 
-  /** Does one step, and returns whether more remains to be done. */
-  reclaim(): boolean {
+  /**
+   * The memory of all records, including the copies for open views and the flushed records that they keep.
+   */
+  get takenBytes(): number {
+    const { records, openViews } = this.#storage;
+    let bytes = 0;
+    for (const each of new Set([records, ...openViews.map((view) => view.records)]))
+      bytes += each.heap.capacityBytes + each.indexBytes;
+    return bytes;
+  }
+
+  /**
+   * Does one step, and returns whether more remains to be done. The oldest long reads fail once the pages
+   * that are kept for them exceed `keptBytesMax`.
+   */
+  reclaim(keptBytesMax?: number): boolean {
     const { records, openViews, closedViews } = this.#storage;
     const view = closedViews[0];
     if (view !== undefined && !view.reclaim(RECLAIMED_PER_TURN)) closedViews.shift();
     records.byKey.reclaim(RECLAIMED_PER_TURN);
     const mayRemove = openViews.length === 0;
     if (mayRemove) records.removeAbandoned(RECLAIMED_PER_TURN);
-    const hasCopies = records.pageHistory.reclaim(RECLAIMED_PER_TURN);
+    const hasCopies = records.pageHistory.reclaim(RECLAIMED_PER_TURN, keptBytesMax);
     const hasGarbage =
       hasCopies || (mayRemove && records.hasAbandoned) || closedViews.length > 0 || records.byKey.hasGarbage;
     const holdsOnlyData = mayRemove && !hasGarbage;

@@ -1,0 +1,42 @@
+/**
+ * The settings of Node.js and of the C library with which a replica stays within its memory budget. Both read
+ * them only when the process starts, so the launchers have to make them. A setting of the user is kept.
+ */
+import { totalmem } from 'node:os';
+
+const MIB = 1024 * 1024;
+
+/**
+ * By default, glibc raises these thresholds as large buffers are freed, and then keeps the memory of such
+ * buffers for ever. With fixed thresholds it returns that memory, so that the resident size shows what is
+ * used.
+ */
+export const ALLOCATOR_SETTINGS = {
+  MALLOC_MMAP_THRESHOLD_: String(MIB / 4),
+  MALLOC_TRIM_THRESHOLD_: String(4 * MIB),
+};
+
+/** Replaces the process if a setting is missing. It keeps its id, so signals need no forwarding. */
+export function applyRuntimeSettings() {
+  const given = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
+  const flags = [];
+  if (!/--max.old.space.size/.test(given)) flags.push('--max-old-space-size-percentage=75');
+  if (!/--max.semi.space.size/.test(given)) flags.push(`--max-semi-space-size=${semiSpaceMebibytes()}`);
+  if (flags.length === 0 && Object.keys(ALLOCATOR_SETTINGS).every((name) => name in process.env)) return;
+  const args = [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)];
+  process.execve(process.execPath, args, { ...ALLOCATOR_SETTINGS, ...process.env });
+}
+
+/** The young generation takes up to three times this. Only requests live there, so more gains nothing. */
+function semiSpaceMebibytes() {
+  const limitBytes = Math.min(process.constrainedMemory() || Infinity, totalmem(), optionBytes());
+  return limitBytes >= 1024 * MIB ? 16 : limitBytes >= 512 * MIB ? 8 : 4;
+}
+
+/** Reads `--memory-limit`. The replica itself reports a value that is not valid. */
+function optionBytes() {
+  const [, amount, prefix, binary] =
+    /--memory-limit[= ](\d+)(?:([KMG])(i?)B)?/.exec(process.argv.join(' ')) ?? [];
+  if (amount === undefined) return Infinity;
+  return Number(amount) * (binary ? 1024 : 1000) ** (prefix === undefined ? 0 : 'KMG'.indexOf(prefix) + 1);
+}

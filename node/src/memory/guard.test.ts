@@ -1,0 +1,84 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { memoryBudget } from './budget.ts';
+import { MemoryGuard } from './guard.ts';
+import { garbageCollector, residentMemoryMeter } from './process-memory.ts';
+
+const MIB = 2 ** 20;
+
+/** A process with a limit of 256 MiB. All sizes are in MiB. */
+class Process {
+  live = 100;
+  garbage = 0;
+  collections = 0;
+  collectionMs = 10;
+  nowMs = 0;
+  readonly levels: string[] = [];
+  readonly guard = new MemoryGuard(memoryBudget({ memoryBytes: 256 * MIB }), {
+    residentBytes: () => (this.live + this.garbage) * MIB,
+    collect: () => {
+      this.garbage = 0;
+      this.collections += 1;
+      this.nowMs += this.collectionMs;
+    },
+    nowMs: () => this.nowMs,
+    onChange: (level) => this.levels.push(level),
+  });
+
+  run(ms: number, eachTick = (): void => undefined): void {
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs; this.nowMs += 10) {
+      eachTick();
+      this.guard.review();
+    }
+  }
+}
+
+test('an idle process with free memory is left alone', () => {
+  const process = new Process();
+  process.run(60_000);
+  assert.deepEqual([process.collections, process.levels], [0, []]);
+});
+
+test('garbage never fills the memory, and causes no pressure', () => {
+  const process = new Process();
+  process.run(10_000, () => {
+    process.garbage += 5;
+    assert.ok(process.live + process.garbage < 200);
+  });
+  process.run(10, () => (process.garbage = 150));
+  assert.deepEqual(process.levels, []);
+});
+
+test('as live memory grows, writers are slowed down before growth is refused', () => {
+  const process = new Process();
+  process.run(1400, () => (process.live += 1));
+  process.run(500, () => (process.live = 240));
+  assert.deepEqual(process.levels, ['high', 'critical']);
+  assert.ok(process.guard.isHigh && process.guard.isCritical);
+});
+
+test('the pressure ends after a deletion, although an idle process collects nothing by itself', () => {
+  const process = new Process();
+  process.live = 240;
+  process.run(1000);
+  [process.live, process.garbage] = [100, 140];
+  process.run(1000);
+  assert.ok(!process.guard.isHigh && !process.guard.isCritical);
+});
+
+test('collections that free nothing take a small share of the time', () => {
+  const process = new Process();
+  [process.live, process.collectionMs] = [240, 300];
+  process.run(60_000);
+  assert.ok(process.collections * 300 < 60_000 / 8);
+});
+
+test('the meter sees memory that is written, and the collector frees objects', async () => {
+  const measure = residentMemoryMeter();
+  const before = measure();
+  const buffer = new WeakRef(Buffer.alloc(64 * MIB, 1));
+  assert.ok(measure() - before > 48 * MIB);
+  await new Promise(setImmediate);
+  garbageCollector()();
+  assert.equal(buffer.deref(), undefined);
+});

@@ -1,0 +1,106 @@
+/**
+ * Watches the real memory of the process, which can run ahead of the budget's accounts because of garbage and
+ * fragmentation. V8 does not know the limit of a container, and would let garbage fill it. As memory runs
+ * short, the guard collects garbage ever more often, then reports pressure:
+ *
+ *     collect ──► high: writers slow down ──► critical: growth is refused before it is proposed
+ */
+import type { MemoryBudget } from './budget.ts';
+import type { MemoryPressure } from './pressure.ts';
+
+const MIB = 1024 * 1024;
+/** A cgroup is also charged for the code that runs, for socket buffers and for unwritten pages of files. */
+const KERNEL_BYTES = 16 * MIB;
+/** The pressure is high while the free memory is less than this many times the memory of one command. */
+const HIGH_COMMANDS = 1.25;
+const CRITICAL_COMMANDS = 0.5;
+/** Garbage may take this share of the memory that was free after the last collection. */
+const GARBAGE_SHARE = 1 / 4;
+const GARBAGE_BYTES_MIN = 4 * MIB;
+/** Under pressure, memory that deletions have freed is collected after this time at the latest. */
+const PRESSURE_COLLECTION_MS = 500;
+/** Those collections take at most this share of the time, however large the heap is. */
+const PRESSURE_COLLECTION_SHARE = 1 / 10;
+/** V8 frees buffers on another thread, so the effect of a collection shows only after this time. */
+const SWEEPING_MS = 20;
+/** Measuring takes a few microseconds. A replica allocates a few MiB in this time at most. */
+const MEASUREMENT_INTERVAL_MS = 2;
+
+export type PressureLevel = 'normal' | 'high' | 'critical';
+
+export interface MemoryGuardOptions {
+  /** The memory of the process that the kernel cannot reclaim. */
+  readonly residentBytes: () => number;
+  /** Runs a full garbage collection. */
+  readonly collect: () => void;
+  readonly nowMs: () => number;
+  readonly onChange: (level: PressureLevel, residentBytes: number) => void;
+}
+
+export class MemoryGuard implements MemoryPressure {
+  readonly #options: MemoryGuardOptions;
+  readonly #usableBytes: number;
+  readonly #highBytes: number;
+  readonly #criticalBytes: number;
+  #level: PressureLevel = 'normal';
+  /** The lowest resident memory since the last collection. Anything above it may be garbage. */
+  #lowestBytes = Infinity;
+  #nextMeasurementMs = -Infinity;
+  #nextPressureCollectionMs = -Infinity;
+  /** The time from which critical memory cannot be blamed on garbage. Undefined while it is not critical. */
+  #criticalFromMs: number | undefined;
+
+  constructor({ limitBytes, commandBytes }: MemoryBudget, options: MemoryGuardOptions) {
+    this.#options = options;
+    this.#usableBytes = limitBytes - KERNEL_BYTES;
+    this.#highBytes = this.#usableBytes - HIGH_COMMANDS * commandBytes;
+    this.#criticalBytes = this.#usableBytes - CRITICAL_COMMANDS * commandBytes;
+  }
+
+  get level(): PressureLevel {
+    return this.#level;
+  }
+
+  get isHigh(): boolean {
+    return this.#level !== 'normal';
+  }
+
+  get isCritical(): boolean {
+    return this.#level === 'critical';
+  }
+
+  /** Measures the memory, unless it has just been measured. Call this between any two pieces of work. */
+  readonly review = (): void => {
+    const { nowMs, residentBytes } = this.#options;
+    if (nowMs() < this.#nextMeasurementMs) return;
+    let bytes = residentBytes();
+    const becomesCritical = bytes > this.#criticalBytes && this.#criticalFromMs === undefined;
+    if (becomesCritical || this.#isCollectionDue(bytes)) bytes = this.#collect();
+    this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
+    this.#nextMeasurementMs = nowMs() + MEASUREMENT_INTERVAL_MS;
+    if (bytes <= this.#criticalBytes) this.#criticalFromMs = undefined;
+    else this.#criticalFromMs ??= nowMs() + SWEEPING_MS;
+    const isCritical = nowMs() >= (this.#criticalFromMs ?? Infinity);
+    const level = isCritical ? 'critical' : bytes > this.#highBytes ? 'high' : 'normal';
+    if (level === this.#level) return;
+    this.#level = level;
+    this.#options.onChange(level, bytes);
+  };
+
+  #isCollectionDue(bytes: number): boolean {
+    if (bytes > this.#highBytes && this.#options.nowMs() >= this.#nextPressureCollectionMs) return true;
+    const freeBytes = this.#usableBytes - this.#lowestBytes;
+    return bytes - this.#lowestBytes > Math.max(GARBAGE_BYTES_MIN, freeBytes * GARBAGE_SHARE);
+  }
+
+  /** Returns the resident memory afterwards. */
+  #collect(): number {
+    const { collect, nowMs, residentBytes } = this.#options;
+    const startMs = nowMs();
+    collect();
+    const pauseMs = Math.max(PRESSURE_COLLECTION_MS, (nowMs() - startMs) / PRESSURE_COLLECTION_SHARE);
+    this.#nextPressureCollectionMs = nowMs() + pauseMs;
+    this.#lowestBytes = residentBytes();
+    return this.#lowestBytes;
+  }
+}

@@ -1,0 +1,14 @@
+/** Reports the size of the data and the limits on its growth. */
+import { effectiveQuotaBytes, loggedSafeQuota } from '../../kv/state/safe-quota.ts';
+import type { Store } from '../../kv/store.ts';
+import type { DataStatus } from '../replica-api.ts';
+
+export function dataStatus({ state, quota }: Store): DataStatus {
+  return {
+    bytes: quota.usedBytes,
+    quotaBytes: effectiveQuotaBytes(state),
+    configuredQuotaBytes: state.growth.quotaBytes,
+    safeQuotaBytes: loggedSafeQuota(state)?.bytes ?? 0,
+    diskFull: state.growth.diskFull,
+  };
+}

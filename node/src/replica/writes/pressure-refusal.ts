@@ -1,0 +1,21 @@
+/**
+ * Refuses growth while this replica's real memory is nearly used up, which the quota alone does not rule out.
+ * The write has not been proposed, so the other replicas need not agree.
+ */
+import { commandByCode, growsData } from '../../kv/execution/registry.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
+import { ErrorReply } from '../../redis/reply.ts';
+import { Failure } from '../replica-api.ts';
+
+/** It begins like the refusal of Redis, which some clients look for. */
+const LOW_ON_MEMORY = new ErrorReply(
+  "OOM command not allowed when used memory > 'maxmemory'. This replica is low on memory: try again later",
+);
+
+/** Returns undefined for a command that cannot make the data larger. */
+export function pressureRefusal(code: number, args: readonly string[]): ErrorReply | Failure | undefined {
+  const command = commandByCode(code);
+  if (command === undefined || !growsData(command, args)) return undefined;
+  // An earlier attempt may have been executed, and only the log can tell. So the client must try again.
+  return code === INTERNAL.once ? new Failure('notDone', 'this replica is low on memory') : LOW_ON_MEMORY;
+}

@@ -1,0 +1,73 @@
+/**
+ * Proves that clients cannot get a replica OOM-killed, under real cgroup limits.
+ *
+ *     npm run test:memory                       at 256, 512 and 2048 MiB
+ *     npm run test:memory -- 256 --seconds=5    at one limit, with shorter phases of load
+ */
+import { rmSync } from 'node:fs';
+import { after, test } from 'node:test';
+import { parseArgs } from 'node:util';
+import { CgroupUnavailable, MemoryCgroup } from './testing/cgroup.ts';
+import { buildProgram, LimitedCluster } from './testing/limited-cluster.ts';
+import { Trial } from './testing/trial.ts';
+
+const MIB = 1024 * 1024;
+const LIMITS_MIB = [256, 512, 2048];
+
+const { values, positionals } = parseArgs({
+  options: { seconds: { type: 'string', default: '30' } },
+  allowPositionals: true,
+});
+const limits = positionals.length === 0 ? LIMITS_MIB : positionals.map(Number);
+const loadMs = Number(values.seconds) * 1000;
+if (![...limits, loadMs].every((number) => number > 0))
+  throw new Error('The limits, in MiB, and --seconds must be positive numbers.');
+
+function reasonToSkip(): string | false {
+  try {
+    new MemoryCgroup(`paxoskv-${process.pid}`, 256 * MIB).remove();
+    return false;
+  } catch (error) {
+    if (!(error instanceof CgroupUnavailable)) throw error;
+    return `SKIPPED, nothing was tested: ${error.message}`;
+  }
+}
+
+const skip = reasonToSkip();
+let program: string | undefined;
+let running: LimitedCluster | undefined;
+
+/** A cgroup would outlive this process. */
+async function cleanUp(): Promise<void> {
+  await running?.end();
+  if (program !== undefined) rmSync(program, { recursive: true, force: true });
+}
+after(cleanUp);
+for (const signal of ['SIGINT', 'SIGTERM'] as const)
+  process.on(signal, () => void cleanUp().finally(() => process.exit(1)));
+
+for (const limit of limits) {
+  test(`no replica is killed under a memory limit of ${limit} MiB`, { skip }, async (t) => {
+    program ??= buildProgram();
+    const cluster = new LimitedCluster();
+    running = cluster;
+    t.after(() => cluster.end());
+    await cluster.start(program, limit * MIB);
+    const startMs = performance.now();
+    const report = (text: string): void => {
+      const peaks = cluster.replicas.map(({ peakBytes }) => Math.round(peakBytes / MIB)).join(', ');
+      const seconds = Math.round((performance.now() - startMs) / 1000);
+      console.log(`${limit} MiB, after ${seconds} s, with peaks of ${peaks} MiB: ${text}`);
+    };
+    const trial = new Trial(cluster, report);
+    try {
+      await trial.run(loadMs);
+    } finally {
+      report('the clients got these replies');
+      for (const [outcome, count] of [...trial.outcomes].toSorted(([a], [b]) => a.localeCompare(b)))
+        console.log(`${String(count).padStart(10)}  ${outcome}`);
+      // A kill explains any other failure.
+      cluster.assertAlive();
+    }
+  });
+}

@@ -1,0 +1,77 @@
+/**
+ * Memory cgroups of version 1 or 2, created below the group of this process. No existing group is changed.
+ */
+import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+
+const ROOT = '/sys/fs/cgroup';
+
+const FILES = {
+  1: { limit: 'memory.limit_in_bytes', swap: 'memory.memsw.limit_in_bytes', events: 'memory.oom_control' },
+  2: { limit: 'memory.max', swap: 'memory.swap.max', events: 'memory.events' },
+} as const;
+
+export class CgroupUnavailable extends Error {}
+
+export class MemoryCgroup {
+  readonly #directory: string;
+  readonly #version: 1 | 2;
+
+  /** @throws {CgroupUnavailable} */
+  constructor(name: string, limitBytes: number) {
+    const { directory, version } = ownGroup();
+    this.#directory = path.join(directory, name);
+    this.#version = version;
+    try {
+      mkdirSync(this.#directory);
+    } catch (cause) {
+      throw new CgroupUnavailable(`cannot create a cgroup: ${(cause as Error).message}`, { cause });
+    }
+    const files = FILES[version];
+    if (!existsSync(this.#file(files.limit))) {
+      this.remove();
+      throw new CgroupUnavailable(`the memory controller is not enabled for the groups below ${directory}`);
+    }
+    writeFileSync(this.#file(files.limit), String(limitBytes));
+    // Swap would hide an excess. Version 1 limits memory and swap together.
+    if (existsSync(this.#file(files.swap)))
+      writeFileSync(this.#file(files.swap), String(version === 1 ? limitBytes : 0));
+  }
+
+  /** Returns a command that runs `command` in this group from its first instruction on. */
+  enclose(command: readonly string[]): string[] {
+    return ['sh', '-c', 'echo $$ > "$0" && exec "$@"', this.#file('cgroup.procs'), ...command];
+  }
+
+  /** The memory that the kernel cannot reclaim by dropping pages of files. */
+  get anonymousBytes(): number {
+    return this.#figure('memory.stat', this.#version === 1 ? 'rss' : 'anon');
+  }
+
+  get kills(): number {
+    return this.#figure(FILES[this.#version].events, 'oom_kill');
+  }
+
+  /** Its processes must have ended. */
+  remove(): void {
+    rmdirSync(this.#directory);
+  }
+
+  #figure(file: string, name: string): number {
+    return Number(new RegExp(`^${name} (\\d+)$`, 'm').exec(readFileSync(this.#file(file), 'utf8'))?.[1] ?? 0);
+  }
+
+  #file(name: string): string {
+    return path.join(this.#directory, name);
+  }
+}
+
+function ownGroup(): { directory: string; version: 1 | 2 } {
+  const groups = existsSync('/proc/self/cgroup') ? readFileSync('/proc/self/cgroup', 'utf8') : '';
+  const first = /^\d+:memory:(.*)$/m.exec(groups)?.[1];
+  if (first !== undefined) return { directory: path.join(ROOT, 'memory', first), version: 1 };
+  const second = /^0::(.*)$/m.exec(groups)?.[1];
+  if (second !== undefined && existsSync(path.join(ROOT, 'cgroup.controllers')))
+    return { directory: path.join(ROOT, second), version: 2 };
+  throw new CgroupUnavailable('this system has no memory cgroups');
+}

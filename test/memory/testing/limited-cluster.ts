@@ -1,0 +1,97 @@
+/** Three replicas, started as the image starts them, each in a memory cgroup of its own. */
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { freePortBase } from '../../../node/local/free-ports.ts';
+import { addressesOf } from '../../../node/local/options.ts';
+import type { Addresses } from '../../../node/src/paxos/configuration.ts';
+import { MemoryCgroup } from './cgroup.ts';
+
+const ROOT = path.join(import.meta.dirname, '../../..');
+const REPLICAS = 3;
+const SAMPLE_MS = 20;
+
+/** Lays the program out as in the image, without the memory that stripping types at startup would take. */
+export function buildProgram(): string {
+  const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-program-'));
+  for (const part of ['src', 'console']) {
+    const [from, to] = [path.join(ROOT, 'node', part), path.join(directory, 'dist', part)];
+    execFileSync(process.execPath, ['--no-warnings', path.join(ROOT, 'scripts/strip-types.ts'), from, to]);
+  }
+  for (const file of ['node/bin', 'package.json'])
+    cpSync(path.join(ROOT, file), path.join(directory, file), { recursive: true });
+  symlinkSync(path.join(ROOT, 'node_modules'), path.join(directory, 'node_modules'));
+  return directory;
+}
+
+export interface LimitedReplica {
+  readonly addresses: Addresses;
+  readonly group: MemoryCgroup;
+  readonly child: ChildProcess;
+  readonly lines: string[];
+  peakBytes: number;
+}
+
+export class LimitedCluster {
+  readonly replicas: LimitedReplica[] = [];
+  readonly #directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-memory-'));
+  readonly #sampler = setInterval(() => {
+    for (const replica of this.replicas)
+      replica.peakBytes = Math.max(replica.peakBytes, replica.group.anonymousBytes);
+  }, SAMPLE_MS);
+
+  /** The caller must call `end`, also if this throws. */
+  async start(program: string, limitBytes: number): Promise<void> {
+    const portBase = await freePortBase(REPLICAS);
+    const all = Array.from({ length: REPLICAS }, (_, index) => addressesOf(portBase, index));
+    for (const [index, addresses] of all.entries()) {
+      const group = new MemoryCgroup(`paxoskv-${process.pid}-${index}`, limitBytes);
+      const [shell = '', ...args] = group.enclose([
+        process.execPath,
+        path.join(program, 'node/bin/container.mjs'),
+        `--dir=${path.join(this.#directory, String(index))}`,
+        `--redis-port=${addresses.redisPort}`,
+        `--cluster-port=${addresses.clusterPort}`,
+        `--peer-port=${addresses.peerPort}`,
+        `--http-port=${addresses.httpPort}`,
+        `--admin-port=${addresses.adminPort}`,
+        `--peers=${all.map(({ host, peerPort }) => `${host}:${peerPort}`).join(',')}`,
+        '--log-format=json',
+        '--exit-with-parent',
+      ]);
+      const child = spawn(shell, args);
+      const lines: string[] = [];
+      for (const input of [child.stdout, child.stderr])
+        createInterface({ input }).on('line', (line) => lines.push(line));
+      this.replicas.push({ addresses, group, child, lines, peakBytes: 0 });
+    }
+  }
+
+  /** Throws if a replica has ended. */
+  assertAlive(): void {
+    for (const [index, { child, group, lines }] of this.replicas.entries()) {
+      if (!hasEnded(child)) continue;
+      const how = group.kills > 0 ? 'was OOM-killed' : `ended with ${child.signalCode ?? child.exitCode}`;
+      throw new Error(`replica ${index} ${how}. Its last lines:\n${lines.slice(-6).join('\n')}`);
+    }
+  }
+
+  async end(): Promise<void> {
+    clearInterval(this.#sampler);
+    for (const { child, group } of this.replicas.splice(0)) {
+      if (!hasEnded(child)) {
+        child.kill('SIGKILL');
+        await once(child, 'exit');
+      }
+      group.remove();
+    }
+    rmSync(this.#directory, { recursive: true, force: true });
+  }
+}
+
+function hasEnded(child: ChildProcess): boolean {
+  return child.exitCode !== null || child.signalCode !== null;
+}
