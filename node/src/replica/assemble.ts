@@ -208,6 +208,7 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
       drain,
       lifecycle,
       memoryPressure: options.memoryPressure,
+      queue: flow.writes,
       wake,
     }),
     scriptBudget,

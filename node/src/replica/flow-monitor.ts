@@ -9,7 +9,10 @@ import type { Outbox } from './peers/outbox.ts';
 import type { Clock } from './time/clock.ts';
 
 export interface FlowMonitorOptions {
-  readonly core: Pick<Paxos, 'role' | 'leader' | 'leadership' | 'chosen' | 'lastHeard' | 'configurations'>;
+  readonly core: Pick<
+    Paxos,
+    'role' | 'leader' | 'leadership' | 'chosen' | 'lastHeard' | 'configurations' | 'waitsForBusyPeer'
+  >;
   readonly pendingWrites: { readonly count: number };
   readonly pendingReads: { readonly count: number };
   readonly proposer: { readonly forwardedCount: number };
@@ -73,7 +76,7 @@ export class FlowMonitor {
     const { core, applier } = this.#options;
     const hasAdvanced = applier.applied > this.#appliedAtReview || applier.isWithinSlot;
     this.#appliedAtReview = applier.applied;
-    this.#flow.stalls.review(nowMs, core.leader !== undefined && hasAdvanced);
+    this.#flow.stalls.review(nowMs, core.waitsForBusyPeer || (core.leader !== undefined && hasAdvanced));
   }
 
   endTurn(): void {

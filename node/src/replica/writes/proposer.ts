@@ -264,7 +264,9 @@ export class Proposer {
     if (leader === undefined || !sameBallot(this.#applier.epoch, ballot)) return;
     const nowMs = this.#options.clock.nowMs();
     const oldest = this.#pendingWrites.firstSubmitted(ballot);
-    if (oldest !== undefined && nowMs - oldest.sentAtMs >= FORWARD_REPEAT_MS) this.resend();
+    const isOverdue = oldest !== undefined && nowMs - oldest.sentAtMs >= FORWARD_REPEAT_MS;
+    // A busy leader reads nothing, so copies would only fill the link.
+    if (isOverdue && !this.#core.waitsForBusyPeer) this.resend();
     if (!this.#pendingWrites.hasUnsubmitted || this.#pendingWrites.submittedBytes > FORWARDED_BYTES_MAX)
       return;
     const bundles = this.#pendingWrites.submit(ballot, BATCH_BYTES_MAX, nowMs);

@@ -29,6 +29,8 @@ export interface UploaderOptions {
   readonly self: number;
   readonly incarnation: number;
   readonly write: ReplicaApi['write'];
+  /** Asks flow control before each piece. After a refusal, it calls `work` when it is the uploads' turn. */
+  readonly admitsPiece?: (bytes: number) => boolean;
   /** Defaults to `PIECE_BYTES`. The simulator uses a few bytes. */
   readonly pieceBytes?: number;
 }
@@ -99,7 +101,9 @@ export class Uploader {
     // The iteration also visits the uploads that `#sendPiece` moves to the end.
     for (const upload of this.#active) {
       if (this.#piecesInFlight === PIECES_IN_FLIGHT_MAX) break;
-      if (upload.isAdmitted && upload.sentBytes < upload.bytes) this.#sendPiece(upload);
+      if (!upload.isAdmitted || upload.sentBytes === upload.bytes) continue;
+      if (this.#options.admitsPiece?.(PIECE_BYTES) === false) break;
+      this.#sendPiece(upload);
     }
   }
 

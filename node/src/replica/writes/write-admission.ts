@@ -5,6 +5,8 @@
  *
  * A large write goes to the `Uploader` instead, whose pieces take the last two steps.
  */
+import type { FairQueue } from '../../flow/fair-queue.ts';
+import { COST_BYTES } from '../../flow/limits.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import { WHOLE_REQUEST_BYTES_MAX } from '../../kv/limits.ts';
 import { encodedBytes } from '../../kv/wrappers/uploaded-request.ts';
@@ -40,6 +42,7 @@ export interface WriteAdmissionOptions {
   readonly drain: Pick<Drain, 'refusesRequests'>;
   readonly lifecycle: ReadonlyLifecycle;
   readonly memoryPressure: MemoryPressure;
+  readonly queue: FairQueue;
   readonly wake: Turn['wake'];
 }
 
@@ -50,7 +53,7 @@ export class WriteAdmission {
   readonly #options: WriteAdmissionOptions;
 
   constructor(options: WriteAdmissionOptions) {
-    const { self, incarnation, clock, core, applier, versionUpgrade } = options;
+    const { self, incarnation, clock, core, applier, versionUpgrade, queue } = options;
     this.#options = options;
     this.versionGate = new VersionGate({
       version: () => core.configurations.version,
@@ -59,7 +62,14 @@ export class WriteAdmission {
       write: this.#route,
     });
     this.waitingClients = new WaitingClients({ self, incarnation, applier, write: this.#enqueue });
-    this.uploader = new Uploader({ self, incarnation, write: this.#enqueue });
+    // All uploads together get the share of one client.
+    const share = queue.open(() => this.uploader.work(clock.nowMs()));
+    const admitsPiece = (bytes: number): boolean => {
+      if (!queue.admits(share)) return false;
+      queue.noteSubmitted(bytes / COST_BYTES);
+      return true;
+    };
+    this.uploader = new Uploader({ self, incarnation, admitsPiece, write: this.#enqueue });
   }
 
   /** See `ReplicaApi.write`. */
