@@ -850,6 +850,12 @@ components:
             - 'null'
         previousEncoding:
           $ref: '#/components/schemas/Encoding'
+        valueLength:
+          description: The length of a string of over 8 MiB, for which `value` is null
+          type: integer
+        previousLength:
+          description: The same for `previous`
+          type: integer
         valueType:
           type: string
           enum:

@@ -513,7 +513,7 @@ const STORIES: Readonly<Record<string, Story>> = {
     assert.deepEqual(await call(ours, 'MGET', 'zero', 'flushed', 'moved', 'two'), [null, null, null, '2']);
     await redis.pipeline([
       ['SELECT', '2'],
-      ['SETRANGE', 'huge', '9000000', 'x'],
+      ['SETRANGE', 'huge', '270000000', 'x'],
     ]);
     assert.match((await following.ended).error, /SETRANGE "huge" can't be copied: ERR string exceeds/);
     assert.match((await migration.begin('--database', '2', '--switch').ended).error, /SETRANGE "huge"/);

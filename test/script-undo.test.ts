@@ -86,6 +86,7 @@ function listen({ store }: Caller): unknown[] {
   const heard: unknown[] = [];
   const note = (...event: unknown[]): void => void heard.push(event);
   store.changes.setListener({
+    forgottenThrough: 0,
     put: note,
     removed: note,
     cleared: note,
@@ -156,7 +157,7 @@ for (const [title, family] of Object.entries(FAMILIES)) {
   });
 
   test(`a transaction that reaches a limit leaves ${title}, their listeners and an open snapshot untouched`, () => {
-    const endings = fc.constantFrom(script([], 'runs away'), ['SETBIT', 'bits', String(2 ** 30), '1']);
+    const endings = fc.constantFrom(script([], 'runs away'), ['SETBIT', 'bits', String(2 ** 31), '1']);
     const property = fc.property(
       commands,
       commands,

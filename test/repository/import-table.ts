@@ -269,7 +269,12 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
 
   // Who is told what changes, by whatever server.
-  'node/src/watch': ['type node/src/kv/', 'type node/src/redis/', 'node/src/kv/heap/value-type.ts'],
+  'node/src/watch': [
+    'type node/src/kv/',
+    'type node/src/redis/',
+    'node/src/kv/heap/value-type.ts',
+    'node/src/kv/database/changes/change-listener.ts',
+  ],
 
   // What requests do on their way, for a collector of traces.
   'node/src/trace': [

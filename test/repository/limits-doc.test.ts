@@ -29,7 +29,7 @@ const root = path.join(import.meta.dirname, '../..');
 const LIMITS: Readonly<Record<string, readonly string[]>> = {
   'Redis clients': [
     bytes(redis.BULK_BYTES_MAX),
-    bytes(data.STRING_BYTES_MAX),
+    bytes(data.LONG_STRING_BYTES_MAX),
     bytes(data.CREATED_KEY_BYTES_MAX),
     bytes(redis.REQUEST_BYTES_MAX),
     bytes(redis.REQUEST_BYTES_MAX),
@@ -42,7 +42,6 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     bytes(data.LIST_BYTES_MAX),
     bytes(data.PATTERN_BYTES_MAX),
     count(data.MATCH_STEPS_MAX),
-    bytes(data.COMBINED_BYTES_MAX),
     count(redis.CLIENTS_MAX),
     `${count(redis.OUTSTANDING_REQUESTS_MAX)}, or ${bytes(redis.OUTSTANDING_BYTES_MAX)}`,
     `half of the clients' memory, then ${time(redis.UNREAD_MS_MAX)}`,

@@ -57,7 +57,11 @@ function changeText({ revision, events }: ChangeJson): string {
 }
 
 function eventText(event: Readonly<Record<string, unknown>>): string {
-  const text = (name: string): string => JSON.stringify(bytesIn(event, name)?.toString('utf8') ?? null);
+  const text = (name: string): string => {
+    const omitted = event[`${name}Length`];
+    if (typeof omitted === 'number') return `<${omitted} bytes>`;
+    return JSON.stringify(bytesIn(event, name)?.toString('utf8') ?? null);
+  };
   const previous = 'previous' in event ? ` (before: ${text('previous')})` : '';
   if (event['type'] === 'clear') return 'clear';
   const { type, valueType } = event;

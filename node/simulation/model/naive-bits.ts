@@ -12,8 +12,8 @@ export const BIT_COMMANDS: ReadonlyMap<number, string> = new Map([
   [438, 'PFCOUNT'],
 ]);
 
-/** A value has at most 8 MiB, where Redis allows 512. */
-export const BITS_MAX = 2 ** 26;
+/** A value has at most 256 MiB, where Redis allows 512. */
+export const BITS_MAX = 2 ** 31;
 
 /** Of a sparse HyperLogLog without a cached count. */
 const HEADER = `HYLL\u0001${'\0'.repeat(10)}\u0080`;

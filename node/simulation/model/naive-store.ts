@@ -247,7 +247,7 @@ export class NaiveStore {
     this.#mayGrow = false;
     if (!isCausedByLimit(last)) return replies;
     putBack();
-    const rule = last.message.includes('bit offset') ? ' (a value has at most 8388608 bytes)' : '';
+    const rule = last.message.includes('bit offset') ? ' (a value has at most 268435456 bytes)' : '';
     return (
       refusal ??
       new ErrorReply(

@@ -1,5 +1,5 @@
 /** Errors that several commands give, in Redis 7.0's words. */
-import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from './limits.ts';
+import { CREATED_KEY_BYTES_MAX, LONG_STRING_BYTES_MAX, STRING_BYTES_MAX } from './limits.ts';
 import { ErrorReply, limitError } from '../redis/reply.ts';
 
 export const SYNTAX_ERROR = new ErrorReply('ERR syntax error');
@@ -16,6 +16,9 @@ export const STRING_TOO_LONG = limitError(
   'ERR string exceeds maximum allowed size (proto-max-bulk-len)',
   VALUE_RULE,
 );
+export const LONG_VALUE_RULE = `a value has at most ${LONG_STRING_BYTES_MAX} bytes`;
+/** `STRING_TOO_LONG` from version 4 on. */
+export const LONG_STRING_TOO_LONG = limitError(STRING_TOO_LONG.message, LONG_VALUE_RULE);
 /** In Redis's words. Nothing was done; what makes the data smaller goes on. */
 export const OUT_OF_MEMORY = limitError("OOM command not allowed when used memory > 'maxmemory'.");
 /**

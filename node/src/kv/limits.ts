@@ -6,6 +6,9 @@
  */
 export const STRING_BYTES_MAX = 8 * 1024 * 1024;
 
+/** The maximum length of a string from version 4 on. Twice as much would exceed the longest string of V8. */
+export const LONG_STRING_BYTES_MAX = 256 * 1024 * 1024;
+
 /**
  * The maximum length of a new key, also in the HTTP API. Keys are compared, matched against patterns and
  * copied into listings far more often than values. Longer keys that an older release accepted can still be
@@ -120,8 +123,7 @@ export const COPIED_BYTES = 8192;
 export const SCANNED_BYTES = 1024;
 
 /**
- * The maximum total size of the sources of `BITOP`: four of the longest values, about 20 ms. Exceeding the
- * limit returns `ERR`.
+ * The maximum total size of the sources of `BITOP` in version 3. Exceeding the limit returns `ERR`.
  */
 export const COMBINED_BYTES_MAX = 4 * STRING_BYTES_MAX;
 

@@ -68,7 +68,9 @@ export class StoreRestorer {
     this.extend(key, sequence, (restored) => restored.append(entries));
   }
 
-  /** Appends a piece of a long element. The pieces must come in order, with no other elements between them. */
+  /**
+   * Appends a piece of a long element. The pieces must come in order, with no other elements between them.
+   */
   restorePiece(place: PiecePlace, piece: string): void {
     const { key, sequence, entryBytes, offset } = place;
     if (!isDeepStrictEqual(place, this.#nextPiece ?? { ...place, offset: 0 }))
@@ -86,7 +88,8 @@ export class StoreRestorer {
   /** Opens one of the sequences of a collection for `append`, and saves it. */
   protected extend(key: string, sequence: number, append: (restored: Sequence) => void): void {
     const { storage } = this.store;
-    const record = storage.records.get(key);
+    const id = storage.records.idOf(key);
+    const record = id < 0 ? undefined : storage.records.heap.read(id, key);
     const places = record === undefined ? undefined : elementPlaces(record.value);
     const root = places?.roots[sequence];
     assert(

@@ -135,6 +135,7 @@ test('of keys that end together none is seen any more, however many are left to 
   store.expiry.expireDue(store.state.timeMs, 100);
   assert.equal(store.keyspace.size, 401);
   store.changes.setListener({
+    forgottenThrough: 0,
     put: (key, _value, previous, at) => heard.push(`put ${key} at ${at} over ${previous}`),
     removed: (key, _previous, at, expired) =>
       heard.push(`${expired ? 'expired' : 'deleted'} ${key} at ${at}`),

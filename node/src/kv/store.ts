@@ -58,9 +58,9 @@ export class Store implements StoreScope {
     this.quota = new Quota(this.state, this.storage);
     this.units = new AtomicUnits(this, this.storage, this.quota);
     const writer = new RecordWriter(this, this.storage, this.units);
-    this.keyspace = new Database(this, this.storage, writer, this.units);
+    this.keyspace = new Database(this, this.storage, writer, this.quota, this.units);
     this.expiry = new ActiveExpiry(this, this.storage, writer, this.keyspace);
-    this.reclaimer = new MemoryReclaimer(this.storage, this.quota);
+    this.reclaimer = new MemoryReclaimer(this.storage, this.quota, this.changes);
     this.commands = new AgreedCommands(this.state);
     this.admission = new Admission(this.state, this.units);
     this.executor = new Executor(this);

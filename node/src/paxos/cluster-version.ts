@@ -75,6 +75,10 @@ export const SINCE = {
   budgets: 4,
   /** The limit on keys also counts those without a fixed position, as after `numkeys` or `STREAMS`. */
   movableKeysCount: 4,
+  /**
+   * Long strings are stored in pieces, and commands are charged for the bytes of a string that they touch.
+   */
+  stringsInPieces: 4,
 } as const;
 
 /** The refusal of a request that needs a later version than the cluster uses. */

@@ -31,6 +31,10 @@ export class ChangeEvent {
   readonly expiresAtMs: number;
   /** The type of the new value after a put, and of the old value otherwise. */
   readonly valueType: ValueType;
+  /** The length of a new value that is too long for an event, or 0. `value` is empty then. */
+  omittedValueBytes = 0;
+  /** The same for `previous`, which is undefined then. */
+  omittedPreviousBytes = 0;
   /** True if several watches receive the event, so that a server may cache its encoding. */
   isShared = false;
 

@@ -12,7 +12,8 @@
 import assert from 'node:assert/strict';
 import type { ValueType } from '../kv/heap/value-type.ts';
 import type { ChangeEvent, ChangeKind } from './change-event.ts';
-import { EVENT_BYTES, HistoryChunk } from './history-chunk.ts';
+import { EVENT_BYTES, HistoryChunk, longBytes } from './history-chunk.ts';
+import type { LongChange } from './long-values.ts';
 
 /** Each chunk holds this fraction of the limits, which bounds how much is dropped at a time. */
 const CHUNKS = 64;
@@ -75,8 +76,8 @@ export class ChangeHistory {
   }
 
   /**
-   * The arguments are those of a `ChangeEvent`. If a revision is too large, it is discarded together with all
-   * earlier ones, and `compactedThrough` advances.
+   * The arguments are those of a `ChangeEvent`, whose values are empty if `long` has them. If a revision is
+   * too large, it is discarded together with all earlier ones, and `compactedThrough` advances.
    */
   add(
     kind: ChangeKind,
@@ -88,11 +89,14 @@ export class ChangeHistory {
     version: number,
     expiresAtMs: number,
     valueType: ValueType = 'string',
+    long?: LongChange,
   ): void {
-    const bytes = key.length + value.length + (previous === undefined ? 0 : previous.length) + EVENT_BYTES;
+    const textBytes = key.length + value.length + (previous === undefined ? 0 : previous.length);
+    const bytes = textBytes + EVENT_BYTES + (long === undefined ? 0 : longBytes(long));
     if (!this.#mayKeep(revision, bytes)) return;
     const chunk = this.#chunkFor(revision);
     chunk.add(kind, key, value, previous, revision, createRevision, version, expiresAtMs, valueType);
+    if (long !== undefined) chunk.addLong(long);
     this.#bytes += bytes;
     this.#end += 1;
   }
@@ -100,6 +104,11 @@ export class ChangeHistory {
   /** Returns the event at a position from `first` inclusive to `end` exclusive. */
   at(position: number): ChangeEvent {
     return this.#chunkOf(position).at(position);
+  }
+
+  /** Returns the values of the event at a position, if it is about a long string. */
+  longAt(position: number): LongChange | undefined {
+    return this.#chunkOf(position).longAt(position);
   }
 
   revisionAt(position: number): number {

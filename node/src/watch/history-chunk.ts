@@ -3,8 +3,10 @@
  * would each live for seconds, so the garbage collector would copy them twice and retain several times their
  * size.
  */
+import { reportedBytes } from '../kv/database/changes/change-listener.ts';
 import { VALUE_TYPES, type ValueType } from '../kv/heap/value-type.ts';
 import { ChangeEvent, type ChangeKind } from './change-event.ts';
+import type { LongChange } from './long-values.ts';
 
 const KINDS: readonly ChangeKind[] = ['put', 'delete', 'expire', 'clear'];
 
@@ -28,6 +30,13 @@ const ABSENT = -1;
 /** The size of an event without its key and values. */
 export const EVENT_BYTES = NUMBERS * Float64Array.BYTES_PER_ELEMENT;
 
+/** The memory of the objects that attach long values to an event. */
+const LONG_CHANGE_BYTES = 96;
+
+export function longBytes({ value, previous }: LongChange): number {
+  return LONG_CHANGE_BYTES + reportedBytes(value, previous);
+}
+
 export class HistoryChunk {
   /** Position of its first event. */
   first = 0;
@@ -39,6 +48,8 @@ export class HistoryChunk {
   #textsEnd = 0;
   /** The last event, if its strings did not fit. This way the largest values are never copied. */
   #overflow: ChangeEvent | undefined;
+  /** The values of the events about long strings, by position. */
+  readonly #long = new Map<number, LongChange>();
 
   constructor(eventsMax: number, bytesMax: number) {
     this.#numbers = new Float64Array(eventsMax * NUMBERS);
@@ -56,6 +67,7 @@ export class HistoryChunk {
     this.bytes = 0;
     this.#textsEnd = 0;
     this.#overflow = undefined;
+    this.#long.clear();
   }
 
   /** The chunk must not be full. The arguments are those of a `ChangeEvent`. */
@@ -98,6 +110,16 @@ export class HistoryChunk {
     numbers[at + VALUE_START] = this.#write(key);
     numbers[at + PREVIOUS_START] = this.#write(value);
     numbers[at + PREVIOUS_END] = previous === undefined ? ABSENT : this.#write(previous);
+  }
+
+  /** Attaches its values to the event that was added last. */
+  addLong(long: LongChange): void {
+    this.#long.set(this.first + this.count - 1, long);
+    this.bytes += longBytes(long);
+  }
+
+  longAt(position: number): LongChange | undefined {
+    return this.#long.get(position);
   }
 
   at(position: number): ChangeEvent {

@@ -14,7 +14,7 @@
  * - Resumable: a watch can start at any revision that the history still has, here or on another replica.
  * - Bookmarkable: `sentThrough` reports the revision up to which everything has been delivered.
  */
-import type { ChangeListener } from '../kv/database/changes/change-listener.ts';
+import type { ChangeListener, ReportedValue } from '../kv/database/changes/change-listener.ts';
 import type { StoreListener } from '../kv/store.ts';
 import type { ValueType } from '../kv/heap/value-type.ts';
 import type { Store } from '../kv/store.ts';
@@ -22,6 +22,7 @@ import { ChangeEvent, type ChangeKind } from './change-event.ts';
 import { compacted, closing, slow, tooMany } from './end-reasons.ts';
 import { ChangeHistory } from './change-history.ts';
 import { CHANGES_PER_TURN_MAX, SCANNED_PER_TURN_MAX, type WatchLimits } from './limits.ts';
+import { type LongChange, LongValueReader } from './long-values.ts';
 import type { Subscriber } from './subscriber.ts';
 import { Watch, type WatchEnd, type WatchRequest } from './watch.ts';
 import { WatchIndex } from './watch-index.ts';
@@ -46,6 +47,8 @@ export interface HubCounts {
 export class WatchHub implements ChangeListener, StoreListener {
   readonly #options: WatchHubOptions;
   readonly #history: ChangeHistory;
+  /** Reads long values for the live watches. */
+  readonly #longValues: LongValueReader;
   readonly #index = new WatchIndex();
   readonly #watches = new Set<Watch>();
   /** Watches to serve in the next turn. */
@@ -64,6 +67,7 @@ export class WatchHub implements ChangeListener, StoreListener {
     this.#options = options;
     const { historyEventsMax, historyBytesMax, revisionBytesMax } = options.limits;
     this.#history = new ChangeHistory(historyEventsMax, historyBytesMax, revisionBytesMax);
+    this.#longValues = new LongValueReader(revisionBytesMax);
   }
 
   /** The newest revision that is applied here. */
@@ -107,20 +111,27 @@ export class WatchHub implements ChangeListener, StoreListener {
 
   put(
     key: string,
-    value: string,
-    previous: string | undefined,
+    value: ReportedValue,
+    previous: ReportedValue | undefined,
     revision: number,
     createRevision: number,
     version: number,
     expiresAtMs: number,
     type: ValueType,
   ): void {
-    this.#note('put', key, value, previous, revision, createRevision, version, expiresAtMs, type);
+    if (typeof value === 'string' && typeof previous !== 'object')
+      return this.#note('put', key, value, previous, revision, createRevision, version, expiresAtMs, type);
+    this.#note('put', key, '', undefined, revision, createRevision, version, expiresAtMs, type, {
+      value,
+      previous,
+    });
   }
 
-  removed(key: string, previous: string, revision: number, expired: boolean, type: ValueType): void {
-    const text = type === 'string' ? previous : undefined;
-    this.#note(expired ? 'expire' : 'delete', key, '', text, revision, 0, 0, 0, type);
+  removed(key: string, previous: ReportedValue, revision: number, expired: boolean, type: ValueType): void {
+    const kind = expired ? 'expire' : 'delete';
+    if (typeof previous === 'object')
+      this.#note(kind, key, '', undefined, revision, 0, 0, 0, type, { value: '', previous });
+    else this.#note(kind, key, '', type === 'string' ? previous : undefined, revision, 0, 0, 0, type);
   }
 
   cleared(revision: number): void {
@@ -129,6 +140,10 @@ export class WatchHub implements ChangeListener, StoreListener {
 
   get revisionBytesMax(): number {
     return this.#options.limits.revisionBytesMax;
+  }
+
+  get forgottenThrough(): number {
+    return this.#history.compactedThrough;
   }
 
   skipped(revision: number, keys: readonly (string | undefined)[]): void {
@@ -149,9 +164,10 @@ export class WatchHub implements ChangeListener, StoreListener {
     version: number,
     expiresAtMs: number,
     type: ValueType,
+    long?: LongChange,
   ): void {
     this.#revision = revision;
-    this.#history.add(kind, key, value, previous, revision, createRevision, version, expiresAtMs, type);
+    this.#history.add(kind, key, value, previous, revision, createRevision, version, expiresAtMs, type, long);
     if (this.#index.size === 0) return;
     const matched = this.#matched;
     this.#index.match(kind === 'clear' ? undefined : key, matched);
@@ -167,14 +183,26 @@ export class WatchHub implements ChangeListener, StoreListener {
       expiresAtMs,
       type,
     );
-    event.isShared = matched.length > 1;
     const isKept = revision > this.#history.compactedThrough;
+    const whole = isKept && long !== undefined ? this.#withLongValues(event, long, matched) : event;
+    if (whole !== undefined) whole.isShared = matched.length > 1;
     for (let index = 0; index < matched.length; index += 1) {
       const watch = matched[index] as Watch;
-      if (isKept) this.#queue(watch, event);
+      if (isKept && whole !== undefined) this.#queue(watch, whole);
       else this.#endAsCompacted(watch, revision);
     }
     matched.length = 0;
+  }
+
+  /** Copies the values only if one of the watches takes the event. Returns undefined if that fails. */
+  #withLongValues(event: ChangeEvent, long: LongChange, watches: readonly Watch[]): ChangeEvent | undefined {
+    const takers = watches.filter(({ from, state }) => state === 'live' && from <= event.revision);
+    if (takers.length === 0) return event;
+    return this.#longValues.complete(
+      event,
+      long,
+      takers.some(({ previous }) => previous),
+    );
   }
 
   /**
@@ -360,10 +388,10 @@ export class WatchHub implements ChangeListener, StoreListener {
         return changes;
       }
       const revision = history.revisionAt(watch.position);
-      const events: ChangeEvent[] = [];
-      while (watch.position < history.end && history.revisionAt(watch.position) === revision) {
-        if (watch.wants(history.keyAt(watch.position))) events.push(history.at(watch.position));
-        watch.position += 1;
+      const events = this.#takeRevision(watch, revision);
+      if (events === undefined) {
+        this.#end(watch, compacted(revision + 1));
+        return changes + 1;
       }
       watch.passed = revision;
       if (events.length === 0) continue;
@@ -375,6 +403,32 @@ export class WatchHub implements ChangeListener, StoreListener {
     watch.state = 'live';
     this.#index.add(watch);
     return changes;
+  }
+
+  /**
+   * Advances a watch past the revision at its position, and returns the events that it wants. Returns
+   * undefined if their long values cannot be read.
+   */
+  #takeRevision(watch: Watch, revision: number): ChangeEvent[] | undefined {
+    const history = this.#history;
+    const events: ChangeEvent[] = [];
+    let longValues: LongValueReader | undefined;
+    for (
+      ;
+      watch.position < history.end && history.revisionAt(watch.position) === revision;
+      watch.position += 1
+    ) {
+      if (!watch.wants(history.keyAt(watch.position))) continue;
+      let event: ChangeEvent | undefined = history.at(watch.position);
+      const long = history.longAt(watch.position);
+      if (long !== undefined) {
+        longValues ??= new LongValueReader(this.revisionBytesMax);
+        event = longValues.complete(event, long, watch.previous);
+      }
+      if (event === undefined) return undefined;
+      events.push(event);
+    }
+    return events;
   }
 
   #send(watch: Watch, revision: number, events: readonly ChangeEvent[]): void {

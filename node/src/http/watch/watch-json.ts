@@ -43,15 +43,15 @@ function eventText(event: ChangeEvent, previous: boolean): string {
   if (event.kind === 'clear') return '{"type":"clear"}';
   let text = `{"type":"${event.kind}",${bytesText('key', event.key)}`;
   if (event.kind === 'put') {
-    const isString = event.valueType === 'string';
-    text += isString
-      ? `,${bytesText('value', event.value)}`
-      : `,"value":null,"valueType":"${event.valueType}"`;
+    if (event.valueType !== 'string') text += `,"value":null,"valueType":"${event.valueType}"`;
+    else if (event.omittedValueBytes > 0) text += `,"value":null,"valueLength":${event.omittedValueBytes}`;
+    else text += `,${bytesText('value', event.value)}`;
     text += `,"createRevision":${event.createRevision},"version":${event.version}`;
     if (event.expiresAtMs !== 0) text += `,"expiresAt":${event.expiresAtMs}`;
   } else if (event.valueType !== 'string') text += `,"valueType":"${event.valueType}"`;
   if (previous)
     text += event.previous === undefined ? ',"previous":null' : `,${bytesText('previous', event.previous)}`;
+  if (previous && event.omittedPreviousBytes > 0) text += `,"previousLength":${event.omittedPreviousBytes}`;
   return `${text}}`;
 }
 

@@ -11,7 +11,7 @@
  * Page numbers are meaningless outside this process. A snapshot stores zeros in their place, and keeps the
  * elements in a separate section.
  */
-import type { ValueType } from '../heap/value-type.ts';
+import type { StoredType } from '../heap/value-type.ts';
 import type { SequenceRoot } from './pages/sequence.ts';
 
 const PACKED = '\0';
@@ -115,9 +115,11 @@ export function elementPlaces(value: string): ElementPlaces | undefined {
  * Estimates the memory of a collection's pages for the data size, or returns 0 if it is packed. The actual
  * pages differ between replicas. `element-memory.test.ts` compares the estimate with them.
  */
-export function elementMemory(type: ValueType, value: string): number {
+export function elementMemory(type: StoredType, value: string): number {
   if (!value.startsWith(SEQUENCES)) return 0;
   const bytes = integerAt(value, 1, 6);
+  // A string counts its length, however it is stored.
+  if (type === 'pieces') return bytes - value.length;
   // These types insert at any position, so each page keeps spare capacity.
   if (type !== 'list' && type !== 'stream') return bytes + Math.floor(bytes / 5);
   // Full pages use less than the fixed overhead per element.

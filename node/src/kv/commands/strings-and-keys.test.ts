@@ -46,7 +46,7 @@ const ERRORS: readonly (readonly [line: string, message: string])[] = [
   ['SETRANGE s 536870912 x', 'ERR string exceeds maximum allowed size (proto-max-bulk-len)'],
   ['SETBIT s x 1', 'ERR bit offset is not an integer or out of range'],
   ['SETBIT s -1 1', 'ERR bit offset is not an integer or out of range'],
-  [`SETBIT s ${8 * STRING_BYTES_MAX} 1`, 'ERR bit offset is not an integer or out of range'],
+  ['SETBIT s 2147483648 1', 'ERR bit offset is not an integer or out of range'],
   ['SETBIT s 0 2', 'ERR bit is not an integer or out of range'],
   ['GETBIT s x', 'ERR bit offset is not an integer or out of range'],
   ['GETBIT s -1', 'ERR bit offset is not an integer or out of range'],
@@ -120,8 +120,9 @@ test('counters are exact beyond 2^53', () => {
   assert.equal(client.call('DECRBY n 9007199254740993'), 0);
 });
 
-test('APPEND and SETRANGE end at the limit of a string', () => {
+test('APPEND and SETRANGE end at the limit of a string in version 3', () => {
   const client = new Client();
+  client.store.state.agreedVersion = 3;
   const tooLong = new ErrorReply('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
   assert.equal(client.call(`SETRANGE a ${STRING_BYTES_MAX - 1} x`), STRING_BYTES_MAX);
   assert.deepEqual(client.call('APPEND a x'), tooLong);

@@ -52,7 +52,7 @@ export class ActiveExpiry {
       const { records } = this.#storage;
       const dueMs = records.firstDueMs;
       if (dueMs === undefined || dueMs > stampMs) break;
-      const record = records.heap.read(records.firstDue as number);
+      const record = records.read(records.firstDue as number);
       state.beginChange();
       work.charge(1);
       if (this.#keyspace.isExpired(record, stampMs)) {

@@ -9,15 +9,20 @@ import { settingOf } from '../state/settings.ts';
 import type { WorkMeter } from '../work/work-meter.ts';
 import type { Effects } from './changes/effects.ts';
 import { isAbsent, isExpiredAt } from './record-expiry.ts';
+import type { Quota } from './quota.ts';
 import type { RecordWriter } from './record-writer.ts';
 import type { SharedParts } from './shared-parts.ts';
 import type { DatabaseStorage } from './storage.ts';
 import { StoredCollections } from './stored-collections.ts';
+import { LongStringRecord } from './strings/long-string-record.ts';
+import { StoredStrings } from './strings/stored-strings.ts';
+import { storedValueOf } from './strings/string-pieces.ts';
 
 /** The work of a flush does not depend on the number of keys. */
 const FLUSH_WORK = 20;
 
 export class Database implements Keyspace {
+  readonly strings: StoredStrings;
   readonly collections: CollectionStorage;
   readonly effects: Effects;
   readonly atomicUnit: AtomicUnitLimits;
@@ -26,7 +31,14 @@ export class Database implements Keyspace {
   readonly #storage: DatabaseStorage;
   readonly #writer: RecordWriter;
 
-  constructor(shared: SharedParts, storage: DatabaseStorage, writer: RecordWriter, limits: AtomicUnitLimits) {
+  constructor(
+    shared: SharedParts,
+    storage: DatabaseStorage,
+    writer: RecordWriter,
+    quota: Quota,
+    limits: AtomicUnitLimits,
+  ) {
+    this.strings = new StoredStrings(shared, storage, writer, quota, limits);
     this.collections = new StoredCollections(shared, storage, writer);
     this.effects = shared.effects;
     this.atomicUnit = limits;
@@ -72,8 +84,14 @@ export class Database implements Keyspace {
     if (id < 0) return null;
     const { heap } = records;
     if (isPast(heap.expiresAtMsOf(id), this.expiryCutoffMs)) return null;
-    if (heap.typeOf(id) === 'string') return heap.valueOf(id);
-    return this.find(key) === undefined ? null : undefined;
+    if (heap.typeOf(id) === 'string') {
+      const value = heap.valueOf(id);
+      this.strings.chargeRead(value.length);
+      return value;
+    }
+    const record = this.find(key);
+    if (record === undefined) return null;
+    return record.type === 'string' ? this.strings.read(record) : undefined;
   }
 
   get size(): number {
@@ -89,49 +107,46 @@ export class Database implements Keyspace {
   }
 
   *recordsFrom(key: string): Generator<KeyRecord> {
-    const { byKey, heap } = this.#storage.records;
-    for (const id of byKey.from(key)) yield heap.read(id);
+    const { records } = this.#storage;
+    for (const id of records.byKey.from(key)) yield records.read(id);
   }
 
   openKeys(key: string): KeysReader {
-    const { byKey, heap } = this.#storage.records;
-    const reader = byKey.open(key);
+    const { records } = this.#storage;
+    const reader = records.byKey.open(key);
     return {
       next: () => {
         const id = reader.next();
-        return id === undefined ? undefined : heap.read(id);
+        return id === undefined ? undefined : records.read(id);
       },
       close: () => reader.close(),
     };
   }
 
   createdBelow(sequence: number, count: number): KeyRecord[] {
-    const { byCreation, heap } = this.#storage.records;
+    const { records } = this.#storage;
     this.#work.charge(Math.min(count, this.size) / 16);
-    return byCreation.before(sequence, count).map((id) => heap.read(id));
+    return records.byCreation.before(sequence, count).map((id) => records.read(id));
   }
 
   createdAt(position: number): KeyRecord | undefined {
-    const { byCreation, heap } = this.#storage.records;
+    const { records } = this.#storage;
     // The search skips whole blocks of hundreds of records.
     this.#work.charge(position / 50_000);
-    const id = byCreation.at(position);
-    return id === undefined ? undefined : heap.read(id);
+    const id = records.byCreation.at(position);
+    return id === undefined ? undefined : records.read(id);
   }
 
   put(key: string, value: string, expiresAtMs: number): void {
-    this.#work.charge(1 + value.length / COPIED_BYTES);
-    this.#writer.put(key, 'string', value, expiresAtMs);
+    this.strings.put(key, value, expiresAtMs);
   }
 
   setValue(record: KeyRecord, value: string): void {
-    this.#work.charge((value.length + record.valueBytes) / COPIED_BYTES);
-    this.#writer.overwrite(record, 'string', value, record.expiresAtMs);
+    this.strings.setValue(record, value);
   }
 
   append(record: KeyRecord, tail: string): void {
-    this.#work.charge((record.valueBytes + tail.length + record.valueBytes) / COPIED_BYTES);
-    this.#writer.append(record, tail);
+    this.strings.append(record, tail);
   }
 
   setDeadline(record: KeyRecord, expiresAtMs: number): void {
@@ -139,14 +154,21 @@ export class Database implements Keyspace {
   }
 
   copy(record: KeyRecord, target: string): void {
-    this.#work.charge(1 + record.valueBytes / COPIED_BYTES);
-    this.#writer.put(target, record.type, record.value, record.expiresAtMs);
+    if (record instanceof LongStringRecord) this.strings.copy(record, target);
+    else this.#putStoredValue(record, target);
   }
 
   rename(record: KeyRecord, target: string): void {
-    this.#work.charge(1 + record.valueBytes / COPIED_BYTES);
-    this.#writer.put(target, record.type, record.value, record.expiresAtMs);
+    this.#putStoredValue(record, target);
     this.#writer.remove(record, 'detached');
+  }
+
+  /** Gives `target` what the record itself holds. Elements and pieces are not copied. */
+  #putStoredValue(record: KeyRecord, target: string): void {
+    const isLong = record instanceof LongStringRecord;
+    const value = isLong ? storedValueOf(record.place) : record.value;
+    this.#work.charge(1 + value.length / COPIED_BYTES);
+    this.#writer.put(target, isLong ? 'pieces' : record.type, value, record.expiresAtMs);
   }
 
   remove(record: KeyRecord): void {

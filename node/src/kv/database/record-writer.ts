@@ -6,17 +6,21 @@ import { SINCE } from '../../paxos/cluster-version.ts';
 import { hashDeadlines } from '../collections/named/hash-deadlines.ts';
 import { keyHash } from '../heap/key-hash.ts';
 import { isPast, type KeyRecord } from '../heap/key-record.ts';
-import type { ValueType } from '../heap/value-type.ts';
+import { type StoredType, type ValueType, valueTypeOf } from '../heap/value-type.ts';
+import type { StringPatch } from '../keyspace/keyspace.ts';
 import { COPIED_BYTES } from '../limits.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { WorkMeter } from '../work/work-meter.ts';
 import type { AtomicUnits } from './rollback/atomic-units.ts';
 import type { ChangeFeed } from './changes/change-feed.ts';
+import type { ReportedValue } from './changes/change-listener.ts';
 import type { Effects } from './changes/effects.ts';
 import { isAbsent } from './record-expiry.ts';
 import type { SharedParts } from './shared-parts.ts';
 import type { DatabaseStorage } from './storage.ts';
 import type { StoreView } from './store-view.ts';
+import { LongStringRecord } from './strings/long-string-record.ts';
+import { type PiecesPlace, piecesPlace, storedValueOf } from './strings/string-pieces.ts';
 import type { RecordChange } from './rollback/undo-journal.ts';
 
 /** `detached` means that the elements of the collection are gone already, or belong to another key now. */
@@ -39,8 +43,11 @@ export class RecordWriter {
     this.#units = units;
   }
 
-  /** Creates a key, or overwrites one of any type. */
-  put(key: string, type: ValueType, value: string, expiresAtMs: number): void {
+  /**
+   * Creates a key, or overwrites one of any type. `text` is the content of `pieces`, if the caller has it.
+   */
+  put(key: string, stored: StoredType, value: string, expiresAtMs: number, text?: string): void {
+    const type = valueTypeOf(stored);
     const state = this.#state;
     const { records } = this.#storage;
     if (type !== 'string') state.waits.noteChange(key);
@@ -48,16 +55,18 @@ export class RecordWriter {
     if (present !== undefined && isAbsent(records, present, state.expiryCutoffMs)) {
       this.remove(present, 'expired');
     } else if (present !== undefined) {
-      this.#work.charge(present.valueBytes / COPIED_BYTES);
+      if (!(present instanceof LongStringRecord)) this.#work.charge(present.valueBytes / COPIED_BYTES);
+      const previous = this.#previousOf(present);
       this.#storage.releaseElements(present);
-      this.overwrite(present, type, value, expiresAtMs);
+      this.#replaceValue(present, stored, value, expiresAtMs);
+      this.#reportChange(present, type, text ?? this.#reported(stored, value), previous, expiresAtMs);
       return;
     }
     const revision = state.takeRevision();
     this.#storage.journal?.keyCreated(records, key);
     records.add({
       key,
-      type,
+      type: stored,
       value,
       createRevision: revision,
       modifyRevision: revision,
@@ -66,42 +75,62 @@ export class RecordWriter {
       createSequence: state.nextCreateSequence(),
     });
     if (this.#effects.recordsKeys) this.#effects.add({ kind: 'created', key, type });
-    this.#changes.sink?.put(key, textFor(type, value), undefined, revision, revision, 1, expiresAtMs, type);
+    const reported = text ?? this.#reported(stored, value);
+    this.#changes.sink?.put(key, reported, undefined, revision, revision, 1, expiresAtMs, type);
   }
 
   /** Replaces the value of a record. The caller is responsible for the elements of the old value. */
   overwrite(record: KeyRecord, type: ValueType, value: string, expiresAtMs: number): void {
+    const previous = this.#previousOf(record);
+    this.#replaceValue(record, type, value, expiresAtMs);
+    this.#reportChange(record, type, this.#reported(type, value), previous, expiresAtMs);
+  }
+
+  #replaceValue(record: KeyRecord, type: StoredType, value: string, expiresAtMs: number): void {
     const { records } = this.#storage;
-    const previous = this.#changes.sink === undefined || record.type !== 'string' ? undefined : record.value;
     this.#touch(record, 'value');
     records.setValue(record.id, value);
-    if (record.type !== type) {
-      records.setType(record.id, type);
-      this.#state.waits.noteChange(record.key);
-    }
+    if (record.type !== type || record instanceof LongStringRecord) records.setType(record.id, type);
+    if (record.type !== valueTypeOf(type)) this.#state.waits.noteChange(record.key);
     if (record.expiresAtMs !== expiresAtMs || record.type === 'hash' || type === 'hash') {
       records.setDeadline(record.id, expiresAtMs, hashDeadlines(type, value)?.firstMs ?? 0);
     }
-    this.#reportChange(record, type, value, previous, expiresAtMs);
   }
 
+  /** The string must not be in pieces. */
   append(record: KeyRecord, tail: string): void {
-    const previous = this.#changes.sink === undefined ? undefined : record.value;
+    const previous = this.#changes.keepsValues ? record.value : undefined;
     this.#touch(record, 'value');
     this.#storage.records.append(record.id, tail);
-    this.#reportChange(record, 'string', `${previous}${tail}`, previous, record.expiresAtMs);
+    this.#reportChange(record, 'string', (previous ?? '') + tail, previous, record.expiresAtMs);
+  }
+
+  /**
+   * Completes a change that the caller has made to the pieces of a string. `reverts` hold the bytes that it
+   * has overwritten, or are undefined if no listener keeps values.
+   */
+  patch(record: LongStringRecord, place: PiecesPlace, reverts: readonly StringPatch[] | undefined): void {
+    const { records, journal } = this.#storage;
+    this.#touch(record, 'value');
+    records.setValue(record.id, storedValueOf(place));
+    if (reverts === undefined) {
+      records.stringVersions.forget(record.place, journal);
+      return this.#reportChange(record, 'string', '', undefined, record.expiresAtMs);
+    }
+    const previous = records.stringVersions.advance(record.place, place, reverts, journal);
+    this.#reportChange(record, 'string', this.#versionAt(place), previous, record.expiresAtMs);
   }
 
   setDeadline(record: KeyRecord, expiresAtMs: number): void {
     const { records } = this.#storage;
-    const value = this.#changes.sink === undefined || record.type !== 'string' ? '' : record.value;
+    const value = this.#previousOf(record);
     const fieldsFromMs =
       record.type === 'hash'
         ? (hashDeadlines('hash', records.collectionValueOf(record.id))?.firstMs ?? 0)
         : 0;
     this.#touch(record, 'deadline');
     records.setDeadline(record.id, expiresAtMs, fieldsFromMs);
-    this.#reportChange(record, record.type, value, value, expiresAtMs);
+    this.#reportChange(record, record.type, value ?? '', value, expiresAtMs);
   }
 
   remove(record: KeyRecord, removal: Removal): void {
@@ -109,6 +138,7 @@ export class RecordWriter {
     const storage = this.#storage;
     const { key, type } = record;
     const expired = removal === 'expired';
+    const previous = this.#previousOf(record) ?? '';
     if (removal !== 'detached') storage.releaseElements(record);
     const revision = state.takeRevision();
     // A client that watches an absent key needs to know whether the key has existed since. That is the case
@@ -124,7 +154,7 @@ export class RecordWriter {
       this.#effects.add({ kind: expired ? expiry : 'removed', key, type });
     }
     if (type === 'stream') state.waits.noteChange(key);
-    this.#changes.sink?.removed(key, textFor(type, record.value), revision, expired, type);
+    this.#changes.sink?.removed(key, previous, revision, expired, type);
     storage.records.remove(record.id, key);
   }
 
@@ -133,7 +163,11 @@ export class RecordWriter {
     const storage = this.#storage;
     this.#state.waits.noteClear();
     const revision = this.#state.takeRevision();
-    storage.afterCommit(() => storage.deletions.addAll(revision));
+    const { stringVersions } = storage.records;
+    storage.afterCommit(() => {
+      storage.deletions.addAll(revision);
+      stringVersions.close();
+    });
     storage.replaceRecords();
     this.#changes.sink?.cleared(revision);
   }
@@ -155,25 +189,35 @@ export class RecordWriter {
     if (this.#units.isInScript) this.#work.charge(copiedBytes / COPIED_BYTES);
   }
 
+  /** Listeners get an empty value for a collection, whose encoding means nothing outside of the store. */
+  #reported(type: StoredType, value: string): ReportedValue {
+    if (type === 'string') return value;
+    return type === 'pieces' && this.#changes.keepsValues ? this.#versionAt(piecesPlace(value)) : '';
+  }
+
+  /**
+   * Returns undefined for a collection. It must be called before the record changes or its pieces are freed.
+   */
+  #previousOf(record: KeyRecord): ReportedValue | undefined {
+    if (record.type !== 'string' || !this.#changes.keepsValues) return undefined;
+    return record instanceof LongStringRecord ? this.#versionAt(record.place) : record.value;
+  }
+
+  #versionAt(place: PiecesPlace): ReportedValue {
+    return this.#storage.records.stringVersions.current(place, this.#storage.journal);
+  }
+
   /** `record` describes the key as it was before the change. */
   #reportChange(
     record: KeyRecord,
     type: ValueType,
-    value: string,
-    previous: string | undefined,
+    value: ReportedValue,
+    previous: ReportedValue | undefined,
     expiresAtMs: number,
   ): void {
     const { key, createRevision, version } = record;
     if (this.#effects.recordsKeys) this.#effects.add({ kind: 'changed', key, type });
-    const { sink } = this.#changes;
-    if (sink === undefined) return;
-    const before = record.type === 'string' ? previous : undefined;
-    const now = textFor(type, value);
-    sink.put(key, now, before, this.#state.revision, createRevision, version + 1, expiresAtMs, type);
+    const { revision } = this.#state;
+    this.#changes.sink?.put(key, value, previous, revision, createRevision, version + 1, expiresAtMs, type);
   }
-}
-
-/** Listeners get an empty value for a collection, whose encoding means nothing outside of the store. */
-function textFor(type: ValueType, value: string): string {
-  return type === 'string' ? value : '';
 }

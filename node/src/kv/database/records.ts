@@ -2,16 +2,22 @@
  * The records of all keys and the indexes that find them, which are always updated together. Everything lives
  * outside of the JavaScript heap, and a record is identified by its id.
  */
+import assert from 'node:assert/strict';
 import { hashDeadlines } from '../collections/named/hash-deadlines.ts';
 import { PageHistory } from '../collections/pages/page-history.ts';
 import { childPages } from '../collections/pages/page-layout.ts';
+import { Pages } from '../collections/pages/pages.ts';
+import { Sequence } from '../collections/pages/sequence.ts';
 import { ExpiryHeap } from '../heap/expiry-heap.ts';
 import { IdOrder } from '../heap/id-order.ts';
 import { KeyIndex } from '../heap/key-index.ts';
 import type { KeyRecord, LocatedRecord, RecordHead, RecordImage } from '../heap/key-record.ts';
 import { RecordHeap } from '../heap/record-heap.ts';
 import { CreationPlaces, KeyPlaces } from '../heap/record-places.ts';
-import type { ValueType } from '../heap/value-type.ts';
+import type { StoredType, ValueType } from '../heap/value-type.ts';
+import { LongStringRecord } from './strings/long-string-record.ts';
+import { type PiecesPlace, StringPieces } from './strings/string-pieces.ts';
+import { StringVersions } from './strings/string-versions.ts';
 
 /** Each change frees this many ids that were kept for closed readers, which takes a few microseconds. */
 const RECLAIMED_PER_CHANGE = 4;
@@ -24,6 +30,10 @@ const NONE = -1;
 export class Records {
   readonly heap = new RecordHeap();
   readonly pageHistory = new PageHistory(this.heap);
+  /** Opens a string in pieces for reading. */
+  readonly readPieces = ({ root, length }: PiecesPlace): StringPieces =>
+    new StringPieces(new Sequence(this.#readPages, refuseChange, root), length);
+  readonly stringVersions = new StringVersions(this.readPieces);
   /** The records in key order. */
   readonly byKey = new IdOrder<string>(new KeyPlaces(this.heap), (id) => this.#free(id));
   /**
@@ -36,6 +46,7 @@ export class Records {
    */
   readonly byCreation = new IdOrder<number>(new CreationPlaces(this.heap), () => undefined);
   readonly #index: KeyIndex;
+  readonly #readPages = new Pages(this.heap, refuseChange, refuseChange, this.pageHistory);
   readonly #expiry = new ExpiryHeap(this.heap);
   /** The number of keys with a deadline. The expiry heap also holds hashes in which only fields have one. */
   #expiring = 0;
@@ -44,6 +55,8 @@ export class Records {
   readonly #collections = { list: 0, set: 0, zset: 0, hash: 0, stream: 0 };
   /** The subtrees of sequences that are no longer in use, each with its height. */
   readonly #abandoned: (readonly [page: number, height: number])[] = [];
+  /** The abandoned pages that an open view may still read. */
+  readonly #abandonedInViews: number[] = [];
   /** Caches the value of the collection that was used last, because commands often repeat a key. */
   #openId = NONE;
   #openValue = '';
@@ -102,7 +115,15 @@ export class Records {
 
   get(key: string): KeyRecord | undefined {
     const id = this.idOf(key);
-    return id < 0 ? undefined : this.heap.read(id, key);
+    return id < 0 ? undefined : this.read(id, key);
+  }
+
+  /** Returns a record as commands see it. Pass `key` if it is already known. */
+  read(id: number, key?: string): KeyRecord {
+    const stored = this.heap.read(id, key);
+    return stored.type === 'pieces'
+      ? new LongStringRecord(this.heap, stored, this.readPieces)
+      : (stored as KeyRecord);
   }
 
   collectionValueOf(id: number): string {
@@ -189,20 +210,26 @@ export class Records {
     this.#abandoned.push([page, height]);
   }
 
-  get hasAbandoned(): boolean {
-    return this.#abandoned.length > 0;
-  }
-
-  /** Frees up to `pagesMax` abandoned pages. No view may be open, because it might still read them. */
-  removeAbandoned(pagesMax: number): void {
+  /**
+   * Frees up to `pagesMax` abandoned pages, and returns whether more can be freed now. `viewRevision` is that
+   * of the newest open view, if there is one. A page that has not changed since then waits, because the view
+   * may still read it. Any other page is newer than the views, or they have a copy of it.
+   */
+  removeAbandoned(pagesMax: number, viewRevision: number | undefined): boolean {
     for (let left = pagesMax; left > 0; left -= 1) {
-      const last = this.#abandoned.pop();
-      if (last === undefined) return;
+      const waiting = viewRevision === undefined ? this.#abandonedInViews.pop() : undefined;
+      const last = waiting === undefined ? this.#abandoned.pop() : ([waiting, 0] as const);
+      if (last === undefined) return false;
       const [page, height] = last;
       if (height > 0)
         for (const child of childPages(this.heap.valueOf(page))) this.#abandoned.push([child, height - 1]);
+      if (viewRevision !== undefined && this.heap.modifyRevisionOf(page) <= viewRevision) {
+        this.#abandonedInViews.push(page);
+        continue;
+      }
       this.pageHistory.remove(page);
     }
+    return true;
   }
 
   remove(id: number, key: string): void {
@@ -233,15 +260,15 @@ export class Records {
     else this.heap.remove(id);
   }
 
-  setType(id: number, type: ValueType): void {
+  setType(id: number, type: StoredType): void {
     this.#openId = NONE;
     this.#count(this.heap.typeOf(id), -1);
     this.#count(type, 1);
     this.heap.setType(id, type);
   }
 
-  #count(type: ValueType, change: number): void {
-    if (type !== 'string') this.#collections[type] += change;
+  #count(type: StoredType, change: number): void {
+    if (type !== 'string' && type !== 'pieces') this.#collections[type] += change;
   }
 
   setValue(id: number, value: string): void {
@@ -270,4 +297,8 @@ export class Records {
     if (dueMs === 0) this.#expiry.remove(id);
     else this.#expiry.place(id, dueMs);
   }
+}
+
+function refuseChange(): never {
+  assert.fail('view-keeps: a page changes only after open views have a copy');
 }

@@ -17,6 +17,8 @@ import type { ElementMeter } from '../work/element-meter.ts';
 import { DeletionHistory } from './deletion-history.ts';
 import { Records } from './records.ts';
 import type { StoreView } from './store-view.ts';
+import { LongStringRecord } from './strings/long-string-record.ts';
+import { storedValueOf } from './strings/string-pieces.ts';
 import type { UndoJournal } from './rollback/undo-journal.ts';
 
 export class DatabaseStorage {
@@ -70,12 +72,37 @@ export class DatabaseStorage {
     return new Sequence(this.#pages, this.#abandon, root, meter);
   }
 
-  /** Frees the elements that a collection holds outside of its value. */
+  /** Frees the elements or pieces that a record holds outside of its value. */
   releaseElements(record: KeyRecord): void {
+    if (record instanceof LongStringRecord) return this.#releasePieces(record);
     const places = record.type === 'string' ? undefined : elementPlaces(record.value);
     if (places === undefined) return;
     this.#records.addElementBytes(-elementMemory(record.type, record.value));
     for (const { page, height } of places.roots) this.#abandon(page, height);
+  }
+
+  #releasePieces({ place }: LongStringRecord): void {
+    const records = this.#records;
+    const revision = this.#state.pendingRevision;
+    records.addElementBytes(-elementMemory('pieces', storedValueOf(place)));
+    this.#journal?.hold(place.length);
+    this.afterCommit(() => {
+      if (!records.stringVersions.retire(place, revision))
+        records.abandon(place.root.page, place.root.height);
+    });
+  }
+
+  /**
+   * Frees up to `pagesMax` pages that no key holds any more, and returns whether more can be freed now.
+   * Watches no longer need the changes up to `forgottenThrough`.
+   */
+  freeUnusedPages(pagesMax: number, forgottenThrough: number): boolean {
+    const records = this.#records;
+    const { stringVersions } = records;
+    if (stringVersions.hasRetired)
+      for (const { page, height } of stringVersions.takeForgotten(forgottenThrough))
+        records.abandon(page, height);
+    return records.removeAbandoned(pagesMax, this.openViews.at(-1)?.header.revision);
   }
 
   /** Whether a key that is absent now may have existed since a revision. There are no false negatives. */

@@ -39,7 +39,7 @@ export class StoredCollections implements CollectionStorage {
   update(found: KeyRecord, value: string, grownBytes: number): void {
     const { records } = this.#storage;
     const { heap } = records;
-    const record = heap.versionOf(found.id) === found.version ? found : heap.read(found.id, found.key);
+    const record = heap.versionOf(found.id) === found.version ? found : records.read(found.id, found.key);
     this.#work.charge(1 + value.length / COPIED_BYTES);
     records.addElementBytes(grownBytes);
     this.#waits.noteChange(record.key);

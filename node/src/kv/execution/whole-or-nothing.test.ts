@@ -67,11 +67,10 @@ function filled(): Caller {
 }
 
 const OVER_A_LIMIT: readonly (readonly [Words, RegExp])[] = [
-  [['APPEND', 'long', 'x'], /string exceeds maximum/],
-  [['SETRANGE', 'other', String(8 * MIB), 'x'], /string exceeds maximum/],
-  [['SETBIT', 'other', String(2 ** 26), '1'], /bit offset.*at most 8388608 bytes/],
-  [['BITFIELD', 'other', 'SET', 'u8', String(2 ** 26), '1'], /bit offset/],
-  [['BITOP', 'OR', 'other', ...repeated(5, () => 'long')], /source values are too long/],
+  [['SETRANGE', 'long', String(200 * MIB), 'x'], /exceeds the memory budget/],
+  [['SETRANGE', 'other', String(256 * MIB), 'x'], /string exceeds maximum/],
+  [['SETBIT', 'other', String(2 ** 31), '1'], /bit offset.*at most 268435456 bytes/],
+  [['BITFIELD', 'other', 'SET', 'u8', String(2 ** 31), '1'], /bit offset/],
   [['MGET', ...repeated(9, () => 'long')], /reply is too large/],
   [['SCAN', '0', 'MATCH', 'x'.repeat(5_000)], /pattern is longer/],
   [['SORT', 'list'], /memory budget/],
@@ -240,11 +239,12 @@ test('large transactions that version 3 cut short run whole', () => {
 
 test('deleting more than the JavaScript heap could hold is reversible, and watchers learn which keys it changed', () => {
   const caller = new Caller();
-  const keys = repeated(40, (index) => `k${index}`);
-  for (const key of keys) caller.words('SET', key, key.padEnd(4 * MIB, '.'));
+  const keys = repeated(2_500, (index) => `k${index}`).toSorted();
+  for (const key of keys) caller.words('SET', key, key.padEnd(65_000, '.'));
   const heard: unknown[] = [];
   const note = (...event: unknown[]): void => void heard.push(event);
   caller.store.changes.setListener({
+    forgottenThrough: 0,
     put: note,
     removed: note,
     cleared: note,
@@ -253,8 +253,8 @@ test('deleting more than the JavaScript heap could hold is reversible, and watch
   });
   assert.match(messageOf(send(caller, transaction([['DEL', ...keys], RUNAWAY]))), ROLLED_BACK);
   assert.deepEqual([caller.call('GETRANGE k39 0 3'), heard], ['k39.', []]);
-  assert.deepEqual(send(caller, transaction([['DEL', ...keys]])), [40]);
-  assert.deepEqual(heard, [[41, keys]]);
+  assert.deepEqual(send(caller, transaction([['DEL', ...keys]])), [2_500]);
+  assert.deepEqual(heard, [[2_501, keys]]);
 });
 
 test('a rollback restores users, settings, scripts and functions, and their listeners hear nothing', () => {
@@ -329,7 +329,7 @@ test('an HTTP transaction passes the quota whole, and changes nothing if one ope
   const caller = new Caller();
   const txn = (...success: QueuedCommand[]): Reply =>
     send(caller, { code: INTERNAL.txn, args: encodeTxn({ comparisons: [], success, failure: [] }) });
-  assert.match(messageOf(txn(put('a', 1), put('b', 8 * MIB + 1))), /string exceeds maximum/);
+  assert.match(messageOf(txn(put('a', 1), put('b', 256 * MIB + 1))), /string exceeds maximum/);
   assert.equal(caller.store.keyspace.size, 0);
   caller.store.state.growth = { quotaBytes: 1_000, diskFull: false };
   txn(put('a', 2_000), put('b', 1));

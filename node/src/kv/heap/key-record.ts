@@ -1,12 +1,12 @@
 /** What the store holds for one key. */
 import assert from 'node:assert/strict';
-import type { ValueType } from './value-type.ts';
+import type { StoredType, ValueType } from './value-type.ts';
 
 /** A record as it was at one moment: it never changes. Keys and values are latin1, one byte per character. */
 export interface RecordImage {
   readonly key: string;
-  readonly type: ValueType;
-  /** For a collection, see `collections/collection-value.ts`. */
+  readonly type: StoredType;
+  /** For a collection or a string in pieces, see `collections/collection-value.ts`. */
   readonly value: string;
   /** The store's revision when the key was created, and when anything about it last changed. */
   readonly createRevision: number;
@@ -41,11 +41,11 @@ interface ValueSource {
  * A record as of its lookup. The value is read lazily, and must be read before the record is changed or
  * deleted.
  */
-export class KeyRecord implements RecordImage {
+export class KeyRecord<Type extends StoredType = ValueType> implements RecordImage {
   readonly #heap: ValueSource;
   readonly id: number;
   readonly key: string;
-  readonly type: ValueType;
+  readonly type: Type;
   readonly valueBytes: number;
   readonly createRevision: number;
   readonly modifyRevision: number;
@@ -57,7 +57,7 @@ export class KeyRecord implements RecordImage {
     heap: ValueSource,
     id: number,
     key: string,
-    type: ValueType,
+    type: Type,
     valueBytes: number,
     createRevision: number,
     modifyRevision: number,

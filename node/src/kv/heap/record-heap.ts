@@ -15,7 +15,7 @@ import assert from 'node:assert/strict';
 import { KeyRecord } from './key-record.ts';
 import { RecentGaps } from './recent-gaps.ts';
 import { RecordAddresses } from './record-addresses.ts';
-import { VALUE_TYPES, type ValueType } from './value-type.ts';
+import { STORED_TYPES, type StoredType } from './value-type.ts';
 
 /** Everything is aligned to units of 8 bytes. */
 const UNIT = 8;
@@ -218,7 +218,7 @@ export class RecordHeap {
   }
 
   /** Reads the current record. Pass `key` if it is already known. */
-  read(id: number, key = this.keyOf(id)): KeyRecord {
+  read(id: number, key = this.keyOf(id)): KeyRecord<StoredType> {
     const slab = this.#slabOf(id);
     const unit = this.#unit;
     const { numbers } = slab;
@@ -226,7 +226,7 @@ export class RecordHeap {
       this,
       id,
       key,
-      VALUE_TYPES[(slab.words[unit * 2 + TYPE_AND_DUE] as number) >>> TYPE_SHIFT] as ValueType,
+      STORED_TYPES[(slab.words[unit * 2 + TYPE_AND_DUE] as number) >>> TYPE_SHIFT] as StoredType,
       slab.words[unit * 2 + VALUE_BYTES] as number,
       numbers[unit + CREATE_REVISION] as number,
       numbers[unit + MODIFY_REVISION] as number,
@@ -349,16 +349,16 @@ export class RecordHeap {
     slab.words[word] = ((slab.words[word] as number) & ~DUE_MASK) | (position + 1);
   }
 
-  typeOf(id: number): ValueType {
+  typeOf(id: number): StoredType {
     const slab = this.#slabOf(id);
-    return VALUE_TYPES[(slab.words[this.#unit * 2 + TYPE_AND_DUE] as number) >>> TYPE_SHIFT] as ValueType;
+    return STORED_TYPES[(slab.words[this.#unit * 2 + TYPE_AND_DUE] as number) >>> TYPE_SHIFT] as StoredType;
   }
 
   /** Sets the type, which is `string` in a new record. */
-  setType(id: number, type: ValueType): void {
+  setType(id: number, type: StoredType): void {
     const slab = this.#slabOf(id);
     const word = this.#unit * 2 + TYPE_AND_DUE;
-    slab.words[word] = ((slab.words[word] as number) & DUE_MASK) | (VALUE_TYPES.indexOf(type) << TYPE_SHIFT);
+    slab.words[word] = ((slab.words[word] as number) & DUE_MASK) | (STORED_TYPES.indexOf(type) << TYPE_SHIFT);
   }
 
   setExpiresAtMs(id: number, expiresAtMs: number): void {

@@ -14,6 +14,7 @@ import type { ChannelMessage } from './channel-message.ts';
 export interface Keyspace {
   /** The cluster version at the current slot. A command must apply exactly as in the release that had it. */
   readonly agreedVersion: number;
+  readonly strings: StringStorage;
   readonly collections: CollectionStorage;
   readonly effects: EffectSink;
   readonly atomicUnit: AtomicUnitLimits;
@@ -64,6 +65,36 @@ export interface Keyspace {
   remove(record: KeyRecord): void;
   /** Deletes every key. This is not a change if there is none. */
   clear(): void;
+}
+
+/** Bytes that overwrite a part of a string. */
+export interface StringPatch {
+  readonly offset: number;
+  readonly text: string;
+}
+
+/**
+ * Reads and writes parts of strings, at a cost that does not depend on their length. A method ends the
+ * command with an error, before it changes anything, if the result does not fit into the quota or the memory
+ * budget.
+ */
+export interface StringStorage {
+  /** Returns the range [start, end), which must lie within the string, and charges for it. */
+  read(record: KeyRecord, start?: number, end?: number): string;
+  /**
+   * Returns a function that reads ranges of the string without charging for them. In the steps of a
+   * `LongWork` it sees the string as it was when the command began, even if the key is changed or deleted
+   * meanwhile.
+   */
+  open(record: KeyRecord): (start: number, end: number) => string;
+  /**
+   * Pads the string with zeros to `length` and applies the patches, as one change that keeps the deadline. It
+   * creates the key if `record` is undefined. The patches are in ascending order and do not overlap, and
+   * `length` covers both them and the present string.
+   */
+  patch(key: string, record: KeyRecord | undefined, patches: readonly StringPatch[], length: number): void;
+  /** Like `Keyspace.put` for a value of `length` bytes. The key changes only after the last part. */
+  putParts(key: string, length: number, parts: Iterable<string>, expiresAtMs: number): void;
 }
 
 /** The caller must close it. */

@@ -6,7 +6,8 @@
  *     deadline ms 8, all bits of the double, 0 for none · key · value
  *
  * The types are those of `kv/heap/value-type.ts`, a string is 0. The value of a large collection only says
- * how many elements follow in the section behind (`elements-section.ts`).
+ * how many elements follow in the section behind (`elements-section.ts`). Since version 4, the same holds
+ * for a long string, whose elements are its pieces.
  */
 import { elementPlaces, withoutPages } from '../../kv/collections/collection-value.ts';
 import { Corruption } from '../../errors.ts';
@@ -16,7 +17,7 @@ import {
   type RecordImage,
   withValue,
 } from '../../kv/heap/key-record.ts';
-import { VALUE_TYPES } from '../../kv/heap/value-type.ts';
+import { STORED_TYPES } from '../../kv/heap/value-type.ts';
 import type { SequenceRoot } from '../../kv/collections/pages/sequence.ts';
 import type { StoreRestorer } from '../../kv/store-restorer.ts';
 import type { ViewContent } from '../../kv/database/store-view.ts';
@@ -74,7 +75,7 @@ export class RecordsWriter implements SectionWriter {
 
 function writeRecord(target: Buffer, offset: number, image: RecordImage): number {
   const { key, value } = image;
-  writeUint32(target, offset, VALUE_TYPES.indexOf(image.type) * TYPE_FACTOR + key.length);
+  writeUint32(target, offset, STORED_TYPES.indexOf(image.type) * TYPE_FACTOR + key.length);
   writeUint32(target, offset + 4, value.length);
   writeUint48(target, offset + 8, image.createRevision);
   writeUint48(target, offset + 14, image.modifyRevision);
@@ -94,7 +95,7 @@ export function readRecords(fields: Buffer, header: SnapshotHeader, restorer: St
   for (let index = 0; index < count; index += 1) {
     const keyOffset = offset + RECORD_FIXED_BYTES;
     const typeAndLength = readUint32(fields, offset);
-    const type = VALUE_TYPES[Math.floor(typeAndLength / TYPE_FACTOR)];
+    const type = STORED_TYPES[Math.floor(typeAndLength / TYPE_FACTOR)];
     if (type === undefined) throw new Corruption(`record ${index} of a chunk has an unknown type`);
     const valueOffset = keyOffset + (typeAndLength % TYPE_FACTOR);
     const end = valueOffset + readUint32(fields, offset + 4);

@@ -196,11 +196,13 @@ test('keys expire in the same order in a restored store', () => {
   }
 });
 
-test('a value that is longer than a chunk has a chunk of its own, which its checksum covers', () => {
+test('a long value of version 3 has a chunk of its own, which its checksum covers', () => {
   const store = new Store();
+  store.state.agreedVersion = 3;
   run(store, 'SET', 'a', 'x');
   run(store, 'SET', 'b', '\x00\xff'.repeat(4 * 1024 * 1024));
   run(store, 'SET', 'c', 'y');
+  store.state.agreedVersion = 4;
   const chunks = chunksOf(store);
   assert.ok(Math.max(...chunks.map((chunk) => chunk.length)) > 8 * 1024 * 1024);
   assertSame(restored(Buffer.concat(chunks), [5, 100_000, 3_000_000]), store);

@@ -7,7 +7,7 @@
  * In a small hash, the summary precedes the elements, and the value has the tag of a sorted one. In a large
  * hash, it follows the sequences.
  */
-import type { ValueType } from '../../heap/value-type.ts';
+import type { StoredType } from '../../heap/value-type.ts';
 import { integerAt, integerText, isSortedValue, ownPartAt, sequenceCount } from '../collection-value.ts';
 
 export interface HashDeadlines {
@@ -32,7 +32,7 @@ export function deadlinesText({ firstMs, lastMs, bytes }: HashDeadlines): string
 }
 
 /** `value` may be cut off after `VALUE_HEAD_BYTES`. Undefined when no field has a deadline. */
-export function hashDeadlines(type: ValueType, value: string): HashDeadlines | undefined {
+export function hashDeadlines(type: StoredType, value: string): HashDeadlines | undefined {
   if (type !== 'hash') return undefined;
   if (isSortedValue(value)) return readDeadlines(value, 1);
   if (sequenceCount(value) !== SEQUENCES_WITH_DEADLINES) return undefined;

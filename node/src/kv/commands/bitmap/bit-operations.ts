@@ -7,6 +7,7 @@ import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { COMBINED_BYTES_MAX, COPIED_BYTES, COPY_WORK_MAX } from '../../limits.ts';
+import { hasLongStrings } from '../support/string-values.ts';
 
 export const BIT_OPERATION_COMMANDS: readonly Command[] = [
   command({
@@ -25,7 +26,7 @@ export const BIT_OPERATION_COMMANDS: readonly Command[] = [
       const keys = args.slice(2);
       if (name === 'NOT' && keys.length !== 1) return ONE_SOURCE;
       const sources = keys.map((key) => keyspace.findOf('string', key));
-      return storeCombined(keyspace, destination, OPERATIONS[name], sources);
+      return storeCombined(keyspace, destination, name, sources);
     },
   }),
 ];
@@ -35,22 +36,10 @@ const SOURCES_TOO_LONG = limitError(
   `ERR the source values are too long: the limit is ${COMBINED_BYTES_MAX} bytes together`,
 );
 
-/** A long value is read in parts of this size. */
+/** The sources are read and the result is written in parts of this size. */
 const PART_BYTES = 64 * 1024;
 
-/** Each 32-bit word of the result starts as `initial`, and is then joined with that of each source. */
-interface Operation {
-  readonly initial: number;
-  readonly join: (left: number, right: number) => number;
-}
-
-const ALL_ONES = 0xffff_ffff;
-const OPERATIONS = {
-  AND: { initial: ALL_ONES, join: (left, right) => left & right },
-  OR: { initial: 0, join: (left, right) => left | right },
-  XOR: { initial: 0, join: (left, right) => left ^ right },
-  NOT: { initial: ALL_ONES, join: (left, right) => left ^ right },
-} satisfies Record<string, Operation>;
+type Operation = 'AND' | 'OR' | 'XOR' | 'NOT';
 
 /** Returns the length of the result. An empty result deletes the destination. */
 function storeCombined(
@@ -60,36 +49,66 @@ function storeCombined(
   sources: readonly (KeyRecord | undefined)[],
 ): Reply {
   const lengths = sources.map((source) => source?.valueBytes ?? 0);
-  if (lengths.reduce((sum, length) => sum + length, 0) > COMBINED_BYTES_MAX) return SOURCES_TOO_LONG;
   const length = lengths.reduce((longest, each) => Math.max(longest, each), 0);
-  keyspace.chargeWork((length * sources.length) / COPIED_BYTES + sources.length / 8);
-  if (length > 0) keyspace.put(destination, combined(operation, sources, length), 0);
-  else {
+  if (hasLongStrings(keyspace)) keyspace.chargeWork(sources.length / 4);
+  else if (lengths.reduce((sum, each) => sum + each, 0) > COMBINED_BYTES_MAX) return SOURCES_TOO_LONG;
+  else keyspace.chargeWork((length * sources.length) / COPIED_BYTES + sources.length / 8);
+  if (length > 0) {
+    // Beyond its shortest source, the result of AND is 0 without anything being read.
+    const readEnd = operation === 'AND' ? lengths.reduce((least, each) => Math.min(least, each)) : length;
+    const parts = combined(keyspace, operation, effectiveSources(operation, sources), readEnd, length);
+    keyspace.strings.putParts(destination, length, parts, 0);
+  } else {
     const record = keyspace.find(destination);
     if (record !== undefined) keyspace.remove(record);
   }
   return length;
 }
 
-/** A source that is shorter than `length` is padded with zeros. */
-function combined(
-  { initial, join }: Operation,
-  sources: readonly (KeyRecord | undefined)[],
-  length: number,
-): string {
-  const words = new Uint32Array(Math.ceil(length / 4)).fill(initial);
-  const part = new Uint32Array(Math.min(words.length, PART_BYTES / 4));
-  const bytes = Buffer.from(part.buffer);
+/**
+ * Returns the sources that affect the result, longest first. Repeating a key changes nothing, except that two
+ * equal sources of XOR cancel each other, so no value is read twice.
+ */
+function effectiveSources(operation: Operation, sources: readonly (KeyRecord | undefined)[]): KeyRecord[] {
+  const distinct = new Map<string, KeyRecord>();
   for (const source of sources) {
-    const end = source?.valueBytes ?? 0;
-    for (let at = 0; at < length; at += PART_BYTES) {
-      const text = source === undefined || at >= end ? '' : source.part(at, Math.min(end, at + PART_BYTES));
-      bytes.fill(0, bytes.latin1Write(text));
-      const first = at / 4;
-      const count = Math.min(part.length, words.length - first);
-      for (let index = 0; index < count; index += 1)
-        words[first + index] = join(words[first + index] as number, part[index] as number);
-    }
+    if (source !== undefined && !(operation === 'XOR' && distinct.delete(source.key)))
+      distinct.set(source.key, source);
   }
-  return Buffer.from(words.buffer).latin1Slice(0, length);
+  return [...distinct.values()].toSorted((one, other) => other.valueBytes - one.valueBytes);
+}
+
+/** Yields the parts of the result, which is 0 from `readEnd` on. A short source is padded with zeros. */
+function* combined(
+  keyspace: Keyspace,
+  operation: Operation,
+  sources: readonly KeyRecord[],
+  readEnd: number,
+  length: number,
+): Generator<string> {
+  const result = new Int32Array(Math.ceil(Math.min(length, PART_BYTES) / 4));
+  const part = new Int32Array(result.length);
+  const resultBytes = Buffer.from(result.buffer);
+  const partBytes = Buffer.from(part.buffer);
+  for (let at = 0; at < length; at += PART_BYTES) {
+    const end = Math.min(readEnd, at + PART_BYTES);
+    result.fill(operation === 'AND' || operation === 'NOT' ? -1 : 0);
+    for (const source of sources) {
+      const sourceEnd = Math.min(end, source.valueBytes);
+      if (sourceEnd <= at) break;
+      const count = Math.ceil((sourceEnd - at) / 4);
+      part[count - 1] = 0;
+      partBytes.latin1Write(keyspace.strings.read(source, at, sourceEnd));
+      joinWords(operation, result, part, count);
+    }
+    yield resultBytes.fill(0, Math.max(0, end - at)).latin1Slice(0, Math.min(PART_BYTES, length - at));
+  }
+}
+
+function joinWords(operation: Operation, result: Int32Array, part: Int32Array, count: number): void {
+  if (operation === 'AND') {
+    for (let at = 0; at < count; at += 1) result[at] = (result[at] as number) & (part[at] as number);
+  } else if (operation === 'OR') {
+    for (let at = 0; at < count; at += 1) result[at] = (result[at] as number) | (part[at] as number);
+  } else for (let at = 0; at < count; at += 1) result[at] = (result[at] as number) ^ (part[at] as number);
 }

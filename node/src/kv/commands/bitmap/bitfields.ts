@@ -12,8 +12,9 @@ import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { COPIED_BYTES, COPY_WORK_MAX } from '../../limits.ts';
-import { saveString } from '../support/string-values.ts';
+import { COPIED_BYTES } from '../../limits.ts';
+import { StringEditor } from '../support/string-editor.ts';
+import { hasLongStrings } from '../support/string-values.ts';
 import { bitOffsetArgument, requireWritable } from './bit-offsets.ts';
 
 export const BITFIELD_COMMANDS: readonly Command[] = [
@@ -32,10 +33,9 @@ export const BITFIELD_COMMANDS: readonly Command[] = [
       },
     ],
     event: 'setbit',
-    expectedWork: COPY_WORK_MAX,
     run(keyspace, args) {
       const [key] = args;
-      const operations = readOperations(new ArgumentReader(args, 1));
+      const operations = readOperations(keyspace, new ArgumentReader(args, 1));
       return operations.some(isWrite)
         ? changeFields(keyspace, key, operations)
         : readFields(keyspace, key, operations);
@@ -51,7 +51,7 @@ export const BITFIELD_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RO access')],
     run(keyspace, args) {
       const [key] = args;
-      const operations = readOperations(new ArgumentReader(args, 1));
+      const operations = readOperations(keyspace, new ArgumentReader(args, 1));
       return operations.some(isWrite) ? ONLY_GET : readFields(keyspace, key, operations);
     },
   }),
@@ -80,7 +80,7 @@ interface Operation extends Field {
 }
 
 /** `OVERFLOW` applies to the operations that follow it. */
-function readOperations(reader: ArgumentReader): Operation[] {
+function readOperations(keyspace: Keyspace, reader: ArgumentReader): Operation[] {
   const operations: Operation[] = [];
   let overflow: Overflow = 'WRAP';
   while (reader.remaining > 0) {
@@ -93,7 +93,7 @@ function readOperations(reader: ArgumentReader): Operation[] {
     } else {
       const [type, offset, amount] = reader.take(3);
       const field = parseField(type, offset);
-      requireWritable(field.offset, field.bits);
+      requireWritable(keyspace, field.offset, field.bits);
       operations.push({ ...field, name, amount: BigInt(integerArgument(amount)), overflow });
     }
   }
@@ -115,18 +115,10 @@ function isWrite({ name }: Operation): boolean {
   return name !== 'GET';
 }
 
-/** Copies only the bytes of the fields, since the value may be long. */
 function readFields(keyspace: Keyspace, key: string, operations: readonly Operation[]): Reply {
-  const record = keyspace.findOf('string', key);
+  const bytes = new StringEditor(keyspace, key, keyspace.findOf('string', key));
   keyspace.chargeWork(operations.length / 4);
-  return operations.map((operation) => {
-    const { offset, bits } = operation;
-    const start = Math.floor(offset / 8);
-    const end = Math.min(Math.ceil((offset + bits) / 8), record?.valueBytes ?? 0);
-    const bytes = Buffer.alloc(9);
-    if (record !== undefined && start < end) bytes.latin1Write(record.part(start, end));
-    return integerReply(readField(bytes, { ...operation, offset: offset % 8 }));
-  });
+  return operations.map((operation) => integerReply(readField(bytes, operation)));
 }
 
 function changeFields(keyspace: Keyspace, key: string, operations: readonly Operation[]): Reply {
@@ -135,9 +127,8 @@ function changeFields(keyspace: Keyspace, key: string, operations: readonly Oper
   const length = operations
     .filter(isWrite)
     .reduce((longest, { offset, bits }) => Math.max(longest, Math.ceil((offset + bits) / 8)), previousLength);
-  keyspace.chargeWork(length / COPIED_BYTES + operations.length / 4);
-  const bytes = Buffer.alloc(length);
-  if (record !== undefined) bytes.latin1Write(record.value);
+  keyspace.chargeWork((hasLongStrings(keyspace) ? 0 : length / COPIED_BYTES) + operations.length / 4);
+  const bytes = new StringEditor(keyspace, key, record);
   let isChanged = length !== previousLength;
   const replies = operations.map((operation) => {
     const previous = readField(bytes, operation);
@@ -149,7 +140,7 @@ function changeFields(keyspace: Keyspace, key: string, operations: readonly Oper
     isChanged ||= stored !== previous;
     return integerReply(operation.name === 'SET' ? previous : stored);
   });
-  if (isChanged) saveString(keyspace, key, record, bytes.latin1Slice());
+  if (isChanged) bytes.save(length);
   return replies;
 }
 
@@ -168,28 +159,28 @@ function applyOverflow({ isSigned, bits, overflow }: Operation, result: bigint):
   return result > max ? max : min;
 }
 
-function readField(bytes: Buffer, field: Field): bigint {
+function readField(bytes: StringEditor, field: Field): bigint {
   const { whole, shift } = bytesOf(bytes, field);
   const value = whole >> shift;
   return field.isSigned ? BigInt.asIntN(field.bits, value) : BigInt.asUintN(field.bits, value);
 }
 
-function writeField(bytes: Buffer, field: Field, value: bigint): void {
+function writeField(bytes: StringEditor, field: Field, value: bigint): void {
   const { whole, shift, last } = bytesOf(bytes, field);
   const changed = BigInt.asUintN(field.bits, value) ^ BigInt.asUintN(field.bits, whole >> shift);
   let left = whole ^ (changed << shift);
   for (let at = last; at >= Math.floor(field.offset / 8); at -= 1, left >>= 8n)
-    bytes[at] = Number(left & 0xffn);
+    bytes.set(at, Number(left & 0xffn));
 }
 
 /** Returns the bytes that a field touches as one integer. `shift` of its bits follow the field. */
 function bytesOf(
-  bytes: Buffer,
+  bytes: StringEditor,
   { offset, bits }: Field,
 ): { readonly whole: bigint; readonly shift: bigint; readonly last: number } {
   const last = Math.floor((offset + bits - 1) / 8);
   let whole = 0n;
-  for (let at = Math.floor(offset / 8); at <= last; at += 1) whole = (whole << 8n) | BigInt(bytes[at] ?? 0);
+  for (let at = Math.floor(offset / 8); at <= last; at += 1) whole = (whole << 8n) | BigInt(bytes.get(at));
   return { whole, shift: BigInt((last + 1) * 8 - offset - bits), last };
 }
 

@@ -46,8 +46,9 @@ describe('bitmaps', () => {
     assert.equal(client.call('EXISTS a'), 0);
   });
 
-  it('are not combined when they are too long together', () => {
+  it('are not combined when they are too long together in version 3', () => {
     const client = new Caller();
+    client.store.state.agreedVersion = 3;
     client.words('SET', 'b', 'x'.repeat(STRING_BYTES_MAX));
     assert.equal(client.call('BITOP OR t b b b b'), STRING_BYTES_MAX);
     assert.deepEqual(
@@ -85,8 +86,9 @@ describe('bitfields', () => {
     assert.equal(client.store.state.revision, revision);
   });
 
-  it('end where the longest value does', () => {
+  it('end where the longest value of version 3 does', () => {
     const client = new Caller();
+    client.store.state.agreedVersion = 3;
     const error = new ErrorReply('ERR bit offset is not an integer or out of range');
     assert.deepEqual(
       client.words('BITFIELD', 'f', 'SET', 'u8', String(STRING_BYTES_MAX * 8 - 7), '1'),

@@ -9,8 +9,7 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { COPIED_BYTES, COPY_WORK_MAX } from '../../limits.ts';
-import { offsetFromStart, saveString } from '../support/string-values.ts';
+import { chargeOlderCopy, offsetFromStart } from '../support/string-values.ts';
 import { bitOffsetArgument, requireWritable } from './bit-offsets.ts';
 
 export const BITMAP_COMMANDS: readonly Command[] = [
@@ -27,7 +26,7 @@ export const BITMAP_COMMANDS: readonly Command[] = [
       const record = keyspace.findOf('string', key);
       const position = Math.floor(offset / 8);
       if (record === undefined || position >= record.valueBytes) return 0;
-      const byte = record.part(position, position + 1).charCodeAt(0);
+      const byte = keyspace.strings.read(record, position, position + 1).charCodeAt(0);
       return (byte >> (7 - (offset % 8))) & 1;
     },
   }),
@@ -39,7 +38,6 @@ export const BITMAP_COMMANDS: readonly Command[] = [
     since: 3,
     flags: ['write', 'denyoom'],
     keys: [keyAt(1, 'RW access update')],
-    expectedWork: COPY_WORK_MAX,
     run: setBit,
   }),
   command({
@@ -79,21 +77,20 @@ interface BitRange {
 /** Returns the previous bit. */
 function setBit(keyspace: Keyspace, [key, offsetText, bit]: Arguments<3>): Reply {
   const offset = bitOffsetArgument(offsetText);
-  requireWritable(offset, 1);
+  requireWritable(keyspace, offset, 1);
   if (bit !== '0' && bit !== '1') return INVALID_BIT_TO_SET;
   const position = Math.floor(offset / 8);
   const mask = 0x80 >> (offset % 8);
   const record = keyspace.findOf('string', key);
-  const value = record?.value ?? '';
-  const isInside = position < value.length;
-  const previousByte = isInside ? value.charCodeAt(position) : 0;
+  const isInside = record !== undefined && position < record.valueBytes;
+  const length = isInside ? record.valueBytes : position + 1;
+  const previousByte = isInside ? keyspace.strings.read(record, position, position + 1).charCodeAt(0) : 0;
   const previousBit = (previousByte & mask) === 0 ? 0 : 1;
-  keyspace.chargeWork(Math.max(value.length, position + 1) / COPIED_BYTES);
+  chargeOlderCopy(keyspace, length);
   // As in Redis, setting a bit to its current value does not count as a change for WATCH.
   if (isInside && Number(bit) === previousBit) return previousBit;
   const byte = String.fromCharCode(bit === '1' ? previousByte | mask : previousByte & ~mask);
-  const head = value.slice(0, position).padEnd(position, '\0');
-  saveString(keyspace, key, record, head + byte + value.slice(position + 1));
+  keyspace.strings.patch(key, record, [{ offset: position, text: byte }], length);
   return previousBit;
 }
 
@@ -162,8 +159,8 @@ function* partsOf(
   const words = new Uint32Array(Math.ceil(Math.min(Math.max(end - start, 0), PART_BYTES) / 4));
   const bytes = Buffer.from(words.buffer);
   for (let at = start; at < end; at += PART_BYTES) {
-    const length = bytes.latin1Write(record.part(at, Math.min(end, at + PART_BYTES)));
-    keyspace.chargeWork(length / COPIED_BYTES);
+    const length = bytes.latin1Write(keyspace.strings.read(record, at, Math.min(end, at + PART_BYTES)));
+    chargeOlderCopy(keyspace, length);
     if (bit === 0)
       for (let index = 0; index < words.length; index += 1) words[index] = ~(words[index] as number);
     bytes.fill(0, length);

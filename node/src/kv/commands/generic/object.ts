@@ -1,5 +1,4 @@
 /** `OBJECT` reports how Redis would store a value. PaxosKV does not use Redis's encodings itself. */
-import { parseInteger } from '../../../redis/integer.ts';
 import { ErrorReply, type Reply, Status } from '../../../redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
 import { ListElements, listEncoding } from '../../collections/list.ts';
@@ -10,6 +9,7 @@ import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { KeyRecord } from '../../heap/key-record.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { integerIn } from '../support/string-values.ts';
 import { dispatch, handler, type SubcommandHandler } from '../support/subcommands.ts';
 
 export const OBJECT_COMMANDS: readonly Command[] = [
@@ -99,7 +99,6 @@ function encodingOf(keyspace: Keyspace, record: KeyRecord): Reply {
   if (record.type === 'zset') return new SortedSet(keyspace, record.key).isPacked ? 'listpack' : 'skiplist';
   if (record.type === 'hash') return openHash(keyspace, record.key).encoding;
   if (record.type === 'set') return openSet(keyspace, record.key).encoding;
-  const { value } = record;
-  if (parseInteger(value) !== undefined) return 'int';
-  return value.length <= EMBEDDED_BYTES_MAX ? 'embstr' : 'raw';
+  if (integerIn(record) !== undefined) return 'int';
+  return record.valueBytes <= EMBEDDED_BYTES_MAX ? 'embstr' : 'raw';
 }

@@ -2,7 +2,6 @@
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { clampedInteger, type Integer } from '../../../redis/integer.ts';
 import { ErrorReply, OK, type Reply, Status } from '../../../redis/reply.ts';
-import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
@@ -14,8 +13,17 @@ import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { OLDER_COUNTS } from '../../older-limits.ts';
 import { overWorkBudget, refuseOlderCount } from '../../work/budgets.ts';
 import { COST_OF_WORK, fitsBudget } from '../../work/long-work.ts';
+import { StringEditor } from '../support/string-editor.ts';
 import { saveString } from '../support/string-values.ts';
-import { countOf, HyperLogLog, isHyperLogLog, REGISTERS, type Run } from './registers.ts';
+import {
+  addToDense,
+  countOf,
+  HyperLogLog,
+  isDense,
+  isHyperLogLog,
+  REGISTERS,
+  type Run,
+} from './registers.ts';
 
 export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
   command({
@@ -27,18 +35,7 @@ export const HYPERLOGLOG_COMMANDS: readonly Command[] = [
     flags: ['write', 'denyoom', 'fast'],
     keys: [keyAt(1, 'RW insert')],
     scriptStepFactor: 2,
-    run(keyspace, args) {
-      const reader = new ArgumentReader(args);
-      const key = reader.next();
-      const existing = open(keyspace, key);
-      const counter = existing ?? new HyperLogLog();
-      keyspace.chargeWork(args.length / 4);
-      let isChanged = existing === undefined;
-      if (isChanged) counter.noteChange();
-      while (reader.remaining > 0) if (counter.add(reader.next())) isChanged = true;
-      if (isChanged) save(keyspace, key, counter);
-      return isChanged ? 1 : 0;
-    },
+    run: add,
   }),
   command({
     syntax: 'PFCOUNT key ...',
@@ -113,6 +110,26 @@ function open(keyspace: Keyspace, key: string): HyperLogLog | undefined {
 
 function save(keyspace: Keyspace, key: string, { value }: HyperLogLog): void {
   saveString(keyspace, key, keyspace.find(key), value);
+}
+
+/** Returns 1 if the value has changed. A sparse value is short, and is rewritten as a whole. */
+function add(keyspace: Keyspace, args: Arguments<1>): Reply {
+  const [key] = args;
+  const elements = args.slice(1);
+  const record = keyspace.findOf('string', key);
+  const bytes = new StringEditor(keyspace, key, record);
+  if (record !== undefined && isDense(bytes, record.valueBytes)) {
+    keyspace.chargeWork(args.length / 4);
+    if (elements.filter((element) => addToDense(bytes, element)).length === 0) return 0;
+    bytes.save(record.valueBytes);
+    return 1;
+  }
+  const counter = open(keyspace, key) ?? new HyperLogLog();
+  keyspace.chargeWork(args.length / 4);
+  if (record === undefined) counter.noteChange();
+  if (elements.filter((element) => counter.add(element)).length === 0 && record !== undefined) return 0;
+  save(keyspace, key, counter);
+  return 1;
 }
 
 /** A read must not change anything, so the estimate is not cached in the value as it is in Redis. */

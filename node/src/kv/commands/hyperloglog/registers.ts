@@ -12,6 +12,7 @@
  */
 import { ErrorReply } from '../../../redis/reply.ts';
 import { RefusedCommand } from '../../refused-command.ts';
+import type { StringEditor } from '../support/string-editor.ts';
 import { type Observation, observe, REGISTER_BITS } from './murmur-hash.ts';
 
 export const REGISTERS = 2 ** REGISTER_BITS;
@@ -24,6 +25,7 @@ const OUT_OF_DATE = 15;
 const DENSE = 0;
 const SPARSE = 1;
 const DENSE_BYTES = HEADER_BYTES + (REGISTERS * 6) / 8;
+const DENSE_START = [...Buffer.from('HYLL'), DENSE];
 /** A sparse value that would grow beyond this size becomes dense. It is Redis's default. */
 export const SPARSE_BYTES_MAX = 3000;
 /** An insertion adds at most this many bytes to a sparse value. */
@@ -62,6 +64,30 @@ export function isHyperLogLog(value: string): boolean {
   return encoding === SPARSE || (encoding === DENSE && value.length === DENSE_BYTES);
 }
 
+/** Like `isHyperLogLog` for the dense encoding, but reads only the header. */
+export function isDense(bytes: StringEditor, length: number): boolean {
+  return length === DENSE_BYTES && DENSE_START.every((byte, position) => bytes.get(position) === byte);
+}
+
+/** Like `HyperLogLog.add` for a dense value, but touches only the bytes of one register and the header. */
+export function addToDense(bytes: StringEditor, element: string): boolean {
+  const isChanged = raiseDense(bytes, observe(element));
+  if (isChanged) bytes.set(OUT_OF_DATE, bytes.get(OUT_OF_DATE) | 0x80);
+  return isChanged;
+}
+
+function raiseDense(bytes: Pick<StringEditor, 'get' | 'set'>, { register, count }: Observation): boolean {
+  const at = HEADER_BYTES + ((register * 6) >>> 3);
+  const shift = (register * 6) & 7;
+  const word = bytes.get(at) | (bytes.get(at + 1) << 8);
+  const before = (word >>> shift) & 63;
+  if (before >= count) return false;
+  const changed = word ^ ((before ^ count) << shift);
+  bytes.set(at, changed & 0xff);
+  bytes.set(at + 1, changed >>> 8);
+  return true;
+}
+
 /** A working copy of a value. If it is corrupted, its methods refuse the command, so change no key before. */
 export class HyperLogLog {
   #bytes: Buffer;
@@ -91,14 +117,14 @@ export class HyperLogLog {
 
   /** A register keeps the highest count that it has seen. */
   raise(observation: Observation): boolean {
-    const isChanged = this.isSparse ? this.#raiseSparse(observation) : this.#raiseDense(observation);
+    const isChanged = this.isSparse ? this.#raiseSparse(observation) : raiseDense(this, observation);
     if (isChanged) this.noteChange();
     return isChanged;
   }
 
   /** Marks the cached estimate as stale. */
   noteChange(): void {
-    this.#bytes[OUT_OF_DATE] = this.#byte(OUT_OF_DATE) | 0x80;
+    this.#bytes[OUT_OF_DATE] = this.get(OUT_OF_DATE) | 0x80;
   }
 
   makeDense(): void {
@@ -112,7 +138,7 @@ export class HyperLogLog {
     this.#length = DENSE_BYTES;
     for (let register = 0; register < REGISTERS; register += 1) {
       const count = registers[register] as number;
-      if (count > 0) this.#raiseDense({ register, count });
+      if (count > 0) raiseDense(this, { register, count });
     }
   }
 
@@ -147,7 +173,7 @@ export class HyperLogLog {
 
   /** Estimates the number of distinct elements that were added. */
   count(): number | bigint {
-    if ((this.#byte(OUT_OF_DATE) & 0x80) === 0) {
+    if ((this.get(OUT_OF_DATE) & 0x80) === 0) {
       const count = this.#bytes.readBigUInt64LE(COUNT);
       return count <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(count) : count;
     }
@@ -170,21 +196,6 @@ export class HyperLogLog {
       registers[register + 3] = bits >>> 18;
     }
     return registers;
-  }
-
-  #raiseDense({ register, count }: Observation): boolean {
-    const before = this.#denseAt(register);
-    if (before >= count) return false;
-    const at = HEADER_BYTES + ((register * 6) >>> 3);
-    const shifted = (before ^ count) << ((register * 6) & 7);
-    this.#bytes[at] = this.#byte(at) ^ (shifted & 0xff);
-    this.#bytes[at + 1] = this.#byte(at + 1) ^ (shifted >>> 8);
-    return true;
-  }
-
-  #denseAt(register: number): number {
-    const at = HEADER_BYTES + ((register * 6) >>> 3);
-    return ((this.#byte(at) | (this.#byte(at + 1) << 8)) >>> ((register * 6) & 7)) & 63;
   }
 
   /** Splits the register's run and merges equal neighbors, which gives the same bytes as in Redis. */
@@ -218,7 +229,7 @@ export class HyperLogLog {
         : [...runOf(value, register - first), ...runOf(count, 1), ...runOf(value, last - register)];
     if (runs === undefined || !this.#replaceRun(at, runs)) {
       this.makeDense();
-      return this.#raiseDense(observation);
+      return raiseDense(this, observation);
     }
     this.#joinRuns(before);
     return true;
@@ -249,24 +260,29 @@ export class HyperLogLog {
   }
 
   #runBytes(at: number): number {
-    return this.#byte(at) >>> 6 === 1 ? 2 : 1;
+    return this.get(at) >>> 6 === 1 ? 2 : 1;
   }
 
   #runLength(at: number): number {
-    const byte = this.#byte(at);
+    const byte = this.get(at);
     if (byte >= 0x80) return (byte & 3) + 1;
     return byte < 0x40
       ? byte + 1
-      : (((byte & 0x3f) << 8) | (at + 1 < this.#length ? this.#byte(at + 1) : 0)) + 1;
+      : (((byte & 0x3f) << 8) | (at + 1 < this.#length ? this.get(at + 1) : 0)) + 1;
   }
 
   #runValue(at: number): number {
-    const byte = this.#byte(at);
+    const byte = this.get(at);
     return byte >= 0x80 ? ((byte >>> 2) & 0x1f) + 1 : 0;
   }
 
-  #byte(at: number): number {
+  /** Returns one byte of the value. */
+  get(at: number): number {
     return this.#bytes[at] as number;
+  }
+
+  set(at: number, byte: number): void {
+    this.#bytes[at] = byte;
   }
 }
 

@@ -3,8 +3,9 @@ import type { Command, Context } from '../../declaration/command.ts';
 import { conditionHolds } from '../../wrappers/condition.ts';
 import { integerOf, parseInteger } from '../../../redis/integer.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
-import { LIST_BYTES_MAX, LIST_KEYS_MAX, STRING_BYTES_MAX } from '../../limits.ts';
-import { STRING_TOO_LONG, SYNTAX_ERROR } from '../../error-replies.ts';
+import { LIST_BYTES_MAX, LIST_KEYS_MAX } from '../../limits.ts';
+import { SYNTAX_ERROR } from '../../error-replies.ts';
+import { requireLength } from '../support/string-values.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import { DEADLINE_KINDS, positiveDeadlineMs } from '../support/deadline.ts';
@@ -83,7 +84,7 @@ function versionOfCondition(kind: string | undefined): number {
  */
 function put(store: StoreScope, args: Arguments<5>, context: Context): Reply {
   const [key, value, condition, expected, lifetime] = args;
-  if (value.length > STRING_BYTES_MAX) return STRING_TOO_LONG;
+  requireLength(store.keyspace, value.length);
   let deadline = 0;
   if (lifetime !== '') {
     const parsed = positiveDeadlineMs(lifetime, DEADLINE_KINDS.PX, context.nowMs, 'kv.put');
@@ -122,7 +123,7 @@ function get(keyspace: Keyspace, [key]: Arguments<1>): Reply {
   if (record === undefined) return null;
   const { type, createRevision, modifyRevision, version, expiresAtMs } = record;
   const about = [createRevision, modifyRevision, version, integerOf(expiresAtMs)];
-  return type === 'string' ? [record.value, ...about] : [null, ...about, type];
+  return type === 'string' ? [keyspace.strings.read(record), ...about] : [null, ...about, type];
 }
 
 /**
@@ -148,7 +149,7 @@ function list(store: StoreScope, [prefix, after, limitText, content]: Arguments<
     }
     if (counted >= limit || bytes > LIST_BYTES_MAX) return [entries, store.state.revision, 1];
     const isString = record.type === 'string';
-    const value = content === 'keys' || !isString ? null : record.value;
+    const value = content === 'keys' || !isString ? null : store.keyspace.strings.read(record);
     const entry: Reply[] = [key, value, record.modifyRevision];
     if (content === 'records' || !isString) entry.push(integerOf(record.expiresAtMs));
     if (!isString) entry.push(record.type);

@@ -1,5 +1,5 @@
 /** Commands that treat a string as a number. An absent key counts as 0, and an existing key keeps its TTL. */
-import { addIntegers, type Integer, negateInteger, parseInteger } from '../../../redis/integer.ts';
+import { addIntegers, type Integer, negateInteger } from '../../../redis/integer.ts';
 import { ErrorReply, type Reply } from '../../../redis/reply.ts';
 import { integerArgument } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
@@ -7,7 +7,7 @@ import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import { NOT_A_FLOAT, NOT_AN_INTEGER, OUT_OF_RANGE_SUM } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { saveString } from '../support/string-values.ts';
+import { integerIn, saveString } from '../support/string-values.ts';
 import { addExtended, extendedWork, formatExtended, parseExtended } from './extended-float.ts';
 
 export const COUNTER_COMMANDS: readonly Command[] = [
@@ -67,7 +67,7 @@ export const COUNTER_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RW access update')],
     run(keyspace, [key, incrementText]) {
       const record = keyspace.findOf('string', key);
-      const currentText = record?.value ?? '0';
+      const currentText = record === undefined ? '0' : keyspace.strings.read(record);
       const current = parseExtended(currentText);
       const increment = parseExtended(incrementText);
       keyspace.chargeWork(extendedWork(currentText, current) + extendedWork(incrementText, increment));
@@ -86,7 +86,7 @@ const INFINITE_SUM = new ErrorReply('ERR increment would produce NaN or Infinity
 
 function incrementBy(keyspace: Keyspace, key: string, increment: Integer): Reply {
   const record = keyspace.findOf('string', key);
-  const current = record === undefined ? 0 : parseInteger(record.value);
+  const current = record === undefined ? 0 : integerIn(record);
   if (current === undefined) return NOT_AN_INTEGER;
   const sum = addIntegers(current, increment);
   if (sum === undefined) return OUT_OF_RANGE_SUM;

@@ -15,12 +15,11 @@ import { command, type Run } from '../../declaration/declaration.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
 import { setNotifications } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import { STRING_TOO_LONG } from '../../error-replies.ts';
 import { readTexts } from '../../work/reply-size.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { COPIED_BYTES, KEYS_UNSORTED_MAX } from '../../limits.ts';
+import { KEYS_UNSORTED_MAX } from '../../limits.ts';
 import { DEADLINE_KINDS, type DeadlineKind, positiveDeadlineMs } from '../support/deadline.ts';
-import { isTooLong } from '../support/string-values.ts';
+import { requireLength } from '../support/string-values.ts';
 
 export const STRING_COMMANDS: readonly Command[] = [
   command({
@@ -50,7 +49,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     notifications: (args) => setNotifications(args[0], hasOption(args, 2, /^[ep]x(at)?$/i)),
     run(keyspace, args, context) {
       const [key, value] = args;
-      if (isTooLong(value)) return STRING_TOO_LONG;
+      requireLength(keyspace, value.length);
       if (args.length > 2) return setWithOptions(keyspace, args, context);
       keyspace.put(key, value, 0);
       return OK;
@@ -66,7 +65,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'OW insert')],
     event: 'set',
     run(keyspace, [key, value]) {
-      if (isTooLong(value)) return STRING_TOO_LONG;
+      requireLength(keyspace, value.length);
       if (keyspace.find(key) !== undefined) return 0;
       keyspace.put(key, value, 0);
       return 1;
@@ -105,7 +104,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     event: 'set',
     returnsValues: true,
     run(keyspace, [key, value]) {
-      if (isTooLong(value)) return STRING_TOO_LONG;
+      requireLength(keyspace, value.length);
       const previous = keyspace.getString(key);
       keyspace.put(key, value, 0);
       return previous;
@@ -123,7 +122,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     run(keyspace, [key]) {
       const record = keyspace.findOf('string', key);
       if (record === undefined) return null;
-      const { value } = record;
+      const value = keyspace.strings.read(record);
       keyspace.remove(record);
       return value;
     },
@@ -143,7 +142,7 @@ export const STRING_COMMANDS: readonly Command[] = [
       const options = new ArgumentReader(args, 1).options(GETEX_OPTIONS, GETEX_RULES);
       const record = keyspace.findOf('string', key);
       if (record === undefined) return null;
-      const { value } = record;
+      const value = keyspace.strings.read(record);
       const deadline = deadlineOf(options, nowMs, 'getex');
       if (deadline > nowMs) keyspace.setDeadline(record, deadline);
       else if (deadline !== 0) keyspace.remove(record);
@@ -178,7 +177,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     keys: [keysFrom(1, 'OW update', { step: 2 })],
     event: 'set',
     run(keyspace, args) {
-      putAll(keyspace, parsePairs(args, 'mset'));
+      putAll(keyspace, parsePairs(keyspace, args, 'mset'));
       return OK;
     },
   }),
@@ -192,7 +191,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     keys: [keysFrom(1, 'OW insert', { step: 2 })],
     event: 'set',
     run(keyspace, args) {
-      const pairs = parsePairs(args, 'msetnx');
+      const pairs = parsePairs(keyspace, args, 'msetnx');
       if (pairs.some(([key]) => keyspace.find(key) !== undefined)) return 0;
       putAll(keyspace, pairs);
       return 1;
@@ -210,8 +209,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     run(keyspace, [key, expected]) {
       const record = keyspace.findOf('string', key);
       if (record?.valueBytes !== expected.length) return 0;
-      keyspace.chargeWork(expected.length / COPIED_BYTES);
-      if (record.value !== expected) return 0;
+      if (keyspace.strings.read(record) !== expected) return 0;
       keyspace.remove(record);
       return 1;
     },
@@ -261,7 +259,7 @@ function setWithOptions(keyspace: Keyspace, args: Arguments<2>, { nowMs }: Conte
 function setWithTtl(name: string, kind: DeadlineKind): Run<Arguments<3>> {
   return (keyspace, [key, ttl, value], { nowMs }) => {
     const deadline = orRefuse(positiveDeadlineMs(ttl, kind, nowMs, name));
-    if (isTooLong(value)) return STRING_TOO_LONG;
+    requireLength(keyspace, value.length);
     putOrRemove(keyspace, key, value, deadline, nowMs);
     return OK;
   };
@@ -279,10 +277,11 @@ function putOrRemove(keyspace: Keyspace, key: string, value: string, deadline: n
 
 type Pair = readonly [key: string, value: string];
 
-function parsePairs(args: readonly string[], name: string): readonly Pair[] {
+function parsePairs(keyspace: Keyspace, args: readonly string[], name: string): readonly Pair[] {
   if (args.length % 2 !== 0) refuse(wrongArity(name));
   const pairs = new ArgumentReader(args).pairs();
-  return pairs.some(([, value]) => isTooLong(value)) ? refuse(STRING_TOO_LONG) : pairs;
+  for (const [, value] of pairs) requireLength(keyspace, value.length);
+  return pairs;
 }
 
 /** Many keys are inserted faster in key order. The sort is stable, so a repeated key's last value wins. */

@@ -7,11 +7,7 @@ import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { STRING_TOO_LONG } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { COPIED_BYTES, COPY_WORK_MAX, STRING_BYTES_MAX } from '../../limits.ts';
-import { offsetFromStart, saveString } from '../support/string-values.ts';
-
-/** `APPEND` leaves the copying of a long value to the next reader, so only some calls cause a copy. */
-const APPEND_WORK = COPY_WORK_MAX / 32;
+import { chargeOlderCopy, offsetFromStart, requireLength } from '../support/string-values.ts';
 
 export const SUBSTRING_COMMANDS: readonly Command[] = [
   command({
@@ -22,15 +18,14 @@ export const SUBSTRING_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write', 'denyoom', 'fast'],
     keys: [keyAt(1, 'RW insert')],
-    expectedWork: APPEND_WORK,
     run(keyspace, [key, tail]) {
       const record = keyspace.findOf('string', key);
       const previousLength = record?.valueBytes ?? 0;
       const length = previousLength + tail.length;
-      if (length > STRING_BYTES_MAX) return STRING_TOO_LONG;
+      requireLength(keyspace, length);
       if (record === undefined) keyspace.put(key, tail, 0);
       else {
-        if (isCopyDue(previousLength, length)) keyspace.chargeWork(length / COPIED_BYTES);
+        if (isCopyDue(previousLength, length)) chargeOlderCopy(keyspace, length);
         keyspace.append(record, tail);
       }
       return length;
@@ -74,7 +69,6 @@ export const SUBSTRING_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write', 'denyoom'],
     keys: [keyAt(1, 'RW update')],
-    expectedWork: COPY_WORK_MAX,
     run: setRange,
   }),
 ];
@@ -89,8 +83,9 @@ const COPY_INTERVAL_BYTES_MIN = 4096;
 const COPY_INTERVAL_SHARE = 1 / 32;
 
 /**
- * `APPEND` is charged for a copy of the whole value whenever the length crosses a multiple of an interval.
- * The interval grows with the length. It is a power of two, so that its multiples rarely move.
+ * Before version 4, `APPEND` is charged for a copy of the whole value whenever the length crosses a multiple
+ * of an interval. The interval grows with the length. It is a power of two, so that its multiples rarely
+ * move.
  */
 function isCopyDue(previousLength: number, length: number): boolean {
   const interval = Math.max(COPY_INTERVAL_BYTES_MIN, 2 ** (31 - Math.clz32(length * COPY_INTERVAL_SHARE)));
@@ -105,20 +100,20 @@ function getRange(keyspace: Keyspace, [key, startText, endText]: Arguments<3>): 
   const length = record.valueBytes;
   const first = offsetFromStart(start, length);
   const last = Math.min(offsetFromStart(end, length), length - 1);
-  return first > last ? '' : record.part(first, last + 1);
+  return first > last ? '' : keyspace.strings.read(record, first, last + 1);
 }
 
 function setRange(keyspace: Keyspace, [key, offsetText, part]: Arguments<3>): Reply {
   const offset = Number(integerArgument(offsetText));
   if (offset < 0) return OFFSET_OUT_OF_RANGE;
   const record = keyspace.findOf('string', key);
-  const previous = record?.value ?? '';
-  if (part.length === 0) return previous.length;
+  const previousLength = record?.valueBytes ?? 0;
+  if (part.length === 0) return previousLength;
   const end = offset + part.length;
   if (end > REDIS_STRING_BYTES_MAX) return LONGER_THAN_IN_REDIS;
-  if (end > STRING_BYTES_MAX) return STRING_TOO_LONG;
-  const value = previous.slice(0, offset).padEnd(offset, '\0') + part + previous.slice(end);
-  keyspace.chargeWork(value.length / COPIED_BYTES);
-  saveString(keyspace, key, record, value);
-  return value.length;
+  requireLength(keyspace, end);
+  const length = Math.max(previousLength, end);
+  chargeOlderCopy(keyspace, length);
+  keyspace.strings.patch(key, record, [{ offset, text: part }], length);
+  return length;
 }

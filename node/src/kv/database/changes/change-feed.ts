@@ -5,10 +5,21 @@ import { DeferredChanges } from './deferred-changes.ts';
 export class ChangeFeed {
   #listener: ChangeListener | undefined;
   #sink: ChangeSink | undefined;
+  #deferred: DeferredChanges | undefined;
 
   /** Receives each change when it is made. It is undefined while nobody listens. */
   get sink(): ChangeSink | undefined {
     return this.#sink;
+  }
+
+  /** False if the values of the current change would be dropped, so that they need not be read. */
+  get keepsValues(): boolean {
+    return this.#sink !== undefined && this.#deferred?.isSkipping !== true;
+  }
+
+  /** See `ChangeListener.forgottenThrough`. */
+  get forgottenThrough(): number {
+    return this.#listener?.forgottenThrough ?? Number.POSITIVE_INFINITY;
   }
 
   /** Replaces the listener, which receives all changes from now on. */
@@ -19,11 +30,12 @@ export class ChangeFeed {
   /** Buffers changes until `resume`. The caller delivers or drops the buffer. */
   defer(): DeferredChanges | undefined {
     const deferred = this.#listener === undefined ? undefined : new DeferredChanges(this.#listener);
-    this.#sink = deferred;
+    this.#sink = this.#deferred = deferred;
     return deferred;
   }
 
   resume(): void {
     this.#sink = this.#listener;
+    this.#deferred = undefined;
   }
 }

@@ -1,6 +1,33 @@
 /** The interface through which watches learn of each change as it is made. No object is allocated for it. */
 import type { ValueType } from '../../heap/value-type.ts';
 
+/** A listener learns only the length of a longer string. */
+export const REPORTED_BYTES_MAX = 8 * 1024 * 1024;
+
+/** A version of a string in pieces. It is copied only if the listener reads it. */
+export interface LongValue {
+  readonly length: number;
+  /** The memory that is kept only for this version, now that a change has replaced it. */
+  readonly heldBytes: number;
+  /** The cost of `read`, in copied bytes. */
+  readonly readBytes: number;
+  /**
+   * Returns the string, which must not exceed `REPORTED_BYTES_MAX`. It can be read from the call that reports
+   * it until `forgottenThrough` reaches that revision. Returns undefined if its pieces are gone earlier, as
+   * after a flush.
+   */
+  read(): string | undefined;
+}
+
+export type ReportedValue = string | LongValue;
+
+/** The memory that a listener needs to keep the values of one change. */
+export function reportedBytes(value: ReportedValue, previous: ReportedValue | undefined): number {
+  const valueBytes = typeof value === 'string' ? value.length : 0;
+  if (typeof previous !== 'object') return valueBytes + (previous?.length ?? 0);
+  return previous === value ? 0 : valueBytes + previous.heldBytes;
+}
+
 /** It is called in the middle of a command, so it must copy what it needs and must not touch the store. */
 export interface ChangeSink {
   /**
@@ -9,8 +36,8 @@ export interface ChangeSink {
    */
   put(
     key: string,
-    value: string,
-    previous: string | undefined,
+    value: ReportedValue,
+    previous: ReportedValue | undefined,
     revision: number,
     createRevision: number,
     version: number,
@@ -18,7 +45,7 @@ export interface ChangeSink {
     type: ValueType,
   ): void;
   /** A key was deleted, or has expired; `previous` is the value that it had. */
-  removed(key: string, previous: string, revision: number, expired: boolean, type: ValueType): void;
+  removed(key: string, previous: ReportedValue, revision: number, expired: boolean, type: ValueType): void;
   /** All keys were deleted. There is one call for all of them, because a flush must not stall the replica. */
   cleared(revision: number): void;
 }
@@ -26,6 +53,8 @@ export interface ChangeSink {
 export interface ChangeListener extends ChangeSink {
   /** The maximum size of the keys and values of one revision that the listener keeps. */
   readonly revisionBytesMax: number;
+  /** The listener no longer reads the long values of this revision and earlier ones. */
+  readonly forgottenThrough: number;
   /** Replaces the changes of a revision that exceeds that size. An undefined key stands for a flush. */
   skipped(revision: number, keys: readonly (string | undefined)[]): void;
 }

@@ -2,7 +2,7 @@
  * Buffers the changes of a transaction or a script until it commits, so that a listener never sees one that
  * is rolled back.
  */
-import type { ChangeListener, ChangeSink } from './change-listener.ts';
+import { type ChangeListener, type ChangeSink, reportedBytes } from './change-listener.ts';
 
 type Put = Parameters<ChangeListener['put']>;
 type Removal = Parameters<ChangeListener['removed']>;
@@ -11,11 +11,14 @@ type Change = Put | Removal | readonly [key: undefined];
 /** The length distinguishes a `Put` from a `Removal`. */
 const PUT_LENGTH: Put['length'] = 8;
 
+/** The memory of a buffered change without its key and values. */
+const CHANGE_BYTES = 160;
+
 export class DeferredChanges implements ChangeSink {
   readonly #listener: ChangeListener;
   #changes: Change[] = [];
   /** Once the changes exceed the listener's limit, their values are dropped and only these keys remain. */
-  #keys: (string | undefined)[] | undefined;
+  #keys: Set<string | undefined> | undefined;
   #bytes = 0;
   #revision = 0;
 
@@ -23,14 +26,19 @@ export class DeferredChanges implements ChangeSink {
     this.#listener = listener;
   }
 
+  get isSkipping(): boolean {
+    return this.#keys !== undefined;
+  }
+
   put(...change: Put): void {
     const [key, value, previous, revision] = change;
-    this.#add(change, revision, key.length + value.length + (previous?.length ?? 0));
+    this.#add(change, revision, key.length + reportedBytes(value, previous));
   }
 
   removed(...change: Removal): void {
     const [key, previous, revision] = change;
-    this.#add(change, revision, key.length + previous.length);
+    // The pieces of a long string stay in the heap until the commit, whether they are reported or not.
+    this.#add(change, revision, key.length + reportedBytes('', previous));
   }
 
   cleared(revision: number): void {
@@ -39,7 +47,7 @@ export class DeferredChanges implements ChangeSink {
 
   deliver(): void {
     const listener = this.#listener;
-    if (this.#keys !== undefined) listener.skipped(this.#revision, this.#keys);
+    if (this.#keys !== undefined) listener.skipped(this.#revision, [...this.#keys]);
     for (const change of this.#changes) {
       if (change.length === 1) listener.cleared(this.#revision);
       else if (change.length === PUT_LENGTH) listener.put(...change);
@@ -49,12 +57,12 @@ export class DeferredChanges implements ChangeSink {
 
   #add(change: Change, revision: number, bytes: number): void {
     this.#revision = revision;
-    this.#bytes += bytes;
+    this.#bytes += CHANGE_BYTES + bytes;
     if (this.#bytes <= this.#listener.revisionBytesMax) {
       this.#changes.push(change);
       return;
     }
-    this.#keys ??= this.#changes.splice(0).map(([key]) => key);
-    this.#keys.push(change[0]);
+    this.#keys ??= new Set(this.#changes.splice(0).map(([key]) => key));
+    this.#keys.add(change[0]);
   }
 }

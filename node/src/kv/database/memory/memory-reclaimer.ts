@@ -4,6 +4,7 @@
  */
 import { RECLAIMED_PER_TURN } from '../../limits.ts';
 import { MemoryReturn } from './memory-return.ts';
+import type { ChangeFeed } from '../changes/change-feed.ts';
 import type { Quota } from '../quota.ts';
 import type { DatabaseStorage } from '../storage.ts';
 
@@ -16,11 +17,13 @@ const MEMORY_TO_SIZE_MAX = 1.07;
 export class MemoryReclaimer {
   readonly #storage: DatabaseStorage;
   readonly #quota: Quota;
+  readonly #changes: ChangeFeed;
   readonly #memoryReturn = new MemoryReturn();
 
-  constructor(storage: DatabaseStorage, quota: Quota) {
+  constructor(storage: DatabaseStorage, quota: Quota, changes: ChangeFeed) {
     this.#storage = storage;
     this.#quota = quota;
+    this.#changes = changes;
   }
 
   /**
@@ -43,12 +46,10 @@ export class MemoryReclaimer {
     const view = closedViews[0];
     if (view !== undefined && !view.reclaim(RECLAIMED_PER_TURN)) closedViews.shift();
     records.byKey.reclaim(RECLAIMED_PER_TURN);
-    const mayRemove = openViews.length === 0;
-    if (mayRemove) records.removeAbandoned(RECLAIMED_PER_TURN);
+    const hasPages = this.#storage.freeUnusedPages(RECLAIMED_PER_TURN, this.#changes.forgottenThrough);
     const hasCopies = records.pageHistory.reclaim(RECLAIMED_PER_TURN, keptBytesMax);
-    const hasGarbage =
-      hasCopies || (mayRemove && records.hasAbandoned) || closedViews.length > 0 || records.byKey.hasGarbage;
-    const holdsOnlyData = mayRemove && !hasGarbage;
+    const hasGarbage = hasCopies || hasPages || closedViews.length > 0 || records.byKey.hasGarbage;
+    const holdsOnlyData = openViews.length === 0 && !hasGarbage;
     const { heap } = records;
     heap.budgetBytes = holdsOnlyData
       ? this.#quota.usedBytes * MEMORY_TO_SIZE_MAX - records.indexBytes

@@ -9,13 +9,17 @@
 import type { PageJournal } from '../../collections/pages/pages.ts';
 import { type KeyRecord, withValue } from '../../heap/key-record.ts';
 import type { RecordHeap } from '../../heap/record-heap.ts';
+import type { StoredType } from '../../heap/value-type.ts';
+import type { StringPatch } from '../../keyspace/keyspace.ts';
 import type { Records } from '../records.ts';
+import { LongStringRecord } from '../strings/long-string-record.ts';
+import { PIECE_BYTES } from '../strings/string-pieces.ts';
 import { textOf, ValueCopies, type ValueCopy } from './value-copies.ts';
 
 export type RecordChange = 'value' | 'deadline' | 'removal';
 
 interface KeptRecord {
-  readonly head: KeyRecord;
+  readonly head: KeyRecord<StoredType>;
   /** A copy if the value was overwritten. Otherwise the current record or the retained one still holds it. */
   readonly value: ValueCopy | 'deadline' | 'removal';
 }
@@ -40,8 +44,11 @@ export class UndoJournal implements PageJournal {
   #withoutValue: Set<number> | undefined;
   /** The previous content of each changed page, or undefined if the page is new. */
   #pages: Map<number, KeptPage | undefined> | undefined;
+  /** The pieces that count as copied, by the creation sequence number of their key. */
+  #pieces: Map<number, Set<number>> | undefined;
   readonly #copies = new ValueCopies();
   readonly #onCommit: (() => void)[] = [];
+  #onUndo: (() => void)[] | undefined;
 
   constructor(records: Records, revision: number) {
     this.#records = records;
@@ -57,6 +64,7 @@ export class UndoJournal implements PageJournal {
   undo(): void {
     const records = this.#records;
     const { heap } = records;
+    for (const action of this.#onUndo?.toReversed() ?? []) action();
     for (const entry of this.#keys.toReversed()) {
       const key = typeof entry === 'string' ? entry : entry.head.key;
       const id = records.idOf(key);
@@ -79,6 +87,35 @@ export class UndoJournal implements PageJournal {
     this.#onCommit.push(action);
   }
 
+  /** The actions run in reverse order. */
+  onUndo(action: () => void): void {
+    (this.#onUndo ??= []).push(action);
+  }
+
+  /** Counts memory that cannot be freed before the commit. */
+  hold(bytes: number): void {
+    this.bytes += bytes;
+    this.keptBytes += bytes;
+  }
+
+  /**
+   * Counts the pieces that patches are about to change, each of them once. `keepPage` copies them, but the
+   * pages differ between replicas and must not be counted.
+   */
+  keepPieces({ createSequence, valueBytes }: LongStringRecord, patches: readonly StringPatch[]): void {
+    const kept = this.#pieces?.get(createSequence) ?? new Set();
+    (this.#pieces ??= new Map()).set(createSequence, kept);
+    const before = kept.size;
+    for (const { offset, text } of patches) {
+      const end = Math.min(valueBytes, offset + text.length);
+      for (let index = Math.floor(offset / PIECE_BYTES); index * PIECE_BYTES < end; index += 1)
+        kept.add(index);
+      // The listener gets the bytes that are overwritten.
+      this.bytes += text.length;
+    }
+    this.hold((kept.size - before) * PIECE_BYTES);
+  }
+
   keyCreated(records: Records, key: string): void {
     if (records === this.#records) this.#keys.push(key);
   }
@@ -90,7 +127,8 @@ export class UndoJournal implements PageJournal {
     const { heap } = records;
     const { id } = record;
     // The listener gets the values before and after the change.
-    if (record.type === 'string') this.bytes += 2 * record.valueBytes;
+    if (record.type === 'string' && !(record instanceof LongStringRecord))
+      this.bytes += 2 * record.valueBytes;
     const isFirstChange = heap.modifyRevisionOf(id) <= this.#revision;
     if (records === this.#records) {
       const lacksValue = change !== 'deadline' && this.#withoutValue?.delete(id) === true;
@@ -117,7 +155,7 @@ export class UndoJournal implements PageJournal {
     (this.#pages ??= new Map()).set(page, kept);
   }
 
-  #keep(head: KeyRecord, change: RecordChange): void {
+  #keep(head: KeyRecord<StoredType>, change: RecordChange): void {
     const { id } = head;
     if (change === 'deadline') (this.#withoutValue ??= new Set()).add(id);
     else this.keptBytes += head.key.length + head.valueBytes;

@@ -1,0 +1,177 @@
+/**
+ * The past values of strings in pieces, for watches. A change is reported without a copy of the value: the
+ * listener gets a version, and reads it only if a watcher needs it.
+ *
+ *     oldest version ──► … ──► newest version ──► the pieces in the store
+ *
+ * Each older version holds only the bytes that the next change overwrote. Nothing refers back to it, so the
+ * garbage collector frees it when the listener forgets it. The pieces of a string that was deleted or
+ * overwritten stay in the heap until the listener has forgotten that revision.
+ */
+import type { SequenceRoot } from '../../collections/pages/sequence.ts';
+import type { StringPatch } from '../../keyspace/keyspace.ts';
+import { type LongValue, REPORTED_BYTES_MAX } from '../changes/change-listener.ts';
+import type { PiecesPlace, StringPieces } from './string-pieces.ts';
+
+/** The memory of a version without its patches, and that of a patch without its bytes. */
+const VERSION_BYTES = 200;
+const PATCH_BYTES = 100;
+
+/** Reverting one change takes as long as copying this many bytes. */
+const REVERTED_BYTES = 256;
+
+/** The part of the undo journal through which versions are rolled back. */
+interface Journal {
+  onUndo(action: () => void): void;
+}
+
+/** What all versions of one string share. */
+interface Lineage {
+  readonly owner: StringVersions;
+  /** It is undefined once the pieces have been freed, or changed without a new version. */
+  newest: Version | undefined;
+}
+
+class Version implements LongValue {
+  readonly lineage: Lineage;
+  readonly place: PiecesPlace;
+  /** The number of earlier versions. */
+  readonly index: number;
+  heldBytes = 0;
+  next: Version | undefined;
+  /** The patches that turn the next version back into this one. */
+  reverts: readonly StringPatch[] = [];
+
+  constructor(lineage: Lineage, place: PiecesPlace, index: number) {
+    this.lineage = lineage;
+    this.place = place;
+    this.index = index;
+  }
+
+  get length(): number {
+    return this.place.length;
+  }
+
+  get readBytes(): number {
+    return this.length + REVERTED_BYTES * ((this.lineage.newest?.index ?? this.index) - this.index);
+  }
+
+  read(): string | undefined {
+    const { owner, newest } = this.lineage;
+    // A patch never shortens a string, so the newest version covers this one.
+    const bytes = newest === undefined ? undefined : owner.open?.(newest.place).toBuffer(0, this.length);
+    if (bytes === undefined) return undefined;
+    const changes = [this.reverts];
+    for (let later = this.next; later !== undefined; later = later.next) changes.push(later.reverts);
+    for (const reverts of changes.toReversed()) {
+      for (const { offset, text } of reverts) if (offset < bytes.length) bytes.latin1Write(text, offset);
+    }
+    return bytes.latin1Slice();
+  }
+}
+
+export class StringVersions {
+  /** It is undefined after a flush, so that old versions do not keep the flushed records in memory. */
+  open: ((place: PiecesPlace) => StringPieces) | undefined;
+  /** The newest version of each string that has been reported, by the root page of its pieces. */
+  readonly #newest = new Map<number, Version>();
+  /** The strings that no key holds any more, with the revisions that removed them, oldest first. */
+  readonly #retired = new Map<Version, number>();
+
+  constructor(open: (place: PiecesPlace) => StringPieces) {
+    this.open = open;
+  }
+
+  /** Returns the version that the pieces hold now. */
+  current(place: PiecesPlace, journal: Journal | undefined): LongValue {
+    return this.#current(place, journal);
+  }
+
+  /** Records that the string has been patched. `reverts` hold the bytes that were overwritten. */
+  advance(
+    before: PiecesPlace,
+    after: PiecesPlace,
+    reverts: readonly StringPatch[],
+    journal: Journal | undefined,
+  ): LongValue {
+    const previous = this.#current(before, journal);
+    const next = new Version(previous.lineage, after, previous.index + 1);
+    previous.next = next;
+    previous.reverts = reverts;
+    previous.heldBytes = reverts.reduce((sum, { text }) => sum + PATCH_BYTES + text.length, VERSION_BYTES);
+    this.#replaceNewest(previous, next);
+    journal?.onUndo(() => {
+      previous.next = undefined;
+      previous.reverts = [];
+      previous.heldBytes = 0;
+      this.#replaceNewest(next, previous);
+    });
+    return previous;
+  }
+
+  /** Records that the pieces change without a new version, which makes all earlier ones unreadable. */
+  forget({ root }: PiecesPlace, journal: Journal | undefined): void {
+    const version = this.#newest.get(root.page);
+    if (version === undefined) return;
+    this.#replaceNewest(version, undefined);
+    journal?.onUndo(() => this.#replaceNewest(undefined, version));
+  }
+
+  /**
+   * Records that no key holds the string since `revision`. Returns true if the listener may still read it, in
+   * which case the pieces must be kept until `takeForgotten` returns them.
+   */
+  retire(place: PiecesPlace, revision: number): boolean {
+    const version = this.#newest.get(place.root.page);
+    if (version === undefined || place.length > REPORTED_BYTES_MAX) {
+      this.forget(place, undefined);
+      return false;
+    }
+    version.heldBytes = place.length;
+    this.#retired.set(version, revision);
+    return true;
+  }
+
+  /** Returns the pieces of the strings that were retired up to this revision, for the caller to free. */
+  takeForgotten(revision: number): SequenceRoot[] {
+    const roots: SequenceRoot[] = [];
+    for (const [version, retiredAt] of this.#retired) {
+      if (retiredAt > revision) break;
+      this.#retired.delete(version);
+      this.#replaceNewest(version, undefined);
+      roots.push(version.place.root);
+    }
+    return roots;
+  }
+
+  get hasRetired(): boolean {
+    return this.#retired.size > 0;
+  }
+
+  /** Makes all versions unreadable, because their records have been flushed. */
+  close(): void {
+    this.open = undefined;
+    this.#newest.clear();
+    this.#retired.clear();
+  }
+
+  #current(place: PiecesPlace, journal: Journal | undefined): Version {
+    const known = this.#newest.get(place.root.page);
+    if (known !== undefined) return known;
+    const version = new Version({ owner: this, newest: undefined }, place, 0);
+    this.#replaceNewest(undefined, version);
+    journal?.onUndo(() => this.#replaceNewest(version, undefined));
+    return version;
+  }
+
+  #replaceNewest(before: Version | undefined, after: Version | undefined): void {
+    if (before !== undefined) {
+      before.lineage.newest = undefined;
+      this.#newest.delete(before.place.root.page);
+    }
+    if (after !== undefined) {
+      after.lineage.newest = after;
+      this.#newest.set(after.place.root.page, after);
+    }
+  }
+}
