@@ -79,6 +79,12 @@ export class Database implements Keyspace {
   }
 
   tryGetString(key: string): string | null | undefined {
+    const found = this.peekString(key);
+    if (typeof found === 'string' || found === null) return found;
+    return found.type === 'string' ? this.strings.read(found) : undefined;
+  }
+
+  peekString(key: string): string | null | KeyRecord {
     const { records } = this.#storage;
     const id = records.idOf(key);
     if (id < 0) return null;
@@ -89,9 +95,7 @@ export class Database implements Keyspace {
       this.strings.chargeRead(value.length);
       return value;
     }
-    const record = this.find(key);
-    if (record === undefined) return null;
-    return record.type === 'string' ? this.strings.read(record) : undefined;
+    return this.find(key) ?? null;
   }
 
   get size(): number {

@@ -33,6 +33,8 @@ export interface Keyspace {
   getString(key: string): string | null;
   /** Like `getString`, but returns undefined if the key is not a string. */
   tryGetString(key: string): string | null | undefined;
+  /** Like `getString`, but returns the record of a string in pieces or a collection without reading it. */
+  peekString(key: string): string | null | KeyRecord;
 
   // Iteration. These members include expired keys that have not been deleted yet: callers skip them.
 
@@ -82,11 +84,11 @@ export interface StringStorage {
   /** Returns the range [start, end), which must lie within the string, and charges for it. */
   read(record: KeyRecord, start?: number, end?: number): string;
   /**
-   * Returns a function that reads ranges of the string without charging for them. In the steps of a
-   * `LongWork` it sees the string as it was when the command began, even if the key is changed or deleted
-   * meanwhile.
+   * Returns a function that reads ranges of a string in pieces without charging for them, or undefined for
+   * any other record. In the steps of a `LongWork` it sees the string as it was when the command began, even
+   * if the key is changed or deleted meanwhile.
    */
-  open(record: KeyRecord): (start: number, end: number) => string;
+  open(record: KeyRecord): ((start: number, end: number) => string) | undefined;
   /**
    * Pads the string with zeros to `length` and applies the patches, as one change that keeps the deadline. It
    * creates the key if `record` is undefined. The patches are in ascending order and do not overlap, and

@@ -3,7 +3,7 @@ import type { Reply } from '../../redis/reply.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { STEP_COST } from '../limits.ts';
 import { LazyList, type LazyReply, type ReplyPart } from './lazy-reply.ts';
-import { COST, inBatches, LongWork, type ReadSteps, refuseCost } from './long-work.ts';
+import { COST, inBatches, LongWork, type ReadSteps, refuseCost, type Resources } from './long-work.ts';
 import { mayStream, readTexts, refuseUnstreamed, REPLY_TOO_LONG } from './reply-size.ts';
 
 /** The size of one part of a lazy reply, which is what the connection of a slow client holds. */
@@ -37,8 +37,8 @@ export function answerRange(
 }
 
 /** Returns a read that needs no preparation, and holds no more than one part of its reply. */
-export function answerLazily(cost: number, reply: LazyReply, release?: () => void): LongWork {
-  return new LongWork(cost, returning(reply), { release });
+export function answerLazily(cost: number, reply: LazyReply, resources?: Resources): LongWork {
+  return new LongWork(cost, returning(reply), resources);
 }
 
 // oxlint-disable-next-line require-yield -- All the work is done while the reply is sent.

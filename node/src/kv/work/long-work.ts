@@ -36,7 +36,7 @@ export type Steps<Result = Reply> = Generator<undefined, Result, undefined>;
 /** Only a read may return a lazy reply. */
 export type ReadSteps = Steps<Reply | LazyReply>;
 
-interface Resources {
+export interface Resources {
   /**
    * An upper estimate of the temporary memory that the steps need. A read holds it until its reply is sent.
    */

@@ -18,8 +18,8 @@ import { COST, inBatches, LongWork, type Steps } from '../../work/long-work.ts';
 import { isPast } from '../../heap/key-record.ts';
 import { VALUE_TYPES, type ValueType } from '../../heap/value-type.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { STRING_BYTES_MAX } from '../../limits.ts';
 import { DEADLINE_KINDS, deadlineMs } from '../support/deadline.ts';
+import { stringBytesMax } from '../support/string-values.ts';
 import { OLDER_DUMP_ROWS_MAX } from '../../older-limits.ts';
 import { hasBudgets } from '../../work/budgets.ts';
 
@@ -43,7 +43,8 @@ export const DUMP_COMMANDS: readonly Command[] = [
       const bytes = places?.bytes ?? record.valueBytes;
       const cost = Math.max(0, ...lengths) * COST.lookup + bytes * COST.byte;
       return new LongWork(cost, writePayload(keyspace, type, ROW_FORMATS[type].read(keyspace, key)), {
-        heldBytes: bytes,
+        // The value and its payload exist side by side.
+        heldBytes: 2 * bytes,
       });
     },
   }),
@@ -83,13 +84,13 @@ const RESTORE_RULES = { exclusive: [['IDLETIME', 'FREQ']] } as const;
 
 /** From version 4 on, only the size of a payload is limited. A row takes at least one byte. */
 function rowsMax(keyspace: Keyspace): number {
-  return hasBudgets(keyspace) ? STRING_BYTES_MAX : OLDER_DUMP_ROWS_MAX;
+  return hasBudgets(keyspace) ? stringBytesMax(keyspace) : OLDER_DUMP_ROWS_MAX;
 }
 
 function tooLarge(keyspace: Keyspace): ErrorReply {
   const elements = hasBudgets(keyspace) ? '' : `${OLDER_DUMP_ROWS_MAX} elements and `;
   return limitError(
-    `ERR the value is too large: a DUMP payload holds at most ${elements}${STRING_BYTES_MAX} bytes, read it in parts`,
+    `ERR the value is too large: a DUMP payload holds at most ${elements}${stringBytesMax(keyspace)} bytes, read it in parts`,
   );
 }
 
@@ -103,11 +104,11 @@ function* writePayload(keyspace: Keyspace, type: ValueType, rows: Iterable<Row>)
     // Unlike `join`, the operator does not copy a long row.
     content += batch.slice(0, -1).join('') + (batch.at(-1) as string);
     count += batch.length;
-    if (content.length > STRING_BYTES_MAX || count > rowsMax(keyspace)) return tooLarge(keyspace);
+    if (content.length > stringBytesMax(keyspace) || count > rowsMax(keyspace)) return tooLarge(keyspace);
     yield;
   }
   const payload = sealPayload(withLength(type) + withLength(String(count)) + content);
-  return payload.length > STRING_BYTES_MAX ? tooLarge(keyspace) : payload;
+  return payload.length > stringBytesMax(keyspace) ? tooLarge(keyspace) : payload;
 }
 
 function rowCost(row: string): number {
@@ -128,7 +129,7 @@ function restore(keyspace: Keyspace, args: Arguments<3>, { nowMs }: Context): Re
   if (options.REPLACE !== true && keyspace.find(key) !== undefined) return KEY_EXISTS;
   const ttl = integerArgument(ttlText);
   if (ttl < 0) return NEGATIVE_TTL;
-  if (payload.length > STRING_BYTES_MAX) return tooLarge(keyspace);
+  if (payload.length > stringBytesMax(keyspace)) return tooLarge(keyspace);
   const content = openPayload(payload);
   if (content === undefined) return NOT_A_PAYLOAD;
   const kind = options.ABSTTL === true ? DEADLINE_KINDS.PXAT : DEADLINE_KINDS.PX;

@@ -15,10 +15,11 @@ import { command, type Run } from '../../declaration/declaration.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
 import { setNotifications } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import { readTexts } from '../../work/reply-size.ts';
+import { WRONG_TYPE } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { KEYS_UNSORTED_MAX } from '../../limits.ts';
 import { DEADLINE_KINDS, type DeadlineKind, positiveDeadlineMs } from '../support/deadline.ts';
+import { answerString, answerStrings } from '../support/string-replies.ts';
 import { requireLength } from '../support/string-values.ts';
 
 export const STRING_COMMANDS: readonly Command[] = [
@@ -30,7 +31,11 @@ export const STRING_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['readonly', 'fast'],
     keys: [keyAt(1, 'RO access')],
-    run: (keyspace, [key]) => keyspace.getString(key),
+    run(keyspace, [key]) {
+      const found = keyspace.peekString(key);
+      if (typeof found === 'string' || found === null) return found;
+      return found.type === 'string' ? answerString(keyspace, found, 0, found.valueBytes) : WRONG_TYPE;
+    },
   }),
   command({
     syntax:
@@ -160,8 +165,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     keys: [keysFrom(1, 'RO access')],
     run(keyspace, keys) {
       keyspace.chargeWork(keys.length / 4);
-      if (keyspace.agreedVersion >= SINCE.boundedReplies)
-        return readTexts(keyspace, keys, (key) => keyspace.tryGetString(key) ?? null);
+      if (keyspace.agreedVersion >= SINCE.boundedReplies) return answerStrings(keyspace, keys);
       // Older versions do not limit the reply. To bound its memory, a repeated key is read only once.
       const values = new Map([...new Set(keys)].map((key) => [key, keyspace.tryGetString(key)]));
       return keys.map((key) => values.get(key) ?? null);

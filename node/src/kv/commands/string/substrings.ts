@@ -7,6 +7,8 @@ import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { STRING_TOO_LONG } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import type { LongWork } from '../../work/long-work.ts';
+import { answerString } from '../support/string-replies.ts';
 import { chargeOlderCopy, offsetFromStart, requireLength } from '../support/string-values.ts';
 
 export const SUBSTRING_COMMANDS: readonly Command[] = [
@@ -92,7 +94,7 @@ function isCopyDue(previousLength: number, length: number): boolean {
   return Math.floor(length / interval) !== Math.floor(previousLength / interval);
 }
 
-function getRange(keyspace: Keyspace, [key, startText, endText]: Arguments<3>): Reply {
+function getRange(keyspace: Keyspace, [key, startText, endText]: Arguments<3>): Reply | LongWork {
   const start = integerArgument(startText);
   const end = integerArgument(endText);
   const record = keyspace.findOf('string', key);
@@ -100,7 +102,7 @@ function getRange(keyspace: Keyspace, [key, startText, endText]: Arguments<3>): 
   const length = record.valueBytes;
   const first = offsetFromStart(start, length);
   const last = Math.min(offsetFromStart(end, length), length - 1);
-  return first > last ? '' : keyspace.strings.read(record, first, last + 1);
+  return first > last ? '' : answerString(keyspace, record, first, last + 1);
 }
 
 function setRange(keyspace: Keyspace, [key, offsetText, part]: Arguments<3>): Reply {

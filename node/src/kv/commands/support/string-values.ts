@@ -30,11 +30,14 @@ export function hasLongStrings(keyspace: Keyspace): boolean {
   return keyspace.agreedVersion >= SINCE.stringsInPieces;
 }
 
+export function stringBytesMax(keyspace: Keyspace): number {
+  return hasLongStrings(keyspace) ? LONG_STRING_BYTES_MAX : STRING_BYTES_MAX;
+}
+
 /** Refuses the command if a string of this length exceeds the limit of the agreed version. */
 export function requireLength(keyspace: Keyspace, length: number): void {
-  if (length <= STRING_BYTES_MAX) return;
-  if (!hasLongStrings(keyspace)) refuse(STRING_TOO_LONG);
-  if (length > LONG_STRING_BYTES_MAX) refuse(LONG_STRING_TOO_LONG);
+  if (length > stringBytesMax(keyspace))
+    refuse(hasLongStrings(keyspace) ? LONG_STRING_TOO_LONG : STRING_TOO_LONG);
 }
 
 /** Before version 4, a command is charged for a copy of these bytes, whether it touches them or not. */

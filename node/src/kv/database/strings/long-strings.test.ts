@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
 import { ErrorReply, OK } from '../../../redis/reply.ts';
 import { contentDigestOf } from '../../../snapshot/format/content-digest.ts';
 import { SnapshotReader, SnapshotWriter } from '../../../snapshot/format/snapshot.ts';
@@ -7,6 +8,8 @@ import { restored, snapshotOf } from '../../../snapshot/format/testing/store-sna
 import { TrialLoad } from '../../../snapshot/trial-load.ts';
 import { Recorder } from '../../../watch/testing/recorder.ts';
 import { WatchedStore } from '../../../watch/testing/watched-store.ts';
+import { PausedRead } from '../../execution/paused-command.ts';
+import { commandByName } from '../../execution/registry.ts';
 import { setScriptMemory } from '../../state/script-memory.ts';
 import { Store } from '../../store.ts';
 import { Caller } from '../../testing/caller.ts';
@@ -126,9 +129,36 @@ test('a string of 100 MiB passes through a snapshot in small chunks, with the sa
   view.close();
   reader.finish();
   assert.equal(trial.finish().contentDigest, digest);
-  assert(copy.call('GET archive') === value);
   assert.equal(copy.store.quota.usedBytes, caller.store.quota.usedBytes);
+  assert.match(errorOf(copy, 'GETDEL archive'), /exceeds the memory budget/);
+  setScriptMemory(copy.store.state, 128 * MIB);
+  assert(copy.call('GETEX archive') === value);
   assert(heapBytes(copy.store) < 105 * MIB);
+});
+
+test('a long read sees a string as it was at its start, although it is changed and deleted meanwhile', () => {
+  const caller = new Caller();
+  const value = Buffer.alloc(3 * MIB, 'seventeen letters').latin1Slice();
+  caller.words('MSET', 'k', value, 'short', 'v');
+  caller.call('RPUSH list element');
+  const reads = ['GET k', 'GETRANGE k 5 -2', 'MGET short k list none k'].map((line) => {
+    const [name = '', ...args] = line.split(' ');
+    return caller.store.executor.beginRead(commandByName(name)?.code ?? 0, args, { nowMs: 1, random: 0 });
+  });
+  for (const line of ['SETRANGE k 2000000 changed', 'DEL k short', 'SETRANGE other 4000000 x'])
+    caller.call(line);
+  while (caller.store.reclaimer.reclaim());
+  const replies = reads.map((read) => (read instanceof PausedRead ? read.atOnce() : 'not paused'));
+  assert(isDeepStrictEqual(replies, [value, value.slice(5, -1), ['v', value, null, null, value]]));
+});
+
+test('DUMP and RESTORE carry a string of over 8 MiB', () => {
+  const caller = new Caller();
+  caller.call('SETRANGE k 10000000 last');
+  assert.equal(caller.words('RESTORE', 'copy', '0', caller.call('DUMP k') as string), OK);
+  assert.equal(caller.call('GETRANGE copy 9999999 -1'), '\0last');
+  caller.call('SETRANGE k 30000000 last');
+  assert.match(errorOf(caller, 'DUMP k'), /memory budget/);
 });
 
 test('a long string of version 3 stays whole until its first change in version 4, also after a snapshot', () => {

@@ -64,7 +64,7 @@ export class StoredStrings implements StringStorage {
 
   read(record: KeyRecord, start = 0, end = record.valueBytes): string {
     const bytes = end - start;
-    if (this.#storage.journal !== undefined) this.#requireAffordable(bytes);
+    this.#requireAffordable(bytes);
     this.chargeRead(record instanceof LongStringRecord ? Math.max(bytes, PIECE_BYTES) : bytes);
     return record.part(start, end);
   }
@@ -73,11 +73,8 @@ export class StoredStrings implements StringStorage {
     if (this.#usesPieces) this.#work.charge(bytes / COPIED_BYTES);
   }
 
-  open(record: KeyRecord): (start: number, end: number) => string {
-    if (!(record instanceof LongStringRecord)) {
-      const { value } = record;
-      return (start, end) => value.slice(start, end);
-    }
+  open(record: KeyRecord): ((start: number, end: number) => string) | undefined {
+    if (!(record instanceof LongStringRecord)) return undefined;
     const pieces = this.#storage.records.readPieces(record.place);
     return (start, end) => pieces.read(start, end);
   }
