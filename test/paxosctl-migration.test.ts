@@ -23,7 +23,7 @@ import { eventually } from '../node/src/testing/eventually.ts';
 import { freePort } from '../node/src/testing/free-port.ts';
 import { Authority, withoutOpenssl } from '../node/src/tls/testing/certificates.ts';
 import { paxosctlAt, type Said, succeeded } from './testing/paxosctl.ts';
-import { RealCluster } from './testing/real-cluster.ts';
+import { RealCluster, SMALL_REPLICAS } from './testing/real-cluster.ts';
 import {
   allEncodings,
   assertSameContents,
@@ -265,7 +265,9 @@ const STORIES: Readonly<Record<string, Story>> = {
     await assertSameContents(ours, redis);
   },
 
-  async 'a paxosctl takes over only between two writes of Redis, however large they are'(t, cluster, ours) {
+  async 'a paxosctl takes over only between two writes of Redis, however large they are'(t) {
+    const cluster = await RealCluster.start(t, 1, SMALL_REPLICAS);
+    const ours = await connectTo(t, cluster.address(0).redisPort);
     const migration = await Migration.start(t, cluster);
     // More bytes than one transaction may have.
     const inParts =
@@ -298,27 +300,25 @@ const STORIES: Readonly<Record<string, Story>> = {
     assert.ok(first !== undefined && first === last, `revisions ${first} and ${last}`);
   },
 
-  async 'a transaction that is too large stops the copy before it, and --split-transactions continues'(
-    t,
-    cluster,
-    ours,
-  ) {
+  async 'a transaction that is too large stops the copy before it, and --split-transactions continues'(t) {
+    const cluster = await RealCluster.start(t, 1, SMALL_REPLICAS);
+    const ours = await connectTo(t, cluster.address(0).redisPort);
     const migration = await Migration.start(t, cluster);
     const following = await migration.follow();
     await migration.redis.pipeline([
       ['SET', 'before', '1'],
-      ['EVAL', "for _ = 1, 33000 do redis.call('INCR', 'count') end", '0'],
+      ['EVAL', "for _ = 1, 66000 do redis.call('INCR', 'count') end", '0'],
       ['SET', 'after', '1'],
     ]);
     const { code, error } = await following.ended;
     assert.equal(code, 1);
     assert.match(
       error,
-      /33000 commands, beginning with INCR "count", .*none of it was applied.*\n.*--split-transactions/,
+      /66000 commands, beginning with INCR "count", .*none of it was applied.*\n.*--split-transactions/,
     );
     assert.deepEqual(await call(ours, 'MGET', 'before', 'count', 'after'), ['1', null, null]);
     const continued = succeeded(await migration.begin('--switch', '--split-transactions').ended);
-    assert.match(continued.error, /warning: a transaction of 33000 commands is applied in several parts/);
+    assert.match(continued.error, /warning: a transaction of 66000 commands is applied in several parts/);
     await assertSameContents(ours, migration.redis);
   },
 
@@ -555,11 +555,9 @@ const STORIES: Readonly<Record<string, Story>> = {
     await assertSameContents(ours, migration.redis);
   },
 
-  async 'a cluster that is emptied during a copy stays empty, and a value over the limit is named'(
-    t,
-    cluster,
-    ours,
-  ) {
+  async 'a cluster that is emptied during a copy stays empty, and a value over the limit is named'(t) {
+    const cluster = await RealCluster.start(t, 1, SMALL_REPLICAS);
+    const ours = await connectTo(t, cluster.address(0).redisPort);
     const migration = await Migration.start(t, cluster);
     const first = await migration.follow();
     await ours.ask('FLUSHALL');
@@ -567,7 +565,7 @@ const STORIES: Readonly<Record<string, Story>> = {
     assert.match((await first.ended).error, /has deleted paxosctl-import:state/);
     assert.equal(await call(ours, 'DBSIZE'), 0);
     const second = await migration.follow();
-    await migration.redis.ask('SET', 'huge', 'x'.repeat(9_000_000));
+    await migration.redis.ask('SET', 'huge', 'x'.repeat(17_000_000));
     assert.match((await second.ended).error, /SET "huge" can't be copied/);
     assert.match(succeeded(await paxosctlAt(cluster, [0], ['import', '--keep'])).out, /has 1 keys/);
   },

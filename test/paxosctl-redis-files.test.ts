@@ -9,7 +9,7 @@ import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
 import { temporaryDirectory } from '../node/src/storage/testing/temporary-directory.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { paxosctlAt, PROGRAM, type Said, succeeded } from './testing/paxosctl.ts';
-import { RealCluster } from './testing/real-cluster.ts';
+import { RealCluster, SMALL_REPLICAS } from './testing/real-cluster.ts';
 import {
   allEncodings,
   assertSameContents,
@@ -121,17 +121,19 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
     },
   );
 
-  await t.test('a transaction that is too large changes nothing, unless it may be split', async () => {
-    const lines = `SET before 1\nMULTI\n${'INCR count\n'.repeat(33_000)}EXEC\nSET after 1\n`;
-    const { code, error } = await run(['import'], lines);
+  await t.test('a transaction that is too large changes nothing, unless it may be split', async (context) => {
+    const small = await RealCluster.start(context, 1, SMALL_REPLICAS);
+    const redisOfSmall = await connectTo(context, small.address(0).redisPort);
+    const lines = `SET before 1\nMULTI\n${'INCR count\n'.repeat(66_000)}EXEC\nSET after 1\n`;
+    const { code, error } = await paxosctlAt(small, [0], ['import'], { input: lines });
     assert.equal(code, 1);
     assert.match(
       error,
-      /lines 3 to 33002 was refused, and none of it .*up to line 1\)\n.*--split-transactions/,
+      /lines 3 to 66002 was refused, and none of it .*up to line 1\)\n.*--split-transactions/,
     );
-    assert.deepEqual(await call(ours, 'MGET', 'before', 'count', 'after'), ['1', null, null]);
-    succeeded(await run(['import', '--split-transactions'], lines));
-    assert.deepEqual(await call(ours, 'MGET', 'count', 'after'), ['33000', '1']);
+    assert.deepEqual(await call(redisOfSmall, 'MGET', 'before', 'count', 'after'), ['1', null, null]);
+    succeeded(await paxosctlAt(small, [0], ['import', '--split-transactions'], { input: lines }));
+    assert.deepEqual(await call(redisOfSmall, 'MGET', 'count', 'after'), ['66000', '1']);
   });
 
   await t.test(

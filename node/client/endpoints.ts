@@ -5,6 +5,7 @@
 import { toBase64, toLatin1 } from './entry.ts';
 import { checkDuration, type Outcome, PaxosKVError } from './error.ts';
 import { type FailoverPolicy, withFailover } from './failover.ts';
+import { transferMs } from './transfer-time.ts';
 import { type ApiRequest, type ApiResponse, parseJson } from './transport.ts';
 
 export interface ClientOptions {
@@ -28,7 +29,7 @@ export interface ReplicaStatus {
 }
 
 const TIMEOUT_MS = 30_000;
-/** A replica responds within 1.8 s, even without a quorum. The rest of the time is for large values. */
+/** A replica responds within 1.8 s, even without a quorum. Large values get more: see `transferMs`. */
 const ATTEMPT_TIMEOUT_MS = 5_000;
 /** This is a fraction of the time that an election takes. */
 const RETRY_DELAY_MS = 100;
@@ -133,13 +134,29 @@ export class Endpoints {
     url: string,
     { attemptTimeoutMs = ATTEMPT_TIMEOUT_MS, ...request }: ApiRequest,
   ): Promise<ApiResponse> {
-    const timeout = AbortSignal.timeout(Math.min(ATTEMPT_TIMEOUT_MS, this.timeoutMs, attemptTimeoutMs));
-    const response = await this.#fetch(url, request, timeout);
-    return {
-      status: response.status,
-      header: (name) => response.headers.get(name) ?? undefined,
-      body: new Uint8Array(await response.arrayBuffer()),
-    };
+    const limitMs = Math.min(ATTEMPT_TIMEOUT_MS, this.timeoutMs, attemptTimeoutMs);
+    const attempt = new AbortController();
+    const abortAfter = (furtherMs: number): ReturnType<typeof setTimeout> =>
+      setTimeout(
+        () => attempt.abort(new DOMException('the time is over', 'TimeoutError')),
+        limitMs + furtherMs,
+      );
+    let timer = abortAfter(transferMs(request.body?.length ?? 0));
+    try {
+      const response = await this.#fetch(url, request, attempt.signal);
+      const furtherMs = transferMs(Number(response.headers.get('Content-Length')));
+      if (furtherMs > 0) {
+        clearTimeout(timer);
+        timer = abortAfter(furtherMs);
+      }
+      return {
+        status: response.status,
+        header: (name) => response.headers.get(name) ?? undefined,
+        body: new Uint8Array(await response.arrayBuffer()),
+      };
+    } finally {
+      clearTimeout(timer);
+    }
   }
 
   /** Resolves when the headers of a successful response have arrived. */

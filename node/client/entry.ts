@@ -80,5 +80,10 @@ export function percentEncode(bytes: Bytes): string {
 
 /** Decodes a key or a value of a JSON response. */
 export function decodeBytes(text: string, encoding: 'base64' | undefined): Uint8Array {
-  return encoding === undefined ? copyBytes(text) : Uint8Array.from(atob(text), (byte) => byte.charCodeAt(0));
+  if (encoding === undefined) return copyBytes(text);
+  // `Uint8Array.from` would first build an array with an element for each byte.
+  const latin1 = atob(text);
+  const bytes = new Uint8Array(latin1.length);
+  for (let index = 0; index < latin1.length; index += 1) bytes[index] = latin1.charCodeAt(index);
+  return bytes;
 }

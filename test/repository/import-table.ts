@@ -295,6 +295,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   // The servers: clients and operators come in.
   'node/src/resp': [
     'node/src/flow/',
+    'node/src/replica/request-limits.ts',
     'node/src/pubsub/',
     'type node/src/codec/pubsub-message.ts',
     'node/src/paxos/cluster-version.ts',
@@ -313,6 +314,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   ],
   'node/src/http': [
     'node/src/flow/',
+    'node/src/replica/request-limits.ts',
     'node/src/release.ts',
     'node/src/net/connection-limits.ts',
     'node/src/replica/replica-api.ts',

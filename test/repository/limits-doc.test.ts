@@ -20,6 +20,7 @@ import { UNREAD_BYTES_MAX, UNREAD_MS_MAX } from '../../node/src/http/transport/r
 import * as data from '../../node/src/kv/limits.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../node/src/pubsub/limits.ts';
 import { STALL_MS_MAX } from '../../node/src/flow/limits.ts';
+import { BULK_BYTES_MAX, REQUEST_BYTES_MAX } from '../../node/src/replica/request-limits.ts';
 import * as redis from '../../node/src/resp/limits.ts';
 import { IN_FLIGHT_MS_MAX } from '../../node/src/process/shutdown.ts';
 
@@ -28,11 +29,11 @@ const root = path.join(import.meta.dirname, '../..');
 /** By heading: the limits of its table, from top to bottom. */
 const LIMITS: Readonly<Record<string, readonly string[]>> = {
   'Redis clients': [
-    bytes(redis.BULK_BYTES_MAX),
+    bytes(BULK_BYTES_MAX),
     bytes(data.LONG_STRING_BYTES_MAX),
     bytes(data.CREATED_KEY_BYTES_MAX),
-    bytes(redis.REQUEST_BYTES_MAX),
-    bytes(redis.REQUEST_BYTES_MAX),
+    bytes(REQUEST_BYTES_MAX),
+    bytes(REQUEST_BYTES_MAX),
     count(redis.ARGUMENTS_MAX),
     count(data.COMMAND_KEYS_MAX),
     count(data.TRANSACTION_COMMANDS_MAX),
@@ -57,11 +58,13 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
   ],
   'HTTP clients': [
     bytes(KEY_BYTES_MAX),
+    bytes(BULK_BYTES_MAX),
     bytes(BODY_BYTES_MAX),
     bytes(HEADER_BYTES_MAX),
     time(REQUEST_TIMEOUT_MS),
     count(PAGE_KEYS_MAX),
     count(CONNECTIONS_MAX),
+    bytes(BODIES_BYTES_MAX),
     bytes(BODIES_BYTES_MAX),
     bytes(CALLS_WAITING_BYTES_MAX),
     bytes(UNREAD_BYTES_MAX),

@@ -63,6 +63,9 @@ export interface ClusterChoices {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
+/** Replicas with the smallest memory budget: 16 MiB for a request, and 65,536 commands in a transaction. */
+export const SMALL_REPLICAS: ClusterChoices = { environment: { NODE_OPTIONS: '--max-old-space-size=128' } };
+
 export class RealCluster {
   readonly directory: string;
   readonly addresses: readonly Addresses[];

@@ -1,6 +1,7 @@
 /** The connection options of paxosctl, and its requests to one replica at a time. */
 import type { IncomingMessage } from 'node:http';
 import type { SecureContextOptions } from 'node:tls';
+import { transferMs } from '../../client/transfer-time.ts';
 import { urlToHttpOptions } from 'node:url';
 import {
   HttpClient,
@@ -125,7 +126,8 @@ export class Connections {
       tls: isSecure ? this.tls : undefined,
       secret: request.withoutSecret === true ? undefined : this.#secrets[server],
     };
-    return [target, { ...request, path: path as string, timeoutMs: request.timeoutMs ?? this.timeoutMs }];
+    const timeoutMs = request.timeoutMs ?? this.timeoutMs;
+    return [target, { ...request, path: path as string, timeoutMs, transferMs }];
   }
 }
 

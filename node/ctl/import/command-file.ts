@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from '../../src/kv/commands/internal/exec.ts';
 import { splitInlineCommand } from '../../src/redis/inline-command.ts';
-import { STRING_BYTES_MAX } from '../../src/kv/limits.ts';
+import { BULK_BYTES_MAX } from '../../src/replica/request-limits.ts';
 import { commandEntry } from '../../src/resp/dispatch/command-table.ts';
 import { COPY_APPEND_ONLY, MANIFEST_START } from './append-only-files.ts';
 import { ByteInput } from '../redis/byte-input.ts';
@@ -115,8 +115,8 @@ function check([name = '', ...args]: RedisCommand): void {
     throw invalid(`${name} is not a command about data`);
   if (!fitsArity(entry.arity, args.length)) throw invalid(`${name} does not take ${args.length} arguments`);
   if (name === 'SELECT' && args[0] !== '0') throw invalid('PaxosKV has only database 0');
-  if (args.some((arg) => arg.length > STRING_BYTES_MAX))
-    throw invalid(`an argument is longer than ${STRING_BYTES_MAX} bytes`);
+  if (args.some((arg) => arg.length > BULK_BYTES_MAX))
+    throw invalid(`an argument is longer than ${BULK_BYTES_MAX} bytes`);
 }
 
 function invalid(reason: string): CommandFailure {

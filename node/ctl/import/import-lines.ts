@@ -15,11 +15,8 @@ export interface ImportedKey {
   readonly expiresAtMs: number | undefined;
 }
 
-/**
- * This fits an exported page that ends with the longest element, and its key, with every byte escaped as
- * `\u00XX`.
- */
-const LINE_BYTES_MAX = 6 * 18 * 1024 * 1024;
+/** This fits an exported page that ends with the longest value or element as base64. */
+const LINE_BYTES_MAX = 400 * 1024 * 1024;
 
 const NEWLINE = 10;
 const BLANKS = Buffer.from(' \t\r');

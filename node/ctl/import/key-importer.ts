@@ -17,7 +17,7 @@ import { Progress } from '../../src/cli/progress.ts';
 
 /** The limit for requests in flight. Concurrent requests share disk writes. */
 const REQUESTS_MAX = 32;
-/** The limit for the values in flight. It allows two values of the maximum size. */
+/** The limit for the values in flight. A longer value is sent alone. */
 const REQUESTS_BYTES_MAX = 16 * 1024 * 1024;
 
 export interface ImportedData {

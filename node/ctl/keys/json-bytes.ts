@@ -1,9 +1,12 @@
 /** In JSON, bytes are text if they are valid UTF-8. Otherwise they are base64, and another field says so. */
 import { isUtf8 } from 'node:buffer';
 
+/** As in the HTTP API, a longer text is base64, too: with escapes it might not fit into one string. */
+const TEXT_BYTES_MAX = 8 * 1024 * 1024;
+
 /** Encodes bytes as the HTTP API does: `{"value":"…"}` or `{"value":"…","valueEncoding":"base64"}`. */
 export function bytesFields(name: string, bytes: Buffer): Record<string, string> {
-  if (isUtf8(bytes)) return { [name]: bytes.toString('utf8') };
+  if (bytes.length <= TEXT_BYTES_MAX && isUtf8(bytes)) return { [name]: bytes.toString('utf8') };
   return { [name]: bytes.toString('base64'), [`${name}Encoding`]: 'base64' };
 }
 

@@ -2,7 +2,8 @@
  * A value in the RDB format, in any encoding of Redis up to 8.8 and Valkey up to 9.1, as the parts that
  * `import` sets.
  */
-import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from '../../src/kv/limits.ts';
+import { CREATED_KEY_BYTES_MAX } from '../../src/kv/limits.ts';
+import { BULK_BYTES_MAX } from '../../src/replica/request-limits.ts';
 import { doubleText } from '../../src/redis/double.ts';
 import type { CollectionType } from '../../src/kv/heap/value-type.ts';
 import { ByteInput, type Cursor } from '../redis/byte-input.ts';
@@ -98,7 +99,7 @@ export async function* keyParts(
     requireLength('its name', key, CREATED_KEY_BYTES_MAX);
     if (encoding === STRING) {
       const value = await input.read(readString);
-      requireLength('its value', value, STRING_BYTES_MAX);
+      requireLength('its value', value, BULK_BYTES_MAX);
       yield { key, value, expiresAtMs };
       return;
     }
@@ -111,7 +112,7 @@ export async function* keyParts(
       expiresAtMs,
     });
     for await (const steps of read(input)) {
-      for (const step of steps) for (const word of step) requireLength('an element', word, STRING_BYTES_MAX);
+      for (const step of steps) for (const word of step) requireLength('an element', word, BULK_BYTES_MAX);
       yield part(steps, true);
     }
     yield part([], false);

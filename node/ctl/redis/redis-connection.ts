@@ -4,6 +4,7 @@
  */
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
+import { transferMs } from '../../client/transfer-time.ts';
 import { encodeCommands } from '../../src/redis/encode-commands.ts';
 import { ErrorReply, type Reply, Status } from '../../src/redis/reply.ts';
 import { InvalidResp, RespReader, type ValueBuilder } from '../../src/redis/resp-reader.ts';
@@ -13,6 +14,9 @@ import type { Connections } from '../client/connections.ts';
 export type RedisCommand = readonly string[];
 
 export const WRONG_PASSWORD = 'the password is wrong';
+
+/** Executing a command takes as long as transferring this many bytes. */
+const COMMAND_BYTES = 256;
 
 /** The connection uses RESP2, so no other types occur. */
 const REPLIES: ValueBuilder<Reply> = {
@@ -75,7 +79,12 @@ export class RedisConnection {
     if (this.#socket === undefined) return undefined;
     this.#replies = [];
     this.#expected = commands.length;
-    this.#socket.write(encodeCommands(commands), 'latin1');
+    const text = encodeCommands(commands);
+    // The replica is silent while it executes a transaction, and a command takes far longer than its bytes.
+    this.#socket.setTimeout(
+      this.#connections.timeoutMs + transferMs(text.length + COMMAND_BYTES * commands.length),
+    );
+    this.#socket.write(text, 'latin1');
     return await new Promise((resolve) => {
       this.#settle = resolve;
     });

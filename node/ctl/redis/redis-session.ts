@@ -2,7 +2,7 @@
 import { ROLLBACK_ON_ERROR } from '../../src/kv/commands/internal/exec.ts';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 import { OLDER_RELEASE } from '../../src/paxos/cluster-version.ts';
-import { REQUEST_BYTES_MAX } from '../../src/resp/limits.ts';
+import { REQUEST_BYTES_MAX } from '../../src/replica/request-limits.ts';
 import type { ClientEndpoint } from '../client/client-endpoint.ts';
 import type { Connections } from '../client/connections.ts';
 import { EXIT } from '../../src/cli/exit-code.ts';
@@ -16,7 +16,8 @@ const TRANSIENT = /^(?:CLUSTERDOWN|UNKNOWNOUTCOME|TRYAGAIN|LOADING) /;
 const PASSWORD_HINT = 'pass the password by --password-file';
 
 /** Replies to `EXEC` which say that nothing was executed. */
-const ABORTED = /^(?:EXECABORT |ERR a transaction has at most |ERR the different scripts of a transaction )/;
+const ABORTED =
+  /^(?:EXECABORT |ERR this request was not executed, because it needs |ERR a transaction has at most |ERR the different scripts of a transaction )/;
 /** The causes of an abort that do not depend on the size of the transaction. */
 const NOT_ABOUT_SIZE = /^(?:EXECABORT .*because of: )?(?:OOM|MISCONF|NOPERM|NOAUTH) /;
 

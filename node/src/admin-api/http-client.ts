@@ -43,6 +43,8 @@ export interface HttpRequest {
   readonly body?: Uint8Array | string;
   /** The time limit for the whole response with `send`, and for its headers with `open`. */
   readonly timeoutMs?: number;
+  /** Returns the time that is added to `timeoutMs` for a request or response body of this size. */
+  readonly transferMs?: (bytes: number) => number;
   /** A separate time limit for the TCP connection. If it is set, `timeoutMs` starts once connected. */
   readonly connectTimeoutMs?: number;
   /** Aborts the request, and also a response that is being read. */
@@ -162,7 +164,9 @@ async function waitForResponse(outgoing: ClientRequest): Promise<IncomingMessage
 }
 
 /** Returns a function that cancels the timeouts. */
-function startTimeouts(outgoing: ClientRequest, { timeoutMs, connectTimeoutMs }: HttpRequest): () => void {
+function startTimeouts(outgoing: ClientRequest, request: HttpRequest): () => void {
+  const { connectTimeoutMs, transferMs = () => 0, body = '' } = request;
+  const timeoutMs = request.timeoutMs === undefined ? undefined : request.timeoutMs + transferMs(body.length);
   let timer: NodeJS.Timeout | undefined;
   const restart = (limitMs: number | undefined): void => {
     clearTimeout(timer);
@@ -176,5 +180,9 @@ function startTimeouts(outgoing: ClientRequest, { timeoutMs, connectTimeoutMs }:
       else restart(timeoutMs);
     });
   }
+  outgoing.once('response', ({ headers }) => {
+    const furtherMs = transferMs(Number(headers['content-length'] ?? 0));
+    if (furtherMs > 0 && timeoutMs !== undefined) restart(timeoutMs + furtherMs);
+  });
   return () => clearTimeout(timer);
 }

@@ -2,10 +2,10 @@
 import type { IncomingMessage } from 'node:http';
 
 /**
- * Enough for the largest response of a replica. A page of keys has up to 4 MiB plus one value of 8 MiB, and
- * JSON may need six characters for each byte.
+ * Enough for the largest response of a replica. A page of keys has up to 4 MiB plus one value of 256 MiB,
+ * which takes a third more as base64.
  */
-const BODY_BYTES_MAX = 80 * 1024 * 1024;
+const BODY_BYTES_MAX = 400 * 1024 * 1024;
 
 /** Throws if the connection breaks. If the body exceeds the limit, it closes the connection and throws. */
 export async function readBody(response: IncomingMessage, bytesMax = BODY_BYTES_MAX): Promise<Buffer> {

@@ -7,6 +7,7 @@ import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
 import type { Tls } from '../tls/tls.ts';
 import { clientGuard, refuseRestricted } from './client-guard.ts';
+import { requestLimitsOf } from '../replica/request-limits.ts';
 import { BodyReader } from './transport/body.ts';
 import { RequestQueue } from './request-queue.ts';
 import { addGoPaxosRoutes, GOPAXOS_ROUTES_CHANGING } from './compat/gopaxos-routes.ts';
@@ -61,7 +62,11 @@ export class HttpApiServer {
     const { passwords, tls, observer } = options;
     const calls = new RequestQueue(options.replica, options.observer);
     const origins = options.traced === true ? new TraceContexts(calls) : undefined;
-    const bodies = origins === undefined ? new BodyReader(observer) : new TracedBodyReader(observer, origins);
+    const valueBytesMax = (): number => requestLimitsOf(options.replica).argumentBytes.max;
+    const bodies =
+      origins === undefined
+        ? new BodyReader(observer, valueBytesMax)
+        : new TracedBodyReader(observer, valueBytesMax, origins);
     const kv = new KvRoutes(calls, bodies);
     this.#watch = new WatchRoute(options.hub, calls, options.replica, passwords);
     this.#listener = new HttpListener(

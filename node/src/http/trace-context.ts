@@ -6,7 +6,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { NextFunction, Request, Response } from 'express';
 import type { Observer } from '../events/replica-events.ts';
-import { BodyReader, type BodyRead } from './transport/body.ts';
+import { BodyReader, type BodyRead, type BodyRequest } from './transport/body.ts';
 import type { RequestQueue, RequestOrigin } from './request-queue.ts';
 
 export class TraceContexts {
@@ -38,12 +38,12 @@ export class TraceContexts {
 export class TracedBodyReader extends BodyReader {
   readonly #origins: TraceContexts;
 
-  constructor(observer: Observer | undefined, origins: TraceContexts) {
-    super(observer);
+  constructor(observer: Observer | undefined, valueBytesMax: () => number, origins: TraceContexts) {
+    super(observer, valueBytesMax);
     this.#origins = origins;
   }
 
-  override read(request: IncomingMessage, done: BodyRead): void {
-    super.read(request, (problem, body) => this.#origins.during(request, () => done(problem, body)));
+  override read(request: BodyRequest, done: BodyRead, isValue?: boolean): void {
+    super.read(request, (problem, body) => this.#origins.during(request, () => done(problem, body)), isValue);
   }
 }

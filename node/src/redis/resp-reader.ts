@@ -7,7 +7,7 @@
  */
 
 /**
- * Redis limits a line to 64 KiB, but an inline command may hold our longest value with each byte as `\xHH`.
+ * Redis limits a line to 64 KiB, but an inline command may hold a value of 8 MiB with each byte as `\xHH`.
  */
 export const LINE_BYTES_MAX = 33 * 1024 * 1024;
 /** The limit for lengths and element counts. It is slightly below the length of V8's longest string. */

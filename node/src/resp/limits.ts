@@ -3,24 +3,11 @@
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
-/** The size of one value or other argument, on a replica with enough memory. Redis allows 512 MiB. */
-export const BULK_BYTES_MAX = 256 * MIB;
-
-/** The size of one request or transaction: 256 MiB of values, and a million keys with their framing. */
-export const REQUEST_BYTES_MAX = 384 * MIB;
-
-/**
- * The two limits above for a request that must fit into one log entry or peer message: before cluster version
- * 4, and for commands whose arguments are not data.
- */
-export const OLDER_BULK_BYTES_MAX = 8 * MIB;
-export const OLDER_REQUEST_BYTES_MAX = 16 * MIB;
-
 /** Arguments of one request; Redis's own limit. */
 export const ARGUMENTS_MAX = 1024 * KIB;
 
 /**
- * The sizes that a request may announce. If a request exceeds the limits above but not these, the parser
+ * The sizes that a request may announce. If a request exceeds `RequestLimits` but not these, the parser
  * skips it and the client gets an error that names the limit. Beyond these limits the stream cannot be
  * trusted, which is a protocol error, as in Redis (`proto-max-bulk-len`, and its largest count).
  */

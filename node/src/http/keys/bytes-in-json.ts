@@ -3,13 +3,16 @@
  */
 import { isUtf8 } from 'node:buffer';
 
+/** Escapes can make a text six times as long, which for the longest values exceeds the longest string. */
+const TEXT_BYTES_MAX = 8 * 1024 * 1024;
+
 /**
- * Sets `record[name]`, and `record[name + 'Encoding'] = 'base64'` when the bytes are not valid UTF-8.
- * The encoding field is absent for text, so that the common case reads as people expect.
+ * Sets `record[name]`, and `record[name + 'Encoding'] = 'base64'` when the bytes are not valid UTF-8 or
+ * very long. The encoding field is absent for text, so that the common case reads as people expect.
  */
 export function setBytes(record: Record<string, unknown>, name: string, latin1: string): void {
   const bytes = Buffer.from(latin1, 'latin1');
-  if (isUtf8(bytes)) {
+  if (bytes.length <= TEXT_BYTES_MAX && isUtf8(bytes)) {
     record[name] = bytes.toString('utf8');
     return;
   }

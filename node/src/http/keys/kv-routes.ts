@@ -8,7 +8,7 @@ import { InvalidInput } from '../../errors.ts';
 import type { Condition } from '../../kv/wrappers/condition.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { replyOf } from '../transport/responses.ts';
-import type { BodyReader } from '../transport/body.ts';
+import type { BodyRead, BodyReader } from '../transport/body.ts';
 import type { RequestQueue } from '../request-queue.ts';
 import { answerElements } from './collection-page.ts';
 import { read } from './consistency.ts';
@@ -129,7 +129,7 @@ export class KvRoutes {
     const range = request.headers['content-range'];
     if (range !== undefined) throw new InvalidInput('Content-Range', range, 'must be absent: a PUT is whole');
     const write = new IdempotentWrite(this.#calls, request, response);
-    this.#bodies.read(request, (problem, body) => {
+    const store: BodyRead = (problem, body) => {
       if (problem !== undefined) {
         sendProblem(response, problem);
         return;
@@ -151,7 +151,8 @@ export class KvRoutes {
         const args = (condition: Condition): readonly string[] => conditionalPutUntil(put, condition);
         applyChange({ ...change, code: INTERNAL.txn, args }, body);
       }
-    });
+    };
+    this.#bodies.read(request, store, true);
   }
 
   #delete(key: string, query: string, request: Request, response: Response): void {

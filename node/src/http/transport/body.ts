@@ -1,85 +1,154 @@
 /**
  * Reads and decompresses request bodies, with one size limit for each body and one for all of them together.
  */
-import type { IncomingMessage } from 'node:http';
-import { STRING_BYTES_MAX } from '../../kv/limits.ts';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Observer } from '../../events/replica-events.ts';
+import { GrowingBytes } from '../../kv/growing-bytes.ts';
 import { codingOf, ContentDecoder } from './content-coding.ts';
 import { busy, type Problem, tooLarge } from './problem.ts';
 
-/** A body is stored as a value unchanged, so it has the same limit. */
-export const BODY_BYTES_MAX = STRING_BYTES_MAX;
+const MIB = 1024 * 1024;
 
-/** The limit for all incomplete bodies together, enough for 32 values of the maximum size. */
-export const BODIES_BYTES_MAX = 32 * BODY_BYTES_MAX;
+/** The limit for JSON and forms, which are parsed in one turn. Every replica accepts a value this long. */
+export const BODY_BYTES_MAX = 8 * MIB;
 
-/** Receives the body, or the problem to respond with. It is never called if the client disconnects first. */
+/**
+ * The limit for all small bodies that are arriving, and the same again for all large ones that are arriving
+ * or being executed.
+ */
+export const BODIES_BYTES_MAX = 256 * MIB;
+
+/**
+ * Receives the body, or the problem to respond with. It is never called if the client disconnects first. The
+ * body is valid only during the call.
+ */
 export type BodyRead = (problem: Problem | undefined, body: Buffer) => void;
+
+/** A request with the response that Express has attached to it. */
+export type BodyRequest = IncomingMessage & { readonly res?: ServerResponse | undefined };
 
 const EMPTY = Buffer.alloc(0);
 
 export class BodyReader {
   readonly #observer: Observer | undefined;
-  readonly #decoder = new ContentDecoder(BODY_BYTES_MAX);
-  #heldBytes = 0;
+  readonly #valueBytesMax: () => number;
+  readonly #decoder = new ContentDecoder();
+  #smallBytes = 0;
+  /** The size of each large body until its response has been sent, because the replica holds it that long. */
+  readonly #large = new Map<BodyRequest, number>();
+  /** The large bodies that wait unread in their sockets, in order of arrival. */
+  readonly #waiting = new Map<BodyRequest, { readonly bytes: number; readonly read: () => void }>();
 
-  constructor(observer: Observer | undefined) {
+  /** `valueBytesMax` returns the longest value that the replica accepts now. */
+  constructor(observer: Observer | undefined, valueBytesMax = (): number => BODY_BYTES_MAX) {
     this.#observer = observer;
-  }
-
-  /** The bytes of request bodies that are currently held. */
-  get heldBytes(): number {
-    return this.#heldBytes;
+    this.#valueBytesMax = valueBytesMax;
   }
 
   /**
    * After a problem, the rest of the body is read and discarded, so that the client sees the response instead
-   * of a broken connection. The server's request timeout limits how long that takes.
+   * of a broken connection. The server's request timeout limits how long that takes. With `isValue`, the body
+   * is stored unchanged, so it may be as long as a value.
    */
-  read(request: IncomingMessage, done: BodyRead): void {
+  read(request: BodyRequest, done: BodyRead, isValue = false): void {
     const coding = codingOf(request.headers['content-encoding']);
-    if (typeof coding === 'object') {
+    const announced = Number(request.headers['content-length'] ?? Number.NaN);
+    const isSmall = !isValue || (coding === undefined && announced <= BODY_BYTES_MAX);
+    const bytesMax = isSmall ? BODY_BYTES_MAX : this.#valueBytesMax();
+    if (typeof coding === 'object' || announced > bytesMax) {
       request.resume();
-      done(coding, EMPTY);
-      return;
+      return done(typeof coding === 'object' ? coding : tooLarge('the content', bytesMax), EMPTY);
     }
-    if (Number(request.headers['content-length'] ?? 0) > BODY_BYTES_MAX) {
-      request.resume();
-      done(tooLarge('the content', BODY_BYTES_MAX), EMPTY);
-      return;
+    const received: BodyRead = (problem, body) => {
+      if (problem !== undefined || coding === undefined) done(problem, body);
+      else this.#decode(request, coding, Buffer.from(body), bytesMax, done);
+    };
+    if (!(announced > BODY_BYTES_MAX)) return this.#collect(request, bytesMax, received);
+    if (request.socket.destroyed) return;
+    this.#waiting.set(request, { bytes: announced, read: () => this.#collect(request, bytesMax, received) });
+    this.#endWithResponse(request);
+    this.#admit();
+  }
+
+  #admit(): void {
+    for (const [request, { bytes, read }] of this.#waiting) {
+      if (!this.#hasRoom(request, bytes)) return;
+      this.#waiting.delete(request);
+      this.#large.set(request, bytes);
+      read();
     }
+  }
+
+  /** One large body always has room. On a small replica, all together have as much as the longest value. */
+  #hasRoom(request: BodyRequest, bytes: number): boolean {
+    let others = 0;
+    for (const [each, held] of this.#large) if (each !== request) others += held;
+    return others === 0 || others + bytes <= Math.min(BODIES_BYTES_MAX, this.#valueBytesMax());
+  }
+
+  /** Counts a body that turns out to be large. Returns false if there is no room for it. */
+  #grow(request: BodyRequest, bytes: number): boolean {
+    const held = this.#large.get(request);
+    if (bytes <= (held ?? BODY_BYTES_MAX)) return true;
+    if (!this.#hasRoom(request, bytes) || request.socket.destroyed) return false;
+    if (held === undefined) this.#endWithResponse(request);
+    this.#large.set(request, bytes);
+    return true;
+  }
+
+  #endWithResponse(request: BodyRequest): void {
+    const { res: response, socket } = request;
+    const end = (): void => {
+      socket.off('close', end);
+      this.#waiting.delete(request);
+      this.#large.delete(request);
+      this.#admit();
+    };
+    response?.once('close', end);
+    // A pipelined response does not notice that its connection has closed.
+    socket.once('close', end);
+  }
+
+  #collect(request: BodyRequest, bytesMax: number, done: BodyRead): void {
     const chunks: Buffer[] = [];
-    let bytes = 0;
-    let over = false;
-    const refuse = (problem: Problem) => {
-      over = true;
+    let smallBytes = 0;
+    let long: GrowingBytes | undefined;
+    let isOver = false;
+    const dropChunks = (): void => {
+      this.#smallBytes -= smallBytes;
+      chunks.length = smallBytes = 0;
+    };
+    const release = (): void => {
+      isOver = true;
+      dropChunks();
+      long?.release();
+      long = undefined;
+    };
+    const refuse = (problem: Problem): void => {
       release();
       done(problem, EMPTY);
     };
-    const release = () => {
-      this.#heldBytes -= bytes;
-      bytes = 0;
-      chunks.length = 0;
-    };
     request.on('data', (chunk: Buffer) => {
-      if (over) return;
-      bytes += chunk.length;
-      this.#heldBytes += chunk.length;
-      chunks.push(chunk);
-      if (bytes > BODY_BYTES_MAX) refuse(tooLarge('the content', BODY_BYTES_MAX));
-      else if (this.#heldBytes > BODIES_BYTES_MAX) {
-        this.#observer?.({ kind: 'refusedForLimit', limit: 'bodies' });
-        refuse(
-          busy(`this replica holds ${BODIES_BYTES_MAX} bytes of unfinished requests, which is its limit`),
-        );
+      if (isOver) return;
+      const bytes = (long?.length ?? smallBytes) + chunk.length;
+      if (bytes > bytesMax) return refuse(tooLarge('the content', bytesMax));
+      if (!this.#grow(request, bytes)) return refuse(this.#busy());
+      if (this.#large.has(request)) {
+        long ??= new GrowingBytes(bytesMax);
+        for (const part of [...chunks, chunk]) long.append(part);
+        return dropChunks();
       }
+      chunks.push(chunk);
+      smallBytes = bytes;
+      this.#smallBytes += chunk.length;
+      if (this.#smallBytes > BODIES_BYTES_MAX) refuse(this.#busy());
     });
     request.on('end', () => {
-      if (over) return;
-      const body = chunks.length === 1 ? (chunks[0] ?? EMPTY) : Buffer.concat(chunks, bytes);
+      if (isOver) return;
+      const body = long?.bytes ?? (chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks));
+      dropChunks();
+      done(undefined, body);
       release();
-      if (coding === undefined) done(undefined, body);
-      else this.#decode(coding, body, done);
     });
     // An aborted request emits no 'end', so its partial body is released here.
     request.on('close', release);
@@ -87,11 +156,18 @@ export class BodyReader {
   }
 
   /** A body that waits for decompression still counts as held. */
-  #decode(coding: string, content: Buffer, done: BodyRead): void {
-    this.#heldBytes += content.length;
-    this.#decoder.decode(coding, content, (problem, body) => {
-      this.#heldBytes -= content.length;
-      done(problem, body);
+  #decode(request: BodyRequest, coding: string, content: Buffer, bytesMax: number, done: BodyRead): void {
+    const heldBytes = this.#large.has(request) ? 0 : content.length;
+    this.#smallBytes += heldBytes;
+    this.#decoder.decode(coding, content, bytesMax, (problem, body) => {
+      this.#smallBytes -= heldBytes;
+      if (this.#grow(request, body.length)) done(problem, body);
+      else done(this.#busy(), EMPTY);
     });
+  }
+
+  #busy(): Problem {
+    this.#observer?.({ kind: 'refusedForLimit', limit: 'bodies' });
+    return busy('the bodies of other requests take all the memory that this replica has for them');
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Decompresses request bodies (RFC 9110, section 8.4.1). Only one body is decompressed at a time, because a
- * few KiB may expand to 8 MiB. A hundred at once would exhaust the memory and occupy the threads that write
- * to the disk.
+ * few KiB may expand to the longest value. A hundred at once would exhaust the memory and occupy the threads
+ * that write to the disk.
  */
 import { brotliDecompress, gunzip, inflate } from 'node:zlib';
 import type { Problem } from './problem.ts';
@@ -24,6 +24,8 @@ export type Decoded = (problem: Problem | undefined, body: Buffer) => void;
 interface Job {
   readonly coding: string;
   readonly content: Buffer;
+  /** Limits the decompressed size. */
+  readonly bytesMax: number;
   readonly done: Decoded;
 }
 
@@ -47,17 +49,11 @@ export function codingOf(header: string | undefined): string | Problem | undefin
 }
 
 export class ContentDecoder {
-  readonly #bytesMax: number;
   readonly #waiting: Job[] = [];
   #isBusy = false;
 
-  /** `bytesMax` limits the decompressed size. */
-  constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
-  }
-
-  decode(coding: string, content: Buffer, done: Decoded): void {
-    this.#waiting.push({ coding, content, done });
+  decode(coding: string, content: Buffer, bytesMax: number, done: Decoded): void {
+    this.#waiting.push({ coding, content, bytesMax, done });
     this.#next();
   }
 
@@ -67,16 +63,16 @@ export class ContentDecoder {
     if (job === undefined) return;
     this.#isBusy = true;
     const decompress = CODINGS.get(job.coding) as Decompress;
-    decompress(job.content, { maxOutputLength: this.#bytesMax }, (error, body) => {
+    decompress(job.content, { maxOutputLength: job.bytesMax }, (error, body) => {
       this.#isBusy = false;
       this.#next();
       if (error === null) job.done(undefined, body);
-      else job.done(this.#problemOf(job.coding, error), EMPTY);
+      else job.done(this.#problemOf(job, error), EMPTY);
     });
   }
 
-  #problemOf(coding: string, error: NodeJS.ErrnoException): Problem {
-    if (error.code === 'ERR_BUFFER_TOO_LARGE') return tooLarge('the decompressed content', this.#bytesMax);
+  #problemOf({ coding, bytesMax }: Job, error: NodeJS.ErrnoException): Problem {
+    if (error.code === 'ERR_BUFFER_TOO_LARGE') return tooLarge('the decompressed content', bytesMax);
     return {
       status: 400,
       name: 'invalid-input',

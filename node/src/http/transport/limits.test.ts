@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { test } from 'node:test';
@@ -19,8 +20,9 @@ async function exchange(port: number, request: string): Promise<string> {
   return Buffer.concat(chunks).toString('latin1');
 }
 
-test('a value of 8 MiB is stored, one byte more is refused with 413', async (t) => {
+test('before version 4, a value of 8 MiB is stored, and one byte more is refused with 413', async (t) => {
   const { url, replica } = await runHttpServer(t);
+  replica.statusChanges = { version: 3 };
   const value = Buffer.alloc(BODY_BYTES_MAX + 1, 'v');
   const stored = await fetch(url('/v1/kv/k'), { method: 'PUT', body: value.subarray(1) });
   assert.equal(stored.status, 201);
@@ -33,6 +35,7 @@ test('a value of 8 MiB is stored, one byte more is refused with 413', async (t) 
 
 test('content of unannounced length is bounded too', async (t) => {
   const { url, replica } = await runHttpServer(t);
+  replica.statusChanges = { version: 3 };
   let left = BODY_BYTES_MAX / 65_536 + 1;
   const body = new ReadableStream<Uint8Array>({
     pull(controller) {
@@ -44,6 +47,26 @@ test('content of unannounced length is bounded too', async (t) => {
   const refused = await fetch(url('/v1/kv/k'), { method: 'PUT', body, duplex: 'half' });
   assert.equal(refused.status, 413);
   assert.equal(replica.writes, 0);
+});
+
+test('large values that do not fit the memory together take turns, and a client that leaves frees its turn', async (t) => {
+  const { port, url, replica } = await runHttpServer(t);
+  const affordableBytes = 2 * BODY_BYTES_MAX;
+  replica.statusChanges = { scriptMemory: { budgetBytes: affordableBytes, affordableBytes } };
+  const value = randomBytes(BODY_BYTES_MAX + 1_000);
+  const slow = connect(port, '127.0.0.1');
+  slow.write(`PUT /v1/kv/slow HTTP/1.1\r\nHost: x\r\nContent-Length: ${value.length}\r\n\r\npart of it`);
+  assert.equal((await fetch(url('/v1/kv/small'), { method: 'PUT', body: 'v' })).status, 201);
+  const puts = ['a', 'b', 'c'].map((key) => fetch(url(`/v1/kv/${key}`), { method: 'PUT', body: value }));
+  const chunked = { method: 'PUT', body: new Blob([value]).stream(), duplex: 'half' } as const;
+  assert.equal((await fetch(url('/v1/kv/d'), chunked)).status, 503);
+  assert.equal(replica.writes, 1);
+  slow.resetAndDestroy();
+  for (const put of puts) assert.equal((await put).status, 201);
+  assert.equal((await fetch(url('/v1/kv/d'), { ...chunked, body: new Blob([value]).stream() })).status, 201);
+  for (const key of ['c', 'd']) assert.ok(value.equals(await (await fetch(url(`/v1/kv/${key}`))).bytes()));
+  const refused = await fetch(url('/v1/kv/e'), { method: 'PUT', body: Buffer.alloc(affordableBytes + 1) });
+  assert.equal(refused.status, 413);
 });
 
 test('a key of 64 KiB is accepted even when every byte is escaped, one byte more gets 414', async (t) => {

@@ -24,8 +24,8 @@ const HEADERS_TIMEOUT_MS = 10_000;
 const TIMEOUT_CHECK_MS = 1_000;
 
 /**
- * Sending 8 MiB in this time takes 140 KiB/s. Slower clients are disconnected, so that they cannot hold
- * memory indefinitely.
+ * Sending the longest value in this time takes 4.3 MiB/s. Slower clients are disconnected, so that they
+ * cannot hold memory indefinitely.
  */
 export const REQUEST_TIMEOUT_MS = 60_000;
 

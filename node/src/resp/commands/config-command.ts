@@ -13,11 +13,11 @@ import { quotable } from '../../kv/error-replies.ts';
 import { type Command, wrongArity } from '../../kv/declaration/command.ts';
 import { ErrorReply, MapReply, OK } from '../../redis/reply.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
-import { requestLimitsOf } from '../dispatch/request-limits.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { Caller, ConnectionCommand } from './connection-command.ts';
 import { containerCommand, subcommand } from './connection-command.ts';
 import { ArgumentReader } from '../../kv/declaration/argument-reader.ts';
+import { requestLimitsOf } from '../../replica/request-limits.ts';
 
 export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
   syntax: 'CONFIG subcommand [arg ...]',

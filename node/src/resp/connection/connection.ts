@@ -15,12 +15,12 @@ import { readWithSharedBuffer } from '../../net/shared-read-buffer.ts';
 import { Backpressure } from './backpressure.ts';
 import type { Client, ConnectionUsage, DispatcherOwner } from '../client/client.ts';
 import { Dispatcher } from '../dispatch/dispatcher.ts';
-import { requestLimitsOf } from '../dispatch/request-limits.ts';
 import { endSocket, Linger } from './linger.ts';
 import { OutputBuffer } from '../wire/output-buffer.ts';
 import { RequestParser } from '../wire/parser.ts';
 import { ReplyQueue } from './reply-queue.ts';
 import type { ServerContext } from '../server-context.ts';
+import { requestLimitsOf } from '../../replica/request-limits.ts';
 
 /** How much further input is read from a client while it is blocked. */
 const WAITING_INPUT_BYTES_MAX = 64 * 1024;

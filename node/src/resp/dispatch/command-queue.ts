@@ -6,7 +6,8 @@ import type { Command } from '../../kv/declaration/command.ts';
 import { DECODED_ARGUMENT_BYTES, VERSION_3_COMMAND_KEYS_MAX } from '../../kv/limits.ts';
 import { CommandPacker, type QueuedCommand as LogEntry, unpack } from '../../kv/wrappers/multi-exec.ts';
 import type { Run } from '../commands/connection-command.ts';
-import { OLDER_REQUEST_BYTES_MAX, QUEUED_COMMAND_BYTES } from '../limits.ts';
+import { QUEUED_COMMAND_BYTES } from '../limits.ts';
+import { OLDER_REQUEST_BYTES_MAX } from '../../replica/request-limits.ts';
 
 /** A command that can be queued: the replica executes `data`, the connection calls `run`. */
 export interface QueuedCommand {

@@ -9,9 +9,13 @@ import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 import type { Client } from '../client/client.ts';
 import type { CommandEntry } from './command-entry.ts';
-import { OLDER_BULK_BYTES_MAX, OLDER_REQUEST_BYTES_MAX } from '../limits.ts';
-import { countedKeysOf, refuseKeyCount } from './request-limits.ts';
 import { MISSING_COMMANDS } from './missing-commands.ts';
+import {
+  OLDER_BULK_BYTES_MAX,
+  OLDER_REQUEST_BYTES_MAX,
+  countedKeysOf,
+  refuseKeyCount,
+} from '../../replica/request-limits.ts';
 
 const NO_PASSWORD = new ErrorReply('NOAUTH Authentication required.');
 

@@ -6,7 +6,7 @@ import { RawClient, request } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { ScriptedReplica } from '../testing/scripted-replica.ts';
 import { eventually } from '../../testing/eventually.ts';
-import { requestLimits } from './request-limits.ts';
+import { requestLimits } from '../../replica/request-limits.ts';
 
 const MIB = 2 ** 20;
 const LARGE = 'v'.repeat(2 * MIB);

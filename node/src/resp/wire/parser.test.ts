@@ -9,10 +9,10 @@ import {
   ARGUMENTS_MAX,
   LINE_BYTES_MAX,
 } from '../limits.ts';
-import type { Limit } from '../dispatch/request-limits.ts';
 import { eventually } from '../../testing/eventually.ts';
 import { RequestParser } from './parser.ts';
 import { request } from '../testing/raw-client.ts';
+import type { Limit } from '../../replica/request-limits.ts';
 
 const BULK_BYTES_MAX = 9 * 2 ** 20;
 const REQUEST_BYTES_MAX = 17 * 2 ** 20;

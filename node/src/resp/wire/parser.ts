@@ -11,18 +11,20 @@
  */
 import { GrowingBytes } from '../../kv/growing-bytes.ts';
 import { splitInlineCommand } from '../../redis/inline-command.ts';
-import type { RequestLimits } from '../dispatch/request-limits.ts';
 import {
   ANNOUNCED_ARGUMENTS_MAX,
   ANNOUNCED_BULK_BYTES_MAX,
   ARGUMENTS_MAX,
   LINE_BYTES_MAX,
-  OLDER_BULK_BYTES_MAX,
-  OLDER_REQUEST_BYTES_MAX,
   SKIPPED_BYTES_MAX,
   UNAUTHENTICATED_ARGUMENTS_MAX,
   UNAUTHENTICATED_BULK_BYTES_MAX,
 } from '../limits.ts';
+import {
+  OLDER_BULK_BYTES_MAX,
+  OLDER_REQUEST_BYTES_MAX,
+  type RequestLimits,
+} from '../../replica/request-limits.ts';
 
 const CR = 13;
 const LF = 10;

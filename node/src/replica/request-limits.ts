@@ -3,22 +3,31 @@
  * since all replicas must execute the same commands. A replica with little memory also has lower limits, so
  * that it refuses a request before it has received it. The log then checks what the smallest member affords.
  */
-import { type Command, keysCounted, keysNamed } from '../../kv/declaration/command.ts';
+import { type Command, keysCounted, keysNamed } from '../kv/declaration/command.ts';
 import {
   COMMAND_KEYS_MAX,
   OLDER_COMMAND_KEYS_MAX,
   TRANSACTION_COMMANDS_MAX,
   VERSION_3_COMMAND_KEYS_MAX,
-} from '../../kv/limits.ts';
-import { ErrorReply } from '../../redis/reply.ts';
-import { SINCE } from '../../paxos/cluster-version.ts';
-import type { ReplicaApi } from '../../replica/replica-api.ts';
-import {
-  BULK_BYTES_MAX,
-  OLDER_BULK_BYTES_MAX,
-  OLDER_REQUEST_BYTES_MAX,
-  REQUEST_BYTES_MAX,
-} from '../limits.ts';
+} from '../kv/limits.ts';
+import { ErrorReply } from '../redis/reply.ts';
+import { SINCE } from '../paxos/cluster-version.ts';
+import type { ReplicaApi } from './replica-api.ts';
+
+const MIB = 1024 * 1024;
+
+/** The size of one value or other argument, on a replica with enough memory. Redis allows 512 MiB. */
+export const BULK_BYTES_MAX = 256 * MIB;
+
+/** The size of one request or transaction: 256 MiB of values, and a million keys with their framing. */
+export const REQUEST_BYTES_MAX = 384 * MIB;
+
+/**
+ * The two limits above for a request that must fit into one log entry or peer message: before cluster version
+ * 4, and for commands whose arguments are not data.
+ */
+export const OLDER_BULK_BYTES_MAX = 8 * MIB;
+export const OLDER_REQUEST_BYTES_MAX = 16 * MIB;
 
 export interface Limit {
   readonly max: number;
