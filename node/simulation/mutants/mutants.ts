@@ -8,6 +8,7 @@ import { QUARANTINE_MUTANTS } from './quarantine.ts';
 import { SNAPSHOT_MUTANTS } from './snapshots.ts';
 import { SESSION_MUTANTS } from './sessions.ts';
 import { STORAGE_MUTANTS } from './storage.ts';
+import { UPLOAD_MUTANTS } from './uploads.ts';
 import { WATCH_MUTANTS } from './watch.ts';
 
 export const MUTANTS: readonly Mutant[] = [
@@ -20,4 +21,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...SNAPSHOT_MUTANTS,
   ...SESSION_MUTANTS,
   ...STORAGE_MUTANTS,
+  ...UPLOAD_MUTANTS,
 ];
