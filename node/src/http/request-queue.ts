@@ -7,6 +7,7 @@ import { ReplicaAsUser } from '../auth/replica-as-user.ts';
 import type { InputGate } from './transport/request-scheduler.ts';
 import type { Login } from '../kv/wrappers/as-user-command.ts';
 import { commandByCode } from '../kv/execution/registry.ts';
+import { BODY_BYTES_MAX } from './transport/body.ts';
 import { ErrorReply } from '../redis/reply.ts';
 import type { Observer } from '../events/replica-events.ts';
 import {
@@ -195,10 +196,11 @@ export class RequestQueue implements ReplySink, InputGate {
   }
 }
 
+/** `BodyReader` bounds the memory of longer values, which must not cause other calls to be refused. */
 function bytesOf({ args }: Call): number {
   let bytes = 0;
   for (const arg of args) bytes += arg.length;
-  return bytes;
+  return Math.min(bytes, BODY_BYTES_MAX);
 }
 
 function outcomeName(outcome: Outcome): 'ok' | 'error' | 'notDone' | 'unknown' {

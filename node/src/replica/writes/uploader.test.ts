@@ -22,10 +22,11 @@ class Log {
   readonly #uploaders: Uploader[] = [];
   #slot = 0;
 
-  uploader(self: number, incarnation = 1): Uploader {
+  uploader(self: number, incarnation = 1, hasTurn = (): boolean => true): Uploader {
     const uploader = new Uploader({
       self,
       incarnation,
+      admitsPiece: hasTurn,
       pieceBytes: 50 * KIB,
       write: (code, args, sink) => void this.waiting.push({ code, args, sink }),
     });
@@ -147,7 +148,24 @@ test('the upload of a dead replica expires, or ends as soon as that replica begi
 test('a long pause of the whole cluster does not drop an upload', () => {
   const log = new Log();
   const outcomes = set(log.uploader(1), 'k');
-  log.run(20, 60_000);
+  log.run(40, 60_000);
+  assert.deepEqual(outcomes, [OK]);
+});
+
+test('an upload that waits long for its turn sends no pieces, and is not dropped', () => {
+  const log = new Log();
+  const busyUntilMs = log.caller.nowMs + 60_000;
+  const outcomes = set(
+    log.uploader(1, 1, () => log.caller.nowMs > busyUntilMs),
+    'k',
+  );
+  const other = log.uploader(2);
+  while (log.caller.nowMs < busyUntilMs - 1_000) {
+    set(other, 'other', 'v');
+    log.run(5, 100);
+  }
+  assert.deepEqual(outcomes, []);
+  log.run(60, 100);
   assert.deepEqual(outcomes, [OK]);
 });
 

@@ -21,6 +21,8 @@ const PIECES_IN_FLIGHT_MAX = 4;
 const ACTIVE_UPLOADS_MAX = 8;
 /** How often an upload that waits for memory asks again. */
 const ASK_AGAIN_MS = 50;
+/** An upload that waits this long for its turn tells the cluster that it is still alive. */
+const KEEP_ALIVE_MS = 1_000;
 
 const LOST = new Failure('notDone', 'the cluster dropped its pieces, because they arrived too slowly');
 const IGNORED: ReplySink = { settle: () => undefined };
@@ -44,7 +46,7 @@ interface Upload {
   readonly sink: ReplySink;
   readonly token: number;
   isAdmitted: boolean;
-  /** When to ask for memory. It is infinite while that question is in flight. */
+  /** When to ask for memory, which also keeps the upload alive. It is infinite while asking. */
   askAtMs: number;
   sentBytes: number;
   appliedBytes: number;
@@ -94,7 +96,7 @@ export class Uploader {
     this.#nowMs = nowMs;
     // If this command is lost too, the upload expires.
     for (const id of this.#abandoned.splice(0)) this.#options.write(INTERNAL.dropUpload, [id], IGNORED, 0);
-    for (const upload of this.#active) if (upload.appliedBytes === upload.bytes) this.#run(upload);
+    for (const upload of this.#active) if (upload.isAdmitted && upload.appliedBytes === upload.bytes) this.#run(upload);
     for (const upload of this.#queued.splice(0, ACTIVE_UPLOADS_MAX - this.#active.size))
       this.#active.add(upload);
     for (const upload of this.#active) if (upload.askAtMs <= nowMs) this.#ask(upload);
@@ -118,9 +120,9 @@ export class Uploader {
     upload.askAtMs = Number.POSITIVE_INFINITY;
     const args = [upload.id, String(upload.bytes), String(upload.memoryBytes)];
     this.#write(INTERNAL.beginUpload, args, (outcome) => {
-      if (outcome instanceof Failure || outcome instanceof ErrorReply) this.#fail(upload, outcome);
-      else if (outcome === 1) upload.isAdmitted = true;
-      else upload.askAtMs = this.#nowMs + ASK_AGAIN_MS;
+      if (outcome instanceof Failure || outcome instanceof ErrorReply) return this.#fail(upload, outcome);
+      upload.isAdmitted ||= outcome === 1;
+      upload.askAtMs = this.#nowMs + (upload.isAdmitted ? KEEP_ALIVE_MS : ASK_AGAIN_MS);
     });
   }
 
@@ -129,6 +131,7 @@ export class Uploader {
     const { length } = piece;
     const args = [upload.id, String(upload.sentBytes), piece];
     upload.sentBytes += length;
+    upload.askAtMs = Math.max(upload.askAtMs, this.#nowMs + KEEP_ALIVE_MS);
     this.#active.delete(upload);
     this.#active.add(upload);
     this.#piecesInFlight += 1;

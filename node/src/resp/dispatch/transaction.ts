@@ -14,7 +14,12 @@ import { Confirmations, NoReply, Pushes, Verbatim } from '../wire/client-reply.t
 import type { ClientReply } from '../wire/client-reply.ts';
 import { type Caller, fullName } from '../commands/connection-command.ts';
 import { CommandQueue, type QueuedCommand } from './command-queue.ts';
-import { countedKeysOf, OLDER_REQUEST_BYTES_MAX, refuseKeyCount, requestLimitsOf } from '../../replica/request-limits.ts';
+import {
+  countedKeysOf,
+  OLDER_REQUEST_BYTES_MAX,
+  refuseKeyCount,
+  requestLimitsOf,
+} from '../../replica/request-limits.ts';
 
 const EXEC_ABORT = new ErrorReply('EXECABORT Transaction discarded because of previous errors.');
 /** The memory of a watched key beyond its name. */
