@@ -97,7 +97,7 @@ export const LARGE_REQUESTS_MAX = 4;
 
 /**
  * While other large requests wait, a client whose large request takes longer than this to arrive is
- * disconnected. For 16 MiB this requires 0.5 MiB/s.
+ * disconnected. For the longest value this requires 8.5 MiB/s.
  */
 export const LARGE_REQUEST_MS_MAX = 30_000;
 

@@ -93,7 +93,7 @@ export class Backpressure implements MemoryHolder {
     // The parser keeps nothing of a request that exceeds a limit.
     if (requestBytes === 0) this.replied();
     if (requestBytes <= LARGE_REQUEST_BYTES || this.#hasLargeRequest) return true;
-    this.#hasLargeRequest = this.#server.memory.beginLargeRequest(this);
+    this.#hasLargeRequest = this.#server.memory.beginLargeRequest(this, requestBytes);
     this.#awaitsMemory = !this.#hasLargeRequest;
     return this.#hasLargeRequest;
   }
@@ -128,6 +128,10 @@ export class Backpressure implements MemoryHolder {
 
   end(): void {
     this.#server.memory.remove(this);
+  }
+
+  get awaitsLargeReply(): boolean {
+    return this.#replies.requestBytes > LARGE_REQUEST_BYTES;
   }
 
   admitLargeRequest(): void {

@@ -21,6 +21,8 @@ import { ReplyMemory } from './reply-memory.ts';
 
 /** The unfinished request and the queued transaction of a connection. */
 export interface MemoryHolder extends PoolMember {
+  /** True once its large request has arrived. The time until the reply is not the client's fault. */
+  readonly awaitsLargeReply: boolean;
   /** Called when the holder's waiting large request may be read. */
   admitLargeRequest(): void;
 }
@@ -30,10 +32,10 @@ export class ClientMemory {
   readonly bounds: ConnectionBounds;
   readonly replies: ReplyMemory;
   readonly #requests = new MemoryPool<MemoryHolder>();
-  /** The holders that have an unanswered large request, each with the time at which it was admitted. */
-  readonly #large = new Map<MemoryHolder, number>();
-  /** The holders whose large request is waiting, in order of arrival. */
-  readonly #waiting = new Set<MemoryHolder>();
+  /** The holders that have an unanswered large request, with its size and its time of admission. */
+  readonly #large = new Map<MemoryHolder, { readonly bytes: number; sinceMs: number }>();
+  /** The holders whose large request is waiting, in order of arrival, with its size. */
+  readonly #waiting = new Map<MemoryHolder, number>();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(limitBytes = CLIENTS_BYTES_DEFAULT) {
@@ -66,24 +68,32 @@ export class ClientMemory {
 
   /**
    * Returns true if the holder may read a large request now. Otherwise `admitLargeRequest` is called later.
+   * `bytes` is the size that the request has announced so far.
    */
-  beginLargeRequest(holder: MemoryHolder): boolean {
-    if (this.#large.size < LARGE_REQUESTS_MAX) {
-      this.#large.set(holder, performance.now());
+  beginLargeRequest(holder: MemoryHolder, bytes: number): boolean {
+    if (this.#waiting.size === 0 && this.#hasRoomFor(bytes)) {
+      this.#large.set(holder, { bytes, sinceMs: performance.now() });
       return true;
     }
-    this.#waiting.add(holder);
+    this.#waiting.set(holder, bytes);
     this.#watchLargeRequests();
     return false;
   }
 
   endLargeRequest(holder: MemoryHolder): void {
-    if (!this.#large.delete(holder)) return;
-    const [next] = this.#waiting;
-    if (next === undefined) return;
-    this.#waiting.delete(next);
-    this.#large.set(next, performance.now());
-    next.admitLargeRequest();
+    this.#large.delete(holder);
+    for (const [next, bytes] of this.#waiting) {
+      if (!this.#hasRoomFor(bytes)) return;
+      this.#waiting.delete(next);
+      this.#large.set(next, { bytes, sinceMs: performance.now() });
+      next.admitLargeRequest();
+    }
+  }
+
+  #hasRoomFor(bytes: number): boolean {
+    let total = bytes;
+    for (const request of this.#large.values()) total += request.bytes;
+    return this.#large.size === 0 || (this.#large.size < LARGE_REQUESTS_MAX && total <= this.limitBytes);
   }
 
   #enforceLimit(): void {
@@ -116,13 +126,14 @@ export class ClientMemory {
   /** Disconnects a client whose large request takes too long while other large requests are waiting. */
   #watchLargeRequests(): void {
     if (this.#timer !== undefined) return;
-    const oldestMs = Math.min(...this.#large.values());
+    const oldestMs = Math.min(...Array.from(this.#large.values(), ({ sinceMs }) => sinceMs));
     const leftMs = Math.max(0, oldestMs + LARGE_REQUEST_MS_MAX - performance.now());
     this.#timer = setTimeout(() => {
       this.#timer = undefined;
       const lateMs = performance.now() - LARGE_REQUEST_MS_MAX;
-      for (const [holder, sinceMs] of this.#large) {
-        if (this.#waiting.size === 0 || sinceMs > lateMs) continue;
+      for (const [holder, request] of this.#large) {
+        if (holder.awaitsLargeReply) request.sinceMs = performance.now();
+        if (this.#waiting.size === 0 || request.sinceMs > lateMs) continue;
         holder.cut(
           'large-request',
           `its large request has not arrived within ${LARGE_REQUEST_MS_MAX} ms, and other clients wait to send theirs`,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OK } from '../../redis/reply.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
+import { ClientMemory } from '../connection/client-memory.ts';
 import { RawClient, request } from '../testing/raw-client.ts';
 import { runServer } from '../testing/running-server.ts';
 import { ScriptedReplica } from '../testing/scripted-replica.ts';
@@ -50,6 +51,19 @@ test('no request of a connection is in flight together with a large one', async 
     replica.calls.map(({ kind, args }) => `${kind} ${args[0]}`),
     ['write a', 'write b', 'write c', 'read d', 'write e'],
   );
+});
+
+test('large requests that do not fit the memory of clients together take turns, and none is cut', async (t) => {
+  const replica = new ScriptedReplica();
+  const server = await runServer(t, replica, { memory: new ClientMemory(3 * MIB) });
+  const clients = await Promise.all([1, 2, 3, 4].map(() => RawClient.open(server.port)));
+  for (const client of clients) client.send(request('SET', 'k', LARGE));
+  for (const index of clients.keys()) {
+    await replica.called(index + 1);
+    assert.equal(replica.calls.length, index + 1);
+    replica.settle(index, OK);
+  }
+  for (const client of clients) await client.expect('+OK\r\n');
 });
 
 test('commands whose arguments are not data keep the lower limit', async (t) => {
