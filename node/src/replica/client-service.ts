@@ -65,7 +65,8 @@ export class ClientService implements ReplicaApi {
 
   write(code: number, args: readonly string[], sink: ReplySink, token: number): void {
     const { flow, admission } = this.#options;
-    flow.noteSubmitted(flow.writes, args);
+    // An upload is charged piece by piece.
+    flow.noteSubmitted(flow.writes, admission.needsUpload(code, args) ? [] : args);
     admission.write(code, args, sink, token);
   }
 

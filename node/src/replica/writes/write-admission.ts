@@ -85,12 +85,12 @@ export class WriteAdmission {
     const { waitingReads, clock } = this.#options;
     const waiting = commandByCode(code)?.waiting?.(args);
     if (waiting !== undefined) this.waitingClients.begin(code, args, waiting, sink, token, clock.nowMs());
-    else if (this.#needsUpload(code, args)) this.#upload(code, args, sink, token);
+    else if (this.needsUpload(code, args)) this.#upload(code, args, sink, token);
     else this.#enqueue(code, args, waitingReads.wrapSink(code, args, sink), token);
   };
 
   /** Servers keep large reads out of the log, and apply lower limits until the cluster supports uploads. */
-  #needsUpload(code: number, args: readonly string[]): boolean {
+  needsUpload(code: number, args: readonly string[]): boolean {
     return (
       encodedBytes(args) > WHOLE_REQUEST_BYTES_MAX &&
       this.#options.core.configurations.version >= SINCE.largeRequests &&
