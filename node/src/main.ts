@@ -485,6 +485,7 @@ function makeClientServers(served: ReplicaApi): (RespServer | HttpApiServer)[] {
     new HttpApiServer({
       ...shared,
       hub,
+      memoryBytes: memory.clientsBytes,
       traced: tracing !== undefined,
       passwords: access.passwords,
       listenPort: listenPorts.httpPort,

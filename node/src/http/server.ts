@@ -42,6 +42,8 @@ export interface HttpApiServerOptions {
   readonly tls: Tls | undefined;
   /** Shared with the other client ports. Without it, only this port's own limit applies. */
   readonly limiter?: ConnectionLimiter;
+  /** The memory that the replica has for its clients. It bounds the bodies of requests. */
+  readonly memoryBytes?: number;
   /** Whether the origin of each request is recorded for tracing. */
   readonly traced?: boolean;
 }
@@ -63,10 +65,11 @@ export class HttpApiServer {
     const calls = new RequestQueue(options.replica, options.observer);
     const origins = options.traced === true ? new TraceContexts(calls) : undefined;
     const valueBytesMax = (): number => requestLimitsOf(options.replica).argumentBytes.max;
+    const limits = { valueBytesMax, memoryBytes: options.memoryBytes };
     const bodies =
       origins === undefined
-        ? new BodyReader(observer, valueBytesMax)
-        : new TracedBodyReader(observer, valueBytesMax, origins);
+        ? new BodyReader(observer, limits)
+        : new TracedBodyReader(observer, limits, origins);
     const kv = new KvRoutes(calls, bodies);
     this.#watch = new WatchRoute(options.hub, calls, options.replica, passwords);
     this.#listener = new HttpListener(

@@ -6,7 +6,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { NextFunction, Request, Response } from 'express';
 import type { Observer } from '../events/replica-events.ts';
-import { BodyReader, type BodyRead, type BodyRequest } from './transport/body.ts';
+import { BodyReader, type BodyLimits, type BodyRead, type BodyRequest } from './transport/body.ts';
 import type { RequestQueue, RequestOrigin } from './request-queue.ts';
 
 export class TraceContexts {
@@ -38,8 +38,8 @@ export class TraceContexts {
 export class TracedBodyReader extends BodyReader {
   readonly #origins: TraceContexts;
 
-  constructor(observer: Observer | undefined, valueBytesMax: () => number, origins: TraceContexts) {
-    super(observer, valueBytesMax);
+  constructor(observer: Observer | undefined, limits: BodyLimits, origins: TraceContexts) {
+    super(observer, limits);
     this.#origins = origins;
   }
 

@@ -4,6 +4,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Observer } from '../../events/replica-events.ts';
 import { GrowingBytes } from '../../kv/growing-bytes.ts';
+import { WHOLE_REQUEST_BYTES_MAX } from '../../kv/limits.ts';
 import { codingOf, ContentDecoder } from './content-coding.ts';
 import { busy, type Problem, tooLarge } from './problem.ts';
 
@@ -14,9 +15,19 @@ export const BODY_BYTES_MAX = 8 * MIB;
 
 /**
  * The limit for all small bodies that are arriving, and the same again for all large ones that are arriving
- * or being executed.
+ * or being executed. A replica with little memory has a lower one.
  */
 export const BODIES_BYTES_MAX = 256 * MIB;
+
+/** A larger body waits for memory instead of being refused, if its size is announced. */
+const SMALL_BYTES_MAX = WHOLE_REQUEST_BYTES_MAX;
+
+export interface BodyLimits {
+  /** Returns the longest value that the replica accepts now. */
+  readonly valueBytesMax?: () => number;
+  /** The memory that the replica has for its clients. */
+  readonly memoryBytes?: number | undefined;
+}
 
 /**
  * Receives the body, or the problem to respond with. It is never called if the client disconnects first. The
@@ -32,6 +43,7 @@ const EMPTY = Buffer.alloc(0);
 export class BodyReader {
   readonly #observer: Observer | undefined;
   readonly #valueBytesMax: () => number;
+  readonly #totalBytesMax: number;
   readonly #decoder = new ContentDecoder();
   #smallBytes = 0;
   /** The size of each large body until its response has been sent, because the replica holds it that long. */
@@ -39,10 +51,10 @@ export class BodyReader {
   /** The large bodies that wait unread in their sockets, in order of arrival. */
   readonly #waiting = new Map<BodyRequest, { readonly bytes: number; readonly read: () => void }>();
 
-  /** `valueBytesMax` returns the longest value that the replica accepts now. */
-  constructor(observer: Observer | undefined, valueBytesMax = (): number => BODY_BYTES_MAX) {
+  constructor(observer: Observer | undefined, { valueBytesMax, memoryBytes = Infinity }: BodyLimits = {}) {
     this.#observer = observer;
-    this.#valueBytesMax = valueBytesMax;
+    this.#valueBytesMax = valueBytesMax ?? (() => BODY_BYTES_MAX);
+    this.#totalBytesMax = Math.min(BODIES_BYTES_MAX, memoryBytes);
   }
 
   /**
@@ -63,7 +75,7 @@ export class BodyReader {
       if (problem !== undefined || coding === undefined) done(problem, body);
       else this.#decode(request, coding, Buffer.from(body), bytesMax, done);
     };
-    if (!(announced > BODY_BYTES_MAX)) return this.#collect(request, bytesMax, received);
+    if (!(announced > SMALL_BYTES_MAX)) return this.#collect(request, bytesMax, received);
     if (request.socket.destroyed) return;
     this.#waiting.set(request, { bytes: announced, read: () => this.#collect(request, bytesMax, received) });
     this.#endWithResponse(request);
@@ -79,17 +91,17 @@ export class BodyReader {
     }
   }
 
-  /** One large body always has room. On a small replica, all together have as much as the longest value. */
+  /** One large body always has room. */
   #hasRoom(request: BodyRequest, bytes: number): boolean {
     let others = 0;
     for (const [each, held] of this.#large) if (each !== request) others += held;
-    return others === 0 || others + bytes <= Math.min(BODIES_BYTES_MAX, this.#valueBytesMax());
+    return others === 0 || others + bytes <= this.#totalBytesMax;
   }
 
   /** Counts a body that turns out to be large. Returns false if there is no room for it. */
   #grow(request: BodyRequest, bytes: number): boolean {
     const held = this.#large.get(request);
-    if (bytes <= (held ?? BODY_BYTES_MAX)) return true;
+    if (bytes <= (held ?? SMALL_BYTES_MAX)) return true;
     if (!this.#hasRoom(request, bytes) || request.socket.destroyed) return false;
     if (held === undefined) this.#endWithResponse(request);
     this.#large.set(request, bytes);
@@ -141,7 +153,7 @@ export class BodyReader {
       chunks.push(chunk);
       smallBytes = bytes;
       this.#smallBytes += chunk.length;
-      if (this.#smallBytes > BODIES_BYTES_MAX) refuse(this.#busy());
+      if (this.#smallBytes > this.#totalBytesMax) refuse(this.#busy());
     });
     request.on('end', () => {
       if (isOver) return;

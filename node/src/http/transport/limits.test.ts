@@ -50,8 +50,10 @@ test('content of unannounced length is bounded too', async (t) => {
 });
 
 test('large values that do not fit the memory together take turns, and a client that leaves frees its turn', async (t) => {
-  const { port, url, replica } = await runHttpServer(t);
+  const replica = new StoreReplica('later');
   const affordableBytes = 2 * BODY_BYTES_MAX;
+  const port = await listeningDuring(t, httpServerFor(replica, { memoryBytes: affordableBytes }));
+  const url = (path: string): string => `http://127.0.0.1:${port}${path}`;
   replica.statusChanges = { scriptMemory: { budgetBytes: affordableBytes, affordableBytes } };
   const value = randomBytes(BODY_BYTES_MAX + 1_000);
   const slow = connect(port, '127.0.0.1');

@@ -96,7 +96,8 @@ export class Uploader {
     this.#nowMs = nowMs;
     // If this command is lost too, the upload expires.
     for (const id of this.#abandoned.splice(0)) this.#options.write(INTERNAL.dropUpload, [id], IGNORED, 0);
-    for (const upload of this.#active) if (upload.isAdmitted && upload.appliedBytes === upload.bytes) this.#run(upload);
+    for (const upload of this.#active)
+      if (upload.isAdmitted && upload.appliedBytes === upload.bytes) this.#run(upload);
     for (const upload of this.#queued.splice(0, ACTIVE_UPLOADS_MAX - this.#active.size))
       this.#active.add(upload);
     for (const upload of this.#active) if (upload.askAtMs <= nowMs) this.#ask(upload);
