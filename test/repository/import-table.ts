@@ -68,6 +68,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
   'node/src/kv/state': [...KV_BASICS, 'node/src/kv/keyspace/', 'node/src/kv/scripts/limits.ts'],
   'node/src/kv/database': [
     ...KV_BASICS,
+    'node/src/liveness/progress-counter.ts',
     'node/src/kv/heap/',
     'node/src/kv/keyspace/',
     'node/src/kv/work/',

@@ -29,7 +29,7 @@ export class Store implements StoreScope {
   // These parts belong to the store as a whole.
   readonly state: ClusterState;
   readonly work = new WorkMeter();
-  readonly effects = new Effects();
+  readonly effects: Effects = new Effects(() => this.units.memoryBudgetBytes / 2);
   readonly changes = new ChangeFeed();
   readonly scripts = new ScriptEnvironment();
   readonly quota: Quota;

@@ -117,5 +117,6 @@ export class Broker {
     for (const message of messagesOf(effects, this.#eventClasses)) {
       if (this.deliver(message)) this.#log.delivered();
     }
+    if (this.#eventClasses !== '' && effects.some(({ kind }) => kind === 'overflow')) this.missedMessages();
   };
 }

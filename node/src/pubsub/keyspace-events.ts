@@ -55,6 +55,7 @@ export function messagesOf(effects: readonly Effect[], classes: string): Channel
   for (const effect of effects) {
     if (effect.kind === 'message') messages.push(effect.message);
     else if (classes === '' || effect.kind === 'cleared') continue;
+    else if (effect.kind === 'overflow') changes.clear();
     else if (effect.kind === 'command') {
       const { args, reply } = effect;
       const command = knownCommand(effect.code);

@@ -117,7 +117,7 @@ export class TrackingTable {
     this.#evict();
     const changed = new Set<string>();
     for (const effect of effects) {
-      if (effect.kind === 'cleared') this.invalidateAll();
+      if (effect.kind === 'cleared' || effect.kind === 'overflow') this.invalidateAll();
       else if ('key' in effect) changed.add(effect.key);
     }
     if (changed.size === 0) return;

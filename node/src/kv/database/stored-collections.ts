@@ -12,12 +12,17 @@ import type { RecordWriter } from './record-writer.ts';
 import type { SharedParts } from './shared-parts.ts';
 import type { DatabaseStorage } from './storage.ts';
 
+/** The typical size of a page of elements. */
+const COPIED_PAGE_BYTES = 2048;
+
 export class StoredCollections implements CollectionStorage {
   readonly meter: ElementMeter;
   readonly #waits: Waits;
   readonly #work: WorkMeter;
   readonly #storage: DatabaseStorage;
   readonly #writer: RecordWriter;
+  /** The work that had been counted when a collection was last opened. */
+  #workAtRead = 0;
 
   constructor({ state, work }: SharedParts, storage: DatabaseStorage, writer: RecordWriter) {
     this.meter = new ElementMeter(work, state);
@@ -29,6 +34,7 @@ export class StoredCollections implements CollectionStorage {
 
   read(record: KeyRecord): string {
     this.meter.copied(record.valueBytes);
+    this.#workAtRead = this.#work.counted;
     return this.#storage.records.collectionValueOf(record.id);
   }
 
@@ -41,9 +47,19 @@ export class StoredCollections implements CollectionStorage {
     const { heap } = records;
     const record = heap.versionOf(found.id) === found.version ? found : records.read(found.id, found.key);
     this.#work.charge(1 + value.length / COPIED_BYTES);
+    this.#countCopiedPages(record, value, grownBytes);
     records.addElementBytes(grownBytes);
     this.#waits.noteChange(record.key);
     this.#writer.overwrite(record, record.type, value, record.expiresAtMs);
+  }
+
+  /** A unit of work changes about one page, which a transaction or a script must copy for its rollback. */
+  #countCopiedPages(record: KeyRecord, value: string, grownBytes: number): void {
+    const { journal } = this.#storage;
+    if (journal === undefined) return;
+    const sizeBytes = elementMemory(record.type, value) - grownBytes;
+    const pages = Math.max(1, Math.floor(this.#work.counted - this.#workAtRead));
+    if (sizeBytes > 0) journal.countPages(record, sizeBytes, pages * COPIED_PAGE_BYTES);
   }
 
   replace(key: string, type: ValueType, value: string, expiresAtMs = 0): void {

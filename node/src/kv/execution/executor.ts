@@ -13,7 +13,7 @@ import {
 } from '../declaration/command.ts';
 import { STEP_COST } from '../limits.ts';
 import { OLDER_COSTS } from '../older-limits.ts';
-import { hasBudgets, refuseMemory } from '../work/budgets.ts';
+import { hasBudgets, HEAP_BYTES, refuseMemory } from '../work/budgets.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import type { NestedExecutor, StoreScope } from '../scope/store-scope.ts';
 import { LongWork, refuseCost, runAtOnce } from '../work/long-work.ts';
@@ -23,6 +23,7 @@ import { decodeUploaded } from '../wrappers/uploaded-request.ts';
 import { isWrapper } from '../wrappers/wrapped-commands.ts';
 import { PausedRead, PausedWrite } from './paused-command.ts';
 import { knownCommand } from './registry.ts';
+import { textBytes } from '../work/reply-size.ts';
 
 interface ExecutorScope extends StoreScope {
   readonly storage: DatabaseStorage;
@@ -196,15 +197,13 @@ export class Executor implements NestedExecutor {
   }
 
   #noteExecuted(command: Command, args: readonly string[], reply: Reply): void {
-    const { effects } = this.#store;
+    const { effects, units } = this.#store;
     if (!effects.recordsKeys) return;
     // Notifications need only the replies of writes. Those of a script's reads may point into large values.
-    effects.add({
-      kind: 'command',
-      code: command.code,
-      args,
-      reply: command.access === 'read' ? null : reply,
-    });
+    const kept = command.access === 'read' ? null : reply;
+    // The arguments and replies of other commands are in memory anyway.
+    const bytes = units.isInScript ? textBytes(args) + args.length * HEAP_BYTES.text + textBytes(kept) : 0;
+    effects.add({ kind: 'command', code: command.code, args, reply: kept }, bytes);
   }
 
   #endWrite(reply: Reply): Reply {

@@ -127,6 +127,21 @@ describe('the memory budget of scripts', () => {
     assert.equal(caller.run(script), 1);
   });
 
+  it('is not spent by reads, or by changing the same keys again', () => {
+    const script =
+      "for i = 1, 50000 do redis.call('INCR', 'n') redis.call('SET', 'k', redis.call('GET', 'n')) end";
+    assert.equal(new BudgetCaller().agree(1).run(script), null);
+  });
+
+  it('pays for the pages of an existing collection that a rollback needs', () => {
+    const caller = new BudgetCaller().agree(2);
+    caller.words('HSET', 'h', ...Array.from({ length: 40_000 }, (_, index) => String(index).padEnd(99)));
+    const overwrite = (count: number): Reply =>
+      caller.run(`for i = 1, ${count} do redis.call('HSET', 'h', ('%-99d'):format(2 * i), 1) end`);
+    assert.equal(overwrite(100), null);
+    assertError(overwrite(10_000), /budget of 2097152 bytes/);
+  });
+
   it('limits compiling, whether or not this process has compiled the text before', () => {
     const script = `${LONG_BODY} -- not yet in the cache`;
     const library = `redis.register_function('long', function() ${LONG_BODY} end)`;
@@ -212,13 +227,17 @@ describe('the memory that a script holds', () => {
     ],
     ['messages', 10_000, "redis.call('PUBLISH', 'c', 'm')"],
     ['writes', 10_000, "redis.call('RPUSH', 'l', i)"],
+    ['created keys', 20_000, "redis.call('SET', 'key:' .. i, i) and 1"],
+    ['overwritten keys', 20_000, "redis.call('INCR', 'old:' .. i)"],
+    ['deleted keys', 20_000, "redis.call('DEL', 'old:' .. i)"],
     ['flushes', 100, "redis.call('SET', 'a', 1) and redis.call('FLUSHALL')"],
   ] as const) {
     it(`is covered by its footprint: ${kind}`, () => {
       const caller = new BudgetCaller().agree(1024);
       const { store } = caller;
       store.effects.listener = () => undefined;
-      store.effects.recordsKeys = true;
+      if (expression.includes('old:'))
+        caller.run(`for i = 1, ${count} do redis.call('SET', 'old:' .. i, i) end`);
       const [held, charged]: [number[], number[]] = [[], []];
       store.scripts.onLog = () => {
         held.push(heldBytes());

@@ -16,7 +16,6 @@ import { CONNECTION_COMMANDS, connectionReply, NO_CODE, NOT_ALLOWED } from './co
 import { detached, type ScriptProtocol } from './conversions.ts';
 import { STEPS_PER_WORK } from './limits.ts';
 import { hasBudgets, isOverWorkBudget } from '../work/budgets.ts';
-import { textBytes } from '../work/reply-size.ts';
 
 const NO_ARGUMENTS = new ErrorReply('ERR Please specify at least one argument for this redis lib call');
 const NOT_TEXT = new ErrorReply('ERR Lua redis lib command arguments must be strings or integers');
@@ -27,8 +26,6 @@ const READ_ONLY = new ErrorReply('ERR Write commands are not allowed from read-o
 const TOO_LARGE = limitError(`ERR the arguments of a command take at most ${2 * STRING_BYTES_MAX} bytes`);
 
 const ARGUMENT_STEPS = 20;
-/** The header of an argument that the store keeps. */
-const ARGUMENT_BYTES = 24;
 const ERROR_STEPS = 1500;
 const FRACTION_STEPS = 200;
 
@@ -78,8 +75,8 @@ export class ScriptClient {
    * finish.
    */
   #growthRefusal: ErrorReply | undefined;
-  /** The data may grow to this size without counting against the memory budget. */
-  #paidDataBytes: number;
+  /** It includes the changes of the earlier commands of a transaction. */
+  #paidChangesBytes: number;
 
   constructor(
     store: StoreScope,
@@ -96,7 +93,7 @@ export class ScriptClient {
     };
     this.#isReadOnly = isReadOnly;
     this.#growthRefusal = growthRefusal;
-    this.#paidDataBytes = store.quota.usedBytes + (store.quota.roomBytes ?? 0);
+    this.#paidChangesBytes = store.units.changesBytes;
   }
 
   /** `words` are the name of a command and its arguments. */
@@ -118,7 +115,7 @@ export class ScriptClient {
     return (
       this.#refuse(callable, args) ??
       refuseSize(callable.command, args, bytes) ??
-      this.#execute(callable, args, bytes)
+      this.#execute(callable, args)
     );
   }
 
@@ -176,7 +173,7 @@ export class ScriptClient {
     return command.grows ? this.#growthRefusal : command.refuseInScript?.(args);
   }
 
-  #execute({ command }: Callable, args: readonly string[], argumentBytes: number): Reply {
+  #execute({ command }: Callable, args: readonly string[]): Reply {
     const { store } = this;
     const context = this.#context;
     if (command.code === NO_CODE) return connectionReply(command.name, args);
@@ -196,17 +193,15 @@ export class ScriptClient {
     else {
       // A command that was refused for the steps that are left ends the script like the budget itself.
       if (isOverWorkBudget(reply)) spendSteps(budget.steps + 1);
-      const replyBytes = command.access === 'read' ? 0 : textBytes(reply);
-      const keptBytes = argumentBytes + replyBytes + store.units.undoBytes - undoBytes + this.#unpaidGrowth();
-      spendHeld(commandOverheadBytes(command, args.length) + ARGUMENT_BYTES * args.length + keptBytes);
+      spendHeld(commandOverheadBytes(command, args) + this.#unpaidChangesBytes());
     }
     return reply;
   }
 
-  /** Returns by how much the last command has grown the data beyond the quota and its earlier peak. */
-  #unpaidGrowth(): number {
-    const bytes = Math.max(0, this.store.quota.usedBytes - this.#paidDataBytes);
-    this.#paidDataBytes += bytes;
+  /** Returns by how much the changes have grown beyond their earlier peak. */
+  #unpaidChangesBytes(): number {
+    const bytes = Math.max(0, this.store.units.changesBytes - this.#paidChangesBytes);
+    this.#paidChangesBytes += bytes;
     return bytes;
   }
 }

@@ -119,6 +119,19 @@ test('a snapshot of a peer empties caches and disconnects subscribers', async (t
   await subscriber.expectClosed();
 });
 
+test('a script with more effects than fit into memory empties caches and disconnects subscribers', async (t) => {
+  const replica = new StoreReplica();
+  const [client, subscriber] = await clientsOf(
+    t,
+    replica,
+    'client tracking on\r\nconfig set notify-keyspace-events KA',
+  );
+  await subscriber.ask('subscribe c\r\n', `*${SUBSCRIBED}`);
+  const script = "local value = ('x'):rep(1e6) for i = 1, 40 do redis.call('set', 'a', value) end";
+  await client.ask(request('eval', script, '0'), `_\r\n${INVALIDATION_OF_ALL}`);
+  await subscriber.expectClosed();
+});
+
 test('a script that is undone publishes nothing and invalidates nothing', async (t) => {
   const [client, writer] = await clientsOf(t, new StoreReplica(), 'client tracking on bcast\r\nsubscribe c');
   const script = "redis.call('set', 'a', 1) redis.call('publish', 'c', 'm')";

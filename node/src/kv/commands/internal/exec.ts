@@ -52,6 +52,9 @@ export const ROLLBACK_ON_ERROR: Command = command({
   run: () => new ErrorReply('ERR PXKV.ROLLBACKONERROR without MULTI'),
 });
 
+/** The memory of a simple reply, without its text. */
+const REPLY_BYTES = 32;
+
 const STOPPED = new ErrorReply(
   'ERR an earlier command of the transaction failed: this command was not executed',
 );
@@ -101,8 +104,6 @@ function executeWhole(
 ): Reply[] | ErrorReply {
   const replies: Reply[] = [];
   const budgetBytes = store.units.memoryBudgetBytes;
-  // Growth counts against the memory budget only as far as it exceeds the quota.
-  const uncountedBytes = store.units.bytesWithCopies + (store.quota.roomBytes ?? 0);
   let keptBytes = 0;
   let mode: number | undefined;
   for (const { code, args } of commands) {
@@ -116,7 +117,7 @@ function executeWhole(
         return tooLarge(
           `it exceeded ${WORK_BUDGET_SETTING} after ${replies.length} of ${commands.length} commands`,
         );
-      store.units.hold(keptBytes + Math.max(0, store.units.bytesWithCopies - uncountedBytes));
+      store.units.hold(keptBytes + store.units.changesBytes);
       if (store.units.heldBytes > budgetBytes) {
         return tooLarge(`its replies and changes exceeded the memory budget of ${budgetBytes} bytes`);
       }
@@ -130,7 +131,7 @@ function executeWhole(
         return rolledBack(`its command ${replies.length + 1} failed: ${reply.message}`);
       // The texts are held until the whole reply has been sent, and are read for the digest.
       const bytes = textBytes(reply);
-      keptBytes += bytes + commandOverheadBytes(store.commands.byCode(code), args.length);
+      keptBytes += REPLY_BYTES + bytes + commandOverheadBytes(store.commands.byCode(code), args);
       store.work.charge(bytes / COPIED_BYTES);
       replies.push(reply);
     }

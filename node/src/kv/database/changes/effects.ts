@@ -28,8 +28,15 @@ export type Effect =
   | KeyChange
   | ExecutedCommand
   | { readonly kind: 'cleared' }
+  // The command has more effects than fit into memory. Only its messages follow.
+  | { readonly kind: 'overflow' }
   | { readonly kind: 'streamEvent'; readonly name: string; readonly key: string }
   | { readonly kind: 'message'; readonly message: ChannelMessage };
+
+/** The memory of an effect, without the texts that only it keeps. */
+const EFFECT_BYTES = 96;
+/** The effects of one command may always take this much, so that most need not look up their limit. */
+const EFFECTS_BYTES_MIN = 16 * 1024 * 1024;
 
 export class Effects implements EffectSink {
   /** It is undefined while the log is replayed at startup, and no effect is kept then. */
@@ -41,18 +48,31 @@ export class Effects implements EffectSink {
   #gathered: Effect[] = [];
   /** The number of effects that belong to a write that has ended and is being answered. */
   #kept = 0;
+  /** The memory of the current command's effects. Messages count against its memory budget instead. */
+  #bytes = 0;
+  #hasOverflowed = false;
+  readonly #bytesMax: () => number;
+
+  /** Only some replicas record keys, so these effects need a limit that cannot change a command's result. */
+  constructor(bytesMax: () => number) {
+    this.#bytesMax = bytesMax;
+  }
 
   /** The effects of the current command so far. */
   get gathered(): readonly Effect[] {
     return this.#gathered;
   }
 
-  add(effect: Effect): void {
-    if (this.listener !== undefined) this.#gathered.push(effect);
+  /** `textBytes` is the size of the texts that only this effect keeps in memory. */
+  add(effect: Effect, textBytes = 0): void {
+    if (this.listener === undefined || this.#hasOverflowed) return;
+    this.#bytes += EFFECT_BYTES + textBytes;
+    this.#hasOverflowed = this.#bytes > EFFECTS_BYTES_MIN && this.#bytes > this.#bytesMax();
+    this.#gathered.push(this.#hasOverflowed ? { kind: 'overflow' } : effect);
   }
 
   addMessage(message: ChannelMessage): void {
-    this.add({ kind: 'message', message });
+    if (this.listener !== undefined) this.#gathered.push({ kind: 'message', message });
   }
 
   addStreamEvent(name: string, key: string): void {
@@ -67,6 +87,7 @@ export class Effects implements EffectSink {
   /** Drops the effects since the mark, whose changes have been rolled back. */
   dropFrom(mark: number): void {
     this.#gathered.length = mark;
+    this.#restartCount();
   }
 
   /**
@@ -87,6 +108,12 @@ export class Effects implements EffectSink {
     const effects = this.#gathered;
     this.#gathered = [];
     this.#kept = 0;
+    this.#restartCount();
     this.listener?.(effects);
+  }
+
+  #restartCount(): void {
+    this.#bytes = 0;
+    this.#hasOverflowed = false;
   }
 }

@@ -23,6 +23,8 @@ export class AtomicUnits implements AtomicUnitLimits {
   readonly #quota: Quota;
   #transaction: OpenTransaction | undefined;
   #isInScript = false;
+  /** The quota, or the size of the data when the journal was opened if that is more or there is no quota. */
+  #freeDataBytes = 0;
   /** Set by a script before each of its commands, from version 4 on. */
   #scriptHeldBytes: number | undefined;
   #scriptStepsLeft: number | undefined;
@@ -68,12 +70,19 @@ export class AtomicUnits implements AtomicUnitLimits {
     if (this.#transaction !== undefined) this.#transaction.heldBytes = bytes;
   }
 
-  /** The size of the data together with the old values that a rollback needs. */
-  get bytesWithCopies(): number {
-    return this.#quota.usedBytes + (this.#storage.journal?.keptBytes ?? 0);
+  /**
+   * What the changes of the current transaction or script take of its memory budget: the journal, and the new
+   * data and the old values as far as they exceed the quota. It is the same on every replica.
+   */
+  get changesBytes(): number {
+    const { journal } = this.#storage;
+    if (journal === undefined) return 0;
+    return (
+      journal.overheadBytes + Math.max(0, this.#quota.usedBytes + journal.keptBytes - this.#freeDataBytes)
+    );
   }
 
-  /** What scripts are charged for the copies that a rollback needs. */
+  /** What scripts of version 3 are charged for the copies that a rollback needs. */
   get undoBytes(): number {
     return this.#storage.journal?.bytes ?? 0;
   }
@@ -129,6 +138,7 @@ export class AtomicUnits implements AtomicUnitLimits {
     const effectsMark = effects.mark();
     const journal = new UndoJournal(records, revision);
     storage.useJournal(journal);
+    this.#freeDataBytes = this.#quota.usedBytes + (this.#quota.roomBytes ?? 0);
     const deferred = changes.defer();
     let result: Result;
     try {

@@ -6,6 +6,7 @@
  * Only values that are overwritten are copied, outside of the JavaScript heap. The journal lives within one
  * command of the log, so no view is opened or read in the meantime.
  */
+import { noteProgress } from '../../../liveness/progress-counter.ts';
 import type { PageJournal } from '../../collections/pages/pages.ts';
 import { type KeyRecord, withValue } from '../../heap/key-record.ts';
 import type { RecordHeap } from '../../heap/record-heap.ts';
@@ -29,11 +30,20 @@ interface KeptPage {
   readonly value: ValueCopy;
 }
 
+/** The memory that a created key takes in the journal and among the deferred changes, without its name. */
+const CREATED_BYTES = 80;
+/** The same for the first change of an existing key. */
+const CHANGED_BYTES = 256;
+/** A deletion adds an action for the commit. */
+const REMOVED_BYTES = 128;
+
 export class UndoJournal implements PageJournal {
   /** What scripts are charged for the values that are kept here. It is the same on every replica. */
   bytes = 0;
   /** An estimate of the size of the old values. It is also the same on every replica. */
   keptBytes = 0;
+  /** An estimate of the journal's own memory in the JavaScript heap. It is the same on every replica. */
+  overheadBytes = 0;
   /** The records at the start. A flush replaces them with new ones, which a rollback drops as a whole. */
   readonly #records: Records;
   /** The store's revision at the start. A record with a higher one is already in the journal. */
@@ -46,6 +56,10 @@ export class UndoJournal implements PageJournal {
   #pages: Map<number, KeptPage | undefined> | undefined;
   /** The pieces that count as copied, by the creation sequence number of their key. */
   #pieces: Map<number, Set<number>> | undefined;
+  /**
+   * The bytes of each changed collection that do not count as copied yet, by its creation sequence number.
+   */
+  #uncopied: Map<number, number> | undefined;
   readonly #copies = new ValueCopies();
   readonly #onCommit: (() => void)[] = [];
   #onUndo: (() => void)[] | undefined;
@@ -66,6 +80,7 @@ export class UndoJournal implements PageJournal {
     const { heap } = records;
     for (const action of this.#onUndo?.toReversed() ?? []) action();
     for (const entry of this.#keys.toReversed()) {
+      noteProgress();
       const key = typeof entry === 'string' ? entry : entry.head.key;
       const id = records.idOf(key);
       const image = typeof entry === 'string' ? undefined : withValue(entry.head, this.#takeValue(entry, id));
@@ -74,6 +89,7 @@ export class UndoJournal implements PageJournal {
       if (image !== undefined) records.add(image);
     }
     for (const [page, kept] of this.#pages ?? []) {
+      noteProgress();
       if (kept === undefined) {
         heap.remove(page);
         continue;
@@ -117,7 +133,20 @@ export class UndoJournal implements PageJournal {
   }
 
   keyCreated(records: Records, key: string): void {
+    this.overheadBytes += CREATED_BYTES + key.length;
     if (records === this.#records) this.#keys.push(key);
+  }
+
+  /**
+   * Counts up to `bytes` of a collection's pages as copied, but no more in all than the `sizeBytes` that it
+   * had before its first change. `keepPage` makes the copies, but pages differ between replicas.
+   */
+  countPages({ createRevision, createSequence }: KeyRecord, sizeBytes: number, bytes: number): void {
+    if (createRevision > this.#revision) return;
+    const uncopiedBytes = this.#uncopied?.get(createSequence) ?? sizeBytes;
+    const copiedBytes = Math.min(uncopiedBytes, bytes);
+    (this.#uncopied ??= new Map()).set(createSequence, uncopiedBytes - copiedBytes);
+    this.keptBytes += copiedBytes;
   }
 
   /**
@@ -130,6 +159,8 @@ export class UndoJournal implements PageJournal {
     if (record.type === 'string' && !(record instanceof LongStringRecord))
       this.bytes += 2 * record.valueBytes;
     const isFirstChange = heap.modifyRevisionOf(id) <= this.#revision;
+    if (isFirstChange) this.overheadBytes += CHANGED_BYTES + record.key.length;
+    if (change === 'removal') this.overheadBytes += REMOVED_BYTES;
     if (records === this.#records) {
       const lacksValue = change !== 'deadline' && this.#withoutValue?.delete(id) === true;
       if (isFirstChange || lacksValue) this.#keep(heap.read(id, record.key), change);
