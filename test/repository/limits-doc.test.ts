@@ -50,7 +50,7 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     "the clients' share of the memory (`maxmemory-clients`)",
     `${count(redis.LARGE_REQUESTS_MAX)}, for ${time(redis.LARGE_REQUEST_MS_MAX)}`,
   ],
-  'Scripts, transactions and large commands': [
+  'Work and memory': [
     `${count(data.WORK_BUDGET_DEFAULT)} steps`,
     'the [memory budget](scripts.md#memory)',
     bytes(data.KEPT_PAGE_BYTES_MAX),

@@ -26,7 +26,7 @@ export class Quota {
 
   /** How much the data may grow before it reaches the quota, or undefined if there is no quota. */
   get roomBytes(): number | undefined {
-    const { quotaBytes } = this.#state.growth;
+    const quotaBytes = effectiveQuotaBytes(this.#state);
     return quotaBytes === 0 ? undefined : Math.max(0, quotaBytes - this.usedBytes);
   }
 
