@@ -20,6 +20,7 @@ import type { StoreView } from './store-view.ts';
 import { LongStringRecord } from './strings/long-string-record.ts';
 import { storedValueOf } from './strings/string-pieces.ts';
 import type { UndoJournal } from './rollback/undo-journal.ts';
+import { RECORD_BYTES } from '../limits.ts';
 
 export class DatabaseStorage {
   /** The number of keys that were deleted because they had expired. It is not part of the state. */
@@ -57,6 +58,7 @@ export class DatabaseStorage {
 
   /** Open views continue to read the previous records. */
   replaceRecords(records = new Records(this.#hashSeed)): void {
+    this.#journal?.countFreed(this.#records.contentBytes + this.#records.size * RECORD_BYTES);
     this.#records = records;
     this.#pages = this.#pagesOf(records);
   }
@@ -77,7 +79,9 @@ export class DatabaseStorage {
     if (record instanceof LongStringRecord) return this.#releasePieces(record);
     const places = record.type === 'string' ? undefined : elementPlaces(record.value);
     if (places === undefined) return;
-    this.#records.addElementBytes(-elementMemory(record.type, record.value));
+    const bytes = elementMemory(record.type, record.value);
+    this.#records.addElementBytes(-bytes);
+    this.#journal?.countFreed(bytes);
     for (const { page, height } of places.roots) this.#abandon(page, height);
   }
 

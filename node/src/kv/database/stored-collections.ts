@@ -57,6 +57,7 @@ export class StoredCollections implements CollectionStorage {
   #countCopiedPages(record: KeyRecord, value: string, grownBytes: number): void {
     const { journal } = this.#storage;
     if (journal === undefined) return;
+    if (grownBytes < 0) journal.countFreed(-grownBytes);
     const sizeBytes = elementMemory(record.type, value) - grownBytes;
     const pages = Math.max(1, Math.floor(this.#work.counted - this.#workAtRead));
     if (sizeBytes > 0) journal.countPages(record, sizeBytes, pages * COPIED_PAGE_BYTES);
@@ -71,6 +72,7 @@ export class StoredCollections implements CollectionStorage {
   removeEmptied(record: KeyRecord, grownBytes: number): void {
     this.#work.charge(1);
     this.#storage.records.addElementBytes(grownBytes);
+    this.#storage.journal?.countFreed(-grownBytes);
     this.#writer.remove(record, 'detached');
   }
 }

@@ -142,6 +142,20 @@ describe('the memory budget of scripts', () => {
     assertError(overwrite(10_000), /budget of 2097152 bytes/);
   });
 
+  it('pays for deleted data, which stays in memory until the script ends', () => {
+    for (const cycle of [
+      "redis.call('COPY', 'l', 't', 'REPLACE')",
+      "redis.call('COPY', 'l', 't') redis.call('DEL', 't')",
+      "redis.call('COPY', 'l', 't') redis.call('LTRIM', 't', 1, 0)",
+      "redis.call('COPY', 'l', 't') redis.call('LTRIM', 't', 0, 0) redis.call('DEL', 't')",
+      "redis.call('FLUSHALL') redis.call('SETRANGE', 's', 3e6, 'x') redis.call('RPUSH', 'l', ('x'):rep(1e6))",
+    ]) {
+      const caller = new BudgetCaller().agree(8);
+      caller.words('RPUSH', 'l', ...Array.from({ length: 1_000 }, () => 'x'.repeat(1_000)));
+      assertError(caller.run(`for i = 1, 20 do ${cycle} end`), /budget of 8388608 bytes/);
+    }
+  });
+
   it('limits compiling, whether or not this process has compiled the text before', () => {
     const script = `${LONG_BODY} -- not yet in the cache`;
     const library = `redis.register_function('long', function() ${LONG_BODY} end)`;

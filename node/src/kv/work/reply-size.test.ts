@@ -20,12 +20,6 @@ function filled(): Caller {
   return client;
 }
 
-/** The memory budget must not come before the limit of a reply. */
-function withAmpleMemory(client: Caller): Caller {
-  client.store.executor.execute(INTERNAL.scriptMemory, [String(2 ** 30)], client);
-  return client;
-}
-
 function isRefused(reply: Reply | undefined): boolean {
   return reply instanceof ErrorReply && /too (?:long|large)|memory budget/.test(reply.message);
 }

@@ -137,6 +137,11 @@ export class UndoJournal implements PageJournal {
     if (records === this.#records) this.#keys.push(key);
   }
 
+  /** Counts data that has left the data size, but stays in memory until the commit. */
+  countFreed(bytes: number): void {
+    this.keptBytes += bytes;
+  }
+
   /**
    * Counts up to `bytes` of a collection's pages as copied, but no more in all than the `sizeBytes` that it
    * had before its first change. `keepPage` makes the copies, but pages differ between replicas.
