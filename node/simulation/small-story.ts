@@ -17,12 +17,14 @@ const SETTLED_MS = 10_000;
 
 export class SmallStory {
   readonly time = new Time();
+  readonly network: Network;
   readonly cluster: Cluster;
 
   constructor(random: Random) {
     const trace = new Trace(this.time);
     const network = new Network(this.time, random.fork('network'), 3, drawNetworkOptions(random), trace);
     network.calm();
+    this.network = network;
     const own = random.fork('cluster');
     this.cluster = new Cluster(3, 3, this.time, own, network, drawDiskOptions(random), trace);
     // All agree at the beginning.

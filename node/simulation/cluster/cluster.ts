@@ -29,6 +29,7 @@ import type { Network } from '../network/network.ts';
 import type { Surroundings } from '../faults/membership-changer.ts';
 import type { Random } from '../random.ts';
 import { VoteChecker } from '../checkers/vote-checker.ts';
+import { SlowSlots } from '../faults/slow-slots.ts';
 import type { Time } from './time.ts';
 import type { Trace } from '../trace.ts';
 import { planUpgrades } from '../faults/upgrades.ts';
@@ -50,6 +51,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
   changeIsOpen = false;
   readonly #founders: number;
   readonly #losses: DiskLosses;
+  readonly #slowSlots: SlowSlots;
   readonly copies: CopiedDirectories;
   leaderChanges = 0;
   deaths = 0;
@@ -79,6 +81,7 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
       .padStart(32, '0');
     this.options = drawClusterOptions(random);
     this.#founders = founders;
+    this.#slowSlots = new SlowSlots(random.fork('slow slots'));
     this.#losses = new DiskLosses(this.machines, this.placement, this.chosen, this.#voteChecker, time);
     this.copies = new CopiedDirectories({
       placement: this.placement,
@@ -357,6 +360,8 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
       const isFirst = this.chosen.note(machine.place, entry);
       // The first configuration is given, not agreed on.
       if (isFirst && entry.ballot.round > 0) this.#voteChecker.checkChosen(entry);
+      const busyMs = this.#slowSlots.drawMs(slot, this.#time.now);
+      if (busyMs > 0) machine.liveness?.block(busyMs, true);
     }
     this.#noteState(machine, through);
   }
@@ -432,6 +437,14 @@ export class Cluster implements FaultTargets, MachineOwner, Surroundings {
 
   resume(place: number): void {
     this.#machine(place).process?.resume();
+  }
+
+  slowDownNextSlot(durationMs: number, untilMs: number): void {
+    this.#slowSlots.add(this.chosen.last + 1, durationMs, untilMs);
+  }
+
+  hang(place: number, durationMs: number): void {
+    this.#machine(place).liveness?.block(durationMs, false);
   }
 
   mayWipe(place: number): boolean {

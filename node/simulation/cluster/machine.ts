@@ -9,7 +9,7 @@ import { NO_PRESSURE } from '../../src/memory/pressure.ts';
 import type { Observer } from '../../src/events/replica-events.ts';
 import { type Ballot, BALLOT_NONE, compareBallots, type ReplicaId } from '../../src/paxos/ballot.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
-import { VERSION } from '../../src/paxos/cluster-version.ts';
+import { SINCE, VERSION } from '../../src/paxos/cluster-version.ts';
 import type { Neighbours } from '../../src/replica/peers/peer-registry.ts';
 import { TICK_MS } from '../../src/replica/limits.ts';
 import type { CopiedDirectory } from '../../src/replica/members/quarantine-monitor.ts';
@@ -24,6 +24,7 @@ import type { ClusterOptions } from './cluster-options.ts';
 import type { CrashKind, Disk } from '../disk/disk.ts';
 import { type Moment, sentKind, Trigger } from '../faults/crash-points.ts';
 import { joined, type Network } from '../network/network.ts';
+import { SimulatedLivenessThread } from './liveness-thread.ts';
 import { Process } from './process.ts';
 import type { Random } from '../random.ts';
 import type { Time } from './time.ts';
@@ -79,6 +80,7 @@ export class Machine {
   readonly #network: Network;
   readonly #owner: MachineOwner;
   #process: Process | undefined;
+  #liveness: SimulatedLivenessThread | undefined;
   #started: Started | undefined;
   #hub: WatchHub | undefined;
   #attached = false;
@@ -126,6 +128,11 @@ export class Machine {
     return this.#process;
   }
 
+  /** Undefined as the replica is. */
+  get liveness(): SimulatedLivenessThread | undefined {
+    return this.#started === undefined ? undefined : this.#liveness;
+  }
+
   /** Undefined while it is down or still recovers. */
   get replica(): AssembledReplica | undefined {
     return this.#started?.replica;
@@ -150,6 +157,7 @@ export class Machine {
     const random = this.#random.fork(`life ${this.#lives}`);
     const process = new Process(this.#time);
     this.#process = process;
+    this.#liveness = new SimulatedLivenessThread(this.#time, this.clock, process, this.#sendPulse);
     this.incarnation = random.integer(1, REPLICA_ID_MAX);
     const memory = this.#chooseMemory(random.fork('memory'));
     const coreRandom = random.fork('core');
@@ -177,6 +185,7 @@ export class Machine {
         defer: deferOnce(process),
         rest: (resume) => resume(),
         observe: this.#owner.observe(this),
+        noteLeader: this.#liveness.noteLeader,
         timing: this.#owner.options.timing,
         lease: this.#owner.options.lease,
         batchEagerBytes: this.#owner.options.batchEagerBytes,
@@ -189,17 +198,7 @@ export class Machine {
         dataQuotaBytes: this.#owner.options.dataQuotaBytes,
         memory,
         memoryPressure: NO_PRESSURE,
-        makeLinks: (recovered) => {
-          this.#attached = true;
-          const links = this.#network.attach(process, this.place, recovered.replica, {
-            up: (peer) => this.#linkUp(peer),
-            down: (peer) => this.#linkDown(peer),
-            frame: (peer, bytes) => {
-              if (this.#linked.has(peer)) this.replica?.router.frame(peer, bytes);
-            },
-          });
-          return this.#overheard(recovered.replica, links);
-        },
+        makeLinks: (recovered) => this.#attach(process, recovered.replica),
       },
       (error, started) => {
         if (process.ended) return;
@@ -212,6 +211,25 @@ export class Machine {
       },
     );
   }
+
+  #attach(process: Process, self: ReplicaId): Links {
+    this.#attached = true;
+    const links = this.#network.attach(process, this.place, self, {
+      up: (peer) => this.#linkUp(peer),
+      down: (peer) => this.#linkDown(peer),
+      frame: (peer, bytes) => {
+        if (this.#linked.has(peer)) this.replica?.router.frame(peer, bytes);
+      },
+      pulse: (peer, leader) => {
+        if (this.#linked.has(peer) && this.supports >= SINCE.pulses) this.replica?.router.pulse(peer, leader);
+      },
+    });
+    return this.#overheard(self, links);
+  }
+
+  readonly #sendPulse = (leader: ReplicaId | undefined): void => {
+    if (this.supports >= SINCE.pulses) this.#network.sendPulse(this.place, leader);
+  };
 
   /** The links as the replica gets them: its owner hears what it sends, and a crash may cut it short. */
   #overheard(self: ReplicaId, links: Links): Links {

@@ -1,14 +1,16 @@
 /**
  * One life of a replica's process, as the world sees it: everything that would call into the replica
  * (a frame, a completion of its disk, a tick) goes through `run`. While the process is paused such
- * calls wait, as they do for a process that got SIGSTOP or lost its processor; once it has ended they are
- * forgotten. A restart is a new `Process`, so nothing of an old life can reach the new one.
+ * calls wait, as they do for a process that got SIGSTOP or whose main thread is blocked. Once it has
+ * ended they are forgotten. A restart is a new `Process`, so nothing of an old life can reach the new one.
  */
 import type { Run, Scheduled, Time } from './time.ts';
 
 export class Process {
   #time: Time;
-  #state: 'running' | 'paused' | 'ended' = 'running';
+  #isEnded = false;
+  #isFrozen = false;
+  #isBlocked = false;
   #waiting: Run[] = [];
   #timersWaiting: Run[] = [];
 
@@ -17,29 +19,44 @@ export class Process {
   }
 
   get ended(): boolean {
-    return this.#state === 'ended';
+    return this.#isEnded;
   }
 
+  /** True while the main thread handles no events, for either of the two reasons below. */
   get paused(): boolean {
-    return this.#state === 'paused';
+    return this.#isFrozen || this.#isBlocked;
+  }
+
+  /** True while no thread runs. */
+  get frozen(): boolean {
+    return this.#isFrozen;
+  }
+
+  /** True while the main thread is busy or hangs. */
+  get blocked(): boolean {
+    return this.#isBlocked;
   }
 
   /** Calls now, when it is paused later, when it has ended never. */
   run(call: Run): void {
-    if (this.#state === 'running') call();
-    else if (this.#state === 'paused') this.#waiting.push(call);
+    if (this.paused) this.#waiting.push(call);
+    else if (!this.#isEnded) call();
   }
 
   /** A timer of this process: `call` comes `delayMs` of virtual time from now, or later, or never. */
   after(delayMs: number, call: Run): Scheduled {
     return this.#time.schedule(delayMs, () => {
-      if (this.#state === 'paused') this.#timersWaiting.push(call);
+      if (this.paused) this.#timersWaiting.push(call);
       else this.run(call);
     });
   }
 
   pause(): void {
-    if (this.#state === 'running') this.#state = 'paused';
+    this.#isFrozen = !this.#isEnded;
+  }
+
+  block(): void {
+    this.#isBlocked = !this.#isEnded;
   }
 
   /**
@@ -47,17 +64,29 @@ export class Process {
    * timers, as a process does that was stopped while it waited for its sockets.
    */
   resume(): void {
-    if (this.#state !== 'paused') return;
-    this.#state = 'running';
-    const waiting = [...this.#waiting, ...this.#timersWaiting];
+    if (!this.#isFrozen) return;
+    this.#isFrozen = false;
+    this.#runWaiting([...this.#waiting, ...this.#timersWaiting]);
+  }
+
+  /** After a long turn the event loop runs its timers first, before it has heard from any peer. */
+  unblock(): void {
+    this.#isBlocked = false;
+    this.#runWaiting([...this.#timersWaiting, ...this.#waiting]);
+  }
+
+  #runWaiting(calls: readonly Run[]): void {
+    if (this.paused) return;
     this.#waiting = [];
     this.#timersWaiting = [];
     // A call may pause or end the process: the rest then waits again, or is forgotten.
-    for (const call of waiting) this.run(call);
+    for (const call of calls) this.run(call);
   }
 
   end(): void {
-    this.#state = 'ended';
+    this.#isEnded = true;
+    this.#isFrozen = false;
+    this.#isBlocked = false;
     this.#waiting = [];
     this.#timersWaiting = [];
   }

@@ -25,6 +25,9 @@ const ISOLATED_LEADER_WEIGHT = 15;
  */
 export const ABSENCE_MS = [3_000, 9_000] as const;
 
+/** How long a main thread hangs: some hangs end before the liveness thread gives up, and some after. */
+export const HANG_DURATION_MS = [7_000, 14_000] as const;
+
 export interface FaultOptions {
   /** When the calm begins, in the run's time. The guaranteed faults need 10,000 ms before it. */
   readonly calmMs: number;
@@ -61,6 +64,8 @@ export const FAULT_KINDS = [
   'diskError',
   'clockJump',
   'isolatedLeader',
+  'slowApply',
+  'hang',
 ] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
@@ -85,6 +90,8 @@ export function drawFaultOptions(
   weights.relay = Math.min(weights.relay, 2);
   weights.longDowntime = Math.min(weights.longDowntime, 2);
   weights.diskError = Math.min(weights.diskError, 1);
+  weights.slowApply = Math.min(weights.slowApply, 3);
+  weights.hang = weights.hang > 4 ? 1 : 0;
   if (replicaCount === 1)
     Object.assign(weights, { longDowntime: 0, partition: 0, relay: 0, clog: 0, reset: 0 });
   return {

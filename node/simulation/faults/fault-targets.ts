@@ -29,6 +29,10 @@ export interface FaultTargets {
   restart(place: number): void;
   pause(place: number): void;
   resume(place: number): void;
+  /** Each replica is busy for about `durationMs` when it applies the next slot, but not beyond `untilMs`. */
+  slowDownNextSlot(durationMs: number, untilMs: number): void;
+  /** Blocks the main thread, without progress. */
+  hang(place: number, durationMs: number): void;
   /** May this disk be lost now? The cluster says no while a change of its members is under way. */
   mayWipe(place: number): boolean;
   /** May this disk be replaced by an older copy now, so that a peer is sure to detect it? */

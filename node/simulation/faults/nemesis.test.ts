@@ -102,6 +102,14 @@ class Targets implements FaultTargets {
     this.process(place).resume();
   }
 
+  slowDownNextSlot(_durationMs: number, untilMs: number): void {
+    assert.ok(untilMs <= CALM_MS);
+  }
+
+  hang(place: number, durationMs: number): void {
+    assert.ok(this.isUp(place) && durationMs <= CALM_MS - this.world.time.now);
+  }
+
   mayWipe(place: number): boolean {
     return place !== 0;
   }

@@ -10,7 +10,7 @@ import assert from 'node:assert/strict';
 import { drawPatience } from './clean-stop.ts';
 import type { CrashKind } from '../disk/disk.ts';
 import { DiskFaults } from '../disk/disk-faults.ts';
-import { ABSENCE_MS, drawKind, DURATION_MAX_MS, FAULT_KINDS } from './fault-options.ts';
+import { ABSENCE_MS, drawKind, DURATION_MAX_MS, FAULT_KINDS, HANG_DURATION_MS } from './fault-options.ts';
 import type { FaultCounts, FaultKind, FaultOptions } from './fault-options.ts';
 import type { FaultTargets, World } from './fault-targets.ts';
 import { LeaderFaults } from './leader-faults.ts';
@@ -136,6 +136,10 @@ export class Nemesis {
         return this.#crashOfAll();
       case 'pause':
         return this.#pause();
+      case 'slowApply':
+        return this.#slowApply();
+      case 'hang':
+        return this.#hang();
       case 'partition':
         return this.#partition();
       case 'relay':
@@ -297,6 +301,21 @@ export class Nemesis {
       this.#world.trace.event(`resume ${place}`);
       this.#targets.resume(place);
     });
+    return true;
+  }
+
+  #slowApply(): boolean {
+    const durationMs = this.#durationMs();
+    this.#count('slowApply', `of the next slot, ${Math.round(durationMs)} ms`);
+    this.#targets.slowDownNextSlot(durationMs, this.#options.calmMs);
+    return true;
+  }
+
+  #hang(): boolean {
+    const place = this.#pickUp();
+    if (place === undefined) return false;
+    this.#count('hang', `of ${place}`);
+    this.#targets.hang(place, Math.min(this.#leftMs, this.#random.between(...HANG_DURATION_MS)));
     return true;
   }
 

@@ -1,6 +1,7 @@
 /** Every known-bad change. A bug that the simulator did not see is added here before it is mended. */
 import { CONSENSUS_MUTANTS } from './consensus.ts';
 import { DRIVER_MUTANTS } from './driver.ts';
+import { LIVENESS_MUTANTS } from './liveness.ts';
 import { MEMBERSHIP_MUTANTS } from './membership.ts';
 import { MESSAGE_MUTANTS } from './messages.ts';
 import type { Mutant } from './mutant.ts';
@@ -15,6 +16,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...CONSENSUS_MUTANTS,
   ...MEMBERSHIP_MUTANTS,
   ...QUARANTINE_MUTANTS,
+  ...LIVENESS_MUTANTS,
   ...DRIVER_MUTANTS,
   ...WATCH_MUTANTS,
   ...MESSAGE_MUTANTS,

@@ -194,6 +194,19 @@ export class Network {
     return true;
   }
 
+  /** Pulses have connections of their own, so they are not ordered with frames. A blocked path loses them. */
+  sendPulse(from: number, leader: ReplicaId | undefined): void {
+    for (const [to, receiver] of this.#endpoints.entries()) {
+      const path = this.#path(from, to);
+      const view = receiver?.views[from];
+      if (receiver === undefined || view?.up !== true || !path.link.connected) continue;
+      this.#time.schedule(this.#delayMs(), () => {
+        if (path.cuts + path.clogs > 0 || receiver.views[from] !== view) return;
+        receiver.process.run(() => receiver.listener.pulse?.(view.peer, leader));
+      });
+    }
+  }
+
   #dispatch(path: Path, lane: Lane, bytes: Uint8Array, lateMs: number): void {
     const { generation } = path.link;
     // Copied now, so that neither side can change what the other one holds.

@@ -65,6 +65,8 @@ export const SINCE = {
   largeRequests: 4,
   /** A count or an expiry time that does not fit into 64 bits is returned as the largest integer. */
   clampedIntegers: 4,
+  /** Busy replicas send pulses. Two replicas that support them use them at any cluster version. */
+  pulses: 4,
   /** Work includes the bytes of arguments, and the bytes of elements that a command reads or writes. */
   chargedBytes: 4,
   /** A snapshot stores a long element of a collection in pieces. */
