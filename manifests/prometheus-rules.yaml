@@ -227,13 +227,13 @@ groups:
           description: 1% of the rounds that this leader runs take {{ $value | humanizeDuration }} or longer, from the proposal to a quorum. Each write waits for a round.
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVSlowRounds.md
       - alert: PaxosKVEventLoopBlocked
-        expr: (nodejs_eventloop_lag_p99_seconds > 0.1 or max_over_time(nodejs_eventloop_lag_max_seconds[5m]) > 0.5) and on (namespace, job, paxoskv_dev_cluster, instance) paxoskv_build_info
+        expr: (nodejs_eventloop_lag_p99_seconds > 0.1 or max_over_time(nodejs_eventloop_lag_max_seconds[2m]) > 0.5) and on (namespace, job, paxoskv_dev_cluster, instance) paxoskv_build_info
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: The event loop of {{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} is blocked
-          description: 'The event loop runs {{ $value | humanizeDuration }} late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. If the leader is 0.6 s late, the others elect another leader.'
+          description: 'The event loop runs {{ $value | humanizeDuration }} late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. Its clients wait that long, and if it leads, all clients do.'
           runbook_url: https://paxoskv.dev/runbooks/PaxosKVEventLoopBlocked.md
       - alert: PaxosKVDigestsDiffer
         expr: max by (namespace, job, paxoskv_dev_cluster) (max_over_time(paxoskv:digests_differ:slot[10m]))

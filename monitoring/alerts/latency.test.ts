@@ -60,7 +60,7 @@ testAlerts('latency', [
     labels: REPLICA_LABELS,
     summary: 'The event loop of demo-0 of shop/demo-peers is blocked',
     description:
-      'The event loop runs 700ms late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. If the leader is 0.6 s late, the others elect another leader.',
+      'The event loop runs 700ms late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. Its clients wait that long, and if it leads, all clients do.',
   },
   {
     name: 'PaxosKVEventLoopBlocked',
@@ -78,6 +78,6 @@ testAlerts('latency', [
     labels: REPLICA_LABELS,
     summary: 'The event loop of demo-0 of shop/demo-peers is blocked',
     description:
-      'The event loop runs 300ms late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. If the leader is 0.6 s late, the others elect another leader.',
+      'The event loop runs 300ms late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. Its clients wait that long, and if it leads, all clients do.',
   },
 ]);

@@ -33,9 +33,10 @@ export const LATENCY_ALERTS: readonly Alert[] = [
     name: 'PaxosKVEventLoopBlocked',
     severity: 'warning',
     for: '5m',
-    expr: '(nodejs_eventloop_lag_p99_seconds > 0.1 or max_over_time(nodejs_eventloop_lag_max_seconds[5m]) > 0.5) and on (namespace, job, paxoskv_dev_cluster, instance) paxoskv_build_info',
+    // The range is shorter than `for`, so that a single long command does not fire the alert.
+    expr: '(nodejs_eventloop_lag_p99_seconds > 0.1 or max_over_time(nodejs_eventloop_lag_max_seconds[2m]) > 0.5) and on (namespace, job, paxoskv_dev_cluster, instance) paxoskv_build_info',
     summary: `The event loop of ${REPLICA} is blocked`,
     description:
-      'The event loop runs {{ $value | humanizeDuration }} late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. If the leader is 0.6 s late, the others elect another leader.',
+      'The event loop runs {{ $value | humanizeDuration }} late: the CPU is too slow or too busy, or a command or a garbage collection takes too long. Its clients wait that long, and if it leads, all clients do.',
   },
 ];

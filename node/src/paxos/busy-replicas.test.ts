@@ -128,6 +128,31 @@ test('a leader does not wait for a busy follower while the others form a quorum'
   assert.equal(replica.core.waitsForBusyPeer, false);
 });
 
+test('the patient clock stops during a pause, and while any peer is busy', () => {
+  const replica = follower();
+  const passing = (pass: () => void): number => {
+    const sinceMs = replica.core.patientMs;
+    pass();
+    return replica.core.patientMs - sinceMs;
+  };
+  assert.equal(
+    passing(() => replica.tick(400)),
+    400,
+  );
+  assert.equal(
+    passing(() => replica.tick(MINUTE_MS, MINUTE_MS)),
+    100,
+  );
+  assert.equal(
+    passing(() => hearPulses(replica, C, A, MINUTE_MS)),
+    50,
+  );
+  assert.equal(
+    passing(() => replica.tick(400)),
+    300,
+  );
+});
+
 test('a replica supports itself only while it leads', () => {
   const { replica } = leader();
   assert.equal(replica.core.supportedLeader, A);

@@ -21,6 +21,7 @@ import {
   QUARANTINE_PROBE,
   type QuarantineStatus,
 } from './quarantine.ts';
+import { PatientClock } from './patient-clock.ts';
 import { ReadIndex } from './read-index.ts';
 import { StepBuilder } from './step.ts';
 import type { Timing } from './timing.ts';
@@ -53,6 +54,7 @@ export class Paxos {
   readonly #campaign: Campaign;
   readonly #remoteReads = new ReadIndex();
   readonly #leaderStickiness: LeaderStickiness;
+  readonly #patientClock: PatientClock;
   #role: Role = { kind: 'following', leader: undefined };
   /**
    * An election in which a quarantined peer did not promise. If it fails, the next attempt waits for all
@@ -76,6 +78,7 @@ export class Paxos {
     this.#timing = options.timing;
     this.#options = options;
     this.#leaderStickiness = new LeaderStickiness(options.timing);
+    this.#patientClock = new PatientClock(options.timing.heartbeatMs);
     this.#election = new ElectionTimer(options.timing, options.random);
     this.#acceptor = new Acceptor(restored, options.windowBytes);
     this.#catchUp = new CatchUp(options.timing);
@@ -168,6 +171,11 @@ export class Paxos {
     return this.leader !== undefined && this.#leaderStickiness.isLeaderBusy(this.#nowMs);
   }
 
+  /** The time of the `PatientClock` at the last event. */
+  get patientMs(): number {
+    return this.#patientClock.nowMs;
+  }
+
   /** This replica's leadership, if it currently leads. */
   get leadership(): Leader | undefined {
     return this.#role.kind === 'leading' ? this.#role : undefined;
@@ -247,6 +255,7 @@ export class Paxos {
   #passTime(nowMs: number, out: StepBuilder): void {
     const pausedMs = nowMs - this.#nowMs - this.#timing.heartbeatMs;
     this.#nowMs = Math.max(nowMs, this.#nowMs);
+    this.#patientClock.advanceTo(this.#nowMs);
     if (!this.#started) return this.#start(out);
     if (pausedMs <= 0) return;
     this.#election.notePause(pausedMs);
@@ -272,9 +281,10 @@ export class Paxos {
     return isSoleVoter && promised.replica === this.#self && this.#quarantine === undefined;
   }
 
-  /** A pulse counts only between a leader and a replica that has promised its ballot. */
+  /** For elections, a pulse counts only between a leader and a replica that has promised its ballot. */
   #onPulse(from: ReplicaId, leader: ReplicaId | undefined, out: StepBuilder): void {
     if (!this.#linked.has(from)) return;
+    this.#patientClock.notePulse();
     if (leader === this.#self) return this.leadership?.onPulse(from, this.#nowMs);
     if (leader !== from || this.#acceptor.promised.replica !== from) return;
     // A new leader may become busy before its first heartbeat has left.

@@ -32,7 +32,7 @@ export interface ClientServiceOptions {
   readonly random: () => number;
   readonly observe: Observer;
   readonly turn: Pick<Turn, 'step' | 'wake'>;
-  readonly core: Pick<Paxos, 'role' | 'leader'>;
+  readonly core: Pick<Paxos, 'role' | 'leader' | 'patientMs'>;
   readonly applier: Pick<Applier, 'store' | 'applied'>;
   readonly timeKeeper: Pick<TimeKeeper, 'nowMs'>;
   readonly lifecycle: ReadonlyLifecycle;
@@ -133,7 +133,7 @@ export class ClientService implements ReplicaApi {
     const { drain, waitingReads, admission, timeKeeper, clock, core, turn } = this.#options;
     if (drain.refusesRequests) this.refuseBlockedClients();
     if (waitingReads.work({ nowMs: timeKeeper.nowMs, random: 0 })) turn.wake();
-    admission.waitingClients.work(clock.nowMs(), core.role === 'leader');
+    admission.waitingClients.work(clock.nowMs(), core.role === 'leader', core.patientMs);
     admission.uploader.work(clock.nowMs());
   }
 

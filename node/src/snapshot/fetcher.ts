@@ -103,7 +103,7 @@ export class SnapshotFetcher {
       resumedAt: 0,
       next: 0,
       pieces: new Map(),
-      progressAtMs: nowMs,
+      progressAtMs: this.#parts.core.patientMs,
       isFinished: false,
     };
     this.#transfer = transfer;
@@ -124,7 +124,7 @@ export class SnapshotFetcher {
     const piece = transfer.pieces.get(offset);
     if (piece === undefined || piece.bytes !== undefined || piece.length !== bytes.length) return;
     piece.bytes = bytes;
-    transfer.progressAtMs = this.#parts.clock.nowMs();
+    transfer.progressAtMs = this.#parts.core.patientMs;
     transfer.part.write(offset, bytes, (error) => {
       if (error !== undefined) return this.#failed(transfer, error);
       piece.isWritten = true;
@@ -134,7 +134,8 @@ export class SnapshotFetcher {
   }
 
   /** Requests overdue pieces again, and abandons a silent sender. Called in every turn. */
-  retryStalled(nowMs: number): void {
+  retryStalled(): void {
+    const nowMs = this.#parts.core.patientMs;
     const transfer = this.#transfer;
     if (transfer?.part === undefined || transfer.isFinished) return;
     for (const [offset, piece] of transfer.pieces) {
@@ -189,7 +190,7 @@ export class SnapshotFetcher {
     // Limit the window, so that only the last few pieces of the file can be missing: see `#resumeAt`.
     const bound = (oldest ?? transfer.next) + SNAPSHOT_PIECES_IN_FLIGHT_MAX * this.#pieceBytes;
     const end = Math.min(transfer.bytes, bound);
-    const nowMs = this.#parts.clock.nowMs();
+    const nowMs = this.#parts.core.patientMs;
     while (transfer.next < end) {
       const length = Math.min(this.#pieceBytes, transfer.bytes - transfer.next);
       const piece = { length, requestedAtMs: nowMs, bytes: undefined, isWritten: false, isRestored: false };

@@ -99,7 +99,7 @@ export class SnapshotKeeper {
   /** Starts a snapshot if one is due, and retries stalled fetches. Called at the end of every turn. */
   endTurn(nowMs: number): void {
     this.#taker.takeIfDue(nowMs);
-    this.#fetcher.retryStalled(nowMs);
+    this.#fetcher.retryStalled();
   }
 
   receive(peer: ReplicaId, message: SnapshotMessage): void {

@@ -53,7 +53,10 @@ export const SNAPSHOT_PIECES_IN_FLIGHT_MAX = 16;
 export const SNAPSHOT_FRAMES_PER_READER = 2;
 /** A piece that has not arrived after this time is requested again. */
 export const SNAPSHOT_REPEAT_MS = 1_000;
-/** A sender that is silent for this long is abandoned. Any other member may have the same snapshot. */
+/**
+ * A sender that is silent for this long is abandoned. Any other member may have the same snapshot. Like the
+ * times around it, it is measured by the `PatientClock`.
+ */
 export const SNAPSHOT_GIVE_UP_MS = 5_000;
 /** A snapshot and the log after it are retained for this long after a peer has requested a piece of it. */
 export const SNAPSHOT_HOLD_MS = 10_000;

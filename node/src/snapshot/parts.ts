@@ -32,7 +32,7 @@ export interface SnapshotParts extends CopyLimits {
   readonly log: Pick<WriteAheadLog, 'full' | 'holdBack'>;
   readonly snapshots: Snapshots;
   readonly applier: AppliedState;
-  readonly core: Pick<Paxos, 'role' | 'chosen' | 'configurations'>;
+  readonly core: Pick<Paxos, 'role' | 'chosen' | 'configurations' | 'patientMs'>;
   readonly outbox: SnapshotOutbox;
   readonly clock: { nowMs(): number };
   readonly observe: Observer;

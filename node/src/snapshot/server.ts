@@ -42,7 +42,7 @@ export class SnapshotServer {
     if (this.#parts.snapshots.at(fetch.slot) === undefined) return this.#deny(peer, fetch);
     const reader = this.#readerOf(peer, fetch.slot);
     reader.slot = fetch.slot;
-    reader.requestedAtMs = this.#parts.clock.nowMs();
+    reader.requestedAtMs = this.#parts.core.patientMs;
     // The peer retries a request that is dropped here.
     if (reader.requests.length >= SNAPSHOT_PIECES_IN_FLIGHT_MAX) return;
     reader.requests.push(fetch);
@@ -54,8 +54,8 @@ export class SnapshotServer {
    * several older ones, it is the newest of them.
    */
   heldSlot(): Slot | undefined {
-    const { clock, snapshots } = this.#parts;
-    const nowMs = clock.nowMs();
+    const { core, snapshots } = this.#parts;
+    const nowMs = core.patientMs;
     let held: Slot | undefined;
     for (const [peer, { slot, requestedAtMs }] of this.#readers) {
       if (nowMs - requestedAtMs > SNAPSHOT_HOLD_MS) this.#readers.delete(peer);

@@ -141,8 +141,12 @@ class World {
   }
 
   async later(ms: number): Promise<void> {
-    this.nowMs += ms;
-    this.fetcher?.retryStalled(this.nowMs);
+    // The core does not count a long gap between two events.
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs;) {
+      this.nowMs = Math.min(endMs, this.nowMs + TIMING.heartbeatMs);
+      this.core.step({ kind: 'time', nowMs: this.nowMs });
+    }
+    this.fetcher?.retryStalled();
     await settle();
   }
 
