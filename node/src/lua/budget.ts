@@ -76,6 +76,10 @@ const CHECK_INTERVAL_STEPS = 100_000;
 /** Rare enough to cost nothing, and small against any budget. */
 const CHECK_INTERVAL_BYTES = 1024 * 1024;
 
+/** Large objects get fresh pages from the system, which takes longer than copying their bytes. */
+const LARGE_GARBAGE_BYTES = 64 * 1024;
+const GARBAGE_BYTES_PER_STEP = 16;
+
 const STRING_HEADER_BYTES = 32;
 const BYTES_PER_STEP_LOG2 = 5;
 /** A place in an array of V8. */
@@ -136,6 +140,8 @@ export function reclaimGarbage(mark: number, reservedBytes: number): number {
   if (garbageBytes <= reservedBytes) return reservedBytes;
   const reserve = Math.max(reservedBytes, garbageBytes - reservedBytes);
   footprint.bytes = bytes - garbageBytes + reserve;
+  if (garbageBytes - reserve > LARGE_GARBAGE_BYTES)
+    spendSteps(Math.floor((garbageBytes - reserve) / GARBAGE_BYTES_PER_STEP));
   return reserve;
 }
 

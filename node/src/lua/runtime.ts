@@ -9,6 +9,7 @@ import { toNumber } from './numbers.ts';
 import {
   arithmetic,
   assign,
+  checkKey,
   concat,
   equals,
   index,
@@ -60,6 +61,7 @@ export const RUNTIME = {
   requestCall,
   resumableClosure,
   setElements,
+  setField,
   spendBytes,
   spendSteps,
   tailCall,
@@ -99,6 +101,12 @@ function setElements(table: LuaTable, count: number, results: Results): void {
     place++;
   }
   spendSteps(place - count);
+}
+
+/** For a constructor. Unlike `assign`, it keeps nothing, because no script can reach the table yet. */
+function setField(table: LuaTable, key: LuaValue, value: LuaValue, site: Site): void {
+  checkKey(key, site);
+  table.set(key, value);
 }
 
 function countedTable(values: LuaValue[]): LuaTable {

@@ -86,6 +86,7 @@ describe('the memory budget of scripts', () => {
     for (const loop of [
       "for i = 1, 1000 do local value = redis.call('GET', 'k') n = n + 1 end",
       "while n < 1000 do local t = cjson.decode('[' .. ('1,'):rep(1000) .. '1]') n = n + 1 end",
+      "while n < 1000 do n = n + #{{name = ('x'):rep(1e5)}} end",
       "repeat n = n + #{('x'):rep(1e5) .. 'y'} until n == 1000",
       "for _ in ipairs({('x'):rep(1000):byte(1, -1)}) do for j = 1, 10 do local s = ('x'):rep(1e4) end n = n + 1 end",
     ])

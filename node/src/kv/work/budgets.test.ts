@@ -75,27 +75,27 @@ describe('with the default budget of work', () => {
   });
 });
 
+function filled(): Caller {
+  const caller = new Caller();
+  const members = numbers(20_000).map((number) => number.padStart(100, '0'));
+  caller.words('SADD', 'set', ...members);
+  caller.words('RPUSH', 'list', ...members);
+  caller.words('ZADD', 'zset', ...members.flatMap((member) => ['0', member]));
+  return caller;
+}
+
+function assertRefused(caller: Caller, lines: readonly string[], error: RegExp): void {
+  const { revision } = caller.store.state;
+  for (const line of lines) {
+    const words = line.split(' ');
+    assert.match(messageOf(caller.call(line)), error, line);
+    assert.match(messageOf(transaction(caller, [['SET', 'a', '1'], words])), error, line);
+    assert.match(messageOf(caller.words('EVAL', 'redis.pcall(unpack(ARGV))', '0', ...words)), error, line);
+  }
+  assert.equal(caller.store.state.revision, revision);
+}
+
 describe('a command over a budget', () => {
-  function filled(): Caller {
-    const caller = new Caller();
-    const members = numbers(20_000).map((number) => number.padStart(100, '0'));
-    caller.words('SADD', 'set', ...members);
-    caller.words('RPUSH', 'list', ...members);
-    caller.words('ZADD', 'zset', ...members.flatMap((member) => ['0', member]));
-    return caller;
-  }
-
-  function assertRefused(caller: Caller, lines: readonly string[], error: RegExp): void {
-    const { revision } = caller.store.state;
-    for (const line of lines) {
-      const words = line.split(' ');
-      assert.match(messageOf(caller.call(line)), error, line);
-      assert.match(messageOf(transaction(caller, [['SET', 'a', '1'], words])), error, line);
-      assert.match(messageOf(caller.words('EVAL', 'redis.pcall(unpack(ARGV))', '0', ...words)), error, line);
-    }
-    assert.equal(caller.store.state.revision, revision);
-  }
-
   it('of work changes nothing, and the error names the setting', () => {
     const lines = ['SUNIONSTORE to set', 'SORT list', 'SPOP set 20000', 'ZPOPMIN zset 20000', 'SMEMBERS set'];
     assertRefused(filled().setWorkBudget(1_000_000), lines, /work-budget/);

@@ -219,7 +219,7 @@ export class ExpressionCompiler {
         code.emit(`setElements(${table},${count++},${rest ?? this.operand(value)});`, INDEX_STEPS);
       } else {
         code.emit(
-          `assign(${table},${this.operand(key)},${this.operand(value)},${code.site(line)});`,
+          `setField(${table},${this.operand(key)},${this.operand(value)},${code.site(line)});`,
           2 * INDEX_STEPS,
         );
       }
