@@ -486,6 +486,7 @@ function makeClientServers(served: ReplicaApi): (RespServer | HttpApiServer)[] {
       ...shared,
       hub,
       memoryBytes: memory.clientsBytes,
+      replyMemory: redis.memory.replies,
       traced: tracing !== undefined,
       passwords: access.passwords,
       listenPort: listenPorts.httpPort,

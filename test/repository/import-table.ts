@@ -243,6 +243,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
 
   // Admission, fairness, timeouts and time slices.
   'node/src/flow': [
+    'type node/src/events/',
     'node/src/kv/wrappers/',
     'type node/src/memory/',
     'type node/src/paxos/ballot.ts',

@@ -16,7 +16,7 @@ import {
 } from '../../node/src/http/transport/listener.ts';
 import { PAGE_KEYS_MAX } from '../../node/src/http/keys/listing.ts';
 import { UNANSWERED_MAX, WAITING_MAX } from '../../node/src/http/transport/request-scheduler.ts';
-import { UNREAD_BYTES_MAX, UNREAD_MS_MAX } from '../../node/src/http/transport/response-memory.ts';
+import { UNREAD_MS_MAX } from '../../node/src/http/transport/response-memory.ts';
 import * as data from '../../node/src/kv/limits.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../node/src/pubsub/limits.ts';
 import { STALL_MS_MAX } from '../../node/src/flow/limits.ts';
@@ -38,7 +38,6 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     count(data.COMMAND_KEYS_MAX),
     count(data.TRANSACTION_COMMANDS_MAX),
     'the memory budget of a [script](scripts.md#the-budget)',
-    bytes(data.KEYS_BYTES_MAX),
     count(data.SCAN_KEYS_MAX),
     bytes(data.LIST_BYTES_MAX),
     bytes(data.PATTERN_BYTES_MAX),
@@ -67,7 +66,7 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
     bytes(BODIES_BYTES_MAX),
     bytes(BODIES_BYTES_MAX),
     bytes(CALLS_WAITING_BYTES_MAX),
-    bytes(UNREAD_BYTES_MAX),
+    "the clients' share of the memory, with the Redis ports",
     time(UNREAD_MS_MAX),
     count(UNANSWERED_MAX),
     count(WAITING_MAX),

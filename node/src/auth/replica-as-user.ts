@@ -48,9 +48,10 @@ export class ReplicaAsUser implements RequestTarget {
     );
   }
 
-  readStale(code: number, args: readonly string[]): Outcome {
+  readStale(code: number, args: readonly string[], sink?: ReplySink, token?: number): Outcome {
     const sent = this.#withLogin(code, args);
-    return this.#judge(code, args, this.#replica.readStale(sent.code, sent.args));
+    const judge = (outcome: Outcome): Outcome => this.#judge(code, args, outcome);
+    return judge(this.#replica.readStale(sent.code, sent.args, sink && new JudgedSink(sink, judge), token));
   }
 
   #withLogin(code: number, args: readonly string[]): QueuedCommand {

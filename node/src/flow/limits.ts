@@ -65,3 +65,19 @@ export const CLIENT_SLICE_MS = 8;
 /** When that time is used up, a server or a connection still gets this much, so that none starves. */
 export const SERVER_SLICE_MS_MIN = 2;
 export const CONNECTION_SLICE_MS_MIN = 0.2;
+
+/**
+ * How long the replica waits for clients to read when their memory is used up, before it disconnects the
+ * slowest. It is shorter than the time after which a request fails for lack of progress.
+ */
+export const EXHAUSTED_WAIT_MS = 1_000;
+
+/** How long a read waits instead, as long as the clients that hold the memory keep reading. */
+export const READERS_WAIT_MS = 10_000;
+
+/** After such a wait has failed, later ones end after `IMPATIENT_WAIT_MS` for this long. */
+export const IMPATIENT_MS = 5_000;
+export const IMPATIENT_WAIT_MS = 20;
+
+/** This many reads in steps may run even while memory is scarce, so that none waits for ever. */
+export const STREAMS_MIN = 2;

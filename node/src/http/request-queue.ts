@@ -17,8 +17,13 @@ import {
   type ReplySink,
   type Staleness,
 } from '../replica/replica-api.ts';
+import type { PausedRead } from '../kv/execution/paused-command.ts';
+import type { ResponseMemory } from './transport/response-memory.ts';
 
 export type Answered = (outcome: Outcome) => void;
+
+/** Receives a read that runs in steps. The outcome that follows is then empty, unless it is an error. */
+export type TakeSteps = (read: PausedRead) => void;
 
 /** With this many waiting calls, or this many bytes in them, further requests stay in their sockets. */
 const CALLS_WAITING_MAX = 1024;
@@ -39,6 +44,7 @@ interface Call {
   readonly code: number;
   readonly args: readonly string[];
   readonly answered: Answered;
+  readonly takeSteps?: TakeSteps | undefined;
   /** The `performance.now` time at which the request had been read. */
   readonly arrivedMs: number;
   /** The earlier time since which it may have waited unread. */
@@ -67,8 +73,10 @@ export class RequestQueue implements ReplySink, InputGate {
   #origin: RequestOrigin | undefined;
 
   readonly #observer: Observer | undefined;
+  readonly #responses: ResponseMemory | undefined;
 
-  constructor(replica: ReplicaApi, observer: Observer | undefined) {
+  constructor(replica: ReplicaApi, observer: Observer | undefined, responses?: ResponseMemory) {
+    this.#responses = responses;
     this.#replica = replica;
     this.#observer = observer;
   }
@@ -90,6 +98,12 @@ export class RequestQueue implements ReplySink, InputGate {
 
   readonly sinceMs = (token: number): number => this.#callOf(token).sinceMs;
 
+  readonly takeSteps = (token: number, read: PausedRead): boolean =>
+    offer(read, this.#callOf(token).takeSteps);
+
+  readonly lacksRoom = (token: number): boolean =>
+    this.#responses?.lacksRoom(this.#callOf(token).write) === true;
+
   readonly originMs = (token: number): number => {
     const call = this.#inFlight.get(token);
     return call?.origin?.arrivedMs ?? call?.arrivedMs ?? 0;
@@ -104,8 +118,8 @@ export class RequestQueue implements ReplySink, InputGate {
   }
 
   /** A linearizable read. */
-  read(login: Login, code: number, args: readonly string[], answered: Answered): void {
-    this.#submit(this.#newCall({ login, write: false, code, args, answered }));
+  read(login: Login, code: number, args: readonly string[], answered: Answered, takeSteps?: TakeSteps): void {
+    this.#submit(this.#newCall({ login, write: false, code, args, answered, takeSteps }));
   }
 
   /**
@@ -116,16 +130,28 @@ export class RequestQueue implements ReplySink, InputGate {
     code: number,
     args: readonly string[],
     answered: (outcome: Outcome, age: Staleness) => void,
+    takeSteps?: TakeSteps,
   ): void {
     const answer = (outcome: Outcome): void => answered(outcome, this.#replica.staleness);
     const call = this.#newCall({ login, write: false, code, args, answered: answer });
-    this.#answer(call, new ReplicaAsUser(this.#replica, login).readStale(code, args));
+    const sink: ReplySink = {
+      settle: (_token, outcome) => answer(outcome),
+      takeSteps: (_token, read) => offer(read, takeSteps),
+    };
+    this.#answer(call, new ReplicaAsUser(this.#replica, login).readStale(code, args, sink));
   }
 
-  #newCall({ login, write, code, args, answered }: Omit<Call, 'arrivedMs' | 'sinceMs' | 'origin'>): Call {
+  #newCall({
+    login,
+    write,
+    code,
+    args,
+    answered,
+    takeSteps,
+  }: Omit<Call, 'arrivedMs' | 'sinceMs' | 'origin'>): Call {
     const arrivedMs = performance.now();
     const sinceMs = this.#waitingSinceMs(arrivedMs);
-    return { login, write, code, args, answered, arrivedMs, sinceMs, origin: this.#origin };
+    return { login, write, code, args, answered, takeSteps, arrivedMs, sinceMs, origin: this.#origin };
   }
 
   #callOf(token: number): Call {
@@ -194,6 +220,11 @@ export class RequestQueue implements ReplySink, InputGate {
     });
     call.answered(outcome);
   }
+}
+
+function offer(read: PausedRead, takeSteps: TakeSteps | undefined): boolean {
+  takeSteps?.(read);
+  return takeSteps !== undefined;
 }
 
 /** `BodyReader` bounds the memory of longer values, which must not cause other calls to be refused. */

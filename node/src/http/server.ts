@@ -23,6 +23,8 @@ import { WATCH_PATH, WatchRoute } from './watch/watch-route.ts';
 import { addSessionRoutes } from './keys/session-routes.ts';
 import { addStatusRoute } from './status-route.ts';
 import { addTxnRoute } from './keys/txn-route.ts';
+import type { ReplyMemory } from '../flow/reply-memory.ts';
+import { ResponseMemory } from './transport/response-memory.ts';
 
 export interface HttpApiServerOptions {
   readonly replica: ReplicaApi;
@@ -44,6 +46,8 @@ export interface HttpApiServerOptions {
   readonly limiter?: ConnectionLimiter;
   /** The memory that the replica has for its clients. It bounds the bodies of requests. */
   readonly memoryBytes?: number;
+  /** Shared with the Redis ports. By default this port has its own. */
+  readonly replyMemory?: ReplyMemory;
   /** Whether the origin of each request is recorded for tracing. */
   readonly traced?: boolean;
 }
@@ -62,7 +66,8 @@ export class HttpApiServer {
   constructor(options: HttpApiServerOptions) {
     this.#options = options;
     const { passwords, tls, observer } = options;
-    const calls = new RequestQueue(options.replica, options.observer);
+    const responses = new ResponseMemory(observer, options.replyMemory);
+    const calls = new RequestQueue(options.replica, observer, responses);
     const origins = options.traced === true ? new TraceContexts(calls) : undefined;
     const valueBytesMax = (): number => requestLimitsOf(options.replica).argumentBytes.max;
     const limits = { valueBytesMax, memoryBytes: options.memoryBytes };
@@ -70,7 +75,7 @@ export class HttpApiServer {
       origins === undefined
         ? new BodyReader(observer, limits)
         : new TracedBodyReader(observer, limits, origins);
-    const kv = new KvRoutes(calls, bodies);
+    const kv = new KvRoutes(calls, responses, bodies);
     this.#watch = new WatchRoute(options.hub, calls, options.replica, passwords);
     this.#listener = new HttpListener(
       application((routes) => {
@@ -97,6 +102,7 @@ export class HttpApiServer {
         limiter: options.limiter,
         upgradePath: WATCH_PATH,
         gate: calls,
+        responses,
         server: 'http',
         observer,
       },

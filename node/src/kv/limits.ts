@@ -153,8 +153,5 @@ export const SCAN_KEYS_MAX = 10_000;
 /** `KEYS` yields after visiting this many keys, and then continues with the same point-in-time state. */
 export const KEYS_SLICE = 4096;
 
-/** The maximum size of the names in a `KEYS` reply. Above it, `KEYS` returns `ERR` and suggests `SCAN`. */
-export const KEYS_BYTES_MAX = 64 * 1024 * 1024;
-
 /** The work of copying the longest possible string. */
 export const COPY_WORK_MAX = STRING_BYTES_MAX / COPIED_BYTES;

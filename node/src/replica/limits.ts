@@ -45,13 +45,6 @@ export const APPLY_MS_MAX = 4;
 /** Applying reads the clock only once per this much work. */
 export const UNTIMED_WORK_MAX = 32;
 
-/**
- * The number of turns to skip after each step of a long read (`KEYS`). A step takes one or two milliseconds,
- * and other commands need several turns, so a step in every turn would make them ten times slower. Empty
- * turns cost nothing, so long reads on an idle replica are not delayed.
- */
-export const REST_TURNS = 3;
-
 /** The limit on forwarded bundles that wait for a slot. Further ones are dropped, and their senders retry. */
 export const FORWARDED_WAITING_BYTES_MAX = 64 * 1024 * 1024;
 

@@ -76,18 +76,11 @@ export const READING_PAUSE_MS = 100;
 /** A client that reads nothing for this long is disconnected if its replies are at a limit. */
 export const UNREAD_MS_MAX = 30_000;
 
-/**
- * How long the replica waits for clients to read when their memory is used up, before it disconnects the
- * slowest. It is shorter than the time after which a request fails for lack of progress.
- */
-export const EXHAUSTED_WAIT_MS = 1_000;
+/** An unfinished request or transaction with more bytes may have to wait for memory. */
+export const GROWING_BYTES_MIN = 64 * KIB;
 
-/** After such a wait has failed, later ones end after `IMPATIENT_WAIT_MS` for this long. */
-export const IMPATIENT_MS = 5_000;
-export const IMPATIENT_WAIT_MS = 20;
-
-/** This many reads in steps may run even while memory is scarce, so that none waits for ever. */
-export const STREAMS_MIN = 2;
+/** While such requests wait, the one ahead of them must grow by `GROWING_BYTES_MIN` in this time. */
+export const GROWTH_INTERVAL_MS = 1_000;
 
 /** A request with more bytes is large: only `LARGE_REQUESTS_MAX` of these arrive or execute at a time. */
 export const LARGE_REQUEST_BYTES = MIB;

@@ -12,6 +12,7 @@ import { methodNotAllowed, sendProblem } from '../../http/transport/problem.ts';
 import { ANONYMOUS, usersOf } from '../../kv/acl/users.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
+import { ResponseMemory } from '../../http/transport/response-memory.ts';
 
 export interface KeyAccessOptions {
   readonly replica: ReplicaApi;
@@ -45,7 +46,8 @@ export class KeyAccess {
     const { replica, passwords, secrets, observer } = options;
     this.#options = options;
     this.#guard = clientGuard(replica, { secrets: passwords ?? secrets, server: 'admin', observer });
-    this.#routes = new KvRoutes(new RequestQueue(replica, observer), new BodyReader(observer));
+    const responses = new ResponseMemory(observer);
+    this.#routes = new KvRoutes(new RequestQueue(replica, observer), responses, new BodyReader(observer));
   }
 
   get terms(): KeyTerms {

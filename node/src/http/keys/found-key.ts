@@ -7,7 +7,7 @@ import { notFound, type Problem } from '../transport/problem.ts';
  * The value, creation revision, modification revision, version, and expiry time or 0. For a collection, the
  * value is null and the type follows.
  */
-export type FoundKey = readonly [string | null, number, number, number, Integer, ValueType?];
+export type FoundKey<Value = string> = readonly [Value | null, number, number, number, Integer, ValueType?];
 
 const NAMES: Readonly<Record<ValueType, string>> = {
   string: 'a string',

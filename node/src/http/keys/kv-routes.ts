@@ -34,6 +34,10 @@ import {
   staleParameter,
   ttlParameter,
 } from '../transport/query.ts';
+import type { PausedRead } from '../../kv/execution/paused-command.ts';
+import type { Outcome } from '../../replica/replica-api.ts';
+import type { ResponseMemory } from '../transport/response-memory.ts';
+import { openStreamed, type StreamedValue } from './streamed-value.ts';
 
 /** A write of one key: a command that takes a condition, and how to respond when it succeeds. */
 interface Change {
@@ -56,10 +60,12 @@ const NO_CONTENT = Buffer.alloc(0);
 
 export class KvRoutes {
   readonly #calls: RequestQueue;
+  readonly #responses: ResponseMemory;
   readonly #bodies: BodyReader;
 
-  constructor(calls: RequestQueue, bodies: BodyReader) {
+  constructor(calls: RequestQueue, responses: ResponseMemory, bodies: BodyReader) {
     this.#calls = calls;
+    this.#responses = responses;
     this.#bodies = bodies;
   }
 
@@ -113,11 +119,24 @@ export class KvRoutes {
     }
     const stale = staleParameter(parameters);
     const preconditions = preconditionsOf(request);
-    read(this.#calls, stale, response, INTERNAL.get, [key], (outcome) => {
-      const reply = replyOf(outcome, response);
+    let paused: PausedRead | undefined;
+    const answered = (outcome: Outcome): void => {
+      const found = paused !== undefined && Array.isArray(outcome) ? openStreamed(paused) : outcome;
+      const reply = replyOf(found as Outcome, response);
       if (reply === undefined) return;
       if (reply === null) sendProblem(response, noSuchKey());
-      else answerFound(reply as unknown as FoundKey, preconditions, response);
+      else
+        answerFound(
+          reply as unknown as FoundKey<string | StreamedValue>,
+          preconditions,
+          response,
+          this.#responses,
+        );
+    };
+    read(this.#calls, stale, response, INTERNAL.get, [key], answered, (steps) => {
+      paused = steps;
+      if (response.destroyed) steps.close();
+      else response.once('close', () => steps.close());
     });
   }
 
@@ -198,7 +217,12 @@ function preconditionsOf(request: Request): Preconditions {
   return parsePreconditions(request.headers['if-match'], request.headers['if-none-match']);
 }
 
-function answerFound(found: FoundKey, preconditions: Preconditions, response: Response): void {
+function answerFound(
+  found: FoundKey<string | StreamedValue>,
+  preconditions: Preconditions,
+  response: Response,
+  responses: ResponseMemory,
+): void {
   const [value, , revision, , expiresAtMs, type] = found;
   if (value === null) {
     sendProblem(response, wrongType(type));
@@ -222,7 +246,9 @@ function answerFound(found: FoundKey, preconditions: Preconditions, response: Re
     'Content-Length': value.length,
     'X-Content-Type-Options': 'nosniff',
   });
-  response.end(value, 'latin1');
+  if (typeof value === 'string') response.end(value, 'latin1');
+  else if (response.req.method === 'HEAD') response.end();
+  else responses.stream(response, value.next);
 }
 
 function answerChanged(response: Response, status: number, revision: number): void {

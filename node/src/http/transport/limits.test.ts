@@ -8,7 +8,7 @@ import { BODY_BYTES_MAX } from './body.ts';
 import { KEY_BYTES_MAX } from '../keys/key.ts';
 import { httpServerFor, listeningDuring, runHttpServer } from '../testing/running-server.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
-import { UNREAD_BYTES_MAX } from './response-memory.ts';
+import { ReplyMemory } from '../../flow/reply-memory.ts';
 
 /** Sends raw bytes and collects what comes back until the server closes. */
 async function exchange(port: number, request: string): Promise<string> {
@@ -137,11 +137,14 @@ test('while too many responses are unread, requests get 503, but an EventSource 
   const clients: Socket[] = [];
   // Destroy the clients before the port closes, or closing would wait for them.
   t.after(() => clients.forEach((socket) => socket.destroy()));
-  const { port, url } = await runHttpServer(t);
-  await fetch(url('/v1/kv/k'), { method: 'PUT', body: Buffer.alloc(BODY_BYTES_MAX, 'v') });
-  while (clients.length < UNREAD_BYTES_MAX / BODY_BYTES_MAX + 4) {
+  const replyMemory = new ReplyMemory(1024 * 1024, { bytes: 0 }, () => undefined);
+  const port = await listeningDuring(t, httpServerFor(new StoreReplica('later'), { replyMemory }));
+  const url = (path: string): string => `http://127.0.0.1:${port}${path}`;
+  await fetch(url('/v1/kv/k'), { method: 'PUT', body: Buffer.alloc(8 * 1024 * 1024, 'v') });
+  // This route does not stream its response.
+  while (clients.length < 3) {
     const socket = connect(port, '127.0.0.1');
-    socket.write('GET /v1/kv/k HTTP/1.1\r\nHost: x\r\n\r\n');
+    socket.write('GET /store/get/k HTTP/1.1\r\nHost: x\r\n\r\n');
     clients.push(socket);
   }
   const statusOf = async (path: string): Promise<number> => {

@@ -80,6 +80,8 @@ export interface ListenerOptions {
   /** The request targets that are handled with priority. */
   readonly first?: ReadonlySet<string>;
   readonly gate?: InputGate;
+  /** By default the port has a limit of its own. */
+  readonly responses?: ResponseMemory;
   readonly headersTimeoutMs?: number;
 }
 
@@ -108,7 +110,7 @@ export class HttpListener {
       options.gate,
     );
     this.#server = makeServer(options);
-    this.#unread = new ResponseMemory(observer);
+    this.#unread = options.responses ?? new ResponseMemory(observer);
     this.#server.on('connection', (socket) => {
       observer?.({ kind: 'clientOpened', door: server });
       socket.once('close', () => observer?.({ kind: 'clientClosed', door: server }));

@@ -1,65 +1,143 @@
 /**
- * Limits the memory of responses that clients have not read yet. A client may request megabytes and read
- * nothing, and ten thousand such clients would exhaust the memory. Over the limit, requests are refused until
- * clients have read some of their responses.
+ * Accounts for the responses that clients have not read yet. A client may request megabytes and read nothing,
+ * and ten thousand such clients would exhaust the memory. The HTTP port shares one limit with the Redis ports
+ * (see `ReplyMemory`). If responses exceed it nevertheless, requests are refused.
  */
 import type { ServerResponse } from 'node:http';
-import type { Observer } from '../../events/replica-events.ts';
+import type { CutReason, Observer } from '../../events/replica-events.ts';
+import { type ReplyHolder, ReplyMemory } from '../../flow/reply-memory.ts';
 import { busy, sendProblem } from './problem.ts';
 
-/**
- * The limit for unread response bytes on all connections of a port. Beyond it, requests get 503 `not-done`.
- */
-export const UNREAD_BYTES_MAX = 256 * 1024 * 1024;
+/** The limit of a port that shares none. */
+const UNREAD_BYTES_DEFAULT = 256 * 1024 * 1024;
 
-/** How long a client may take to read one response before it is disconnected: a 4 MiB page at 70 KiB/s. */
+/**
+ * How long a client may take to read one response, or one piece of a streamed one, before it is disconnected:
+ * a 4 MiB page at 70 KiB/s.
+ */
 export const UNREAD_MS_MAX = 60_000;
 
 /** A response with no more unsent bytes than this is not tracked. */
-const SMALL_BYTES = 64 * 1024;
+const SMALL_BYTES = 4096;
+
+/** A streamed response yields to other clients after this many bytes. */
+const TURN_BYTES_MAX = 256 * 1024;
+
+/** Returns the next piece of a body, or undefined after the last. An error ends the connection. */
+export type NextPiece = () => string | undefined | { readonly message: string };
 
 export class ResponseMemory {
+  readonly #memory: ReplyMemory;
   readonly #observer: Observer | undefined;
-  #bytes = 0;
+  /** Stands for all responses that have not been made yet. It holds nothing, so it is never cut. */
+  readonly #coming: ReplyHolder = {
+    memoryBytes: 0,
+    readAtMs: 0,
+    resume: () => undefined,
+    cut: () => undefined,
+  };
 
-  constructor(observer: Observer | undefined) {
+  constructor(
+    observer: Observer | undefined,
+    memory = new ReplyMemory(UNREAD_BYTES_DEFAULT, { bytes: 0 }, () => undefined),
+  ) {
     this.#observer = observer;
+    this.#memory = memory;
+    memory.add(this.#coming);
   }
 
-  get bytes(): number {
-    return this.#bytes;
+  /** See `ReplySink.lacksRoom`. */
+  lacksRoom(isInLog: boolean): boolean {
+    return this.#memory.mustWait(this.#coming, isInLog);
   }
 
   /**
    * Returns true if the request may be handled, and then tracks its unread response. Otherwise refuses it.
    */
   admit(response: ServerResponse): boolean {
-    if (this.#bytes > UNREAD_BYTES_MAX) {
+    if (this.#memory.isOverLimit) {
       this.#observer?.({ kind: 'refusedForLimit', limit: 'unread-answers' });
-      sendProblem(
-        response,
-        busy(
-          `clients have not read ${UNREAD_BYTES_MAX} bytes of responses, which is the limit of this replica`,
-        ),
-      );
+      sendProblem(response, busy('the responses that clients have not read fill the memory of this replica'));
       return false;
     }
-    response.once('prefinish', () => this.#ended(response));
+    response.once('prefinish', () => {
+      if (response.writableLength > SMALL_BYTES && !response.destroyed) this.#hold(response).awaitReading();
+    });
     return true;
   }
 
-  /** Called when the whole response has been handed to the connection. */
-  #ended(response: ServerResponse): void {
-    const bytes = response.writableLength;
-    if (bytes <= SMALL_BYTES || response.destroyed) return;
-    this.#bytes += bytes;
-    const timer = setTimeout(() => {
-      this.#observer?.({ kind: 'clientCut', reason: 'unread-answers' });
-      response.destroy();
-    }, UNREAD_MS_MAX);
-    response.once('close', () => {
-      clearTimeout(timer);
-      this.#bytes -= bytes;
-    });
+  /** Sends the body as fast as the client reads it, and ends the response. Each character is one byte. */
+  stream(response: ServerResponse, next: NextPiece): void {
+    if (response.destroyed) return;
+    const unread = this.#hold(response);
+    const send = (): void => {
+      if (response.destroyed) return;
+      for (let bytes = 0; bytes < TURN_BYTES_MAX;) {
+        const piece = next();
+        if (typeof piece === 'object') return unread.cut('unread-answers', piece.message);
+        if (piece === undefined) {
+          unread.release();
+          return void response.end();
+        }
+        bytes += piece.length;
+        if (response.write(piece, 'latin1')) continue;
+        response.once('drain', () => setImmediate(send));
+        return unread.awaitReading();
+      }
+      setImmediate(send);
+    };
+    unread.resume = () => {
+      if (this.#memory.beginStream(unread)) send();
+    };
+    unread.resume();
+  }
+
+  #hold(response: ServerResponse): UnreadResponse {
+    return new UnreadResponse(response, this.#memory, this.#observer);
+  }
+}
+
+class UnreadResponse implements ReplyHolder {
+  memoryBytes = 0;
+  readAtMs = 0;
+  resume = (): void => undefined;
+  readonly #response: ServerResponse;
+  readonly #memory: ReplyMemory;
+  readonly #observer: Observer | undefined;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(response: ServerResponse, memory: ReplyMemory, observer: Observer | undefined) {
+    this.#response = response;
+    this.#memory = memory;
+    this.#observer = observer;
+    memory.add(this);
+    response.once('close', () => this.release());
+  }
+
+  /** Counts what has not been sent, and gives the client time to read it. */
+  awaitReading(): void {
+    this.readAtMs = performance.now();
+    if (this.#timer === undefined)
+      this.#timer = setTimeout(
+        () => this.cut('unread-answers', `it has not read its response within ${UNREAD_MS_MAX} ms`),
+        UNREAD_MS_MAX,
+      );
+    else this.#timer.refresh();
+    const change = this.#response.writableLength - this.memoryBytes;
+    this.memoryBytes += change;
+    this.#memory.changed(change);
+  }
+
+  cut(reason: CutReason, why: string): void {
+    const text = `closed the connection of HTTP client ${this.#response.socket?.remoteAddress}: ${why}`;
+    this.#observer?.({ kind: 'notice', name: 'closing-client', text });
+    this.#observer?.({ kind: 'clientCut', reason });
+    this.release();
+    this.#response.destroy();
+  }
+
+  release(): void {
+    clearTimeout(this.#timer);
+    this.#memory.remove(this);
   }
 }

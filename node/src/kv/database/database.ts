@@ -1,7 +1,13 @@
 /** Implements `Keyspace` for one database: it hides expired keys, and charges the work of each operation. */
 import { isPast, type KeyRecord } from '../heap/key-record.ts';
 import type { ValueType } from '../heap/value-type.ts';
-import type { AtomicUnitLimits, CollectionStorage, KeysReader, Keyspace } from '../keyspace/keyspace.ts';
+import type {
+  AtomicUnitLimits,
+  CollectionStorage,
+  KeysReader,
+  Keyspace,
+  PinnedStrings,
+} from '../keyspace/keyspace.ts';
 import { COPIED_BYTES } from '../limits.ts';
 import { REFUSED_TYPE } from '../refused-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -17,6 +23,7 @@ import { StoredCollections } from './stored-collections.ts';
 import { LongStringRecord } from './strings/long-string-record.ts';
 import { StoredStrings } from './strings/stored-strings.ts';
 import { storedValueOf } from './strings/string-pieces.ts';
+import { NO_STRING, pinStrings } from './strings/pinned-strings.ts';
 
 /** The work of a flush does not depend on the number of keys. */
 const FLUSH_WORK = 20;
@@ -98,6 +105,14 @@ export class Database implements Keyspace {
     return this.find(key) ?? null;
   }
 
+  pinStrings(keys: readonly string[]): PinnedStrings {
+    const ids = Int32Array.from(keys, (key) => {
+      const record = this.find(key);
+      return record?.type === 'string' ? record.id : NO_STRING;
+    });
+    return pinStrings(this.#storage.records, ids);
+  }
+
   get size(): number {
     return this.#storage.records.size;
   }
@@ -118,12 +133,17 @@ export class Database implements Keyspace {
   openKeys(key: string): KeysReader {
     const { records } = this.#storage;
     const reader = records.byKey.open(key);
+    const { pageHistory } = this.#storage.records;
+    pageHistory.keyReaders += 1;
     return {
       next: () => {
         const id = reader.next();
         return id === undefined ? undefined : records.read(id);
       },
-      close: () => reader.close(),
+      close: () => {
+        pageHistory.keyReaders -= 1;
+        reader.close();
+      },
     };
   }
 

@@ -163,10 +163,11 @@ export class RecordWriter {
     const storage = this.#storage;
     this.#state.waits.noteClear();
     const revision = this.#state.takeRevision();
-    const { stringVersions } = storage.records;
+    const { stringVersions, pageHistory, contentBytes } = storage.records;
     storage.afterCommit(() => {
       storage.deletions.addAll(revision);
       stringVersions.close();
+      pageHistory.retire(contentBytes);
     });
     storage.replaceRecords();
     this.#changes.sink?.cleared(revision);
@@ -179,6 +180,7 @@ export class RecordWriter {
     this.#keepForUndo(record, change);
     for (let index = 0; index < openViews.length; index += 1)
       (openViews[index] as StoreView).keep(records, id);
+    records.pageHistory.keepIfPinned(id);
     records.heap.touch(id, this.#state.takeRevision());
   }
 

@@ -18,6 +18,7 @@ import type { StoredType, ValueType } from '../heap/value-type.ts';
 import { LongStringRecord } from './strings/long-string-record.ts';
 import { type PiecesPlace, StringPieces } from './strings/string-pieces.ts';
 import { StringVersions } from './strings/string-versions.ts';
+import { RECORD_BYTES } from '../limits.ts';
 
 /** Each change frees this many ids that were kept for closed readers, which takes a few microseconds. */
 const RECLAIMED_PER_CHANGE = 4;
@@ -235,7 +236,10 @@ export class Records {
   remove(id: number, key: string): void {
     this.#openId = NONE;
     this.#count(this.heap.typeOf(id), -1);
-    this.#contentBytes -= key.length + this.heap.valueBytesOf(id);
+    const bytes = key.length + this.heap.valueBytesOf(id);
+    this.#contentBytes -= bytes;
+    this.pageHistory.keepIfPinned(id);
+    this.pageHistory.noteDeleted(bytes + RECORD_BYTES);
     this.#index.remove(id, this.heap.hashOf(id));
     if (this.heap.expiresAtMsOf(id) !== 0) this.#expiring -= 1;
     this.#expiry.remove(id);

@@ -9,6 +9,7 @@ import { VIEWS_OPEN_MAX } from '../limits.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import { Store } from '../store.ts';
 import type { StoreView } from './store-view.ts';
+import { PausedRead } from '../execution/paused-command.ts';
 
 function perform(store: Store, step: LogStep): void {
   if (step.kind === 'expire') store.expiry.expireDue(step.stampMs, step.keysMax);
@@ -108,12 +109,11 @@ test('KEYS closes its reader, whether it is answered, refused or given up', () =
     return { next: () => reader.next(), close };
   };
   const { code } = queued(['KEYS', '*']);
-  const answered = store.executor.walk(code, ['*']);
-  while (answered.step() === undefined) assert.equal(open.size, 1);
-  assert.ok(store.executor.walk(code, ['x'.repeat(5_000)]).step() instanceof ErrorReply);
-  store.executor.execute(code, ['x'.repeat(5_000)], { nowMs: START_MS, random: 0 });
-  const givenUp = store.executor.walk(code, ['*']);
-  givenUp.step();
+  const context = { nowMs: START_MS, random: 0 };
+  assert.ok(Array.isArray(store.executor.execute(code, ['*'], context)));
+  assert.ok(store.executor.execute(code, ['x'.repeat(5_000)], context) instanceof ErrorReply);
+  const givenUp = store.executor.begin(code, ['*'], context);
+  assert.ok(givenUp instanceof PausedRead && open.size > 0);
   givenUp.close();
   assert.equal(open.size, 0);
 });

@@ -32,14 +32,6 @@ export interface Permissions {
   mayCall(target: Command, args: readonly string[]): boolean;
 }
 
-/** A long read that runs in steps. Changes to the store between steps do not affect its reply. */
-export interface Walk {
-  /** The reply, or undefined when there is more to do. */
-  step(): Reply | undefined;
-  /** Must be called if the read is abandoned before it has returned its reply. */
-  close(): void;
-}
-
 export interface Subcommand {
   /** Upper case. */
   readonly name: string;
@@ -82,7 +74,7 @@ export interface Command extends Subcommand {
   readonly returnsValues: boolean;
   readonly expectedWork: number | undefined;
   readonly mayTakeLong: boolean;
-  readonly walk: ((keyspace: Keyspace, args: readonly string[]) => Walk) | undefined;
+  readonly walk: ((keyspace: Keyspace, args: readonly string[]) => Reply | LongWork) | undefined;
   readonly waiting: PlanWait | undefined;
   readonly watching: ((args: readonly string[]) => WatchPlan | undefined) | undefined;
   readonly versionOfArguments: ((args: readonly string[]) => number) | undefined;

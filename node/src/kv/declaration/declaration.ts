@@ -23,7 +23,7 @@ import type { Keyspace } from '../keyspace/keyspace.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
 import { type Category, categoriesOfCommand, type CommandFlag, type CommandGroup } from './categories.ts';
 import { countKeys } from './command-keys.ts';
-import type { Command, Context, Subcommand, Walk, WatchPlan } from './command.ts';
+import type { Command, Context, Subcommand, WatchPlan } from './command.ts';
 import { type KeySpec, keyRangeOf } from './key-specs.ts';
 import type { Notification } from './notifications.ts';
 import { type ArgumentsOf, arityOf, splitSyntax } from './syntax.ts';
@@ -99,8 +99,8 @@ export interface Declaration<
   readonly expectedWork?: number;
   /** Keeps a slow read out of the log, where it would delay other clients. `walk` implies it. */
   readonly mayTakeLong?: true;
-  /** Starts a read that is executed in steps. `run` executes the same read at once, within limits. */
-  readonly walk?: (keyspace: Keyspace, args: Args) => Walk;
+  /** Replaces `run` outside of transactions and scripts, for a read whose size is not known in advance. */
+  readonly walk?: (keyspace: Keyspace, args: Args) => Reply | LongWork;
   /** What a blocking write waits for when it finds nothing. `run` never blocks. */
   readonly waiting?: (args: Args) => WaitPlan | ErrorReply | undefined;
   /** What a blocking read waits for, or undefined if these arguments do not ask to block. */

@@ -1,16 +1,9 @@
 /** Executes commands: it checks them, gives each the scope that it has declared, and pauses long ones. */
-import assert from 'node:assert/strict';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ErrorReply, Reply } from '../../redis/reply.ts';
 import type { Effects } from '../database/changes/effects.ts';
 import type { DatabaseStorage } from '../database/storage.ts';
-import {
-  argumentWork,
-  type Command,
-  type Context,
-  refuseArguments,
-  type Walk,
-} from '../declaration/command.ts';
+import { argumentWork, type Command, type Context, refuseArguments } from '../declaration/command.ts';
 import { STEP_COST } from '../limits.ts';
 import { OLDER_COSTS } from '../older-limits.ts';
 import { hasBudgets, HEAP_BYTES, refuseMemory } from '../work/budgets.ts';
@@ -92,13 +85,6 @@ export class Executor implements NestedExecutor {
     return this.begin(code, args, context) as Reply | PausedRead;
   }
 
-  /** Starts a read that is executed in steps. The command must declare a `walk`. */
-  walk(code: number, args: readonly string[]): Walk {
-    const { walk } = knownCommand(code);
-    assert(walk !== undefined, 'command-is-known: only some commands are executed in steps');
-    return walk(this.#store.keyspace, args);
-  }
-
   executeWithin(code: number, args: readonly string[], context: Context): Reply {
     const { state, work } = this.#store;
     const command = knownCommand(code);
@@ -122,7 +108,10 @@ export class Executor implements NestedExecutor {
     if (store.state.agreedVersion >= SINCE.chargedBytes && !isWrapper(command.code))
       store.work.charge(argumentWork(args));
     try {
-      let reply = command.execute(scope, args, context);
+      let reply =
+        mayPause && command.walk !== undefined
+          ? command.walk(store.keyspace, args)
+          : command.execute(scope, args, context);
       if (reply instanceof LongWork) {
         const refusal = this.#refuseMemory(reply);
         if (refusal === undefined && mayPause && this.#shouldPause(command, reply))

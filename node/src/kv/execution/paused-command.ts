@@ -1,5 +1,5 @@
 /** A long command between two of its steps: see `work/long-work.ts`. */
-import type { PageHistory } from '../collections/pages/page-history.ts';
+import type { MomentReader, PageHistory } from '../collections/pages/page-history.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
 import { OLDER_COSTS, olderTooCostly } from '../older-limits.ts';
 import { hasBudgets } from '../work/budgets.ts';
@@ -12,7 +12,10 @@ const TOO_MANY_CHANGES = new ErrorReply(
 );
 
 /** The read sees the pages as they were when it began, whatever is written between its steps. */
-export class PausedRead {
+export class PausedRead implements MomentReader {
+  readonly moment: number;
+  /** Called if the read cannot continue because too much is kept for it. */
+  onLost: ((error: ErrorReply) => void) | undefined;
   readonly cost: number;
   /** See `LongWork`. */
   readonly heldBytes: number;
@@ -22,7 +25,6 @@ export class PausedRead {
   onError: ((error: unknown) => ErrorReply) | undefined;
   readonly #keyspace: Keyspace;
   readonly #history: PageHistory;
-  readonly #moment: number;
   #onClose: (() => void) | undefined;
 
   constructor(
@@ -38,13 +40,14 @@ export class PausedRead {
     this.#onClose = onClose;
     this.#keyspace = keyspace;
     this.#history = history;
-    this.#moment = history.open(revision);
+    this.moment = history.open(revision);
+    history.addReader(this);
   }
 
   /** Runs `work` on the data of the read's moment. After an error, the read cannot continue. */
   resume<Result>(work: () => Result): Result | ErrorReply {
-    if (!this.#history.isOpen(this.#moment)) return TOO_MANY_CHANGES;
-    return this.#history.at(this.#moment, () => {
+    if (this.#onClose === undefined) return TOO_MANY_CHANGES;
+    return this.#history.at(this.moment, () => {
       try {
         return work();
       } catch (error) {
@@ -65,10 +68,15 @@ export class PausedRead {
     return reply;
   }
 
+  lose(): void {
+    this.close();
+    this.onLost?.(TOO_MANY_CHANGES);
+  }
+
   /** Must be called when the read has ended or is abandoned. */
   close(): void {
     if (this.#onClose === undefined) return;
-    this.#history.close(this.#moment);
+    this.#history.removeReader(this);
     this.#onClose();
     this.#onClose = undefined;
   }

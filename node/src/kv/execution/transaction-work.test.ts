@@ -10,6 +10,7 @@ import { ErrorReply, OK } from '../../redis/reply.ts';
 import type { Reply } from '../../redis/reply.ts';
 import { Store } from '../store.ts';
 import { encodeTransaction } from '../wrappers/multi-exec.ts';
+import { PausedRead } from './paused-command.ts';
 
 const CONTEXT = { nowMs: 1_000, random: 0.5 };
 const LONG = 'x'.repeat(4 * 1024 * 1024);
@@ -100,8 +101,7 @@ test('a command that matches keys with a pattern for too long is refused', () =>
       words[0],
     );
   }
-  const walk = store.executor.walk(queued(['KEYS', '*']).code, [SLOW_PATTERN]);
-  assert.ok(walk.step() instanceof ErrorReply);
+  assert.ok(run(store, 'KEYS', SLOW_PATTERN) instanceof ErrorReply);
 });
 
 /** Goes back at each `a` but finds its end: half a million steps for each of these keys. */
@@ -111,11 +111,12 @@ const PATIENT_KEYS = Array.from({ length: 20 }, (_, index) => `${'a'.repeat(2_00
 test('KEYS lets others run after some steps, and finds all the same', () => {
   const store = storeOfVersion3();
   for (const name of PATIENT_KEYS) run(store, 'SET', name, '1');
-  const walk = store.executor.walk(queued(['KEYS', '*']).code, [PATIENT_PATTERN]);
-  let reply = walk.step();
+  const read = store.executor.begin(queued(['KEYS', '*']).code, [PATIENT_PATTERN], { nowMs: 0, random: 0 });
+  assert.ok(read instanceof PausedRead);
   let turns = 1;
-  for (; reply === undefined; turns += 1) reply = walk.step();
-  assert.deepEqual(reply, PATIENT_KEYS);
+  while (read.steps.next().done !== true) turns += 1;
+  read.close();
+  assert.deepEqual(run(store, 'KEYS', PATIENT_PATTERN), PATIENT_KEYS);
   assert.ok(turns > 10, `${turns} turns`);
 });
 

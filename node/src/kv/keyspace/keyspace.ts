@@ -35,6 +35,8 @@ export interface Keyspace {
   tryGetString(key: string): string | null | undefined;
   /** Like `getString`, but returns the record of a string in pieces or a collection without reading it. */
   peekString(key: string): string | null | KeyRecord;
+  /** Keeps the strings of these keys as they are now, for the steps of the current command. */
+  pinStrings(keys: readonly string[]): PinnedStrings;
 
   // Iteration. These members include expired keys that have not been deleted yet: callers skip them.
 
@@ -69,6 +71,19 @@ export interface Keyspace {
   clear(): void;
 }
 
+/** A long string that is read in ranges. */
+export interface StringSource {
+  readonly length: number;
+  readonly read: (start: number, end: number) => string;
+}
+
+export interface PinnedStrings {
+  /** Returns the string of the key at this position, or null if it has none. */
+  at(index: number): string | StringSource | null;
+  /** Must be called once, when the read ends. */
+  release(): void;
+}
+
 /** Bytes that overwrite a part of a string. */
 export interface StringPatch {
   readonly offset: number;
@@ -99,7 +114,7 @@ export interface StringStorage {
   putParts(key: string, length: number, parts: Iterable<string>, expiresAtMs: number): void;
 }
 
-/** The caller must close it. */
+/** The caller must close it, once. */
 export interface KeysReader {
   next(): KeyRecord | undefined;
   close(): void;

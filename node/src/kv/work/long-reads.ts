@@ -86,11 +86,14 @@ export function answerEach<Item>(
   for (let bytes = 0; first.length < items.length; bytes += first.at(-1)?.length ?? 0) {
     if (bytes * COST.byte > STEP_COST) {
       // The texts so far are read again, so that a reply that waits for its turn holds no memory.
-      const cost = (text: string | null): number => COST.lookup + (text?.length ?? 0) * COST.byte;
-      const parts = inBatches(items.values().map(read), cost, PART_COST);
+      const parts = inBatches(items.values().map(read), lookupCost, PART_COST);
       return answerLazily(STEP_COST + items.length * COST.lookup, new LazyList(items.length, parts));
     }
     first.push(read(items[first.length] as Item));
   }
   return first;
+}
+
+function lookupCost(text: string | null): number {
+  return COST.lookup + (text?.length ?? 0) * COST.byte;
 }

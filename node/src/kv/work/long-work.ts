@@ -44,7 +44,7 @@ export interface Resources {
   /** An upper estimate of the size of the collection that the steps create. */
   readonly storedBytes?: number;
   /** Called when a read ends or is abandoned, which may be before its first step. */
-  readonly release?: (() => void) | undefined;
+  readonly release?: () => void;
 }
 
 export class LongWork {

@@ -157,6 +157,7 @@ export class Applier {
     this.abandonReplies();
     this.#applying = this.#batch = undefined;
     const previous = this.#store;
+    previous.storage.records.pageHistory.retire(previous.storage.records.contentBytes);
     this.#store = store;
     this.#applied = state.applied;
     this.#epoch = state.epoch;

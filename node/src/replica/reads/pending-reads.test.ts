@@ -3,13 +3,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Store } from '../../kv/store.ts';
 import { Failure, type ReplySink } from '../replica-api.ts';
-import { REST_TURNS } from '../limits.ts';
 import { PendingReads } from './pending-reads.ts';
 import { Outcomes } from '../testing/outcomes.ts';
 
 const GET = 1;
 const SET = 2;
-const KEYS = 40;
 const CONTEXT = { nowMs: 0, random: 0 };
 
 function storeWith(key: string, value: string): Store {
@@ -128,30 +126,15 @@ test('a read that needs only this replica any more is never late', () => {
     },
   };
   const store = storeWith('a', '1');
-  for (const token of [1, 2]) queue.add(KEYS, ['*'], sink, token, 0);
+  for (const token of [1, 2]) queue.add(GET, ['a'], sink, token, 0);
   queue.finishRound({ id: queue.startRound(0), index: 1 }, 0);
-  queue.run(1, store, CONTEXT);
+  queue.run(1, store, CONTEXT, store.work.total);
   queue.add(GET, ['a'], sink, 3, 0);
   queue.startRound(0);
   queue.expire(10);
   while (queue.run(1, store, CONTEXT));
   assert.deepEqual(reasons, ['answered', 'no quorum answered in time', 'answered']);
   assert.equal(queue.cost, 0);
-});
-
-test('long reads take a step in one of several turns, so that others are not slowed by each', () => {
-  const queue = new PendingReads(100);
-  const sink = new Outcomes();
-  const store = storeWith('a', '1');
-  for (const token of [1, 2, 3]) queue.add(KEYS, ['*'], sink, token, 0);
-  queue.startRound(0);
-  queue.finishRound({ id: 100, index: 1 }, 0);
-  const turns: number[] = [];
-  for (let turn = 1; queue.run(1, store, CONTEXT) || turn === 1; turn += 1) {
-    if (sink.take().length > 0) turns.push(turn);
-  }
-  turns.push(sink.take().length);
-  assert.deepEqual(turns, [1, 1 + 1 + REST_TURNS, 1]);
 });
 
 test('a read that has waited at its replica takes no others along when it is late', () => {

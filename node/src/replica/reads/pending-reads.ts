@@ -2,13 +2,12 @@
  * The linearizable reads of this replica's clients. Queued reads share one read round, in which the core
  * determines their read index. Once that slot is applied, they run against the local state.
  */
-import type { Context, Walk } from '../../kv/declaration/command.ts';
-import { commandByCode } from '../../kv/execution/registry.ts';
+import type { Context } from '../../kv/declaration/command.ts';
 import type { Store } from '../../kv/store.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import type { ReadReady } from '../../paxos/message.ts';
 import { CostModel, costOfBytes, type WorkListener } from '../../flow/cost-model.ts';
-import { READ_WORK_MAX, REST_TURNS } from '../limits.ts';
+import { READ_WORK_MAX } from '../limits.ts';
 import { ReadGuard } from './read-guard.ts';
 import { Failure, handOver, type Outcome, type ReplySink } from '../replica-api.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
@@ -44,11 +43,6 @@ export class PendingReads {
   #awaitingApply: ReadRound[] = [];
   /** Reads that may run now: every write acknowledged before they arrived has been applied here. */
   #runnable: Read[] = [];
-  /** Reads that take many turns. They run one at a time, and `#walk` is set once the first has begun. */
-  #longReads: Read[] = [];
-  #walk: Walk | undefined;
-  /** The number of turns to skip before the next step of a long read. */
-  #turnsToSkip = 0;
   /** Starts at a random value, so that a reply meant for an earlier process matches no round. */
   #nextId: number;
   #count = 0;
@@ -66,7 +60,7 @@ export class PendingReads {
     return this.#count;
   }
 
-  /** The expected cost of the unanswered reads, except for long reads, which have their own pace. */
+  /** The expected cost of the unanswered reads. */
   get cost(): number {
     return this.#cost;
   }
@@ -131,8 +125,7 @@ export class PendingReads {
       this.#runOne(read, store, context);
     }
     this.#runnable = this.#runnable.slice(next);
-    if (this.#longReads.length > 0) this.#stepLongRead(store);
-    return this.#runnable.length > 0 || this.#longReads.length > 0;
+    return this.#runnable.length > 0;
   }
 
   #release(applied: Slot, store: Store): void {
@@ -150,31 +143,10 @@ export class PendingReads {
   }
 
   #runOne(read: Read, store: Store, context: Context): void {
-    if (commandByCode(read.code)?.walk !== undefined) {
-      this.#cost -= read.cost;
-      this.#longReads.push({ ...read, cost: 0 });
-      return;
-    }
     const workBefore = store.work.total;
     const reply = this.#guard.begin(store, read.code, read.args, context);
     this.onExecuted?.(read.code, read.args, store.work.total - workBefore);
     this.#settle(read, reply instanceof PausedRead ? handOver(reply, read.sink, read.token) : reply);
-  }
-
-  /** Runs one step of the first long read. A long read begins only here, because its view costs memory. */
-  #stepLongRead(store: Store): void {
-    if (this.#turnsToSkip > 0) {
-      this.#turnsToSkip -= 1;
-      return;
-    }
-    this.#turnsToSkip = REST_TURNS;
-    const read = this.#longReads[0] as Read;
-    this.#walk ??= this.#guard.walk(store, read.code, read.args);
-    const reply = this.#walk.step();
-    if (reply === undefined) return;
-    this.#walk = undefined;
-    this.#longReads.shift();
-    this.#settle(read, reply);
   }
 
   /**
@@ -201,9 +173,6 @@ export class PendingReads {
   close(reason: string): void {
     this.#refuseWaiting(Number.POSITIVE_INFINITY, reason);
     this.#runnable = this.#refuseLate(this.#runnable, Number.POSITIVE_INFINITY, reason);
-    this.#walk?.close();
-    this.#walk = undefined;
-    this.#longReads = this.#refuseLate(this.#longReads, Number.POSITIVE_INFINITY, reason);
   }
 
   /** Refuses the reads that arrived by `beforeMs`, and returns the others. */

@@ -33,15 +33,9 @@ test('an exception in a step of a long read becomes its reply, and later reads s
   assert.equal(guard.begin(store, codeOf('LINDEX'), ['secret-key', '100'], CONTEXT), 'changed');
 });
 
-test('an exception in KEYS becomes its reply', (t) => {
-  const store = new Store();
-  t.mock.method(store.executor, 'walk', bug);
-  assert.ok(new ReadGuard(() => {}).walk(store, codeOf('KEYS'), ['*']).step() instanceof ErrorReply);
-});
-
 test('without a reporter the exception propagates', (t) => {
   const store = new Store();
-  t.mock.method(store.keyspace, 'tryGetString', bug);
+  t.mock.method(store.keyspace, 'peekString', bug);
   assert.throws(() => new ReadGuard().begin(store, codeOf('GET'), ['key'], CONTEXT), TypeError);
 });
 
@@ -54,7 +48,7 @@ test('an exception in a read-only script becomes its reply, and later scripts ru
   );
   const guard = new ReadGuard(() => {});
   const read = () => guard.begin(store, codeOf('EVALSHA_RO'), [sha as string, '0'], CONTEXT);
-  t.mock.method(store.keyspace, 'tryGetString', bug);
+  t.mock.method(store.keyspace, 'peekString', bug);
   assert.ok(read() instanceof ErrorReply);
   t.mock.restoreAll();
   store.executor.execute(codeOf('EVAL'), ["redis.call('SET', 'a', 'written')", '0'], CONTEXT);

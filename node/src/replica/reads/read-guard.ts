@@ -1,6 +1,6 @@
 /** Confines an exception in a read to that read. A read changes nothing, so the replica can continue. */
 import { commandLabel } from '../../kv/execution/command-label.ts';
-import type { Context, Walk } from '../../kv/declaration/command.ts';
+import type { Context } from '../../kv/declaration/command.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
 import { ErrorReply, type Reply } from '../../redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
@@ -31,22 +31,6 @@ export class ReadGuard {
     } catch (error) {
       return this.#fail(code, args, error);
     }
-  }
-
-  walk(store: Store, code: number, args: readonly string[]): Walk {
-    let walk: Walk | undefined;
-    return {
-      step: () => {
-        try {
-          walk ??= store.executor.walk(code, args);
-          return walk.step();
-        } catch (error) {
-          walk?.close();
-          return this.#fail(code, args, error);
-        }
-      },
-      close: () => walk?.close(),
-    };
   }
 
   #fail(code: number, args: readonly string[], error: unknown): ErrorReply {

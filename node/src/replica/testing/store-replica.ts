@@ -7,8 +7,18 @@ import { dataStatus } from '../health/data-status.ts';
 import { Store } from '../../kv/store.ts';
 import { BALLOT_NONE } from '../../paxos/ballot.ts';
 import { Broker } from '../../pubsub/broker.ts';
-import type { Outcome, PeerStatus, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from '../replica-api.ts';
+import {
+  handOver,
+  type Outcome,
+  type PeerStatus,
+  type ReplicaApi,
+  type ReplicaStatus,
+  type ReplySink,
+  type Staleness,
+} from '../replica-api.ts';
 import { Handovers } from '../blocking/handovers.ts';
+import { PausedRead } from '../../kv/execution/paused-command.ts';
+import { commandByCode } from '../../kv/execution/registry.ts';
 
 export const SELF = 0x3f9a00c1d2e4;
 export const OTHER = 0x0000000000aa;
@@ -73,9 +83,9 @@ export class StoreReplica implements ReplicaApi {
     this.broker.deliver(message);
   }
 
-  readStale(code: number, args: readonly string[]): Outcome {
+  readStale(code: number, args: readonly string[], sink?: ReplySink, token = 0): Outcome {
     this.staleReads += 1;
-    return this.#execute(code, args);
+    return this.#execute(code, args, sink, token);
   }
 
   /** The number of connections that are paused by backpressure. */
@@ -121,13 +131,18 @@ export class StoreReplica implements ReplicaApi {
   }
 
   #answer(code: number, args: readonly string[], sink: ReplySink, token: number): void {
-    const outcome = this.#execute(code, args);
+    const outcome = this.#execute(code, args, sink, token);
     if (this.#answersLater) setImmediate(() => sink.settle(token, outcome));
     else sink.settle(token, outcome);
     this.store.effects.release();
   }
 
-  #execute(code: number, args: readonly string[]): Outcome {
-    return this.failure ?? this.store.executor.execute(code, args, { nowMs: this.nowMs, random: 0 });
+  #execute(code: number, args: readonly string[], sink: ReplySink | undefined, token: number): Outcome {
+    if (this.failure !== undefined) return this.failure;
+    const { executor } = this.store;
+    const context = { nowMs: this.nowMs, random: 0 };
+    if (commandByCode(code)?.access !== 'read') return executor.execute(code, args, context);
+    const reply = executor.beginRead(code, args, context);
+    return reply instanceof PausedRead ? handOver(reply, sink, token) : reply;
   }
 }

@@ -11,10 +11,12 @@
  */
 import type { CutReason } from '../../events/replica-events.ts';
 import type { MemoryHolder } from './client-memory.ts';
+import type { GrowingHolder } from './growing-requests.ts';
 import type { FairQueue, Share } from '../../flow/fair-queue.ts';
 import { CONNECTION_SLICE_MS_MIN } from '../../flow/limits.ts';
 import { sliceEndMs } from '../../flow/time-slice.ts';
 import {
+  GROWING_BYTES_MIN,
   LARGE_REQUEST_BYTES,
   OUTSTANDING_BYTES_MAX,
   OUTSTANDING_REQUESTS_MAX,
@@ -31,7 +33,7 @@ export interface Throttled {
   cut(reason: CutReason, why: string): void;
 }
 
-export class Backpressure implements MemoryHolder {
+export class Backpressure implements MemoryHolder, GrowingHolder {
   memoryBytes = 0;
   readonly #connection: Throttled;
   readonly #server: ServerContext;
@@ -40,6 +42,11 @@ export class Backpressure implements MemoryHolder {
   /** True while a large request is arriving or in flight. */
   #hasLargeRequest = false;
   #awaitsMemory = false;
+  /** The size of the unfinished request and transaction, when input was last needed. */
+  #growingBytes = 0;
+  /** The memory of a large request that the replica holds, and the number of replies until its own. */
+  #inFlightBytes = 0;
+  #repliesUntilLarge = 0;
   #isYielding = false;
   /**
    * The deadline for local replies in this turn. It is 0 until the first local reply, so that most requests
@@ -88,14 +95,23 @@ export class Backpressure implements MemoryHolder {
     else writes.noteAnswered(this.#writeShare);
   }
 
-  /** Whether the rest of an incomplete request of this size may be read. */
-  mayArrive(requestBytes: number): boolean {
+  /**
+   * Whether the rest of an incomplete request of this size may be read. `growingBytes` is the memory that the
+   * request and the open transaction hold so far.
+   */
+  mayArrive(requestBytes: number, growingBytes: number): boolean {
+    this.#growingBytes = growingBytes;
     // The parser keeps nothing of a request that exceeds a limit.
-    if (requestBytes === 0) this.replied();
-    if (requestBytes <= LARGE_REQUEST_BYTES || this.#hasLargeRequest) return true;
-    this.#hasLargeRequest = this.#server.memory.beginLargeRequest(this, requestBytes);
-    this.#awaitsMemory = !this.#hasLargeRequest;
-    return this.#hasLargeRequest;
+    if (requestBytes === 0) this.#endLargeRequest();
+    const { memory } = this.#server;
+    if (requestBytes > LARGE_REQUEST_BYTES && !this.#hasLargeRequest) {
+      this.#hasLargeRequest = memory.beginLargeRequest(this, requestBytes);
+      this.#awaitsMemory = !this.#hasLargeRequest;
+      // It must not hold up those for which it waits.
+      if (this.#awaitsMemory) memory.growing.end(this);
+    }
+    if (growingBytes > GROWING_BYTES_MIN) this.#awaitsMemory ||= !memory.growing.mayGrow(this);
+    return !this.#awaitsMemory;
   }
 
   beginTaking(): void {
@@ -113,6 +129,11 @@ export class Backpressure implements MemoryHolder {
    * admitted sooner, it would only wait for the disk behind this one.
    */
   replied(): void {
+    if (this.#repliesUntilLarge > 0) this.#repliesUntilLarge -= 1;
+    this.#endLargeRequest();
+  }
+
+  #endLargeRequest(): void {
     if (!this.#hasLargeRequest) return;
     this.#hasLargeRequest = false;
     this.#server.memory.endLargeRequest(this);
@@ -120,24 +141,40 @@ export class Backpressure implements MemoryHolder {
 
   /** Records the connection's current memory usage. */
   account(bytes: number): void {
-    const change = bytes - this.memoryBytes;
+    const handedOverBytes = this.memoryBytes - this.#inFlightBytes - bytes;
+    if (handedOverBytes > LARGE_REQUEST_BYTES && this.#replies.unsettled > 0) {
+      this.#inFlightBytes += handedOverBytes;
+      this.#repliesUntilLarge = this.#replies.unsettled;
+    } else if (this.#repliesUntilLarge <= 0 || this.#replies.unsettled === 0) this.#inFlightBytes = 0;
+    const change = bytes + this.#inFlightBytes - this.memoryBytes;
     if (change === 0) return;
-    this.memoryBytes = bytes;
+    this.memoryBytes += change;
     this.#server.memory.changed(change);
+    if (change < 0 && !this.isInFlight && Math.min(bytes, this.#growingBytes) <= GROWING_BYTES_MIN)
+      this.#server.memory.growing.end(this);
+  }
+
+  get isInFlight(): boolean {
+    return this.#inFlightBytes > 0;
+  }
+
+  resume(): void {
+    this.#awaitsMemory = false;
+    setImmediate(() => this.#connection.work());
   }
 
   end(): void {
     this.#server.memory.remove(this);
+    this.#server.memory.growing.end(this);
   }
 
-  get awaitsLargeReply(): boolean {
-    return this.#replies.requestBytes > LARGE_REQUEST_BYTES;
+  get waitsForServer(): boolean {
+    return this.#awaitsMemory || this.#replies.requestBytes > LARGE_REQUEST_BYTES;
   }
 
   admitLargeRequest(): void {
-    this.#awaitsMemory = false;
     this.#hasLargeRequest = true;
-    setImmediate(() => this.#connection.work());
+    this.resume();
   }
 
   cut(reason: CutReason, why: string): void {

@@ -2,9 +2,9 @@
  * The memory that the clients of all Redis ports share.
  *
  * Requests and replies count against one limit, and the server waits rather than exceed it. `ReplyMemory`
- * delays replies. Only a few large requests arrive or execute at a time, while the others wait unread in the
- * kernel's buffers. If memory grows beyond the limit nevertheless, the server disconnects the client that
- * uses the most, as Redis does with `maxmemory-clients`.
+ * delays replies, and `GrowingRequests` delays input. Only a few large requests arrive or execute at a time,
+ * while the others wait unread in the kernel's buffers. If memory grows beyond the limit nevertheless, the
+ * server disconnects the client that uses the most, as Redis does with `maxmemory-clients`.
  *
  * One request, transaction or reply may be larger than the whole limit. The memory budget of a command pays
  * for it, so the connection that uses the most does not count against the others.
@@ -16,13 +16,14 @@ import {
   LARGE_REQUEST_MS_MAX,
   LARGE_REQUESTS_MAX,
 } from '../limits.ts';
-import { MemoryPool, type PoolMember } from './memory-pool.ts';
-import { ReplyMemory } from './reply-memory.ts';
+import { MemoryPool, type PoolMember } from '../../flow/memory-pool.ts';
+import { ReplyMemory } from '../../flow/reply-memory.ts';
+import { GrowingRequests } from './growing-requests.ts';
 
 /** The unfinished request and the queued transaction of a connection. */
 export interface MemoryHolder extends PoolMember {
-  /** True once its large request has arrived. The time until the reply is not the client's fault. */
-  readonly awaitsLargeReply: boolean;
+  /** True while its large request waits for memory or for its reply, which is not the client's fault. */
+  readonly waitsForServer: boolean;
   /** Called when the holder's waiting large request may be read. */
   admitLargeRequest(): void;
 }
@@ -31,6 +32,7 @@ export class ClientMemory {
   readonly limitBytes: number;
   readonly bounds: ConnectionBounds;
   readonly replies: ReplyMemory;
+  readonly growing: GrowingRequests;
   readonly #requests = new MemoryPool<MemoryHolder>();
   /** The holders that have an unanswered large request, with its size and its time of admission. */
   readonly #large = new Map<MemoryHolder, { readonly bytes: number; sinceMs: number }>();
@@ -41,6 +43,7 @@ export class ClientMemory {
   constructor(limitBytes = CLIENTS_BYTES_DEFAULT) {
     this.limitBytes = limitBytes;
     this.bounds = connectionBounds(limitBytes);
+    this.growing = new GrowingRequests(this.#requests, limitBytes / 4);
     this.replies = new ReplyMemory(limitBytes, this.#requests, () => this.#enforceLimit());
   }
 
@@ -132,7 +135,7 @@ export class ClientMemory {
       this.#timer = undefined;
       const lateMs = performance.now() - LARGE_REQUEST_MS_MAX;
       for (const [holder, request] of this.#large) {
-        if (holder.awaitsLargeReply) request.sinceMs = performance.now();
+        if (holder.waitsForServer) request.sinceMs = performance.now();
         if (this.#waiting.size === 0 || request.sinceMs > lateMs) continue;
         holder.cut(
           'large-request',

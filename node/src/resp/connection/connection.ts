@@ -226,8 +226,9 @@ export class Connection implements DispatcherOwner {
 
   /** Called when the parser has consumed all input. */
   #awaitInput(): void {
+    const growingBytes = this.#parser.heldBytes + this.#dispatcher.transactionBytes;
     if (this.#inputEnded) this.#ending = true;
-    else this.#stalled = !this.#backpressure.mayArrive(this.#parser.requestBytes);
+    else this.#stalled = !this.#backpressure.mayArrive(this.#parser.requestBytes, growingBytes);
   }
 
   /** Whether sending replies has made room for the requests that are left. */

@@ -45,7 +45,7 @@ function mayBeLong(name: string, route: Route): boolean {
 export interface ReplyAccount {
   grew(): void;
   /** See `ReplyMemory.mustWait`. */
-  mustWait(): boolean;
+  mustWait(isInLog: boolean): boolean;
   /** See `ReplyMemory.share`. */
   share(text: string): () => void;
 }
@@ -111,7 +111,8 @@ export class ReplyQueue {
 
   /** Whether the replica must wait before it executes this request, because its reply may not fit. */
   mustWait(token: number): boolean {
-    return this.at(token).mayBeLong && this.#account?.mustWait() === true;
+    const reply = this.at(token);
+    return reply.mayBeLong && this.#account?.mustWait(reply.route !== 'read') === true;
   }
 
   /** Requests whose replies have not been sent. */

@@ -35,16 +35,17 @@ export function refusalOf(
 const TAKES_LARGE_VALUES: ReadonlySet<string> = new Set(['echo', 'ping', 'pxkv.once', 'watch']);
 
 /**
- * Only data is stored and sent in pieces. The arguments of a blocked client, a subscription or a definition
- * must fit into one message. `bytes` is the size of the request on the wire.
+ * Only data is stored and sent in pieces. The arguments of a blocked client, a pub/sub command or a
+ * definition must fit into one message between replicas. `bytes` is the size of the request on the wire.
  */
 export function refuseLargeRequest(
-  { name, data }: CommandEntry,
+  { name, data, isPubSub }: CommandEntry,
   args: readonly string[],
   bytes: number,
 ): ErrorReply | undefined {
   if (bytes <= OLDER_BULK_BYTES_MAX || TAKES_LARGE_VALUES.has(name)) return undefined;
-  if (data !== undefined && data.waiting === undefined && data.watching === undefined) return undefined;
+  if (data !== undefined && !isPubSub && data.waiting === undefined && data.watching === undefined)
+    return undefined;
   if (bytes <= OLDER_REQUEST_BYTES_MAX && args.every((arg) => arg.length <= OLDER_BULK_BYTES_MAX))
     return undefined;
   return new ErrorReply(

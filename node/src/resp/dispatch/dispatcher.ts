@@ -87,6 +87,10 @@ export class Dispatcher implements ReplySink, Caller {
     return this.#transaction.bytes + (this.client.subscriber?.bytes ?? 0);
   }
 
+  get transactionBytes(): number {
+    return this.#transaction.bytes;
+  }
+
   get isInTransaction(): boolean {
     return this.#transaction.open;
   }

@@ -19,7 +19,7 @@ import {
   UNSENT_BYTES_MIN,
 } from '../limits.ts';
 import type { ReplyAccount, ReplyQueue } from '../connection/reply-queue.ts';
-import type { ReplyHolder } from '../connection/reply-memory.ts';
+import type { ReplyHolder } from '../../flow/reply-memory.ts';
 import { takeReplies } from '../connection/reply-writer.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { ReplyStream } from './reply-stream.ts';
@@ -122,8 +122,8 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
     this.account();
   }
 
-  mustWait(): boolean {
-    return this.#server.memory.replies.mustWait(this);
+  mustWait(isInLog: boolean): boolean {
+    return this.#server.memory.replies.mustWait(this, isInLog);
   }
 
   share(text: string): () => void {

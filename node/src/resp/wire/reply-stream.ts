@@ -30,6 +30,7 @@ export class ReplyStream {
     this.#protocol = protocol;
     this.#read = source instanceof PausedRead ? source : undefined;
     this.#pieces = source instanceof PausedRead ? this.#run(source) : piecesOf(source, protocol);
+    if (this.#read !== undefined) this.#read.onLost = (error) => this.#fail(error);
   }
 
   /** Whether the stream needs the data of an earlier moment, which the store keeps only within a limit. */
@@ -76,17 +77,20 @@ export class ReplyStream {
     const pieces = this.#pieces;
     if (pieces === undefined) return false;
     const next = this.#read === undefined ? pieces.next() : this.#read.resume(() => pieces.next());
-    if (next instanceof ErrorReply) {
-      this.close();
-      this.isError = true;
-      if (this.#hasOutput) this.failure = next;
-      else this.#rest = encodeReply(next, this.#protocol);
-    } else if (next.done === true) this.close();
+    if (next instanceof ErrorReply) this.#fail(next);
+    else if (next.done === true) this.close();
     else {
       this.#rest = next.value;
       this.#pieceBytes = next.value.length;
     }
     return this.#rest !== '';
+  }
+
+  #fail(error: ErrorReply): void {
+    this.close();
+    this.isError = true;
+    if (this.#hasOutput) this.failure = error;
+    else this.#rest = encodeReply(error, this.#protocol);
   }
 
   *#run({ steps }: PausedRead): Generator<string> {

@@ -6,9 +6,20 @@
 import { KEPT_PAGE_BYTES_MAX } from '../../limits.ts';
 import type { RecordHeap } from '../../heap/record-heap.ts';
 
+const NONE = -1;
+
+/** A read in steps. */
+export interface MomentReader {
+  readonly moment: number;
+  /** Called when its moment is dropped because too much is kept for it. It must close the moment. */
+  lose(): void;
+}
+
 interface Copy {
   readonly page: number;
+  /** The record that holds the copy. Both fields are `NONE` for bytes that are kept elsewhere. */
   readonly id: number;
+  bytes: number;
   /** The newest moment at the time of the copy. */
   readonly moment: number;
   /** The next copy in order of creation, of any page. */
@@ -16,6 +27,8 @@ interface Copy {
 }
 
 export class PageHistory {
+  /** The number of open readers of the key order. A deleted key stays in memory for them. */
+  keyReaders = 0;
   /** The moment whose pages are read; undefined for the present. */
   #shown: number | undefined;
   /** The moment before the write that is paused. */
@@ -31,6 +44,10 @@ export class PageHistory {
   #first: Copy | undefined;
   #last: Copy | undefined;
   #bytes = 0;
+  #bytesMax = KEPT_PAGE_BYTES_MAX;
+  /** The records of keys that are kept like pages, each with the number of reads that need it. */
+  readonly #pins = new Map<number, number>();
+  readonly #readers = new Set<MomentReader>();
 
   constructor(heap: RecordHeap) {
     this.#heap = heap;
@@ -45,13 +62,34 @@ export class PageHistory {
   }
 
   close(moment: number): void {
-    if (this.isOpen(moment)) this.#open.splice(this.#open.indexOf(moment), 1);
+    this.#open.splice(this.#open.indexOf(moment), 1);
   }
 
-  /**
-   * For a moment that has not been closed, returns false if it was dropped because its copies grew too large.
-   */
-  isOpen(moment: number): boolean {
+  /** The reader must be added when its moment is opened, and removed when it is closed. */
+  addReader(reader: MomentReader): void {
+    this.#readers.add(reader);
+  }
+
+  removeReader(reader: MomentReader): void {
+    this.#readers.delete(reader);
+    this.close(reader.moment);
+  }
+
+  /** Called when the store has replaced these records, whose `bytes` only the readers keep in memory now. */
+  retire(bytes: number): void {
+    if (bytes > this.#bytesMax) for (const reader of this.#readers) reader.lose();
+  }
+
+  /** Counts a deleted record towards the limit, if it has to stay for a reader of the key order. */
+  noteDeleted(bytes: number): void {
+    if (this.keyReaders === 0 || this.#open.length === 0) return;
+    if (this.#last?.id === NONE && this.#last.moment === this.#newest) {
+      this.#last.bytes += bytes;
+      this.#bytes += bytes;
+    } else this.#append({ page: NONE, id: NONE, bytes, moment: this.#newest, next: undefined });
+  }
+
+  #isOpen(moment: number): boolean {
     return moment >= (this.#open[0] ?? Number.POSITIVE_INFINITY);
   }
 
@@ -89,6 +127,22 @@ export class PageHistory {
     if (this.needs(page)) this.#add(page, this.#heap.copy(page));
   }
 
+  /** Makes the moments keep the record of a key, until `unpin` is called. */
+  pin(id: number): void {
+    this.#pins.set(id, (this.#pins.get(id) ?? 0) + 1);
+  }
+
+  unpin(id: number): void {
+    const count = this.#pins.get(id) as number;
+    if (count > 1) this.#pins.set(id, count - 1);
+    else this.#pins.delete(id);
+  }
+
+  /** Must be called before the record of a key is changed or removed. */
+  keepIfPinned(id: number): void {
+    if (this.#pins.size > 0 && this.#pins.has(id)) this.keep(id);
+  }
+
   /** Frees a page as soon as no open moment needs it. Until then it serves as its own copy. */
   remove(page: number): void {
     if (this.needs(page)) this.#add(page, page);
@@ -97,10 +151,20 @@ export class PageHistory {
 
   #add(page: number, id: number): void {
     const copies = this.#copies.get(page) ?? [];
-    const copy: Copy = { page, id, moment: this.#newest, next: undefined };
+    const copy: Copy = {
+      page,
+      id,
+      bytes: this.#heap.valueBytesOf(page),
+      moment: this.#newest,
+      next: undefined,
+    };
     copies.push(copy);
     this.#copies.set(page, copies);
-    this.#bytes += this.#heap.valueBytesOf(page);
+    this.#append(copy);
+  }
+
+  #append(copy: Copy): void {
+    this.#bytes += copy.bytes;
     if (this.#last === undefined) this.#first = copy;
     else this.#last.next = copy;
     this.#last = copy;
@@ -109,26 +173,31 @@ export class PageHistory {
   /** Frees up to `copiesMax` copies that no open moment needs. Returns whether more remain. */
   reclaim(copiesMax: number, bytesMax = KEPT_PAGE_BYTES_MAX): boolean {
     const oldest = this.#open[0];
+    this.#bytesMax = bytesMax;
     if (this.#bytes > bytesMax && this.#unused === undefined && oldest !== this.#beforeWrite) {
-      this.#open.splice(0, this.#open.lastIndexOf(oldest as number) + 1);
+      for (const reader of this.#readers) if (reader.moment === oldest) reader.lose();
     }
     for (let left = copiesMax; left > 0; left -= 1) {
       const copy = this.#unused;
       if (copy === undefined) return false;
-      const copies = this.#copies.get(copy.page) as Copy[];
-      copies.shift();
-      if (copies.length === 0) this.#copies.delete(copy.page);
-      this.#bytes -= this.#heap.valueBytesOf(copy.id);
-      this.#heap.remove(copy.id);
+      this.#bytes -= copy.bytes;
+      if (copy.id !== NONE) this.#free(copy);
       this.#first = copy.next;
       if (copy === this.#last) this.#last = undefined;
     }
     return true;
   }
 
+  #free({ page, id }: Copy): void {
+    const copies = this.#copies.get(page) as Copy[];
+    copies.shift();
+    if (copies.length === 0) this.#copies.delete(page);
+    this.#heap.remove(id);
+  }
+
   get #unused(): Copy | undefined {
     const copy = this.#first;
-    return copy !== undefined && !this.isOpen(copy.moment) ? copy : undefined;
+    return copy !== undefined && !this.#isOpen(copy.moment) ? copy : undefined;
   }
 
   #idAt(page: number, moment: number): number {

@@ -16,6 +16,8 @@ import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { keyAt, keysFrom } from '../../declaration/key-specs.ts';
 import { setNotifications } from '../../declaration/notifications.ts';
+import { answerStringWith } from '../support/string-replies.ts';
+import type { LongWork } from '../../work/long-work.ts';
 
 export const KEY_REVISION_COMMANDS: readonly Command[] = [
   storeCommand({
@@ -118,12 +120,12 @@ function remove(store: StoreScope, [key, condition, expected]: Arguments<3>): Re
  * Returns [value, creation revision, modification revision, version, deadline or 0], or nil if the key is
  * absent. For a collection, the value is nil and the type follows as the sixth element.
  */
-function get(keyspace: Keyspace, [key]: Arguments<1>): Reply {
+function get(keyspace: Keyspace, [key]: Arguments<1>): Reply | LongWork {
   const record = keyspace.find(key);
   if (record === undefined) return null;
   const { type, createRevision, modifyRevision, version, expiresAtMs } = record;
   const about = [createRevision, modifyRevision, version, integerOf(expiresAtMs)];
-  return type === 'string' ? [keyspace.strings.read(record), ...about] : [null, ...about, type];
+  return type === 'string' ? answerStringWith(keyspace, record, about) : [null, ...about, type];
 }
 
 /**

@@ -5,10 +5,16 @@
  * once its command has run. So the replica waits before such a command until clients have read enough. That
  * wait delays other clients too, and therefore ends after a while with the closing of connections.
  */
-import { EXHAUSTED_WAIT_MS, IMPATIENT_MS, IMPATIENT_WAIT_MS, STREAMS_MIN } from '../limits.ts';
+import {
+  EXHAUSTED_WAIT_MS,
+  IMPATIENT_MS,
+  IMPATIENT_WAIT_MS,
+  READERS_WAIT_MS,
+  STREAMS_MIN,
+} from './limits.ts';
 import { MemoryPool, type PoolMember } from './memory-pool.ts';
 
-/** The replies of one connection. */
+/** The replies of a Redis connection, or one HTTP response. */
 export interface ReplyHolder extends PoolMember {
   /** The time at which its client last read something, or had nothing to read. */
   readonly readAtMs: number;
@@ -73,6 +79,10 @@ export class ReplyMemory {
     };
   }
 
+  get isOverLimit(): boolean {
+    return this.pool.bytes > this.#limitBytes && this.pool.bytesBesideLargest > this.#limitBytes;
+  }
+
   /** Whether the holder should take one request at a time, and buffer as little as possible. */
   isScarceFor(holder: ReplyHolder): boolean {
     return this.#isShortFor(holder, this.#limitBytes / 2, this.#limitBytes / 8);
@@ -96,8 +106,11 @@ export class ReplyMemory {
     return holder === pool.largest || pool.bytesBesideLargest > leastBytes;
   }
 
-  /** Whether a command whose reply may be long must not be executed yet. The caller asks again soon. */
-  mustWait(holder: ReplyHolder): boolean {
+  /**
+   * Whether a command whose reply may be long must not be executed yet. The caller asks again soon. A command
+   * in the log holds up all writes, so it does not wait as long as a read for clients that keep reading.
+   */
+  mustWait(holder: ReplyHolder, isInLog: boolean): boolean {
     if (this.#isExhaustedFor(holder)) {
       const nowMs = performance.now();
       const sinceMs = this.#waitsSinceMs.get(holder) ?? nowMs;
@@ -105,8 +118,8 @@ export class ReplyMemory {
       // Otherwise each of a thousand clients that do not read would stop the replica for the whole time.
       const waitMs = nowMs - this.#lastCutMs < IMPATIENT_MS ? IMPATIENT_WAIT_MS : EXHAUSTED_WAIT_MS;
       if (nowMs - sinceMs < waitMs) return true;
-      this.#lastCutMs = nowMs;
-      while (this.#isExhaustedFor(holder) && this.#cutSlowest(nowMs));
+      const idleMsMin = isInLog || nowMs - sinceMs >= READERS_WAIT_MS ? 0 : waitMs;
+      while (this.#isExhaustedFor(holder)) if (!this.#cutSlowest(nowMs, idleMsMin)) return true;
     }
     if (this.#waitsSinceMs.size > 0) this.#waitsSinceMs.delete(holder);
     return false;
@@ -148,19 +161,22 @@ export class ReplyMemory {
     return this.#streaming.size < STREAMS_MIN || !this.isScarceFor(holder);
   }
 
-  /** Closes the connection that has left most unread for the longest time. */
-  #cutSlowest(nowMs: number): boolean {
+  /** Closes the connection that has left most unread for the longest time, if it has idled long enough. */
+  #cutSlowest(nowMs: number, idleMsMin: number): boolean {
     let slowest: ReplyHolder | undefined;
     let worst = 0;
     for (const holder of this.pool.members) {
-      const score = holder.memoryBytes * (1 + nowMs - holder.readAtMs);
-      if (score > worst) [slowest, worst] = [holder, score];
+      const idleMs = nowMs - holder.readAtMs;
+      const score = holder.memoryBytes * (1 + idleMs);
+      if (idleMs >= idleMsMin && score > worst) [slowest, worst] = [holder, score];
     }
-    slowest?.cut(
+    if (slowest === undefined) return false;
+    this.#lastCutMs = nowMs;
+    slowest.cut(
       'memory',
       `the ${this.#limitBytes} bytes of memory for clients are used up, and this client has not read ` +
         `${slowest.memoryBytes} bytes of replies: send fewer requests at a time, and read the replies`,
     );
-    return slowest !== undefined;
+    return true;
   }
 }

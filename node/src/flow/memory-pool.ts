@@ -1,5 +1,5 @@
 /** Adds up the memory that connections use for one purpose, and knows which of them uses the most. */
-import type { CutReason } from '../../events/replica-events.ts';
+import type { CutReason } from '../events/replica-events.ts';
 
 export interface PoolMember {
   /** The memory usage that the member last reported. */

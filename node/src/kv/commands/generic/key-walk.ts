@@ -1,0 +1,188 @@
+/** Finds the keys that match a pattern, for `KEYS`. */
+import { SINCE } from '../../../paxos/cluster-version.ts';
+import { Glob } from '../../../redis/glob.ts';
+import { type ErrorReply, limitError, type Reply } from '../../../redis/reply.ts';
+import type { Keyspace, KeysReader } from '../../keyspace/keyspace.ts';
+import {
+  KEYS_SLICE,
+  MATCH_SLICE_STEPS,
+  MATCH_STEPS,
+  MATCH_STEPS_MAX,
+  PATTERN_BYTES_MAX,
+  REPLY_BYTES_MAX,
+  STEP_COST,
+} from '../../limits.ts';
+import { OLDER_COUNTS } from '../../older-limits.ts';
+import { hasBudgets, HEAP_BYTES, overWorkBudget, refuseElements } from '../../work/budgets.ts';
+import { LazyList } from '../../work/lazy-reply.ts';
+import { PART_BYTES } from '../../work/long-reads.ts';
+import { COST_OF_WORK, fitsBudget, LongWork, type ReadSteps } from '../../work/long-work.ts';
+import { refuseBuilt } from '../../work/reply-size.ts';
+import { matchingWork, PATTERN_TOO_LONG, TOO_MANY_STEPS } from '../support/scan-options.ts';
+
+/** The error of version 3. */
+const KEYS_TOO_LARGE = limitError(`ERR the names are over the limit of ${REPLY_BYTES_MAX} bytes, use SCAN`);
+
+/** Two readers hold about this many bytes for each key of the database, and the marks one bit. */
+const HELD_BYTES_PER_KEY = 1 / 4;
+
+/** Lists the keys for a transaction or a script, which cannot pause. */
+export function keysAtOnce(keyspace: Keyspace, pattern: string): Reply {
+  if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
+  const walk = new KeyWalk(keyspace, pattern, hasBudgets(keyspace));
+  const found: string[] = [];
+  let bytes = 0;
+  const add = (key: string): ErrorReply | undefined => {
+    found.push(key);
+    bytes += key.length;
+    return refuseBuilt(keyspace, bytes, KEYS_TOO_LARGE);
+  };
+  for (let visited = KEYS_SLICE; ; visited += KEYS_SLICE) {
+    const error = walk.step(add);
+    if (walk.isDone) return error ?? found;
+    const refusal = fitsBudget(keyspace, walk.cost)
+      ? refuseElements(keyspace, visited, bytes + found.length * HEAP_BYTES.text, OLDER_COUNTS.visitedKeys)
+      : overWorkBudget(keyspace);
+    if (refusal === undefined) continue;
+    walk.close();
+    return refusal;
+  }
+}
+
+/**
+ * Lists any number of keys in two passes over the same set of keys. The first one counts and marks the
+ * matches, and the second one reads their names as they are sent. A short list is complete after the first
+ * step.
+ */
+export function keysInSteps(keyspace: Keyspace, pattern: string): Reply | LongWork {
+  if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
+  const walk = new KeyWalk(keyspace, pattern, true);
+  const first: string[] = [];
+  const positions: number[] = [];
+  let bytes = 0;
+  const error = walk.step((key, position) => {
+    bytes += key.length;
+    if (bytes <= PART_BYTES) first.push(key);
+    positions.push(position);
+  });
+  if (error !== undefined) return error;
+  if (walk.isDone && bytes <= PART_BYTES) return first;
+  const { size } = keyspace;
+  const names = keyspace.openKeys(walk.prefix);
+  return new LongWork(2 * STEP_COST, markMatches(walk, size, positions, names), {
+    heldBytes: Math.ceil(size * HELD_BYTES_PER_KEY),
+    release: () => {
+      walk.close();
+      names.close();
+    },
+  });
+}
+
+/** `known` are the positions of the matches that the walk has found so far. */
+function* markMatches(walk: KeyWalk, size: number, known: readonly number[], names: KeysReader): ReadSteps {
+  const marks = new Uint8Array(Math.ceil(size / 8));
+  let count = 0;
+  const mark = (position: number): undefined => {
+    marks[position >>> 3] = (marks[position >>> 3] as number) | (1 << (position & 7));
+    count += 1;
+  };
+  for (const position of known) mark(position);
+  while (!walk.isDone) {
+    const error = walk.step((_key, position) => mark(position));
+    if (error !== undefined) return error;
+    yield;
+  }
+  return new LazyList(count, markedNames(names, marks, count));
+}
+
+function* markedNames(names: KeysReader, marks: Uint8Array, count: number): Generator<string[]> {
+  let part: string[] = [];
+  let bytes = 0;
+  for (let position = 0, left = count; left > 0; position += 1) {
+    const record = names.next();
+    if ((((marks[position >>> 3] as number) >>> (position & 7)) & 1) === 1) {
+      const key = record?.key as string;
+      part.push(key);
+      bytes += key.length;
+      left -= 1;
+    }
+    if (left > 0 && bytes < PART_BYTES && (position + 1) % KEYS_SLICE !== 0) continue;
+    yield part;
+    part = [];
+    bytes = 0;
+  }
+}
+
+/** Receives a match and the number of keys that were visited before it. An error ends the walk. */
+type OnMatch = (key: string, position: number) => ErrorReply | undefined;
+
+/** Visits keys in key order. If the pattern has a literal prefix, it visits only keys with that prefix. */
+class KeyWalk {
+  isDone = false;
+  readonly #keyspace: Keyspace;
+  readonly #glob: Glob;
+  readonly #keys: KeysReader;
+  readonly #inSlices: boolean;
+  /** The walk reflects the moment at which it began. */
+  readonly #expiryCutoffMs: number;
+  #visited = 0;
+  #work = 0;
+
+  /** Before version 4, the log limits the matching steps of the whole walk instead of those of each slice. */
+  constructor(keyspace: Keyspace, pattern: string, inSlices: boolean) {
+    this.#keyspace = keyspace;
+    this.#expiryCutoffMs = keyspace.expiryCutoffMs;
+    this.#inSlices = inSlices;
+    this.#glob = new Glob(pattern);
+    keyspace.chargeWork(matchingWork(this.#glob));
+    if (!inSlices && keyspace.agreedVersion >= SINCE.boundedCommands) this.#glob.stepsMax = MATCH_STEPS_MAX;
+    this.#keys = keyspace.openKeys(this.prefix);
+  }
+
+  get prefix(): string {
+    return this.#glob.prefix;
+  }
+
+  /** The cost of the steps so far. */
+  get cost(): number {
+    return this.#work * COST_OF_WORK;
+  }
+
+  /** Visits one slice of keys, or fewer if matching takes long. */
+  step(onMatch: OnMatch): ErrorReply | undefined {
+    const stepsBefore = this.#glob.steps;
+    const error = this.#visit(
+      onMatch,
+      this.#inSlices ? stepsBefore + MATCH_SLICE_STEPS : Number.POSITIVE_INFINITY,
+    );
+    const work = KEYS_SLICE / 16 + (this.#glob.steps - stepsBefore) / MATCH_STEPS;
+    this.#work += work;
+    this.#keyspace.chargeWork(work);
+    if (error !== undefined) this.close();
+    return error;
+  }
+
+  close(): void {
+    if (!this.isDone) this.#keys.close();
+    this.isDone = true;
+  }
+
+  #visit(onMatch: OnMatch, stepsEnd: number): ErrorReply | undefined {
+    const glob = this.#glob;
+    for (let visited = 0; visited <= KEYS_SLICE && glob.steps < stepsEnd; visited += 1) {
+      const record = this.#keys.next();
+      if (record?.key.startsWith(glob.prefix) !== true) {
+        this.close();
+        break;
+      }
+      this.#visited += 1;
+      if (this.#keyspace.isExpired(record, this.#expiryCutoffMs)) continue;
+      if (this.#inSlices) glob.stepsMax = glob.steps + MATCH_STEPS_MAX;
+      const isMatch = glob.matches(record.key);
+      if (glob.isSpent) return TOO_MANY_STEPS;
+      const error = isMatch ? onMatch(record.key, this.#visited - 1) : undefined;
+      if (error !== undefined) return error;
+    }
+    return undefined;
+  }
+}

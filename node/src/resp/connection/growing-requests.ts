@@ -1,0 +1,86 @@
+/**
+ * Decides which of the large unfinished requests and transactions may grow. If all grew at once, together
+ * they could fill the memory before any of them is complete. So the oldest may always grow, and the others
+ * wait unread while they hold more than their share.
+ */
+import { GROWING_BYTES_MIN, GROWTH_INTERVAL_MS } from '../limits.ts';
+
+export interface GrowingHolder {
+  readonly memoryBytes: number;
+  /** Whether its request is complete and waits for the replica, not for the client. */
+  readonly isInFlight: boolean;
+  /** Called when it may try to grow again. */
+  resume(): void;
+}
+
+export class GrowingRequests {
+  readonly #all: { readonly bytes: number };
+  readonly #shareBytes: number;
+  /** The oldest comes first. */
+  readonly #growing = new Set<GrowingHolder>();
+  readonly #waiting = new Set<GrowingHolder>();
+  #timer: NodeJS.Timeout | undefined;
+
+  /** `all` is the memory of all requests, of which those beside the oldest may use `shareBytes`. */
+  constructor(all: { readonly bytes: number }, shareBytes: number) {
+    this.#all = all;
+    this.#shareBytes = shareBytes;
+  }
+
+  /** Returns true if the holder may read more input. Otherwise its `resume` is called later. */
+  mayGrow(holder: GrowingHolder): boolean {
+    this.#growing.add(holder);
+    if (holder === this.#oldest || this.#hasRoom) return true;
+    this.#waiting.add(holder);
+    this.#watchOldest();
+    return false;
+  }
+
+  /** Called when the holder no longer has a large request. */
+  end(holder: GrowingHolder): void {
+    if (!this.#growing.delete(holder)) return;
+    this.#waiting.delete(holder);
+    this.#resumeSome();
+  }
+
+  get #oldest(): GrowingHolder | undefined {
+    return this.#growing.values().next().value;
+  }
+
+  get #hasRoom(): boolean {
+    return this.#all.bytes - (this.#oldest?.memoryBytes ?? 0) <= this.#shareBytes;
+  }
+
+  #resumeSome(): void {
+    const oldest = this.#oldest;
+    if (oldest === undefined) return;
+    for (const holder of this.#hasRoom ? this.#waiting : [oldest]) {
+      if (this.#waiting.delete(holder)) holder.resume();
+    }
+  }
+
+  /** The oldest request loses its place if its client sends too slowly while others wait. */
+  #watchOldest(): void {
+    const oldest = this.#oldest;
+    if (this.#timer !== undefined || oldest === undefined) return;
+    const bytesBefore = oldest.memoryBytes;
+    this.#timer = setTimeout(() => {
+      this.#timer = undefined;
+      const isSlow = !oldest.isInFlight && Math.abs(oldest.memoryBytes - bytesBefore) < GROWING_BYTES_MIN;
+      if (isSlow) this.#skipIdle();
+      this.#resumeSome();
+      if (this.#waiting.size > 0) this.#watchOldest();
+    }, GROWTH_INTERVAL_MS);
+    this.#timer.unref();
+  }
+
+  /** Idle holders are skipped together, or each would delay the others for an interval. */
+  #skipIdle(): void {
+    for (let left = this.#growing.size; left > 0; left -= 1) {
+      const holder = this.#oldest as GrowingHolder;
+      if (this.#waiting.has(holder) || holder.isInFlight) return;
+      this.#growing.delete(holder);
+      this.#growing.add(holder);
+    }
+  }
+}
