@@ -103,6 +103,10 @@ export class LargeElements {
     return this.#expiredCount === 0 ? entries : entries.filter(({ name }) => !this.#isExpired(name));
   }
 
+  bytesBetween(from: number, to: number): number {
+    return this.#entries.sequence.bytesBetween(from, to);
+  }
+
   all(): Iterable<NamedEntry> {
     return this.#expiredCount === 0 ? this.#entries.all() : this.#present();
   }

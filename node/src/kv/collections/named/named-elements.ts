@@ -104,6 +104,11 @@ export class NamedElements {
     return (this.#elements instanceof PackedElements ? this.#elements.all() : this.#elements).slice(from, to);
   }
 
+  /** Returns the approximate size of the elements that `slice` returns, or 0 for a small collection. */
+  bytesBetween(from: number, to: number): number {
+    return this.#elements instanceof PackedElements ? 0 : this.#elements.bytesBetween(from, to);
+  }
+
   *names(): Generator<string> {
     for (const { name } of this.all()) yield name;
   }

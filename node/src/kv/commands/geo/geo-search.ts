@@ -11,7 +11,7 @@ import { COST, inBatches, LongWork, type ReadSteps, type Steps } from '../../wor
 import { sortInSteps } from '../../work/sort-in-steps.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { OLDER_COUNTS } from '../../older-limits.ts';
-import { freeBytes, HEAP_BYTES, refuseElements } from '../../work/budgets.ts';
+import { freeBytes, HEAP_BYTES, refuseMemory, refuseOlderCount } from '../../work/budgets.ts';
 import { cellsOf, distanceWithin, type Shape } from './geo-shape.ts';
 import { distanceReply, placeReply } from './geo-texts.ts';
 import { type Place, placeOf, scoresIn } from './geohash.ts';
@@ -155,15 +155,20 @@ function* findMatches(
   const matches: Match[] = [];
   let bytes = 0;
   for (const batch of inBatches(candidates, () => COST.change)) {
-    for (const { member, score } of batch) {
+    for (const candidate of batch) {
       if (matches.length >= enough) return matches;
+      const { score } = candidate;
       const place = placeOf(score);
       const distance = distanceWithin(shape, place);
       if (distance === undefined) continue;
+      // A long member is read only now that it matches.
+      const { member } = candidate;
       matches.push({ member, score, place, distance });
       bytes += HEAP_BYTES.record + member.length;
+      const excess = refuseMemory(keyspace, bytes);
+      if (excess !== undefined) return excess;
     }
-    const refusal = refuseElements(keyspace, matches.length, bytes, OLDER_COUNTS.places);
+    const refusal = refuseOlderCount(keyspace, matches.length, OLDER_COUNTS.places);
     if (refusal !== undefined) return refusal;
     yield;
   }

@@ -24,7 +24,7 @@ import { refuseLookups } from '../support/element-limits.ts';
 import { answerChoice, parseChoice } from '../support/random-choice.ts';
 import { cursorArgument, EMPTY_SCAN, SCAN_OPTIONS, scanCollection } from '../support/scan-options.ts';
 import { isTooLong } from '../support/string-values.ts';
-import { answerEach, answerRange } from '../../work/long-reads.ts';
+import { answerEach, answerLazily, answerRange, readInParts } from '../../work/long-reads.ts';
 import { type ReplyPart } from '../../work/lazy-reply.ts';
 
 export const HASH_COMMANDS: readonly Command[] = [
@@ -290,12 +290,14 @@ function readAll(
   const count = length + expiredCount;
   const cost = expiredCount > 0 ? COST.lookup : 2 * COST.read;
   const read = (from: number, to: number): ReplyPart => reply(hash.slice(from, to));
-  if (reply !== fieldsOf) return answerRange(keyspace, count, bytes, read, cost, { length });
+  const details = { length, bytesBetween: (from: number, to: number) => hash.bytesBetween(from, to) };
+  if (reply !== fieldsOf) return answerRange(keyspace, count, bytes, read, cost, details);
   // The fields may fit into a reply although the values do not, so the bytes count only toward the cost.
-  const readBytes = sparesLongValues(keyspace) ? Math.min(bytes, count * SHORT_ENTRY_BYTES_MAX) : bytes;
-  return answerRange(keyspace, count, 0, read, cost + (readBytes * COST.byte) / Math.max(1, length), {
-    length,
-  });
+  if (!sparesLongValues(keyspace) || bytes <= count * SHORT_ENTRY_BYTES_MAX)
+    return answerRange(keyspace, count, 0, read, cost + (bytes * COST.byte) / Math.max(1, length), details);
+  // Only reading tells whether the fields or the values are long, so the reply is made in parts.
+  const shortCost = count * (cost + SHORT_ENTRY_BYTES_MAX * COST.byte);
+  return answerLazily(shortCost, readInParts(count, shortCost, read, details));
 }
 
 function randomFields(keyspace: Keyspace, args: Arguments<1>, { random }: Context): Reply | LongWork {

@@ -196,8 +196,11 @@ function readSelected(selection: Selection): LazyList {
 
 function* readDistinct(selection: Selection, set: NamedElements): ReadSteps {
   yield* gather(selection, set, false);
-  return readInParts(set.length, set.length + set.bytes * COST.byte, (from, to) =>
-    membersBetween(set, from, to),
+  return readInParts(
+    set.length,
+    set.length + set.bytes * COST.byte,
+    (from, to) => membersBetween(set, from, to),
+    { bytesBetween: (from, to) => set.bytesBetween(from, to) },
   );
 }
 

@@ -71,7 +71,16 @@ export const SET_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RO access')],
     run(keyspace, [key]) {
       const set = openSet(keyspace, key);
-      return answerRange(keyspace, set.length, set.bytes, (from, to) => membersBetween(set, from, to));
+      return answerRange(
+        keyspace,
+        set.length,
+        set.bytes,
+        (from, to) => membersBetween(set, from, to),
+        COST.read,
+        {
+          bytesBetween: (from, to) => set.bytesBetween(from, to),
+        },
+      );
     },
   }),
   command({

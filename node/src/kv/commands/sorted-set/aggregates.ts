@@ -269,8 +269,11 @@ function* gather(selection: Selection, join: Join, set: SortedSet): Steps<void> 
 
 function* read(selection: Selection, { join, withScores }: Request, set: SortedSet): ReadSteps {
   yield* gather(selection, join, set);
-  return readInParts(set.length, 2 * set.length + set.bytes * COST.byte, (from, to) =>
-    rangeReply(set, from, to, 1, withScores),
+  return readInParts(
+    set.length,
+    2 * set.length + set.bytes * COST.byte,
+    (from, to) => rangeReply(set, from, to, 1, withScores),
+    { bytesBetween: (from, to) => set.bytesBetween(from, to) },
   );
 }
 
