@@ -9,6 +9,9 @@ export const STRING_BYTES_MAX = 8 * 1024 * 1024;
 /** The maximum length of a string from version 4 on. Twice as much would exceed the longest string of V8. */
 export const LONG_STRING_BYTES_MAX = 256 * 1024 * 1024;
 
+/** The maximum size of a stream entry from version 4 on: that of a request. It is read as one string. */
+export const STREAM_ENTRY_BYTES_MAX = 384 * 1024 * 1024;
+
 /**
  * The maximum length of a new key, also in the HTTP API. Keys are compared, matched against patterns and
  * copied into listings far more often than values. Longer keys that an older release accepted can still be

@@ -2,15 +2,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { ErrorReply } from '../../redis/reply.ts';
+import { ErrorReply, OK } from '../../redis/reply.ts';
 import { ChunkReader } from '../../snapshot/format/chunk.ts';
 import { contentDigestOf } from '../../snapshot/format/content-digest.ts';
-import { restored, snapshotOf } from '../../snapshot/format/testing/store-snapshots.ts';
+import { restored, snapshotChunks, snapshotOf } from '../../snapshot/format/testing/store-snapshots.ts';
 import { TrialLoad } from '../../snapshot/trial-load.ts';
 import { PausedRead } from '../execution/paused-command.ts';
 import { Caller } from '../testing/caller.ts';
 import { queued } from '../testing/commands.arbitrary.ts';
 import { lengthAt, lengthBytes, lengthText } from './pages/entry-text.ts';
+import { Store } from '../store.ts';
+import { setScriptMemory } from '../state/script-memory.ts';
+import { SnapshotReader } from '../../snapshot/format/snapshot.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -169,4 +172,82 @@ test('a script that polls a long field is charged as little as for a short one, 
   assert.ok(charged('HGET hash long') > 1000);
   caller.store.state.agreedVersion = 3;
   assert.equal(charged('HGET hash long'), 1);
+});
+
+/** Streams a snapshot of the store into a new one, without holding all of it. */
+function transferred({ store }: Caller): Caller {
+  const copy = new Store();
+  const reader = new SnapshotReader(copy);
+  for (const chunk of snapshotChunks(store)) {
+    assert.ok(chunk.length < 256 * KIB);
+    reader.push(chunk);
+    while (reader.step());
+  }
+  reader.finish();
+  return new Caller(copy);
+}
+
+test('an element of 100 MiB survives a snapshot, DUMP and RESTORE, and is stored once', () => {
+  const long = text(100 * MIB);
+  for (const [write, read, copies] of [
+    [['HSET', 'k', 'field', long], 'HGET k field', 1],
+    [['RPUSH', 'k', long], 'LINDEX k 0', 1],
+    [['SADD', 'k', long], 'SRANDMEMBER k', 1],
+    [['ZADD', 'k', '1', long], 'ZRANDMEMBER k', 2],
+    [['XADD', 'k', '1-1', 'field', long], 'XRANGE k - +', 1],
+  ] as const) {
+    const caller = new Caller();
+    setScriptMemory(caller.store.state, 512 * MIB);
+    const [name, ...args] = write;
+    assert.ok(!(caller.words(name, ...args) instanceof ErrorReply), name);
+    assert.ok(heapBytes(caller) < copies * 101 * MIB, name);
+    const copy = transferred(caller);
+    if (name === 'HSET') {
+      const payload = copy.call('DUMP k') as string;
+      assert.equal(copy.words('RESTORE', 'k', '0', payload, 'REPLACE'), OK);
+    }
+    assert.ok([copy.call(read)].flat(3).includes(long), name);
+  }
+});
+
+test('an element has at most 256 MiB, and 8 MiB before version 4', () => {
+  const caller = new Caller();
+  for (const [version, bytesMax] of [
+    [3, 8 * MIB],
+    [4, 256 * MIB],
+  ] as const) {
+    caller.store.state.agreedVersion = version;
+    const long = 'x'.repeat(bytesMax + 1);
+    for (const [name, ...args] of [
+      ['HSET', 'f'],
+      ['HSETNX', 'f'],
+      ['RPUSH'],
+      ['SADD'],
+      ['ZADD', '1'],
+    ] as const)
+      assert.match((caller.words(name, 'k', ...args, long) as ErrorReply).message, /maximum allowed size/);
+  }
+  assert.equal(caller.call('EXISTS k'), 0);
+});
+
+test('a script can store an element of more than 8 MiB from version 4 on', () => {
+  const caller = new Caller();
+  setScriptMemory(caller.store.state, 512 * MIB);
+  const words = ["return redis.call('RPUSH', KEYS[1], ARGV[1])", '1', 'list', text(20 * MIB)];
+  assert.equal(caller.words('EVAL', ...words), 1);
+  caller.store.state.agreedVersion = 3;
+  assert.ok(caller.words('EVAL', ...words) instanceof ErrorReply);
+});
+
+test('the longest arguments are refused where a longer string would have to be built from them', () => {
+  const caller = new Caller();
+  const longest = 'ß'.repeat(256 * MIB);
+  for (const [name, ...args] of [
+    ['SET', 'k', 'v'],
+    ['ZRANGE', 'k', '0', '1'],
+    ['XTRIM', 'k', 'MAXLEN', '1'],
+  ] as const)
+    assert.ok(caller.words(name, ...args, longest) instanceof ErrorReply, name);
+  caller.words('RPUSH', 'list', text(KIB));
+  assert.deepEqual(caller.words('SORT', 'list', 'ALPHA', 'GET', `*${longest.slice(1)}`), [null]);
 });

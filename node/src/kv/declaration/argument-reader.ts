@@ -12,6 +12,7 @@ import { ErrorReply } from '../../redis/reply.ts';
 import { NOT_A_FLOAT, NOT_AN_INTEGER, SYNTAX_ERROR } from '../error-replies.ts';
 import { RefusedCommand } from '../refused-command.ts';
 import type { Arguments } from './syntax.ts';
+import { asKeyword } from './keyword.ts';
 
 /** Maps each keyword, in upper case, to the function that reads what follows it. */
 export type OptionReaders = Readonly<Record<string, (reader: ArgumentReader) => unknown>>;
@@ -77,7 +78,7 @@ export class ArgumentReader {
 
   /** Skips the next argument if it is this keyword in any case. */
   accept(keyword: string): boolean {
-    const isNext = this.peek()?.toUpperCase() === keyword;
+    const isNext = asKeyword(this.peek()) === keyword;
     if (isNext) this.#position += 1;
     return isNext;
   }
@@ -120,7 +121,7 @@ export class ArgumentReader {
     const options: Record<string, unknown> = {};
     for (;;) {
       // No property of Object.prototype is in upper case.
-      const keyword = this.peek()?.toUpperCase();
+      const keyword = asKeyword(this.peek());
       const read = keyword === undefined ? undefined : readers[keyword];
       if (keyword === undefined || read === undefined) return options as Options<Readers>;
       if (rules?.exclusive !== undefined && conflicts(keyword, options, rules.exclusive))
@@ -182,7 +183,7 @@ export function keywordArgument<const Keyword extends string>(
   keywords: readonly Keyword[],
   invalid: ErrorReply = SYNTAX_ERROR,
 ): Keyword {
-  const upper = text.toUpperCase();
+  const upper = asKeyword(text);
   return keywords.find((keyword) => keyword === upper) ?? refuse(invalid);
 }
 

@@ -4,6 +4,7 @@ import { KEY_TOO_LONG } from '../error-replies.ts';
 import { CREATED_KEY_BYTES_MAX } from '../limits.ts';
 import type { Command } from './command.ts';
 import type { KeyPlace, KeySpec } from './key-specs.ts';
+import { asKeyword } from './keyword.ts';
 
 export interface KeyUse {
   readonly key: string;
@@ -99,7 +100,7 @@ function keysAt(place: KeyPlace, args: readonly string[]): readonly string[] {
 export function optionValuePositions(keyword: string, args: readonly string[], start: number): number[] {
   const found: number[] = [];
   for (let at = start; at < args.length; at += 1) {
-    const word = args[at]?.toUpperCase() ?? '';
+    const word = asKeyword(args[at]);
     if (word === keyword) found.push(at + 1);
     at += VALUES_OF_OPTION.get(word) ?? 0;
   }

@@ -3,12 +3,14 @@
  */
 import { budget, footprintBytes, spendBytes, spendHeld, spendSteps, spendString } from '../../lua/budget.ts';
 import type { LuaValue } from '../../lua/values.ts';
+import { SINCE } from '../../paxos/cluster-version.ts';
 import { refuseLongKey } from '../declaration/command-keys.ts';
 import { fitsArity, type Command, type Context } from '../declaration/command.ts';
+import { asKeyword } from '../declaration/keyword.ts';
 import { nextRandom } from '../commands/support/random-choice.ts';
 import { doubleText } from '../../redis/double.ts';
-import { STRING_TOO_LONG } from '../error-replies.ts';
-import { CREATED_KEY_BYTES_MAX, STRING_BYTES_MAX } from '../limits.ts';
+import { LONG_STRING_TOO_LONG, STRING_TOO_LONG } from '../error-replies.ts';
+import { CREATED_KEY_BYTES_MAX, LONG_STRING_BYTES_MAX, STRING_BYTES_MAX } from '../limits.ts';
 import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { commandOverheadBytes } from './command-overhead.ts';
@@ -114,7 +116,7 @@ export class ScriptClient {
     if (callable === undefined) return UNKNOWN;
     return (
       this.#refuse(callable, args) ??
-      refuseSize(callable.command, args, bytes) ??
+      refuseSize(callable.command, args, bytes, this.store.state.agreedVersion) ??
       this.#execute(callable, args)
     );
   }
@@ -152,7 +154,7 @@ export class ScriptClient {
     const known = spellings.get(name);
     // The cache serves all stores of the process, whatever their versions are.
     if (known !== undefined && known.command.since <= this.store.state.agreedVersion) return known;
-    const upper = name.toUpperCase();
+    const upper = asKeyword(name);
     const command = this.store.commands.byName(upper) ?? CONNECTION_COMMANDS.get(upper);
     if (command === undefined) return undefined;
     const callable = {
@@ -216,8 +218,17 @@ function argumentText(value: LuaValue): string | undefined {
 }
 
 /** The limits that a server enforces for the requests of clients. */
-function refuseSize(command: Command, args: readonly string[], bytes: number): ErrorReply | undefined {
+function refuseSize(
+  command: Command,
+  args: readonly string[],
+  bytes: number,
+  version: number,
+): ErrorReply | undefined {
   if (bytes <= CREATED_KEY_BYTES_MAX) return undefined;
+  if (version >= SINCE.stringsInPieces) {
+    const isTooLong = args.some((arg) => arg.length > LONG_STRING_BYTES_MAX);
+    return isTooLong ? LONG_STRING_TOO_LONG : refuseLongKey(command, args);
+  }
   if (args.some((arg) => arg.length > STRING_BYTES_MAX)) return STRING_TOO_LONG;
   if (bytes > 2 * STRING_BYTES_MAX) return TOO_LARGE;
   return refuseLongKey(command, args);

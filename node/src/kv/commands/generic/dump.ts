@@ -4,7 +4,7 @@
  */
 import { ErrorReply, limitError, OK, type Reply } from '../../../redis/reply.ts';
 import { elementPlaces } from '../../collections/collection-value.ts';
-import { withLength } from '../../collections/pages/entry-text.ts';
+import { lengthBytes, withLength } from '../../collections/pages/entry-text.ts';
 import { ArgumentReader, flag, integerArgument, refuse } from '../../declaration/argument-reader.ts';
 import type { Command, Context } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
@@ -95,20 +95,25 @@ function tooLarge(keyspace: Keyspace): ErrorReply {
 }
 
 function* writePayload(keyspace: Keyspace, type: ValueType, rows: Iterable<Row>): Steps {
+  const bytesMax = stringBytesMax(keyspace);
   let content = '';
   let count = 0;
-  for (const batch of inBatches(
-    Iterator.from(rows).map((row) => withLength(row.reduce((text, each) => text + withLength(each), ''))),
-    rowCost,
-  )) {
+  let bytes = 0;
+  // The size is checked before texts are joined, because together they may exceed the longest string of V8.
+  const encode = (row: Row): string => {
+    for (const { length } of row) bytes += lengthBytes(length) + length;
+    if (bytes > bytesMax) refuse(tooLarge(keyspace));
+    return withLength(row.reduce((text, each) => text + withLength(each), ''));
+  };
+  for (const batch of inBatches(Iterator.from(rows).map(encode), rowCost)) {
     // Unlike `join`, the operator does not copy a long row.
     content += batch.slice(0, -1).join('') + (batch.at(-1) as string);
     count += batch.length;
-    if (content.length > stringBytesMax(keyspace) || count > rowsMax(keyspace)) return tooLarge(keyspace);
+    if (content.length > bytesMax || count > rowsMax(keyspace)) return tooLarge(keyspace);
     yield;
   }
   const payload = sealPayload(withLength(type) + withLength(String(count)) + content);
-  return payload.length > stringBytesMax(keyspace) ? tooLarge(keyspace) : payload;
+  return payload.length > bytesMax ? tooLarge(keyspace) : payload;
 }
 
 function rowCost(row: string): number {

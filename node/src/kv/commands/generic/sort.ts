@@ -19,6 +19,7 @@ import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { OLDER_COUNTS } from '../../older-limits.ts';
 import { HEAP_BYTES, refuseElements, refuseMemory, refuseOlderCount } from '../../work/budgets.ts';
 import { refuseBuilt, REPLY_TOO_LONG } from '../../work/reply-size.ts';
+import { LONG_STRING_BYTES_MAX } from '../../limits.ts';
 
 export const SORT_COMMANDS: readonly Command[] = [
   command({
@@ -281,7 +282,10 @@ function valueFor(keyspace: Keyspace, pattern: string, element: string): string 
   if (star < 0) return undefined;
   const arrow = pattern.indexOf('->', star + 1);
   const hasField = arrow >= 0 && arrow + 2 < pattern.length;
-  const key = pattern.slice(0, star) + element + pattern.slice(star + 1, hasField ? arrow : undefined);
+  const tail = pattern.slice(star + 1, hasField ? arrow : undefined);
+  // No key is this long, and the name might exceed the longest string of V8.
+  if (star + element.length + tail.length > LONG_STRING_BYTES_MAX) return undefined;
+  const key = pattern.slice(0, star) + element + tail;
   keyspace.collections.meter.scanned(key.length);
   if (!hasField) return keyspace.tryGetString(key) ?? undefined;
   return keyspace.find(key)?.type === 'hash'

@@ -16,14 +16,14 @@ import { type Command, type Context, wrongArity } from '../../declaration/comman
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import { NOT_A_FLOAT, OUT_OF_RANGE_SUM, STRING_TOO_LONG } from '../../error-replies.ts';
+import { NOT_A_FLOAT, OUT_OF_RANGE_SUM } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { changeEach, COST, LongWork, type Steps } from '../../work/long-work.ts';
 import { addExtended, formatExtended, parseExtended } from '../string/extended-float.ts';
 import { refuseLookups } from '../support/element-limits.ts';
 import { answerChoice, parseChoice } from '../support/random-choice.ts';
 import { cursorArgument, EMPTY_SCAN, SCAN_OPTIONS, scanCollection } from '../support/scan-options.ts';
-import { isTooLong } from '../support/string-values.ts';
+import { requireLengths } from '../support/string-values.ts';
 import { answerEach, answerLazily, answerRange, readInParts } from '../../work/long-reads.ts';
 import { type ReplyPart } from '../../work/lazy-reply.ts';
 
@@ -64,7 +64,7 @@ export const HASH_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RW insert')],
     event: 'hset',
     run(keyspace, [key, field, value]) {
-      if (isTooLong(field) || isTooLong(value)) return STRING_TOO_LONG;
+      requireLengths(keyspace, [field, value]);
       const hash = openHash(keyspace, key);
       if (hash.has(field)) return 0;
       hash.set(field, value);
@@ -266,7 +266,7 @@ const INFINITE_SUM = new ErrorReply('ERR increment would produce NaN or Infinity
 /** Returns the number of new fields. `name` is the command's name in lower case. */
 function setFields(keyspace: Keyspace, args: Arguments<3>, name: string): number | LongWork {
   if (args.length % 2 === 0) refuse(wrongArity(name));
-  if (args.some((text) => isTooLong(text))) refuse(STRING_TOO_LONG);
+  requireLengths(keyspace, args);
   const [key] = args;
   const hash = openHash(keyspace, key);
   keyspace.chargeWork(args.length / 8);

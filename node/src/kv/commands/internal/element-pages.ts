@@ -34,7 +34,7 @@ export const ELEMENT_PAGE_COMMANDS: readonly Command[] = [
 
 /** A page ends once it exceeds this size, because it is converted to JSON in one turn of the event loop. */
 const PAGE_BYTES_MAX = 1024 * 1024;
-/** This is twice the longest element. Only the names of groups and consumers can take more. */
+/** A larger page would take too much time and memory as JSON. */
 const REFUSED_BYTES = 32 * PAGE_BYTES_MAX;
 /** Each entry of a page is looked up in each consumer group. This many lookups take about 20 ms. */
 const GROUP_LOOKUPS_MAX = 10_000;

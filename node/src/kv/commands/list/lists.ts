@@ -7,10 +7,10 @@ import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import { NO_SUCH_KEY, STRING_TOO_LONG } from '../../error-replies.ts';
+import { NO_SUCH_KEY } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { changeEach, COST, type LongWork } from '../../work/long-work.ts';
-import { isTooLong } from '../support/string-values.ts';
+import { requireLength, requireLengths } from '../support/string-values.ts';
 import type { End } from './pops.ts';
 import { answerRange } from '../../work/long-reads.ts';
 
@@ -108,7 +108,7 @@ export const LIST_COMMANDS: readonly Command[] = [
     flags: ['write', 'denyoom'],
     keys: [keyAt(1, 'RW update')],
     run(keyspace, [key, index, element]) {
-      if (isTooLong(element)) return STRING_TOO_LONG;
+      requireLength(keyspace, element.length);
       const list = new ListElements(keyspace, key);
       if (list.length === 0) return NO_SUCH_KEY;
       const position = positionOf(list, integerArgument(index));
@@ -140,7 +140,7 @@ const INDEX_OUT_OF_RANGE = new ErrorReply('ERR index out of range');
 
 /** Returns the new length of the list. */
 function push(keyspace: Keyspace, args: Arguments<2>, end: End): Reply | LongWork {
-  if (args.some((text) => isTooLong(text))) return STRING_TOO_LONG;
+  requireLengths(keyspace, args);
   const [key] = args;
   const list = new ListElements(keyspace, key);
   keyspace.chargeWork(args.length / 4);

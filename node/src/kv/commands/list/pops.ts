@@ -14,6 +14,7 @@ import { HEAP_BYTES, refuseElements } from '../../work/budgets.ts';
 import { popCountArgument, readMultiPop } from '../support/pop-arguments.ts';
 import { ELEMENTS_PER_WORK } from './list-limits.ts';
 import { refusePopped } from '../../work/reply-size.ts';
+import { asKeyword } from '../../declaration/keyword.ts';
 
 export const ENDS = ['LEFT', 'RIGHT'] as const;
 export type End = (typeof ENDS)[number];
@@ -171,7 +172,7 @@ export function moveElement(
 
 /** `end` is `LEFT` or `RIGHT` in any case. */
 export function popEvent(end: string): string {
-  return end.toUpperCase() === 'LEFT' ? 'lpop' : 'rpop';
+  return asKeyword(end) === 'LEFT' ? 'lpop' : 'rpop';
 }
 
 export function moveNotifications(
@@ -181,7 +182,7 @@ export function moveNotifications(
   to: string,
 ): Notification[] {
   return [
-    [to.toUpperCase() === 'LEFT' ? 'lpush' : 'rpush', destination],
+    [asKeyword(to) === 'LEFT' ? 'lpush' : 'rpush', destination],
     [popEvent(from), source],
   ];
 }

@@ -13,13 +13,12 @@ import {
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
-import { STRING_TOO_LONG } from '../../error-replies.ts';
 import { COST, LongWork, type Steps } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { STEP_COST } from '../../limits.ts';
 import { OLDER_COUNTS } from '../../older-limits.ts';
 import { HEAP_BYTES, refuseElements } from '../../work/budgets.ts';
-import { isTooLong } from '../support/string-values.ts';
+import { requireLength } from '../support/string-values.ts';
 import { ELEMENTS_PER_WORK } from './list-limits.ts';
 
 export const LIST_SEARCH_COMMANDS: readonly Command[] = [
@@ -48,7 +47,7 @@ export const LIST_SEARCH_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RW insert')],
     run(keyspace, [key, sideText, pivot, element]) {
       const side = keywordArgument(sideText, ['BEFORE', 'AFTER']);
-      if (isTooLong(element)) return STRING_TOO_LONG;
+      requireLength(keyspace, element.length);
       const list = new ListElements(keyspace, key);
       return list.length === 0
         ? 0

@@ -12,6 +12,7 @@ import { isFlushMode } from './scripts.ts';
 import { ArgumentReader, keywordArgument } from '../../declaration/argument-reader.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
+import { asKeyword } from '../../declaration/keyword.ts';
 
 export const FUNCTION_SUBCOMMANDS = {
   load: storeCommand({
@@ -91,7 +92,7 @@ const WRONG_POLICY = new ErrorReply(
 
 function load(store: StoreScope, args: readonly string[], context: Context): Reply {
   const options = args.slice(1, -1);
-  const unknown = options.find((option) => option.toUpperCase() !== 'REPLACE');
+  const unknown = options.find((option) => asKeyword(option) !== 'REPLACE');
   if (unknown !== undefined) return new ErrorReply(`ERR Unknown option given: ${quotable(unknown)}`);
   const added = addLibraries(store, context, args.slice(-1), options.length > 0 ? 'REPLACE' : 'APPEND');
   return added instanceof ErrorReply ? added : (added[0] as Library).name;

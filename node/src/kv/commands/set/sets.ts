@@ -6,14 +6,14 @@ import type { Command, Context } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import { STRING_TOO_LONG, SYNTAX_ERROR } from '../../error-replies.ts';
+import { SYNTAX_ERROR } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { changeEach, COST, type LongWork } from '../../work/long-work.ts';
 import { refuseChanges } from '../support/element-limits.ts';
 import { popCountArgument } from '../support/pop-arguments.ts';
 import { answerChoice, chosenPositions, parseChoice } from '../support/random-choice.ts';
 import { cursorArgument, EMPTY_SCAN, SCAN_OPTIONS, scanCollection } from '../support/scan-options.ts';
-import { isTooLong } from '../support/string-values.ts';
+import { requireLengths } from '../support/string-values.ts';
 import { membersBetween } from './set-operations.ts';
 import { HEAP_BYTES, refuseMemory } from '../../work/budgets.ts';
 import { answerRange } from '../../work/long-reads.ts';
@@ -29,7 +29,7 @@ export const SET_COMMANDS: readonly Command[] = [
     flags: ['write', 'denyoom', 'fast'],
     keys: [keyAt(1, 'RW insert')],
     run(keyspace, args) {
-      if (args.some((text) => isTooLong(text))) return STRING_TOO_LONG;
+      requireLengths(keyspace, args);
       const [key] = args;
       const set = openSet(keyspace, key);
       keyspace.chargeWork(args.length / 4);

@@ -6,10 +6,11 @@ import { ArgumentReader, doubleArgument, flag, type Options } from '../../declar
 import type { Command } from '../../declaration/command.ts';
 import { command } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
-import { STRING_TOO_LONG, SYNTAX_ERROR } from '../../error-replies.ts';
+import { SYNTAX_ERROR } from '../../error-replies.ts';
 import { changeEach, COST, type LongWork } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { isTooLong } from '../support/string-values.ts';
+import { requireLength } from '../support/string-values.ts';
+import { asKeyword } from '../../declaration/keyword.ts';
 
 export const SORTED_SET_ADD_COMMANDS: readonly Command[] = [
   command({
@@ -73,7 +74,7 @@ export function addAll(
   entries: readonly ScoredMember[],
   options: AddOptions,
 ): Reply | LongWork {
-  if (entries.some(({ member }) => isTooLong(member))) return STRING_TOO_LONG;
+  for (const { member } of entries) requireLength(keyspace, member.length);
   const set = new SortedSet(keyspace, key);
   keyspace.chargeWork(entries.length);
   return changeEach(set, entries.length, COST.sortedChange, (index) => {
@@ -92,7 +93,7 @@ function incrementScore(
   { member, score: increment }: ScoredMember,
   options: AddOptions,
 ): Reply {
-  if (isTooLong(member)) return STRING_TOO_LONG;
+  requireLength(keyspace, member.length);
   const set = new SortedSet(keyspace, key);
   const previous = set.scoreOf(member);
   if (previous !== undefined && options.NX === true) return null;
@@ -114,5 +115,5 @@ function isAllowed(score: number, previous: number | undefined, options: AddOpti
 
 function addEvent(args: readonly string[]): string {
   const afterConditions = args.slice(1).find((arg) => !/^(?:nx|xx|gt|lt|ch)$/i.test(arg));
-  return afterConditions?.toUpperCase() === 'INCR' ? 'zincr' : 'zadd';
+  return asKeyword(afterConditions) === 'INCR' ? 'zincr' : 'zadd';
 }

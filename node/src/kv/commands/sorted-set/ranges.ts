@@ -14,6 +14,7 @@ import { parseBounds, type RangeKind, type Ranks } from './range-bounds.ts';
 import { PAGED_ELEMENT_BYTES } from '../../work/budgets.ts';
 import { answerRange } from '../../work/long-reads.ts';
 import { type ReplyPart } from '../../work/lazy-reply.ts';
+import { asKeyword } from '../../declaration/keyword.ts';
 
 export const SORTED_SET_RANGE_COMMANDS: readonly Command[] = [
   command({
@@ -215,7 +216,7 @@ function readRangeOptions(reader: ArgumentReader, variant: Variant): RangeOption
   let offset = 0;
   let count = -1;
   while (reader.remaining > 0) {
-    const keyword = reader.next().toUpperCase();
+    const keyword = asKeyword(reader.next());
     if (keyword === 'WITHSCORES' && variant.allowsScores !== false) withScores = true;
     else if (keyword === 'REV' && isReverse === undefined) isReverse = true;
     else if (keyword === 'BYSCORE' && kind === undefined) kind = 'score';

@@ -2,6 +2,7 @@
 import { ErrorReply } from '../../../redis/reply.ts';
 import { ArgumentReader, flag, refuse } from '../../declaration/argument-reader.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
+import { asKeyword } from '../../declaration/keyword.ts';
 
 const NOT_A_TIMEOUT = new ErrorReply('ERR timeout is not an integer or out of range');
 const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
@@ -69,7 +70,7 @@ function onlyForGroups(option: string): ErrorReply {
 /** A script cannot block. This check precedes the parsing of the arguments, so it must tolerate any. */
 export function refuseBlockInScript(name: ReadCommand, args: readonly string[]): ErrorReply | undefined {
   for (let index = 0; index < args.length; index += 1) {
-    const option = args[index]?.toUpperCase();
+    const option = asKeyword(args[index]);
     if (option === 'STREAMS') break;
     if (option === 'GROUP') index += 2;
     if (option === 'BLOCK')

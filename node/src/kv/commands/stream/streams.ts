@@ -21,9 +21,10 @@ import { noNotifications } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { NO_SUCH_KEY } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { STRING_BYTES_MAX } from '../../limits.ts';
+import { STREAM_ENTRY_BYTES_MAX, STRING_BYTES_MAX } from '../../limits.ts';
 import { idArgument, NOT_AN_ID } from './id-arguments.ts';
 import { checkTrimOptions, readTrimOptions, trim } from './trim.ts';
+import { hasLongStrings } from '../support/string-values.ts';
 
 export const STREAM_COMMANDS: readonly Command[] = [
   command({
@@ -139,7 +140,8 @@ function add(keyspace: Keyspace, args: readonly string[], { nowMs }: Context): R
     requested === undefined ? generateId(stream.lastId, nowMs) : completeId(stream.lastId, requested);
   if (id === undefined || id <= stream.lastId) return NOT_ABOVE_LAST;
   const fields = reader.rest();
-  if (fieldsBytes(fields) > STRING_BYTES_MAX) return TOO_LARGE;
+  const bytesMax = hasLongStrings(keyspace) ? STREAM_ENTRY_BYTES_MAX : STRING_BYTES_MAX;
+  if (fieldsBytes(fields) > bytesMax) return TOO_LARGE;
   keyspace.chargeWork(args.length / 16);
   stream.add(id, fields);
   const trimmed = trim(keyspace, stream, options);

@@ -6,6 +6,7 @@ import type { Stream } from '../../collections/stream/stream.ts';
 import { type ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { idArgument } from './id-arguments.ts';
+import { asKeyword } from '../../declaration/keyword.ts';
 
 const TWO_STRATEGIES = new ErrorReply(
   'ERR syntax error, MAXLEN and MINID options at the same time are not compatible',
@@ -43,7 +44,7 @@ export function readTrimOptions(reader: ArgumentReader, name: 'xadd' | 'xtrim'):
   let limit: number | undefined;
   let mayCreate = true;
   for (;;) {
-    const keyword = reader.peek()?.toUpperCase();
+    const keyword = asKeyword(reader.peek());
     const hasValue = reader.remaining > 1;
     if (hasValue && (keyword === 'MAXLEN' || keyword === 'MINID')) {
       reader.next();

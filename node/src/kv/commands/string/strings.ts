@@ -21,6 +21,7 @@ import { KEYS_UNSORTED_MAX } from '../../limits.ts';
 import { DEADLINE_KINDS, type DeadlineKind, positiveDeadlineMs } from '../support/deadline.ts';
 import { answerString, answerStrings } from '../support/string-replies.ts';
 import { requireLength } from '../support/string-values.ts';
+import { asKeyword } from '../../declaration/keyword.ts';
 
 export const STRING_COMMANDS: readonly Command[] = [
   command({
@@ -140,7 +141,7 @@ export const STRING_COMMANDS: readonly Command[] = [
     since: 1,
     flags: ['write', 'fast'],
     keys: [keyAt(1, 'RW access update')],
-    event: ([, option]) => (option?.toUpperCase() === 'PERSIST' ? 'persist' : 'expire'),
+    event: ([, option]) => (asKeyword(option) === 'PERSIST' ? 'persist' : 'expire'),
     returnsValues: true,
     run(keyspace, args, { nowMs }) {
       const [key] = args;

@@ -45,8 +45,9 @@ export function chargeOlderCopy(keyspace: Keyspace, bytes: number): void {
   if (!hasLongStrings(keyspace)) keyspace.chargeWork(bytes / COPIED_BYTES);
 }
 
-export function isTooLong(value: string): boolean {
-  return value.length > STRING_BYTES_MAX;
+/** Like `requireLength`, for the elements of a collection. */
+export function requireLengths(keyspace: Keyspace, texts: readonly string[]): void {
+  for (const { length } of texts) requireLength(keyspace, length);
 }
 
 /** Resolves an offset that counts from the end if it is negative. One before the start becomes 0. */

@@ -18,18 +18,23 @@ const ADDRESSES = {
 };
 const CONFIGURATION = { alpha: 64, members: [{ id: 9, voter: true, addresses: ADDRESSES }], removed: [] };
 
-/** The bytes of a snapshot, by default of the newest version. `between` runs before each of its chunks. */
-export function snapshotOf(store: Store, between: () => void = () => undefined, version?: number): Buffer {
+/** Yields the chunks of a snapshot, by default of the newest version. Each is valid until the next. */
+export function* snapshotChunks(store: Store, version?: number): Generator<Uint8Array> {
   const view = store.openView();
   const configurations =
     version === undefined ? [] : [{ from: 1, configuration: { ...CONFIGURATION, version } }];
   const writer = new SnapshotWriter({ ...HEADER, configurations, store: view.header }, view);
+  for (let chunk = writer.next(); chunk !== undefined; chunk = writer.next()) yield chunk;
+  view.close();
+}
+
+/** The bytes of a snapshot. `between` runs after each of its chunks. */
+export function snapshotOf(store: Store, between: () => void = () => undefined, version?: number): Buffer {
   const chunks: Buffer[] = [];
-  for (let chunk = writer.next(); chunk !== undefined; chunk = writer.next()) {
+  for (const chunk of snapshotChunks(store, version)) {
     chunks.push(Buffer.from(chunk));
     between();
   }
-  view.close();
   return Buffer.concat(chunks);
 }
 
