@@ -122,8 +122,8 @@ export class ArgumentReader {
     for (;;) {
       // No property of Object.prototype is in upper case.
       const keyword = asKeyword(this.peek());
-      const read = keyword === undefined ? undefined : readers[keyword];
-      if (keyword === undefined || read === undefined) return options as Options<Readers>;
+      const read = readers[keyword];
+      if (read === undefined) return options as Options<Readers>;
       if (rules?.exclusive !== undefined && conflicts(keyword, options, rules.exclusive))
         refuse(SYNTAX_ERROR);
       this.#position += 1;

@@ -10,6 +10,9 @@ import type { WorkMeter } from './work-meter.ts';
 const VISITS_PER_WORK = 32;
 /** So is stepping over this many packed elements. */
 const SKIPS_PER_WORK = 128;
+/** Comparing this many bytes of a name costs as much as a step. A longer name differs in its length. */
+const SKIPPED_BYTES = 32;
+const PACKED_NAME_BYTES_MAX = 64;
 
 export class ElementMeter {
   readonly #work: Pick<WorkMeter, 'charge'>;
@@ -25,7 +28,7 @@ export class ElementMeter {
     this.#charge(bytes / COPIED_BYTES);
   }
 
-  /** Charges for bytes that are hashed, parsed or searched for. */
+  /** Charges for bytes or words that a loop processes one at a time, as in hashing. */
   scanned(bytes: number): void {
     this.#charge(bytes / SCANNED_BYTES);
   }
@@ -34,8 +37,10 @@ export class ElementMeter {
     this.#charge(count / VISITS_PER_WORK);
   }
 
-  skipped(count: number): void {
-    this.#charge(count / SKIPS_PER_WORK);
+  /** Charges for packed elements that are stepped over, and compared with a name of `nameBytes`. */
+  skipped(count: number, nameBytes = 0): void {
+    const compared = Math.min(nameBytes, PACKED_NAME_BYTES_MAX) / SKIPPED_BYTES;
+    this.#charge((count * (1 + compared)) / SKIPS_PER_WORK);
   }
 
   /** Charges for elements that are inserted or removed one by one. */

@@ -159,7 +159,7 @@ export class PackedElements {
     let count = 0;
     let at = 0;
     for (; at < text.length && !isEntryAt(text, at, name); at = this.#endOf(at)) count += 1;
-    this.#meter.skipped(count);
+    this.#meter.skipped(count, name.length);
     if (at < text.length) return at;
     this.#length = count;
     return -1;

@@ -107,7 +107,7 @@ export class FewMembers implements SortedMembers {
 
   /** Returns the offset of a member in the text, or −1 if it is missing. */
   #find(member: string): number {
-    this.#meter.skipped(this.length);
+    this.#meter.skipped(this.length, member.length);
     const text = this.#text;
     for (let at = 0; at < text.length; at = this.#endOf(at)) if (isEntryAt(text, at, member)) return at;
     return -1;

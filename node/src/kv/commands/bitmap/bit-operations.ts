@@ -99,6 +99,7 @@ function* combined(
       const count = Math.ceil((sourceEnd - at) / 4);
       part[count - 1] = 0;
       partBytes.latin1Write(keyspace.strings.read(source, at, sourceEnd));
+      keyspace.collections.meter.scanned(count);
       joinWords(operation, result, part, count);
     }
     yield resultBytes.fill(0, Math.max(0, end - at)).latin1Slice(0, Math.min(PART_BYTES, length - at));

@@ -161,6 +161,7 @@ function* partsOf(
   for (let at = start; at < end; at += PART_BYTES) {
     const length = bytes.latin1Write(keyspace.strings.read(record, at, Math.min(end, at + PART_BYTES)));
     chargeOlderCopy(keyspace, length);
+    keyspace.collections.meter.scanned(words.length);
     if (bit === 0)
       for (let index = 0; index < words.length; index += 1) words[index] = ~(words[index] as number);
     bytes.fill(0, length);

@@ -156,6 +156,7 @@ function list(store: StoreScope, [prefix, after, limitText, content]: Arguments<
     if (content === 'records' || !isString) entry.push(integerOf(record.expiresAtMs));
     if (!isString) entry.push(record.type);
     entries.push(entry);
+    store.keyspace.collections.meter.visited(2);
     bytes += key.length + (value?.length ?? 0);
     // The empty key does not count toward the limit, because a page that ended with it could not be
     // continued.
