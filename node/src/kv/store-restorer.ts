@@ -1,7 +1,5 @@
 /** Fills a new store from the items of a snapshot, in small steps. The store is unusable before `finish`. */
 import assert from 'node:assert/strict';
-import { isDeepStrictEqual } from 'node:util';
-import { Corruption } from '../errors.ts';
 import { elementMemory, elementPlaces, placesValue } from './collections/collection-value.ts';
 import type { Sequence } from './collections/pages/sequence.ts';
 import type { StoreHeader } from './database/store-view.ts';
@@ -64,7 +62,7 @@ export class StoreRestorer {
 
   /** Appends elements to one of the sequences of a collection. Each entry is prefixed with its length. */
   restoreElements(key: string, sequence: number, entries: string): void {
-    if (this.isWithinElement) throw new Corruption('an element lacks its last pieces');
+    assert(!this.isWithinElement, 'snapshot-is-whole: a long element has all its pieces');
     this.extend(key, sequence, (restored) => restored.append(entries));
   }
 
@@ -73,8 +71,11 @@ export class StoreRestorer {
    */
   restorePiece(place: PiecePlace, piece: string): void {
     const { key, sequence, entryBytes, offset } = place;
-    if (!isDeepStrictEqual(place, this.#nextPiece ?? { ...place, offset: 0 }))
-      throw new Corruption(`the piece at ${offset} of an element does not follow the piece before it`);
+    assert.deepEqual(
+      place,
+      this.#nextPiece ?? { ...place, offset: 0 },
+      'snapshot-is-whole: the pieces of a long element follow each other',
+    );
     this.extend(key, sequence, (restored) => restored.appendPiece(entryBytes, offset, piece));
     const end = offset + piece.length;
     this.#nextPiece = end < entryBytes ? { ...place, offset: end } : undefined;
@@ -127,7 +128,7 @@ export class StoreRestorer {
 
   /** `keys` is the number of records that the header has announced. */
   finish(keys: number): void {
-    if (this.isWithinElement) throw new Corruption('an element lacks its last pieces');
+    assert(!this.isWithinElement, 'snapshot-is-whole: a long element has all its pieces');
     const { size } = this.store.storage.records;
     assert.equal(size, keys, 'snapshot-is-whole: a snapshot holds as many records as it says');
     assert.equal(

@@ -1,13 +1,14 @@
 /**
- * A request for each command that works on large values, long elements or many elements. `work-bounds.test.ts`
- * runs them. In a request, `@` stands for each of `SHAPES`, and a word that begins with `$` for `WORDS`.
+ * A request for each command that works on large values, long elements or many elements.
+ * `work-bounds.test.ts` runs them. `@` stands for each of `SHAPES`, and a word that begins with `$` for its
+ * entry in `WORDS`.
  */
 import type { Caller } from './caller.ts';
 
 export const LONG_BYTES = 512 * 1024;
 const MANY = 2000;
 
-/** Collections with a few long elements among short ones, with many short elements, and packed to the brim. */
+/** Collections with a few long elements among short ones, with many short elements, and fully packed. */
 export const SHAPES = ['long', 'many', 'packed'] as const;
 
 function numbered(count: number, words: (index: number) => readonly string[]): string[] {
@@ -169,7 +170,8 @@ export const OTHER_REQUESTS: readonly string[] = [
 
 /**
  * The commands without a request. They run other commands, which are charged as usual, or they work on the
- * state of the cluster and never on a collection. `kv.put` and `kv.delete` are `SET` and `DEL` with a condition.
+ * state of the cluster and never on a collection. `kv.put` and `kv.delete` are `SET` and `DEL` with a
+ * condition.
  */
 export const COMMANDS_WITHOUT_REQUEST: readonly string[] = requests(`
   EVAL; EVALSHA; EVAL_RO; EVALSHA_RO; FCALL; FCALL_RO; kv.exec; kv.once; kv.txn; kv.as; kv.as.read

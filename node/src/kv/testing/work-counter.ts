@@ -6,7 +6,7 @@
  */
 import { Session } from 'node:inspector';
 
-/** One unit of work is about 3 µs, in which a processor executes this many blocks or copies this many bytes. */
+/** One unit of work is about 3 µs, which is the time for this many blocks, or to copy this many bytes. */
 const BLOCKS_PER_UNIT = 1000;
 const BYTES_PER_UNIT = 8192;
 

@@ -7,8 +7,8 @@
  * An item holds consecutive entries of one sequence. It ends after a fixed number of bytes, regardless of
  * page boundaries, so replicas that have applied the same slots write the same bytes.
  *
- * Since version 4, an entry that is longer than a piece takes several consecutive items. Their sequence number
- * has the highest bit set, and in the place of the entries they hold:
+ * Since version 4, an entry that is longer than a piece takes several consecutive items. Their sequence
+ * number has the highest bit set, and in the place of the entries they hold:
  *
  *     length of the entry 4 · offset of the piece 4 · piece
  */

@@ -66,7 +66,7 @@ export class NamedElements {
     return this.#elements.get(name)?.slice(0, bytesMax);
   }
 
-  /** Returns the length of the payload without reading a long one; undefined when there is no such element. */
+  /** Returns the length of the payload without reading a long one, or undefined if it is missing. */
   payloadBytesOf(name: string): number | undefined {
     return this.#elements.get(name)?.length;
   }

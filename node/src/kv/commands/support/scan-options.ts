@@ -48,7 +48,7 @@ interface Scannable<Entry> {
   scan(cursor: number, count: number): { readonly cursor: number; readonly entries: readonly Entry[] };
 }
 
-/** The reply contains the name of each entry that matches the pattern, and its value if there is `valueOf`. */
+/** The reply has the name of each entry that matches the pattern, and its value if there is `valueOf`. */
 export function scanCollection<Entry>(
   keyspace: Keyspace,
   collection: Scannable<Entry>,
