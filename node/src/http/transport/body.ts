@@ -157,7 +157,7 @@ export class BodyReader {
     });
     request.on('end', () => {
       if (isOver) return;
-      const body = long?.bytes ?? (chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks));
+      const body = long?.bytes ?? (chunks.length === 1 ? (chunks[0] ?? EMPTY) : Buffer.concat(chunks));
       dropChunks();
       done(undefined, body);
       release();
