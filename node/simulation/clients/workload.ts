@@ -5,6 +5,7 @@
 import { SCRIPT_SUBCOMMANDS } from '../../src/kv/commands/scripting/scripts.ts';
 import { isAgreedOn, versionNeeded } from '../../src/kv/execution/version-needed.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
+import { PIECE_BYTES } from '../../src/kv/database/strings/string-pieces.ts';
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import { encodeTransaction } from '../../src/kv/wrappers/multi-exec.ts';
@@ -75,6 +76,7 @@ const CODES = {
   set: codeOf('SET'),
   del: codeOf('DEL'),
   delifeq: codeOf('DELIFEQ'),
+  setrange: codeOf('SETRANGE'),
   setbit: codeOf('SETBIT'),
   incrby: codeOf('INCRBY'),
   append: codeOf('APPEND'),
@@ -327,6 +329,7 @@ export class Client implements ReplySink {
 
   #drawWrite(): Call {
     const key = this.#key();
+    if (this.#drawsPatch()) return this.#drawPatch(key);
     if (this.#random.chance(0.15)) return drawCollectionWrite(this.#random, key, this.#value());
     switch (this.#random.integer(0, 14)) {
       case 0:
@@ -361,6 +364,16 @@ export class Client implements ReplySink {
     }
   }
 
+  #drawsPatch(): boolean {
+    return this.#options.largeShare > 0 && this.#random.chance(0.15);
+  }
+
+  /** Writes near the end of a piece. The later offsets make the string long enough to be stored in pieces. */
+  #drawPatch(key: string): Call {
+    const offset = this.#random.integer(1, 3) * PIECE_BYTES - this.#random.integer(0, 4);
+    return { code: CODES.setrange, args: [key, String(offset), this.#value()] };
+  }
+
   #drawScript(key: string): Call {
     if (this.#random.chance(0.03)) return { code: SCRIPT_SUBCOMMANDS.flush.code, args: ['FLUSH'] };
     const args = ['1', key, this.#value(), this.#random.pick(SCRIPT_ENDINGS)];
@@ -389,13 +402,15 @@ export class Client implements ReplySink {
    */
   #drawNearLimits(key: string): Call[] {
     const change = (): Call =>
-      this.#random.pick([
-        { code: CODES.del, args: [key, `l${key}`] },
-        { code: CODES.lpop, args: [`l${key}`] },
-        { code: CODES.delifeq, args: [`n${key}`, String(this.#random.integer(1, 9))] },
-        drawCollectionWrite(this.#random, key, this.#value()),
-        this.#random.chance(0.1) ? { code: CODES.flushall, args: [] } : this.#drawScript(key),
-      ]);
+      this.#drawsPatch()
+        ? this.#drawPatch(key)
+        : this.#random.pick([
+            { code: CODES.del, args: [key, `l${key}`] },
+            { code: CODES.lpop, args: [`l${key}`] },
+            { code: CODES.delifeq, args: [`n${key}`, String(this.#random.integer(1, 9))] },
+            drawCollectionWrite(this.#random, key, this.#value()),
+            this.#random.chance(0.1) ? { code: CODES.flushall, args: [] } : this.#drawScript(key),
+          ]);
     const last = this.#random.chance(0.25)
       ? { code: CODES.setbit, args: [`b${key}`, String(BITS_MAX), '1'] }
       : this.#drawScript(key);

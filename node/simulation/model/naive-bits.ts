@@ -1,10 +1,11 @@
 /**
- * Bitmaps, bitfields and HyperLogLogs of the naive store. All are strings, which watchers get byte for byte.
+ * Substrings, bitmaps and HyperLogLogs of the naive store. All are strings, which watchers get byte for byte.
  */
 import { observe, REGISTER_BITS } from '../../src/kv/commands/hyperloglog/murmur-hash.ts';
 import { ErrorReply, type Reply } from '../../src/redis/reply.ts';
 
 export const BIT_COMMANDS: ReadonlyMap<number, string> = new Map([
+  [16, 'SETRANGE'],
   [18, 'SETBIT'],
   [432, 'BITCOUNT'],
   [435, 'BITFIELD'],
@@ -23,6 +24,11 @@ const HEADER = `HYLL\u0001${'\0'.repeat(10)}\u0080`;
  * afterwards.
  */
 export function executeOnBits(name: string, args: readonly string[], value: string): [Reply, string] {
+  if (name === 'SETRANGE') {
+    const [offset, text = ''] = [Number(args[0]), args[1]];
+    const after = value.padEnd(offset, '\0').slice(0, offset) + text + value.slice(offset + text.length);
+    return [after.length, after];
+  }
   if (name === 'PFCOUNT') return [registersOf(value).size, value];
   if (name === 'PFADD') {
     const { register, count } = observe(args[0] ?? '');

@@ -99,7 +99,7 @@ const ONCE_CODE = 212;
 
 /** What may make the data larger, and is refused while nothing may. */
 const GROWING = new Set(
-  'SET APPEND INCRBY HINCRBY HPEXPIRE RPUSH SADD ZADD XADD GEOADD SETBIT BITFIELD PFADD'.split(' '),
+  'SET APPEND INCRBY HINCRBY HPEXPIRE RPUSH SADD ZADD XADD GEOADD SETRANGE SETBIT BITFIELD PFADD'.split(' '),
 );
 /** What each key counts for besides its name and value. */
 const KEY_BYTES = 112;
@@ -373,7 +373,7 @@ export class NaiveStore {
     if ([...BIT_COMMANDS.values()].includes(name)) {
       const before = present?.value ?? '';
       const [reply, value] = executeOnBits(name, args, before);
-      if (value !== before) this.#put(key, value, present?.deadlineMs);
+      if (value !== before || name === 'SETRANGE') this.#put(key, value, present?.deadlineMs);
       return reply;
     }
     if ([...HASH_COMMANDS.values()].includes(name)) {

@@ -15,8 +15,9 @@ export const PIECE_BYTES = 4094;
 
 const ZEROS = '\0'.repeat(PIECE_BYTES);
 
-/** A longer range is assembled outside the JavaScript heap. */
-const CONCATENATED_BYTES_MAX = 16 * PIECE_BYTES;
+/** Ranges up to this size are assembled in one buffer, because a new one for each would load the collector. */
+const SCRATCH_BYTES = 1024 * 1024;
+let scratch: Buffer | undefined;
 
 /** Where the pieces of a string are. */
 export interface PiecesPlace {
@@ -49,15 +50,20 @@ export class StringPieces {
 
   /** Returns the bytes in the range [start, end), which must lie within the string. */
   read(start: number, end: number): string {
-    if (end - start > CONCATENATED_BYTES_MAX) return this.toBuffer(start, end).latin1Slice();
-    let text = '';
-    while (start + text.length < end) text += this.#partAt(start + text.length, end);
-    return text;
+    const length = end - start;
+    if (length === 0) return '';
+    if ((start % PIECE_BYTES) + length <= PIECE_BYTES) return this.#partAt(start, end);
+    if (length > SCRATCH_BYTES) return this.toBuffer(start, end).latin1Slice();
+    scratch ??= Buffer.allocUnsafeSlow(SCRATCH_BYTES);
+    return this.#copyTo(scratch, start, end).latin1Slice(0, length);
   }
 
   /** Like `read`, but returns a new buffer. */
   toBuffer(start: number, end: number): Buffer {
-    const bytes = Buffer.allocUnsafe(end - start);
+    return this.#copyTo(Buffer.allocUnsafe(end - start), start, end);
+  }
+
+  #copyTo(bytes: Buffer, start: number, end: number): Buffer {
     for (let at = start; at < end;) at += bytes.latin1Write(this.#partAt(at, end), at - start);
     return bytes;
   }
