@@ -174,7 +174,9 @@ export class Database implements Keyspace {
   }
 
   setDeadline(record: KeyRecord, expiresAtMs: number): void {
-    this.#writer.setDeadline(record, expiresAtMs);
+    const { strings } = this;
+    if (strings.isDueForPieces(record)) strings.putInPieces(record.key, strings.read(record), expiresAtMs);
+    else this.#writer.setDeadline(record, expiresAtMs);
   }
 
   copy(record: KeyRecord, target: string): void {
@@ -183,7 +185,9 @@ export class Database implements Keyspace {
   }
 
   rename(record: KeyRecord, target: string): void {
-    this.#putStoredValue(record, target);
+    const { strings } = this;
+    if (strings.isDueForPieces(record)) strings.putInPieces(target, strings.read(record), record.expiresAtMs);
+    else this.#putStoredValue(record, target);
     this.#writer.remove(record, 'detached');
   }
 

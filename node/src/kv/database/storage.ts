@@ -89,7 +89,7 @@ export class DatabaseStorage {
     const records = this.#records;
     const revision = this.#state.pendingRevision;
     records.addElementBytes(-elementMemory('pieces', storedValueOf(place)));
-    this.#journal?.hold(place.length);
+    this.#journal?.countFreed(place.length);
     this.afterCommit(() => {
       if (!records.stringVersions.retire(place, revision))
         records.abandon(place.root.page, place.root.height);

@@ -13,7 +13,7 @@ import type { RecordHeap } from '../../heap/record-heap.ts';
 import type { StoredType } from '../../heap/value-type.ts';
 import type { StringPatch } from '../../keyspace/keyspace.ts';
 import type { Records } from '../records.ts';
-import { LongStringRecord } from '../strings/long-string-record.ts';
+import type { LongStringRecord } from '../strings/long-string-record.ts';
 import { PIECE_BYTES } from '../strings/string-pieces.ts';
 import { textOf, ValueCopies, type ValueCopy } from './value-copies.ts';
 
@@ -108,12 +108,6 @@ export class UndoJournal implements PageJournal {
     (this.#onUndo ??= []).push(action);
   }
 
-  /** Counts memory that cannot be freed before the commit. */
-  hold(bytes: number): void {
-    this.bytes += bytes;
-    this.keptBytes += bytes;
-  }
-
   /**
    * Counts the pieces that patches are about to change, each of them once. `keepPage` copies them, but the
    * pages differ between replicas and must not be counted.
@@ -126,10 +120,8 @@ export class UndoJournal implements PageJournal {
       const end = Math.min(valueBytes, offset + text.length);
       for (let index = Math.floor(offset / PIECE_BYTES); index * PIECE_BYTES < end; index += 1)
         kept.add(index);
-      // The listener gets the bytes that are overwritten.
-      this.bytes += text.length;
     }
-    this.hold((kept.size - before) * PIECE_BYTES);
+    this.keptBytes += (kept.size - before) * PIECE_BYTES;
   }
 
   keyCreated(records: Records, key: string): void {
@@ -161,8 +153,7 @@ export class UndoJournal implements PageJournal {
     const { heap } = records;
     const { id } = record;
     // The listener gets the values before and after the change.
-    if (record.type === 'string' && !(record instanceof LongStringRecord))
-      this.bytes += 2 * record.valueBytes;
+    if (record.type === 'string') this.bytes += 2 * record.valueBytes;
     const isFirstChange = heap.modifyRevisionOf(id) <= this.#revision;
     if (isFirstChange) this.overheadBytes += CHANGED_BYTES + record.key.length;
     if (change === 'removal') this.overheadBytes += REMOVED_BYTES;

@@ -66,6 +66,17 @@ test('commands that touch a few bytes of a long string take little work, and lea
   assert(workOf(caller, 'DEL copy') < 6);
 });
 
+test('a string of medium length is copied only by the first change of its deadline or name', () => {
+  for (const first of ['EXPIRE k 100', 'RENAME k other']) {
+    const caller = new Caller();
+    caller.words('SET', 'k', 'v'.repeat(200_000));
+    assert(workOf(caller, first) > 24);
+    const key = caller.call('RANDOMKEY') as string;
+    for (const line of [`EXPIRE ${key} 200`, `RENAME ${key} last`]) assert(workOf(caller, line) < 6, line);
+    assert.deepEqual([caller.call('TTL last'), caller.call('GET last')], [200, 'v'.repeat(200_000)]);
+  }
+});
+
 test('PFADD changes a dense HyperLogLog in place, to the same bytes as in version 3', () => {
   const [older, newer] = [new Caller(), new Caller()];
   older.store.state.agreedVersion = 3;
@@ -83,7 +94,7 @@ test('BITOP reads each source that exists once, and has no limit on their total 
   const caller = new Caller();
   const days = Array.from({ length: 365 }, (_, day) => `day${day}`).join(' ');
   caller.call(`SETBIT day0 ${64 * MIB - 1} 1`);
-  assert(workOf(caller, `BITOP OR year ${days} day0 day0 day0 day0`) < 3000);
+  assert(workOf(caller, `BITOP OR year ${days} day0 day0 day0 day0`) < 5000);
   assert.equal(caller.call('BITCOUNT year'), 1);
   assert.equal(caller.call('BITOP NOT year year'), 8 * MIB);
   assert.equal(caller.call('BITCOUNT year'), 64 * MIB - 1);

@@ -22,7 +22,10 @@ import { LongStringRecord } from './long-string-record.ts';
 import { PIECE_BYTES, storedValueOf, StringPieces } from './string-pieces.ts';
 
 /** A string that is written as a whole stays in its record up to this length, where it is read fastest. */
-const WHOLE_BYTES_MAX = 64 * 1024;
+const WHOLE_BYTES_MAX = 256 * 1024;
+
+/** A longer string goes into pieces when its deadline or its name changes, so that it is copied only once. */
+const RELABELED_BYTES_MAX = 32 * 1024;
 
 /** A string that is changed in part stays in its record up to this length, because each change copies it. */
 const PATCHED_BYTES_MAX = 8 * 1024;
@@ -81,9 +84,19 @@ export class StoredStrings implements StringStorage {
 
   /** Creates a string, or overwrites a key of any type. */
   put(key: string, value: string, expiresAtMs: number): void {
+    if (value.length > WHOLE_BYTES_MAX && this.#usesPieces) return this.putInPieces(key, value, expiresAtMs);
     this.#work.charge(1 + value.length / COPIED_BYTES);
-    if (value.length <= WHOLE_BYTES_MAX || !this.#usesPieces)
-      return this.#writer.put(key, 'string', value, expiresAtMs);
+    this.#writer.put(key, 'string', value, expiresAtMs);
+  }
+
+  /** Whether a new deadline or name is a reason to store the record's string with `putInPieces`. */
+  isDueForPieces(record: KeyRecord): boolean {
+    const isWhole = record.type === 'string' && !(record instanceof LongStringRecord);
+    return isWhole && record.valueBytes > RELABELED_BYTES_MAX && this.#usesPieces;
+  }
+
+  putInPieces(key: string, value: string, expiresAtMs: number): void {
+    this.#work.charge(1 + value.length / COPIED_BYTES);
     const pieces = this.#createPieces(value.length);
     pieces.append(value);
     const text = value.length <= REPORTED_BYTES_MAX ? value : undefined;

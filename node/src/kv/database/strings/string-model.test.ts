@@ -89,10 +89,14 @@ class Model {
 /** No two pieces of this text are equal. */
 const SOURCE = Buffer.from(Array.from({ length: 700_000 }, (_, at) => (at * 7 + (at >>> 9)) % 251));
 
+function field(position: number): string[] {
+  return ['SET', 'u16', String(8 * position), String(0xabcd)];
+}
+
 const keyArbitrary = fc.constantFrom(...KEYS);
 const sizeArbitrary = fc
   .tuple(
-    fc.constantFrom(0, 0, 4094, 8188, 8192, 30_000, 65_536, 70_000, 524_032),
+    fc.constantFrom(0, 0, 4094, 8188, 8192, 30_000, 32_768, 262_144, 524_032),
     fc.integer({ min: -3, max: 3 }),
   )
   .map(([size, shift]) => Math.max(0, size + shift));
@@ -102,7 +106,6 @@ const textArbitrary = fc
 const commandArbitrary: fc.Arbitrary<string[]> = fc
   .tuple(fc.nat(12), keyArbitrary, keyArbitrary, sizeArbitrary, sizeArbitrary, textArbitrary)
   .map(([choice, key, other, size, otherSize, text]) => {
-    const field = (position: number): string[] => ['SET', 'u16', String(8 * position), String(0xabcd)];
     const commands = [
       ['SET', key, text],
       ['APPEND', key, text],
@@ -123,7 +126,7 @@ const commandArbitrary: fc.Arbitrary<string[]> = fc
 const stepArbitrary = fc.record({
   commands: fc.array(commandArbitrary, { minLength: 1, maxLength: 4 }),
   mode: fc.constantFrom('single', 'single', 'commit', 'roll back', 'flush and roll back'),
-  then: fc.constantFrom('nothing', 'reclaim', 'snapshot', 'snapshot'),
+  after: fc.constantFrom('nothing', 'reclaim', 'snapshot', 'snapshot'),
 });
 
 function assertHolds(caller: Caller, values: ReadonlyMap<string, Buffer>): void {
@@ -170,14 +173,14 @@ test('strings equal plain buffers after partial writes, in rollbacks, snapshots 
     const live = new Recorder();
     watched.watch(live, { previous: true });
     let snapshot: Generator<undefined> | undefined;
-    for (const { commands, mode, then } of steps) {
+    for (const { commands, mode, after } of steps) {
       if (mode === 'single') for (const words of commands) watched.run(...words);
       else if (mode === 'commit') watched.transaction(...commands);
       else watched.transaction(...commands, mode === 'roll back' ? ['DEL', 'a'] : ['FLUSHALL'], TOO_LONG);
       if (mode === 'single' || mode === 'commit') for (const words of commands) model.apply(words);
-      if (then === 'snapshot') snapshot ??= slowSnapshot(store, new Map(model.values));
+      if (after === 'snapshot') snapshot ??= slowSnapshot(store, new Map(model.values));
       if (snapshot?.next().done === true) snapshot = undefined;
-      if (then === 'reclaim') while (store.reclaimer.reclaim());
+      if (after === 'reclaim') while (store.reclaimer.reclaim());
       assertHolds(new Caller(store), model.values);
       store.state.timeMs = 0;
     }

@@ -15,7 +15,9 @@ export const PIECE_BYTES = 4094;
 
 const ZEROS = '\0'.repeat(PIECE_BYTES);
 
-/** Ranges up to this size are assembled in one buffer, because a new one for each would load the collector. */
+/**
+ * Ranges up to this size are assembled in one buffer, because a new one for each would load the collector.
+ */
 const SCRATCH_BYTES = 1024 * 1024;
 let scratch: Buffer | undefined;
 
