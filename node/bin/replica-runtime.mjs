@@ -11,7 +11,7 @@ const MIB = 1024 * 1024;
  * buffers for ever. With fixed thresholds it returns that memory, so that the resident size shows what is
  * used.
  */
-export const ALLOCATOR_SETTINGS = {
+const ALLOCATOR_SETTINGS = {
   MALLOC_MMAP_THRESHOLD_: String(MIB / 4),
   MALLOC_TRIM_THRESHOLD_: String(4 * MIB),
 };

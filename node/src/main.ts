@@ -203,6 +203,7 @@ function makeLinks(self: ReplicaId): WebSocketLinks {
       secrets: access.clusterSecrets,
       tls: access.tls,
       pendingMax: descriptors.unauthenticated,
+      logBytes: memory.logBytes,
       pulseDialler: liveness,
     },
     {

@@ -23,6 +23,13 @@ import { FRAME_BYTES_MAX } from './web-socket-options.ts';
  * further behind catches up from the log, which costs no memory here.
  */
 export const QUEUE_BYTES_MAX = 2 * FRAME_BYTES_MAX;
+/** However little memory there is, the queue holds what is in flight and the pieces of a snapshot. */
+const QUEUE_BYTES_MIN = 12 * 1024 * 1024;
+
+/** Returns the bound of the queue for a replica whose queues of log entries may hold `logBytes`. */
+export function queueBytesFor(logBytes: number): number {
+  return Math.min(Math.max(2 * logBytes, QUEUE_BYTES_MIN), QUEUE_BYTES_MAX);
+}
 
 const PING_BYTES = 8;
 /** A pong of this length answers no ping, and carries a ticket: see `PulseLink`. */
@@ -64,6 +71,7 @@ export class Connection {
   readonly #sender: FrameSender;
   readonly #owner: ConnectionOwner;
   readonly #timing: LinkTiming;
+  readonly #queueBytesMax: number;
   #ended = false;
   #bytesRead = 0;
   #silentPings = 0;
@@ -73,7 +81,7 @@ export class Connection {
     webSocket: WebSocket,
     socket: Socket,
     owner: ConnectionOwner,
-    timing: LinkTiming,
+    { timing, queueBytesMax }: { readonly timing: LinkTiming; readonly queueBytesMax: number },
   ) {
     this.facts = facts;
     this.#webSocket = webSocket;
@@ -81,6 +89,7 @@ export class Connection {
     this.#sender = new FrameSender(webSocket, socket, facts.dialledHere);
     this.#owner = owner;
     this.#timing = timing;
+    this.#queueBytesMax = queueBytesMax;
     readIntoSlabs(socket);
     webSocket.on('message', (data, isBinary) => {
       this.#received(data, isBinary);
@@ -113,7 +122,7 @@ export class Connection {
    */
   send(parts: readonly Uint8Array[], sent?: () => void): boolean {
     assert.ok(bytesOf(parts) <= FRAME_BYTES_MAX, 'a frame fits FRAME_BYTES_MAX');
-    if (!this.open || this.#webSocket.bufferedAmount > QUEUE_BYTES_MAX) return false;
+    if (!this.open || this.#webSocket.bufferedAmount > this.#queueBytesMax) return false;
     this.#sender.send(parts, sent);
     return true;
   }

@@ -51,6 +51,8 @@ export interface PeerLinkOwner {
   readonly listener: PeerListener;
   readonly observer: Observer;
   readonly timing: LinkTiming;
+  /** The bytes that may be queued on each connection. */
+  readonly queueBytesMax: number;
   readonly random: () => number;
   /** Undefined if links are not encrypted. */
   readonly tls: Tls | undefined;
@@ -329,7 +331,7 @@ export class PeerLink implements ConnectionOwner {
     };
     const present = hello.purpose === 'bulk' ? this.#bulk : this.#consensus;
     present?.end('replaced by a newer connection');
-    const connection = new Connection(facts, webSocket, socket, this, this.#owner.timing);
+    const connection = new Connection(facts, webSocket, socket, this, this.#owner);
     this.#owner.reportReached(this.#nameFor(hello.purpose));
     if (hello.purpose === 'bulk') {
       this.#bulkRedial.postpone();

@@ -24,6 +24,7 @@ import { receiveProofs } from './handshake-frames.ts';
 import { encodeHello, mismatchOf, refusalOf } from './hello.ts';
 import type { Hello, Intent, Purpose, Refusal } from './hello.ts';
 import { FaultTracker } from '../logging/fault-tracker.ts';
+import { queueBytesFor } from './connection.ts';
 import { LINK_TIMING } from './link-timing.ts';
 import type { LinkTiming } from './link-timing.ts';
 import type { Links } from './links.ts';
@@ -75,6 +76,8 @@ export interface WebSocketLinksOptions {
   /** Returns a random number in [0, 1). */
   readonly random: () => number;
   readonly timing?: LinkTiming;
+  /** The share of the memory budget from which the bound of each send queue is derived. */
+  readonly logBytes?: number;
   /** The cluster secrets. If undefined, any program that reaches the peer port may connect. */
   readonly secrets: SecretFile | undefined;
   /** Undefined if links are not encrypted. */
@@ -94,6 +97,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
   readonly listener: PeerListener;
   readonly observer: Observer;
   readonly timing: LinkTiming;
+  readonly queueBytesMax: number;
   readonly random: () => number;
   readonly tls: Tls | undefined;
   readonly pulseDialler: PulseDialler | undefined;
@@ -113,6 +117,7 @@ export class WebSocketLinks implements Links, PeerLinkOwner, PeerServerOwner {
     this.listener = listener;
     this.observer = options.observer;
     this.timing = options.timing ?? LINK_TIMING;
+    this.queueBytesMax = queueBytesFor(options.logBytes ?? Infinity);
     this.random = options.random;
     this.tls = options.tls;
     this.pulseDialler = options.pulseDialler;

@@ -25,6 +25,7 @@ export class DeliveryQueue {
   readonly #log: LogPosition;
   readonly #peers: Peers;
   readonly #recipient: Recipient;
+  readonly #bytesMax: number;
   readonly #waiting: Published[] = [];
   #bytes = 0;
   #ballot: Ballot = BALLOT_NONE;
@@ -32,7 +33,8 @@ export class DeliveryQueue {
   #confirmed = 0;
   #lastFromLog: LogPosition = { applied: 0, epoch: BALLOT_NONE };
 
-  constructor(log: LogPosition, peers: Peers, recipient: Recipient) {
+  constructor(log: LogPosition, peers: Peers, recipient: Recipient, bytesMax = Infinity) {
+    this.#bytesMax = Math.min(bytesMax, WAITING_MESSAGES_BYTES_MAX);
     this.#log = log;
     this.#peers = peers;
     this.#recipient = recipient;
@@ -53,7 +55,7 @@ export class DeliveryQueue {
     if (bytes === 0) return false;
     const { applied, epoch } = this.#lastFromLog;
     const isLate = applied > batch.slot || compareBallots(epoch, batch.ballot) > 0;
-    if (isLate || this.#bytes > WAITING_MESSAGES_BYTES_MAX) {
+    if (isLate || this.#bytes > this.#bytesMax) {
       this.#recipient.missed();
       return false;
     }

@@ -26,6 +26,8 @@ export class TrackingTable {
   invalidations = 0;
   /** A lower limit takes effect at the end of the command that sets it. */
   keysMax = Number.POSITIVE_INFINITY;
+  /** A replica with little memory lowers this. */
+  bytesMax = TRACKED_BYTES_MAX;
   readonly #interests = new Map<Cache, Interest>();
   /** The oldest first. */
   readonly #byKey = new Map<string, Set<Cache>>();
@@ -106,7 +108,7 @@ export class TrackingTable {
   }
 
   #fits(share: number): boolean {
-    return this.#bytes <= TRACKED_BYTES_MAX * share && this.keys <= Math.ceil(this.keysMax * share);
+    return this.#bytes <= this.bytesMax * share && this.keys <= Math.ceil(this.keysMax * share);
   }
 
   /** Invalidates the keys that one command of the log has changed. */

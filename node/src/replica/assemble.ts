@@ -185,15 +185,7 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
   const own = { scriptMemory: options.memory.commandBytes, dataMemory: options.memory.dataBytes };
   const scriptBudget = new ScriptBudget(core, { self, own, applier, connected, observe });
   const pendingReads = new PendingReads(Math.floor(random() * 2 ** 46), readGuard, pendingWrites.costs);
-  const relay = new MessageRelay(core, outbox, {
-    self,
-    incarnation,
-    applier,
-    clock,
-    readiness,
-    connected,
-    wake,
-  });
+  const relay = new MessageRelay(core, outbox, { ...options, readiness, connected, wake });
   const flow = buildFlowControl(options, pendingReads, relay);
   return {
     admission: new WriteAdmission({
@@ -288,7 +280,13 @@ function buildStateKeeping(
   });
   return {
     snapshots,
-    catchUpServer: new CatchUpServer(log, outbox, observe, (peer, from) => snapshots.offer(peer, from)),
+    catchUpServer: new CatchUpServer(
+      log,
+      outbox,
+      observe,
+      (peer, from) => snapshots.offer(peer, from),
+      options.memory.logBytes,
+    ),
     backups,
     contentChecks,
     applyLoop,

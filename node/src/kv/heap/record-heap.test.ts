@@ -148,7 +148,9 @@ test('what a large store gives back leaves the process', () => {
     }
     console.log(process.memoryUsage.rss() / full);`;
   const args = ['--expose-gc', '--input-type=module', '--eval', program];
-  const share = Number(execFileSync(process.execPath, args, { encoding: 'utf8' }));
+  // As the launchers configure the C library.
+  const env = { ...process.env, MALLOC_MMAP_THRESHOLD_: '262144' };
+  const share = Number(execFileSync(process.execPath, args, { encoding: 'utf8', env }));
   assert.ok(share <= 2 / 3, `${share} of the memory is still taken`);
 });
 

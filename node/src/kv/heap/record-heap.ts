@@ -49,8 +49,11 @@ const SLAB_SHARE = 8;
  * provided that it holds 64 records of the size of its first one.
  */
 const SMALL_SLAB_SHARE = 64;
-/** Once the heap has reached this size (128 MiB), new slabs are large. */
-const LARGE_FROM_UNITS = 16 * 1024 * 1024;
+/**
+ * Once the heap has reached this size (768 MiB), new slabs are large. The spare and the slab that is being
+ * compacted then take little beside it.
+ */
+const LARGE_FROM_UNITS = 96 * 1024 * 1024;
 /**
  * A large slab has 33 MiB. The C library maps allocations above 32 MiB directly and unmaps them when they are
  * freed, whereas it may keep smaller ones forever. Only the written part of a slab uses memory.

@@ -27,6 +27,7 @@ export class CatchUpServer {
   readonly #outbox: Outbox;
   readonly #observe: Observer;
   readonly #offerSnapshot: (peer: ReplicaId, from: Slot) => boolean;
+  readonly #chunkBytesMax: number;
   readonly #readingFor = new Set<ReplicaId>();
   readonly #lastChunks = new Map<ReplicaId, SentChunk>();
 
@@ -36,7 +37,9 @@ export class CatchUpServer {
     outbox: Outbox,
     observe: Observer,
     offerSnapshot: (peer: ReplicaId, from: Slot) => boolean,
+    chunkBytesMax = FETCH_BYTES_MAX,
   ) {
+    this.#chunkBytesMax = Math.min(chunkBytesMax, FETCH_BYTES_MAX);
     this.#log = log;
     this.#outbox = outbox;
     this.#observe = observe;
@@ -53,7 +56,7 @@ export class CatchUpServer {
     const last = this.#lastChunks.get(peer);
     const { writtenBytes } = this.#log;
     const grownBytes = last?.next === from ? writtenBytes - last.writtenBytes : 0;
-    const bytesMax = Math.min(FETCH_BYTES + 2 * grownBytes, FETCH_BYTES_MAX);
+    const bytesMax = Math.min(FETCH_BYTES + 2 * grownBytes, this.#chunkBytesMax);
     this.#log.read(from, Math.min(through, from + FETCH_ENTRIES_MAX - 1), bytesMax, (error, entries) => {
       this.#readingFor.delete(peer);
       if (error instanceof NotHeld && this.#offerSnapshot(peer, from)) return;

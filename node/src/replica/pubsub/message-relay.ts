@@ -10,7 +10,7 @@ import { OLDER_RELEASE, SINCE } from '../../paxos/cluster-version.ts';
 import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { Broker } from '../../pubsub/broker.ts';
-import { DeliveryQueue } from '../../pubsub/delivery-queue.ts';
+import { DeliveryQueue, type Recipient } from '../../pubsub/delivery-queue.ts';
 import type { Peers } from '../../pubsub/peers.ts';
 import { Sequencer } from '../../pubsub/sequencer.ts';
 import type { Outbox } from '../peers/outbox.ts';
@@ -19,7 +19,10 @@ import type { Readiness } from '../health/readiness.ts';
 import { Failure, type ReplySink } from '../replica-api.ts';
 import type { ReplicaOptions } from '../replica-options.ts';
 
-export interface RelayOptions extends Pick<ReplicaOptions, 'self' | 'incarnation' | 'applier' | 'clock'> {
+export interface RelayOptions extends Pick<
+  ReplicaOptions,
+  'self' | 'incarnation' | 'applier' | 'clock' | 'memory'
+> {
   readonly readiness: Readiness;
   readonly connected: ReadonlySet<ReplicaId>;
   readonly wake: () => void;
@@ -38,7 +41,7 @@ export class MessageRelay {
   #messagesSeen = 0;
 
   constructor(core: Paxos, outbox: Outbox, options: RelayOptions) {
-    const { self, applier, clock, readiness, wake } = options;
+    const { self, applier, clock, memory, readiness, wake } = options;
     this.#core = core;
     this.#options = options;
     this.#peers = {
@@ -54,15 +57,18 @@ export class MessageRelay {
       isReplaying: () => !readiness.wasCaughtUp,
       delivered: () => this.deliveries.noteMessageFromLog(),
     });
+    const { tracking } = this.broker;
+    tracking.bytesMax = Math.min(tracking.bytesMax, memory.clientsBytes / 2);
     this.#pending = new PendingMessages(options.incarnation, this.#peers, this.broker);
-    this.deliveries = new DeliveryQueue(applier, this.#peers, {
+    const recipient: Recipient = {
       deliver: (batch) => {
         // A client that has subscribed to its own channel gets the reply first.
         this.#pending.delivered(batch);
         for (const message of batch.messages) this.broker.deliver(message);
       },
       missed: () => this.broker.missedMessages(),
-    });
+    };
+    this.deliveries = new DeliveryQueue(applier, this.#peers, recipient, 2 * memory.logBytes);
   }
 
   get #isSupportedByCluster(): boolean {
