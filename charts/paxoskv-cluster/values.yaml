@@ -27,7 +27,7 @@ storage:
     whenDeleted: Retain
     # -- When `replicas` shrinks and a replica has left the cluster.
     whenScaled: Delete
-# -- Requests and limits of each replica, as in a container. With requests, limits.
+# -- Requests and limits of each replica, as in a container. Set a memory limit of at least 256Mi: from 1Gi on, 60 % of it is for data. Without one, a replica plans with all memory of its node. With requests, limits.
 resources:
   requests:
     cpu: 100m
@@ -118,7 +118,7 @@ pod:
 podTemplate: null
 # The replicas' settings. A change restarts the pods one at a time.
 engine:
-  # -- The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster refuses writes and still accepts deletes. At most a third of storage.size. By default, there is no quota.
+  # -- The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster refuses writes and still accepts deletes. At most a third of storage.size. The memory limit sets a quota, too, and the lower one applies.
   dataQuota: null
   # -- Whether the leader answers reads by a lease. This is faster, but reads can be stale if a clock runs wrong by a fifth or a machine freezes.
   leaseReads: false

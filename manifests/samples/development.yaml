@@ -13,6 +13,9 @@ spec:
     requests:
       cpu: 50m
       memory: 128Mi
+    limits:
+      # Enough for 229Mi of data.
+      memory: 512Mi
   auth:
     enabled: false
   podDisruptionBudget:

@@ -21,10 +21,11 @@ spec:
       cpu: '1'
       memory: 4Gi
     limits:
+      # The replicas divide the memory limit among data, clients and scripts, and stay within it.
       # No CPU limit: a throttled replica loses elections.
       memory: 4Gi
   engine:
-    # Well below memory, and below a third of the volume.
+    # Optional: 4Gi of memory allow 2464Mi. It must be below a third of the volume.
     dataQuota: 2Gi
   scheduling:
     # The cluster survives the loss of one zone.

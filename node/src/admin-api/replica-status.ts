@@ -53,6 +53,8 @@ export interface ReplicaStatus {
   readonly durable: number;
   readonly revision: number;
   readonly keys: number;
+  /** The data quota in effect, or 0 if there is none. Releases before 0.3.0 do not report this. */
+  readonly dataQuotaBytes?: number;
   readonly digest: { readonly slot: number; readonly value: string };
   /**
    * True if the replica's votes are limited because its data directory is a copy. Releases before 0.3.0 do
@@ -103,6 +105,7 @@ export function parseReplicaStatus(response: unknown): ReplicaStatus {
     durable: fields.number('durable'),
     revision: fields.number('revision'),
     keys: fields.number('keys'),
+    ...(fields.has('dataQuotaBytes') ? { dataQuotaBytes: fields.number('dataQuotaBytes') } : {}),
     ...(fields.has('quarantined') ? { quarantined: fields.boolean('quarantined') } : {}),
     digest: parseDigest(fields.object('digest')),
     ...(fields.has('contents') ? { contents: parseDigest(fields.object('contents')) } : {}),

@@ -36,6 +36,8 @@ export function statusRecord(status: ReplicaStatus, release: string): Record<str
     durable: status.durable,
     revision: status.revision,
     keys: status.keys,
+    dataBytes: status.data.bytes,
+    dataQuotaBytes: status.data.quotaBytes,
     digest: status.digest,
     quarantined: status.quarantined === true,
     contents:

@@ -52,7 +52,7 @@ const DATA_AT: readonly (readonly [limitBytes: number, dataBytes: number])[] = [
   [4 * GIB, 2464 * MIB],
 ];
 /** Above the table, the data gets this share of any further memory. The rest allows for fragmentation. */
-const FURTHER_DATA_SHARE = 3 / 4;
+const FURTHER_DATA_SHARE = 0.7;
 
 /** A part of the working memory, which is what the runtime and the data leave. */
 interface Share {

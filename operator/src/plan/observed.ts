@@ -132,6 +132,8 @@ export interface ReplicaReport {
   readonly changeUnderWay: boolean | undefined;
   readonly chosen: number;
   readonly applied?: number;
+  /** The data quota in effect, or 0 if there is none. */
+  readonly dataQuotaBytes?: number;
   /** Set if the replica has stopped because it cannot apply an entry of the log. */
   readonly halt?: Halt;
   readonly ready: boolean;
@@ -206,6 +208,8 @@ export interface RecordedStatus {
   readonly replicas: number;
   readonly readyReplicas: number;
   readonly updatedReplicas: number;
+  /** The data quota in effect, as a quantity. Absent without one. */
+  readonly dataQuota?: string;
   readonly conditions: readonly RecordedCondition[];
   /** Absent without any. The plan leaves them to the controller. */
   readonly users?: readonly UserStatus[];

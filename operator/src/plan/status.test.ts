@@ -44,6 +44,16 @@ suite('statusOf()', () => {
     );
   });
 
+  test('shows the quota that the leader reports, and keeps it while there is no leader', () => {
+    const withQuota = (dataQuotaBytes: number): Observed =>
+      answering(healthy(), { 0: { dataQuotaBytes }, 1: { dataQuotaBytes }, 2: { dataQuotaBytes } });
+    const status = statusOf(withQuota(616 * 2 ** 20));
+    assert.equal(status.dataQuota, '616Mi');
+    assert.equal(statusOf(withQuota(1_000_000)).dataQuota, '1000000');
+    assert.equal(statusOf(withQuota(0)).dataQuota, undefined);
+    assert.equal(statusOf({ ...leaderless(healthy()), status }).dataQuota, '616Mi');
+  });
+
   test('counts no updated pods before the StatefulSet has the current template', () => {
     const set = { ...healthy().statefulSet!, current: false };
     assert.equal(statusOf({ ...healthy(), statefulSet: set }).updatedReplicas, 0);

@@ -13,6 +13,7 @@ import type { Member } from './cluster-view.ts';
 
 /** A smaller lag is normal while clients write, and would change the status all the time. */
 const LAG_REPORTED_MIN = 1_024;
+const MIB = 1024 * 1024;
 
 export function statusOf(state: ClusterState, plan: Plan, conditions: readonly Condition[]): RecordedStatus {
   const { observed, view, clusterId } = state;
@@ -21,6 +22,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
   const updated = pods.filter(
     ({ revision }) => statefulSet?.current === true && revision === statefulSet.updateRevision,
   );
+  const dataQuota = view === undefined ? status.dataQuota : quantityOf(view.leader.report?.dataQuotaBytes);
   const backup = backupStatusOf(observed);
   const restore = restoreStatusOf(observed, clusterId, plan.step ?? plan.waiting[0]);
   return {
@@ -34,11 +36,17 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     replicas: pods.length,
     readyReplicas: pods.filter(({ ready }) => ready).length,
     updatedReplicas: updated.length,
+    ...(dataQuota === undefined ? {} : { dataQuota }),
     ...(status.users === undefined ? {} : { users: status.users }),
     ...(backup === undefined ? {} : { backup }),
     ...(restore === undefined ? {} : { restore }),
     conditions: conditions.map((condition) => dated(condition, observed)),
   };
+}
+
+function quantityOf(bytes: number | undefined): string | undefined {
+  if (bytes === undefined || bytes === 0) return undefined;
+  return bytes % MIB === 0 ? `${bytes / MIB}Mi` : String(bytes);
 }
 
 /** Fields that the operator records once and then relies on. */

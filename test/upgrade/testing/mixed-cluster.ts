@@ -6,7 +6,7 @@ import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { eventually } from '../../../node/src/testing/eventually.ts';
 import { paxosctlAt } from '../../testing/paxosctl.ts';
-import { RealCluster } from '../../testing/real-cluster.ts';
+import { type ClusterChoices, RealCluster } from '../../testing/real-cluster.ts';
 import { type Release, type ReleasePrograms, writePrograms } from '../../testing/releases.ts';
 
 export function temporaryFolder(t: TestContext): string {
@@ -24,10 +24,15 @@ export class MixedCluster {
   /** All replicas are started by this symbolic link. */
   readonly #link: string;
 
-  static async start(t: TestContext, replicas: number, program: string): Promise<MixedCluster> {
+  static async start(
+    t: TestContext,
+    replicas: number,
+    program: string,
+    choices: ClusterChoices = {},
+  ): Promise<MixedCluster> {
     const link = path.join(temporaryFolder(t), 'replica.ts');
     symlinkSync(program, link);
-    return new MixedCluster(await RealCluster.start(t, replicas, { program: link }), link);
+    return new MixedCluster(await RealCluster.start(t, replicas, { ...choices, program: link }), link);
   }
 
   private constructor(cluster: RealCluster, link: string) {

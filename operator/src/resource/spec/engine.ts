@@ -6,8 +6,15 @@ const QUOTA_MIN = '1Mi';
 export const ENGINE = record("The replicas' settings. A change restarts the pods one at a time.", {
   dataQuota: optional(
     quantity(
-      'The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster refuses writes and still accepts deletes. At most a third of storage.size. By default, there is no quota.',
-      { rules: [atLeast(QUOTA_MIN, `must be at least ${QUOTA_MIN}: for no quota, omit the field`)] },
+      'The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster refuses writes and still accepts deletes. At most a third of storage.size. The memory limit sets a quota, too, and the lower one applies.',
+      {
+        rules: [
+          atLeast(
+            QUOTA_MIN,
+            `must be at least ${QUOTA_MIN}: to leave the quota to the memory limit, omit the field`,
+          ),
+        ],
+      },
     ),
   ),
   leaseReads: defaulted(

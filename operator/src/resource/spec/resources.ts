@@ -18,7 +18,7 @@ interface Amounts {
 }
 
 export const RESOURCES = record(
-  'Requests and limits of each replica, as in a container.',
+  'Requests and limits of each replica, as in a container. Set a memory limit of at least 256Mi: from 1Gi on, 60 % of it is for data. Without one, a replica plans with all memory of its node.',
   {
     requests: optional(record('Reserved resources.', AMOUNTS)),
     limits: optional(record('Upper limits.', AMOUNTS)),

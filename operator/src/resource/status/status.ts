@@ -95,6 +95,11 @@ export const STATUS = record(
     members: optional(
       list('The members, voters and learners.', MEMBER, { itemsMax: MEMBERS_MAX, keys: ['id'] }),
     ),
+    dataQuota: optional(
+      text('The data quota in effect: engine.dataQuota, or what the memory of the smallest member allows.', {
+        charactersMax: 32,
+      }),
+    ),
     users: optional(USER_STATUSES),
     backup: optional(BACKUP_STATUS),
     restore: optional(RESTORE_STATUS),

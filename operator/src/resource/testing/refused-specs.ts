@@ -514,7 +514,7 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     what: 'a quota of nothing',
     spec: { engine: { dataQuota: '0' } },
     path: 'spec.engine.dataQuota',
-    must: 'must be at least 1Mi: for no quota, omit the field',
+    must: 'must be at least 1Mi: to leave the quota to the memory limit, omit the field',
   },
   {
     what: 'a quota in words',
