@@ -6,30 +6,39 @@ import { totalmem } from 'node:os';
 
 const MIB = 1024 * 1024;
 
-/**
- * By default, glibc raises these thresholds as large buffers are freed, and then keeps the memory of such
- * buffers for ever. With fixed thresholds it returns that memory, so that the resident size shows what is
- * used.
- */
-const ALLOCATOR_SETTINGS = {
-  MALLOC_MMAP_THRESHOLD_: String(MIB / 4),
-  MALLOC_TRIM_THRESHOLD_: String(4 * MIB),
-};
-
 /** Replaces the process if a setting is missing. It keeps its id, so signals need no forwarding. */
 export function applyRuntimeSettings() {
+  const limitBytes = Math.min(process.constrainedMemory() || Infinity, totalmem(), optionBytes());
+  const allocator = allocatorSettings(limitBytes);
   const given = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
   const flags = [];
   if (!/--max.old.space.size/.test(given)) flags.push('--max-old-space-size-percentage=75');
-  if (!/--max.semi.space.size/.test(given)) flags.push(`--max-semi-space-size=${semiSpaceMebibytes()}`);
-  if (flags.length === 0 && Object.keys(ALLOCATOR_SETTINGS).every((name) => name in process.env)) return;
+  if (!/--max.semi.space.size/.test(given)) flags.push(`--max-semi-space-size=${semiSpaceMebibytes(limitBytes)}`);
+  if (flags.length === 0 && Object.keys(allocator).every((name) => name in process.env)) return;
   const args = [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)];
-  process.execve(process.execPath, args, { ...ALLOCATOR_SETTINGS, ...process.env });
+  process.execve(process.execPath, args, { ...allocator, ...process.env });
 }
 
-/** The young generation takes up to three times this. Only requests live there, so more gains nothing. */
-function semiSpaceMebibytes() {
-  const limitBytes = Math.min(process.constrainedMemory() || Infinity, totalmem(), optionBytes());
+/**
+ * By default, glibc raises these thresholds as large buffers are freed, and then keeps the memory of such
+ * buffers for ever. With fixed thresholds it returns that memory, so that the resident size shows what is used.
+ * A small replica also returns the memory of smaller buffers, at the price of more page faults.
+ *
+ * @param {number} limitBytes
+ */
+function allocatorSettings(limitBytes) {
+  return {
+    MALLOC_MMAP_THRESHOLD_: String(limitBytes >= 1024 * MIB ? 256 * 1024 : 32 * 1024),
+    MALLOC_TRIM_THRESHOLD_: String(4 * MIB),
+  };
+}
+
+/**
+ * The young generation takes up to three times this. Only requests live there, so more gains nothing.
+ *
+ * @param {number} limitBytes
+ */
+function semiSpaceMebibytes(limitBytes) {
   return limitBytes >= 1024 * MIB ? 16 : limitBytes >= 512 * MIB ? 8 : 4;
 }
 

@@ -39,7 +39,7 @@ import type { ReplicaApi } from './replica/replica-api.ts';
 import type { AssembledReplica } from './replica/assemble.ts';
 import { memoryBudget } from './memory/budget.ts';
 import { MemoryGuard } from './memory/guard.ts';
-import { garbageCollector, residentMemoryMeter } from './memory/process-memory.ts';
+import { ProcessMemory } from './memory/process-memory.ts';
 import { type Started, startReplica } from './replica/start.ts';
 import { BackgroundThrottle } from './flow/background-throttle.ts';
 import { ClientMemory } from './resp/connection/client-memory.ts';
@@ -133,8 +133,7 @@ let trail: ApplyTrail | undefined;
 /** Undefined: tracing is off, and its packages are not loaded. */
 const tracing = options.traces === undefined ? undefined : await traces(options.traces);
 const memoryGuard = new MemoryGuard(memory, {
-  residentBytes: residentMemoryMeter(),
-  collect: garbageCollector(),
+  memory: new ProcessMemory(),
   nowMs: () => performance.now(),
   onChange: memoryLowNotices(memory.limitBytes, (text) => notice('memory-low', text)),
 });

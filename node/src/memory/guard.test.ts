@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { eventually } from '../testing/eventually.ts';
 import { memoryBudget } from './budget.ts';
 import { MemoryGuard } from './guard.ts';
-import { garbageCollector, residentMemoryMeter } from './process-memory.ts';
+import { ProcessMemory } from './process-memory.ts';
 
 const MIB = 2 ** 20;
 
@@ -15,12 +16,13 @@ class Process {
   nowMs = 0;
   readonly levels: string[] = [];
   readonly guard = new MemoryGuard(memoryBudget({ memoryBytes: 256 * MIB }), {
+    memory: {
     residentBytes: () => (this.live + this.garbage) * MIB,
     collect: () => {
       this.garbage = 0;
       this.collections += 1;
       this.nowMs += this.collectionMs;
-    },
+    },},
     nowMs: () => this.nowMs,
     onChange: (level) => this.levels.push(level),
   });
@@ -73,12 +75,13 @@ test('collections that free nothing take a small share of the time', () => {
   assert.ok(process.collections * 300 < 60_000 / 8);
 });
 
-test('the meter sees memory that is written, and the collector frees objects', async () => {
-  const measure = residentMemoryMeter();
-  const before = measure();
-  const buffer = new WeakRef(Buffer.alloc(64 * MIB, 1));
-  assert.ok(measure() - before > 48 * MIB);
-  await new Promise(setImmediate);
-  garbageCollector()();
-  assert.equal(buffer.deref(), undefined);
+test('a collection returns the memory of small objects to the system', async () => {
+  const memory = new ProcessMemory();
+  const before = memory.residentBytes();
+  const objects = Array.from({ length: 1_000_000 }, (_, index) => ({ list: [index] }));
+  const grownBytes = memory.residentBytes() - before;
+  assert.ok(grownBytes > 48 * MIB);
+  objects.length = 0;
+  memory.collect();
+  await eventually('the memory is returned', () => memory.residentBytes() - before < grownBytes / 2);
 });

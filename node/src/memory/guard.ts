@@ -7,6 +7,7 @@
  */
 import type { MemoryBudget } from './budget.ts';
 import type { MemoryPressure } from './pressure.ts';
+import type { ProcessMemory } from './process-memory.ts';
 
 const MIB = 1024 * 1024;
 /** A cgroup is also charged for the code that runs, for socket buffers and for unwritten pages of files. */
@@ -15,7 +16,7 @@ const KERNEL_BYTES = 16 * MIB;
 const HIGH_COMMANDS = 1.25;
 const CRITICAL_COMMANDS = 0.5;
 /** Garbage may take this share of the memory that was free after the last collection. */
-const GARBAGE_SHARE = 1 / 4;
+const GARBAGE_SHARE = 1 / 6;
 const GARBAGE_BYTES_MIN = 4 * MIB;
 /** Under pressure, memory that deletions have freed is collected after this time at the latest. */
 const PRESSURE_COLLECTION_MS = 500;
@@ -29,10 +30,7 @@ const MEASUREMENT_INTERVAL_MS = 2;
 export type PressureLevel = 'normal' | 'high' | 'critical';
 
 export interface MemoryGuardOptions {
-  /** The memory of the process that the kernel cannot reclaim. */
-  readonly residentBytes: () => number;
-  /** Runs a full garbage collection. */
-  readonly collect: () => void;
+  readonly memory: Pick<ProcessMemory, 'residentBytes' | 'collect'>;
   readonly nowMs: () => number;
   readonly onChange: (level: PressureLevel, residentBytes: number) => void;
 }
@@ -57,10 +55,6 @@ export class MemoryGuard implements MemoryPressure {
     this.#criticalBytes = this.#usableBytes - CRITICAL_COMMANDS * commandBytes;
   }
 
-  get level(): PressureLevel {
-    return this.#level;
-  }
-
   get isHigh(): boolean {
     return this.#level !== 'normal';
   }
@@ -71,9 +65,9 @@ export class MemoryGuard implements MemoryPressure {
 
   /** Measures the memory, unless it has just been measured. Call this between any two pieces of work. */
   readonly review = (): void => {
-    const { nowMs, residentBytes } = this.#options;
+    const { nowMs, memory } = this.#options;
     if (nowMs() < this.#nextMeasurementMs) return;
-    let bytes = residentBytes();
+    let bytes = memory.residentBytes();
     const becomesCritical = bytes > this.#criticalBytes && this.#criticalFromMs === undefined;
     if (becomesCritical || this.#isCollectionDue(bytes)) bytes = this.#collect();
     this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
@@ -95,12 +89,12 @@ export class MemoryGuard implements MemoryPressure {
 
   /** Returns the resident memory afterwards. */
   #collect(): number {
-    const { collect, nowMs, residentBytes } = this.#options;
+    const { nowMs, memory } = this.#options;
     const startMs = nowMs();
-    collect();
+    memory.collect();
     const pauseMs = Math.max(PRESSURE_COLLECTION_MS, (nowMs() - startMs) / PRESSURE_COLLECTION_SHARE);
     this.#nextPressureCollectionMs = nowMs() + pauseMs;
-    this.#lowestBytes = residentBytes();
+    this.#lowestBytes = memory.residentBytes();
     return this.#lowestBytes;
   }
 }

@@ -1,38 +1,57 @@
 /** What `MemoryGuard` needs from the operating system and from V8. */
 import { existsSync, openSync, readSync } from 'node:fs';
-import { setFlagsFromString } from 'node:v8';
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 const STATUS_FILE = '/proc/self/status';
 /** The lines about memory follow a list of groups, which can be long. */
 const STATUS_BYTES = 16 * 1024;
 const ANONYMOUS = /^RssAnon:\s*(\d+) kB$/m;
+/** A smaller pool of free pages is not worth a thorough collection, which takes several times as long. */
+const POOLED_BYTES_MIN = 12 * 1024 * 1024;
+const THOROUGH = { type: 'major', execution: 'sync', flavor: 'last-resort' } as const;
 
-/**
- * Returns a function that measures the resident memory without mapped files. The kernel evicts those, and the
- * page cache, before it kills a process. Where the system does not tell them apart, they are included.
- */
-export function residentMemoryMeter(): () => number {
-  if (!existsSync(STATUS_FILE)) return () => process.memoryUsage.rss();
-  // The file stays open, so that measuring works when the process has run out of file descriptors.
-  const descriptor = openSync(STATUS_FILE, 'r');
-  const buffer = Buffer.alloc(STATUS_BYTES);
-  return () => {
-    const status = buffer.toString('latin1', 0, readSync(descriptor, buffer, 0, STATUS_BYTES, 0));
-    const kibibytes = ANONYMOUS.exec(status)?.[1];
+type Collect = (options?: typeof THOROUGH) => void;
+
+export class ProcessMemory {
+  /** The file stays open, so that measuring works when the process has run out of file descriptors. */
+  readonly #status = existsSync(STATUS_FILE) ? openSync(STATUS_FILE, 'r') : undefined;
+  readonly #buffer = Buffer.alloc(STATUS_BYTES);
+  #collect: Collect | undefined;
+  /** The largest size of the JavaScript heap since the last thorough collection. */
+  #highestHeapBytes = 0;
+
+  /**
+   * Measures the resident memory without mapped files. The kernel evicts those, and the page cache, before it
+   * kills a process. Where the system does not tell them apart, they are included.
+   */
+  residentBytes(): number {
+    this.#highestHeapBytes = Math.max(this.#highestHeapBytes, heapBytes());
+    const length = this.#status === undefined ? 0 : readSync(this.#status, this.#buffer, 0, STATUS_BYTES, 0);
+    const kibibytes = ANONYMOUS.exec(this.#buffer.toString('latin1', 0, length))?.[1];
     return kibibytes === undefined ? process.memoryUsage.rss() : Number(kibibytes) * 1024;
-  };
+  }
+
+  /**
+   * Runs a full garbage collection. V8 keeps the freed pages of its heap in a pool, where buffers cannot use
+   * them. Only a thorough collection returns them to the system.
+   */
+  collect(): void {
+    const collect = (this.#collect ??= exposeCollector());
+    collect();
+    if (this.#highestHeapBytes - heapBytes() < POOLED_BYTES_MIN) return;
+    collect(THOROUGH);
+    this.#highestHeapBytes = 0;
+  }
 }
 
-/** Returns a function that runs a full garbage collection. */
-export function garbageCollector(): () => void {
-  let collect: (() => void) | undefined;
-  return () => {
-    if (collect === undefined) {
-      // The flag affects only contexts that are created after it is set.
-      setFlagsFromString('--expose-gc');
-      collect = runInNewContext('gc') as () => void;
-    }
-    collect();
-  };
+/** The pages of the old generation. The young generation reuses its own. */
+function heapBytes(): number {
+  return getHeapSpaceStatistics().find((space) => space.space_name === 'old_space')?.space_size ?? 0;
+}
+
+/** The flag affects only contexts that are created after it is set. */
+function exposeCollector(): Collect {
+  setFlagsFromString('--expose-gc');
+  return runInNewContext('gc') as Collect;
 }
