@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 86c3715368488f24af0846783fa19cfe94288fe7cef74849e6f16b7f34b3b424
+# sha256 of the chart's files: d62ed00a3bfe6648a2eaeed801cf9fd6a187197d07eda14759349d946a32abff
 ---
 apiVersion: v1
 kind: Namespace
@@ -269,7 +269,7 @@ spec:
                       whenDeleted: Retain
                       whenScaled: Delete
                 resources:
-                  description: Requests and limits of each replica, as in a container.
+                  description: 'Requests and limits of each replica, as in a container. Set a memory limit of at least 256Mi: from 1Gi on, 60 % of it is for data. Without one, a replica plans with all memory of its node.'
                   type: object
                   properties:
                     requests:
@@ -2957,14 +2957,14 @@ spec:
                   type: object
                   properties:
                     dataQuota:
-                      description: The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster refuses writes and still accepts deletes. At most a third of storage.size. By default, there is no quota.
+                      description: The limit for all keys and values, with 112 bytes added for each key. Above it, the cluster refuses writes and still accepts deletes. At most a third of storage.size. The memory limit sets a quota, too, and the lower one applies.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: isQuantity(self) && quantity(self).compareTo(quantity('0')) >= 0
                           message: must be a quantity, such as 10Gi
                         - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''1Mi'')) >= 0'
-                          message: 'must be at least 1Mi: for no quota, omit the field'
+                          message: 'must be at least 1Mi: to leave the quota to the memory limit, omit the field'
                     leaseReads:
                       description: Whether the leader answers reads by a lease. This is faster, but reads can be stale if a clock runs wrong by a fifth or a machine freezes.
                       type: boolean
@@ -3557,6 +3557,10 @@ spec:
                       ready:
                         description: Whether its pod is ready.
                         type: boolean
+                dataQuota:
+                  description: 'The data quota in effect: engine.dataQuota, or what the memory of the smallest member allows.'
+                  type: string
+                  maxLength: 32
                 users:
                   description: The users that the operator manages.
                   type: array

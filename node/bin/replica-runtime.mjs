@@ -13,7 +13,8 @@ export function applyRuntimeSettings() {
   const given = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
   const flags = [];
   if (!/--max.old.space.size/.test(given)) flags.push('--max-old-space-size-percentage=75');
-  if (!/--max.semi.space.size/.test(given)) flags.push(`--max-semi-space-size=${semiSpaceMebibytes(limitBytes)}`);
+  if (!/--max.semi.space.size/.test(given))
+    flags.push(`--max-semi-space-size=${semiSpaceMebibytes(limitBytes)}`);
   if (flags.length === 0 && Object.keys(allocator).every((name) => name in process.env)) return;
   const args = [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)];
   process.execve(process.execPath, args, { ...allocator, ...process.env });
@@ -21,8 +22,8 @@ export function applyRuntimeSettings() {
 
 /**
  * By default, glibc raises these thresholds as large buffers are freed, and then keeps the memory of such
- * buffers for ever. With fixed thresholds it returns that memory, so that the resident size shows what is used.
- * A small replica also returns the memory of smaller buffers, at the price of more page faults.
+ * buffers for ever. With fixed thresholds it returns that memory, so that the resident size shows what is
+ * used. A small replica also returns the memory of smaller buffers, at the price of more page faults.
  *
  * @param {number} limitBytes
  */

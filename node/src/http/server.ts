@@ -76,7 +76,7 @@ export class HttpApiServer {
         ? new BodyReader(observer, limits)
         : new TracedBodyReader(observer, limits, origins);
     const kv = new KvRoutes(calls, responses, bodies);
-    this.#watch = new WatchRoute(options.hub, calls, options.replica, passwords);
+    this.#watch = new WatchRoute(options.hub, calls, options.replica, passwords, options.memoryBytes);
     this.#listener = new HttpListener(
       application((routes) => {
         // With passwords, cross-site requests fail anyway: a page cannot add the header without a CORS

@@ -17,12 +17,13 @@ class Process {
   readonly levels: string[] = [];
   readonly guard = new MemoryGuard(memoryBudget({ memoryBytes: 256 * MIB }), {
     memory: {
-    residentBytes: () => (this.live + this.garbage) * MIB,
-    collect: () => {
-      this.garbage = 0;
-      this.collections += 1;
-      this.nowMs += this.collectionMs;
-    },},
+      residentBytes: () => (this.live + this.garbage) * MIB,
+      collect: () => {
+        this.garbage = 0;
+        this.collections += 1;
+        this.nowMs += this.collectionMs;
+      },
+    },
     nowMs: () => this.nowMs,
     onChange: (level) => this.levels.push(level),
   });

@@ -18,7 +18,13 @@ export interface WatchConnection {
 export class WatchConnections {
   /** The unsent bytes of each connection. They count only while its socket reports backpressure. */
   readonly #unsent = new Map<WatchConnection, number>();
+  readonly #unsentBytesMax: number;
   #unsentBytes = 0;
+
+  /** `memoryBytes` is what the replica has for all its clients. */
+  constructor(memoryBytes = Infinity) {
+    this.#unsentBytesMax = Math.min(memoryBytes / 4, UNSENT_BYTES_ALL_MAX);
+  }
 
   get count(): number {
     return this.#unsent.size;
@@ -26,7 +32,7 @@ export class WatchConnections {
 
   /** False while all watches together buffer too much. */
   get hasRoom(): boolean {
-    return this.#unsentBytes < UNSENT_BYTES_ALL_MAX;
+    return this.#unsentBytes < this.#unsentBytesMax;
   }
 
   add(connection: WatchConnection): void {

@@ -55,7 +55,13 @@ export class WatchRoute {
   });
 
   /** `passwords` are those that the guard in front of this route accepts. */
-  constructor(hub: WatchHub, calls: RequestQueue, replica: ReplicaApi, passwords: SecretFile | undefined) {
+  constructor(
+    hub: WatchHub,
+    calls: RequestQueue,
+    replica: ReplicaApi,
+    passwords: SecretFile | undefined,
+    memoryBytes?: number,
+  ) {
     this.#hub = hub;
     this.#calls = calls;
     this.#replica = replica;
@@ -69,7 +75,7 @@ export class WatchRoute {
     replica.definitions.onChange('user', review);
     this.#context = {
       hub,
-      connections: new WatchConnections(),
+      connections: new WatchConnections(memoryBytes),
       texts: new WatchJson(),
       batching: new WatchBatching(),
     };
