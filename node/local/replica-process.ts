@@ -10,6 +10,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { backoffMs, type BackoffPolicy } from '../src/retry/backoff.ts';
 
+/** As in `bin/replica-runtime.mjs`: with these, glibc returns the memory of freed buffers. */
+const ALLOCATOR_SETTINGS = { MALLOC_MMAP_THRESHOLD_: '262144', MALLOC_TRIM_THRESHOLD_: '4194304' };
+
 export type ReplicaProcessEvent =
   | { readonly kind: 'started'; readonly index: number; readonly pid: number }
   | { readonly kind: 'line'; readonly index: number; readonly text: string }
@@ -69,7 +72,12 @@ export class ReplicaProcess {
     const child = spawn(process.execPath, this.#options.command, {
       detached: true,
       // The log messages go to a person. Older releases ignore the variable.
-      env: { PAXOSKV_LOG_FORMAT: 'text', ...process.env, ...this.#options.environment },
+      env: {
+        PAXOSKV_LOG_FORMAT: 'text',
+        ...ALLOCATOR_SETTINGS,
+        ...process.env,
+        ...this.#options.environment,
+      },
       stdio: ['pipe', 'pipe', 'pipe'],
     });
     this.#child = child;

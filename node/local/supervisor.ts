@@ -8,9 +8,6 @@ import { DIRECTORY_MODE } from '../src/storage/files/disk-files.ts';
 import { addressesOf } from './options.ts';
 import { ReplicaProcess, type ReplicaProcessEvent } from './replica-process.ts';
 
-/** As in `bin/replica-runtime.mjs`: with these, glibc returns the memory of freed buffers. */
-const ALLOCATOR_SETTINGS = { MALLOC_MMAP_THRESHOLD_: '262144', MALLOC_TRIM_THRESHOLD_: '4194304' };
-
 export interface SupervisorOptions {
   readonly replicas: number;
   readonly directory: string;
@@ -52,7 +49,7 @@ export class Supervisor {
             index,
             command: commandOf(options, this.addresses, index),
             restart: options.restart,
-            environment: { ...ALLOCATOR_SETTINGS, ...options.environment },
+            environment: options.environment,
           },
           observe,
         ),
