@@ -10,7 +10,10 @@ export interface Entry {
   readonly key: string;
   readonly keyBytes: Uint8Array;
   readonly type: ValueType;
-  /** The value is undefined for a collection. Use a Redis client to read its elements. */
+  /**
+   * The value is undefined for a collection, whose elements need a Redis client, and in a watch for a string
+   * of over 8 MiB.
+   */
   readonly value: string | undefined;
   readonly valueBytes: Uint8Array | undefined;
   /** The revision of the key's last change. */
