@@ -213,24 +213,26 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
   });
 
   await t.test(
-    'nothing is taken from an RDB file with damage, a value over the limit, or several databases',
+    'nothing is taken from an RDB file with damage, a key over the limit, or several databases',
     async () => {
       await redis.pipeline([
         ['SELECT', '3'],
         ['SET', 'a', 'three'],
+        ['SETRANGE', 'large', '9000000', 'x'],
         ['SELECT', '4'],
-        ['SETRANGE', 'huge', '9000000', 'x'],
+        ['SET', 'k'.repeat(70_000), 'x'],
         ['SELECT', '0'],
         ['SADD', 'b', 'zero'],
         ['SAVE'],
       ]);
       assert.match((await run(['import', dump])).error, /keys in database 3.*\n.*--database/);
-      assert.match((await run(['import', dump, '--database', '4'])).error, /key "huge" .* 9000001 bytes/);
+      assert.match((await run(['import', dump, '--database', '4'])).error, /key "k+" .* 70000 bytes/);
       writeFileSync(`${dump}.bad`, readFileSync(dump, 'latin1').replace('three', 'threw'), 'latin1');
       assert.match((await run(['import', `${dump}.bad`, '--database', '3'])).error, /checksum is wrong/);
       assert.equal(await call(ours, 'DBSIZE'), 0);
       succeeded(await run(['import', dump, '--database', '3']));
-      assert.deepEqual(await call(ours, 'KEYS', '*'), ['a']);
+      assert.deepEqual(await call(ours, 'KEYS', '*'), ['a', 'large']);
+      assert.equal(await call(ours, 'STRLEN', 'large'), 9_000_001);
     },
   );
 });
