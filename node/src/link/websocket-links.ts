@@ -87,7 +87,7 @@ export interface WebSocketLinksOptions {
    */
   readonly pendingMax?: number | undefined;
   /** Without it, this replica neither sends nor receives pulses. */
-  readonly pulseDialler?: PulseDialler;
+  readonly pulseDialler?: PulseDialler | undefined;
 }
 
 /** Receives an error unless a replica of this protocol version answers. */

@@ -41,7 +41,9 @@ export class ProbeResponder {
   }
 
   sharePort(descriptor: number, connectionsMax: number): void {
-    const server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
+    // Relayed connections have no idle timeout, so TCP must detect clients that are gone.
+    const options = { noDelay: true, keepAlive: true, keepAliveInitialDelay: CLIENT_MS_MAX };
+    const server = createServer(options, (socket) => this.#accept(socket));
     server.maxConnections = connectionsMax + UNRELAYED_MAX;
     this.#relayedMax = connectionsMax;
     // A connection could not be accepted. The main thread reports the cause when it meets it, too.

@@ -12,6 +12,7 @@ import type { DiskState } from '../../paxos/rollback-detector.ts';
 import { encodeHello } from '../hello.ts';
 import type { Hello, Refusal } from '../hello.ts';
 import type { LinkTiming } from '../link-timing.ts';
+import type { PulseDialler } from '../pulse-link.ts';
 import { WebSocketLinks } from '../websocket-links.ts';
 import type { Identity, Peer } from '../websocket-links.ts';
 
@@ -52,6 +53,7 @@ interface Given {
   readonly process?: string;
   readonly secrets?: SecretFile;
   readonly tls?: Tls;
+  readonly pulseDialler?: PulseDialler;
   readonly checkDisk?: (peer: ReplicaId) => Refusal | undefined;
 }
 
@@ -88,11 +90,13 @@ export async function start(context: TestContext, given: Given): Promise<Replica
       timing: given.timing ?? QUICK,
       secrets: given.secrets,
       tls: given.tls,
+      pulseDialler: given.pulseDialler,
     },
     {
       hello: (peer, theirs) => story.push(`hello ${peer} ${theirs.cluster ?? 'none'}`),
       up: (peer) => story.push(`up ${peer}`),
       down: (peer) => story.push(`down ${peer}`),
+      pulse: (peer, leader) => story.push(`pulse ${peer} names ${leader}`),
       frame: (peer, bytes) => frames.push({ peer, bytes }),
       checkDisk: (peer) => given.checkDisk?.(peer),
       mustStop: (ends, reason) => story.push(`must end, ${ends}: ${reason}`),
