@@ -245,7 +245,8 @@ export class Client implements ReplySink {
 
   #watchConnection(process: number): void {
     this.#time.schedule(500, () => {
-      if (process !== this.#process || this.#open.size === 0) return;
+      // An upload watches the connection itself. If both went on afterwards, the client would act twice.
+      if (process !== this.#process || this.#open.size === 0 || this.#acts) return;
       if (this.#isConnected) return this.#watchConnection(process);
       this.#connect();
       this.#think();
