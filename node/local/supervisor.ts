@@ -19,6 +19,7 @@ export interface SupervisorOptions {
   readonly access: CredentialFiles;
   /** Undefined for none. */
   readonly dataQuota?: string | undefined;
+  readonly memoryLimit?: string | undefined;
   /** See `--drain-time` of the replica. */
   readonly drainTime?: string | undefined;
   readonly loadBalancer?: string | undefined;
@@ -96,6 +97,7 @@ function commandOf(options: SupervisorOptions, all: readonly Addresses[], index:
     ...(options.join === true ? ['--join'] : []),
     ...(options.verbose ? ['--verbose'] : []),
     ...(options.dataQuota === undefined ? [] : [`--data-quota=${options.dataQuota}`]),
+    ...(options.memoryLimit === undefined ? [] : [`--memory-limit=${options.memoryLimit}`]),
     ...(options.loadBalancer === undefined ? [] : [`--load-balancer=${options.loadBalancer}`]),
     ...(options.drainTime === undefined ? [] : [`--drain-time=${options.drainTime}`]),
     ...(options.consoleWrites === true ? ['--console-writes'] : []),

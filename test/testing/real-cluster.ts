@@ -55,6 +55,7 @@ export interface ClusterChoices {
   /** The first of its ports, where they matter. */
   readonly portBase?: number;
   readonly dataQuota?: string;
+  readonly memoryLimit?: string;
   readonly drainTime?: string;
   readonly loadBalancer?: string;
   /** Their consoles may change keys. */
@@ -129,6 +130,7 @@ export class RealCluster {
         program,
         dataQuota,
         drainTime,
+        memoryLimit: choices.memoryLimit,
         loadBalancer: choices.loadBalancer,
         environment,
         join,

@@ -183,7 +183,7 @@ export class WaitingClients implements WaitListener {
     if (!this.#isBlocked(client)) return;
     const { number, ticket, code, args } = client;
     const all = [this.#process, number, String(ticket), String(code), ...args];
-    this.#write(INTERNAL.beginWait, all, (outcome) => {
+    this.#writeFor(client, INTERNAL.beginWait, all, (outcome) => {
       if (outcome === WAITING) return;
       if (!(outcome instanceof Failure)) return this.#answer(client, outcome);
       if (ticket > 0) return this.#schedule(WAIT_RETRY_MS, () => this.#begin(client));
@@ -197,7 +197,7 @@ export class WaitingClients implements WaitListener {
     if (!this.#isBlocked(client)) return endHandover?.();
     client.takesSent += 1;
     const take = client.takesSent;
-    this.#write(INTERNAL.takeForWait, [this.#process, client.number], (outcome) => {
+    this.#writeFor(client, INTERNAL.takeForWait, [this.#process, client.number], (outcome) => {
       endHandover?.();
       // The commands of one process are applied in order, so this outcome settles all earlier ones too.
       const isKnown = !(outcome instanceof Failure);
@@ -228,6 +228,18 @@ export class WaitingClients implements WaitListener {
         else done?.();
       }),
     );
+  }
+
+  /** The command may produce the client's reply, so it waits until there is memory for that. */
+  #writeFor(
+    client: WaitingClient,
+    code: number,
+    args: readonly string[],
+    done: (outcome: Outcome) => void,
+  ): void {
+    const lacksRoom = (): boolean =>
+      this.#isBlocked(client) && client.sink.lacksRoom?.(client.token) === true;
+    this.#options.write(code, args, { settle: (_token, outcome) => done(outcome), lacksRoom }, 0);
   }
 
   #write(code: number, args: readonly string[], done: (outcome: Outcome) => void): void {

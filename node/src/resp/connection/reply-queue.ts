@@ -27,14 +27,13 @@ const TOKEN_MASK = 0x3fff_ffff;
  */
 export type Route = 'server' | 'read' | 'write' | 'readInLog' | 'message' | 'messageInLog';
 
-/**
- * Writes whose reply holds values. `SET` with `GET` is not among them: its own value is counted with the
- * request.
- */
+/** Writes whose reply holds values. `SET` with `GET` is not among them, because most replies are `OK`. */
 const WRITES_WITH_VALUES: ReadonlySet<string> = new Set([
   'exec',
   'pxkv.once',
-  ...COMMANDS.filter(({ returnsValues }) => returnsValues).map(({ name }) => name.toLowerCase()),
+  ...COMMANDS.filter(({ returnsValues, waiting }) => returnsValues || waiting !== undefined).map(({ name }) =>
+    name.toLowerCase(),
+  ),
 ]);
 
 function mayBeLong(name: string, route: Route): boolean {
@@ -112,7 +111,8 @@ export class ReplyQueue {
   /** Whether the replica must wait before it executes this request, because its reply may not fit. */
   mustWait(token: number): boolean {
     const reply = this.at(token);
-    return reply.mayBeLong && this.#account?.mustWait(reply.route !== 'read') === true;
+    const needsRoom = reply.mayBeLong || (reply.name === 'set' && reply.args.length > 2);
+    return needsRoom && this.#account?.mustWait(reply.route !== 'read') === true;
   }
 
   /** Requests whose replies have not been sent. */
