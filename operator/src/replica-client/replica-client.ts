@@ -97,7 +97,9 @@ export class ReplicaClient {
    */
   async status(endpoint: ReplicaEndpoint): Promise<ReplicaReport | undefined> {
     let isBusy = Promise.resolve(false);
-    const timer = setTimeout(() => (isBusy = this.#isBusy(endpoint)), ASK_IF_BUSY_MS);
+    const timer = setTimeout(() => {
+      isBusy = this.#isBusy(endpoint);
+    }, ASK_IF_BUSY_MS);
     const asked = this.#status(endpoint, (body) => reportOf(parseReplicaStatus(body)));
     const report = await asked.finally(() => clearTimeout(timer));
     if (report === undefined && (await isBusy)) throw new ReplicaBusy(`${endpoint.host} is busy`);
