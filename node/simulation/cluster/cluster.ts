@@ -3,7 +3,7 @@
  */
 import assert, { AssertionError } from 'node:assert/strict';
 import { Corruption } from '../../src/errors.ts';
-import type { MemoryFigures } from '../../src/replica/writes/script-budget.ts';
+import type { MemoryFigures } from '../../src/replica/writes/memory-agreement.ts';
 import type { Observer } from '../../src/events/replica-events.ts';
 import type { ReplicaId, Slot } from '../../src/paxos/ballot.ts';
 import type { Member } from '../../src/paxos/configuration.ts';

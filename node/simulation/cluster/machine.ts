@@ -17,7 +17,7 @@ import type { AssembledReplica } from '../../src/replica/assemble.ts';
 import type { SnapshotSizes } from '../../src/snapshot/keeper.ts';
 import type { PermanentExit } from '../../src/replica/peers/peer-registry.ts';
 import { type Started, startReplica } from '../../src/replica/start.ts';
-import type { MemoryFigures } from '../../src/replica/writes/script-budget.ts';
+import type { MemoryFigures } from '../../src/replica/writes/memory-agreement.ts';
 import { WatchHub } from '../../src/watch/watch-hub.ts';
 import type { Clock } from './clock.ts';
 import type { ClusterOptions } from './cluster-options.ts';

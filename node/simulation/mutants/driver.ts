@@ -155,7 +155,7 @@ export const DRIVER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'budget of scripts follows the leader alone',
-    file: 'src/replica/writes/script-budget.ts',
+    file: 'src/replica/writes/memory-agreement.ts',
     replace: 'this.#figures.get(id)?.[figure] ??',
     by: 'this.#figures.get(self)?.[figure] ??',
     why: 'a script that fits the leader exhausts the memory of a smaller member',

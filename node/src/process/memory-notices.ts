@@ -1,7 +1,7 @@
 /** Logs that a replica is low on memory. The level can change many times a second, so this is throttled. */
 import { LogThrottle } from '../logging/log-throttle.ts';
 import type { MemoryGuardOptions } from '../memory/guard.ts';
-import { mebibytesText } from '../replica/writes/script-budget.ts';
+import { mebibytesText } from '../replica/writes/memory-agreement.ts';
 
 export function memoryLowNotices(
   limitBytes: number,

@@ -34,7 +34,7 @@ import { Replica } from './replica.ts';
 import { TimeKeeper } from './time/time-keeper.ts';
 import type { Turn } from './turn.ts';
 import { Proposer } from './writes/proposer.ts';
-import { ScriptBudget } from './writes/script-budget.ts';
+import { MemoryAgreement } from './writes/memory-agreement.ts';
 import { WriteAdmission } from './writes/write-admission.ts';
 
 /** The parts of a replica that its process, or the simulator, connects to the outside world. */
@@ -164,7 +164,7 @@ function buildMembership(
 /** The parts that carry writes, reads and pub/sub messages. */
 interface RequestPaths {
   readonly admission: WriteAdmission;
-  readonly scriptBudget: ScriptBudget;
+  readonly memoryAgreement: MemoryAgreement;
   readonly proposer: Proposer;
   readonly pendingReads: PendingReads;
   readonly waitingReads: WaitingReads;
@@ -183,7 +183,7 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     readGuard,
   );
   const own = { scriptMemory: options.memory.commandBytes, dataMemory: options.memory.dataBytes };
-  const scriptBudget = new ScriptBudget(core, { self, own, applier, connected, observe });
+  const memoryAgreement = new MemoryAgreement(core, { self, own, applier, connected, observe });
   const pendingReads = new PendingReads(Math.floor(random() * 2 ** 46), readGuard, pendingWrites.costs);
   const relay = new MessageRelay(core, outbox, { ...options, readiness, connected, wake });
   const flow = buildFlowControl(options, pendingReads, relay);
@@ -203,13 +203,13 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
       queue: flow.writes,
       wake,
     }),
-    scriptBudget,
+    memoryAgreement,
     proposer: new Proposer(core, applier, pendingWrites, outbox, {
       self,
       clock,
       observe,
       time: timeKeeper,
-      scriptBudget,
+      memoryAgreement,
       pacer: flow.pacer,
       batchEagerBytes: options.batchEagerBytes,
       dataQuotaBytes: options.dataQuotaBytes,

@@ -24,7 +24,7 @@ import type { TimeKeeper } from './time/time-keeper.ts';
 import type { LargeScripts } from './writes/large-scripts.ts';
 import type { PendingWrites } from './writes/pending-writes.ts';
 import type { Proposer } from './writes/proposer.ts';
-import type { ScriptBudget } from './writes/script-budget.ts';
+import type { MemoryAgreement } from './writes/memory-agreement.ts';
 
 export interface LoopParts {
   // Consensus and its input and output.
@@ -39,7 +39,7 @@ export interface LoopParts {
   readonly pendingWrites: PendingWrites;
   readonly proposer: Proposer;
   readonly backups: Backups;
-  readonly scriptBudget: ScriptBudget;
+  readonly memoryAgreement: MemoryAgreement;
   readonly relay: MessageRelay;
   // From the log to the state.
   readonly applier: Applier;

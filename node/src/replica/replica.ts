@@ -66,7 +66,7 @@ export class Replica implements Turn {
     parts.timeKeeper.tick();
     parts.clients.retryReads();
     parts.drain.review();
-    parts.scriptBudget.review();
+    parts.memoryAgreement.review();
     parts.largeScripts.review(clock.nowMs(), parts.snapshots);
     if (!parts.lifecycle.isClosed) parts.quarantine.tick();
     parts.contentChecks.tick();

@@ -21,7 +21,7 @@ import type { Replica } from '../replica.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 import type { LargeScripts } from '../writes/large-scripts.ts';
 import type { Proposer } from '../writes/proposer.ts';
-import type { MemoryFigures, ScriptBudget } from '../writes/script-budget.ts';
+import type { MemoryFigures, MemoryAgreement } from '../writes/memory-agreement.ts';
 import type { CatchUpServer } from './catch-up-server.ts';
 import { messageText } from './message-text.ts';
 import type { PeerRegistry } from './peer-registry.ts';
@@ -42,7 +42,7 @@ export interface PeerRouterOptions {
   readonly applyLoop: Pick<ApplyLoop, 'isBlocked'>;
   readonly peerRegistry: PeerRegistry;
   readonly versionUpgrade: ClusterVersionUpgrade;
-  readonly scriptBudget: ScriptBudget;
+  readonly memoryAgreement: MemoryAgreement;
   readonly largeScripts: LargeScripts;
   readonly proposer: Proposer;
   readonly catchUpServer: CatchUpServer;
@@ -67,10 +67,10 @@ export class PeerRouter {
 
   /** Records an accepted hello, before `linkUp`. An unjoined replica joins the cluster of the peer. */
   hello(peer: ReplicaId, hello: PeerHello): void {
-    const { peerRegistry, versionUpgrade, scriptBudget } = this.#options;
+    const { peerRegistry, versionUpgrade, memoryAgreement } = this.#options;
     if (hello.cluster !== undefined) peerRegistry.join(hello.cluster);
     versionUpgrade.note(peer, hello.supports);
-    scriptBudget.note(peer, hello);
+    memoryAgreement.note(peer, hello);
   }
 
   linkUp(peer: ReplicaId): void {
@@ -153,7 +153,7 @@ export class PeerRouter {
   }
 
   #lastSlotTooLargeFor(peer: ReplicaId): Slot {
-    const { largeScripts, scriptBudget } = this.#options;
-    return largeScripts.lastSlotOver(scriptBudget.affordableBy(peer));
+    const { largeScripts, memoryAgreement } = this.#options;
+    return largeScripts.lastSlotOver(memoryAgreement.affordableBy(peer));
   }
 }

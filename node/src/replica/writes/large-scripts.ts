@@ -15,7 +15,7 @@ import type { ScriptHost } from '../../kv/scope/script-environment.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import type { SnapshotKeeper } from '../../snapshot/keeper.ts';
 import type { Applier } from '../apply/applier.ts';
-import { mebibytesText } from './script-budget.ts';
+import { mebibytesText } from './memory-agreement.ts';
 
 const MIB = 1024 * 1024;
 /** A stream of large scripts must not keep the disk busy with snapshots. */
@@ -36,7 +36,7 @@ const SNAPSHOT_BYTES_PER_WORK = 512;
 type Snapshots = Pick<SnapshotKeeper, 'request'>;
 
 export interface LargeScriptsOptions {
-  /** The largest memory budget of scripts that this process can afford: see `script-budget.ts`. */
+  /** The largest memory budget of scripts that this process can afford: see `memory-agreement.ts`. */
   readonly affordableScriptBytes: number;
   /** See `ScriptHost.onGarbage`. */
   readonly onScriptGarbage?: (bytes: number) => void;

@@ -28,7 +28,7 @@ import {
 import type { Outbox } from '../peers/outbox.ts';
 import type { Clock } from '../time/clock.ts';
 import type { PendingBundle, PendingWrites } from './pending-writes.ts';
-import type { ScriptBudget } from './script-budget.ts';
+import type { MemoryAgreement } from './memory-agreement.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 
 /**
@@ -40,7 +40,7 @@ export type TraceHook = (core: Pick<Paxos, 'window' | 'durableThrough' | 'chosen
 
 export interface ProposerOptions extends ProposalOptions {
   readonly time: TimeKeeper;
-  readonly scriptBudget: ScriptBudget;
+  readonly memoryAgreement: MemoryAgreement;
   readonly pacer: Pick<Pacer, 'mayPropose'>;
 }
 
@@ -156,7 +156,7 @@ export class Proposer {
       this.#batchNumber = 0;
       this.#forwardedWrites.begin(leadership.ballot);
       this.#spaceLimits.begin();
-      this.#options.scriptBudget.begin();
+      this.#options.memoryAgreement.begin();
       this.#expiryPace = new ExpiryPace();
       this.#proposedAtMs.clear();
       // The first batch of a leadership carries no commands. It opens the ballot for the writes of all
@@ -205,7 +205,7 @@ export class Proposer {
     if (inFlight === 0) {
       if (this.#forwardedWrites.bytes > 0 || this.#pendingWrites.hasUnsubmitted || this.#spaceLimitsAreDue())
         return true;
-      if (this.#options.scriptBudget.isDue) return true;
+      if (this.#options.memoryAgreement.isDue) return true;
       // Wait for the applier, because a chosen batch may already delete the same keys.
       return this.#applier.applied === this.#core.chosen && this.#expiryIsDue(leadership);
     }
@@ -225,8 +225,8 @@ export class Proposer {
     // Limits never go into a leadership's first batch, because the current ones may not be applied here yet.
     const changesLimits = this.#batchNumber > 1 && this.#spaceLimitsAreDue();
     const limits = changesLimits ? [this.#spaceLimitsBundle(leadership)] : [];
-    const { scriptBudget } = this.#options;
-    if (this.#batchNumber > 1 && scriptBudget.isDue) limits.push(scriptBudget.bundle());
+    const { memoryAgreement } = this.#options;
+    if (this.#batchNumber > 1 && memoryAgreement.isDue) limits.push(memoryAgreement.bundle());
     const value = encodeBatch(header, limits.length > 0 ? [...limits, ...bundles] : bundles);
     this.#proposedAtMs.set(leadership.last + 1, this.#options.clock.nowMs());
     step({ kind: 'propose', value, urgent });

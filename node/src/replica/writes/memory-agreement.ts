@@ -29,7 +29,7 @@ export interface MemoryFigures {
   readonly dataMemory?: number | undefined;
 }
 
-export interface ScriptBudgetOptions {
+export interface MemoryAgreementOptions {
   readonly self: ReplicaId;
   readonly own: MemoryFigures;
   readonly applier: Pick<Applier, 'store'>;
@@ -37,9 +37,9 @@ export interface ScriptBudgetOptions {
   readonly observe: Observer;
 }
 
-export class ScriptBudget {
+export class MemoryAgreement {
   readonly #core: Pick<Paxos, 'configurations'>;
-  readonly #options: ScriptBudgetOptions;
+  readonly #options: MemoryAgreementOptions;
   readonly #figures = new Map<ReplicaId, MemoryFigures>();
   /**
    * The last budget that the current leadership has proposed. Its batches apply in order, so this one will be
@@ -50,7 +50,7 @@ export class ScriptBudget {
   #reportedBytes: number | undefined;
   #reportedQuota: SafeQuota | undefined;
 
-  constructor(core: Pick<Paxos, 'configurations'>, options: ScriptBudgetOptions) {
+  constructor(core: Pick<Paxos, 'configurations'>, options: MemoryAgreementOptions) {
     this.#core = core;
     this.#options = options;
     this.#figures.set(options.self, options.own);
