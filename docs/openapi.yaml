@@ -851,11 +851,13 @@ components:
         previousEncoding:
           $ref: '#/components/schemas/Encoding'
         valueLength:
+          type: integer
+          format: int64
           description: The length of a string of over 8 MiB, for which `value` is null
-          type: integer
         previousLength:
-          description: The same for `previous`
           type: integer
+          format: int64
+          description: The same for `previous`
         valueType:
           type: string
           enum:

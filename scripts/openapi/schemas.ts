@@ -116,6 +116,11 @@ export const SCHEMAS: Properties = {
       ...KEY,
       ...bytes('value', orNull(TEXT)),
       ...bytes('previous', orNull(TEXT)),
+      valueLength: {
+        ...INTEGER,
+        description: 'The length of a string of over 8 MiB, for which `value` is null',
+      },
+      previousLength: { ...INTEGER, description: 'The same for `previous`' },
       valueType: TYPE,
       createRevision: INTEGER,
       version: INTEGER,

@@ -1,4 +1,5 @@
 /** What clients ask of the types in `naive-collections.ts`, `naive-hashes.ts` and `naive-bits.ts`. */
+import { PIECE_BYTES } from '../../src/kv/database/strings/string-pieces.ts';
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import type { QueuedCommand } from '../../src/kv/wrappers/multi-exec.ts';
 import { PLACES } from '../model/naive-collections.ts';
@@ -39,6 +40,11 @@ export function drawCollectionWrite(random: Random, key: string, value: string):
     call('HPEXPIRE', `h${key}`, String(random.integer(1, 2_000)), 'FIELDS', '1', field),
     call('HPERSIST', `h${key}`, 'FIELDS', '1', field),
   ]);
+}
+
+/** Writes near the end of a piece. The later offsets make the string long enough to be stored in pieces. */
+export function drawPatch(random: Random, key: string, value: string): QueuedCommand {
+  return call('SETRANGE', key, String(random.integer(1, 3) * PIECE_BYTES - random.integer(0, 4)), value);
 }
 
 function call(name: string, ...args: string[]): QueuedCommand {

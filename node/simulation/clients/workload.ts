@@ -5,7 +5,6 @@
 import { SCRIPT_SUBCOMMANDS } from '../../src/kv/commands/scripting/scripts.ts';
 import { isAgreedOn, versionNeeded } from '../../src/kv/execution/version-needed.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
-import { PIECE_BYTES } from '../../src/kv/database/strings/string-pieces.ts';
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { ErrorReply } from '../../src/redis/reply.ts';
 import { encodeTransaction } from '../../src/kv/wrappers/multi-exec.ts';
@@ -20,7 +19,7 @@ import { type Call, SessionClient } from './session-client.ts';
 import type { Time } from '../cluster/time.ts';
 import { uploadCall, type UploadConnection } from './uploaded-call.ts';
 import { SINCE } from '../../src/paxos/cluster-version.ts';
-import { drawCollectionRead, drawCollectionWrite } from './collection-calls.ts';
+import { drawCollectionRead, drawCollectionWrite, drawPatch } from './collection-calls.ts';
 
 export interface WorkloadOptions {
   readonly clients: number;
@@ -76,7 +75,6 @@ const CODES = {
   set: codeOf('SET'),
   del: codeOf('DEL'),
   delifeq: codeOf('DELIFEQ'),
-  setrange: codeOf('SETRANGE'),
   setbit: codeOf('SETBIT'),
   incrby: codeOf('INCRBY'),
   append: codeOf('APPEND'),
@@ -330,7 +328,7 @@ export class Client implements ReplySink {
 
   #drawWrite(): Call {
     const key = this.#key();
-    if (this.#drawsPatch()) return this.#drawPatch(key);
+    if (this.#drawsPatch()) return drawPatch(this.#random, key, this.#value());
     if (this.#random.chance(0.15)) return drawCollectionWrite(this.#random, key, this.#value());
     switch (this.#random.integer(0, 14)) {
       case 0:
@@ -369,12 +367,6 @@ export class Client implements ReplySink {
     return this.#options.largeShare > 0 && this.#random.chance(0.15);
   }
 
-  /** Writes near the end of a piece. The later offsets make the string long enough to be stored in pieces. */
-  #drawPatch(key: string): Call {
-    const offset = this.#random.integer(1, 3) * PIECE_BYTES - this.#random.integer(0, 4);
-    return { code: CODES.setrange, args: [key, String(offset), this.#value()] };
-  }
-
   #drawScript(key: string): Call {
     if (this.#random.chance(0.03)) return { code: SCRIPT_SUBCOMMANDS.flush.code, args: ['FLUSH'] };
     const args = ['1', key, this.#value(), this.#random.pick(SCRIPT_ENDINGS)];
@@ -404,7 +396,7 @@ export class Client implements ReplySink {
   #drawNearLimits(key: string): Call[] {
     const change = (): Call =>
       this.#drawsPatch()
-        ? this.#drawPatch(key)
+        ? drawPatch(this.#random, key, this.#value())
         : this.#random.pick([
             { code: CODES.del, args: [key, `l${key}`] },
             { code: CODES.lpop, args: [`l${key}`] },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { knownCommand } from '../../src/kv/execution/registry.ts';
 import { Store } from '../../src/kv/store.ts';
-import { drawCollectionRead, drawCollectionWrite } from '../clients/collection-calls.ts';
+import { drawCollectionRead, drawCollectionWrite, drawPatch } from '../clients/collection-calls.ts';
 import { BIT_COMMANDS } from './naive-bits.ts';
 import { COLLECTION_COMMANDS } from './naive-collections.ts';
 import { HASH_COMMANDS } from './naive-hashes.ts';
@@ -26,7 +26,7 @@ test('the naive types answer, expire and count in the quota as those of the stor
       const value = 'v'.repeat(random.pick([1, 1, 110, 20_000]));
       const { code, args } = random.chance(0.3)
         ? drawCollectionRead(random, key)
-        : drawCollectionWrite(random, key, value);
+        : (random.chance(0.03) ? drawPatch : drawCollectionWrite)(random, key, value);
       unused.delete(code);
       const { name } = knownCommand(code);
       assert.deepEqual(

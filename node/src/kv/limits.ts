@@ -1,8 +1,8 @@
 /** The limits of the state machine. A command that exceeds one gets an error that names the limit. */
 
 /**
- * The maximum length of a string value. Redis allows 512 MB, but here a value travels in one log entry and
- * one frame, and delays everything after it: 8 MiB takes about 0.1 s of disk and network time.
+ * The maximum length of a value before version 4, when it travels in one log entry and one frame and delays
+ * everything after it: 8 MiB takes about 0.1 s of disk and network time.
  */
 export const STRING_BYTES_MAX = 8 * 1024 * 1024;
 
