@@ -17,6 +17,7 @@ export const SLOW_FILES: readonly string[] = [
   'operator/src/kube/leader-election.test.ts',
   // Cluster tests.
   'test/dashboards.test.ts',
+  'test/real-load.test.ts',
   'test/paxosctl-offline.test.ts',
   'test/released/released.test.ts',
   'test/paxosctl-migration.test.ts',
@@ -27,6 +28,7 @@ export const SLOW_FILES: readonly string[] = [
   'test/paxosctl.test.ts',
   'test/paxosctl-doc.test.ts',
   'test/paxosctl-members.test.ts',
+  'test/real-sizes.test.ts',
   'test/console-faults.test.ts',
   'test/watch.test.ts',
   'test/upgrade/newer-command.test.ts',
