@@ -1,6 +1,6 @@
 /** `PAXOSKV_TEST_ROUNDS=600` makes a long run, and `PAXOSKV_TEST_SEED` repeats the requests of one. */
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
+import { randomBytes, randomInt } from 'node:crypto';
 import path from 'node:path';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -140,4 +140,20 @@ test('random moments are restored with every key, after kills of leaders and of 
   assert.ok((jsonOf(said) as [{ revision: number }])[0].revision > revision);
   const restored = await RealCluster.start(t, 1, { directory, portBase });
   assert.deepEqual(lasting((await observe(restored, 0))[1]), lasting(keys));
+});
+
+test('a value that passed through the log in pieces is restored from the log and from a backup', async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  const archive = archiveDirectory();
+  const archiver = await RunningArchiver.start(t, cluster, ['--to', archive, '--keep', '1000']);
+  await archiver.caughtUp();
+  const value = randomBytes(12 * 2 ** 20).toString('latin1');
+  assert.equal(await send(cluster, 0, [['SET', 'large', value]]), 'OK');
+  const timeMs = Date.now() + 1;
+  await eventually('that moment has passed', () => Date.now() > timeMs + 100);
+  await send(cluster, 0, [['SET', 'later', '1']]);
+  await archiver.caughtUp();
+  const { name } = (await archiver.backUp('after')).backups.at(-1) ?? assert.fail();
+  for (const target of [{ timeMs }, { backup: name }])
+    assert.ok((await replyAt(destinationAt(archive), target, 'GET', 'large')) === value);
 });
