@@ -153,8 +153,9 @@ describe('a script', () => {
   it('is held to the limits of keys and values', () => {
     const caller = new ScriptCaller();
     assertError(caller.run("redis.call('SET', string.rep('k', 65537), 1)"), /key is too long/);
-    assertError(caller.run("redis.call('RPUSH', 'l', string.rep('v', 2 ^ 23 + 1))"), /maximum allowed size/);
     assertError(caller.run(' '.repeat(SCRIPT_BYTES_MAX + 1)), /the limit is/);
+    caller.store.state.agreedVersion = 3;
+    assertError(caller.run("redis.call('RPUSH', 'l', string.rep('v', 2 ^ 23 + 1))"), /maximum allowed size/);
   });
 
   it('answers with types of RESP3 that a session can keep', () => {
