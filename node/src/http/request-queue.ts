@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { ReplicaAsUser } from '../auth/replica-as-user.ts';
+import { IMMEDIATE_BYTES_MAX } from './transport/body.ts';
 import type { InputGate } from './transport/request-scheduler.ts';
 import type { Login } from '../kv/wrappers/as-user-command.ts';
 import { commandByCode } from '../kv/execution/registry.ts';
@@ -30,10 +31,10 @@ const CALLS_WAITING_MAX = 1024;
 const CALLS_WAITING_BYTES_SOFT_MAX = 4 * 1024 * 1024;
 
 /**
- * Requests that have already been started still become calls. This limit bounds the keys and values of all
- * waiting calls. Further calls get 503 `not-done`.
+ * Requests that have already been started still become calls. `BodyReader` bounds the large ones, and this
+ * limit the small ones, which clients could hold back and then complete together. Beyond it they get 503.
  */
-export const CALLS_WAITING_BYTES_MAX = 64 * 1024 * 1024;
+export const CALLS_WAITING_BYTES_MAX = 16 * 1024 * 1024;
 
 /** A call that is made within this time after the queue was full is assumed to have waited since then. */
 const RESUMED_MS_MAX = 100;
@@ -65,6 +66,7 @@ export class RequestQueue implements ReplySink, InputGate {
   readonly #inFlight = new Map<number, Call>();
   #waiting = 0;
   #waitingBytes = 0;
+  #smallBytes = 0;
   /** The beginning and the end of the last period in which the queue was full. */
   #fullFromMs = 0;
   #fullUntilMs = Number.NEGATIVE_INFINITY;
@@ -173,7 +175,7 @@ export class RequestQueue implements ReplySink, InputGate {
   /** Each call counts as a new client of the replica, so calls are admitted in their order of arrival. */
   #submit(call: Call): void {
     const bytes = bytesOf(call);
-    if (this.#waiting > 0 && this.#waitingBytes + bytes > CALLS_WAITING_BYTES_MAX)
+    if (this.#smallBytes + smallPart(bytes) > CALLS_WAITING_BYTES_MAX)
       return this.#refuse(
         call,
         `${CALLS_WAITING_BYTES_MAX} bytes of requests wait already, which is the limit`,
@@ -182,16 +184,17 @@ export class RequestQueue implements ReplySink, InputGate {
     const share = queue.open(() => {
       if (!queue.admits(share)) return;
       this.#send(call);
-      this.#count(-1, -bytes);
+      this.#count(-1, bytes);
     });
     if (queue.admits(share)) this.#send(call);
     else this.#count(1, bytes);
   }
 
-  #count(calls: number, bytes: number): void {
+  #count(change: 1 | -1, bytes: number): void {
     const wasOpen = this.isOpen;
-    this.#waiting += calls;
-    this.#waitingBytes += bytes;
+    this.#waiting += change;
+    this.#waitingBytes += change * bytes;
+    this.#smallBytes += change * smallPart(bytes);
     if (this.isOpen === wasOpen) return;
     if (wasOpen) this.#fullFromMs = this.#waitingSinceMs(performance.now());
     this.#fullUntilMs = wasOpen ? Number.POSITIVE_INFINITY : performance.now();
@@ -228,6 +231,10 @@ function offer(read: PausedRead, takeSteps: TakeSteps | undefined): boolean {
 }
 
 /** `BodyReader` bounds the memory of longer values, which must not cause other calls to be refused. */
+function smallPart(bytes: number): number {
+  return bytes <= IMMEDIATE_BYTES_MAX ? bytes : 0;
+}
+
 function bytesOf({ args }: Call): number {
   let bytes = 0;
   for (const arg of args) bytes += arg.length;

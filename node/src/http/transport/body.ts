@@ -20,6 +20,9 @@ export const BODY_BYTES_MAX = 8 * MIB;
 export const BODIES_BYTES_MAX = 256 * MIB;
 
 /** A larger body waits for memory instead of being refused, if its size is announced. */
+export const IMMEDIATE_BYTES_MAX = 64 * 1024;
+
+/** A body of unknown size counts as large from here on. */
 const SMALL_BYTES_MAX = WHOLE_REQUEST_BYTES_MAX;
 
 export interface BodyLimits {
@@ -75,7 +78,7 @@ export class BodyReader {
       if (problem !== undefined || coding === undefined) done(problem, body);
       else this.#decode(request, coding, Buffer.from(body), bytesMax, done);
     };
-    if (!(announced > SMALL_BYTES_MAX)) return this.#collect(request, bytesMax, received);
+    if (!(announced > IMMEDIATE_BYTES_MAX)) return this.#collect(request, bytesMax, received);
     if (request.socket.destroyed) return;
     this.#waiting.set(request, { bytes: announced, read: () => this.#collect(request, bytesMax, received) });
     this.#endWithResponse(request);
