@@ -127,7 +127,7 @@ test('a script with more effects than fit into memory empties caches and disconn
     'client tracking on\r\nconfig set notify-keyspace-events KA',
   );
   await subscriber.ask('subscribe c\r\n', `*${SUBSCRIBED}`);
-  const script = "local value = ('x'):rep(1e6) for i = 1, 40 do redis.call('set', 'a', value) end";
+  const script = "local value = ('x'):rep(1e6) for i = 1, 40 do redis.call('set', 'a', value, 'NX') end";
   await client.ask(request('eval', script, '0'), `_\r\n${INVALIDATION_OF_ALL}`);
   await subscriber.expectClosed();
 });
