@@ -5,12 +5,11 @@ import { poll } from '../../testing/poll.ts';
 import { RespConnection } from '../../testing/resp-connection.ts';
 import type { LimitedCluster, LimitedReplica } from './limited-cluster.ts';
 import { Load } from './load.ts';
-import { fillHash, hashFields, type Sizes, writers } from './workloads.ts';
+import { FILLER_BYTES, fillRequests, type Sizes, writers } from './workloads.ts';
 
 const MIB = 1024 * 1024;
 /** Only ends a run that has failed. */
 const PHASE_MS_MAX = 600_000;
-const FIELDS_PER_REQUEST = 25;
 const REQUESTS_PER_PIPELINE = 40;
 const SNAPSHOT_PAUSE_MS = 1000;
 /** More than the log that a replica retains behind a snapshot, and the segment at its end. */
@@ -73,14 +72,10 @@ export class Trial {
   /** Writes the hash, and then a list until the quota refuses it. */
   async #fill(sizes: Sizes): Promise<void> {
     const connection = await RespConnection.open((await this.#leader()).addresses.redisPort);
-    const element = 'e'.repeat(FIELDS_PER_REQUEST * 4000);
-    for (let field = 0, isFull = false; !isFull;) {
+    const requests = fillRequests(sizes);
+    for (let isFull = false; !isFull;) {
       const replies = await Promise.all(
-        Array.from({ length: REQUESTS_PER_PIPELINE }, () => {
-          if (field >= hashFields(sizes)) return connection.ask('RPUSH', 'filler', element);
-          field += FIELDS_PER_REQUEST;
-          return connection.ask(...fillHash(field - FIELDS_PER_REQUEST, FIELDS_PER_REQUEST));
-        }),
+        Array.from({ length: REQUESTS_PER_PIPELINE }, () => connection.ask(...requests.next().value)),
       );
       this.#cluster.assertAlive();
       assert.ok(!connection.isClosed, 'a replica has closed the connection that fills it');
@@ -89,7 +84,7 @@ export class Trial {
       isFull = refusal !== undefined;
     }
     // The other data types compete for the space that this frees.
-    await connection.ask('LTRIM', 'filler', String(Math.ceil(sizes.quotaBytes / 8 / element.length)), '-1');
+    await connection.ask('LTRIM', 'filler', String(Math.ceil(sizes.quotaBytes / 8 / FILLER_BYTES)), '-1');
     connection.close();
   }
 

@@ -21,6 +21,9 @@ export interface Sizes {
 }
 
 const FIELD = 'f'.repeat(4000);
+/** Scripts write any further fields, which is much faster than sending them through the log. */
+const SENT_FIELDS_MAX = 40_000;
+export const FILLER_BYTES = 100_000;
 const SHORT = 's'.repeat(60);
 
 function times<Item>(count: number, make: (index: number) => Item): Item[] {
@@ -28,19 +31,26 @@ function times<Item>(count: number, make: (index: number) => Item): Item[] {
 }
 
 /** Half the budget of a command: 100 MiB at a limit of 2Gi. */
-export function largeValueBytes({ quotaBytes, commandBytes }: Sizes): number {
+function largeValueBytes({ quotaBytes, commandBytes }: Sizes): number {
   return Math.floor(Math.min(commandBytes / 2, quotaBytes / 4, 100 * MIB));
 }
 
 /**
  * The bulk of the data is one hash with long fields, which a snapshot has to keep while it is overwritten.
  */
-export function hashFields({ quotaBytes }: Sizes): number {
+function hashFields({ quotaBytes }: Sizes): number {
   return Math.floor((0.6 * quotaBytes) / FIELD.length);
 }
 
-export function fillHash(first: number, count: number): Request {
-  return ['HSET', 'hash', ...times(count, (index) => [String(first + index), FIELD]).flat()];
+/** Yields requests that write the hash, and then a list that never ends. */
+export function* fillRequests(sizes: Sizes): Generator<Request, never> {
+  let field = 0;
+  for (; field < Math.min(hashFields(sizes), SENT_FIELDS_MAX); field += 25)
+    yield ['HSET', 'hash', ...times(25, (index) => [String(field + index), FIELD]).flat()];
+  const addFields = "for i = ARGV[1], ARGV[1] + 249 do redis.call('HSET', 'hash', i, ARGV[2]) end";
+  for (; field < hashFields(sizes); field += 250) yield ['EVAL', addFields, '0', String(field), FIELD];
+  const addElements = `for i = 1, 10 do redis.call('RPUSH', 'filler', string.rep('e', ${FILLER_BYTES})) end`;
+  for (;;) yield ['EVAL', addElements, '0'];
 }
 
 export function writers(sizes: Sizes): Writer[] {
