@@ -27,6 +27,7 @@ export class FlowMonitor {
   readonly #flow: FlowControl;
   readonly #options: FlowMonitorOptions;
   #appliedAtReview: Slot;
+  #awaitedAtReview = 0;
 
   constructor(flow: FlowControl, options: FlowMonitorOptions) {
     this.#flow = flow;
@@ -71,11 +72,16 @@ export class FlowMonitor {
     if (core.role === 'leader') this.#flow.pacer.noteReport(clock.nowMs(), peer, applied, applier.applied);
   }
 
-  /** Without a leader, applying what is left of the log brings no waiting request closer to its reply. */
-  reviewProgress(nowMs: number): void {
+  /**
+   * Without a leader, applying what is left of the log brings no waiting request closer to its reply. For
+   * `awaitedBytes`, see `SnapshotKeeper`.
+   */
+  reviewProgress(nowMs: number, awaitedBytes: number): void {
     const { core, applier } = this.#options;
-    const hasAdvanced = applier.applied > this.#appliedAtReview || applier.isWithinSlot;
+    const hasAdvanced =
+      applier.applied > this.#appliedAtReview || applier.isWithinSlot || awaitedBytes > this.#awaitedAtReview;
     this.#appliedAtReview = applier.applied;
+    this.#awaitedAtReview = awaitedBytes;
     this.#flow.stalls.review(nowMs, core.waitsForBusyPeer || (core.leader !== undefined && hasAdvanced));
   }
 

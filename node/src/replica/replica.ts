@@ -206,13 +206,13 @@ export class Replica implements Turn {
   }
 
   #reviewTimers(): void {
-    const { core, applier, readiness, disk, flowMonitor, clients } = this.#parts;
+    const { core, applier, readiness, disk, flowMonitor, snapshots, clients } = this.#parts;
     const nowMs = this.#options.clock.nowMs();
     const { applied } = applier;
     if (readiness.note(nowMs, applied, core.lastHeard))
       this.#options.observe({ kind: 'caughtUp', slot: applied, slots: applied - this.#appliedAtStart });
     disk.review(nowMs);
-    flowMonitor.reviewProgress(nowMs);
+    flowMonitor.reviewProgress(nowMs, snapshots.awaitedBytes);
     clients.expireRequests(nowMs);
   }
 

@@ -7,9 +7,6 @@ import type { Store } from '../kv/store.ts';
 import type { MemoryBudget } from '../memory/budget.ts';
 import type { MemoryPressure } from '../memory/pressure.ts';
 
-/** Without copies, the store takes at most this multiple of its data size. */
-const MEMORY_TO_SIZE_MAX = 1.1;
-
 export interface CopyLimits {
   readonly memory: Pick<MemoryBudget, 'dataBytes' | 'copiesBytes'>;
   readonly memoryPressure: Pick<MemoryPressure, 'isHigh'>;
@@ -18,12 +15,14 @@ export interface CopyLimits {
 export class CopyAllowance {
   readonly #store: Store;
   readonly #limits: CopyLimits;
-  /** The memory of the store when it first became tight. */
+  readonly #openedBytes: number;
+  /** The memory of the store from which the allowance counts. It is fixed when memory first becomes tight. */
   #baseBytes: number | undefined;
 
   constructor(store: Store, limits: CopyLimits) {
     this.#store = store;
     this.#limits = limits;
+    this.#openedBytes = store.reclaimer.takenBytes;
   }
 
   /** The share of the allowance that is used, which can exceed 1. It is 0 while memory is not tight. */
@@ -31,9 +30,10 @@ export class CopyAllowance {
     const { memory, memoryPressure } = this.#limits;
     const { reclaimer, quota } = this.#store;
     const { takenBytes } = reclaimer;
-    const shareBytes = Math.max(memory.dataBytes, quota.usedBytes) * MEMORY_TO_SIZE_MAX;
+    const shareBytes = Math.max(memory.dataBytes, quota.usedBytes, this.#openedBytes);
     if (takenBytes <= shareBytes && !memoryPressure.isHigh) return 0;
-    this.#baseBytes ??= takenBytes;
+    // One command can go far beyond the share, and that counts, too.
+    this.#baseBytes ??= Math.min(takenBytes, shareBytes);
     return Math.max(0, takenBytes - this.#baseBytes) / memory.copiesBytes;
   }
 }

@@ -79,6 +79,11 @@ export class SnapshotKeeper {
     return this.#options.applier.store.isReleased || this.#taker.isOutrun;
   }
 
+  /** How much has been written of a snapshot for which applying waits, or 0 if there is none. */
+  get awaitedBytes(): number {
+    return this.#taker.isOutrun ? this.#taker.writtenBytes : 0;
+  }
+
   /** The old pages that long reads may keep. They can use the part of the data's share that is free. */
   get keptBytesMax(): number {
     const { memory, memoryPressure, applier } = this.#options;

@@ -236,3 +236,23 @@ for (const [when, tighten] of [
     assert.ok(!taker.isOutrun);
   });
 }
+
+test('applying waits for a snapshot after one command has taken the store far beyond its share', async () => {
+  const cluster = await Cluster.start();
+  Object.assign(cluster.memory, { dataBytes: 1, copiesBytes: 1_000_000 });
+  const [{ applier, taker }] = cluster.members as [Member];
+  const store = new Store();
+  const overwrite = (value: string): void => {
+    const { code, args } = queued([
+      'MSET',
+      ...Array.from({ length: 100 }, (_, key) => [String(key), value]).flat(),
+    ]);
+    store.executor.execute(code, args, { nowMs: 1, random: 0.5 });
+  };
+  overwrite('x'.repeat(50_000));
+  applier.takeOver({ applied: 1, epoch: { round: 1, replica: 1 }, batchNumber: 1, stampMs: 1 }, store);
+  taker.request(() => undefined);
+  taker.takeIfDue(0);
+  overwrite('y'.repeat(50_000));
+  assert.ok(taker.isOutrun);
+});

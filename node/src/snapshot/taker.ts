@@ -95,6 +95,11 @@ export class SnapshotTaker {
     this.#onTaken = onTaken;
   }
 
+  /** How much of the current snapshot has been written, or 0 if there is none. */
+  get writtenBytes(): number {
+    return this.#current?.writer.bytes ?? 0;
+  }
+
   /** True while the copies for the current snapshot are ahead of its progress. */
   get isOutrun(): boolean {
     const current = this.#current;
