@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { EXIT } from '../node/src/cli/exit-code.ts';
 import { REDIS, startRedis } from '../node/src/resp/testing/redis-server.ts';
 import { temporaryDirectory } from '../node/src/storage/testing/temporary-directory.ts';
@@ -20,7 +20,7 @@ import {
   snapshotExtras,
 } from './testing/redis-contents.ts';
 
-/** More work than one transaction may do, if `long` has 8 MB. */
+/** More work than one transaction may do under a lowered budget, if `long` has 8 MB. */
 const COSTLY = 'COPY long twin REPLACE\nINCR copies\n'.repeat(120);
 
 test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
@@ -33,6 +33,11 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
   t.beforeEach(async () => {
     for (const server of [ours, redis]) await server.pipeline([['FLUSHALL'], ['FUNCTION', 'FLUSH']]);
   });
+
+  const lowerWorkBudget = async (context: TestContext): Promise<void> => {
+    assert.equal(await ours.ask('CONFIG', 'SET', 'work-budget', '20000000'), '+OK\r\n');
+    context.after(() => ours.ask('CONFIG', 'SET', 'work-budget', '4000000000'));
+  };
 
   await t.test('redis-cli --pipe loads an export, which replaces the keys that exist', async () => {
     await ours.pipeline(allEncodings());
@@ -59,21 +64,29 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
     assert.ok(succeeded(await run(['export'])).out === before);
   });
 
-  await t.test('commands that are too much work for one transaction are each executed once', async () => {
-    const lines = `SETRANGE long 8000000 x\n${COSTLY}`;
-    assert.equal(succeeded(await run(['import'], lines)).out, '241 commands executed\n');
-    assert.equal(await call(ours, 'GET', 'copies'), '120');
-  });
+  await t.test(
+    'commands that are too much work for one transaction are each executed once',
+    async (context) => {
+      await lowerWorkBudget(context);
+      const lines = `SETRANGE long 8000000 x\n${COSTLY}`;
+      assert.equal(succeeded(await run(['import'], lines)).out, '241 commands executed\n');
+      assert.equal(await call(ours, 'GET', 'copies'), '120');
+    },
+  );
 
-  await t.test('the same commands in a MULTI are rolled back, and the lines before them stay', async () => {
-    const { code, error } = await run(
-      ['import'],
-      `SETRANGE long 8000000 x\nMULTI\n${COSTLY}EXEC\nSET after 1\n`,
-    );
-    assert.equal(code, 1);
-    assert.match(error, /lines 3 to 242 was refused, and none of it was executed: EXECABORT /);
-    assert.deepEqual(await call(ours, 'KEYS', '*'), ['long']);
-  });
+  await t.test(
+    'the same commands in a MULTI are rolled back, and the lines before them stay',
+    async (context) => {
+      await lowerWorkBudget(context);
+      const { code, error } = await run(
+        ['import'],
+        `SETRANGE long 8000000 x\nMULTI\n${COSTLY}EXEC\nSET after 1\n`,
+      );
+      assert.equal(code, 1);
+      assert.match(error, /lines 3 to 242 was refused, and none of it was executed: EXECABORT /);
+      assert.deepEqual(await call(ours, 'KEYS', '*'), ['long']);
+    },
+  );
 
   await t.test(
     'a command over a limit fails like any other: the batch is completed, and the exit code is 1',
