@@ -137,7 +137,8 @@ test('a client that reads nothing for long is disconnected at the limit, and the
   socket.pause();
   socket.on('error', () => undefined);
   t.mock.timers.enable({ apis: ['setTimeout'] });
-  socket.write(request('GET', 'long').repeat(300));
+  // The reply of a write exists as a whole. That of `GET` would be streamed, and reach no limit.
+  socket.write(request('GETEX', 'long', 'PERSIST').repeat(300));
   let passedMs = 0;
   for (; !events.some(({ kind }) => kind === 'clientCut'); passedMs += READING_PAUSE_MS) {
     assert.ok(passedMs < 2 * UNREAD_MS_MAX, 'it is closed in time');
