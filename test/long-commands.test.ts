@@ -61,9 +61,9 @@ test('long commands', { skip }, async (t) => {
     await assertSame('MULTI', 'ZUNIONSTORE to 2 zset set', 'ZRANGE to 0 -1 WITHSCORES', 'EXEC');
   });
 
-  await t.test('get an error in the place of a reply that turns out too long', async () => {
+  await t.test('get an error in the place of a reply that would take too much work', async () => {
     await ours.ask('SADD', 'long', 'x'.repeat(100_000));
-    assert.match((await ours.ask('SRANDMEMBER', 'long', '-2000')) ?? '', /^-ERR the .* too l/);
+    assert.match((await ours.ask('SRANDMEMBER', 'long', '-100000000')) ?? '', /^-ERR .* work-budget/);
     await assertSame('PING');
   });
 
