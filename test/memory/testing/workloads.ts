@@ -26,6 +26,11 @@ const SENT_FIELDS_MAX = 40_000;
 export const FILLER_BYTES = 100_000;
 const SHORT = 's'.repeat(60);
 
+/** Returns one of `count` names at random. */
+function name(count: number): string {
+  return String(randomInt(count));
+}
+
 function times<Item>(count: number, make: (index: number) => Item): Item[] {
   return Array.from({ length: count }, (_, index) => make(index));
 }
@@ -54,7 +59,6 @@ export function* fillRequests(sizes: Sizes): Generator<Request, never> {
 }
 
 export function writers(sizes: Sizes): Writer[] {
-  const name = (count: number): string => String(randomInt(count));
   const someField = (): string => name(hashFields(sizes));
   const strings = Math.ceil(sizes.quotaBytes / 4 / FIELD.length);
   return [
