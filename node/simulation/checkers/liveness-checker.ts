@@ -19,7 +19,7 @@ export class LivenessChecker implements ReplySink {
     machines: readonly Machine[],
     time: Time,
     history: History,
-    requestCounts: ReadonlyMap<number, number>,
+    requestCounts: Map<number, number>,
     mayGrow: boolean,
   ) {
     this.#machines = machines;
@@ -30,6 +30,8 @@ export class LivenessChecker implements ReplySink {
       if (replica === undefined) throw new Error(`replica ${place} does not run`);
       const args = mayGrow ? [`last ${place}`, 'written'] : [`last ${place}`];
       const request = (requestCounts.get(process) ?? 0) + 1;
+      // A client may still be in the middle of an upload, whose next request needs another number.
+      requestCounts.set(process, request);
       const call = { client: CLIENT, path: 'log', code, args, process, request } as const;
       this.#operations.push(history.call({ ...call, calledAtMs: time.now }));
       replica.clients.write(code, args, this, index);
