@@ -136,7 +136,8 @@ test('of keys that end together none is seen any more, however many are left to 
   assert.equal(store.keyspace.size, 401);
   store.changes.setListener({
     forgottenThrough: 0,
-    put: (key, _value, previous, at) => heard.push(`put ${key} at ${at} over ${previous}`),
+    put: (key, _value, previous, at) =>
+      heard.push(`put ${key} at ${at} over ${previous as string | undefined}`),
     removed: (key, _previous, at, expired) =>
       heard.push(`${expired ? 'expired' : 'deleted'} ${key} at ${at}`),
     cleared: () => heard.push('cleared'),

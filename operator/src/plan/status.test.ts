@@ -30,6 +30,9 @@ const readyOnes = (observed: Observed): (string | undefined)[] =>
     .map(({ pod }) => pod);
 const recovered = (recover: string | undefined): string | undefined =>
   statusOf({ ...healthy(), recover, status: { ...healthy().status, recovery } }).recovery?.request;
+const withQuota = (dataQuotaBytes: number): Observed =>
+  answering(healthy(), { 0: { dataQuotaBytes }, 1: { dataQuotaBytes }, 2: { dataQuotaBytes } });
+
 suite('statusOf()', () => {
   test('counts pods, ready pods and updated pods', () => {
     const observed = withPods(healthy(), {
@@ -45,8 +48,6 @@ suite('statusOf()', () => {
   });
 
   test('shows the quota that the leader reports, and keeps it while there is no leader', () => {
-    const withQuota = (dataQuotaBytes: number): Observed =>
-      answering(healthy(), { 0: { dataQuotaBytes }, 1: { dataQuotaBytes }, 2: { dataQuotaBytes } });
     const status = statusOf(withQuota(616 * 2 ** 20));
     assert.equal(status.dataQuota, '616Mi');
     assert.equal(statusOf(withQuota(1_000_000)).dataQuota, '1000000');
