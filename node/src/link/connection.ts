@@ -75,6 +75,9 @@ export class Connection {
   #ended = false;
   #bytesRead = 0;
   #silentPings = 0;
+  /** The ticks in the peer's last pulse, and the value to which more such pulses reset `#silentPings`. */
+  #pulseTicks: number | undefined;
+  #silentPingsWhileBlocked = 0;
 
   constructor(
     facts: ConnectionFacts,
@@ -140,6 +143,7 @@ export class Connection {
     if (!this.open) return;
     const bytesRead = this.#socket.bytesRead;
     this.#silentPings = bytesRead === this.#bytesRead ? this.#silentPings + 1 : 0;
+    if (this.#silentPings === 0) this.#silentPingsWhileBlocked = 0;
     this.#bytesRead = bytesRead;
     if (this.#silentPings * this.#timing.pingIntervalMs >= this.#timing.silenceMsMax) {
       this.end(`no data for ${this.#timing.silenceMsMax} ms`);
@@ -154,9 +158,15 @@ export class Connection {
     if (this.open) this.#webSocket.pong(ticket);
   }
 
-  /** A peer that sends pulses is not silent, although it answers no pings. */
-  notePulse(): void {
-    this.#silentPings = 0;
+  /**
+   * A blocked peer can send nothing here, so each of its long commands counts as at most one silent ping. It
+   * does send pings between two commands. If those never arrive, only the pulse connection still works, and
+   * this one must be replaced.
+   */
+  notePulse(ticks: number): void {
+    if (ticks !== this.#pulseTicks) this.#silentPingsWhileBlocked = this.#silentPings + 1;
+    this.#pulseTicks = ticks;
+    this.#silentPings = Math.min(this.#silentPings, this.#silentPingsWhileBlocked);
   }
 
   /** Closes the connection, and calls `ended` before it returns. */

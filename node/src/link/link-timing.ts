@@ -23,7 +23,7 @@ export const LINK_TIMING: LinkTiming = {
   // Six pings fit into the silence timeout, so a few late turns of an event loop close no connection.
   pingIntervalMs: 500,
   // Consensus detects a dead leader much sooner, by its missing heartbeats. This timeout only frees the
-  // socket. The pulses of a busy peer restart it.
+  // socket. It stops while pulses show that the peer is blocked.
   silenceMsMax: 3_000,
   // Name resolution, TCP, TLS, the upgrade, the hello and the proofs take six or seven round trips. This
   // allows 0.3 s for each, which is enough between continents.

@@ -356,9 +356,9 @@ export class PeerLink implements ConnectionOwner {
       timing,
       random,
       tls,
-      onPulse: (leader) => {
-        consensus.notePulse();
-        this.#bulk?.notePulse();
+      onPulse: ({ leader, ticks }) => {
+        consensus.notePulse(ticks);
+        this.#bulk?.notePulse(ticks);
         listener.pulse?.(this.id, leader);
       },
       onUnreachable: (where, reason) => this.#owner.reportUnreachable(name, where, reason),

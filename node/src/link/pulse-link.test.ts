@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { connect } from 'node:net';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
 import { pulseRequest } from '../liveness/pulse-format.ts';
 import { PulseSender } from '../liveness/pulse-sender.ts';
 import { eventually } from '../testing/eventually.ts';
 import type { PulseDialler } from './pulse-link.ts';
-import { count, introduce, linked, type Replica, start } from './testing/loopback-links.ts';
+import { count, introduce, linked, QUICK, type Replica, start } from './testing/loopback-links.ts';
 
 /** The sender of the liveness thread, run on this thread. */
 class Dialler implements PulseDialler {
@@ -32,7 +32,7 @@ async function pair(t: TestContext) {
 
 async function pulseArrives({ sender }: Dialler, leader: number, receiver: Replica, line: string) {
   await eventually(line, () => {
-    sender.send(leader);
+    sender.send({ leader, ticks: 0 });
     return receiver.story.includes(line);
   });
 }
@@ -46,6 +46,49 @@ async function present(ticket: string, { port }: Replica): Promise<string> {
   await once(socket, 'close');
   return response;
 }
+
+/** Forwards connections to the replica. After `cut`, the open ones stay open and carry nothing. */
+async function relayTo(t: TestContext, replica: Replica) {
+  const sockets: Socket[] = [];
+  const server = createServer((near) => {
+    const far = connect(replica.port, '127.0.0.1');
+    for (const socket of [near, far]) sockets.push(socket.on('error', () => socket.destroy()));
+    near.pipe(far).pipe(near);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  });
+  const cut = (): void => {
+    for (const socket of sockets) socket.unpipe();
+  };
+  return { peer: { ...replica.peer, peerPort: (server.address() as AddressInfo).port }, cut };
+}
+
+test('pulses keep a silent link up during one long command, but not over a series of commands', async (t) => {
+  const dialler = new Dialler();
+  const timing = { ...QUICK, silenceMsMax: 15 * QUICK.pingIntervalMs };
+  const one = await start(t, { id: 1, timing, pulseDialler: new Dialler() });
+  const busy = await start(t, { id: 2, timing: { ...QUICK, silenceMsMax: Infinity }, pulseDialler: dialler });
+  const relay = await relayTo(t, busy);
+  one.links.setPeers([one.peer, relay.peer]);
+  busy.links.setPeers([one.peer, busy.peer]);
+  await pulseArrives(dialler, 2, one, 'pulse 2 names 2');
+
+  let isOneCommand = true;
+  let sent = 0;
+  const timer = setInterval(() => {
+    sent += 1;
+    dialler.sender.send({ leader: 2, ticks: isOneCommand ? 0 : Math.floor(sent / 4) });
+  }, QUICK.pingIntervalMs / 2);
+  t.after(() => clearInterval(timer));
+  relay.cut();
+  await eventually('twice the timeout has passed', () => sent >= 60);
+  assert.equal(count(one.story, 'down 2'), 0);
+  isOneCommand = false;
+  await eventually('the link is down', () => one.story.includes('down 2'));
+});
 
 test('pulses arrive in both directions, and a broken pulse connection is opened again', async (t) => {
   const { one, other, mine, theirs } = await pair(t);

@@ -10,9 +10,8 @@ import { randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
 
 import type { LivenessThread } from '../liveness/liveness-thread.ts';
-import { PULSE_ACCEPTED, PULSE_KEEP_ALIVE_MS, pulseReader } from '../liveness/pulse-format.ts';
+import { type Pulse, PULSE_ACCEPTED, PULSE_KEEP_ALIVE_MS, pulseReader } from '../liveness/pulse-format.ts';
 import { resolveHost } from '../net/resolve-host.ts';
-import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Tls } from '../tls/tls.ts';
 import { TICKET_BYTES } from './connection.ts';
 import type { LinkTiming } from './link-timing.ts';
@@ -25,7 +24,7 @@ export interface PulseLinkOptions {
   readonly timing: LinkTiming;
   readonly random: () => number;
   readonly tls: Tls | undefined;
-  readonly onPulse: (leader: ReplicaId | undefined) => void;
+  readonly onPulse: (pulse: Pulse) => void;
   /** Called when attempts to open the outgoing connection fail repeatedly. */
   readonly onUnreachable: (where: string, reason: string) => void;
 }

@@ -1,7 +1,6 @@
 /** The connections on which the liveness thread sends pulses. The main thread opens and closes them. */
 import { connect, type Socket } from 'node:net';
-import type { ReplicaId } from '../paxos/ballot.ts';
-import { encodePulse, PULSE_KEEP_ALIVE_MS, pulseRequest } from './pulse-format.ts';
+import { encodePulse, type Pulse, PULSE_KEEP_ALIVE_MS, pulseRequest } from './pulse-format.ts';
 import type { PulseTarget } from './thread-protocol.ts';
 
 export class PulseSender {
@@ -36,10 +35,10 @@ export class PulseSender {
     this.#sockets.delete(id);
   }
 
-  send(leader: ReplicaId | undefined): void {
-    const pulse = encodePulse(leader);
+  send(pulse: Pulse): void {
+    const bytes = encodePulse(pulse);
     for (const socket of this.#sockets.values()) {
-      if (socket.writable && socket.writableLength === 0) socket.write(pulse);
+      if (socket.writable && socket.writableLength === 0) socket.write(bytes);
     }
   }
 }

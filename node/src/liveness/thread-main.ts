@@ -39,7 +39,8 @@ mainThread.on('message', (message: ToThread) => {
 });
 
 setInterval(() => {
-  const isBusy = monitor.check(Atomics.load(shared.ticks, 0), Atomics.load(shared.steps, 0)) === 'busy';
-  if (isBusy) pulses.send(shared.leader[0] === 0 ? undefined : shared.leader[0]);
+  const ticks = Atomics.load(shared.ticks, 0);
+  const isBusy = monitor.check(ticks, Atomics.load(shared.steps, 0)) === 'busy';
+  if (isBusy) pulses.send({ leader: shared.leader[0] === 0 ? undefined : shared.leader[0], ticks });
   probes.setActive(isBusy && monitor.blockedMs >= PROBE_WAIT_MS && isPortOpen());
 }, CHECK_INTERVAL_MS);
