@@ -299,7 +299,7 @@ export class Paxos {
     if (this.#role.kind !== 'leading') this.#tickWithoutLead(out);
     else if (this.#role.isHealthy(this.#nowMs)) this.#role.onTick(this.#nowMs, out);
     else this.#follow(undefined, out);
-    this.#remoteReads.expire(this.#nowMs - 2 * this.#timing.repeatMs, out);
+    this.#remoteReads.expire(this.patientMs - 2 * this.#timing.repeatMs, out);
   }
 
   #tickWithoutLead(out: StepBuilder): void {
@@ -603,7 +603,7 @@ export class Paxos {
     // The leader counts the ballot as this replica's answer to a heartbeat.
     const namesBallot = this.configurations.version >= SINCE.ballotsInReads && this.#mayAnswerLeader;
     const promised = namesBallot ? this.promised : BALLOT_NONE;
-    this.#remoteReads.ask(id, this.leader, promised, this.#nowMs, out);
+    this.#remoteReads.ask(id, this.leader, promised, this.patientMs, out);
   }
 
   #delayElection(): void {
