@@ -34,17 +34,14 @@ export class Sequencer {
   linkUp(id: ReplicaId): void {
     const offset = this.#offset;
     this.#replicas.set(id, { sent: offset, sentAtMs: 0, confirmed: offset });
-    if (offset === 0) return;
-    // An empty batch shows the peer whether it has missed any.
-    this.#peers.send(id, {
-      kind: 'published',
-      ballot: this.ballot,
-      slot: 0,
-      offset,
-      process: 0,
-      number: 0,
-      messages: [],
-    });
+    if (offset > 0) this.#sendEmptyBatch(id, 0, 0);
+  }
+
+  /** An empty batch shows the peer whether it has missed any. */
+  #sendEmptyBatch(to: ReplicaId, process: number, number: number): void {
+    const { ballot } = this;
+    const offset = this.#offset;
+    this.#peers.send(to, { kind: 'published', ballot, slot: 0, offset, process, number, messages: [] });
   }
 
   linkDown(id: ReplicaId): void {
@@ -53,6 +50,8 @@ export class Sequencer {
 
   offer(from: ReplicaId, batch: MessageBatch): void {
     if (batch.number > (this.#numbers.get(batch.process) ?? 0)) this.#waiting.set(from, batch);
+    // If the sender has missed the broadcast, it would otherwise repeat the batch for ever.
+    else this.#sendEmptyBatch(from, batch.process, batch.number);
   }
 
   confirm(id: ReplicaId, offset: number): void {

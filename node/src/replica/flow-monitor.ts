@@ -14,7 +14,8 @@ export interface FlowMonitorOptions {
     'role' | 'leader' | 'leadership' | 'chosen' | 'lastHeard' | 'configurations' | 'waitsForBusyPeer'
   >;
   readonly pendingWrites: { readonly count: number };
-  readonly pendingReads: { readonly count: number };
+  readonly pendingReads: { readonly count: number; readonly executed: number; readonly hasRunnable: boolean };
+  readonly relay: { readonly pending: { readonly deliveredBatches: number } };
   readonly proposer: { readonly forwardedCount: number };
   readonly applier: Pick<Applier, 'applied' | 'isWithinSlot'>;
   readonly links: Pick<Links, 'roundTripMs'>;
@@ -27,6 +28,7 @@ export class FlowMonitor {
   readonly #flow: FlowControl;
   readonly #options: FlowMonitorOptions;
   #appliedAtReview: Slot;
+  #servedAtReview = 0;
   #awaitedAtReview = 0;
 
   constructor(flow: FlowControl, options: FlowMonitorOptions) {
@@ -82,7 +84,20 @@ export class FlowMonitor {
       applier.applied > this.#appliedAtReview || applier.isWithinSlot || awaitedBytes > this.#awaitedAtReview;
     this.#appliedAtReview = applier.applied;
     this.#awaitedAtReview = awaitedBytes;
-    this.#flow.stalls.review(nowMs, core.waitsForBusyPeer || (core.leader !== undefined && hasAdvanced));
+    const hasProgressed = this.#servesOnlyReaders() || hasAdvanced;
+    this.#flow.stalls.review(nowMs, core.waitsForBusyPeer || (core.leader !== undefined && hasProgressed));
+  }
+
+  /**
+   * Reads and messages do not advance the log, so serving them is progress too. It does not count while a
+   * write waits, because reads still succeed when the disks have stalled.
+   */
+  #servesOnlyReaders(): boolean {
+    const { pendingWrites, pendingReads, relay } = this.#options;
+    const served = pendingReads.executed + relay.pending.deliveredBatches;
+    const isServing = served > this.#servedAtReview || pendingReads.hasRunnable;
+    this.#servedAtReview = served;
+    return isServing && pendingWrites.count === 0 && this.#flow.writes.length === 0;
   }
 
   endTurn(): void {

@@ -83,7 +83,7 @@ export class MessageRelay {
   }
 
   /** The messages of this replica's clients that await their reply. */
-  get pending(): Pick<PendingMessages, 'cost' | 'expire'> {
+  get pending(): Pick<PendingMessages, 'cost' | 'deliveredBatches' | 'expire'> {
     return this.#pending;
   }
 
@@ -108,6 +108,7 @@ export class MessageRelay {
         return this.#pending.declined(message);
       case 'published':
         if (this.deliveries.take(message)) this.#pending.placed(message);
+        else this.#pending.missed(message);
         return;
       case 'subscriptions':
         return this.broker.exchange.receive(peer, message.number, message.counts);

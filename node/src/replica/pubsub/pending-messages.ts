@@ -32,6 +32,7 @@ export class PendingMessages {
   readonly #requests: Request[] = [];
   #bytes = 0;
   #number = 0;
+  #deliveredBatches = 0;
   #inFlight: MessageBatch | undefined;
   /** Undefined once the leader has sequenced the batch, which ends retransmission. */
   #sentAtMs: number | undefined;
@@ -46,6 +47,11 @@ export class PendingMessages {
   /** The cost of the unanswered messages, for flow control. */
   get cost(): number {
     return this.#requests.length + this.#bytes / COST_BYTES;
+  }
+
+  /** The number of this replica's batches that have been delivered so far. */
+  get deliveredBatches(): number {
+    return this.#deliveredBatches;
   }
 
   add(message: ChannelMessage, sink: ReplySink, token: number): void {
@@ -68,6 +74,13 @@ export class PendingMessages {
     if (this.#isInFlight(batch)) this.#sentAtMs = undefined;
   }
 
+  /** Called when the leader has broadcast the batch, but this replica will not deliver it. */
+  missed(batch: BatchId): void {
+    if (!this.#isInFlight(batch) || this.#sentAtMs === undefined) return;
+    this.#endBatch(0);
+    this.#peers.wake();
+  }
+
   declined(batch: BatchId): void {
     if (!this.#isInFlight(batch)) return;
     this.#declinedIn = this.#inFlight?.ballot;
@@ -76,6 +89,7 @@ export class PendingMessages {
 
   delivered(batch: BatchId): void {
     if (!this.#isInFlight(batch)) return;
+    this.#deliveredBatches += 1;
     this.#endBatch();
     if (this.#requests.length > 0) this.#peers.wake();
   }

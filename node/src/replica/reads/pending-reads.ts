@@ -47,6 +47,7 @@ export class PendingReads {
   #nextId: number;
   #count = 0;
   #cost = 0;
+  #executed = 0;
   readonly #costs: CostModel;
   readonly #guard: ReadGuard;
 
@@ -63,6 +64,16 @@ export class PendingReads {
   /** The expected cost of the unanswered reads. */
   get cost(): number {
     return this.#cost;
+  }
+
+  /** The number of reads that have been executed so far. */
+  get executed(): number {
+    return this.#executed;
+  }
+
+  /** True if some reads wait only for this replica. */
+  get hasRunnable(): boolean {
+    return this.#runnable.length > 0;
   }
 
   get hasQueued(): boolean {
@@ -124,6 +135,7 @@ export class PendingReads {
       if (read.sink.lacksRoom?.(read.token) === true) break;
       this.#runOne(read, store, context);
     }
+    this.#executed += next;
     this.#runnable = this.#runnable.slice(next);
     return this.#runnable.length > 0;
   }

@@ -34,8 +34,6 @@ test('requests read as soon as a full replica has room count as waiting since it
     replica.relieve();
     await new Promise(setImmediate);
     assert.equal(calls, times);
-    // A busy replica resumes this connection late.
-    nowMs += 2 * RESUMED_MS_MAX;
     assert.ok(backpressure.isAdmitted('write'));
     assert.equal(backpressure.waitingSinceMs, 2_000);
   }
@@ -44,6 +42,13 @@ test('requests read as soon as a full replica has room count as waiting since it
   replica.congested = true;
   assert.ok(!backpressure.isAdmitted('write'));
   assert.equal(backpressure.waitingSinceMs, nowMs);
+  assert.ok(backpressure.waitsForServer);
+  replica.relieve();
+  await new Promise(setImmediate);
+  // The connection takes nothing until its client has read the earlier replies.
+  nowMs += 5_000;
+  assert.ok(backpressure.isAdmitted('write'));
+  assert.equal(backpressure.waitingSinceMs, Number.POSITIVE_INFINITY, 'it has not waited for the replica');
 });
 
 test('a request that waited for a full replica is handed over with the time when its wait began', async (t) => {

@@ -55,7 +55,7 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
   #localRepliesEndMs = 0;
   readonly #writeShare: Share;
   readonly #readShare: Share;
-  /** True if the connection had to wait for admission, and has taken no request since. */
+  /** True while the connection waits for admission. */
   #isThrottled = false;
   #throttledAtMs = Number.POSITIVE_INFINITY;
   #resumedAtMs = 0;
@@ -65,7 +65,12 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
     this.#server = server;
     this.#replies = replies;
     this.#output = output;
-    const resume = (): void => connection.work();
+    const resume = (): void => {
+      // The wait ends here even if the connection takes no request, for example because its output is full.
+      this.#isThrottled = false;
+      this.#resumedAtMs = performance.now();
+      connection.work();
+    };
     this.#writeShare = server.replica.admission.writes.open(resume);
     this.#readShare = server.replica.admission.reads.open(resume);
     server.memory.add(this);
@@ -169,7 +174,7 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
   }
 
   get waitsForServer(): boolean {
-    return this.#awaitsMemory || this.#replies.requestBytes > LARGE_REQUEST_BYTES;
+    return this.#awaitsMemory || this.#isThrottled || this.#replies.requestBytes > LARGE_REQUEST_BYTES;
   }
 
   admitLargeRequest(): void {
@@ -193,16 +198,10 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
   }
 
   #ask(queue: FairQueue, share: Share): boolean {
-    if (!queue.admits(share)) {
-      this.#throttledAtMs = Math.min(this.waitingSinceMs, performance.now());
-      this.#isThrottled = true;
-      return false;
-    }
-    if (this.#isThrottled) {
-      this.#isThrottled = false;
-      this.#resumedAtMs = performance.now();
-    }
-    return true;
+    if (queue.admits(share)) return true;
+    this.#throttledAtMs = Math.min(this.waitingSinceMs, performance.now());
+    this.#isThrottled = true;
+    return false;
   }
 
   #yieldToOthers(): void {

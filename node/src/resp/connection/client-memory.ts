@@ -22,7 +22,7 @@ import { GrowingRequests } from './growing-requests.ts';
 
 /** The unfinished request and the queued transaction of a connection. */
 export interface MemoryHolder extends PoolMember {
-  /** True while its large request waits for memory or for its reply, which is not the client's fault. */
+  /** True while its large request waits for memory, admission or its reply: not the client's fault. */
   readonly waitsForServer: boolean;
   /** Called when the holder's waiting large request may be read. */
   admitLargeRequest(): void;
