@@ -77,6 +77,7 @@ export class Store implements StoreScope {
    */
   release(): void {
     this.#isReleased = true;
+    this.storage.records.retire();
     this.storage.replaceRecords();
     this.storage.closedViews.length = 0;
   }

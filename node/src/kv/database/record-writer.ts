@@ -163,11 +163,10 @@ export class RecordWriter {
     const storage = this.#storage;
     this.#state.waits.noteClear();
     const revision = this.#state.takeRevision();
-    const { stringVersions, pageHistory, contentBytes } = storage.records;
+    const { records } = storage;
     storage.afterCommit(() => {
       storage.deletions.addAll(revision);
-      stringVersions.close();
-      pageHistory.retire(contentBytes);
+      records.retire();
     });
     storage.replaceRecords();
     this.#changes.sink?.cleared(revision);

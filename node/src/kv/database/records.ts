@@ -150,6 +150,12 @@ export class Records {
     return this.#index.tidy() || this.byKey.tidy() || this.byCreation.tidy() || this.heap.tidy();
   }
 
+  /** Called when these records have been replaced, so that watches and reads do not keep them in memory. */
+  retire(): void {
+    this.stringVersions.close();
+    this.pageHistory.retire(this.#contentBytes);
+  }
+
   /** See `KeyIndex.reserve`. */
   reserve(keys: number): void {
     this.#index.reserve(keys);

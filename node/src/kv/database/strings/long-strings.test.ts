@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { ErrorReply, OK } from '../../../redis/reply.ts';
+import { ReplyStream } from '../../../resp/wire/reply-stream.ts';
 import { contentDigestOf } from '../../../snapshot/format/content-digest.ts';
 import { SnapshotReader, SnapshotWriter } from '../../../snapshot/format/snapshot.ts';
 import { restored, snapshotOf } from '../../../snapshot/format/testing/store-snapshots.ts';
@@ -237,4 +241,24 @@ test('a watch ends as compacted if the long values that it needs are too large t
     assert.deepEqual(changes, []);
     assert.deepEqual([ends[0]?.end.code, ends[0]?.end.resumeFrom], ['compacted', resumeFrom]);
   }
+});
+
+test('neither the history of watches nor a long read keeps the data of a released store in memory', async () => {
+  setFlagsFromString('--expose-gc');
+  const collectGarbage = runInNewContext('gc') as () => void;
+  const watched = new WatchedStore();
+  const { store } = watched;
+  watched.run('SETRANGE', 'k', String(2 * MIB), 'x');
+  store.reclaimer.reclaim(MIB);
+  const read = () =>
+    store.executor.beginRead(commandByName('GET')?.code ?? 0, ['k'], { nowMs: 1, random: 0 });
+  const reply = new ReplyStream(read(), 2);
+  const heap = new WeakRef(store.storage.records.heap);
+  store.release();
+  // A weak reference keeps its target until the current task has ended.
+  await setImmediate();
+  collectGarbage();
+  assert.equal(heap.deref(), undefined);
+  assert.match(reply.take(100), /^-ERR too much data has changed/);
+  assert.equal(watched.hub.revision, 1);
 });
