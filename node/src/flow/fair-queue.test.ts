@@ -115,3 +115,11 @@ test('a stream of new connections does not starve a client that stays', () => {
   replica.work(2_000_000);
   assert.ok(staying.served > before);
 });
+
+test('after a very long request, a client does not wait until all others have done as much', () => {
+  const replica = new Replica();
+  crowd(replica, 20, 50, 100);
+  const client = new Client(replica, 1_000_000, 1);
+  replica.work(4_000_000);
+  assert.ok(client.latencies.length >= 2);
+});

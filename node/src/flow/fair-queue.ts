@@ -3,7 +3,7 @@
  * clients wait with their requests unread, and the one that has been served least goes first. This is
  * start-time fair queueing (Goyal, Vin and Cheng, 1996), with cost in place of packet length.
  */
-import { CREDIT_COST, QUANTUM_COST } from './limits.ts';
+import { CREDIT_COST, DEBT_COST_MAX, QUANTUM_COST } from './limits.ts';
 
 /** One client's position in a `FairQueue`. Only the queue changes it. */
 export class Share {
@@ -67,7 +67,7 @@ export class FairQueue {
 
   /** Charges the client for what its request cost beyond its size. Call it when the reply arrives. */
   noteAnswered(share: Share): void {
-    share.servedUntil += this.#surplus;
+    share.servedUntil = Math.min(share.servedUntil + this.#surplus, this.#virtualTime + DEBT_COST_MAX);
     this.#advance(this.#surplus);
     this.#surplus = 0;
   }

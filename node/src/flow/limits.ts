@@ -29,6 +29,15 @@ export const QUANTUM_COST = 256;
  */
 export const CREDIT_COST = 1024;
 
+/**
+ * A client is never further behind the others than this. Otherwise, after one very long script, it would wait
+ * until every busy client had been served as much.
+ */
+export const DEBT_COST_MAX = 8 * WINDOW_COST;
+
+/** A command that is expected to cost this much may take long. So may any script that has not run yet. */
+export const LONG_COMMAND_COST = 128;
+
 /** The number of scripts whose cost is remembered. Programs use a few dozen. */
 export const KNOWN_SCRIPTS_MAX = 256;
 
@@ -38,7 +47,7 @@ export const KNOWN_SCRIPTS_MAX = 256;
  */
 export const STALL_MS_MAX = 1_800;
 
-/** A longer gap between two ticks means that this replica was busy or paused, and could not see progress. */
+/** Of a longer gap between two ticks, only this much counts: the replica was paused and saw no progress. */
 export const TICK_GAP_MS_MAX = 250;
 
 /** A follower reports that it is behind when a chosen slot is still not applied after this time. */

@@ -21,11 +21,17 @@ test('in an idle cluster, a new request still gets its 1.8 s', () => {
   assert.equal(stalls.lateBeforeMs, 58_200);
 });
 
-test('a pause of this replica makes no request late', () => {
+test('a long pause of this replica makes no request late', () => {
   const stalls = new StallDetector();
   pass(stalls, 0, 5_000, false);
-  pass(stalls, 9_000, 10_790, false);
-  assert.ok(stalls.lateBeforeMs < 0);
-  stalls.review(10_800, false);
-  assert.equal(stalls.lateBeforeMs, 9_000);
+  pass(stalls, 9_000, 10_500, false);
+  assert.ok(stalls.lateBeforeMs < 5_000);
+  pass(stalls, 10_510, 10_810, false);
+  assert.equal(stalls.lateBeforeMs, 9_010);
+});
+
+test('a replica that pauses again and again still fails requests that make no progress', () => {
+  const stalls = new StallDetector();
+  for (let nowMs = 0; nowMs <= 10_000; nowMs += 1_000) stalls.review(nowMs, nowMs === 0);
+  assert.ok(stalls.lateBeforeMs >= 0);
 });

@@ -4,24 +4,39 @@
  */
 import { STALL_MS_MAX, TICK_GAP_MS_MAX } from './limits.ts';
 
+/** The part of a long gap between two reviews that does not count. */
+interface Pause {
+  readonly endMs: number;
+  readonly durationMs: number;
+}
+
 export class StallDetector {
   #progressAtMs = Number.NEGATIVE_INFINITY;
   #reviewedAtMs: number | undefined;
+  /** The pauses that still postpone a timeout, the newest first. */
+  readonly #pauses: Pause[] = [];
+  #lateBeforeMs = Number.NEGATIVE_INFINITY;
+
+  /** Requests that have waited since this time or longer must fail. It is −∞ while there is progress. */
+  get lateBeforeMs(): number {
+    return this.#lateBeforeMs;
+  }
 
   /**
    * Called in every turn. `hasProgressed` is true if the log has advanced here since the last call, or if the
    * replicas that this one waits for are busy.
    */
   review(nowMs: number, hasProgressed: boolean): void {
-    // After a pause, the replies of peers are still unread in the sockets.
-    const wasPaused = nowMs - (this.#reviewedAtMs ?? nowMs) > TICK_GAP_MS_MAX;
+    // During a pause of this replica, the replies of its peers lie unread in the sockets.
+    const durationMs = nowMs - (this.#reviewedAtMs ?? nowMs) - TICK_GAP_MS_MAX;
+    if (durationMs > 0) this.#pauses.unshift({ endMs: nowMs, durationMs });
     this.#reviewedAtMs = nowMs;
-    if (hasProgressed || wasPaused) this.#progressAtMs = nowMs;
-  }
-
-  /** Requests that have waited since this time or longer must fail. It is −∞ while there is progress. */
-  get lateBeforeMs(): number {
-    const beforeMs = (this.#reviewedAtMs ?? Number.NEGATIVE_INFINITY) - STALL_MS_MAX;
-    return this.#progressAtMs <= beforeMs ? beforeMs : Number.NEGATIVE_INFINITY;
+    if (hasProgressed) this.#progressAtMs = nowMs;
+    let beforeMs = nowMs - STALL_MS_MAX;
+    for (const [index, pause] of this.#pauses.entries()) {
+      if (pause.endMs > beforeMs) beforeMs -= pause.durationMs;
+      else this.#pauses.length = index;
+    }
+    this.#lateBeforeMs = this.#progressAtMs <= beforeMs ? beforeMs : Number.NEGATIVE_INFINITY;
   }
 }

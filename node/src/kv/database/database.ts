@@ -132,7 +132,7 @@ export class Database implements Keyspace {
 
   openKeys(key: string): KeysReader {
     const { records } = this.#storage;
-    const reader = records.byKey.open(key);
+    const reader = records.openKeyOrder(key);
     const { pageHistory } = this.#storage.records;
     pageHistory.keyReaders += 1;
     return {

@@ -9,7 +9,7 @@ import { childPages } from '../collections/pages/page-layout.ts';
 import { Pages } from '../collections/pages/pages.ts';
 import { Sequence } from '../collections/pages/sequence.ts';
 import { ExpiryHeap } from '../heap/expiry-heap.ts';
-import { IdOrder } from '../heap/id-order.ts';
+import { IdOrder, type OrderReader } from '../heap/id-order.ts';
 import { KeyIndex } from '../heap/key-index.ts';
 import type { KeyRecord, LocatedRecord, RecordHead, RecordImage } from '../heap/key-record.ts';
 import { RecordHeap } from '../heap/record-heap.ts';
@@ -52,6 +52,9 @@ export class Records {
   /** The number of keys with a deadline. The expiry heap also holds hashes in which only fields have one. */
   #expiring = 0;
   #contentBytes = 0;
+  /** The highest creation sequence number so far, and its value when the newest reader was opened. */
+  #newestSequence = 0;
+  #newestSequenceRead = 0;
   /** The number of collections of each type. All other keys are strings. */
   readonly #collections = { list: 0, set: 0, zset: 0, hash: 0, stream: 0 };
   /** The subtrees of sequences that are no longer in use, each with its height. */
@@ -127,6 +130,12 @@ export class Records {
       : (stored as KeyRecord);
   }
 
+  /** Opens a reader on the current keys from `key` on. Their records stay in memory until it is closed. */
+  openKeyOrder(key: string): OrderReader {
+    this.#newestSequenceRead = this.#newestSequence;
+    return this.byKey.open(key);
+  }
+
   collectionValueOf(id: number): string {
     if (id !== this.#openId) {
       this.#openId = id;
@@ -197,6 +206,7 @@ export class Records {
       expiresAtMs,
       createSequence,
     );
+    if (createSequence > this.#newestSequence) this.#newestSequence = createSequence;
     this.byKey.add(key, id);
     this.byCreation.add(createSequence, id);
     this.#contentBytes += key.length + valueBytes;
@@ -249,9 +259,10 @@ export class Records {
     this.#index.remove(id, this.heap.hashOf(id));
     if (this.heap.expiresAtMsOf(id) !== 0) this.#expiring -= 1;
     this.#expiry.remove(id);
-    this.byCreation.remove(this.heap.createSequenceOf(id), id);
+    const sequence = this.heap.createSequenceOf(id);
+    this.byCreation.remove(sequence, id);
     // This comes last, because it frees the id.
-    this.byKey.remove(key, id);
+    this.byKey.remove(key, id, sequence > this.#newestSequenceRead);
     this.byKey.reclaim(RECLAIMED_PER_CHANGE);
   }
 

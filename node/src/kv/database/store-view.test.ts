@@ -117,3 +117,18 @@ test('KEYS closes its reader, whether it is answered, refused or given up', () =
   givenUp.close();
   assert.equal(open.size, 0);
 });
+
+test('keys that are created and deleted while a view is open take no memory', () => {
+  const store = new Store();
+  set(store, 'old', 'v');
+  const view = store.openView();
+  const { code, args } = queued(['DEL', 'job']);
+  for (let count = 0; count < 2_000; count += 1) {
+    set(store, 'job', 'x'.repeat(50_000));
+    store.executor.execute(code, args, { nowMs: START_MS, random: 0 });
+    store.reclaimer.reclaim();
+  }
+  const { capacityBytes } = store.storage.records.heap;
+  assert.ok(capacityBytes < 20_000_000, `${capacityBytes} bytes`);
+  assert.deepEqual([view.next()?.key, view.next()], ['old', undefined]);
+});

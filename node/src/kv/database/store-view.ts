@@ -91,7 +91,7 @@ export class StoreView {
     this.definitions = definitions;
     this.uploads = uploads;
     this.#records = records;
-    this.#reader = records.byKey.open('');
+    this.#reader = records.openKeyOrder('');
     this.#onClose = onClose;
   }
 

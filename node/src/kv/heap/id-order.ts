@@ -109,8 +109,8 @@ export class IdOrder<Place extends string | number> {
     if (index === 0 && position === 0) this.#starts[0] = place;
   }
 
-  /** The record must be there. */
-  remove(place: Place, id: number): void {
+  /** The record must be there. With `isUnread`, no open reader can visit it, so it is freed at once. */
+  remove(place: Place, id: number, isUnread = false): void {
     const index = Math.max(0, this.#indexAt(place));
     const block = this.#changeable(index);
     // Searching by id reads no records, each of which would miss the CPU cache.
@@ -118,7 +118,7 @@ export class IdOrder<Place extends string | number> {
     this.#size -= 1;
     this.#removedSinceSweep += 1;
     const generation = this.#generations.at(-1);
-    if (generation === undefined) this.#forgotten(id);
+    if (generation === undefined || isUnread) this.#forgotten(id);
     else generation.ids.push(id);
     const count = this.#blocks.count(block);
     if (count === 0) this.#drop(index);

@@ -6,6 +6,7 @@
 import { encodeBatch } from '../../codec/command-batch.ts';
 import type { Forward } from '../../codec/message.ts';
 import type { Observer } from '../../events/replica-events.ts';
+import { LONG_COMMAND_COST } from '../../flow/limits.ts';
 import type { Pacer } from '../../flow/pacing.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import { type Ballot, type ReplicaId, sameBallot, type Slot } from '../../paxos/ballot.ts';
@@ -15,7 +16,7 @@ import type { Paxos } from '../../paxos/paxos.ts';
 import type { AppliedBatch, Applier } from '../apply/applier.ts';
 import { SpaceLimitProposer } from './space-limit-proposer.ts';
 import { ExpiryPace } from '../apply/expiry-pace.ts';
-import { ForwardedWrites } from './forwarded-writes.ts';
+import { type Bundle, ForwardedWrites } from './forwarded-writes.ts';
 import {
   BATCH_BYTES_MAX,
   BATCH_EAGER_BYTES,
@@ -184,13 +185,15 @@ export class Proposer {
     let urgent = false;
     for (const own of [this.#localGoesFirst, !this.#localGoesFirst]) {
       if (bytesLeft <= 0 || workLeft <= 0) break;
-      const taken = own
+      const taken: readonly (PendingBundle | Bundle)[] = own
         ? this.#pendingWrites.submit(leadership.ballot, bytesLeft, this.#options.clock.nowMs(), workLeft)
         : this.#forwardedWrites.take(bytesLeft, workLeft);
       // A follower's clients are waiting, so announce that this batch is chosen without waiting for the next
       // one.
       if (!own && taken.length > 0) urgent = true;
       for (const bundle of taken) {
+        // Followers should execute a long command at the same time as the leader, not after it.
+        if ('cost' in bundle && bundle.cost >= LONG_COMMAND_COST * bundle.count) urgent = true;
         bundles.push(bundle.bytes);
         bytesLeft -= bundle.bytes.length;
         workLeft -= bundle.work;
