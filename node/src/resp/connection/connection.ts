@@ -16,6 +16,7 @@ import { Backpressure } from './backpressure.ts';
 import type { Client, ConnectionUsage, DispatcherOwner } from '../client/client.ts';
 import { Dispatcher } from '../dispatch/dispatcher.ts';
 import { endSocket, Linger } from './linger.ts';
+import { ByteQueue } from '../wire/byte-queue.ts';
 import { OutputBuffer } from '../wire/output-buffer.ts';
 import { RequestParser } from '../wire/parser.ts';
 import { ReplyQueue } from './reply-queue.ts';
@@ -32,6 +33,8 @@ export class Connection implements DispatcherOwner {
   /** Calls `work()` once at the end of the turn. */
   readonly #schedule: (connection: Connection) => void;
   readonly #parser = new RequestParser(() => requestLimitsOf(this.#server.replica));
+  /** The input that follows the parser's. It is read ahead only for a client that would deadlock. */
+  readonly #backlog = new ByteQueue();
   readonly #replies = new ReplyQueue();
   readonly #output: OutputBuffer;
   readonly #backpressure: Backpressure;
@@ -74,6 +77,7 @@ export class Connection implements DispatcherOwner {
       this.#ending = true;
       this.#backpressure.end();
       this.#parser.close();
+      this.#backlog.clear();
       client.endPushes();
       this.#dispatcher.leave();
     });
@@ -83,7 +87,7 @@ export class Connection implements DispatcherOwner {
     return {
       isWaiting: this.#dispatcher.isWaiting,
       request: this.#parser.bytes,
-      input: this.#parser.heldBytes,
+      input: this.#inputBytes,
       transaction: this.#dispatcher.heldBytes,
       output: this.#output.heldBytes,
       replies: this.#replies.length,
@@ -171,7 +175,18 @@ export class Connection implements DispatcherOwner {
     } while (this.#stalled && !this.#ending && this.#canContinue());
     this.#working = false;
     this.#accountMemory();
-    if ((!this.#stalled || this.#ending) && this.#socket.isPaused()) this.#socket.resume();
+    if (this.#socket.isPaused() && (!this.#stalled || this.#ending || this.#mayReadAhead))
+      this.#socket.resume();
+  }
+
+  get #inputBytes(): number {
+    return this.#parser.heldBytes + this.#backlog.bytes;
+  }
+
+  /** Requests are often much smaller than their replies, so they may fit when the replies no longer do. */
+  get #mayReadAhead(): boolean {
+    const { memory } = this.#server;
+    return this.#output.isDeadlocked && memory.bytes < memory.limitBytes;
   }
 
   #receive(chunk: Buffer): void {
@@ -180,11 +195,13 @@ export class Connection implements DispatcherOwner {
     this.#dispatcher.arrivedMs = performance.now();
     this.client.lastRequestAtMs = this.#server.clock();
     this.#server.diagnostics.input.bytes += chunk.length;
-    this.#parser.feed(chunk);
+    const isReadAhead = this.#stalled && this.#mayReadAhead;
+    if (isReadAhead || this.#backlog.bytes > 0) this.#backlog.add(chunk.latin1Slice());
+    else this.#parser.feed(chunk);
     if (this.#stalled) {
       // A blocked client's socket stays readable, so that a disconnect is noticed.
-      if (!this.#dispatcher.isWaiting || this.#parser.heldBytes > WAITING_INPUT_BYTES_MAX)
-        this.#socket.pause();
+      const isWatched = this.#dispatcher.isWaiting && this.#inputBytes <= WAITING_INPUT_BYTES_MAX;
+      if (!isReadAhead && !isWatched) this.#socket.pause();
       this.#accountMemory();
     } else this.work();
     this.#parser.release();
@@ -200,7 +217,10 @@ export class Connection implements DispatcherOwner {
       }
       if (!this.#hasWaitingRequest) {
         const parsed = this.#parser.next();
-        if (parsed === 'more') return this.#awaitInput();
+        if (parsed === 'more') {
+          if (this.#fetchInput()) continue;
+          return;
+        }
         this.#linger.received();
         if (parsed === 'error') {
           this.#dispatcher.refuseStream();
@@ -224,11 +244,15 @@ export class Connection implements DispatcherOwner {
     return this.#dispatcher.mayDispatch() && this.#backpressure.mayTake();
   }
 
-  /** Called when the parser has consumed all input. */
-  #awaitInput(): void {
+  /** Called when the parser has consumed its input. Returns true if the backlog has supplied more. */
+  #fetchInput(): boolean {
     const growingBytes = this.#parser.heldBytes + this.#dispatcher.transactionBytes;
-    if (this.#inputEnded) this.#ending = true;
+    if (this.#inputEnded && this.#backlog.bytes === 0) this.#ending = true;
     else this.#stalled = !this.#backpressure.mayArrive(this.#parser.requestBytes, growingBytes);
+    if (this.#stalled || this.#backlog.bytes === 0) return false;
+    this.#dispatcher.arrivedMs = performance.now();
+    this.#parser.feed(this.#backlog.take() as Buffer);
+    return true;
   }
 
   /** Whether sending replies has made room for the requests that are left. */
@@ -246,7 +270,7 @@ export class Connection implements DispatcherOwner {
 
   #accountMemory(): void {
     if (this.#closed) return;
-    this.#backpressure.account(this.#parser.heldBytes + this.#dispatcher.heldBytes);
+    this.#backpressure.account(this.#inputBytes + this.#dispatcher.heldBytes);
     this.#output.account();
   }
 }

@@ -108,6 +108,40 @@ test('so does one over TLS', { skip: withoutOpenssl }, async (t) => {
   assert.ok(received === `$-1\r\n${BULK.repeat(COUNT - 1)}+PONG\r\n`, `${received.length} bytes`);
 });
 
+test('so does one whose replies exceed the memory of clients, if its remaining requests fit', async (t) => {
+  const memory = new ClientMemory(CLIENTS_BYTES);
+  const { port } = await runServer(t, new StoreReplica(), { memory });
+  const value = 'v'.repeat(2 * KIB);
+  // The numbers show that the requests keep their order.
+  const numbers = Array.from({ length: COUNT }, (_, index) => String(index).padStart(KIB, '0'));
+  const text = numbers.map((number) => request('GET', 'k') + request('ECHO', number)).join('');
+  const answers = numbers
+    .map((number) => `$${value.length}\r\n${value}\r\n$${KIB}\r\n${number}\r\n`)
+    .join('');
+  assert.ok(answers.length > CLIENTS_BYTES);
+  await (await RawClient.open(port)).ask(request('SET', 'k', value), '+OK\r\n');
+  const received = await writeThenRead(await open(t, port), text + request('PING'), '+PONG\r\n');
+  assert.ok(received === `${answers}+PONG\r\n`, `${received.length} bytes`);
+});
+
+test('the requests of a client that does not read are kept only within the memory of clients', async (t) => {
+  const memory = new ClientMemory(CLIENTS_BYTES / 8);
+  const { port } = await runServer(t, new StoreReplica(), { memory });
+  const other = await RawClient.open(port);
+  const socket = await open(t, port);
+  socket.pause();
+  socket.on('error', () => undefined);
+  socket.write(request('ECHO', VALUE).repeat(2 * COUNT));
+  const ping = (): Promise<unknown> => other.ask('ping\r\n', '+PONG\r\n');
+  const endMs = performance.now() + DEADLINE_MS;
+  while (memory.bytes < memory.limitBytes) {
+    assert.ok(performance.now() < endMs, 'the requests are read ahead');
+    await ping();
+  }
+  for (let turns = 0; turns < 100; turns += 1) await ping();
+  assert.ok(memory.bytes < memory.limitBytes + KIB * KIB, `${memory.bytes} bytes`);
+});
+
 test('a client that reads may get more bytes of replies than are kept for one that does not', async (t) => {
   const { port } = await runServer(t, new StoreReplica(), { memory: new ClientMemory(CLIENTS_BYTES) });
   const client = await RawClient.open(port);

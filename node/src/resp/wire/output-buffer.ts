@@ -6,7 +6,8 @@
  * it writes is slowed down by this and uses little memory. However, some clients write a whole pipeline
  * before they read the first reply, and would deadlock. So when a client has read nothing for
  * `READING_PAUSE_MS`, its requests are served anyway, and its replies are buffered up to `unreadBytes`.
- * At that limit, a client that reads nothing for `UNREAD_MS_MAX` is disconnected.
+ * Its further requests are then read but not executed, so that it can finish writing. At that limit, a client
+ * that reads nothing for `UNREAD_MS_MAX` is disconnected.
  */
 import type { Socket } from 'node:net';
 import type { CutReason } from '../../events/replica-events.ts';
@@ -22,6 +23,7 @@ import type { ReplyAccount, ReplyQueue } from '../connection/reply-queue.ts';
 import type { ReplyHolder } from '../../flow/reply-memory.ts';
 import { takeReplies } from '../connection/reply-writer.ts';
 import type { ServerContext } from '../server-context.ts';
+import { ByteQueue } from './byte-queue.ts';
 import type { ReplyStream } from './reply-stream.ts';
 
 /** The part of a connection that its output buffer needs. */
@@ -43,7 +45,7 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
   readonly #server: ServerContext;
   readonly #owner: OutputOwner;
   /** Encoded replies that the socket has no room for. */
-  readonly #encoded = new EncodedReplies();
+  readonly #encoded = new ByteQueue();
   /** The client has read nothing for `READING_PAUSE_MS`: it may write everything before it reads. */
   #readsLater = false;
   /** The timeout after which `#onReadingPause` runs if the client reads nothing, or 0 if no timer is set. */
@@ -88,6 +90,11 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
       return this.#isScarce || this.heldBytes + this.#replies.expectedBytes > bounds.unreadBytes;
     if (this.#isUnread) return true;
     return this.#replies.heldBytes + this.#replies.expectedBytes > (this.#isScarce ? 0 : bounds.aheadBytes);
+  }
+
+  /** Whether the client seems to be blocked in writing, while its requests wait for it to read. */
+  get isDeadlocked(): boolean {
+    return this.#readsLater && this.isFull;
   }
 
   /** Writes what the socket has room for. True when more can be written at once. */
@@ -234,7 +241,7 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
 
   #onReadingPause(): void {
     this.#readTimeoutMs = 0;
-    if (this.#readsLater && this.isFull) {
+    if (this.isDeadlocked) {
       this.#owner.cut(
         'unread-answers',
         `it has read nothing for ${UNREAD_MS_MAX} ms, and ${this.heldBytes} bytes of replies wait for it: ` +
@@ -244,48 +251,5 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
     }
     this.#readsLater = true;
     this.#owner.work();
-  }
-}
-
-/** The size of one write to the socket. */
-const PIECE_BYTES = 64 * 1024;
-
-/**
- * Holds encoded text in buffers outside of V8's heap. A million short replies take a few thousand buffers.
- */
-class EncodedReplies {
-  #pieces: Buffer[] = [];
-  /** The beginning of the next piece. */
-  #pending = '';
-  #bytes = 0;
-
-  get bytes(): number {
-    return this.#bytes;
-  }
-
-  /** `text` has one character per byte. */
-  add(text: string): void {
-    this.#bytes += text.length;
-    this.#pending += text;
-    if (this.#pending.length >= PIECE_BYTES) this.#seal();
-  }
-
-  clear(): void {
-    this.#pieces = [];
-    this.#pending = '';
-    this.#bytes = 0;
-  }
-
-  /** The oldest piece; undefined when nothing is left. */
-  take(): Buffer | undefined {
-    if (this.#pieces.length === 0 && this.#pending !== '') this.#seal();
-    const piece = this.#pieces.shift();
-    if (piece !== undefined) this.#bytes -= piece.length;
-    return piece;
-  }
-
-  #seal(): void {
-    this.#pieces.push(Buffer.from(this.#pending, 'latin1'));
-    this.#pending = '';
   }
 }
