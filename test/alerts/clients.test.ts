@@ -48,8 +48,9 @@ test('requests that never end, and watchers that do not read', { skip }, async (
     return socket;
   };
   for (let index = 0; index < UNFINISHED_BODIES; index += 1) {
+    // A body of known length would wait for memory instead of being refused.
     const socket = await begin(
-      `PUT /v1/kv/k${index} HTTP/1.1\r\nHost: x\r\nContent-Length: ${BODY_BYTES + 1}\r\n\r\n`,
+      `PUT /v1/kv/k${index} HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n${BODY_BYTES.toString(16)}\r\n`,
     );
     socket.write(Buffer.alloc(BODY_BYTES));
   }
@@ -58,8 +59,6 @@ test('requests that never end, and watchers that do not read', { skip }, async (
   for (const socket of sockets.splice(0)) socket.destroy();
 
   for (let index = 0; index < WATCHERS; index += 1) {
-    // On a busy machine the bodies can cost the replica its leadership, and without a leader it refuses
-    // watches.
     await eventually('a watch begins', async () => {
       const socket = await begin(
         'GET /v1/watch?prefix=w HTTP/1.1\r\nHost: x\r\nAccept: text/event-stream\r\n\r\n',
