@@ -133,3 +133,21 @@ test('a client that does not finish its headers is cut soon after the time for t
   clearTimeout(late);
   assert.match(text, /^HTTP\/1.1 408 /);
 });
+
+test('a pipelined request begins only when an earlier one with a large body has been answered', async (t) => {
+  const events: string[] = [];
+  const connection = await run(t, (request, response) => {
+    events.push(`begin ${request.url}`);
+    const answer = (): void => {
+      events.push(`end ${request.url}`);
+      response.end('x');
+    };
+    // The next request has been parsed by the time this timer fires.
+    request.resume().on('end', () => setTimeout(answer, 20));
+  });
+  const socket = await connection();
+  const large = `PUT /large HTTP/1.1\r\nHost: h\r\nContent-Length: 100000\r\n\r\n${'v'.repeat(100_000)}`;
+  socket.write(large + requests(1, '/small'));
+  await answers(socket, 2);
+  assert.deepEqual(events, ['begin /large', 'end /large', 'begin /small', 'end /small']);
+});

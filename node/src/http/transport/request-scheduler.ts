@@ -8,6 +8,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { SERVER_SLICE_MS_MIN } from '../../flow/limits.ts';
 import { sliceEndMs } from '../../flow/time-slice.ts';
+import { IMMEDIATE_BYTES_MAX } from './body.ts';
 
 /**
  * A connection with this many unanswered requests is not read. This exceeds a browser's connections per host.
@@ -42,6 +43,8 @@ class ConnectionQueue {
   /** The requests that have not been handled yet start at index `next`. */
   waiting: Exchange[] = [];
   next = 0;
+  /** True while a request with a large body is unanswered. Later requests would overtake it. */
+  hasLargeRequest = false;
   isReady = false;
   /** True if the socket is paused or about to be. */
   isPaused = false;
@@ -52,6 +55,10 @@ class ConnectionQueue {
 
   get waitingCount(): number {
     return this.waiting.length - this.next;
+  }
+
+  get mayBegin(): boolean {
+    return this.inFlight < UNANSWERED_MAX && !this.hasLargeRequest;
   }
 
   get isFull(): boolean {
@@ -91,7 +98,7 @@ export class RequestScheduler {
   /** Called when a request arrives. */
   take(request: IncomingMessage, response: ServerResponse): void {
     const queue = this.#queueOf(request.socket);
-    const mayStart = queue.waitingCount === 0 && queue.inFlight < UNANSWERED_MAX;
+    const mayStart = queue.waitingCount === 0 && queue.mayBegin;
     if (mayStart && (this.#first.has(request.url ?? '') || this.#hasTime())) {
       this.#begin(queue, { request, response });
       return;
@@ -129,7 +136,10 @@ export class RequestScheduler {
 
   #begin(queue: ConnectionQueue, { request, response }: Exchange): void {
     queue.inFlight += 1;
+    const isLarge = mayHaveLargeBody(request);
+    queue.hasLargeRequest = isLarge;
     response.once('close', () => {
+      if (isLarge) queue.hasLargeRequest = false;
       queue.inFlight -= 1;
       if (queue.waitingCount > 0) {
         this.#markReady(queue);
@@ -144,7 +154,7 @@ export class RequestScheduler {
   }
 
   #markReady(queue: ConnectionQueue): void {
-    if (queue.isReady || queue.inFlight >= UNANSWERED_MAX) return;
+    if (queue.isReady || !queue.mayBegin) return;
     queue.isReady = true;
     this.#ready.push(queue);
     this.#openTurn();
@@ -187,4 +197,10 @@ export class RequestScheduler {
     }
     if (next < ready.length) this.#ready = [...ready.slice(next), ...this.#ready];
   };
+}
+
+function mayHaveLargeBody({ headers }: IncomingMessage): boolean {
+  const isSizeUnknown =
+    headers['transfer-encoding'] !== undefined || headers['content-encoding'] !== undefined;
+  return isSizeUnknown || Number(headers['content-length']) > IMMEDIATE_BYTES_MAX;
 }
