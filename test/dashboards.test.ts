@@ -4,11 +4,11 @@
  * replica down and with another leader; and what is shown changes when a fault is made.
  */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import path from 'node:path';
 import { test } from 'node:test';
-import { UNREAD_MS_MAX } from '../node/src/resp/limits.ts';
 import {
   type Choices,
   type DashboardDocument,
@@ -25,8 +25,8 @@ const [FLEET, CLUSTER, OPERATOR] = ['fleet', 'cluster', 'operator'].map(
   (name) => JSON.parse(readFileSync(path.join(FILES, `paxoskv-${name}.json`), 'utf8')) as DashboardDocument,
 ) as [DashboardDocument, DashboardDocument, DashboardDocument];
 
-/** As answers that nobody reads: more than one client may leave unread. */
-const [LARGE_BYTES, UNREAD_ANSWERS] = [4 * 1024 * 1024, 100];
+/** More than a subscriber may leave unread. */
+const [LARGE_BYTES, UNREAD_MESSAGES] = [1024 * 1024, 64];
 const PODS = ['demo-0', 'demo-1', 'demo-2'];
 const ONE_CLUSTER: Choices = { namespace: ['shop'], cluster: ['demo'] };
 const FLEET_CHOICES: readonly Choices[] = [{}, ONE_CLUSTER];
@@ -139,20 +139,21 @@ async function namesTheLeader(scene: DashboardScene): Promise<void> {
 
 async function whenAClientGoesTooFar(scene: DashboardScene): Promise<void> {
   const { redisPort } = scene.demo.address(0);
-  const client = await RespConnection.open(redisPort);
-  assert.equal(await client.ask('SET', 'large', 'v'.repeat(LARGE_BYTES)), '+OK\r\n');
-  client.close();
   const deaf = connect({ port: redisPort, host: '127.0.0.1' });
   // What is closed by the other side is the point.
   deaf.on('error', () => undefined);
+  deaf.write('SUBSCRIBE news\r\n');
+  await once(deaf, 'data');
   deaf.pause();
-  deaf.write('GET large\r\n'.repeat(UNREAD_ANSWERS));
+  const publisher = await RespConnection.open(redisPort);
+  for (let count = 0; count < UNREAD_MESSAGES; count += 1)
+    assert.match((await publisher.ask('PUBLISH', 'news', 'v'.repeat(LARGE_BYTES))) ?? '', /^:/);
+  publisher.close();
   await scene.showsOf(
     CLUSTER,
     'Closed or refused connections',
-    { reason: 'unread-answers' },
+    { reason: 'slow-subscriber' },
     (count) => count > 0,
-    3 * UNREAD_MS_MAX,
   );
   deaf.destroy();
 }

@@ -76,6 +76,8 @@ test('no replica can apply a transaction: they halt, and one directory founds a 
   const cluster = await RealCluster.start(t, 3, { environment });
   const id = await clusterId(cluster);
   const leader = await cluster.leader();
+  // The first script of a replica is admitted alone, but the whole pipeline below must reach the log.
+  await ask(cluster, leader, ['EVAL', 'return 1', '0']);
   const session = String(await ask(cluster, leader, 'SET old 1', 'PXKV.SESSION OPEN'));
   const replies = await send(
     cluster,

@@ -37,7 +37,7 @@ if (only === undefined || process.argv.some((argument) => argument.endsWith(`/${
   after(Records.prototype, 'remove', (_id: number, key: string) => {
     if (key.startsWith('bug:expiry')) throw new RangeError('injected bug');
   });
-  after(Database.prototype, 'tryGetString', (key: string) => {
+  after(Database.prototype, 'peekString', (key: string) => {
     if (key === 'bug:read') throw new TypeError('injected bug');
   });
 }

@@ -125,7 +125,6 @@ export class DashboardScene {
     title: string,
     labels: Readonly<Record<string, string>>,
     is: (value: number) => boolean,
-    deadlineMs?: number,
   ): Promise<void> {
     let last: readonly Series[] = [];
     await poll(
@@ -137,7 +136,6 @@ export class DashboardScene {
         );
         return meant.some(({ values: [value = Number.NaN] }) => is(value)) ? true : undefined;
       },
-      deadlineMs,
     );
   }
 

@@ -133,11 +133,20 @@ function refuseChanges(server: ServerContext, args: readonly string[]): ErrorRep
     const name = settingName(given);
     const parsed = SETTINGS.get(name)?.parse(value);
     if (typeof parsed === 'object') return failed(given, parsed.rule);
-    if (parsed === undefined && present.get(name) !== value.toLowerCase()) {
+    if (
+      parsed === undefined &&
+      present.get(name) !== value.toLowerCase() &&
+      !isConfiguredQuota(server, name, value)
+    ) {
       return failed(given, "can't set immutable config");
     }
   }
   return undefined;
+}
+
+/** `maxmemory` shows the safe quota when that is lower, but repeating the configured one changes nothing. */
+function isConfiguredQuota(server: ServerContext, name: string, value: string): boolean {
+  return name === 'maxmemory' && value === String(server.topology.status().data.configuredQuotaBytes);
 }
 
 function failed(name: string, rule: string): ErrorReply {
