@@ -87,6 +87,7 @@ function listen({ store }: Caller): unknown[] {
   const note = (...event: unknown[]): void => void heard.push(event);
   store.changes.setListener({
     forgottenThrough: 0,
+    beforeFlush: () => undefined,
     put: note,
     removed: note,
     cleared: note,

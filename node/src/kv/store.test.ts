@@ -136,6 +136,7 @@ test('of keys that end together none is seen any more, however many are left to 
   assert.equal(store.keyspace.size, 401);
   store.changes.setListener({
     forgottenThrough: 0,
+    beforeFlush: () => undefined,
     put: (key, _value, previous, at) =>
       heard.push(`put ${key} at ${at} over ${previous as string | undefined}`),
     removed: (key, _previous, at, expired) =>

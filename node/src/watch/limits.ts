@@ -68,6 +68,9 @@ export const WATCHES_PER_CONNECTION_MAX = 1_024;
 /** The changes delivered in one turn of the event loop, which take a few milliseconds. */
 export const CHANGES_PER_TURN_MAX = 500;
 
+/** Reading and encoding this many bytes of a long string counts as one more change of the turn. */
+export const BYTES_PER_CHANGE = 4096;
+
 /**
  * The history events scanned in one turn for watches that are catching up, which take about a millisecond.
  */

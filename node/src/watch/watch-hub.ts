@@ -21,8 +21,8 @@ import type { Store } from '../kv/store.ts';
 import { ChangeEvent, type ChangeKind } from './change-event.ts';
 import { compacted, closing, slow, tooMany } from './end-reasons.ts';
 import { ChangeHistory } from './change-history.ts';
-import { CHANGES_PER_TURN_MAX, SCANNED_PER_TURN_MAX, type WatchLimits } from './limits.ts';
-import { type LongChange, LongValueReader } from './long-values.ts';
+import { BYTES_PER_CHANGE, CHANGES_PER_TURN_MAX, SCANNED_PER_TURN_MAX, type WatchLimits } from './limits.ts';
+import { type LongChange, readLongValues, unreadBytesOf, unreadEvent } from './long-values.ts';
 import type { Subscriber } from './subscriber.ts';
 import { Watch, type WatchEnd, type WatchRequest } from './watch.ts';
 import { WatchIndex } from './watch-index.ts';
@@ -47,8 +47,6 @@ export interface HubCounts {
 export class WatchHub implements ChangeListener, StoreListener {
   readonly #options: WatchHubOptions;
   readonly #history: ChangeHistory;
-  /** Reads long values for the live watches. */
-  readonly #longValues: LongValueReader;
   readonly #index = new WatchIndex();
   readonly #watches = new Set<Watch>();
   /** Watches to serve in the next turn. */
@@ -57,6 +55,8 @@ export class WatchHub implements ChangeListener, StoreListener {
   readonly #touched = new Set<Subscriber>();
   readonly #matched: Watch[] = [];
   #revision = 0;
+  /** No queue holds an unread long value from before this revision. */
+  #unreadFrom = Number.POSITIVE_INFINITY;
   #isTurnPending = false;
   #isClosed = false;
   #queuedBytes = 0;
@@ -67,7 +67,6 @@ export class WatchHub implements ChangeListener, StoreListener {
     this.#options = options;
     const { historyEventsMax, historyBytesMax, revisionBytesMax } = options.limits;
     this.#history = new ChangeHistory(historyEventsMax, historyBytesMax, revisionBytesMax);
-    this.#longValues = new LongValueReader(revisionBytesMax);
   }
 
   /** The newest revision that is applied here. */
@@ -146,6 +145,10 @@ export class WatchHub implements ChangeListener, StoreListener {
     return this.#history.compactedThrough;
   }
 
+  beforeFlush(): void {
+    this.#readQueuedThrough(this.#revision);
+  }
+
   skipped(revision: number, keys: readonly (string | undefined)[]): void {
     this.#history.reset(revision);
     // The history keeps nothing of this revision now, so each change only ends the watches that it matches.
@@ -169,6 +172,7 @@ export class WatchHub implements ChangeListener, StoreListener {
     this.#revision = revision;
     this.#history.add(kind, key, value, previous, revision, createRevision, version, expiresAtMs, type, long);
     if (this.#index.size === 0) return;
+    this.#readQueuedThrough(this.#history.compactedThrough);
     const matched = this.#matched;
     this.#index.match(kind === 'clear' ? undefined : key, matched);
     if (matched.length === 0) return;
@@ -184,25 +188,50 @@ export class WatchHub implements ChangeListener, StoreListener {
       type,
     );
     const isKept = revision > this.#history.compactedThrough;
-    const whole = isKept && long !== undefined ? this.#withLongValues(event, long, matched) : event;
-    if (whole !== undefined) whole.isShared = matched.length > 1;
+    const queued = long === undefined ? event : unreadEvent(event, long, matched.some(wantsPrevious));
+    if (long !== undefined) this.#unreadFrom = Math.min(this.#unreadFrom, revision);
+    queued.isShared = matched.length > 1;
     for (let index = 0; index < matched.length; index += 1) {
       const watch = matched[index] as Watch;
-      if (isKept && whole !== undefined) this.#queue(watch, whole);
+      if (isKept) this.#queue(watch, queued);
       else this.#endAsCompacted(watch, revision);
     }
     matched.length = 0;
   }
 
-  /** Copies the values only if one of the watches takes the event. Returns undefined if that fails. */
-  #withLongValues(event: ChangeEvent, long: LongChange, watches: readonly Watch[]): ChangeEvent | undefined {
-    const takers = watches.filter(({ from, state }) => state === 'live' && from <= event.revision);
-    if (takers.length === 0) return event;
-    return this.#longValues.complete(
-      event,
-      long,
-      takers.some(({ previous }) => previous),
-    );
+  /** Reads the long values that wait in queues, because the store is about to free those up to `revision`. */
+  #readQueuedThrough(revision: number): void {
+    if (revision < this.#unreadFrom) return;
+    this.#unreadFrom = Number.POSITIVE_INFINITY;
+    for (const watch of this.#watches) if (watch.state === 'live') this.#readQueue(watch, revision);
+  }
+
+  /** The values count towards the limits of the queues from now on, so the watch may overflow. */
+  #readQueue(watch: Watch, through: number): void {
+    const { queueBytesMax, queuesBytesMax, revisionBytesMax } = this.#options.limits;
+    const { queue } = watch;
+    for (let start = 0; start < queue.length;) {
+      const events = revisionAt(queue, start);
+      const { revision } = events[0] as ChangeEvent;
+      if (revision > through) {
+        this.#unreadFrom = Math.min(this.#unreadFrom, revision);
+        return;
+      }
+      const bytes = unreadBytesOf(events);
+      const isFull =
+        (start > 0 && watch.queuedBytes + bytes > queueBytesMax) ||
+        this.#queuedBytes + bytes > queuesBytesMax;
+      if (isFull && bytes > 0) {
+        watch.state = 'overflowed';
+        return this.#schedule(watch);
+      }
+      // The watch will end when it reaches a revision that cannot be read.
+      if (!readLongValues(events, revisionBytesMax)) return;
+      for (const [index, event] of events.entries()) queue[start + index] = event;
+      watch.queuedBytes += bytes;
+      this.#queuedBytes += bytes;
+      start += events.length;
+    }
   }
 
   /**
@@ -355,14 +384,11 @@ export class WatchHub implements ChangeListener, StoreListener {
     let start = 0;
     let changes = 0;
     while (start < queue.length && changes < changesMax && watch.subscriber.isReady) {
-      let end = start + 1;
-      const { revision } = queue[start] as ChangeEvent;
-      while (end < queue.length && queue[end]?.revision === revision) end += 1;
-      this.#send(watch, revision, queue.slice(start, end));
-      // The subscriber may have cancelled the watch.
-      if (watch.queue !== queue) return changes + 1;
-      changes += 1;
-      start = end;
+      const events = revisionAt(queue, start);
+      changes += this.#send(watch, events);
+      // The watch may have ended, or the subscriber may have cancelled it.
+      if (watch.queue !== queue) return changes;
+      start += events.length;
     }
     this.#dropQueue(watch, start);
     if (watch.queue.length > 0 && watch.subscriber.isReady) this.#schedule(watch);
@@ -389,15 +415,10 @@ export class WatchHub implements ChangeListener, StoreListener {
       }
       const revision = history.revisionAt(watch.position);
       const events = this.#takeRevision(watch, revision);
-      if (events === undefined) {
-        this.#end(watch, compacted(revision + 1));
-        return changes + 1;
-      }
       watch.passed = revision;
       if (events.length === 0) continue;
-      this.#send(watch, revision, events);
-      changes += 1;
-      // The subscriber may have cancelled the watch.
+      changes += this.#send(watch, events);
+      // The watch may have ended, or the subscriber may have cancelled it.
       if (watch.state !== 'catching') return changes;
     }
     watch.state = 'live';
@@ -405,36 +426,38 @@ export class WatchHub implements ChangeListener, StoreListener {
     return changes;
   }
 
-  /**
-   * Advances a watch past the revision at its position, and returns the events that it wants. Returns
-   * undefined if their long values cannot be read.
-   */
-  #takeRevision(watch: Watch, revision: number): ChangeEvent[] | undefined {
+  /** Advances a watch past the revision at its position, and returns the events that it wants. */
+  #takeRevision(watch: Watch, revision: number): ChangeEvent[] {
     const history = this.#history;
     const events: ChangeEvent[] = [];
-    let longValues: LongValueReader | undefined;
     for (
       ;
       watch.position < history.end && history.revisionAt(watch.position) === revision;
       watch.position += 1
     ) {
       if (!watch.wants(history.keyAt(watch.position))) continue;
-      let event: ChangeEvent | undefined = history.at(watch.position);
+      const event = history.at(watch.position);
       const long = history.longAt(watch.position);
-      if (long !== undefined) {
-        longValues ??= new LongValueReader(this.revisionBytesMax);
-        event = longValues.complete(event, long, watch.previous);
-      }
-      if (event === undefined) return undefined;
-      events.push(event);
+      events.push(long === undefined ? event : unreadEvent(event, long, watch.previous));
     }
     return events;
   }
 
-  #send(watch: Watch, revision: number, events: readonly ChangeEvent[]): void {
+  /**
+   * Delivers the events of one revision, or ends the watch if their long values cannot be read. Returns the
+   * work, counted in changes.
+   */
+  #send(watch: Watch, events: ChangeEvent[]): number {
+    const { revision } = events[0] as ChangeEvent;
+    const bytes = unreadBytesOf(events);
+    if (!readLongValues(events, this.revisionBytesMax)) {
+      this.#end(watch, compacted(Math.max(revision, this.#history.compactedThrough) + 1));
+      return 1;
+    }
     this.#eventsSent += events.length;
     this.#touched.add(watch.subscriber);
     watch.subscriber.change(watch, revision, events);
+    return 1 + Math.floor(bytes / BYTES_PER_CHANGE);
   }
 
   #through(watch: Watch): number | undefined {
@@ -480,4 +503,16 @@ export class WatchHub implements ChangeListener, StoreListener {
     for (const subscriber of this.#touched) subscriber.flush();
     this.#touched.clear();
   }
+}
+
+function wantsPrevious({ previous }: Watch): boolean {
+  return previous;
+}
+
+/** Returns the events of the revision that begins at `start`. */
+function revisionAt(queue: readonly ChangeEvent[], start: number): ChangeEvent[] {
+  const { revision } = queue[start] as ChangeEvent;
+  let end = start + 1;
+  while (end < queue.length && queue[end]?.revision === revision) end += 1;
+  return queue.slice(start, end);
 }

@@ -166,6 +166,7 @@ export class RecordWriter {
     const { records } = storage;
     storage.afterCommit(() => {
       storage.deletions.addAll(revision);
+      this.#changes.beforeFlush();
       records.retire();
     });
     storage.replaceRecords();

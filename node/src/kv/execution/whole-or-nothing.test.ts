@@ -245,6 +245,7 @@ test('deleting more than the JavaScript heap could hold is reversible, and watch
   const note = (...event: unknown[]): void => void heard.push(event);
   caller.store.changes.setListener({
     forgottenThrough: 0,
+    beforeFlush: () => undefined,
     put: note,
     removed: note,
     cleared: note,

@@ -22,6 +22,11 @@ export class ChangeFeed {
     return this.#listener?.forgottenThrough ?? Number.POSITIVE_INFINITY;
   }
 
+  /** See `ChangeListener.beforeFlush`. */
+  beforeFlush(): void {
+    this.#listener?.beforeFlush();
+  }
+
   /** Replaces the listener, which receives all changes from now on. */
   setListener(listener: ChangeListener): void {
     this.#sink = this.#listener = listener;

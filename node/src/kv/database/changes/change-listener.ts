@@ -9,8 +9,6 @@ export interface LongValue {
   readonly length: number;
   /** The memory that is kept only for this version, now that a change has replaced it. */
   readonly heldBytes: number;
-  /** The cost of `read`, in copied bytes. */
-  readonly readBytes: number;
   /**
    * Returns the string, which must not exceed `REPORTED_BYTES_MAX`. It can be read from the call that reports
    * it until `forgottenThrough` reaches that revision. Returns undefined if its pieces are gone earlier, as
@@ -55,6 +53,8 @@ export interface ChangeListener extends ChangeSink {
   readonly revisionBytesMax: number;
   /** The listener no longer reads the long values of this revision and earlier ones. */
   readonly forgottenThrough: number;
+  /** Called before a flush takes effect. It is the last chance to read the long values reported so far. */
+  beforeFlush(): void;
   /** Replaces the changes of a revision that exceeds that size. An undefined key stands for a flush. */
   skipped(revision: number, keys: readonly (string | undefined)[]): void;
 }

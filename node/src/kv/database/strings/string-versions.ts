@@ -7,6 +7,9 @@
  * Each older version holds only the bytes that the next change overwrote. Nothing refers back to it, so the
  * garbage collector frees it when the listener forgets it. The pieces of a string that was deleted or
  * overwritten stay in the heap until the listener has forgotten that revision.
+ *
+ * A read that has to revert many changes leaves checkpoints, which are whole copies of some versions on its
+ * way. Later reads start at the nearest one, so reading all versions takes time linear in their total length.
  */
 import type { SequenceRoot } from '../../collections/pages/sequence.ts';
 import type { StringPatch } from '../../keyspace/keyspace.ts';
@@ -19,6 +22,12 @@ const PATCH_BYTES = 100;
 
 /** Reverting one change takes as long as copying this many bytes. */
 const REVERTED_BYTES = 256;
+
+/**
+ * A version becomes a checkpoint if the changes up to the next one cost this many times its length to revert.
+ * Those changes outlive the checkpoint, and their `heldBytes` include its memory.
+ */
+const CHECKPOINT_SPACING = 4;
 
 /** The part of the undo journal through which versions are rolled back. */
 interface Journal {
@@ -35,39 +44,65 @@ interface Lineage {
 class Version implements LongValue {
   readonly lineage: Lineage;
   readonly place: PiecesPlace;
-  /** The number of earlier versions. */
-  readonly index: number;
   heldBytes = 0;
   next: Version | undefined;
   /** The patches that turn the next version back into this one. */
   reverts: readonly StringPatch[] = [];
+  /** The cost of applying `reverts`, in copied bytes. */
+  revertBytes = 0;
+  #checkpoint: Buffer | undefined;
 
-  constructor(lineage: Lineage, place: PiecesPlace, index: number) {
+  constructor(lineage: Lineage, place: PiecesPlace) {
     this.lineage = lineage;
     this.place = place;
-    this.index = index;
   }
 
   get length(): number {
     return this.place.length;
   }
 
-  get readBytes(): number {
-    return this.length + REVERTED_BYTES * ((this.lineage.newest?.index ?? this.index) - this.index);
+  read(): string | undefined {
+    const newestFirst = Version.#upToSource(this).toReversed();
+    const source = newestFirst.shift() as Version;
+    const checkpoints = dueForCheckpoint(newestFirst);
+    // A patch never shortens a string, so a later version covers all earlier ones.
+    const [longest = this] = checkpoints;
+    const bytes = source.#copy(longest.length);
+    if (bytes === undefined) return undefined;
+    for (const version of newestFirst) {
+      for (const { offset, text } of version.reverts)
+        if (offset < bytes.length) bytes.latin1Write(text, offset);
+      if (checkpoints.has(version)) version.#checkpoint = Buffer.from(bytes.subarray(0, version.length));
+    }
+    return bytes.latin1Slice(0, this.length);
   }
 
-  read(): string | undefined {
-    const { owner, newest } = this.lineage;
-    // A patch never shortens a string, so the newest version covers this one.
-    const bytes = newest === undefined ? undefined : owner.open?.(newest.place).toBuffer(0, this.length);
-    if (bytes === undefined) return undefined;
-    const changes = [this.reverts];
-    for (let later = this.next; later !== undefined; later = later.next) changes.push(later.reverts);
-    for (const reverts of changes.toReversed()) {
-      for (const { offset, text } of reverts) if (offset < bytes.length) bytes.latin1Write(text, offset);
-    }
-    return bytes.latin1Slice();
+  /** Returns the versions from `first` up to the nearest checkpoint, or else up to the newest version. */
+  static #upToSource(first: Version): Version[] {
+    const versions = [first];
+    for (let last = first; last.#checkpoint === undefined && last.next !== undefined; last = last.next)
+      versions.push(last.next);
+    return versions;
   }
+
+  /** Copies the start of a checkpoint or of the newest version. */
+  #copy(length: number): Buffer | undefined {
+    if (this.#checkpoint !== undefined) return Buffer.from(this.#checkpoint.subarray(0, length));
+    const { owner, newest } = this.lineage;
+    return newest === this ? owner.open?.(this.place).toBuffer(0, length) : undefined;
+  }
+}
+
+function dueForCheckpoint(newestFirst: readonly Version[]): Set<Version> {
+  const due = new Set<Version>();
+  let revertBytes = 0;
+  for (const version of newestFirst) {
+    revertBytes += version.revertBytes;
+    if (revertBytes < CHECKPOINT_SPACING * version.length || version.length > REPORTED_BYTES_MAX) continue;
+    due.add(version);
+    revertBytes = 0;
+  }
+  return due;
 }
 
 export class StringVersions {
@@ -95,15 +130,17 @@ export class StringVersions {
     journal: Journal | undefined,
   ): LongValue {
     const previous = this.#current(before, journal);
-    const next = new Version(previous.lineage, after, previous.index + 1);
+    const next = new Version(previous.lineage, after);
     previous.next = next;
     previous.reverts = reverts;
-    previous.heldBytes = reverts.reduce((sum, { text }) => sum + PATCH_BYTES + text.length, VERSION_BYTES);
+    const patchBytes = reverts.reduce((sum, { text }) => sum + PATCH_BYTES + text.length, 0);
+    previous.revertBytes = REVERTED_BYTES + patchBytes;
+    previous.heldBytes = VERSION_BYTES + patchBytes + Math.ceil(previous.revertBytes / CHECKPOINT_SPACING);
     this.#replaceNewest(previous, next);
     journal?.onUndo(() => {
       previous.next = undefined;
       previous.reverts = [];
-      previous.heldBytes = 0;
+      previous.heldBytes = previous.revertBytes = 0;
       this.#replaceNewest(next, previous);
     });
     return previous;
@@ -158,7 +195,7 @@ export class StringVersions {
   #current(place: PiecesPlace, journal: Journal | undefined): Version {
     const known = this.#newest.get(place.root.page);
     if (known !== undefined) return known;
-    const version = new Version({ owner: this, newest: undefined }, place, 0);
+    const version = new Version({ owner: this, newest: undefined }, place);
     this.#replaceNewest(undefined, version);
     journal?.onUndo(() => this.#replaceNewest(version, undefined));
     return version;
