@@ -114,6 +114,9 @@ export const EXPIRE_KEYS_MAX = 2_500;
 /** The same limit in a cluster that has replicas of an older release. */
 export const EXPIRE_KEYS_MAX_BEFORE = 1_000;
 
+/** After its start, a replica has caught up when it applies a slot within this time of learning of it. */
+export const CAUGHT_UP_LAG_MS_MAX = 250;
+
 /** A replica that lags by more than this many slots for `BEHIND_MS` reports that it is not ready. */
 export const BEHIND_SLOTS_MAX = 1_000;
 export const BEHIND_MS = 10_000;

@@ -6,7 +6,7 @@ import type { Slot } from '../../paxos/ballot.ts';
 import type { QuarantineStatus } from '../../paxos/quarantine.ts';
 import type { PeerRegistry } from '../peers/peer-registry.ts';
 import { quarantineReason } from '../members/quarantine-monitor.ts';
-import { BEHIND_MS, BEHIND_SLOTS_MAX } from '../limits.ts';
+import { BEHIND_MS, BEHIND_SLOTS_MAX, CAUGHT_UP_LAG_MS_MAX } from '../limits.ts';
 
 /** A longer turn counts only this much, so that one long command does not make a replica unready. */
 const COUNTED_TURN_MS_MAX = 200;
@@ -16,6 +16,8 @@ export class Readiness {
   #wasCaughtUp = false;
   #notedAtMs = 0;
   #behindMs = 0;
+  /** The last slot that the cluster was known to have reached at `atMs`. */
+  #target: { readonly slot: Slot; readonly atMs: number } | undefined;
 
   /**
    * Records the current lag. Returns true when the replica has caught up with a leader for the first time.
@@ -25,9 +27,17 @@ export class Readiness {
     const passedMs = Math.min(nowMs - this.#notedAtMs, COUNTED_TURN_MS_MAX);
     this.#notedAtMs = nowMs;
     this.#behindMs = lastHeard - applied > BEHIND_SLOTS_MAX ? this.#behindMs + passedMs : 0;
-    if (this.#wasCaughtUp || lastHeard === 0 || applied < lastHeard) return false;
-    this.#wasCaughtUp = true;
-    return true;
+    if (this.#wasCaughtUp || lastHeard === 0) return false;
+    this.#wasCaughtUp = applied >= lastHeard || this.#isCloseBehind(nowMs, applied, lastHeard);
+    return this.#wasCaughtUp;
+  }
+
+  /** Under sustained load, the leader may always be a few slots ahead. */
+  #isCloseBehind(nowMs: number, applied: Slot, lastHeard: Slot): boolean {
+    const target = this.#target;
+    if (target !== undefined && applied < target.slot) return false;
+    this.#target = { slot: lastHeard, atMs: nowMs };
+    return target !== undefined && nowMs - target.atMs <= CAUGHT_UP_LAG_MS_MAX;
   }
 
   /** True if the replica has caught up with a leader since it started. */
