@@ -20,6 +20,11 @@ const KILLS = Number(process.env['PAXOSKV_TEST_KILLS'] ?? 5);
  */
 const SPARED = process.env['PAXOSKV_TEST_UNBROKEN'] === undefined ? undefined : 0;
 const KILL_INTERVAL_MS = 10_000;
+/**
+ * A restarted replica runs all scripts since the beginning of the test again. That takes several seconds of
+ * processor time, and many times as long on a machine that is shared. This only ends a test that has failed.
+ */
+const RESTART_MS_MAX = 180_000;
 /** So long before a kill the clients send as fast as they can, so that it hits requests on their way. */
 const RUSH_MS = 400;
 
@@ -63,7 +68,7 @@ test('programs for Redis, while the leader is killed', { concurrency: true }, as
     const watched = Array.from(runs.values(), (run) => run.watch(interval));
     ready = cluster.indexes.filter((index) => index !== leader);
     cluster.restart(leader);
-    await cluster.allReady();
+    await cluster.allReady(RESTART_MS_MAX);
     ready = cluster.indexes;
     await Promise.all(watched);
   }

@@ -229,11 +229,18 @@ export class RealCluster {
   }
 
   /** Waits until all replicas are ready and agree on a leader. */
-  async allReady(): Promise<void> {
-    await poll('all replicas are ready', async () => {
-      const status = await clusterStatus(this.addresses, this.#client);
-      return allReady(status) && lastingLeaderOf(status) !== undefined;
-    });
+  async allReady(deadlineMs?: number): Promise<void> {
+    let status: (ReplicaStatus | undefined)[] = [];
+    const states = (): string[] =>
+      status.map((each) => (each === undefined ? 'no answer' : (each.unreadyReasons[0] ?? each.role)));
+    await poll(
+      () => `all replicas are ready (${states().join('; ')})`,
+      async () => {
+        status = await clusterStatus(this.addresses, this.#client);
+        return allReady(status) && lastingLeaderOf(status) !== undefined;
+      },
+      deadlineMs,
+    );
   }
 
   async ready(...indexes: readonly number[]): Promise<void> {
