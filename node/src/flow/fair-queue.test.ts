@@ -67,7 +67,7 @@ class Client {
 
   #submit(): void {
     const replica = this.#replica;
-    while (this.#unread.length > 0 && replica.queue.admits(this.#share)) {
+    while (this.#unread.length > 0 && replica.queue.admits(this.#share, () => this.work)) {
       replica.queue.noteSubmitted(1);
       replica.requests.push({ client: this, submittedAt: this.#unread.shift() as number });
       replica.inFlight += this.work;
@@ -94,6 +94,20 @@ for (const [load, work, depth] of [
     assert.ok(light.latencies.length > 20);
     assert.ok(Math.max(...light.latencies) <= 2 * (WINDOW + work), String(Math.max(...light.latencies)));
     assert.ok(replica.mostInFlight < WINDOW + work);
+  });
+}
+
+for (const isEstablished of [true, false]) {
+  const which = isEstablished ? 'an established' : 'a new';
+  test(`when many clients begin long scripts at once, ${which} light client does not wait for all`, () => {
+    const replica = new Replica();
+    let light = isEstablished ? new Client(replica, 2, 1) : undefined;
+    if (isEstablished) replica.work(100_000);
+    crowd(replica, 50, 5_000, 1);
+    light ??= new Client(replica, 2, 1);
+    replica.work(replica.now + 2_000_000);
+    const longest = light.latencies.reduce((left, right) => Math.max(left, right));
+    assert.ok(longest <= 2 * (WINDOW + 5_000), String(longest));
   });
 }
 

@@ -1,7 +1,7 @@
 /**
  * Decides which client may submit the next request. While the replica has room, every client may. Otherwise
- * clients wait with their requests unread, and the one that has been served least goes first. This is
- * start-time fair queueing (Goyal, Vin and Cheng, 1996), with cost in place of packet length.
+ * clients wait with their requests unread. The next turn goes to the one that will have been served least
+ * after its request. This is weighted fair queueing, with cost in place of packet length.
  */
 import { CREDIT_COST, DEBT_COST_MAX, QUANTUM_COST } from './limits.ts';
 
@@ -11,8 +11,12 @@ export class Share {
   readonly resume: () => void;
   /** The virtual time up to which this client has been served. */
   servedUntil: number;
-  /** The value of `servedUntil` when the client began to wait, or undefined if it is not waiting. */
+  /** The client's rank among those that wait, or undefined if it is not waiting. */
   waitsAt: number | undefined = undefined;
+  /** The expected cost of the request with which it waits. */
+  expectedCost = 0;
+  /** True until its first request has been answered. */
+  isNew = true;
 
   constructor(resume: () => void, servedUntil: number) {
     this.resume = resume;
@@ -52,15 +56,24 @@ export class FairQueue {
     return new Share(resume, this.#virtualTime - CREDIT_COST / 2);
   }
 
-  /** Whether the client may submit one request now. If not, it is resumed when its turn comes. */
-  admits(share: Share): boolean {
+  /**
+   * Whether the client may submit one request now. If not, it is resumed when its turn comes. `expectedCost`
+   * is only called then.
+   */
+  admits(share: Share, expectedCost?: () => number): boolean {
     if (share.waitsAt !== undefined) return false;
-    share.servedUntil = Math.max(share.servedUntil, this.#virtualTime - CREDIT_COST);
-    const hasTurn = this.#waiting.length === 0 || (share === this.#resumed && this.#quantumLeft > 0);
-    if (hasTurn && this.#hasRoom()) {
+    const isResumed = share === this.#resumed;
+    const isAlone = this.#waiting.length === 0;
+    if (!isResumed) {
+      // Service for which nobody had to wait leaves the credit untouched.
+      const withFullCredit = this.#virtualTime - CREDIT_COST;
+      share.servedUntil = isAlone ? withFullCredit : Math.max(share.servedUntil, withFullCredit);
+    }
+    if ((isAlone || (isResumed && this.#quantumLeft > 0)) && this.#hasRoom()) {
       this.#admitted = share;
       return true;
     }
+    share.expectedCost = Math.min(expectedCost?.() ?? 0, DEBT_COST_MAX);
     this.#enqueue(share);
     return false;
   }
@@ -68,7 +81,8 @@ export class FairQueue {
   /** Charges the client for what its request cost beyond its size. Call it when the reply arrives. */
   noteAnswered(share: Share): void {
     share.servedUntil = Math.min(share.servedUntil + this.#surplus, this.#virtualTime + DEBT_COST_MAX);
-    this.#advance(this.#surplus);
+    if (share.isNew) this.#advance(this.#surplus);
+    share.isNew = false;
     this.#surplus = 0;
   }
 
@@ -79,7 +93,7 @@ export class FairQueue {
     const share = this.#admitted;
     if (share === undefined) return;
     this.#admitted = undefined;
-    this.#advance(cost);
+    if (share.isNew) this.#advance(cost);
     this.#virtualTime = Math.max(this.#virtualTime, share.servedUntil);
     share.servedUntil += cost;
     this.#quantumLeft -= cost;
@@ -103,7 +117,7 @@ export class FairQueue {
       const share = this.#waiting.pop();
       if (share === undefined) break;
       // It has been charged for earlier requests meanwhile.
-      if (share.servedUntil > (share.waitsAt as number)) {
+      if (share.servedUntil + share.expectedCost > (share.waitsAt as number)) {
         this.#enqueue(share);
         continue;
       }
@@ -123,7 +137,7 @@ export class FairQueue {
   /** Clients that have been served equally keep their order of arrival. */
   #enqueue(share: Share): void {
     const waiting = this.#waiting;
-    share.waitsAt = share.servedUntil;
+    share.waitsAt = share.servedUntil + share.expectedCost;
     let [low, high] = [0, waiting.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
@@ -136,6 +150,7 @@ export class FairQueue {
 
 /** Reads have a queue of their own, because they neither wait for the disks nor need them. */
 export interface Admission {
+  expectedCost(code: number, args: readonly string[]): number;
   /** For requests that go through the log. */
   readonly writes: FairQueue;
   /** For linearizable reads and pub/sub messages. */

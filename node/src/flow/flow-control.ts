@@ -46,6 +46,10 @@ export class FlowControl implements Admission {
     this.fitWindow([]);
   }
 
+  expectedCost(code: number, args: readonly string[]): number {
+    return this.#options.costs.expectedWork(code, args) + costOfBytes(args);
+  }
+
   /** Charges the client that `queue` has just admitted for a request. */
   noteSubmitted(queue: FairQueue, args: readonly string[]): void {
     queue.noteSubmitted(sizeOf(args) + costOfBytes(args));

@@ -54,7 +54,7 @@ export class StoreReplica implements ReplicaApi {
   /** While this is true, no request is admitted. */
   congested = false;
   readonly #queue = new FairQueue(() => !this.congested, setImmediate);
-  readonly admission = { writes: this.#queue, reads: this.#queue };
+  readonly admission = { writes: this.#queue, reads: this.#queue, expectedCost: (): number => 1 };
   nowMs = 1_800_000_000_000;
   /** Runs once before the next write is executed, to simulate a concurrent client. */
   beforeWrite: (() => void) | undefined;

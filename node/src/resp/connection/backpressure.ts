@@ -12,7 +12,7 @@
 import type { CutReason } from '../../events/replica-events.ts';
 import type { MemoryHolder } from './client-memory.ts';
 import type { GrowingHolder } from './growing-requests.ts';
-import type { FairQueue, Share } from '../../flow/fair-queue.ts';
+import type { Share } from '../../flow/fair-queue.ts';
 import { CONNECTION_SLICE_MS_MIN } from '../../flow/limits.ts';
 import { sliceEndMs } from '../../flow/time-slice.ts';
 import {
@@ -88,9 +88,14 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
   }
 
   /** Whether the replica admits a request of this kind now. If not, the connection is resumed later. */
-  isAdmitted(kind: 'read' | 'write'): boolean {
+  isAdmitted(kind: 'read' | 'write', expectedCost?: () => number): boolean {
     const { writes, reads } = this.#server.replica.admission;
-    return kind === 'write' ? this.#ask(writes, this.#writeShare) : this.#ask(reads, this.#readShare);
+    const isWrite = kind === 'write';
+    if ((isWrite ? writes : reads).admits(isWrite ? this.#writeShare : this.#readShare, expectedCost))
+      return true;
+    this.#throttledAtMs = Math.min(this.waitingSinceMs, performance.now());
+    this.#isThrottled = true;
+    return false;
   }
 
   /** Called when the replica has executed a request. */
@@ -195,13 +200,6 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
     if (performance.now() - this.#resumedAtMs > RESUMED_MS_MAX)
       this.#throttledAtMs = Number.POSITIVE_INFINITY;
     return this.#throttledAtMs;
-  }
-
-  #ask(queue: FairQueue, share: Share): boolean {
-    if (queue.admits(share)) return true;
-    this.#throttledAtMs = Math.min(this.waitingSinceMs, performance.now());
-    this.#isThrottled = true;
-    return false;
   }
 
   #yieldToOthers(): void {

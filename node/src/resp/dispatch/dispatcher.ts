@@ -4,6 +4,7 @@
  * command is answered in which way.
  */
 import type { ClientLogin } from '../../auth/passwords.ts';
+import { COST_BYTES } from '../../flow/limits.ts';
 import type { Command } from '../../kv/declaration/command.ts';
 import { messageOf } from '../../kv/commands/pubsub/publish.ts';
 import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
@@ -126,7 +127,7 @@ export class Dispatcher implements ReplySink, Caller {
     if (mustWaitForEarlier(entry, this.#parser.bytes, this.#replies, this.#transaction)) return false;
     if (entry.isPubSub && this.#mustCatchUp(entry)) return false;
     const kind = admissionKind(entry, this.#replies, this.#transaction, this.client.readOnly);
-    if (kind !== undefined && !this.#backpressure.isAdmitted(kind)) return false;
+    if (kind !== undefined && !this.#backpressure.isAdmitted(kind, this.#expectedCost)) return false;
     this.client.lastCommand = fullName(entry, args);
     if (this.access.needsChecks || entry.guarded) {
       const verdict = this.access.check(entry, args, this.arrivedMs);
@@ -147,6 +148,13 @@ export class Dispatcher implements ReplySink, Caller {
     else this.#run(entry.name, entry.run, args);
     return true;
   }
+
+  /** The cost of the present request. That of `EXEC` is estimated from the size of the transaction. */
+  readonly #expectedCost = (): number => {
+    const data = commandEntry(this.#parser.name)?.data;
+    if (data === undefined) return this.#transaction.bytes / COST_BYTES;
+    return this.server.replica.admission.expectedCost(data.code, this.#parser.args);
+  };
 
   /** The parser has skipped a request that is over a limit. */
   refuseTooLarge(): void {
