@@ -146,7 +146,7 @@ export class OperatorMetrics {
       'controller',
       (loop) => loop.concurrency,
     );
-    polled('controller_runtime_active_workers', 'Reconciles under way', 'controller', workingOf);
+    polled('controller_runtime_active_workers', 'Reconciles in progress', 'controller', workingOf);
     polled('workqueue_depth', 'Keys waiting for a worker', 'name', ({ counts }) => counts.depth);
     polled(
       'workqueue_unfinished_work_seconds',

@@ -53,7 +53,7 @@ export class FakeListener {
     return this.#config().exportConfig();
   }
 
-  /** Closes the connections on which nothing is under way, as a server does with idle ones. */
+  /** Closes the connections on which nothing is in flight, as a server does with idle ones. */
   closeIdle(): void {
     this.#http.closeIdleConnections();
   }

@@ -39,7 +39,7 @@ const MANAGED_BY = { 'app.kubernetes.io/managed-by': 'paxoskv-operator' };
 const AFTER_CONFLICT_MS = 200;
 /** After a replica or a PodDisruptionBudget refused an action. */
 const AFTER_REFUSAL_MS = 1_000;
-/** A busy replica is not down, but nothing can be decided without its report. */
+/** A busy replica is not down. Its report arrives when its current command ends. */
 const AFTER_BUSY_MS = 1_000;
 /** A reconcile mostly waits for answers of replicas. */
 const CONCURRENCY = 8;

@@ -2,7 +2,7 @@
 import { ResponseFields, MalformedResponse } from '../../../node/src/admin-api/response-fields.ts';
 import { parseArchiveStatus } from '../../../node/src/admin-api/archive-status.ts';
 import { BUSY_HEADER } from '../../../node/src/admin-api/busy-header.ts';
-import { HttpClient, type HttpTarget } from '../../../node/src/admin-api/http-client.ts';
+import { HttpClient, type HttpRequest, type HttpTarget } from '../../../node/src/admin-api/http-client.ts';
 import { parseProblem } from '../../../node/src/admin-api/problem.ts';
 import {
   type MemberAddresses,
@@ -11,17 +11,32 @@ import {
 } from '../../../node/src/admin-api/replica-status.ts';
 import { parseJsonBody } from '../../../node/src/admin-api/response-body.ts';
 import type { ArchiverReport, ReplicaReport } from '../plan/observed.ts';
+import { BusyReplicaPoller } from './busy-replica-poller.ts';
 
 /** A replica responds from memory. If it takes longer than this, it is either busy or down. */
 export const STATUS_TIMEOUT_MS = 2_000;
-/** After this time without a status, the replica is asked whether it is busy. Both requests end together. */
-const ASK_IF_BUSY_MS = STATUS_TIMEOUT_MS / 2;
 /** This exceeds the five seconds after which a replica gives up a change. */
 export const CHANGE_TIMEOUT_MS = 8_000;
+/** The longest wait for a busy replica. It exceeds the duration of a script with the default work budget. */
+const BUSY_MS_MAX = 60_000;
 /** A status of 64 members and 1,024 removed ids has 40 KiB. */
 const BODY_BYTES_MAX = 1024 * 1024;
 /** This is enough for a hundred clusters of five replicas, each polled every few seconds. */
 const IDLE_SOCKETS_MAX = 1_024;
+
+export interface ReplicaTimeouts {
+  readonly statusMs: number;
+  readonly changeMs: number;
+  readonly busyMs: number;
+}
+
+const TIMEOUTS: ReplicaTimeouts = {
+  statusMs: STATUS_TIMEOUT_MS,
+  changeMs: CHANGE_TIMEOUT_MS,
+  busyMs: BUSY_MS_MAX,
+};
+
+type Limit = Pick<HttpRequest, 'timeoutMs' | 'signal'>;
 
 /** The address of a replica and the credentials for it. */
 export interface ReplicaEndpoint {
@@ -63,7 +78,7 @@ export class ReplicaFailure extends Error {
   }
 }
 
-/** The replica is making progress with a long command, and cannot report its status until that has ended. */
+/** The replica is making progress with a long command, and the operator has no current report of it yet. */
 export class ReplicaBusy extends Error {
   override readonly name = 'ReplicaBusy';
 }
@@ -82,33 +97,59 @@ export class ReplicaClient {
   /** A busy replica answers probes only on new connections. */
   readonly #probes = new HttpClient({ keepAlive: false, bodyBytesMax: BODY_BYTES_MAX });
   readonly #mayAct: () => boolean;
+  readonly #timeouts: ReplicaTimeouts;
+  /** The pollers of replicas that have recently been busy, by `pollerKey`. */
+  readonly #pollers = new Map<string, BusyReplicaPoller>();
 
   /**
    * `mayAct` is called right before each change, because a process that was paused must not act on an old
    * decision while another one leads.
    */
-  constructor(mayAct: () => boolean) {
+  constructor(mayAct: () => boolean, timeouts = TIMEOUTS) {
     this.#mayAct = mayAct;
+    this.#timeouts = timeouts;
   }
 
   /**
-   * Returns undefined if the replica does not respond with a valid status.
-   * @throws {ReplicaBusy}
+   * Returns undefined if the replica does not respond with a valid status. A busy replica is described by the
+   * report that it gave before its current command.
+   * @throws {ReplicaBusy} until there is such a report, or the wait for it has timed out.
    */
   async status(endpoint: ReplicaEndpoint): Promise<ReplicaReport | undefined> {
+    const { statusMs } = this.#timeouts;
     let isBusy = Promise.resolve(false);
+    // The probe ends together with the request.
     const timer = setTimeout(() => {
       isBusy = this.#isBusy(endpoint);
-    }, ASK_IF_BUSY_MS);
-    const asked = this.#status(endpoint, (body) => reportOf(parseReplicaStatus(body)));
-    const report = await asked.finally(() => clearTimeout(timer));
-    if (report === undefined && (await isBusy)) throw new ReplicaBusy(`${endpoint.host} is busy`);
-    return report;
+    }, statusMs / 2);
+    const report = await this.#report(endpoint, { timeoutMs: statusMs }).finally(() => clearTimeout(timer));
+    if (report !== undefined || !(await isBusy)) return report;
+    const last = this.#pollerOf(endpoint).lastReport();
+    if (last === 'awaited') throw new ReplicaBusy(`${endpoint.host} is busy`);
+    return last;
+  }
+
+  async #report(endpoint: ReplicaEndpoint, limit: Limit): Promise<ReplicaReport | undefined> {
+    return await this.#status(endpoint, (body) => reportOf(parseReplicaStatus(body)), limit);
+  }
+
+  #pollerOf(endpoint: ReplicaEndpoint): BusyReplicaPoller {
+    const key = pollerKey(endpoint);
+    const running = this.#pollers.get(key);
+    if (running !== undefined) return running;
+    const poller = new BusyReplicaPoller(
+      async (timeoutMs, signal) => await this.#report(endpoint, { timeoutMs, signal }),
+      this.#timeouts.busyMs,
+    );
+    this.#pollers.set(key, poller);
+    // Only an invalid request makes it throw, and `status` has just sent the same request.
+    void poller.run().finally(() => this.#pollers.delete(key));
+    return poller;
   }
 
   /** Releases before 0.3.0 never report that they are busy. */
   async #isBusy(endpoint: ReplicaEndpoint): Promise<boolean> {
-    const request = { path: '/livez', timeoutMs: STATUS_TIMEOUT_MS - ASK_IF_BUSY_MS };
+    const request = { path: '/livez', timeoutMs: this.#timeouts.statusMs / 2 };
     try {
       const { headers } = await this.#probes.send(targetOf({ ...endpoint, secret: undefined }), request);
       return headers[BUSY_HEADER] !== undefined;
@@ -120,7 +161,7 @@ export class ReplicaClient {
 
   /** Returns undefined if the archiver does not respond with a valid status. */
   async archiveStatus(endpoint: ReplicaEndpoint): Promise<ArchiverReport | undefined> {
-    const status = await this.#status(endpoint, parseArchiveStatus);
+    const status = await this.#status(endpoint, parseArchiveStatus, { timeoutMs: this.#timeouts.statusMs });
     const window = status?.windows.at(-1);
     return status && { ...status, untilMs: window && Date.parse(window.to) };
   }
@@ -136,9 +177,10 @@ export class ReplicaClient {
   async #status<Status>(
     endpoint: ReplicaEndpoint,
     parse: (body: unknown) => Status,
+    limit: Limit,
   ): Promise<Status | undefined> {
     try {
-      const { status, body } = await this.#send(endpoint, 'GET', '/v1/status', undefined, STATUS_TIMEOUT_MS);
+      const { status, body } = await this.#send(endpoint, 'GET', '/v1/status', undefined, limit);
       return status === 200 ? parse(body) : undefined;
     } catch (error) {
       if (error instanceof ReplicaFailure || error instanceof MalformedResponse) return undefined;
@@ -153,27 +195,27 @@ export class ReplicaClient {
     replica: string,
     members: readonly NewMember[],
   ): Promise<void> {
-    await this.#change(endpoint, 'POST', '/v1/bootstrap', { cluster, replica, members });
+    await this.#changeRoles(endpoint, 'POST', '/v1/bootstrap', { cluster, replica, members });
   }
 
   /** @throws {ReplicaFailure | MayNotAct} */
   async addLearner(endpoint: ReplicaEndpoint, member: NewMember): Promise<void> {
-    await this.#change(endpoint, 'POST', '/v1/members', member);
+    await this.#changeRoles(endpoint, 'POST', '/v1/members', member);
   }
 
   /** @throws {ReplicaFailure | MayNotAct} */
   async promote(endpoint: ReplicaEndpoint, id: string): Promise<void> {
-    await this.#change(endpoint, 'POST', `/v1/members/${id}/promote`, undefined);
+    await this.#changeRoles(endpoint, 'POST', `/v1/members/${id}/promote`, undefined);
   }
 
   /** @throws {ReplicaFailure | MayNotAct} */
   async remove(endpoint: ReplicaEndpoint, id: string): Promise<void> {
-    await this.#change(endpoint, 'DELETE', `/v1/members/${id}`, undefined);
+    await this.#changeRoles(endpoint, 'DELETE', `/v1/members/${id}`, undefined);
   }
 
   /** @throws {ReplicaFailure | MayNotAct} */
   async transfer(endpoint: ReplicaEndpoint, to: string): Promise<void> {
-    await this.#change(endpoint, 'POST', '/v1/transfer', { to });
+    await this.#changeRoles(endpoint, 'POST', '/v1/transfer', { to });
   }
 
   /**
@@ -186,15 +228,49 @@ export class ReplicaClient {
   }
 
   close(): void {
+    for (const poller of this.#pollers.values()) poller.stop();
     this.#http.close();
+  }
+
+  /** Changes the members or the leader. Even a request that fails may outdate the replica's last report. */
+  async #changeRoles(
+    endpoint: ReplicaEndpoint,
+    method: string,
+    path: string,
+    content: unknown,
+  ): Promise<void> {
+    try {
+      await this.#change(endpoint, method, path, content);
+    } finally {
+      this.#pollers.get(pollerKey(endpoint))?.noteChange();
+    }
   }
 
   async #change(endpoint: ReplicaEndpoint, method: string, path: string, content: unknown): Promise<unknown> {
     if (!this.#mayAct()) throw new MayNotAct(`${method} ${path} at ${endpoint.host}: another process leads`);
-    const { status, body } = await this.#send(endpoint, method, path, content, CHANGE_TIMEOUT_MS);
+    const { signal, cancel } = this.#changeDeadline(endpoint);
+    const { status, body } = await this.#send(endpoint, method, path, content, { signal }).finally(cancel);
     if (status >= 200 && status < 300) return body;
     const { name, detail } = parseProblem(status, body);
     throw new ReplicaFailure(name, `${endpoint.host}: ${detail}`);
+  }
+
+  /** The timeout of a change starts again whenever a probe finds the replica busy, up to `busyMs`. */
+  #changeDeadline(endpoint: ReplicaEndpoint): { readonly signal: AbortSignal; readonly cancel: () => void } {
+    const { statusMs, changeMs, busyMs } = this.#timeouts;
+    const expired = new AbortController();
+    const sinceMs = performance.now();
+    const timeout = setTimeout(() => expired.abort(), changeMs);
+    const extendIfBusy = async (): Promise<void> => {
+      // Refreshing a timer that has been cleared has no effect.
+      if (performance.now() - sinceMs < busyMs && (await this.#isBusy(endpoint))) timeout.refresh();
+    };
+    const probes = setInterval(() => void extendIfBusy(), statusMs / 2);
+    const cancel = (): void => {
+      clearTimeout(timeout);
+      clearInterval(probes);
+    };
+    return { signal: expired.signal, cancel };
   }
 
   async #send(
@@ -202,7 +278,7 @@ export class ReplicaClient {
     method: string,
     path: string,
     content: unknown,
-    timeoutMs: number,
+    limit: Limit,
   ): Promise<JsonResponse> {
     const json =
       content === undefined
@@ -212,18 +288,22 @@ export class ReplicaClient {
       const { status, body } = await this.#http.send(targetOf(endpoint), {
         method,
         path,
-        timeoutMs,
+        ...limit,
         ...json,
       });
       return { status, body: parseJsonBody(body) };
     } catch (cause) {
       // The request is invalid and was not sent, for example because the secret does not fit into a header.
       if (cause instanceof TypeError) throw cause;
-      throw new ReplicaFailure('no-answer', `${endpoint.host} does not answer: ${(cause as Error).message}`, {
-        cause,
-      });
+      const reason = limit.signal?.aborted === true ? 'the request timed out' : (cause as Error).message;
+      throw new ReplicaFailure('no-answer', `${endpoint.host} does not answer: ${reason}`, { cause });
     }
   }
+}
+
+/** A poller keeps the credentials that it was started with, so new ones need another poller. */
+function pollerKey({ address, port, host, secret, authority }: ReplicaEndpoint): string {
+  return JSON.stringify([address, port, host, secret, authority]);
 }
 
 /** The connection goes to the pod's IP address, and the certificate must have the pod's DNS name. */
