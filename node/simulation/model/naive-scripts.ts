@@ -27,7 +27,7 @@ export class NaiveScripts {
   /** The memory budget that the log has set for version 4. */
   budgetBytes = 32 * MIB;
   #batchHasRunaway = false;
-  /** From version 4 on, a runaway leaves the script fewer steps for 40 s. */
+  /** From version 4 on, a runaway leaves the script fewer steps for 160 s. */
   #throttled = { untilMs: 0, steps: STEPS };
 
   get bytes(): number {
@@ -65,12 +65,12 @@ export class NaiveScripts {
     if (ending === 'runs away') return overBudget(`${Math.min(500 * MIB, this.budgetBytes)} bytes`);
     if (ending === 'is large' && this.budgetBytes <= 40 * MIB) return overBudget(`${this.budgetBytes} bytes`);
     const isThrottled = nowMs < this.#throttled.untilMs;
-    const { untilMs, steps } = isThrottled ? this.#throttled : { untilMs: nowMs + 40_000, steps: STEPS };
+    const { untilMs, steps } = isThrottled ? this.#throttled : { untilMs: nowMs + 160_000, steps: STEPS };
     // The large string takes 1,300,000 steps.
     if (ending !== 'takes long' && !(ending === 'is large' && steps === STEPS_MIN)) return undefined;
     this.#throttled = { untilMs, steps: Math.max(STEPS_MIN, steps / 8) };
     return isThrottled
-      ? 'BUSY a script ran out of its budget a moment ago, which leaves too little for this one for up to a minute: it has changed nothing, try again later'
+      ? 'BUSY a script ran out of its budget a moment ago, which leaves too little for this one for now: it has changed nothing, try again later'
       : overBudget(`${STEPS} steps`, ' or raise work-budget with CONFIG SET');
   }
 

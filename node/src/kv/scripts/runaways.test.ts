@@ -58,13 +58,32 @@ describe('a runaway script', () => {
     });
   }
 
+  for (const [title, budgetsMax, textOf] of [
+    ['the same text', 1.5, () => LOOP],
+    ['different texts', 2.5, (index: number) => `${LOOP} -- ${index}`],
+  ] as const) {
+    it(`leaves time for others if a client sends ${title} again after each reply`, () => {
+      // A slow processor needs this long for the budget.
+      const budgetMs = 400;
+      const caller = newCaller();
+      const endMs = caller.nowMs + 4 * budgetMs;
+      let budgets = 0;
+      for (let index = 0; caller.nowMs < endMs; index += 1) {
+        const used = budgetsUsed(caller, [queued(['EVAL', textOf(index), '0', ENDLESS])]);
+        budgets += used;
+        caller.nowMs += Math.max(100, Math.ceil(used * budgetMs));
+      }
+      assert.ok(budgets < budgetsMax, `the scripts have cost ${budgets} budgets`);
+    });
+  }
+
   it('leaves other scripts and its own short calls alone, and may soon run in full again', () => {
     const caller = newCaller();
     caller.words('EVAL', LOOP, '0', ENDLESS);
     assert.match(messageOf(caller.words('EVAL', LOOP, '0', HALF_OF_BUDGET)), /^BUSY .*changed nothing/);
     assert.equal(caller.words('EVAL', LOOP, '0', '100000'), 1);
     assert.equal(caller.words('EVAL', `${LOOP} -- another`, '0', HALF_OF_BUDGET), 1);
-    caller.nowMs += 1_000;
+    caller.nowMs += 2_000;
     assert.equal(caller.words('EVAL', LOOP, '0', HALF_OF_BUDGET), 1);
     assert.equal(caller.call('GET n'), '3');
   });

@@ -1,8 +1,8 @@
 /**
  * Keeps a series of runaway scripts from blocking the log for one whole budget each. A script that is rolled
- * back after much work is *throttled* for about as long as it ran: it may take only an eighth of the steps
- * that it has wasted, and an eighth of that after each further failure. The lowest budget is still enough for
- * ordinary calls of it. While several scripts are throttled, all others get less as well.
+ * back after much work is *throttled* for several times as long as it ran: it may take only an eighth of the
+ * steps that it has wasted, and an eighth of that after each further failure. The lowest budget is still
+ * enough for ordinary calls of it. While several scripts are throttled, all others get less as well.
  *
  * The list of throttled scripts is replicated state and expires by the log's time, so a burst that is already
  * in the log is throttled alike on every replica and in every replay. Reads have a list of their own on the
@@ -30,14 +30,19 @@ const HARMLESS_SHARE = 1 / 256;
 const STEPS_PER_MS = 100_000;
 /** Covers the entries that were proposed together with a short runaway. */
 const THROTTLE_MS_MIN = 1_000;
+/**
+ * The span begins when the script is proposed, so it includes the run. After that, other clients get this
+ * many times the duration of the run, in case the script is sent again as soon as it has failed.
+ */
+const REST_FACTOR = 3;
 /** However large the budget is, a script that has been repaired from outside may soon run in full again. */
-const THROTTLE_MS_MAX = 60_000;
+const REST_MS_MAX = 120_000;
 
 /** An entry lapses when the budget changes, so that raising the budget takes effect at once. */
 type Throttled = readonly [name: string, untilMs: number, budget: number, steps: number];
 
 export const THROTTLED = limitError(
-  'BUSY a script ran out of its budget a moment ago, which leaves too little for this one for up to a minute: it has changed nothing, try again later',
+  'BUSY a script ran out of its budget a moment ago, which leaves too little for this one for now: it has changed nothing, try again later',
 );
 
 /** Returns the steps that the script may take now. */
@@ -67,9 +72,14 @@ export function recordRunaway(store: StoreScope, nowMs: number): void {
   const own = throttled.find(([other]) => other === name);
   if (others.length === DIVISORS.length - 1) return;
   if (throttled.length === 0 && steps < budget * HARMLESS_SHARE) return;
-  const spanMs = Math.min(THROTTLE_MS_MAX, Math.max(THROTTLE_MS_MIN, Math.ceil(steps / STEPS_PER_MS)));
+  const runMs = Math.ceil(steps / STEPS_PER_MS);
+  const spanMs = Math.max(THROTTLE_MS_MIN, runMs + Math.min(REST_MS_MAX, REST_FACTOR * runMs));
+  // A script that was cut short because of the others is throttled as long as they are. Otherwise its entry
+  // would lapse at once, and a series of different scripts would keep a large share of the budget.
+  const wasCutShort = others.length > 1 && steps >= allowedSteps(store, name, nowMs);
+  const othersUntilMs = wasCutShort ? others.map(([, itsUntilMs]) => itsUntilMs) : [];
   // Further failures do not extend the span, so that no series of them locks the script out for ever.
-  const untilMs = own?.[1] ?? nowMs + spanMs;
+  const untilMs = own?.[1] ?? Math.max(nowMs + spanMs, ...othersUntilMs);
   const entry: Throttled = [name, untilMs, budget, Math.floor(steps * THROTTLED_SHARE)];
   const text = JSON.stringify([...others, entry]);
   if (scripts.isReading) scripts.throttledReads = text;
