@@ -31,6 +31,7 @@ import { parseOptions } from './process/options/options.ts';
 import { ballotText, type ReplicaId, replicaText } from './paxos/ballot.ts';
 import { TIMING } from './paxos/timing.ts';
 import { VERSION } from './paxos/cluster-version.ts';
+import { type StartTimer, timersOn } from './net/patient-timer.ts';
 import { acceptsConnections } from './net/port-trial.ts';
 import { PROCESS_DIED } from './admin-api/halt.ts';
 import type { ApplyFailure } from './replica/apply/apply-failure.ts';
@@ -434,7 +435,10 @@ function run(started: Started, copyCheck: CopyCheck): void {
     bootstrap?.begin();
   });
 
+  let isStopped = false;
+  const startTimer = timersOn(() => (isStopped ? undefined : running.core.patientMs));
   const stop = (): void => {
+    isStopped = true;
     clearInterval(heart);
     clearInterval(addressReview);
     running.loop.close();
@@ -443,7 +447,8 @@ function run(started: Started, copyCheck: CopyCheck): void {
     drainMs: options.drainMs,
     leave: (done) => running.drain.begin(done),
     refuseRequests: () => running.drain.refuseRequests(),
-    closeServers: (done) => closeAll(clientServers.splice(0), done),
+    startTimer,
+    closeServers: (done) => closeAll(clientServers.splice(0), done, startTimer),
     stop,
     closeRest: (done) => {
       const rest = [adminServer, ...peerLinks.splice(0), tracing, copyCheck].filter(
@@ -511,14 +516,18 @@ function logStart(own: string, cutBytes: number): void {
   }
 }
 
-function closeAll(parts: readonly { close(done: () => void): void }[], done: () => void): void {
+interface Closable {
+  close(done: () => void, startTimer?: StartTimer): void;
+}
+
+function closeAll(parts: readonly Closable[], done: () => void, startTimer?: StartTimer): void {
   if (parts.length === 0) return done();
   let open = parts.length;
   const closed = (): void => {
     open -= 1;
     if (open === 0) done();
   };
-  for (const part of parts) part.close(closed);
+  for (const part of parts) part.close(closed, startTimer);
 }
 
 start();

@@ -319,6 +319,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'node/src/replica/request-limits.ts',
     'node/src/release.ts',
     'node/src/net/connection-limits.ts',
+    'node/src/net/patient-timer.ts',
     'node/src/replica/replica-api.ts',
     'node/src/kv/',
     'node/src/redis/',

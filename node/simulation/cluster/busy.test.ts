@@ -4,6 +4,9 @@ import { test } from 'node:test';
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { TIMING } from '../../src/paxos/timing.ts';
+import { Broker } from '../../src/pubsub/broker.ts';
+import type { AdminAnswer } from '../../src/replica/admin-api.ts';
+import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
 import type { Machine } from './machine.ts';
@@ -92,5 +95,80 @@ test('a leader that is frozen while its followers are busy is replaced when they
     story.pass(1_000);
     story.cluster.pause(leader.place);
     assert.equal(isReplacedWithin(story, leader, 4_000 + REPLACED_MS), true);
+  });
+});
+
+/** Keeps every replica but `leader` busy, with about one tick between two commands. */
+function readBackToBack(story: SmallStory, leader: Machine, readMs: number, durationMs: number): void {
+  for (let passedMs = 0; passedMs < durationMs; passedMs += 20) {
+    for (const machine of story.cluster.machines)
+      if (machine !== leader) machine.liveness?.block(readMs, true);
+    story.pass(20);
+  }
+}
+
+test('followers that run long reads back to back keep a live leader, and soon campaign against a frozen one', () => {
+  stories((story) => {
+    const leader = story.leader();
+    const followers = story.cluster.machines.filter((machine) => machine !== leader);
+    const areLoyal = () =>
+      followers.every(({ replica }) => replica?.core.leader === leader.replica?.core.leader);
+    readBackToBack(story, leader, 2_000, 10_000);
+    assert.ok(story.cluster.leader === leader && areLoyal());
+    story.cluster.pause(leader.place);
+    readBackToBack(story, leader, 2_000, 7_000);
+    assert.equal(areLoyal(), false);
+  });
+});
+
+/** Makes a request at the leader, and blocks its followers for longer than any deadline. */
+function whileFollowersAreBusy(
+  story: SmallStory,
+  request: (leader: NonNullable<Machine['replica']>) => void,
+) {
+  const leader = story.leader();
+  for (const machine of story.cluster.machines) if (machine !== leader) machine.liveness?.block(8_000, true);
+  leader.process?.run(() => request(leader.replica ?? assert.fail()));
+  story.pass(8_000 + REPLACED_MS);
+}
+
+test('a change of members and a transfer of leadership wait for busy replicas', () => {
+  stories((story) => {
+    const answers: AdminAnswer[] = [];
+    const old = story.leader().replica?.clients.status().id ?? assert.fail();
+    whileFollowersAreBusy(story, ({ admin }) => admin.transfer(undefined, (answer) => answers.push(answer)));
+    whileFollowersAreBusy(story, ({ admin }) => admin.remove(old, (answer) => answers.push(answer)));
+    assert.deepEqual(
+      answers.map((answer) => (answer.kind === 'done' ? 'done' : answer.reason)),
+      ['done', 'done'],
+    );
+  });
+});
+
+test('a leader that shuts down while its followers are busy still transfers its leadership', () => {
+  stories((story) => {
+    const roles: string[] = [];
+    whileFollowersAreBusy(story, ({ drain, core }) => drain.begin(() => roles.push(core.role)));
+    assert.deepEqual(roles, ['follower']);
+  });
+});
+
+test('publishers wait for a busy follower, so that its subscribers miss nothing', (t) => {
+  const missed = t.mock.method(Broker.prototype, 'missedMessages');
+  const payload = 'x'.repeat(1024 * 1024);
+  stories((story) => {
+    const leader = story.leader();
+    const [busy, idle] = story.cluster.machines.filter((machine) => machine !== leader);
+    const outcomes: Outcome[] = [];
+    const sink = { settle: (_token: number, outcome: Outcome) => void outcomes.push(outcome) };
+    missed.mock.resetCalls();
+    busy?.liveness?.block(8_000, true);
+    for (let token = 0; token < 8; token += 1)
+      idle?.process?.run(() =>
+        idle.replica?.clients.publish({ isSharded: false, channel: 'news', payload }, sink, token),
+      );
+    story.pass(8_000 + REPLACED_MS);
+    assert.equal(outcomes.filter((outcome) => !(outcome instanceof Failure)).length, 8);
+    assert.equal(missed.mock.callCount(), 0);
   });
 });

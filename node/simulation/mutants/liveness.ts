@@ -53,6 +53,17 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
     seenBy: { file: UNITS, name: 'a follower does not count its own pause as silence of the leader' },
   },
   {
+    name: 'liveness: pauses of a follower stay excused',
+    file: PAXOS,
+    replace: 'this.#countSilence(this.#excusedPauses.onTick());',
+    by: 'this.#countSilence(0);',
+    why: 'followers that run long reads back to back notice a frozen leader very late',
+    seenBy: {
+      file: UNITS,
+      name: 'a follower that runs long reads back to back notices a silent leader after two of them',
+    },
+  },
+  {
     name: 'liveness: pause extends the lease',
     file: LEADER,
     replace: 'progress.responsiveAtMs += pausedMs;',

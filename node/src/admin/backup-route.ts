@@ -43,7 +43,7 @@ export function addBackupRoute(
     if (underWay === BACKUPS_MAX) {
       sendProblem(
         response,
-        busy('another backup of this replica is under way: wait, or ask another replica'),
+        busy('another backup of this replica is in progress: wait, or ask another replica'),
       );
       return;
     }

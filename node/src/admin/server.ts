@@ -124,7 +124,7 @@ export class AdminServer {
     this.#busyProbes = new BusyProbes(liveness, replica, tls);
   }
 
-  /** Stops listening; requests under way get some seconds to finish. */
+  /** Stops listening; requests in flight get some seconds to finish. */
   close(done: () => void): void {
     this.#console.close();
     this.#busyProbes?.close();

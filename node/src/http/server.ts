@@ -2,6 +2,7 @@
 import type { Request } from 'express';
 import type { SecretFile } from '../auth/secret-file.ts';
 import type { ConnectionLimiter } from '../net/connection-limits.ts';
+import type { StartTimer } from '../net/patient-timer.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
@@ -115,9 +116,9 @@ export class HttpApiServer {
   }
 
   /** Stops listening and notifies the watchers. Requests in flight get a few seconds to finish. */
-  close(done: () => void): void {
+  close(done: () => void, startTimer?: StartTimer): void {
     this.#watch.close();
-    this.#listener.close(done);
+    this.#listener.close(done, startTimer);
   }
 }
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Ballot, ReplicaId } from './ballot.ts';
 import type { Envelope } from './message.ts';
-import { CoreUnderTest, heartbeat, lead, ofKind, restored } from './testing/core-under-test.ts';
+import { CoreUnderTest, heartbeat, lead, ofKind, prepare, restored } from './testing/core-under-test.ts';
 import { A, B, ballot, C, configuration } from './testing/members.ts';
 import { TIMING } from './timing.ts';
 
@@ -176,4 +176,33 @@ test('a sole voter that last promised another replica waits for the lease that i
   const replica = soleVoter(ballot(3, B));
   replica.tick(TIMING.leaseMs - 50);
   assert.deepEqual(replica.core.promised, ballot(3, B));
+});
+
+test('a follower that runs long reads back to back notices a silent leader after two of them', () => {
+  const replica = follower();
+  assert.deepEqual(replica.tick(2_000, 2_000).messages, []);
+  assert.equal(ofKind(replica.tick(2_000, 2_000).messages, 'preVote').length, 2);
+  assert.equal(grantsPreVote(replica), true);
+});
+
+test('a follower that runs long reads back to back keeps a leader that it hears between them', () => {
+  const replica = follower();
+  for (let reads = 0; reads < 20; reads += 2) {
+    // Two reads may run before the next tick, and the sockets are read only after that tick.
+    replica.nowMs += 2_000;
+    replica.step({ kind: 'time', nowMs: replica.nowMs });
+    assert.deepEqual(replica.tick(2_000, 2_000).messages, []);
+    assert.equal(grantsPreVote(replica), false);
+    replica.hear(A, heartbeat(1, A));
+  }
+});
+
+test('a candidate keeps its ballot while it or a voter that has not promised yet is busy', () => {
+  const replica = new CoreUnderTest(A, restored());
+  replica.linkUp(B);
+  const own = prepare(replica, [B]);
+  const sent = [...hearPulses(replica, B, C, 5_000), ...replica.tick(6_000, 2_000).messages];
+  assert.deepEqual(ofKind(sent, 'preVote'), []);
+  replica.hear(B, { kind: 'promise', ballot: own, chosen: 1, part: 0, parts: 1, entries: [] });
+  assert.equal(replica.core.role, 'leader');
 });

@@ -30,7 +30,10 @@ export class ElectionTimer {
       : nowMs + electionMinMs + this.#random() * (electionMaxMs - electionMinMs);
   }
 
-  /** Extends the timeout by a time in which this replica did not run, and so could not hear a leader. */
+  /**
+   * Extends the timeout by a time in which this replica did not run, and so could not hear a leader.
+   * A negative time takes an extension back.
+   */
   notePause(pausedMs: number): void {
     this.#atMs += pausedMs;
   }

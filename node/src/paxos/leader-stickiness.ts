@@ -39,7 +39,10 @@ export class LeaderStickiness {
     return nowMs - this.#busyAtMs < this.#timing.electionMinMs;
   }
 
-  /** A time in which this replica did not run is not counted as silence. The lease is not extended. */
+  /**
+   * A time in which this replica did not run is not counted as silence, until a negative time takes that
+   * back. The lease is not affected.
+   */
   notePause(pausedMs: number): void {
     this.#heardAtMs += pausedMs;
     this.#busyAtMs += pausedMs;

@@ -284,6 +284,12 @@ export class Leader {
     if (progress !== undefined) progress.busyAtMs = nowMs;
   }
 
+  /** True if the last sign of life from the member was a pulse. */
+  isBusy(id: ReplicaId): boolean {
+    const progress = this.#stream.progress.get(id);
+    return progress !== undefined && progress.busyAtMs > progress.responsiveAtMs;
+  }
+
   /** Extends every timeout by a time in which this replica did not run. The lease is never extended. */
   notePause(pausedMs: number): void {
     this.#ownMarkAtMs += pausedMs;

@@ -10,6 +10,7 @@ import { addPromise, Campaign, type PreVoting, type Preparing } from './candidat
 import { CatchUp } from './catch-up.ts';
 import type { ConfigurationHistory } from './configuration-history.ts';
 import { ElectionTimer } from './election-timer.ts';
+import { ExcusedPauses } from './excused-pauses.ts';
 import { Leader, type LeaderOptions, ownVote } from './leader.ts';
 import { LeaderStickiness } from './leader-stickiness.ts';
 import type { Accept, Event, Heartbeat, Message, Prepare, Step } from './message.ts';
@@ -55,6 +56,7 @@ export class Paxos {
   readonly #remoteReads = new ReadIndex();
   readonly #leaderStickiness: LeaderStickiness;
   readonly #patientClock: PatientClock;
+  readonly #excusedPauses = new ExcusedPauses();
   #role: Role = { kind: 'following', leader: undefined };
   /**
    * An election in which a quarantined peer did not promise. If it fails, the next attempt waits for all
@@ -171,6 +173,11 @@ export class Paxos {
     return this.leader !== undefined && this.#leaderStickiness.isLeaderBusy(this.#nowMs);
   }
 
+  /** True while any peer has recently reported being busy. */
+  get hasBusyPeer(): boolean {
+    return this.#patientClock.sincePulseMs < this.#timing.electionMinMs;
+  }
+
   /** The time of the `PatientClock` at the last event. */
   get patientMs(): number {
     return this.#patientClock.nowMs;
@@ -258,6 +265,7 @@ export class Paxos {
     this.#patientClock.advanceTo(this.#nowMs);
     if (!this.#started) return this.#start(out);
     if (pausedMs <= 0) return;
+    this.#excusedPauses.notePause(pausedMs);
     this.#election.notePause(pausedMs);
     this.#leaderStickiness.notePause(pausedMs);
     this.leadership?.notePause(pausedMs);
@@ -285,7 +293,10 @@ export class Paxos {
   #onPulse(from: ReplicaId, leader: ReplicaId | undefined, out: StepBuilder): void {
     if (!this.#linked.has(from)) return;
     this.#patientClock.notePulse();
-    if (leader === this.#self) return this.leadership?.onPulse(from, this.#nowMs);
+    if (leader === this.#self && this.#role.kind === 'leading') return this.#role.onPulse(from, this.#nowMs);
+    // A new ballot would outdate the promise that a busy voter is about to make.
+    if (this.#role.kind === 'preparing' && this.#acceptor.configurations.isVoterFrom(this.chosen + 1, from))
+      return this.#delayElection();
     if (leader !== from || this.#acceptor.promised.replica !== from) return;
     // A new leader may become busy before its first heartbeat has left.
     if (this.leader !== from) this.#follow(from, out);
@@ -311,6 +322,7 @@ export class Paxos {
     this.#catchUp.onTick(this.#nowMs, this.#acceptor, out);
     if (this.#role.kind === 'preparing' && this.#nowMs >= this.#role.repeatAtMs)
       this.#campaign.repeat(this.#role, this.#nowMs, out);
+    if (this.leader !== undefined) this.#countSilence(this.#excusedPauses.onTick());
     if (!this.#election.isDue(this.#nowMs)) return;
     // The lease binds this replica's promise to itself like any other promise.
     if (this.#leaderStickiness.boundUntilMs > this.#nowMs)
@@ -318,6 +330,12 @@ export class Paxos {
     this.#delayElection();
     if (this.#quarantine?.mayCampaign(this.#nowMs) === false) return;
     if (this.#acceptor.configurations.isVoterFrom(this.#acceptor.chosen + 1, this.#self)) this.#preVote(out);
+  }
+
+  /** Without this, a follower that runs long reads back to back would notice a silent leader very late. */
+  #countSilence(silenceMs: number): void {
+    this.#election.notePause(-silenceMs);
+    this.#leaderStickiness.notePause(-silenceMs);
   }
 
   #onMessage(from: ReplicaId, message: Message, out: StepBuilder): void {
@@ -607,6 +625,7 @@ export class Paxos {
   }
 
   #delayElection(): void {
+    this.#excusedPauses.reset();
     this.#election.delay(this.#nowMs, this.#acceptor.promised.round === 0);
   }
 }

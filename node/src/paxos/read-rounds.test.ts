@@ -33,7 +33,7 @@ test("a follower's read is answered with a message", () => {
   assert.deepEqual(out.messages, [{ to: B, message: { kind: 'readIndexReply', id: 7, index: 3 } }]);
 });
 
-test('no round is wanted while one is under way, nor while no read waits', () => {
+test('no round is wanted while one is in flight, nor while no read waits', () => {
   const rounds = new ReadRounds();
   assert.equal(rounds.wantsRound, false);
   rounds.add(1, undefined);
@@ -44,7 +44,7 @@ test('no round is wanted while one is under way, nor while no read waits', () =>
   assert.equal(rounds.roundInFlight, 1);
 });
 
-test('when the leadership ends, every read is sent back, under way or not', () => {
+test('when the leadership ends, every read is sent back, in flight or not', () => {
   const rounds = new ReadRounds();
   rounds.add(1, undefined);
   rounds.begin(1, 1);

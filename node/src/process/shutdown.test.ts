@@ -1,6 +1,7 @@
 /** The order of a replica's shutdown, with parts that complete when the test says so. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
+import { startRealTimer, timersOn } from '../net/patient-timer.ts';
 import { IN_FLIGHT_MS_MAX, Shutdown } from './shutdown.ts';
 
 interface Running {
@@ -11,7 +12,7 @@ interface Running {
   readonly complete: (part: 'leave' | 'closeServers' | 'closeRest') => void;
 }
 
-function run(t: TestContext, drainMs: number): Running {
+function run(t: TestContext, drainMs: number, startTimer = startRealTimer): Running {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const events: string[] = [];
   const waiting = new Map<string, () => void>();
@@ -21,6 +22,7 @@ function run(t: TestContext, drainMs: number): Running {
   };
   const shutdown = new Shutdown({
     drainMs,
+    startTimer,
     leave: part('leave'),
     refuseRequests: () => events.push('refuseRequests'),
     closeServers: part('closeServers'),
@@ -105,4 +107,22 @@ test('a replica that stopped by itself hands nothing over, and ends with its own
   complete('closeServers');
   complete('closeRest');
   assert.deepEqual(events, [...CLOSED.slice(0, 4), 'exit 4']);
+});
+
+test('requests in flight do not time out while a replica is busy, unless this one has halted', (t) => {
+  let patientMs: number | undefined = 0;
+  const { shutdown, events, complete } = run(
+    t,
+    0,
+    timersOn(() => patientMs),
+  );
+  shutdown.request();
+  complete('leave');
+  t.mock.timers.tick(60_000);
+  patientMs = IN_FLIGHT_MS_MAX - 1;
+  t.mock.timers.tick(60_000);
+  assert.equal(events.includes('stop'), false);
+  patientMs = undefined;
+  t.mock.timers.tick(IN_FLIGHT_MS_MAX);
+  assert.equal(events.at(-1), 'stop');
 });

@@ -10,10 +10,11 @@
  *
  * Each step has a time limit. A second signal skips the waiting.
  */
+import { startRealTimer, type StartTimer } from '../net/patient-timer.ts';
 
 /**
  * This is longer than an election, so requests that have not finished by then will not finish on this
- * replica.
+ * replica. Time in which a replica is busy does not count.
  */
 export const IN_FLIGHT_MS_MAX = 2_000;
 
@@ -24,6 +25,8 @@ export interface ShutdownParts {
   /** Makes the replica unready; completes when the leadership is transferred, or can't be. */
   readonly leave: Close;
   readonly refuseRequests: () => void;
+  /** Times the requests in flight. */
+  readonly startTimer: StartTimer;
   /** Completes when all responses are sent. */
   readonly closeServers: Close;
   /** Stops the replica; open requests get an error. */
@@ -38,7 +41,7 @@ export class Shutdown {
   #stage: 'running' | 'leaving' | 'closing' | 'stopped' = 'running';
   #code = 0;
   #isHalted = false;
-  #timer: NodeJS.Timeout | undefined;
+  #cancelTimer: (() => void) | undefined;
 
   constructor(parts: ShutdownParts) {
     this.#parts = parts;
@@ -78,16 +81,16 @@ export class Shutdown {
       const leftMs = drainMs - (performance.now() - sinceMs);
       if (leftMs <= 0) return this.#close();
       notice(`shutting down: serving clients for ${(leftMs / 1_000).toFixed(1)} s more`);
-      this.#timer = setTimeout(() => this.#close(), leftMs);
+      this.#cancelTimer = startRealTimer(() => this.#close(), leftMs);
     });
   }
 
   #close(): void {
-    clearTimeout(this.#timer);
+    this.#cancelTimer?.();
     this.#stage = 'closing';
-    const { refuseRequests, closeServers, closeRest, exit } = this.#parts;
+    const { refuseRequests, startTimer, closeServers, closeRest, exit } = this.#parts;
     refuseRequests();
-    this.#timer = setTimeout(() => this.#stop(), IN_FLIGHT_MS_MAX);
+    this.#cancelTimer = startTimer(() => this.#stop(), IN_FLIGHT_MS_MAX);
     closeServers(() => {
       this.#stop();
       closeRest(() => exit(this.#code));
@@ -96,7 +99,7 @@ export class Shutdown {
 
   #stop(): void {
     if (this.#stage === 'stopped') return;
-    clearTimeout(this.#timer);
+    this.#cancelTimer?.();
     this.#stage = 'stopped';
     this.#parts.stop();
   }

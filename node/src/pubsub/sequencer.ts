@@ -15,9 +15,12 @@ interface Progress {
   confirmed: number;
 }
 
+/** The clock must stop while a replica is busy: a peer that is skipped has to disconnect its subscribers. */
+type SequencerPeers = Pick<Peers, 'send' | 'nowMs'>;
+
 export class Sequencer {
   readonly ballot: Ballot;
-  readonly #peers: Peers;
+  readonly #peers: SequencerPeers;
   /** This map includes the leader itself. */
   readonly #replicas = new Map<ReplicaId, Progress>();
   /** The number of the last batch that was broadcast, by process. It filters out duplicates. */
@@ -25,7 +28,7 @@ export class Sequencer {
   readonly #waiting = new Map<ReplicaId, MessageBatch>();
   #offset = 0;
 
-  constructor(ballot: Ballot, replicas: Iterable<ReplicaId>, peers: Peers) {
+  constructor(ballot: Ballot, replicas: Iterable<ReplicaId>, peers: SequencerPeers) {
     this.ballot = ballot;
     this.#peers = peers;
     for (const id of replicas) this.linkUp(id);

@@ -157,7 +157,7 @@ function buildMembership(
   });
   const hasTransferTarget = (): boolean =>
     core.configurations.latest?.members.some(({ id, voter }) => voter && connected.has(id)) === true;
-  const drain = new Drain(core, admin, { clock, observe, hasTransferTarget });
+  const drain = new Drain(core, admin, { observe, hasTransferTarget });
   return { peerRegistry, versionUpgrade, admin, drain };
 }
 

@@ -11,11 +11,18 @@ import type { Clock } from './time/clock.ts';
 export interface FlowMonitorOptions {
   readonly core: Pick<
     Paxos,
-    'role' | 'leader' | 'leadership' | 'chosen' | 'lastHeard' | 'configurations' | 'waitsForBusyPeer'
+    | 'role'
+    | 'leader'
+    | 'leadership'
+    | 'chosen'
+    | 'lastHeard'
+    | 'configurations'
+    | 'waitsForBusyPeer'
+    | 'hasBusyPeer'
   >;
   readonly pendingWrites: { readonly count: number };
   readonly pendingReads: { readonly count: number; readonly executed: number; readonly hasRunnable: boolean };
-  readonly relay: { readonly pending: { readonly deliveredBatches: number } };
+  readonly relay: { readonly pending: { readonly deliveredBatches: number; readonly cost: number } };
   readonly proposer: { readonly forwardedCount: number };
   readonly applier: Pick<Applier, 'applied' | 'isWithinSlot'>;
   readonly links: Pick<Links, 'roundTripMs'>;
@@ -90,12 +97,16 @@ export class FlowMonitor {
 
   /**
    * Reads and messages do not advance the log, so serving them is progress too. It does not count while a
-   * write waits, because reads still succeed when the disks have stalled.
+   * write waits, because reads still succeed when the disks have stalled. Messages may wait for any
+   * busy replica, so that its subscribers miss none.
    */
   #servesOnlyReaders(): boolean {
-    const { pendingWrites, pendingReads, relay } = this.#options;
+    const { core, pendingWrites, pendingReads, relay } = this.#options;
     const served = pendingReads.executed + relay.pending.deliveredBatches;
-    const isServing = served > this.#servedAtReview || pendingReads.hasRunnable;
+    const isServing =
+      served > this.#servedAtReview ||
+      pendingReads.hasRunnable ||
+      (relay.pending.cost > 0 && core.hasBusyPeer);
     this.#servedAtReview = served;
     return isServing && pendingWrites.count === 0 && this.#flow.writes.length === 0;
   }

@@ -135,7 +135,10 @@ export const ALPHA = 512;
  */
 export const CAUGHT_UP_SLOTS_MAX = 2 * BATCHES_IN_FLIGHT_MAX;
 
-/** A membership change or leadership transfer that takes longer than this is answered with "unknown". */
+/**
+ * A membership change or leadership transfer that takes longer than this is answered with "unknown". Time in
+ * which a replica is busy counts neither here nor for the next limit.
+ */
 export const ADMIN_DEADLINE_MS = 5_000;
 /**
  * How long a leader that is shutting down tries to transfer leadership. This allows for one failed transfer

@@ -6,6 +6,7 @@ import { createServer as createSecureServer } from 'node:tls';
 import type { Secret } from '../auth/secret.ts';
 import type { SecretFile } from '../auth/secret-file.ts';
 import { ConnectionLimiter } from '../net/connection-limits.ts';
+import { startRealTimer } from '../net/patient-timer.ts';
 import type { Observer } from '../events/replica-events.ts';
 import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { Tls } from '../tls/tls.ts';
@@ -140,16 +141,16 @@ export class RespServer implements ServerContext {
    * Stops accepting connections and closes the open ones once their replies are sent (see `Linger`), or after
    * `CLOSE_TIMEOUT_MS` at the latest. Then calls `done`. The replica must already be refusing new requests.
    */
-  close(done: () => void): void {
+  close(done: () => void, startTimer = startRealTimer): void {
     const sweep = setInterval(() => {
       for (const connection of this.clients.values()) connection.endIfIdle();
     }, LINGER_MS);
-    const timer = setTimeout(() => {
+    const cancelTimer = startTimer(() => {
       for (const connection of this.clients.values()) connection.kill();
     }, CLOSE_TIMEOUT_MS);
     this.#server.close(() => {
       clearInterval(sweep);
-      clearTimeout(timer);
+      cancelTimer();
       done();
     });
     for (const connection of this.clients.values()) connection.beginLinger();

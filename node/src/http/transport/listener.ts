@@ -7,6 +7,7 @@ import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { ConnectionLimiter } from '../../net/connection-limits.ts';
+import { startRealTimer } from '../../net/patient-timer.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { Callers, Tls } from '../../tls/tls.ts';
 import { problemBody } from './problem.ts';
@@ -194,13 +195,13 @@ export class HttpListener {
    * Disables keep-alive and gives requests some time to finish, including those that are about to arrive.
    * Then closes the remaining connections.
    */
-  close(done: () => void): void {
+  close(done: () => void, startTimer = startRealTimer): void {
     this.#closing = true;
-    const cut = setTimeout(() => this.#server.closeAllConnections(), CLOSE_GRACE_MS);
+    const cancelCut = startTimer(() => this.#server.closeAllConnections(), CLOSE_GRACE_MS);
     this.#linger(performance.now() - this.#requestAtMs < ACTIVE_MS ? ACTIVE_MS : LINGER_MS, () => {
       this.#isPortClosed = true;
       this.#server.close(() => {
-        clearTimeout(cut);
+        cancelCut();
         done();
       });
     });

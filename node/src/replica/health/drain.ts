@@ -12,13 +12,12 @@ import { DRAIN_TRANSFER_MS_MAX, DRAIN_TRANSFERS_MAX } from '../limits.ts';
 /** The reason reported to clients, probes and operators. */
 export const SHUTTING_DOWN = 'this replica is shutting down';
 
-type Core = Pick<Paxos, 'role' | 'leader'>;
+type Core = Pick<Paxos, 'role' | 'leader' | 'patientMs'>;
 type Admin = Pick<ReplicaAdmin, 'transfer'>;
 
 export interface DrainOptions {
   /** Whether any other voter has a link to this replica. */
   readonly hasTransferTarget: () => boolean;
-  readonly clock: { nowMs(): number };
   readonly observe: Observer;
 }
 
@@ -54,11 +53,11 @@ export class Drain {
 
   /**
    * Starts the drain, and must be called only once. It calls `done` within about `DRAIN_TRANSFER_MS_MAX`, or
-   * immediately if another replica is already the leader.
+   * immediately if another replica is already the leader. Time in which a replica is busy does not count.
    */
   begin(done: () => void): void {
     this.#done = done;
-    this.#deadlineMs = this.#options.clock.nowMs() + DRAIN_TRANSFER_MS_MAX;
+    this.#deadlineMs = this.#core.patientMs + DRAIN_TRANSFER_MS_MAX;
     this.review();
   }
 
@@ -78,11 +77,10 @@ export class Drain {
       if (!this.#options.hasTransferTarget())
         return this.#finish('keeps leadership: no other voter is connected');
       if (!this.#isTransferInFlight && this.#transfers < DRAIN_TRANSFERS_MAX) this.#transferLeadership();
-      if (this.#options.clock.nowMs() >= this.#deadlineMs)
-        this.#finish(`keeps leadership: ${this.#lastRefusal}`);
+      if (this.#core.patientMs >= this.#deadlineMs) this.#finish(`keeps leadership: ${this.#lastRefusal}`);
     } else if (leader !== undefined) this.#finish(`${replicaText(leader)} leads`);
     else if (!this.#wasLeader) this.#finish('no leader is known');
-    else if (this.#options.clock.nowMs() >= this.#deadlineMs) this.#finish('no new leader yet');
+    else if (this.#core.patientMs >= this.#deadlineMs) this.#finish('no new leader yet');
   }
 
   #transferLeadership(): void {

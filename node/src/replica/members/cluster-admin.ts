@@ -33,9 +33,16 @@ type Done = (answer: AdminAnswer) => void;
 
 /** A request in progress. `review` returns its answer, or undefined while it must keep waiting. */
 interface PendingRequest {
+  /** On the `PatientClock`, so that a request does not time out because a replica is busy. */
   readonly deadlineMs: number;
   readonly done: Done;
   review(): AdminAnswer | undefined;
+}
+
+interface TransferAttempt {
+  readonly leadership: Leader;
+  readonly target: ReplicaId;
+  readonly sinceMs: number;
 }
 
 export class ClusterAdmin implements ReplicaAdmin {
@@ -69,12 +76,13 @@ export class ClusterAdmin implements ReplicaAdmin {
   }
 
   transfer(to: ReplicaId | undefined, done: Done): void {
-    let begun: Leader | undefined;
+    let attempt: TransferAttempt | undefined;
     this.#wait(done, ADMIN_DEADLINE_MS, () => {
-      if (begun !== undefined) return this.#reviewTransfer(begun, to);
+      if (attempt !== undefined && !this.#foundTargetBusy(attempt))
+        return this.#reviewTransfer(attempt.leadership, to);
       const answer = this.#beginTransfer(to);
-      if (answer !== 'begun') return answer;
-      begun = this.#core.leadership;
+      if (answer === undefined || 'kind' in answer) return answer;
+      attempt = answer;
       return undefined;
     });
   }
@@ -136,7 +144,7 @@ export class ClusterAdmin implements ReplicaAdmin {
   /** Answers the requests that have completed or timed out. Called in every turn. */
   review(): void {
     if (this.#pending.length === 0) return;
-    const nowMs = this.#options.clock.nowMs();
+    const nowMs = this.#core.patientMs;
     const waiting = this.#pending;
     this.#pending = [];
     for (const each of waiting) {
@@ -162,7 +170,7 @@ export class ClusterAdmin implements ReplicaAdmin {
         ),
       );
     }
-    this.#pending.push({ deadlineMs: this.#options.clock.nowMs() + timeoutMs, done, review });
+    this.#pending.push({ deadlineMs: this.#core.patientMs + timeoutMs, done, review });
     this.#options.turn.wake();
   }
 
@@ -206,13 +214,14 @@ export class ClusterAdmin implements ReplicaAdmin {
     return { settledBy: leadership.settledBy, text: successText(change) };
   }
 
-  /** Returns the members that responded recently and lack only slots that may be in flight. */
+  /** Returns the members that responded or were busy recently, and lack only slots that may be in flight. */
   #caughtUp(leadership: Leader): ReadonlySet<ReplicaId> {
     const caughtUp = new Set([this.#options.self]);
     const heardMs = this.#options.clock.nowMs() - this.#options.timing.electionMaxMs;
     for (const { id } of this.#core.configurations.latest?.members ?? []) {
       const progress = leadership.progressOf(id);
-      if (progress === undefined || !progress.streaming || progress.heardAtMs < heardMs) continue;
+      if (progress === undefined || !progress.streaming) continue;
+      if (Math.max(progress.responsiveAtMs, progress.busyAtMs) < heardMs) continue;
       if (leadership.last - progress.mark <= CAUGHT_UP_SLOTS_MAX) caughtUp.add(id);
     }
     return caughtUp;
@@ -231,8 +240,11 @@ export class ClusterAdmin implements ReplicaAdmin {
 
   // --- Leadership transfer ----------------------------------------------------------------------
 
-  /** Returns undefined if the transfer must wait until this leader has had a slot chosen. */
-  #beginTransfer(to: ReplicaId | undefined): AdminAnswer | 'begun' | undefined {
+  /**
+   * Returns undefined if the transfer must wait until this leader has had a slot chosen, or until the target
+   * has finished a long command. Clients are served meanwhile, whereas they wait during the transfer.
+   */
+  #beginTransfer(to: ReplicaId | undefined): AdminAnswer | TransferAttempt | undefined {
     const { leadership, configurations, chosen } = this.#core;
     if (leadership === undefined) return this.#notLeader();
     if (to === this.#options.self) return finished(`${replicaText(to)} is already the leader`, true);
@@ -244,7 +256,7 @@ export class ClusterAdmin implements ReplicaAdmin {
       );
     }
     if (leadership.changeUnderWay) {
-      return refusal('change-under-way', 'a change of members is under way: try again when it is complete');
+      return refusal('change-under-way', 'a change of members is in progress: try again when it is complete');
     }
     const voters = configurations.at(chosen + 1).members.filter((member) => member.voter);
     const caughtUp = this.#caughtUp(leadership);
@@ -252,8 +264,9 @@ export class ClusterAdmin implements ReplicaAdmin {
       .map(({ id }) => id)
       .filter((id) => id !== this.#options.self && caughtUp.has(id));
     const markOf = (id: ReplicaId): Slot => leadership.progressOf(id)?.mark ?? 0;
-    const [mostCaughtUp] = candidates.toSorted((one, other) => markOf(other) - markOf(one));
-    const transferTarget = to ?? mostCaughtUp;
+    const isBusy = (id: ReplicaId): boolean => leadership.isBusy(id);
+    const byMark = candidates.toSorted((one, other) => markOf(other) - markOf(one));
+    const transferTarget = to ?? byMark.find((id) => !isBusy(id)) ?? byMark[0];
     if (transferTarget === undefined) return refusal('not-caught-up', 'no other voter has caught up');
     if (!voters.some(({ id }) => id === transferTarget)) {
       return refusal('unknown-id', `${replicaText(transferTarget)} is not a voter of this cluster`);
@@ -261,9 +274,15 @@ export class ClusterAdmin implements ReplicaAdmin {
     if (!candidates.includes(transferTarget)) {
       return refusal('not-caught-up', `${replicaText(transferTarget)} is not connected or has not caught up`);
     }
-    if (!leadership.mayTransfer) return undefined;
+    if (!leadership.mayTransfer || isBusy(transferTarget)) return undefined;
     this.#options.turn.step({ kind: 'transfer', to: transferTarget });
-    return 'begun';
+    return { leadership, target: transferTarget, sinceMs: this.#options.clock.nowMs() };
+  }
+
+  /** True if the attempt has timed out while its target was busy. It is then repeated. */
+  #foundTargetBusy({ leadership, target, sinceMs }: TransferAttempt): boolean {
+    if (this.#core.leadership !== leadership || leadership.transferTarget !== undefined) return false;
+    return (leadership.progressOf(target)?.busyAtMs ?? Number.NEGATIVE_INFINITY) >= sinceMs;
   }
 
   #reviewTransfer(begun: Leader, to: ReplicaId | undefined): AdminAnswer | undefined {

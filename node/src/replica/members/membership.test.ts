@@ -78,7 +78,7 @@ test('one change at a time', () => {
   }
 });
 
-test('what is so already is said to be done, even while another change is under way', () => {
+test('what is so already is said to be done, even while another change is in progress', () => {
   const configured = configuration([A, B], 256, [D], [C]);
   const changing = view({ configuration: configured, changeUnderWay: true });
   for (const change of [add(D), add(A), promote(B), remove(C)]) {

@@ -57,7 +57,7 @@ export function decide(change: Change, view: MembershipView): Decision {
   if (view.changeUnderWay) {
     return refuse(
       'change-under-way',
-      'another change of members is under way: try again when it is complete',
+      'another change of members is in progress: try again when it is complete',
     );
   }
   if (view.configuration.version < SINCE.changes && change.kind !== 'remove') {

@@ -126,7 +126,8 @@ export class MessageRelay {
     if (leadership === undefined) this.#sequencer?.decline();
     else if (this.#sequencer?.ballot !== leadership.ballot) {
       this.#sequencer?.decline();
-      this.#sequencer = new Sequencer(leadership.ballot, [...connected, self], this.#peers);
+      const peers = { send: this.#peers.send.bind(this.#peers), nowMs: () => this.#core.patientMs };
+      this.#sequencer = new Sequencer(leadership.ballot, [...connected, self], peers);
     }
     const isOpen = leader !== undefined && sameBallot(applier.epoch, promised);
     this.#pending.work(isOpen ? promised : undefined);
