@@ -39,10 +39,11 @@ export class MemoryPool<Member extends PoolMember> {
     return this.bytes - (this.largest?.memoryBytes ?? 0);
   }
 
-  twoLargest(): [Member | undefined, Member | undefined] {
+  twoLargest(among?: (member: Member) => boolean): [Member | undefined, Member | undefined] {
     let first: Member | undefined;
     let second: Member | undefined;
     for (const member of this.members) {
+      if (among?.(member) === false) continue;
       if (member.memoryBytes > (first?.memoryBytes ?? 0)) [first, second] = [member, first];
       else if (member.memoryBytes > (second?.memoryBytes ?? 0)) second = member;
     }

@@ -24,6 +24,8 @@ import { GrowingRequests } from './growing-requests.ts';
 export interface MemoryHolder extends PoolMember {
   /** True while its large request waits for memory, admission or its reply: not the client's fault. */
   readonly waitsForServer: boolean;
+  /** True while the replica holds its large request, which disconnecting the client would not free. */
+  readonly isInFlight: boolean;
   /** Called when the holder's waiting large request may be read. */
   admitLargeRequest(): void;
 }
@@ -116,13 +118,14 @@ export class ClientMemory {
     const othersReplyBytes = this.replies.pool.bytes - replyBytes - (second?.memoryBytes ?? 0);
     const othersRequestBytes = this.#requests.bytes - requestBytes;
     if (othersRequestBytes + othersReplyBytes <= this.limitBytes) return false;
-    const largest = othersRequestBytes > othersReplyBytes ? request : reply;
+    const [freeable] = this.#requests.twoLargest(({ isInFlight }) => !isInFlight);
+    const largest = othersRequestBytes > othersReplyBytes ? freeable : reply;
     largest?.cut(
       'memory',
       `all clients together use more than ${this.limitBytes} bytes of memory, and this client uses the most, ` +
         `${largest.memoryBytes} bytes: send fewer requests at a time, and read the replies`,
     );
-    if (request !== undefined && largest === request) this.remove(request);
+    if (freeable !== undefined && largest === freeable) this.remove(freeable);
     return largest !== undefined;
   }
 
@@ -135,7 +138,7 @@ export class ClientMemory {
       this.#timer = undefined;
       const lateMs = performance.now() - LARGE_REQUEST_MS_MAX;
       for (const [holder, request] of this.#large) {
-        if (holder.waitsForServer) request.sinceMs = performance.now();
+        if (holder.waitsForServer || holder.isInFlight) request.sinceMs = performance.now();
         if (this.#waiting.size === 0 || request.sinceMs > lateMs) continue;
         holder.cut(
           'large-request',

@@ -75,7 +75,7 @@ export class Connection implements DispatcherOwner {
     socket.on('close', () => {
       this.#closed = true;
       this.#ending = true;
-      this.#backpressure.end();
+      this.#dispatcher.whenReleased(() => this.#backpressure.end());
       this.#parser.close();
       this.#backlog.clear();
       client.endPushes();
@@ -270,7 +270,8 @@ export class Connection implements DispatcherOwner {
 
   #accountMemory(): void {
     if (this.#closed) return;
-    this.#backpressure.account(this.#inputBytes + this.#dispatcher.heldBytes);
+    const waitingBytes = this.#hasWaitingRequest ? this.#parser.bytes : 0;
+    this.#backpressure.account(this.#inputBytes + waitingBytes + this.#dispatcher.heldBytes);
     this.#output.account();
   }
 }

@@ -60,6 +60,8 @@ export class Dispatcher implements ReplySink, Caller {
   /** When the client was last unblocked. Time spent blocked does not count towards a command's duration. */
   #waitEndedMs = 0;
   #hasLeft = false;
+  /** Set while the replica holds the arguments of a large write. A connection has at most one. */
+  #largeWrite: { readonly token: number; released?: () => void } | undefined;
 
   constructor(
     connection: DispatcherOwner,
@@ -172,6 +174,8 @@ export class Dispatcher implements ReplySink, Caller {
   /** Called when the replica blocks the client until an element arrives. */
   beginWait(token: number, leave: () => void, isTaking?: () => boolean): void {
     this.#wait = { token, leave, isTaking };
+    // No outcome follows if the client leaves.
+    this.#endLargeWrite(token);
     this.server.statistics.blockedClients += 1;
     this.server.diagnostics.monitors.showWaiting(this.client, this.#replies.at(token));
     if (this.#hasLeft) this.leave();
@@ -185,6 +189,19 @@ export class Dispatcher implements ReplySink, Caller {
     this.#endWait();
     leave();
     this.#connection.kill();
+  }
+
+  /** Calls back when the replica holds no large write of this client, which outlives a closed connection. */
+  whenReleased(released: () => void): void {
+    if (this.#largeWrite === undefined) released();
+    else this.#largeWrite.released = released;
+  }
+
+  #endLargeWrite(token: number): void {
+    if (this.#largeWrite?.token !== token) return;
+    const { released } = this.#largeWrite;
+    this.#largeWrite = undefined;
+    released?.();
   }
 
   /** See `ClientHandle`. */
@@ -213,6 +230,7 @@ export class Dispatcher implements ReplySink, Caller {
     const reply = this.#replies.at(token);
     this.#backpressure.replied();
     this.#backpressure.executed(reply.route);
+    this.#endLargeWrite(token);
     if (reply.route === 'read' || reply.route === 'readInLog') this.server.diagnostics.countRead(outcome);
     this.#settleExecuted(reply, reply.finish === undefined ? outcome : reply.finish(outcome));
     if (this.client.tracking !== undefined) {
@@ -281,7 +299,10 @@ export class Dispatcher implements ReplySink, Caller {
 
   /** Later writes would overtake one that travels in pieces, so they wait for its outcome. */
   #write(code: number, args: readonly string[], token: number): void {
-    this.#awaitsOutcome ||= mayBeUploaded(encodedBytes(args));
+    if (mayBeUploaded(encodedBytes(args))) {
+      this.#awaitsOutcome = true;
+      this.#largeWrite = { token };
+    }
     this.access.replica.write(code, args, this, token);
   }
 

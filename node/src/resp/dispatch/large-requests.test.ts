@@ -95,3 +95,34 @@ test('a long transaction takes little memory in the queue, and keeps its command
   await queue(request('STRLEN', 'k'), 1);
   await client.ask('EXEC\r\n', `*38004\r\n${':0\r\n'.repeat(38_000)}+OK\r\n+PONG\r\n:100001\r\n:100001\r\n`);
 });
+
+const LARGE_TRANSACTION = `MULTI\r\n${request('SET', 'k', 'v'.repeat(MIB / 2)).repeat(4)}EXEC\r\n`;
+
+for (const [name, text] of [
+  ['value', request('SET', 'k', LARGE)],
+  ['transaction', LARGE_TRANSACTION],
+] as const) {
+  test(`a large ${name} counts as memory until it is executed, even if its client is disconnected`, async (t) => {
+    const replica = new ScriptedReplica();
+    const server = await runServer(t, replica);
+    const [client, other] = [await RawClient.open(server.port), await RawClient.open(server.port)];
+    client.send(text);
+    await replica.called(1);
+    await other.ask('CLIENT KILL SKIPME yes\r\n', ':1\r\n');
+    await other.ask('PING\r\n', '+PONG\r\n');
+    assert.ok(server.memory.bytes > 1.5 * MIB, `${server.memory.bytes} bytes are counted`);
+    replica.settle(0, OK);
+    await eventually('the memory is free', () => server.memory.bytes < MIB / 2);
+  });
+}
+
+test('a blocked client with a large request frees its memory when it leaves', async (t) => {
+  const replica = new ScriptedReplica();
+  const server = await runServer(t, replica);
+  const [client, other] = [await RawClient.open(server.port), await RawClient.open(server.port)];
+  client.send(request('BLPOP', LARGE, '0'));
+  await replica.called(1);
+  replica.calls[0]?.block();
+  await other.ask('CLIENT KILL SKIPME yes\r\n', ':1\r\n');
+  await eventually('the memory is free', () => server.memory.bytes < MIB / 2);
+});

@@ -11,6 +11,8 @@ export interface Call {
   readonly code: number;
   readonly args: readonly string[];
   settle(outcome: Outcome): void;
+  /** Blocks the client, as `BLPOP` does on an empty list. */
+  block(): void;
 }
 
 export class ScriptedReplica implements ReplicaApi {
@@ -68,7 +70,13 @@ export class ScriptedReplica implements ReplicaApi {
   }
 
   #add(kind: Call['kind'], code: number, args: readonly string[], sink: ReplySink, token: number): void {
-    this.calls.push({ kind, code, args, settle: (outcome) => sink.settle(token, outcome) });
+    this.calls.push({
+      kind,
+      code,
+      args,
+      settle: (outcome) => sink.settle(token, outcome),
+      block: () => sink.beginWait?.(token, () => undefined),
+    });
     this.#changed();
   }
 }

@@ -263,3 +263,12 @@ test('an unfinished request takes no more memory than its bytes, however slowly 
   );
   assert.ok(parsers.every((parser) => parser.heldBytes > 0));
 });
+
+test('an idle parser does not keep the arguments of its last request in memory', () => {
+  const parser = new RequestParser(() => assert.fail('the request is small'));
+  parser.feed(Buffer.from('*2\r\n$4\r\nECHO\r\n$5\r\nhello\r\n'));
+  assert.equal(parser.next(), 'request');
+  const { args } = parser;
+  assert.equal(parser.next(), 'more');
+  assert.deepEqual([args, parser.args], [['hello'], []]);
+});

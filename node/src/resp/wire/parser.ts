@@ -141,7 +141,7 @@ export class RequestParser {
   next(): Parsed {
     if (this.error !== '') return 'error';
     while (this.#missing === 0) {
-      if (this.#at >= this.#chunk.length) return this.#more();
+      if (this.#at >= this.#chunk.length) return this.#idle();
       const read = this.#chunk[this.#at] === STAR ? this.#beginArray() : this.#readInline();
       if (read !== 'nothing') return read;
     }
@@ -321,6 +321,12 @@ export class RequestParser {
     this.name = name;
     this.args = words;
     return 'request';
+  }
+
+  /** Drops the last request, whose memory is no longer accounted for. */
+  #idle(): Parsed {
+    this.args = [];
+    return this.#more();
   }
 
   /** Drops the fully consumed chunk, so that an idle connection holds no buffer. */
