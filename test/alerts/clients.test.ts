@@ -17,8 +17,8 @@ const WATCHERS = 6;
 const WATCHED_BYTES = 48 * MIB;
 const VALUE_BYTES = 64 * 1024;
 /** All of them together hold more than the 256 MiB that may arrive at a time. */
-const UNFINISHED_BODIES = 90;
-const BODY_BYTES = 6 * MIB;
+const UNFINISHED_BODIES = 300;
+const BODY_BYTES = MIB;
 
 test('a leader that is left alone with writes under way', { skip }, async (t) => {
   const { cluster, prometheus } = await watchedCluster(t);
@@ -48,7 +48,7 @@ test('requests that never end, and watchers that do not read', { skip }, async (
     return socket;
   };
   for (let index = 0; index < UNFINISHED_BODIES; index += 1) {
-    // A body of known length would wait for memory instead of being refused.
+    // A larger body, or one of known length, would wait for memory instead of being refused.
     const socket = await begin(
       `PUT /v1/kv/k${index} HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n${BODY_BYTES.toString(16)}\r\n`,
     );

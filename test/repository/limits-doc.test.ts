@@ -7,13 +7,10 @@ import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { BODIES_BYTES_MAX, BODY_BYTES_MAX } from '../../node/src/http/transport/body.ts';
+import { BODY_PART_MS_MAX } from '../../node/src/http/transport/body-deadlines.ts';
 import { CALLS_WAITING_BYTES_MAX } from '../../node/src/http/request-queue.ts';
 import { KEY_BYTES_MAX } from '../../node/src/http/keys/key.ts';
-import {
-  CONNECTIONS_MAX,
-  HEADER_BYTES_MAX,
-  REQUEST_TIMEOUT_MS,
-} from '../../node/src/http/transport/listener.ts';
+import { CONNECTIONS_MAX, HEADER_BYTES_MAX } from '../../node/src/http/transport/listener.ts';
 import { PAGE_KEYS_MAX } from '../../node/src/http/keys/listing.ts';
 import { UNANSWERED_MAX, WAITING_MAX } from '../../node/src/http/transport/request-scheduler.ts';
 import { UNREAD_MS_MAX } from '../../node/src/http/transport/response-memory.ts';
@@ -52,10 +49,11 @@ const LIMITS: Readonly<Record<string, readonly string[]>> = {
   'HTTP clients': [
     bytes(KEY_BYTES_MAX),
     bytes(BULK_BYTES_MAX),
+    bytes(BULK_BYTES_MAX),
     bytes(BODY_BYTES_MAX),
     bytes(HEADER_BYTES_MAX),
     count(PAGE_KEYS_MAX),
-    time(REQUEST_TIMEOUT_MS),
+    time(BODY_PART_MS_MAX),
     time(UNREAD_MS_MAX),
     count(CONNECTIONS_MAX),
     bytes(BODIES_BYTES_MAX),

@@ -9,7 +9,7 @@ import type { WatchHub } from '../watch/watch-hub.ts';
 import type { Tls } from '../tls/tls.ts';
 import { clientGuard, refuseRestricted } from './client-guard.ts';
 import { requestLimitsOf } from '../replica/request-limits.ts';
-import { BodyReader } from './transport/body.ts';
+import { type BodyKind, BodyReader } from './transport/body.ts';
 import { RequestQueue } from './request-queue.ts';
 import { addGoPaxosRoutes, GOPAXOS_ROUTES_CHANGING } from './compat/gopaxos-routes.ts';
 import { crossSiteProblem, refuseWhere } from './transport/cross-origin.ts';
@@ -70,8 +70,9 @@ export class HttpApiServer {
     const responses = new ResponseMemory(observer, options.replyMemory);
     const calls = new RequestQueue(options.replica, observer, responses);
     const origins = options.traced === true ? new TraceContexts(calls) : undefined;
-    const valueBytesMax = (): number => requestLimitsOf(options.replica).argumentBytes.max;
-    const limits = { valueBytesMax, memoryBytes: options.memoryBytes };
+    const bytesMax = (kind: BodyKind): number =>
+      requestLimitsOf(options.replica)[kind === 'json' ? 'jsonBytes' : 'argumentBytes'].max;
+    const limits = { bytesMax, memoryBytes: options.memoryBytes };
     const bodies =
       origins === undefined
         ? new BodyReader(observer, limits)

@@ -6,7 +6,13 @@
 import type { IncomingMessage } from 'node:http';
 import type { NextFunction, Request, Response } from 'express';
 import type { Observer } from '../events/replica-events.ts';
-import { BodyReader, type BodyLimits, type BodyRead, type BodyRequest } from './transport/body.ts';
+import {
+  BodyReader,
+  type BodyKind,
+  type BodyLimits,
+  type BodyRead,
+  type BodyRequest,
+} from './transport/body.ts';
 import type { RequestQueue, RequestOrigin } from './request-queue.ts';
 
 export class TraceContexts {
@@ -43,7 +49,7 @@ export class TracedBodyReader extends BodyReader {
     this.#origins = origins;
   }
 
-  override read(request: BodyRequest, done: BodyRead, isValue?: boolean): void {
-    super.read(request, (problem, body) => this.#origins.during(request, () => done(problem, body)), isValue);
+  override read(request: BodyRequest, done: BodyRead, kind?: BodyKind): void {
+    super.read(request, (problem, body) => this.#origins.during(request, () => done(problem, body)), kind);
   }
 }

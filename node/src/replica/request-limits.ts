@@ -40,6 +40,8 @@ export interface RequestLimits {
   readonly argumentBytes: Limit;
   /** Of a request, and of a transaction. */
   readonly requestBytes: Limit;
+  /** Of a JSON body of the HTTP API. */
+  readonly jsonBytes: Limit;
   /** Of a command, of a transaction, and of the watches of a connection. */
   readonly keys: Limit;
   readonly transactionCommands: Limit;
@@ -47,6 +49,12 @@ export interface RequestLimits {
 
 /** The memory that a command may need for each of its keys. */
 const KEY_BYTES = 256;
+
+/**
+ * A value needs twice its size at a time, and JSON up to four times as much: as bytes, as text and as parsed
+ * strings with up to two bytes for each character, and while those are converted back into bytes.
+ */
+const JSON_COST = 4;
 
 /** The limits at a cluster version, on a replica that can afford `memoryBytes` for one command. */
 export function requestLimits(version: number, memoryBytes: number): RequestLimits {
@@ -64,6 +72,7 @@ export function requestLimits(version: number, memoryBytes: number): RequestLimi
     version,
     argumentBytes: limit(OLDER_BULK_BYTES_MAX, BULK_BYTES_MAX, memoryBytes),
     requestBytes: limit(OLDER_REQUEST_BYTES_MAX, REQUEST_BYTES_MAX, memoryBytes),
+    jsonBytes: limit(OLDER_BULK_BYTES_MAX, BULK_BYTES_MAX, memoryBytes / JSON_COST),
     keys: limit(olderKeys, COMMAND_KEYS_MAX, memoryBytes / KEY_BYTES),
     transactionCommands: limit(VERSION_3_COMMAND_KEYS_MAX, TRANSACTION_COMMANDS_MAX, memoryBytes / KEY_BYTES),
   };

@@ -7,6 +7,7 @@ import { InvalidInput } from '../../errors.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { replyOf, sendJson } from '../transport/responses.ts';
 import type { BodyReader } from '../transport/body.ts';
+import { parseJsonBody } from '../transport/json-body.ts';
 import { loginOf } from '../client-guard.ts';
 import type { RequestQueue } from '../request-queue.ts';
 import { type FoundKey, wrongType } from '../keys/found-key.ts';
@@ -36,10 +37,14 @@ export function addGoPaxosRoutes(routes: Express, options: GoPaxosRoutesOptions)
     .route('/store/set')
     .post((request, response) => {
       const write = new IdempotentWrite(calls, request, response);
-      bodies.read(request, (problem, body) => {
-        if (problem !== undefined) sendProblem(response, problem);
-        else setFromBody(write, request, body, response);
-      });
+      bodies.read(
+        request,
+        (problem, body) => {
+          if (problem !== undefined) sendProblem(response, problem);
+          else setFromBody(write, request, body, response);
+        },
+        isForm(request) ? undefined : 'json',
+      );
     })
     .all(onlyMethods('POST'));
   routes
@@ -162,13 +167,7 @@ function pairFromForm(body: Buffer): Pair {
 }
 
 function pairFromJson(body: Buffer): Pair {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(body.toString('utf8'));
-  } catch (cause) {
-    const start = body.toString('utf8', 0, 100);
-    throw new InvalidInput('the content', start, 'must be JSON such as {"key":"a","value":"b"}', { cause });
-  }
+  const parsed = parseJsonBody(body, '{"key":"a","value":"b"}');
   const record = typeof parsed === 'object' && parsed !== null ? (parsed as Record<string, unknown>) : {};
   const text = (name: string) => {
     const value = record[name];

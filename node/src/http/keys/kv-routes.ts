@@ -171,7 +171,7 @@ export class KvRoutes {
         applyChange({ ...change, code: INTERNAL.txn, args }, body);
       }
     };
-    this.#bodies.read(request, store, true);
+    this.#bodies.read(request, store, 'value');
   }
 
   #delete(key: string, query: string, request: Request, response: Response): void {

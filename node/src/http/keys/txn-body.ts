@@ -6,6 +6,7 @@ import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
 import type { Comparison, Txn } from '../../kv/wrappers/conditional-txn.ts';
 import { bytesOf, KEY_BYTES_MAX } from './key.ts';
 import { checkDeadline, putUntil } from './dated-put.ts';
+import { parseJsonBody } from '../transport/json-body.ts';
 import { parseTtl } from '../transport/query.ts';
 
 /** The limit for the conditions and for the operations of each branch. Applying them blocks the replica. */
@@ -17,15 +18,7 @@ const OPERATIONS = ['put', 'delete', 'get'] as const;
 
 /** Throws `InvalidInput` that names the field, as `success[2].put.key`. */
 export function parseTxn(body: Buffer): Txn {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(body.toString('utf8'));
-  } catch (cause) {
-    const start = body.toString('utf8', 0, 100);
-    throw new InvalidInput('the content', start, 'must be JSON such as {"compare":[],"success":[]}', {
-      cause,
-    });
-  }
+  const parsed = parseJsonBody(body, '{"compare":[],"success":[]}');
   const fields = fieldsOf(parsed, 'the content', ['compare', 'success', 'failure']);
   const success = listOf(fields, 'success').flatMap((item, index) => operation(item, `success[${index}]`));
   const failure = listOf(fields, 'failure').flatMap((item, index) => operation(item, `failure[${index}]`));

@@ -23,10 +23,14 @@ export function addTxnRoute(routes: Express, calls: RequestQueue, bodies: BodyRe
     .post((request, response) => {
       parseQuery(splitTarget(request.url).query, []);
       const write = new IdempotentWrite(calls, request, response);
-      bodies.read(request, (problem, body) => {
-        if (problem === undefined) execute(write, body, response);
-        else sendProblem(response, problem);
-      });
+      bodies.read(
+        request,
+        (problem, body) => {
+          if (problem === undefined) execute(write, body, response);
+          else sendProblem(response, problem);
+        },
+        'json',
+      );
     })
     .all(onlyMethods('POST'));
 }

@@ -5,12 +5,13 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Observer } from '../../events/replica-events.ts';
 import { GrowingBytes } from '../../kv/growing-bytes.ts';
 import { WHOLE_REQUEST_BYTES_MAX } from '../../kv/limits.ts';
+import { BodyMemory, type LargeBody } from './body-memory.ts';
 import { codingOf, ContentDecoder } from './content-coding.ts';
 import { busy, type Problem, tooLarge } from './problem.ts';
 
 const MIB = 1024 * 1024;
 
-/** The limit for JSON and forms, which are parsed in one turn. Every replica accepts a value this long. */
+/** Every replica accepts a body this long. It is the limit for forms and for the admin port. */
 export const BODY_BYTES_MAX = 8 * MIB;
 
 /**
@@ -19,15 +20,18 @@ export const BODY_BYTES_MAX = 8 * MIB;
  */
 export const BODIES_BYTES_MAX = 256 * MIB;
 
-/** A larger body waits for memory instead of being refused, if its size is announced. */
+/** A larger body waits for memory before it is read, if its size is announced. */
 export const IMMEDIATE_BYTES_MAX = 64 * 1024;
 
 /** A body of unknown size counts as large from here on. */
 const SMALL_BYTES_MAX = WHOLE_REQUEST_BYTES_MAX;
 
+/** A value is stored unchanged, whereas JSON needs further memory to be parsed. */
+export type BodyKind = 'value' | 'json';
+
 export interface BodyLimits {
-  /** Returns the longest value that the replica accepts now. */
-  readonly valueBytesMax?: () => number;
+  /** Returns the longest body that the replica accepts now. */
+  readonly bytesMax?: (kind: BodyKind) => number;
   /** The memory that the replica has for its clients. */
   readonly memoryBytes?: number | undefined;
 }
@@ -43,88 +47,104 @@ export type BodyRequest = IncomingMessage & { readonly res?: ServerResponse | un
 
 const EMPTY = Buffer.alloc(0);
 
-export class BodyReader {
-  readonly #observer: Observer | undefined;
-  readonly #valueBytesMax: () => number;
-  readonly #totalBytesMax: number;
-  readonly #decoder = new ContentDecoder();
-  #smallBytes = 0;
-  /** The size of each large body until its response has been sent, because the replica holds it that long. */
-  readonly #large = new Map<BodyRequest, number>();
-  /** The large bodies that wait unread in their sockets, in order of arrival. */
-  readonly #waiting = new Map<BodyRequest, { readonly bytes: number; readonly read: () => void }>();
+const TOO_SLOW: Problem = {
+  status: 408,
+  name: 'bad-request',
+  title: 'Request Timeout',
+  detail: 'the content arrives too slowly, and other requests wait for its memory: send at least 1 MiB/s',
+  headers: { Connection: 'close' },
+};
 
-  constructor(observer: Observer | undefined, { valueBytesMax, memoryBytes = Infinity }: BodyLimits = {}) {
-    this.#observer = observer;
-    this.#valueBytesMax = valueBytesMax ?? (() => BODY_BYTES_MAX);
-    this.#totalBytesMax = Math.min(BODIES_BYTES_MAX, memoryBytes);
+/** A body and its place in `BodyMemory`, which it keeps until the replica has answered. */
+class IncomingBody implements LargeBody {
+  readonly request: BodyRequest;
+  readonly bytesMax: number;
+  receivedBytes = 0;
+  isArriving = true;
+  /** True once it has asked `BodyMemory` for room. */
+  isLarge = false;
+  timeOut = (): void => undefined;
+  #isAbandoned = false;
+
+  constructor(request: BodyRequest, bytesMax: number) {
+    this.request = request;
+    this.bytesMax = bytesMax;
   }
 
-  /**
-   * After a problem, the rest of the body is read and discarded, so that the client sees the response instead
-   * of a broken connection. The server's request timeout limits how long that takes. With `isValue`, the body
-   * is stored unchanged, so it may be as long as a value.
-   */
-  read(request: BodyRequest, done: BodyRead, isValue = false): void {
-    const coding = codingOf(request.headers['content-encoding']);
-    const announced = Number(request.headers['content-length'] ?? Number.NaN);
-    const isSmall = !isValue || (coding === undefined && announced <= BODY_BYTES_MAX);
-    const bytesMax = isSmall ? BODY_BYTES_MAX : this.#valueBytesMax();
-    if (typeof coding === 'object' || announced > bytesMax) {
-      request.resume();
-      return done(typeof coding === 'object' ? coding : tooLarge('the content', bytesMax), EMPTY);
-    }
-    const received: BodyRead = (problem, body) => {
-      if (problem !== undefined || coding === undefined) done(problem, body);
-      else this.#decode(request, coding, Buffer.from(body), bytesMax, done);
-    };
-    if (!(announced > IMMEDIATE_BYTES_MAX)) return this.#collect(request, bytesMax, received);
-    if (request.socket.destroyed) return;
-    this.#waiting.set(request, { bytes: announced, read: () => this.#collect(request, bytesMax, received) });
-    this.#endWithResponse(request);
-    this.#admit();
+  /** A response emits no event when it is ended after its client has disconnected. */
+  get isReleased(): boolean {
+    return this.#isAbandoned && this.request.res?.writableEnded !== false;
   }
 
-  #admit(): void {
-    for (const [request, { bytes, read }] of this.#waiting) {
-      if (!this.#hasRoom(request, bytes)) return;
-      this.#waiting.delete(request);
-      this.#large.set(request, bytes);
-      read();
-    }
+  resume(): void {
+    this.request.resume();
   }
 
-  /** One large body always has room. */
-  #hasRoom(request: BodyRequest, bytes: number): boolean {
-    let others = 0;
-    for (const [each, held] of this.#large) if (each !== request) others += held;
-    return others === 0 || others + bytes <= this.#totalBytesMax;
-  }
-
-  /** Counts a body that turns out to be large. Returns false if there is no room for it. */
-  #grow(request: BodyRequest, bytes: number): boolean {
-    const held = this.#large.get(request);
-    if (bytes <= (held ?? SMALL_BYTES_MAX)) return true;
-    if (!this.#hasRoom(request, bytes) || request.socket.destroyed) return false;
-    if (held === undefined) this.#endWithResponse(request);
-    this.#large.set(request, bytes);
-    return true;
-  }
-
-  #endWithResponse(request: BodyRequest): void {
-    const { res: response, socket } = request;
+  /** From now on the body counts against `memory`. A complete one still does if its client disconnects. */
+  becomeLarge(memory: BodyMemory): void {
+    if (this.isLarge) return;
+    this.isLarge = true;
+    const { res: response, socket } = this.request;
     const end = (): void => {
       socket.off('close', end);
-      this.#waiting.delete(request);
-      this.#large.delete(request);
-      this.#admit();
+      this.#isAbandoned = true;
+      if (this.isArriving || this.isReleased) memory.release(this);
     };
+    if (socket.destroyed) this.#isAbandoned = true;
     response?.once('close', end);
     // A pipelined response does not notice that its connection has closed.
     socket.once('close', end);
   }
+}
 
-  #collect(request: BodyRequest, bytesMax: number, done: BodyRead): void {
+export class BodyReader {
+  readonly #observer: Observer | undefined;
+  readonly #bytesMax: (kind: BodyKind) => number;
+  readonly #totalBytesMax: number;
+  readonly #decoder = new ContentDecoder();
+  readonly #memory: BodyMemory;
+  #smallBytes = 0;
+
+  constructor(observer: Observer | undefined, { bytesMax, memoryBytes = Infinity }: BodyLimits = {}) {
+    this.#observer = observer;
+    this.#bytesMax = bytesMax ?? (() => BODY_BYTES_MAX);
+    this.#totalBytesMax = Math.min(BODIES_BYTES_MAX, memoryBytes);
+    this.#memory = new BodyMemory(this.#totalBytesMax);
+  }
+
+  /**
+   * After a problem, the rest of the body is read and discarded, so that the client sees the response instead
+   * of a broken connection. Without `kind`, the limit is `BODY_BYTES_MAX`.
+   */
+  read(request: BodyRequest, done: BodyRead, kind?: BodyKind): void {
+    const coding = codingOf(request.headers['content-encoding']);
+    const announced = Number(request.headers['content-length'] ?? Number.NaN);
+    const isSmall = kind === undefined || (coding === undefined && announced <= BODY_BYTES_MAX);
+    const bytesMax = isSmall ? BODY_BYTES_MAX : this.#bytesMax(kind);
+    if (typeof coding === 'object' || announced > bytesMax) {
+      request.resume();
+      return done(typeof coding === 'object' ? coding : tooLarge('the content', bytesMax), EMPTY);
+    }
+    const isLarge = announced > IMMEDIATE_BYTES_MAX;
+    if (isLarge && request.socket.destroyed) return;
+    const incoming = new IncomingBody(request, Number.isNaN(announced) ? bytesMax : announced);
+    this.#collect(incoming, (problem, body) => {
+      if (problem !== undefined || coding === undefined) done(problem, body);
+      else this.#decode(incoming, coding, Buffer.from(body), bytesMax, done);
+    });
+    if (isLarge) this.#reserve(incoming, announced);
+  }
+
+  /** Without room, the rest of the body waits unread in its socket. */
+  #reserve(incoming: IncomingBody, bytes: number): boolean {
+    incoming.becomeLarge(this.#memory);
+    if (this.#memory.reserve(incoming, bytes)) return true;
+    incoming.request.pause();
+    return false;
+  }
+
+  #collect(incoming: IncomingBody, done: BodyRead): void {
+    const { request, bytesMax } = incoming;
     const chunks: Buffer[] = [];
     let smallBytes = 0;
     let long: GrowingBytes | undefined;
@@ -141,14 +161,18 @@ export class BodyReader {
     };
     const refuse = (problem: Problem): void => {
       release();
+      if (incoming.isLarge) this.#memory.release(incoming);
+      request.resume();
       done(problem, EMPTY);
     };
+    incoming.timeOut = () => refuse(TOO_SLOW);
     request.on('data', (chunk: Buffer) => {
       if (isOver) return;
-      const bytes = (long?.length ?? smallBytes) + chunk.length;
+      const bytes = incoming.receivedBytes + chunk.length;
       if (bytes > bytesMax) return refuse(tooLarge('the content', bytesMax));
-      if (!this.#grow(request, bytes)) return refuse(this.#busy());
-      if (this.#large.has(request)) {
+      incoming.receivedBytes = bytes;
+      const isReserved = (incoming.isLarge || bytes > SMALL_BYTES_MAX) && this.#reserve(incoming, bytes);
+      if (isReserved || long !== undefined) {
         long ??= new GrowingBytes(bytesMax);
         for (const part of [...chunks, chunk]) long.append(part);
         return dropChunks();
@@ -162,6 +186,8 @@ export class BodyReader {
       if (isOver) return;
       const body = long?.bytes ?? (chunks.length === 1 ? (chunks[0] ?? EMPTY) : Buffer.concat(chunks));
       dropChunks();
+      incoming.isArriving = false;
+      if (incoming.isLarge) this.#memory.complete(incoming);
       done(undefined, body);
       release();
     });
@@ -171,12 +197,14 @@ export class BodyReader {
   }
 
   /** A body that waits for decompression still counts as held. */
-  #decode(request: BodyRequest, coding: string, content: Buffer, bytesMax: number, done: BodyRead): void {
-    const heldBytes = this.#large.has(request) ? 0 : content.length;
+  #decode(incoming: IncomingBody, coding: string, content: Buffer, bytesMax: number, done: BodyRead): void {
+    const heldBytes = incoming.isLarge ? 0 : content.length;
     this.#smallBytes += heldBytes;
     this.#decoder.decode(coding, content, bytesMax, (problem, body) => {
       this.#smallBytes -= heldBytes;
-      if (this.#grow(request, body.length)) done(problem, body);
+      if (body.length <= SMALL_BYTES_MAX) return done(problem, body);
+      incoming.becomeLarge(this.#memory);
+      if (this.#memory.tryReserve(incoming, body.length)) done(problem, body);
       else done(this.#busy(), EMPTY);
     });
   }

@@ -2,12 +2,15 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 import { test } from 'node:test';
 import { ConnectionLimiter } from '../../net/connection-limits.ts';
 import { BODY_BYTES_MAX } from './body.ts';
 import { KEY_BYTES_MAX } from '../keys/key.ts';
 import { httpServerFor, listeningDuring, runHttpServer } from '../testing/running-server.ts';
 import { StoreReplica } from '../../replica/testing/store-replica.ts';
+import { ScriptedReplica } from '../../resp/testing/scripted-replica.ts';
+import { eventually } from '../../testing/eventually.ts';
 import { ReplyMemory } from '../../flow/reply-memory.ts';
 
 /** Sends raw bytes and collects what comes back until the server closes. */
@@ -49,7 +52,7 @@ test('content of unannounced length is bounded too', async (t) => {
   assert.equal(replica.writes, 0);
 });
 
-test('large values that do not fit the memory together take turns, and a client that leaves frees its turn', async (t) => {
+test('large values that do not fit the memory together take turns, and a slow sender delays nobody for long', async (t) => {
   const replica = new StoreReplica('later');
   const affordableBytes = 2 * BODY_BYTES_MAX;
   const port = await listeningDuring(t, httpServerFor(replica, { memoryBytes: affordableBytes }));
@@ -57,18 +60,57 @@ test('large values that do not fit the memory together take turns, and a client 
   replica.statusChanges = { scriptMemory: { budgetBytes: affordableBytes, affordableBytes } };
   const value = randomBytes(BODY_BYTES_MAX + 1_000);
   const slow = connect(port, '127.0.0.1');
-  slow.write(`PUT /v1/kv/slow HTTP/1.1\r\nHost: x\r\nContent-Length: ${value.length}\r\n\r\npart of it`);
+  slow.write(`PUT /v1/kv/slow HTTP/1.1\r\nHost: x\r\nContent-Length: ${value.length}\r\n\r\n`);
+  slow.write(value.subarray(0, 100_000));
   assert.equal((await fetch(url('/v1/kv/small'), { method: 'PUT', body: 'v' })).status, 201);
   const puts = ['a', 'b', 'c'].map((key) => fetch(url(`/v1/kv/${key}`), { method: 'PUT', body: value }));
   const chunked = { method: 'PUT', body: new Blob([value]).stream(), duplex: 'half' } as const;
-  assert.equal((await fetch(url('/v1/kv/d'), chunked)).status, 503);
-  assert.equal(replica.writes, 1);
-  slow.resetAndDestroy();
+  puts.push(fetch(url('/v1/kv/d'), chunked));
   for (const put of puts) assert.equal((await put).status, 201);
-  assert.equal((await fetch(url('/v1/kv/d'), { ...chunked, body: new Blob([value]).stream() })).status, 201);
-  for (const key of ['c', 'd']) assert.ok(value.equals(await (await fetch(url(`/v1/kv/${key}`))).bytes()));
+  slow.write(value.subarray(100_000));
+  assert.match(String(await once(slow, 'data')), /^HTTP\/1\.1 201 /);
+  for (const key of ['c', 'd', 'slow'])
+    assert.ok(value.equals(await (await fetch(url(`/v1/kv/${key}`))).bytes()));
   const refused = await fetch(url('/v1/kv/e'), { method: 'PUT', body: Buffer.alloc(affordableBytes + 1) });
   assert.equal(refused.status, 413);
+});
+
+test('a large value keeps its memory until it is executed, even if its client has disconnected', async (t) => {
+  const replica = new ScriptedReplica();
+  const port = await listeningDuring(t, httpServerFor(replica, { memoryBytes: 300_000 }));
+  const put = (signal: AbortSignal | null): Promise<Response> =>
+    fetch(`http://127.0.0.1:${port}/v1/kv/k`, { method: 'PUT', body: Buffer.alloc(200_000), signal });
+  const leaving = new AbortController();
+  const abandoned = put(leaving.signal);
+  await replica.called(1);
+  leaving.abort();
+  await assert.rejects(abandoned);
+  const next = put(null);
+  // Nothing signals that a request keeps waiting.
+  await pause(600);
+  assert.equal(replica.calls.length, 1);
+  replica.settle(0, [1, 1, 1]);
+  await eventually('the next value is read', () => replica.calls.length === 2);
+  replica.settle(1, [1, 2, 1]);
+  assert.equal((await next).status, 201);
+});
+
+test('JSON may have a quarter of the memory of a command, but not many elements', async (t) => {
+  const { url, replica } = await runHttpServer(t);
+  const affordableBytes = 5 * BODY_BYTES_MAX;
+  replica.statusChanges = { scriptMemory: { budgetBytes: affordableBytes, affordableBytes } };
+  const post = (path: string, json: unknown): Promise<Response> =>
+    fetch(url(path), { method: 'POST', body: JSON.stringify(json) });
+  const value = `${'\\",['.repeat(200_000)}${'v'.repeat(BODY_BYTES_MAX)}\\`;
+  assert.equal((await post('/v1/txn', { success: [{ put: { key: 'a', value } }] })).status, 200);
+  assert.ok((await (await fetch(url('/v1/kv/a'))).text()) === value);
+  const stored = await post('/store/set', { key: 'b', value });
+  assert.equal(stored.status, 200);
+  await stored.bytes();
+  const refused = await post('/v1/txn', 'v'.repeat(affordableBytes / 4));
+  assert.equal(((await refused.json()) as { bytesMax: number }).bytesMax, affordableBytes / 4);
+  const many = await post('/v1/txn', { [value.slice(-2)]: Array.from({ length: 200_000 }, () => 0) });
+  assert.match(await many.text(), /must have at most 100000 elements and members/);
 });
 
 test('a key of 64 KiB is accepted even when every byte is escaped, one byte more gets 414', async (t) => {

@@ -10,6 +10,7 @@ import { ConnectionLimiter } from '../../net/connection-limits.ts';
 import { startRealTimer } from '../../net/patient-timer.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { Callers, Tls } from '../../tls/tls.ts';
+import { BodyDeadlines } from './body-deadlines.ts';
 import { problemBody } from './problem.ts';
 import { splitTarget } from './query.ts';
 import { type InputGate, type RequestHandler, RequestScheduler } from './request-scheduler.ts';
@@ -21,14 +22,8 @@ export const HEADER_BYTES_MAX = 3 * 64 * 1024 + 16 * 1024;
 /** The time that a client has to send its headers. */
 const HEADERS_TIMEOUT_MS = 10_000;
 
-/** How often the header and request timeouts are checked. The default of 30 s exceeds the header timeout. */
+/** How often the header timeout is checked. The default of 30 s exceeds that timeout. */
 const TIMEOUT_CHECK_MS = 1_000;
-
-/**
- * Sending the longest value in this time takes 4.3 MiB/s. Slower clients are disconnected, so that they
- * cannot hold memory indefinitely.
- */
-export const REQUEST_TIMEOUT_MS = 60_000;
 
 /** Longer than the 60 s after which common load balancers drop an idle connection themselves. */
 const KEEP_ALIVE_TIMEOUT_MS = 65_000;
@@ -54,7 +49,8 @@ const CLOSE_GRACE_MS = 5_000;
 const SERVER_OPTIONS = {
   maxHeaderSize: HEADER_BYTES_MAX,
   connectionsCheckingInterval: TIMEOUT_CHECK_MS,
-  requestTimeout: REQUEST_TIMEOUT_MS,
+  // `BodyDeadlines` replaces it.
+  requestTimeout: 0,
   keepAliveTimeout: KEEP_ALIVE_TIMEOUT_MS,
   noDelay: true,
 };
@@ -84,6 +80,7 @@ export interface ListenerOptions {
   /** By default the port has a limit of its own. */
   readonly responses?: ResponseMemory;
   readonly headersTimeoutMs?: number;
+  readonly bodyPartTimeoutMs?: number;
 }
 
 export class HttpListener {
@@ -110,6 +107,7 @@ export class HttpListener {
       first,
       options.gate,
     );
+    const deadlines = new BodyDeadlines(({ socket }) => socket.destroy(), options.bodyPartTimeoutMs);
     this.#server = makeServer(options);
     this.#unread = options.responses ?? new ResponseMemory(observer);
     this.#server.on('connection', (socket) => {
@@ -125,6 +123,7 @@ export class HttpListener {
         if (this.#isPortClosed) this.#server.closeIdleConnections();
       });
       if (this.#closing) response.shouldKeepAlive = false;
+      deadlines.watch(request);
       scheduler.take(request, response);
     });
     this.#server.on('clientError', (error, socket) => this.#onClientError(error, socket as Socket));

@@ -134,6 +134,25 @@ test('a client that does not finish its headers is cut soon after the time for t
   assert.match(text, /^HTTP\/1.1 408 /);
 });
 
+test('a client that stops sending its body is cut, but not while the server lets the body wait', async (t) => {
+  const waiting: ServerResponse[] = [];
+  const handle: Handle = (request, response) => {
+    if (request.url === '/waits') waiting.push(response);
+    else request.resume();
+  };
+  const connection = await run(t, handle, { bodyPartTimeoutMs: 60 });
+  const begin = async (path: string): Promise<Socket> => {
+    const socket = await connection();
+    socket.write(`PUT ${path} HTTP/1.1\r\nHost: h\r\nContent-Length: 4\r\n\r\nha`);
+    return socket;
+  };
+  const patient = await begin('/waits');
+  while (waiting.length === 0) await new Promise(setImmediate);
+  await once((await begin('/is-read')).resume(), 'close');
+  waiting[0]?.end('x');
+  await answers(patient, 1);
+});
+
 test('a pipelined request begins only when an earlier one with a large body has been answered', async (t) => {
   const events: string[] = [];
   const connection = await run(t, (request, response) => {
