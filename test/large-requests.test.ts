@@ -86,6 +86,22 @@ test('a long transaction runs whole, and not at all if a watched key has changed
   await cluster.assertSameState();
 });
 
+test('blocked clients receive large elements', async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  const writer = connect(t, cluster, 0);
+  const value = randomBytes(IS_LARGEST ? 100 * MIB : 17 * MIB);
+  const commands = [
+    ['BLMOVE', 'from', 'to', 'LEFT', 'RIGHT', '0'],
+    ['BLPOP', 'to', '0'],
+    ['XREAD', 'BLOCK', '0', 'STREAMS', 'stream', '0'],
+  ] as const;
+  const replies = commands.map(([name, ...args]) => connect(t, cluster, 0).callBuffer(name, ...args));
+  await eventually('all are blocked', async () => /blocked_clients:3/.test(await writer.info('clients')));
+  await writer.rpush('from', value);
+  await writer.xadd('stream', '*', 'field', value);
+  for (const reply of await Promise.all(replies)) assert.ok(value.equals([reply].flat(5).at(-1) as Buffer));
+});
+
 test('when the leader is killed during an upload, the write is done once or reported as not done', async (t) => {
   const cluster = await RealCluster.start(t, 3);
   const leader = await cluster.leader();

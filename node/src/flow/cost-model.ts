@@ -4,6 +4,7 @@
  * did in proportion to their size. Predictions affect only when a request is admitted, never its result.
  */
 import { INTERNAL, runsScript } from '../kv/wrappers/internal-codes.ts';
+import type { QueuedCommand } from '../kv/wrappers/multi-exec.ts';
 import { wrappedCommands } from '../kv/wrappers/wrapped-commands.ts';
 import { COST_BYTES, KNOWN_SCRIPTS_MAX, WINDOW_COST } from './limits.ts';
 
@@ -82,9 +83,11 @@ export function costOfBytes(args: readonly string[]): number {
 }
 
 /** Returns the one command inside a wrapper that adds no work of its own. */
-function unwrapped(code: number, args: readonly string[]): ReturnType<typeof wrappedCommands>[0] | undefined {
+function unwrapped(code: number, args: readonly string[]): QueuedCommand | undefined {
   const isThin = code === INTERNAL.asUser || code === INTERNAL.readAsUser || code === INTERNAL.once;
-  return isThin ? wrappedCommands(code, args)[0] : undefined;
+  if (!isThin) return undefined;
+  const [inner] = wrappedCommands(code, args);
+  return inner;
 }
 
 /** The first argument is the text of a script, its SHA-1 hash, or the name of a function. */

@@ -105,7 +105,7 @@ const PLACES: ReadonlySet<string> = new Set(['SCAN', 'RANDOMKEY']);
 function tellsPlaces(step: LogStep): boolean {
   if (step.kind === 'expire') return true;
   if (step.code !== INTERNAL.exec) return PLACES.has(step.name);
-  return decodeTransaction(step.args).commands.some(({ code }) =>
+  return [...decodeTransaction(step.args).commands].some(({ code }) =>
     PLACES.has(commandByCode(code)?.name ?? ''),
   );
 }

@@ -131,7 +131,22 @@ test('replicas take their snapshots one after the other, each as often as the lo
   assert.ok(cluster.nearest(0) >= EVERY_BYTES / 4);
 });
 
-test('they part again when snapshots were asked for everywhere at once', async () => {
+test('the pieces of an upload make a snapshot due only when the upload has ended', async () => {
+  const cluster = await Cluster.start();
+  const uploads = cluster.members.map(({ emptyStore }) => emptyStore.state.uploads);
+  const bytes = 2 * EVERY_BYTES;
+  for (const each of uploads) {
+    each.begin('1-1-1', bytes, bytes, bytes, 0);
+    each.append('1-1-1', 0, 'v'.repeat(bytes));
+  }
+  await cluster.grow(bytes);
+  assert.deepEqual([...cluster.taken.values()].flat(), []);
+  for (const each of uploads) each.drop('1-1-1');
+  await cluster.grow(5 * STEP_BYTES);
+  for (const taken of cluster.taken.values()) assert.ok(taken.length > 0);
+});
+
+test('replicas part again when snapshots were asked for everywhere at once', async () => {
   const cluster = await Cluster.start();
   await cluster.grow(2.5 * EVERY_BYTES);
   const asked = cluster.members.map(

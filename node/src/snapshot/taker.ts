@@ -146,7 +146,9 @@ export class SnapshotTaker {
     // A replica of an older release could not catch up from a truncated log.
     const isSupported = this.#parts.core.configurations.version >= SINCE.snapshots;
     const dueBytes = this.#dueBytes();
-    const isDue = isSupported && this.#grownBytes > dueBytes;
+    // Pieces count once their upload has ended. A snapshot would only copy them, and keep them in memory.
+    const uploadedBytes = this.#parts.applier.store.state.uploads.receivedBytes;
+    const isDue = isSupported && this.#grownBytes - uploadedBytes > dueBytes;
     this.#reserveSpace();
     const needsSpace = isSupported && this.#parts.log.full && this.#grownBytes > 0;
     if (!isDue && !needsSpace && this.#requests.length === 0) return;

@@ -25,9 +25,9 @@ export function refuseLogged(
   args: readonly string[],
 ): ErrorReply | undefined {
   if (code !== INTERNAL.asUser) {
-    return users.isDefaultOpen || requestsIn(commandOf, { code, args }).length === 0
-      ? undefined
-      : NO_LONGER_OPEN;
+    if (users.isDefaultOpen) return undefined;
+    const [first] = requestsIn(commandOf, { code, args });
+    return first === undefined ? undefined : NO_LONGER_OPEN;
   }
   const inner = decodeAsUser(args);
   const denial = users.denialOf(inner, requestsIn(commandOf, inner));
@@ -35,12 +35,19 @@ export function refuseLogged(
 }
 
 /** Returns the requests that a command makes. Commands that replicas send on their own behalf make none. */
-export function requestsIn(commandOf: CommandOf, { code, args }: QueuedCommand): Request[] {
+export function requestsIn(commandOf: CommandOf, { code, args }: QueuedCommand): Iterable<Request> {
   // A blocking command is checked each time it is tried.
   if (code === INTERNAL.beginWait) return [];
   const own = ownRequests(commandOf, code, args);
   const wrapped = wrappedCommands(code, args);
-  return wrapped.length === 0 ? own : [...own, ...wrapped.flatMap((inner) => requestsIn(commandOf, inner))];
+  if (wrapped.length === 0) return own;
+  // The commands of a long transaction must not all be in memory at once.
+  return {
+    *[Symbol.iterator]() {
+      yield* own;
+      for (const inner of wrapped) yield* requestsIn(commandOf, inner);
+    },
+  };
 }
 
 function ownRequests(commandOf: CommandOf, code: number, args: readonly string[]): Request[] {

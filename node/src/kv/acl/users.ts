@@ -107,7 +107,7 @@ export class Users {
   }
 
   /** Returns the denial of the first request that is not allowed. */
-  denialOf(login: Login, requests: readonly Request[]): Denial | undefined {
+  denialOf(login: Login, requests: Iterable<Request>): Denial | undefined {
     const user = this.of(login);
     if (user === undefined) return NOT_AUTHENTICATED;
     for (const request of requests) {

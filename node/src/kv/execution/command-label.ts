@@ -22,7 +22,11 @@ export function commandLabel(code: number, args: readonly string[]): string {
   const name = PUBLIC_NAMES.get(code) ?? commandByCode(code)?.name ?? `unknown command ${code}`;
   let inner: string[];
   try {
-    inner = [...new Set(wrappedCommands(code, args).map((each) => commandLabel(each.code, each.args)))];
+    inner = [
+      ...new Set(
+        Iterator.from(wrappedCommands(code, args)).map((each) => commandLabel(each.code, each.args)),
+      ),
+    ];
   } catch {
     // Malformed arguments may be the very failure that is being reported.
     inner = ['unreadable'];

@@ -70,7 +70,9 @@ export function growsData(command: Command, args: readonly string[]): boolean {
     return fitsArity(command.arity, args.length) && command.growsWith(args);
   if (!isWrapper(code)) return command.grows;
   // A session checks the command inside it, once it knows that the request is not a repetition.
-  return wrappedCommands(code, args).some((inner) => inner.code !== INTERNAL.once && grows(inner));
+  for (const inner of wrappedCommands(code, args))
+    if (inner.code !== INTERNAL.once && grows(inner)) return true;
+  return false;
 }
 
 function grows({ code, args }: QueuedCommand): boolean {

@@ -24,6 +24,8 @@ interface Upload {
   agedAtMs: number;
   /** Undefined until the first piece. */
   received: GrowingBytes | undefined;
+  /** See `lend`. They are not part of the replicated state. */
+  originals?: readonly string[];
 }
 
 /** One item of a snapshot: id, bytes, memory, idle time, its log time, and the next of the received bytes. */
@@ -45,6 +47,12 @@ export class Uploads {
 
   get size(): number {
     return this.#byId.size;
+  }
+
+  get receivedBytes(): number {
+    let bytes = 0;
+    if (this.#byId.size > 0) for (const { received } of this.#byId.values()) bytes += received?.length ?? 0;
+    return bytes;
   }
 
   /** Registers an upload, or notes that its sender is still waiting. Returns whether it is admitted. */
@@ -80,11 +88,20 @@ export class Uploads {
     return true;
   }
 
+  /** The sender offers the arguments that the bytes encode, to save itself a copy of them. */
+  lend(id: string, originals: readonly string[]): void {
+    const upload = this.#byId.get(id);
+    if (upload !== undefined) upload.originals = originals;
+  }
+
   /** Ends an upload. Returns what `decode` makes of its bytes, or undefined if some are missing. */
-  take<Decoded>(id: string, decode: (bytes: Buffer) => Decoded): Decoded | undefined {
+  take<Decoded>(
+    id: string,
+    decode: (bytes: Buffer, originals?: readonly string[]) => Decoded,
+  ): Decoded | undefined {
     const upload = this.#byId.get(id);
     const bytes = upload?.received?.bytes ?? NO_BYTES;
-    const decoded = bytes.length === upload?.bytes ? decode(bytes) : undefined;
+    const decoded = bytes.length === upload?.bytes ? decode(bytes, upload.originals) : undefined;
     this.drop(id);
     return decoded;
   }

@@ -66,7 +66,7 @@ export class NaiveStore {
   #execute(code: number, args: readonly string[], nowMs: number): Reply | undefined {
     if (code === INTERNAL.exec) {
       const { commands } = decodeTransaction(args);
-      const replies = commands.map((command) => this.#execute(command.code, command.args, nowMs));
+      const replies = [...commands].map((command) => this.#execute(command.code, command.args, nowMs));
       return replies.includes(undefined) ? undefined : (replies as Reply[]);
     }
     const name = commandByCode(code)?.name ?? '';

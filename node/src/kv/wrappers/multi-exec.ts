@@ -5,7 +5,7 @@
  *
  * Since version 4, many commands can be *packed* into one entry, which takes a fraction of their memory:
  *
- *     0, 2, the number of arguments that it replaces, text
+ *     0, 3, the number of arguments that it replaces, the number of commands, text
  *     text: for each command: code, m, m × (length, bytes), where each number has 7 bits per byte
  *
  * Other numbers are decimal strings. Only PaxosKV servers write this encoding, so a malformed one is a bug.
@@ -25,11 +25,16 @@ export interface QueuedCommand {
   readonly args: readonly string[];
 }
 
+/** The commands of a transaction. Packed ones are decoded anew by each iteration, a few at a time. */
+export interface Commands extends Iterable<QueuedCommand> {
+  readonly length: number;
+}
+
 export interface Transaction {
   readonly watches: readonly Watch[];
   /** The store's revision when the first key was watched. It is arbitrary if no key was watched. */
   readonly storeRevision: number;
-  readonly commands: readonly QueuedCommand[];
+  readonly commands: Commands;
 }
 
 /** No command has this code. */
@@ -45,6 +50,7 @@ export class CommandPacker {
   readonly #buffer = Buffer.allocUnsafeSlow(PACKED_BYTES_MAX);
   #bytes = 0;
   #argumentCount = 0;
+  #commandCount = 0;
 
   /** Returns false if there is no room for the command. */
   add(code: number, args: readonly string[]): boolean {
@@ -58,18 +64,23 @@ export class CommandPacker {
       this.#bytes += this.#buffer.latin1Write(arg, this.#bytes);
     }
     this.#argumentCount += 2 + args.length;
+    this.#commandCount += 1;
     return true;
   }
 
   /** Returns the entry for the commands added since `clear`, or undefined if there are none. */
   peek(): QueuedCommand | undefined {
     if (this.#bytes === 0) return undefined;
-    const args = [String(this.#argumentCount), this.#buffer.latin1Slice(0, this.#bytes)];
+    const args = [
+      String(this.#argumentCount),
+      String(this.#commandCount),
+      this.#buffer.latin1Slice(0, this.#bytes),
+    ];
     return { code: PACKED, args };
   }
 
   clear(): void {
-    this.#bytes = this.#argumentCount = 0;
+    this.#bytes = this.#argumentCount = this.#commandCount = 0;
   }
 
   #addNumber(number: number): void {
@@ -83,7 +94,7 @@ export class CommandPacker {
 export function unpack(entry: QueuedCommand): QueuedCommand[] {
   if (entry.code !== PACKED) return [entry];
   // Slices of the text would keep all of it in memory.
-  const bytes = Buffer.from(entry.args[1] as string, 'latin1');
+  const bytes = Buffer.from(entry.args[2] as string, 'latin1');
   let at = 0;
   const nextNumber = (): number => {
     let number = 0;
@@ -140,19 +151,28 @@ export function decodeTransaction(args: readonly string[]): Transaction {
   for (let index = 2; index < watchesEnd; index += 2) {
     watches.push({ key: args[index] as string, revision: Number(args[index + 1]) });
   }
-  return { watches, storeRevision: Number(args[0]), commands: decodeCommands(args, watchesEnd) };
+  return { watches, storeRevision: Number(args[0]), commands: commandsOf(decodeCommands(args, watchesEnd)) };
 }
 
-/** Decodes all arguments from `first` onwards as commands, each with its code and its argument count. */
+/** Unpacking everything at once would take several times the memory of the entries. */
+function commandsOf(entries: readonly QueuedCommand[]): Commands {
+  if (!entries.some(({ code }) => code === PACKED)) return entries;
+  return {
+    length: entries.reduce((sum, { code, args }) => sum + (code === PACKED ? Number(args[1]) : 1), 0),
+    *[Symbol.iterator]() {
+      for (const entry of entries) yield* unpack(entry);
+    },
+  };
+}
+
+/** Decodes all arguments from `first` onwards as commands, and leaves packed entries as they are. */
 export function decodeCommands(args: readonly string[], first: number): QueuedCommand[] {
   const commands: QueuedCommand[] = [];
   let index = first;
   while (index < args.length) {
     const start = index + 2;
     const end = start + Number(args[index + 1]);
-    const entry = { code: Number(args[index]), args: args.slice(start, end) };
-    if (entry.code === PACKED) for (const command of unpack(entry)) commands.push(command);
-    else commands.push(entry);
+    commands.push({ code: Number(args[index]), args: args.slice(start, end) });
     index = end;
   }
   assert.equal(index, args.length, 'transaction-is-whole: the arguments end where the last command does');

@@ -36,6 +36,20 @@ test('arguments come back unchanged from pieces of any size', () => {
   );
 });
 
+test('the sender uses its own arguments instead of copies, unless encoding has changed them', () => {
+  const whole = Buffer.from([...piecesOf(['one', 'tw\u016f'], 100)].join(''), 'latin1');
+  assert.deepEqual(decodeUploaded(whole, ['ONE', 'tw\u016f']), ['ONE', 'two']);
+});
+
+test('packed commands are not all decoded at once', () => {
+  const entries = packed(Array.from({ length: 5_000 }, (_, index) => ({ code: 2, args: [`k${index}`] })));
+  const args = encodeTransaction([], 0, Array.from({ length: 200 }, () => entries).flat());
+  const before = process.memoryUsage().heapUsed;
+  const { commands } = decodeTransaction(args);
+  assert.ok(process.memoryUsage().heapUsed - before < 10 * MIB);
+  assert.equal(commands.length, 1_000_000);
+});
+
 test('a transaction has the same commands whether or not some are packed', () => {
   const command = fc
     .tuple(fc.integer({ min: 256, max: 1023 }), words)
@@ -44,7 +58,9 @@ test('a transaction has the same commands whether or not some are packed', () =>
   fc.assert(
     fc.property(commands, commands, commands, (first, second, third) => {
       const args = encodeTransaction([{ key: '0', revision: 0 }], 7, [...first, ...packed(second), ...third]);
-      assert.deepEqual(decodeTransaction(args).commands, [...first, ...second, ...third]);
+      const decoded = decodeTransaction(args).commands;
+      assert.deepEqual([...decoded], [...first, ...second, ...third]);
+      assert.equal(decoded.length, first.length + second.length + third.length);
     }),
   );
 });

@@ -66,8 +66,14 @@ export function* piecesOf(args: readonly string[], pieceBytes: number): Generato
   if (filled > 0) yield piece.latin1Slice(0, filled);
 }
 
-/** Node.js creates long strings outside of the JavaScript heap, so large values do not count against it. */
-export function decodeUploaded(bytes: Buffer): string[] {
+/** Encoding changes such a character, so the other replicas would see another argument. */
+const NOT_A_BYTE = /[\u0100-\uffff]/;
+
+/**
+ * Node.js creates long strings outside of the JavaScript heap, so large values do not count against it. The
+ * replica that encoded the arguments still has the `originals`, and uses them instead of making copies.
+ */
+export function decodeUploaded(bytes: Buffer, originals: readonly string[] = []): string[] {
   const args: string[] = [];
   const { length } = bytes;
   let offset = 0;
@@ -75,7 +81,9 @@ export function decodeUploaded(bytes: Buffer): string[] {
     const start = offset + LENGTH_BYTES;
     offset = start + bytes.readUInt32LE(offset);
     assert(offset <= length, 'upload-is-whole: the bytes of an upload end where its last argument does');
-    args.push(bytes.latin1Slice(start, offset));
+    const original = originals[args.length];
+    const isSame = original?.length === offset - start && !NOT_A_BYTE.test(original);
+    args.push(isSame ? original : bytes.latin1Slice(start, offset));
   }
   return args;
 }

@@ -2,10 +2,10 @@
 import { decodeAsUser } from './as-user-command.ts';
 import { decodeTxn } from './conditional-txn.ts';
 import { INTERNAL } from './internal-codes.ts';
-import { decodeTransaction, type QueuedCommand } from './multi-exec.ts';
+import { type Commands, decodeTransaction, type QueuedCommand } from './multi-exec.ts';
 import { commandOfOnce } from './session-command.ts';
 
-type Unwrap = (args: readonly string[]) => readonly QueuedCommand[];
+type Unwrap = (args: readonly string[]) => Commands;
 
 const WRAPPERS: ReadonlyMap<number, Unwrap> = new Map<number, Unwrap>([
   [INTERNAL.exec, (args) => decodeTransaction(args).commands],
@@ -23,7 +23,7 @@ export function isWrapper(code: number): boolean {
 }
 
 /** The commands directly inside this one, which may be wrappers themselves. Empty for an ordinary command. */
-export function wrappedCommands(code: number, args: readonly string[]): readonly QueuedCommand[] {
+export function wrappedCommands(code: number, args: readonly string[]): Commands {
   return WRAPPERS.get(code)?.(args) ?? NONE;
 }
 

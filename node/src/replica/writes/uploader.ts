@@ -33,6 +33,8 @@ export interface UploaderOptions {
   readonly write: ReplicaApi['write'];
   /** Asks flow control before each piece. After a refusal, it calls `work` when it is the uploads' turn. */
   readonly admitsPiece?: (bytes: number) => boolean;
+  /** Called before the last step: see `Uploads.lend`. An empty array ends the loan. */
+  readonly lend?: (id: string, args: readonly string[]) => void;
   /** Defaults to `PIECE_BYTES`. The simulator uses a few bytes. */
   readonly pieceBytes?: number;
 }
@@ -40,6 +42,7 @@ export interface UploaderOptions {
 interface Upload {
   readonly id: string;
   readonly code: number;
+  readonly args: readonly string[];
   readonly bytes: number;
   readonly memoryBytes: number;
   readonly pieces: Iterator<string, void>;
@@ -78,6 +81,7 @@ export class Uploader {
     this.#queued.push({
       id: uploadId(self, incarnation, this.#lastNumber),
       code,
+      args,
       bytes: encodedBytes(args),
       memoryBytes: requestMemoryBytes(code, args),
       pieces: piecesOf(args, pieceBytes),
@@ -147,7 +151,10 @@ export class Uploader {
   #run(upload: Upload): void {
     const { id, code, sink, token } = upload;
     this.#active.delete(upload);
+    this.#options.lend?.(id, upload.args);
     this.#write(INTERNAL.runUpload, [id, String(code)], (outcome) => {
+      // After a timeout the upload may still exist, but its arguments no longer count as the client's memory.
+      this.#options.lend?.(id, []);
       if (outcome instanceof Failure) this.#abandoned.push(id);
       sink.settle(token, outcome === UPLOAD_LOST ? LOST : outcome);
     });

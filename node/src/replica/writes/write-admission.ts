@@ -69,7 +69,8 @@ export class WriteAdmission {
       queue.noteSubmitted(bytes / COST_BYTES);
       return true;
     };
-    this.uploader = new Uploader({ self, incarnation, admitsPiece, write: this.#enqueue });
+    const lend = (id: string, args: readonly string[]): void => applier.store.state.uploads.lend(id, args);
+    this.uploader = new Uploader({ self, incarnation, admitsPiece, lend, write: this.#enqueue });
   }
 
   /** See `ReplicaApi.write`. */

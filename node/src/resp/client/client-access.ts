@@ -102,11 +102,11 @@ export class ClientAccess {
 
   #denialOf({ name, open }: CommandEntry, args: readonly string[]): Denial | undefined {
     if (open || !this.needsChecks) return undefined;
-    let requests: Request[] = [{ name, args }];
+    const requests: Request[] = [{ name, args }];
     if (name === 'pxkv.once') requests.push({ name: (args[2] as string).toLowerCase(), args: args.slice(3) });
     // Permissions may have changed since the commands were queued.
-    if (requests.at(-1)?.name === 'exec') requests = requests.concat(this.#transaction.requests);
-    return usersOf(this.#server.replica).denialOf(this.#connection.client.login, requests);
+    const all = requests.at(-1)?.name === 'exec' ? this.#transaction.requestsAfter(requests) : requests;
+    return usersOf(this.#server.replica).denialOf(this.#connection.client.login, all);
   }
 
   /**

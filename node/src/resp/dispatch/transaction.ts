@@ -64,11 +64,10 @@ export class Transaction {
     return this.#queue.memoryBytes + this.#watchBytes + this.#watches.size * WATCH_BYTES;
   }
 
-  /** The queued commands that need a permission. */
-  get requests(): Request[] {
-    const requests: Request[] = [];
-    for (const { entry, args } of this.#queue) if (!entry.open) requests.push({ name: entry.name, args });
-    return requests;
+  /** Yields `first`, and then the queued commands that need a permission. */
+  *requestsAfter(first: readonly Request[]): Generator<Request> {
+    yield* first;
+    for (const { entry, args } of this.#queue) if (!entry.open) yield { name: entry.name, args };
   }
 
   get watchedKeys(): number {

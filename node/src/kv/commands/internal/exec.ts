@@ -9,7 +9,7 @@ import { recordRunaway } from '../../scripts/runaways.ts';
 import {
   decodeTransaction,
   packedArgumentCount,
-  type QueuedCommand,
+  type Commands,
   type Transaction,
 } from '../../wrappers/multi-exec.ts';
 import { ErrorReply, isLimitError, OK, type Reply } from '../../../redis/reply.ts';
@@ -98,7 +98,7 @@ function watchesHold(store: StoreScope, { watches, storeRevision }: Transaction)
 /** Returns an error as soon as any limit is reached, and leaves the rollback to the caller. */
 function executeWhole(
   store: StoreScope,
-  commands: readonly QueuedCommand[],
+  commands: Commands,
   workMax: number,
   context: Context,
 ): Reply[] | ErrorReply {
@@ -153,7 +153,7 @@ function rolledBack(reason: string): ErrorReply {
  */
 function executeUntilLimit(
   store: StoreScope,
-  commands: readonly QueuedCommand[],
+  commands: Commands,
   workMax: number,
   context: Context,
 ): Reply[] {

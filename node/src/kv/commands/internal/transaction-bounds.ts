@@ -7,7 +7,7 @@ import { ErrorReply } from '../../../redis/reply.ts';
 import { STEPS_PER_WORK, TRANSACTION_SCRIPTS_BYTES_MAX } from '../../scripts/limits.ts';
 import { scriptText } from '../../scripts/stored-scripts.ts';
 import type { StoreScope } from '../../scope/store-scope.ts';
-import type { QueuedCommand } from '../../wrappers/multi-exec.ts';
+import type { Commands } from '../../wrappers/multi-exec.ts';
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { runsScript } from '../../wrappers/internal-codes.ts';
 
@@ -17,7 +17,7 @@ import { runsScript } from '../../wrappers/internal-codes.ts';
 export function refuseTransaction(
   store: StoreScope,
   keysCompared: number,
-  commands: readonly QueuedCommand[],
+  commands: Commands,
 ): ErrorReply | undefined {
   const keysMax = loggedKeysMax(store.state.agreedVersion);
   const isTooMuch = commands.length > keysMax || keysCompared > keysMax || keysOf(store, commands) > keysMax;
@@ -28,7 +28,7 @@ export function refuseTransaction(
   );
 }
 
-function refuseScripts(store: StoreScope, commands: readonly QueuedCommand[]): ErrorReply | undefined {
+function refuseScripts(store: StoreScope, commands: Commands): ErrorReply | undefined {
   const seen = new Set<string>();
   let bytes = 0;
   for (const { code, args } of commands) {
@@ -48,22 +48,18 @@ function refuseScripts(store: StoreScope, commands: readonly QueuedCommand[]): E
 /**
  * Returns the work that a transaction may do before its last command. `argumentCount` is that of `kv.exec`.
  */
-export function transactionWorkMax(
-  store: StoreScope,
-  commands: readonly QueuedCommand[],
-  argumentCount: number,
-): number {
+export function transactionWorkMax(store: StoreScope, commands: Commands, argumentCount: number): number {
   const version = store.state.agreedVersion;
   if (hasBudgets(store.state))
     return workBudget(store.keyspace) / STEPS_PER_WORK + WORK_OF_ARGUMENT * argumentCount;
   if (version < SINCE.boundedCommands) return Number.POSITIVE_INFINITY;
   const { base, ofKey, ofScripts } = OLDER_TRANSACTION_WORK;
   if (version < SINCE.moreKeys) return base;
-  const hasScripts = commands.some(({ code }) => runsScript(code));
+  const hasScripts = Iterator.from(commands).some(({ code }) => runsScript(code));
   return base + (hasScripts ? ofScripts : 0) + ofKey * keysOf(store, commands);
 }
 
-function keysOf(store: StoreScope, commands: readonly QueuedCommand[]): number {
+function keysOf(store: StoreScope, commands: Commands): number {
   let keys = 0;
   for (const { code, args } of commands)
     keys += keysCounted(store.commands.byCode(code), args, store.state.agreedVersion);
