@@ -282,7 +282,9 @@ function notRecovered(cluster: Cluster, history: History): string | undefined {
     }
     const hasBudget = allStateBudget && replica.core.configurations.version >= SINCE.scriptMemory;
     const { budgetBytes } = scriptMemory;
-    if (hasBudget && (hasLostMember ? budgetBytes > smallest : budgetBytes !== smallest)) {
+    const isExempt = cluster.options.version < SINCE.safeQuota && budgetBytes === 288 * 2 ** 20;
+    const dueBytes = isExempt ? Math.max(smallest, budgetBytes) : smallest;
+    if (hasBudget && (hasLostMember ? budgetBytes > dueBytes : budgetBytes !== dueBytes)) {
       return `ScriptsFitEveryMember: replica ${place} allows scripts ${budgetBytes} bytes, and the smallest member can afford ${smallest}`;
     }
     if (hasBudget && (hasLostMember ? data.safeQuotaBytes > leastData : data.safeQuotaBytes !== leastData)) {

@@ -1,8 +1,10 @@
 /** The safe quota on real replicas that believe that they run in small containers. */
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { test } from 'node:test';
 import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { eventually } from '../../node/src/testing/eventually.ts';
+import { CLUSTER_ID, RealOperator } from '../testing/operator.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { releaseNamed, sourcesMissing } from '../testing/releases.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
@@ -66,23 +68,57 @@ test('the quota follows the smallest member, although a higher one is configured
   await cluster.assertSameState();
 });
 
+test('a new cluster that got writes before it reached its version has the safe quota', async (t) => {
+  const cluster = await RealCluster.startUnjoined(t, 3, { environment: { NODE_OPTIONS: containerOf(256) } });
+  const operator = new RealOperator(cluster);
+  const members = await Promise.all(
+    cluster.indexes.map(async (index) => ({
+      id: (await operator.status(index)).id,
+      ...cluster.address(index),
+    })),
+  );
+  await cluster.kill(2);
+  const response = await operator.ask(0, 'POST', '/v1/bootstrap', { cluster: CLUSTER_ID, members });
+  assert.equal(response?.status, 200, JSON.stringify(response));
+  await cluster.ready(0, 1);
+  assert.equal(await ask(cluster, 0, 'SET', 'early', 'x'.repeat(MIB)), '+OK\r\n');
+  assert.equal((await operator.status(0)).version, 1);
+
+  cluster.restart(2);
+  await cluster.ready(2);
+  await infoShows(cluster, 'maxmemory', 36);
+  await infoShows(cluster, 'script_memory_budget', 32);
+});
+
 test(
-  'a cluster that is upgraded with more data than its safe quota still accepts writes',
+  'an upgraded cluster accepts what it accepted before, until the memory budget is enforced',
   { skip: sourcesMissing(release) },
   async (t) => {
     const environment = { NODE_OPTIONS: containerOf(256) };
     const mixed = await MixedCluster.start(t, 1, programsOf(t, release).replica, { environment });
     const { cluster } = mixed;
-    for (let key = 0; key < 80; key += 1) assert.match(await addKey(cluster, 0, key), /^:/);
+    const script = "return #string.rep('x', 5e7)";
+    const runScript = async (): Promise<string[]> => [
+      await ask(cluster, 0, 'EVAL', script, '0'),
+      await ask(cluster, 0, 'EVALSHA_RO', hash('sha1', script), '0'),
+    ];
+    const results = [':50000000\r\n', ':50000000\r\n'];
+    assert.match(await addKey(cluster, 0, 0), /^:/);
+    assert.deepEqual(await runScript(), results);
 
     await mixed.restart(0, REPLICA_PROGRAM);
     await infoShows(cluster, 'data_quota_safe', 36);
-    await infoShows(cluster, 'maxmemory', 0);
-    assert.match(await addKey(cluster, 0, 80), /^:/);
+    for (let key = 1; key < 80; key += 1) assert.match(await addKey(cluster, 0, key), /^:/);
+    assert.deepEqual(await runScript(), results);
     await eventually('it warns', () => cluster.lines(0).some((line) => line.includes('is not enforced')));
 
-    environment.NODE_OPTIONS = containerOf(512);
-    await mixed.restart(0, REPLICA_PROGRAM);
-    await infoShows(cluster, 'maxmemory', 229);
+    assert.equal(await ask(cluster, 0, 'CONFIG', 'SET', 'enforce-memory-budget', 'yes'), '+OK\r\n');
+    await infoShows(cluster, 'maxmemory', 36);
+    assert.equal(await addKey(cluster, 0, 80), OUT_OF_MEMORY);
+    for (const reply of await runScript()) assert.match(reply, /budget of 33554432 bytes/);
+
+    assert.equal(await ask(cluster, 0, 'CONFIG', 'SET', 'enforce-memory-budget', 'no'), '+OK\r\n');
+    await infoShows(cluster, 'maxmemory', 0);
+    assert.deepEqual(await runScript(), results);
   },
 );

@@ -52,6 +52,7 @@ const footprint = {
   heldBytes: 0,
   /** The part of the values of Lua that is never given back. It is unlimited if nothing is. */
   keptBytes: UNLIMITED,
+  waivesOverhead: false,
 };
 let onGrowth: FootprintListener | undefined;
 
@@ -65,6 +66,8 @@ export interface BudgetSettings {
   readonly footprintBytes?: number;
   /** Whether loops give their garbage back to the footprint. */
   readonly reclaimsGarbage?: boolean;
+  /** Whether `spendOverhead` is free. */
+  readonly waivesOverhead?: boolean;
   readonly onFootprint?: FootprintListener | undefined;
 }
 
@@ -100,18 +103,22 @@ function checkSteps(): void {
 
 export function spendBytes(count: number): void {
   if ((budget.bytes -= count) < 0) throw new BudgetExceeded('memory');
-  spendOverhead(count);
+  growFootprint(count);
 }
 
 /** For memory that counts only towards the footprint. */
 export function spendOverhead(count: number): void {
+  if (!footprint.waivesOverhead) growFootprint(count);
+}
+
+function growFootprint(count: number): void {
   if ((footprint.bytes += count) > footprint.nextCheckBytes) checkFootprint();
 }
 
 /** For memory that the host holds until the run ends. It counts only towards the footprint. */
 export function spendHeld(count: number): void {
   footprint.heldBytes += count;
-  spendOverhead(count);
+  growFootprint(count);
 }
 
 /** Declares that everything allocated so far may stay reachable until the run ends. */
@@ -163,6 +170,7 @@ export function resetBudget(settings: BudgetSettings): void {
   footprint.keptBytes = settings.reclaimsGarbage === true ? 0 : UNLIMITED;
   footprint.bytesMax = settings.footprintBytes ?? UNLIMITED;
   footprint.nextCheckBytes = Math.min(footprint.bytesMax, CHECK_INTERVAL_BYTES);
+  footprint.waivesOverhead = settings.waivesOverhead === true;
   onGrowth = settings.onFootprint;
 }
 

@@ -18,7 +18,7 @@ import type { Timing } from './timing.ts';
 import { SINCE } from './cluster-version.ts';
 
 /** The first slot that the first configuration applies to: its entry is slot 1. */
-const FIRST_CONFIGURED: Slot = 2;
+export const FIRST_CONFIGURED: Slot = 2;
 
 /** Clients wait during a transfer, and a voter that needs longer than this to catch up is a poor target. */
 export const TRANSFER_MS_MAX = 1_000;

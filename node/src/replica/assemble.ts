@@ -183,7 +183,14 @@ function buildRequestPaths(options: ReplicaOptions, { wake }: Turn, parts: Base 
     readGuard,
   );
   const own = { scriptMemory: options.memory.commandBytes, dataMemory: options.memory.dataBytes };
-  const memoryAgreement = new MemoryAgreement(core, { self, own, applier, connected, observe });
+  const memoryAgreement = new MemoryAgreement(core, {
+    self,
+    own,
+    applier,
+    connected,
+    versionUpgrade,
+    observe,
+  });
   const pendingReads = new PendingReads(Math.floor(random() * 2 ** 46), readGuard, pendingWrites.costs);
   const relay = new MessageRelay(core, outbox, { ...options, readiness, connected, wake });
   const flow = buildFlowControl(options, pendingReads, relay);

@@ -69,16 +69,32 @@ describe('the memory budget of scripts', () => {
     assertError(older.run(fills(55)), /budget of 268435456 bytes/);
   });
 
-  for (const version of [3, 4]) {
-    it(`does not depend on the machine for an entry of version ${version}, but does for a read`, () => {
-      const caller = new BudgetCaller().agree(64);
-      caller.store.state.agreedVersion = version;
-      caller.store.scripts.host = { affordableBytes: 16 * MIB };
-      assert.equal(caller.run(TAKES_40_MIB), 40 * MIB);
-      assert.equal(caller.run(LONG_BODY), 1);
-      assertError(caller.words('EVALSHA_RO', sha1(TAKES_40_MIB), '0'), /budget of 16777216 bytes/);
-    });
-  }
+  it('does not depend on the machine for an entry, but does for a read', () => {
+    const caller = new BudgetCaller().agree(64);
+    caller.store.scripts.host = { affordableBytes: 16 * MIB };
+    assert.equal(caller.run(TAKES_40_MIB), 40 * MIB);
+    assert.equal(caller.run(LONG_BODY), 1);
+    assertError(caller.words('EVALSHA_RO', sha1(TAKES_40_MIB), '0'), /budget of 16777216 bytes/);
+  });
+
+  it('is that of release 0.2.0 for a read during an upgrade, on any machine', () => {
+    const caller = new BudgetCaller();
+    caller.store.state.agreedVersion = 3;
+    caller.store.scripts.host = { affordableBytes: 16 * MIB };
+    assert.equal(caller.run(TAKES_40_MIB), 40 * MIB);
+    assert.equal(caller.words('EVALSHA_RO', sha1(TAKES_40_MIB), '0'), 40 * MIB);
+  });
+
+  it('leaves out the overhead of the host in an exempt cluster, as release 0.2.0 did', () => {
+    // Release 0.2.0 counts 224 bytes for each of these tables, which is 6.4 MiB in all.
+    const smallTables =
+      'local t = {} for i = 1, 30000 do local u = {} u[1] = i u[2] = i u[3] = i t[i] = u end return #t';
+    const caller = new BudgetCaller().agree(8);
+    assertError(caller.run(smallTables), /budget of 8388608 bytes/);
+    caller.store.executor.execute(INTERNAL.safeQuota, [String(36 * MIB), '0'], caller);
+    assert.equal(caller.run(smallTables), 30_000);
+    assertError(caller.run('local t = {} while true do t[#t + 1] = {1} end'), /budget of 8388608 bytes/);
+  });
 
   it('gets back the garbage of loops', () => {
     const caller = new BudgetCaller().agree(8);

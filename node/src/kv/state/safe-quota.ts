@@ -1,8 +1,9 @@
 /**
  * The safe quota is the data size that the member with the least memory can hold. The leader proposes it
- * (`replica/writes/safe-quota-choice.ts`). It is stored as a setting, so it is part of the digest, of
+ * (`replica/writes/memory-agreement.ts`). It is stored as a setting, so it is part of the digest, of
  * snapshots and of backups.
  */
+import { SINCE } from '../../paxos/cluster-version.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { LIMIT_PREFIX } from './definitions.ts';
 
@@ -11,7 +12,7 @@ const SETTING = `${LIMIT_PREFIX}safe-quota`;
 
 export interface SafeQuota {
   readonly bytes: number;
-  /** False in a cluster that already used or planned to use more when it was upgraded. */
+  /** False in an upgraded cluster, until its operator asks for it. */
   readonly isEnforced: boolean;
 }
 
@@ -36,6 +37,11 @@ export function loggedSafeQuota({ definitions }: ClusterState): SafeQuota | unde
     parsed = { text, quota: { bytes: Number(bytes), isEnforced: isEnforced === '1' } };
   }
   return parsed.quota;
+}
+
+/** Whether the cluster allows the data and the scripts that release 0.2.0 did, whatever its memory is. */
+export function isExemptFromBudget(state: ClusterState): boolean {
+  return state.agreedVersion < SINCE.safeQuota || loggedSafeQuota(state)?.isEnforced === false;
 }
 
 /** Returns the lower of the configured quota and an enforced safe quota, or 0 if there is neither. */

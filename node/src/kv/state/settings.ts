@@ -23,6 +23,9 @@ export interface Setting {
 /** An entry of the slow log or of `ACL LOG` takes up to 5 KiB. */
 const LOG_ENTRIES_MAX = 10_000;
 
+/** The leader acts on this setting: see `replica/writes/memory-agreement.ts`. */
+export const ENFORCE_MEMORY_SETTING = 'enforce-memory-budget';
+
 export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
   ...settingsSince(SINCE.settings, [
     ['acllog-max-len', integer(128, 0, LOG_ENTRIES_MAX)],
@@ -47,6 +50,7 @@ export const SETTINGS: ReadonlyMap<string, Setting> = new Map([
   ...settingsSince(SINCE.budgets, [
     [WORK_BUDGET_SETTING, integer(WORK_BUDGET_DEFAULT, WORK_BUDGET_MIN, WORK_BUDGET_MAX)],
   ]),
+  ...settingsSince(SINCE.safeQuota, [[ENFORCE_MEMORY_SETTING, oneOf('auto', 'yes', 'no')]]),
 ]);
 
 /** Names of older versions of Redis. */
@@ -73,6 +77,12 @@ type Values = Omit<Setting, 'since'>;
 
 function settingsSince(since: number, rows: readonly (readonly [string, Values])[]): Map<string, Setting> {
   return new Map(rows.map(([name, values]) => [name, { ...values, since }]));
+}
+
+function oneOf(initial: string, ...others: string[]): Values {
+  const words = [initial, ...others];
+  const rule = `argument must be one of ${words.join(', ')}`;
+  return { initial, parse: (text) => words.find((word) => word === text.toLowerCase()) ?? { rule } };
 }
 
 function integer(initial: number, min = 0, max = Number.MAX_SAFE_INTEGER): Values {

@@ -3,13 +3,15 @@
  * hellos of all members show that they support the next one. See `paxos/cluster-version.ts`.
  */
 import type { ReplicaId } from '../../paxos/ballot.ts';
+import { FIRST_CONFIGURED } from '../../paxos/leader.ts';
 import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
-import { VERSION } from '../../paxos/cluster-version.ts';
+import { VERSION, VERSION_OLDEST } from '../../paxos/cluster-version.ts';
 
 export class ClusterVersionUpgrade {
   readonly #core: Paxos;
   readonly #supported = new Map<ReplicaId, number>();
+  #isNewCluster = false;
 
   constructor(self: ReplicaId, core: Paxos) {
     this.#core = core;
@@ -18,6 +20,15 @@ export class ClusterVersionUpgrade {
 
   /** Returns the highest version that the peer supports, or 0 while that is unknown. */
   readonly supports = (peer: ReplicaId): number => this.#supported.get(peer) ?? 0;
+
+  /**
+   * True if this replica has raised a cluster from the oldest version, which it was bootstrapped with, while
+   * all members ran this release. Every release raises that version as soon as all members have connected,
+   * so a cluster that has worked under an earlier release no longer has it.
+   */
+  get isNewCluster(): boolean {
+    return this.#isNewCluster;
+  }
 
   /** Whether a member has reported that it does not support this version. */
   hasMemberBelow(version: number): boolean {
@@ -37,6 +48,9 @@ export class ClusterVersionUpgrade {
     if (this.#core.leadership?.mayConfigure !== true) return;
     const version = configuration.version + 1;
     if (!configuration.members.every(({ id }) => this.supports(id) >= version)) return;
+    const isAsBootstrapped = this.#core.configurations.all.at(-1)?.from === FIRST_CONFIGURED;
+    if (isAsBootstrapped && configuration.version === VERSION_OLDEST)
+      this.#isNewCluster = !this.hasMemberBelow(VERSION);
     step({ kind: 'configure', configuration: { ...configuration, version } });
   }
 }

@@ -5,18 +5,27 @@
  *
  * A figure counts for lowering a limit even after its link has gone down. Raising it needs a link to every
  * member, because an absent member may be small, or may have been restarted with less memory.
+ *
+ * An upgrade must not make a working cluster refuse requests, and nothing in its state shows how large its
+ * data or its scripts become in the course of a month. So only a new cluster enforces these limits without
+ * being asked to. Any other is exempt: it has no safe quota, and keeps the budget of release 0.2.0.
  */
 import type { Observer } from '../../events/replica-events.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
-import { SCRIPT_BUDGET_BYTES_DEFAULT, SCRIPT_BUDGET_BYTES_MAX } from '../../kv/scripts/limits.ts';
+import {
+  SCRIPT_BUDGET_BYTES_DEFAULT,
+  SCRIPT_BUDGET_BYTES_EXEMPT,
+  SCRIPT_BUDGET_BYTES_MAX,
+} from '../../kv/scripts/limits.ts';
 import { encodeSafeQuota, loggedSafeQuota, type SafeQuota } from '../../kv/state/safe-quota.ts';
 import { loggedScriptMemory } from '../../kv/state/script-memory.ts';
+import { ENFORCE_MEMORY_SETTING, settingOf } from '../../kv/state/settings.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import { SINCE } from '../../paxos/cluster-version.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import type { Applier } from '../apply/applier.ts';
-import { chooseSafeQuota } from './safe-quota-choice.ts';
+import type { ClusterVersionUpgrade } from '../members/cluster-version-upgrade.ts';
 import { leaderBundle } from './space-limit-proposer.ts';
 
 const MIB = 1024 * 1024;
@@ -34,6 +43,7 @@ export interface MemoryAgreementOptions {
   readonly own: MemoryFigures;
   readonly applier: Pick<Applier, 'store'>;
   readonly connected: ReadonlySet<ReplicaId>;
+  readonly versionUpgrade: Pick<ClusterVersionUpgrade, 'isNewCluster'>;
   readonly observe: Observer;
 }
 
@@ -106,10 +116,11 @@ export class MemoryAgreement {
     if (bytes === this.#reportedBytes || !this.#core.configurations.known) return;
     this.#reportedBytes = bytes;
     const { affordableBytes } = store.scripts.host;
-    if (bytes <= affordableBytes) return;
+    // An exempt cluster gets the warning about its quota instead.
+    if (bytes <= affordableBytes || loggedSafeQuota(store.state)?.isEnforced === false) return;
     const remedy =
       store.state.agreedVersion < SINCE.scriptMemory
-        ? 'The budget is lowered when all members run release 0.3.0 or later. Until then, a script can exhaust the memory of this replica'
+        ? 'The budget can be lowered when all members run release 0.3.0 or later. Until then, a script can exhaust the memory of this replica'
         : 'The leader will lower the budget. To keep it, give this replica more memory';
     const text = `scripts may use ${mebibytesText(bytes)}, but this replica can afford only ${mebibytesText(affordableBytes)}. ${remedy}`;
     this.#options.observe({ kind: 'notice', name: 'script-budget-too-large', text });
@@ -120,8 +131,8 @@ export class MemoryAgreement {
     if (quota === undefined || quota.isEnforced || isSameQuota(quota, this.#reportedQuota)) return;
     this.#reportedQuota = quota;
     const text =
-      `the smallest member can safely hold ${mebibytesText(quota.bytes)} of data, but this is not enforced, because the cluster ` +
-      'had more than half of that, or a higher quota, when it was upgraded. Give the members more memory, or set a data quota of at most that size';
+      `the smallest member can safely hold ${mebibytesText(quota.bytes)} of data, but this is not enforced, so clients can exhaust ` +
+      `its memory. If the data and the scripts of this cluster fit, run CONFIG SET ${ENFORCE_MEMORY_SETTING} yes`;
     this.#options.observe({ kind: 'notice', name: 'safe-quota-not-enforced', text });
   }
 
@@ -129,22 +140,28 @@ export class MemoryAgreement {
     if (this.#core.configurations.version < SINCE.scriptMemory) return undefined;
     const current = this.#proposedBytes ?? loggedScriptMemory(this.#options.applier.store.state);
     const smallest = this.#smallest('scriptMemory', current, SCRIPT_BUDGET_BYTES_DEFAULT);
-    const bytes = Math.min(smallest, SCRIPT_BUDGET_BYTES_MAX);
+    const bytesMin = this.#isEnforced() ? 0 : SCRIPT_BUDGET_BYTES_EXEMPT;
+    const bytes = Math.min(Math.max(smallest, bytesMin), SCRIPT_BUDGET_BYTES_MAX);
     return bytes === current ? undefined : bytes;
   }
 
   #dueQuota(): SafeQuota | undefined {
     if (this.#core.configurations.version < SINCE.safeQuota) return undefined;
-    const { state, quota } = this.#options.applier.store;
-    const current = this.#proposedQuota ?? loggedSafeQuota(state);
+    const current = this.#proposedQuota ?? loggedSafeQuota(this.#options.applier.store.state);
     const bytes = this.#smallest('dataMemory', current?.bytes, Infinity);
     if (bytes === Infinity) return undefined;
-    const wanted = chooseSafeQuota(bytes, current, {
-      isNew: state.revision === 0,
-      usedBytes: quota.usedBytes,
-      configuredBytes: state.growth.quotaBytes,
-    });
+    const wanted = { bytes, isEnforced: this.#isEnforced() };
     return isSameQuota(wanted, current) ? undefined : wanted;
+  }
+
+  /** This does not depend on the figures, so it cannot be wrong while some of them are unknown. */
+  #isEnforced(): boolean {
+    const { applier, versionUpgrade } = this.#options;
+    const { state } = applier.store;
+    const setting = settingOf(state.definitions, ENFORCE_MEMORY_SETTING);
+    if (setting !== 'auto') return setting === 'yes';
+    const current = this.#proposedQuota ?? loggedSafeQuota(state);
+    return current?.isEnforced ?? (state.revision === 0 || versionUpgrade.isNewCluster);
   }
 
   /** `unknownBytes` stands in for a member that has stated nothing, as long as the log has set no limit. */
