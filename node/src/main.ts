@@ -9,6 +9,7 @@ import { AdminServer } from './admin/server.ts';
 import { ApplyTrail, TRAIL_NAME, TrailFile } from './process/apply-trail.ts';
 import { Bootstrap } from './process/bootstrap/bootstrap.ts';
 import { optionsOrExit } from './cli/command-line.ts';
+import { CapacityCheck } from './process/capacity-check.ts';
 import { CopyCheck } from './process/copy-check.ts';
 import { directoryFailure } from './process/directory-failure.ts';
 import { ConnectionLimiter } from './net/connection-limits.ts';
@@ -133,8 +134,12 @@ let stopServing: (() => void) | undefined;
 let trail: ApplyTrail | undefined;
 /** Undefined: tracing is off, and its packages are not loaded. */
 const tracing = options.traces === undefined ? undefined : await traces(options.traces);
+const processMemory = new ProcessMemory();
+const capacity = new CapacityCheck(memory, processMemory, (text) =>
+  end(EXIT_USAGE, 'memory-too-small', text),
+);
 const memoryGuard = new MemoryGuard(memory, {
-  memory: new ProcessMemory(),
+  memory: processMemory,
   nowMs: () => performance.now(),
   onChange: memoryLowNotices(memory.limitBytes, (text) => notice('memory-low', text)),
 });
@@ -256,7 +261,7 @@ function openTrail(): ApplyTrail {
     notice('apply-interrupted', `the progress of the replay cannot be recorded: ${message}`),
   );
   const opened = new ApplyTrail(file);
-  if (opened.previous !== undefined) observe(interruptedEvent(opened.previous));
+  if (opened.previous !== undefined) observe(interruptedEvent(opened.previous, memory.limitBytes));
   trail = opened;
   process.on('exit', () => trail?.remove());
   return opened;
@@ -312,7 +317,8 @@ function start(): void {
       observe,
       timing: TIMING,
       storeListener: hub,
-      makeGate: (through) => applyTrail.begin(through),
+      makeGate: (through) => capacity.around(applyTrail.begin(through)),
+      onLoading: capacity.reviewLoading,
       halted: halt,
       noteLeader: liveness.noteLeader,
       readFailed: (command, details) => observe(readFailedEvent(command, details)),

@@ -53,6 +53,7 @@ test('docs/logs.md lists the events of a replica', () => {
     'directory-unavailable',
     'disk-failed',
     'liveness-failed',
+    'memory-too-small',
   ];
   assert.deepEqual(
     sorted(rowsBelow('Events of a replica').filter(({ event }) => !others.includes(event))),

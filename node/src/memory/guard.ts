@@ -11,7 +11,7 @@ import type { ProcessMemory } from './process-memory.ts';
 
 const MIB = 1024 * 1024;
 /** A cgroup is also charged for the code that runs, for socket buffers and for unwritten pages of files. */
-const KERNEL_BYTES = 16 * MIB;
+export const KERNEL_BYTES = 16 * MIB;
 /** The pressure is high while the free memory is less than this many times the memory of one command. */
 const HIGH_COMMANDS = 1.25;
 const CRITICAL_COMMANDS = 0.5;

@@ -3,6 +3,7 @@ import { haltText, PROCESS_DIED, stepText } from '../admin-api/halt.ts';
 import type { TrailRecord } from './apply-trail.ts';
 import type { ReplicaEvent } from '../events/replica-events.ts';
 import type { ApplyFailure, ErrorDetails } from '../replica/apply/apply-failure.ts';
+import { mebibytesText } from '../replica/writes/memory-agreement.ts';
 
 export function haltedEvent({ halt, details }: ApplyFailure): ReplicaEvent {
   const stack = halt.error === PROCESS_DIED ? '' : ` Stack: ${details.frames}`;
@@ -13,9 +14,11 @@ export function haltedEvent({ halt, details }: ApplyFailure): ReplicaEvent {
   return { kind: 'notice', name: 'halted', text, slot: halt.slot };
 }
 
-export function interruptedEvent(record: TrailRecord): ReplicaEvent {
+export function interruptedEvent(record: TrailRecord, limitBytes: number): ReplicaEvent {
   const where = record.deaths > 0 ? stepText(record) : `the log at or shortly after slot ${record.slot}`;
-  const text = `the previous process ended while applying ${where}. Trying again; if one command keeps ending the process, this replica will halt before it`;
+  const text =
+    `the previous process ended while applying ${where}. Trying again; if one command keeps ending the process, this replica will halt before it. ` +
+    `If the process was killed for lack of memory, raise its limit of ${mebibytesText(limitBytes)}`;
   return { kind: 'notice', name: 'apply-interrupted', text, slot: record.slot };
 }
 

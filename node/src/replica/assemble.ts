@@ -321,6 +321,7 @@ function buildSnapshotKeeper(options: ReplicaOptions, turn: Turn, base: Base): S
     grownBytes: options.replayedBytes,
     memory: options.memory,
     memoryPressure: options.memoryPressure,
+    onLoading: options.onLoading,
     release: turn.releaseStore,
     install: turn.installSnapshot,
     outdated: ({ message }) => turn.retire({ kind: 'outdated', reason: message }),

@@ -10,6 +10,7 @@ import type { ReplicaId } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
 import type { Timing } from '../paxos/timing.ts';
 import type { WriteAheadLog } from '../storage/write-ahead-log.ts';
+import type { SnapshotParts } from '../snapshot/parts.ts';
 import type { Snapshots } from '../snapshot/snapshots.ts';
 import type { Applier } from './apply/applier.ts';
 import type { LargeScripts } from './writes/large-scripts.ts';
@@ -61,6 +62,8 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly storeListener?: StoreListener | undefined;
   readonly memory: MemoryBudget;
   readonly memoryPressure: MemoryPressure;
+  /** See `SnapshotParts`. */
+  readonly onLoading?: SnapshotParts['onLoading'];
   readonly timing: Timing;
   /** See `LeaderOptions`. */
   readonly lease: boolean;

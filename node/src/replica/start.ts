@@ -75,7 +75,7 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
       const pendingWrites = new PendingWrites(options.incarnation);
       const applier = new Applier(options.incarnation, (first) => pendingWrites.take(first), options);
       const { log, recovered } = opened;
-      restore(snapshots, recovered, applier, (restoreError, active) => {
+      restore(snapshots, recovered, applier, options.onLoading, (restoreError, active) => {
         if (restoreError !== undefined) return fail(done, restoreError);
         // Attach before replay, so that watches get the changes retained in the log and can resume after a
         // restart.
@@ -160,15 +160,19 @@ function restore(
   snapshots: Snapshots,
   recovered: Recovered,
   applier: Applier,
+  onLoading: ReplicaOptions['onLoading'],
   done: Done<readonly ActiveConfiguration[]>,
 ): void {
   const slot = snapshots.newest?.slot;
   if (slot === undefined) return done(undefined, []);
-  const readInto: Parameters<typeof restoreSnapshot>[1] = (offset, target, then) =>
+  const store = applier.store.createEmpty();
+  const readInto: Parameters<typeof restoreSnapshot>[1] = (offset, target, then) => {
+    onLoading?.(store);
     snapshots.readInto(slot, offset, target, then);
-  restoreSnapshot(applier.store.createEmpty(), readInto, (error, restored) => {
+  };
+  restoreSnapshot(store, readInto, (error, restored) => {
     if (error !== undefined) return done(damaged(slot, error), []);
-    const { header, store } = restored;
+    const { header } = restored;
     if (header.applier.applied !== slot || header.cluster !== (recovered.cluster ?? header.cluster)) {
       return done(damaged(slot, new Corruption('it is of another slot or another cluster')), []);
     }

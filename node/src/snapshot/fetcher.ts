@@ -237,6 +237,7 @@ export class SnapshotFetcher {
     const fault = damage?.message ?? (restore.header && this.#faultOf(transfer, restore.header));
     if (fault !== undefined) return this.#discard(transfer, part, fault);
     if (!this.#fitsBesideOwnData(transfer)) restore.dropStore();
+    if (restore.store !== undefined) this.#parts.onLoading?.(restore.store);
     if (bytes.length > RESTORE_STEP_BYTES)
       return this.#parts.defer(() => this.#restore(transfer, part, bytes.subarray(RESTORE_STEP_BYTES)));
     this.#parts.rest(() => {
@@ -291,14 +292,16 @@ export class SnapshotFetcher {
   }
 
   #loadInPlace(transfer: Transfer, header: SnapshotHeader): void {
-    const { applier, snapshots, failed } = this.#parts;
+    const { applier, snapshots, failed, onLoading } = this.#parts;
     // No other transfer may begin until this one is installed.
     this.#transfer = transfer;
     this.#installer.release(header);
+    const store = applier.store.createEmpty();
     const readInto = (offset: number, target: Uint8Array, done: Done<number>): void => {
+      onLoading?.(store);
       if (!this.#closed) snapshots.readInto(transfer.slot, offset, target, done);
     };
-    restoreSnapshot(applier.store.createEmpty(), readInto, (error, restored) => {
+    restoreSnapshot(store, readInto, (error, restored) => {
       if (this.#closed) return;
       if (error !== undefined) return failed('loading a snapshot', error);
       this.#transfer = undefined;

@@ -39,6 +39,8 @@ export interface SnapshotParts extends CopyLimits {
   /** Throttles background work: calls `resume` when it may continue. */
   readonly rest: (resume: () => void) => void;
   readonly defer: (run: () => void) => void;
+  /** Gets the new store between two pieces of a snapshot that is being loaded. It may end the process. */
+  readonly onLoading?: ((store: Store) => void) | undefined;
   readonly cluster: () => string | undefined;
   /**
    * Handles a failed read or write of a snapshot file. It reports a full disk, and ends the process on any
