@@ -246,6 +246,7 @@ export const IMPORT_TABLE: Readonly<Record<string, readonly string[]>> = {
     'type node/src/events/',
     'node/src/kv/wrappers/',
     'type node/src/memory/',
+    'node/src/net/send-queues.ts',
     'type node/src/paxos/ballot.ts',
     'node:',
   ],

@@ -75,18 +75,17 @@ export const CLIENT_SLICE_MS = 8;
 export const SERVER_SLICE_MS_MIN = 2;
 export const CONNECTION_SLICE_MS_MIN = 0.2;
 
-/**
- * How long the replica waits for clients to read when their memory is used up, before it disconnects the
- * slowest. It is shorter than the time after which a request fails for lack of progress.
- */
-export const EXHAUSTED_WAIT_MS = 1_000;
+/** How often the clients with unread replies are checked while a request waits for their memory. */
+export const READER_SAMPLE_MS = 250;
 
-/** How long a read waits instead, as long as the clients that hold the memory keep reading. */
-export const READERS_WAIT_MS = 10_000;
+/** While a request waits for its memory, a client that reads nothing for this long is disconnected. */
+export const STOPPED_READER_MS = 1_000;
 
-/** After such a wait has failed, later ones end after `IMPATIENT_WAIT_MS` for this long. */
-export const IMPATIENT_MS = 5_000;
-export const IMPATIENT_WAIT_MS = 20;
+/** The same for a client that has been seen reading. TCP reports a slow reader's progress only in bursts. */
+export const PAUSED_READER_MS = 10_000;
+
+/** A client that sends this many bytes in that time is still writing its pipeline, and has not stopped. */
+export const SENDING_BYTES_MIN = 256 * 1024;
 
 /** This many reads in steps may run even while memory is scarce, so that none waits for ever. */
 export const STREAMS_MIN = 2;

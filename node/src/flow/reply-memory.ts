@@ -1,25 +1,28 @@
 /**
  * Accounts for the replies of all connections, and decides which may be made while memory is short.
  *
- * A read in steps holds no memory before it begins, so it simply waits. Any other reply exists as a whole
- * once its command has run. So the replica waits before such a command until clients have read enough. That
- * wait delays other clients too, and therefore ends after a while with the closing of connections.
+ * A read in steps holds no memory before it begins, so it simply waits. Any other reply exists as a whole once
+ * its command has run. So a request is admitted only when its expected reply fits (`admits`), and waits in its
+ * socket until then, where it delays nobody else. If replies turn out longer than expected, the requests that
+ * are already admitted wait before they are executed (`mustWait`).
+ *
+ * A wait ends when clients have read enough. Only a client that has stopped reading is disconnected for it.
  */
-import {
-  EXHAUSTED_WAIT_MS,
-  IMPATIENT_MS,
-  IMPATIENT_WAIT_MS,
-  READERS_WAIT_MS,
-  STREAMS_MIN,
-} from './limits.ts';
+import { READER_SAMPLE_MS, STREAMS_MIN } from './limits.ts';
 import { MemoryPool, type PoolMember } from './memory-pool.ts';
+import { type Reader, StoppedReaders } from './stopped-readers.ts';
 
 /** The replies of a Redis connection, or one HTTP response. */
-export interface ReplyHolder extends PoolMember {
-  /** The time at which its client last read something, or had nothing to read. */
-  readonly readAtMs: number;
-  /** Called when a read that had to wait may try again. */
+export interface ReplyHolder extends PoolMember, Reader {
+  /** Called when a request or a read in steps that had to wait may try again. */
   resume(): void;
+}
+
+/** What a request needs in order to be admitted. */
+export interface ReplyNeed {
+  /** The expected size of its reply, or 0 if it is expected to be short. */
+  readonly bytes: number;
+  readonly isInLog: boolean;
 }
 
 export class ReplyMemory {
@@ -30,10 +33,19 @@ export class ReplyMemory {
   /** The holders with a read in steps that has begun, and those that wait to begin one, in order. */
   readonly #streaming = new Set<ReplyHolder>();
   readonly #waitingStreams = new Set<ReplyHolder>();
+  /** The holders with a request that waits for admission, in order. */
+  readonly #waitingRequests = new Map<ReplyHolder, ReplyNeed>();
+  /** The holders with an admitted request that has had to wait since the last sample of the readers. */
+  readonly #delayed = new Map<ReplyHolder, { readonly isInLog: boolean }>();
+  /** The expected size of the long replies whose requests are in flight. */
+  #reservedBytes = 0;
+  /** The number of waiting requests with a long reply. */
+  #waitingLong = 0;
+  /** The holders whose turn has come. They keep it while they wait for the replica's admission. */
+  readonly #resumed = new WeakSet<ReplyHolder>();
   #isResuming = false;
-  /** The time since which the replica has waited for each holder. */
-  readonly #waitsSinceMs = new Map<ReplyHolder, number>();
-  #lastCutMs = Number.NEGATIVE_INFINITY;
+  readonly #readers = new StoppedReaders<ReplyHolder>();
+  #timer: NodeJS.Timeout | undefined;
   #lastShared: { readonly text: string; holders: number } | undefined;
 
   /** `limitBytes` is shared with `requests`. */
@@ -50,7 +62,8 @@ export class ReplyMemory {
   /** A holder must call this when it is cut. */
   remove(holder: ReplyHolder): void {
     this.pool.remove(holder);
-    this.#waitsSinceMs.delete(holder);
+    this.#delayed.delete(holder);
+    this.#endWait(holder);
     this.#waitingStreams.delete(holder);
     this.endStream(holder);
   }
@@ -83,46 +96,81 @@ export class ReplyMemory {
     return this.pool.bytes > this.#limitBytes && this.pool.bytesBesideLargest > this.#limitBytes;
   }
 
-  /** Whether the holder should take one request at a time, and buffer as little as possible. */
-  isScarceFor(holder: ReplyHolder): boolean {
-    return this.#isShortFor(holder, this.#limitBytes / 2, this.#limitBytes / 8);
-  }
-
-  /** Whether no further long reply should be made for the holder. */
-  #isExhaustedFor(holder: ReplyHolder): boolean {
-    return (
-      this.#isShortFor(holder, (this.#limitBytes * 3) / 4, this.#limitBytes / 4) &&
-      this.pool.members.has(holder)
-    );
-  }
-
   /**
-   * Memory is short when requests and replies together exceed `totalBytes`. Replies may always use
-   * `leastBytes`, however much the requests and the largest holder use.
+   * Whether the holder should take one request at a time, and buffer as little as possible. Replies may always
+   * use an eighth of the limit, however much the requests and the largest holder use.
    */
-  #isShortFor(holder: ReplyHolder, totalBytes: number, leastBytes: number): boolean {
+  isScarceFor(holder: ReplyHolder): boolean {
     const { pool } = this;
-    if (pool.bytes <= leastBytes || pool.bytes + this.#requests.bytes <= totalBytes) return false;
+    const leastBytes = this.#limitBytes / 8;
+    if (pool.bytes <= leastBytes || pool.bytes + this.#requests.bytes <= this.#limitBytes / 2) return false;
     return holder === pool.largest || pool.bytesBesideLargest > leastBytes;
   }
 
   /**
-   * Whether a command whose reply may be long must not be executed yet. The caller asks again soon. A command
-   * in the log holds up all writes, so it does not wait as long as a read for clients that keep reading.
+   * Returns true if the holder may submit a request whose reply holds values. Otherwise its `resume` is called
+   * later. Requests with long replies keep their order, and those with short ones pass them.
    */
-  mustWait(holder: ReplyHolder, isInLog: boolean): boolean {
-    if (this.#isExhaustedFor(holder)) {
-      const nowMs = performance.now();
-      const sinceMs = this.#waitsSinceMs.get(holder) ?? nowMs;
-      this.#waitsSinceMs.set(holder, sinceMs);
-      // Otherwise each of a thousand clients that do not read would stop the replica for the whole time.
-      const waitMs = nowMs - this.#lastCutMs < IMPATIENT_MS ? IMPATIENT_WAIT_MS : EXHAUSTED_WAIT_MS;
-      if (nowMs - sinceMs < waitMs) return true;
-      const idleMsMin = isInLog || nowMs - sinceMs >= READERS_WAIT_MS ? 0 : waitMs;
-      while (this.#isExhaustedFor(holder)) if (!this.#cutSlowest(nowMs, idleMsMin)) return true;
+  admits(holder: ReplyHolder, need: ReplyNeed): boolean {
+    const hasTurn = need.bytes === 0 || this.#waitingLong === 0 || this.#resumed.has(holder);
+    if (hasTurn && this.#hasRoomFor(need)) return true;
+    if (!this.#waitingRequests.has(holder)) {
+      this.#waitingRequests.set(holder, need);
+      if (need.bytes > 0) this.#waitingLong += 1;
     }
-    if (this.#waitsSinceMs.size > 0) this.#waitsSinceMs.delete(holder);
+    this.#watchReaders();
     return false;
+  }
+
+  /** Whether the holder has a request that waits for `admits`. */
+  isWaiting(holder: ReplyHolder): boolean {
+    return this.#waitingRequests.size > 0 && this.#waitingRequests.has(holder);
+  }
+
+  /** Records that the expected size of the replies to a holder's admitted requests has changed by `bytes`. */
+  reserve(holder: ReplyHolder, bytes: number): void {
+    this.#reservedBytes += bytes;
+    if (bytes > 0) this.#resumed.delete(holder);
+    else this.review();
+  }
+
+  /** Whether an admitted command whose reply holds values must not be executed yet. The caller asks again. */
+  mustWait(holder: ReplyHolder, isInLog: boolean): boolean {
+    if (!this.#isExhausted(isInLog) && !this.#holdsTooMuch(holder)) return false;
+    if (!this.pool.members.has(holder)) return false;
+    if (isInLog || !this.#delayed.has(holder)) this.#delayed.set(holder, { isInLog });
+    this.#watchReaders();
+    return true;
+  }
+
+  /**
+   * Whether no further reply with values may be made. The largest holder does not count against the others.
+   * Commands in the log stop sooner than reads, so that their replies leave room for reads.
+   */
+  #isExhausted(isInLog: boolean): boolean {
+    const { pool } = this;
+    const limitBytes = this.#limitBytes;
+    if (pool.bytes <= limitBytes / 2 || pool.bytesBesideLargest <= limitBytes / 2) return false;
+    return isInLog
+      ? pool.bytes + this.#requests.bytes > (limitBytes * 3) / 4
+      : pool.bytesBesideLargest + this.#requests.bytes > (limitBytes * 7) / 8;
+  }
+
+  #holdsTooMuch(holder: ReplyHolder): boolean {
+    return holder.memoryBytes > (this.#limitBytes * 3) / 4;
+  }
+
+  /** A long reply is admitted only if memory is not exhausted once it and those in flight exist. */
+  #hasRoomFor({ bytes, isInLog }: ReplyNeed): boolean {
+    if (bytes === 0) return !this.#isExhausted(isInLog);
+    const othersBytes = this.pool.bytes + this.#reservedBytes;
+    if (othersBytes <= this.#limitBytes / 2) return true;
+    return othersBytes - Math.max(0, (this.pool.largest?.memoryBytes ?? 0) - bytes) <= this.#limitBytes / 2;
+  }
+
+  #endWait(holder: ReplyHolder): void {
+    if ((this.#waitingRequests.get(holder)?.bytes ?? 0) > 0) this.#waitingLong -= 1;
+    this.#waitingRequests.delete(holder);
   }
 
   /** Returns true if the holder may begin a read in steps. Otherwise its `resume` is called later. */
@@ -130,6 +178,7 @@ export class ReplyMemory {
     const [first = holder] = this.#waitingStreams;
     if (first !== holder || !this.#hasRoomToStream(holder)) {
       this.#waitingStreams.add(holder);
+      this.#watchReaders();
       return false;
     }
     this.#waitingStreams.delete(holder);
@@ -143,40 +192,74 @@ export class ReplyMemory {
     this.review();
   }
 
-  /** Lets the first waiting read begin if there is room. Called when memory has been released. */
+  /** Resumes the waiting holders for which there is room. Called when memory has been released. */
   review(): void {
-    if (this.#waitingStreams.size === 0 || this.#isResuming) return;
+    if (this.#waitingStreams.size + this.#waitingRequests.size === 0 || this.#isResuming) return;
     this.#isResuming = true;
     setImmediate(() => {
       this.#isResuming = false;
-      const [first] = this.#waitingStreams;
-      if (first === undefined || !this.#hasRoomToStream(first)) return;
-      first.resume();
-      // A connection that has no room in its socket asks again later, and must not hold up the others.
-      if (this.#waitingStreams.delete(first)) this.review();
+      this.#resumeStream();
+      this.#resumeRequests();
     });
+  }
+
+  #resumeStream(): void {
+    const [first] = this.#waitingStreams;
+    if (first === undefined || !this.#hasRoomToStream(first)) return;
+    first.resume();
+    // A connection that has no room in its socket asks again later, and must not hold up the others.
+    if (this.#waitingStreams.delete(first)) this.review();
+  }
+
+  #resumeRequests(): void {
+    let isLongWaiting = false;
+    // A resumed holder may begin to wait again, so this iterates over a copy.
+    for (const [holder, need] of Array.from(this.#waitingRequests)) {
+      if (need.bytes > 0 && isLongWaiting) continue;
+      if (this.#hasRoomFor(need)) {
+        this.#endWait(holder);
+        this.#resumed.add(holder);
+        holder.resume();
+      } else isLongWaiting ||= need.bytes > 0;
+    }
   }
 
   #hasRoomToStream(holder: ReplyHolder): boolean {
     return this.#streaming.size < STREAMS_MIN || !this.isScarceFor(holder);
   }
 
-  /** Closes the connection that has left most unread for the longest time, if it has idled long enough. */
-  #cutSlowest(nowMs: number, idleMsMin: number): boolean {
-    let slowest: ReplyHolder | undefined;
-    let worst = 0;
-    for (const holder of this.pool.members) {
-      const idleMs = nowMs - holder.readAtMs;
-      const score = holder.memoryBytes * (1 + idleMs);
-      if (idleMs >= idleMsMin && score > worst) [slowest, worst] = [holder, score];
+  #watchReaders(): void {
+    this.#timer ??= setInterval(() => this.#cutStoppedReaders(), READER_SAMPLE_MS).unref();
+  }
+
+  /** Disconnects the clients that have stopped reading, the largest first, as far as others need their memory. */
+  #cutStoppedReaders(): void {
+    if (this.#waitingRequests.size + this.#waitingStreams.size + this.#delayed.size === 0) {
+      clearInterval(this.#timer);
+      this.#timer = undefined;
+      return this.#readers.clear();
     }
-    if (slowest === undefined) return false;
-    this.#lastCutMs = nowMs;
-    slowest.cut(
-      'memory',
-      `the ${this.#limitBytes} bytes of memory for clients are used up, and this client has not read ` +
-        `${slowest.memoryBytes} bytes of replies: send fewer requests at a time, and read the replies`,
-    );
-    return true;
+    const stopped = this.#readers.sample(this.pool.members);
+    for (const holder of stopped.toSorted((a, b) => b.memoryBytes - a.memoryBytes)) {
+      if (!this.#delaysOthers(holder)) continue;
+      holder.cut(
+        'memory',
+        `the ${this.#limitBytes} bytes of memory for clients are used up, and this client has not read ` +
+          `${holder.memoryBytes} bytes of replies: send fewer requests at a time, and read the replies`,
+      );
+    }
+    this.#delayed.clear();
+    this.review();
+  }
+
+  #delaysOthers(holder: ReplyHolder): boolean {
+    if (this.#delayed.get(holder)?.isInLog === true && this.#holdsTooMuch(holder)) return true;
+    const [stream] = this.#waitingStreams;
+    if (stream !== undefined && this.#streaming.has(holder) && !this.#hasRoomToStream(stream)) return true;
+    for (const [other, { isInLog }] of this.#delayed)
+      if ((isInLog || other !== holder) && this.#isExhausted(isInLog)) return true;
+    for (const [other, need] of this.#waitingRequests)
+      if (other !== holder && !this.#hasRoomFor(need)) return true;
+    return false;
   }
 }

@@ -7,6 +7,7 @@ import { ReplicaAsUser } from '../auth/replica-as-user.ts';
 import { IMMEDIATE_BYTES_MAX } from './transport/body.ts';
 import type { InputGate } from './transport/request-scheduler.ts';
 import type { Login } from '../kv/wrappers/as-user-command.ts';
+import { INTERNAL } from '../kv/wrappers/internal-codes.ts';
 import { commandByCode } from '../kv/execution/registry.ts';
 import { BODY_BYTES_MAX } from './transport/body.ts';
 import { ErrorReply } from '../redis/reply.ts';
@@ -103,8 +104,10 @@ export class RequestQueue implements ReplySink, InputGate {
   readonly takeSteps = (token: number, read: PausedRead): boolean =>
     offer(read, this.#callOf(token).takeSteps);
 
-  readonly lacksRoom = (token: number): boolean =>
-    this.#responses?.lacksRoom(this.#callOf(token).write) === true;
+  readonly lacksRoom = (token: number): boolean => {
+    const call = this.#callOf(token);
+    return returnsValues(call) && this.#responses?.lacksRoom(call.write) === true;
+  };
 
   readonly originMs = (token: number): number => {
     const call = this.#inFlight.get(token);
@@ -181,12 +184,14 @@ export class RequestQueue implements ReplySink, InputGate {
         `${CALLS_WAITING_BYTES_MAX} bytes of requests wait already, which is the limit`,
       );
     const queue = this.#replica.admission[call.write ? 'writes' : 'reads'];
-    const share = queue.open(() => {
+    const resume = (): void => {
       if (!queue.admits(share)) return;
       this.#send(call);
       this.#count(-1, bytes);
-    });
-    if (queue.admits(share)) this.#send(call);
+    };
+    const share = queue.open(resume);
+    const hasRoom = !call.write || this.#responses?.admitsWrite(returnsValues(call), resume) !== false;
+    if (hasRoom && queue.admits(share)) this.#send(call);
     else this.#count(1, bytes);
   }
 
@@ -223,6 +228,11 @@ export class RequestQueue implements ReplySink, InputGate {
     });
     call.answered(outcome);
   }
+}
+
+/** Whether the response may be long. Of the writes, only a transaction reads, possibly within a session. */
+function returnsValues({ write, code }: Call): boolean {
+  return !write || code === INTERNAL.txn || code === INTERNAL.once;
 }
 
 function offer(read: PausedRead, takeSteps: TakeSteps | undefined): boolean {

@@ -52,7 +52,8 @@ export interface ReplySink {
   readonly takeSteps?: (token: number, read: PausedRead) => boolean;
   /**
    * Returns true while the server has no memory for the reply to this request. The replica then delays its
-   * execution and asks again in the next turn. The server limits the wait (see `ReplyMemory`).
+   * execution and asks again with the next tick at the latest (see `ReplyMemory`). Other reads overtake a
+   * delayed one, unless their sink delays them too.
    */
   readonly lacksRoom?: (token: number) => boolean;
   /** Returns the `traceparent` header that the client sent with the request. */

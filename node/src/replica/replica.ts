@@ -137,7 +137,7 @@ export class Replica implements Turn {
     this.#reviewTimers();
 
     parts.relay.work();
-    parts.proposer.submit(parts.disk, this.step);
+    this.#submitWrites();
     parts.relay.announce(this.step);
     clients.startReadRound();
     // After starting the round, because a cluster of one completes it immediately.
@@ -180,12 +180,17 @@ export class Replica implements Turn {
 
   /** Lets disks and peers work on the next batch while this replica applies the previous one. */
   #proposeBeforeApplying(): void {
-    const { versionUpgrade, relay, proposer, disk, links } = this.#parts;
+    const { versionUpgrade, relay, links } = this.#parts;
     versionUpgrade.review(this.step);
     relay.work();
-    proposer.submit(disk, this.step);
+    this.#submitWrites();
     this.#flushLog();
     links.flush();
+  }
+
+  #submitWrites(): void {
+    const { proposer, disk, applyLoop } = this.#parts;
+    proposer.submit(applyLoop.isBlocked ? { full: disk.full, exhausted: true } : disk, this.step);
   }
 
   /**

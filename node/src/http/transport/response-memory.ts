@@ -4,6 +4,7 @@
  * (see `ReplyMemory`). If responses exceed it nevertheless, requests are refused.
  */
 import type { ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import type { CutReason, Observer } from '../../events/replica-events.ts';
 import { type ReplyHolder, ReplyMemory } from '../../flow/reply-memory.ts';
 import { busy, sendProblem } from './problem.ts';
@@ -32,10 +33,12 @@ export class ResponseMemory {
   /** Stands for all responses that have not been made yet. It holds nothing, so it is never cut. */
   readonly #coming: ReplyHolder = {
     memoryBytes: 0,
-    readAtMs: 0,
-    resume: () => undefined,
+    socket: null,
+    resume: () => this.#resumeWaiting(),
     cut: () => undefined,
   };
+  /** The writes that wait until there is memory for their responses, in order. */
+  readonly #waiting: (() => void)[] = [];
 
   constructor(
     observer: Observer | undefined,
@@ -44,6 +47,22 @@ export class ResponseMemory {
     this.#observer = observer;
     this.#memory = memory;
     memory.add(this.#coming);
+  }
+
+  /**
+   * Returns true if a write may enter the log. Otherwise `resume` is called when it may. One whose response
+   * holds values would hold up the log while memory is exhausted, and later writes must not overtake it.
+   */
+  admitsWrite(returnsValues: boolean, resume: () => void): boolean {
+    const isFirst = this.#waiting.length === 0;
+    if (isFirst && (!returnsValues || this.#memory.admits(this.#coming, { bytes: 0, isInLog: true })))
+      return true;
+    this.#waiting.push(resume);
+    return false;
+  }
+
+  #resumeWaiting(): void {
+    for (const resume of this.#waiting.splice(0)) resume();
   }
 
   /** See `ReplySink.lacksRoom`. */
@@ -99,7 +118,6 @@ export class ResponseMemory {
 
 class UnreadResponse implements ReplyHolder {
   memoryBytes = 0;
-  readAtMs = 0;
   resume = (): void => undefined;
   readonly #response: ServerResponse;
   readonly #memory: ReplyMemory;
@@ -114,9 +132,12 @@ class UnreadResponse implements ReplyHolder {
     response.once('close', () => this.release());
   }
 
+  get socket(): Socket | null {
+    return this.#response.socket;
+  }
+
   /** Counts what has not been sent, and gives the client time to read it. */
   awaitReading(): void {
-    this.readAtMs = performance.now();
     if (this.#timer === undefined)
       this.#timer = setTimeout(
         () => this.cut('unread-answers', `it has not read its response within ${UNREAD_MS_MAX} ms`),

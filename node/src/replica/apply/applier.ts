@@ -80,6 +80,7 @@ export class Applier {
   #applying: Generator<undefined, AppliedBatch> | undefined;
   /** The first request without a reply, if applying has paused within a bundle of this process. */
   #unanswered: { readonly pending: PendingBundle; readonly index: number } | undefined;
+  #lacksRoom = false;
 
   /** The batch of the next slot, from the moment at which it changes the store. */
   #batch: BatchReader | undefined;
@@ -115,6 +116,11 @@ export class Applier {
   /** True while the store holds part of the slot after `applied`. No snapshot may be taken then. */
   get isWithinSlot(): boolean {
     return this.#applying !== undefined || this.#failure !== undefined || this.#store.isReleased;
+  }
+
+  /** True while the next command waits for memory for its reply. See `ReplySink.lacksRoom`. */
+  get lacksRoom(): boolean {
+    return this.#lacksRoom && this.#applying !== undefined;
   }
 
   /** Set when applying has thrown. The store then holds part of a command, and must never be used again. */
@@ -295,7 +301,7 @@ export class Applier {
         this.#hasCommand = true;
         if (this.#store.work.total > this.#pauseAtWork || this.#isTurnOver?.() === true)
           yield* this.#pause(pending, index);
-        while (pending?.lacksRoom(index) === true) yield* this.#pause(pending, index);
+        while ((this.#lacksRoom = pending?.lacksRoom(index) === true)) yield* this.#pause(pending, index);
         if (batch.code === INTERNAL.check) this.#checkSlot = slot;
         // A read is in the log only to stay ordered after the writes of its connection. Only the replica that
         // received it executes it.

@@ -68,9 +68,13 @@ export class ApplyLoop {
     return this.#options.applier.applied < chosen && window.bytes > this.#options.backlogBytesMax / 2;
   }
 
-  /** True while a snapshot keeps a full backlog from being applied. Further entries must be dropped then. */
+  /**
+   * True while a snapshot or unread replies keep a full backlog from being applied. Further entries must be
+   * dropped then, and none may be proposed.
+   */
   get isBlocked(): boolean {
-    return this.#core.window.bytes > this.#options.backlogBytesMax && this.#snapshots.delaysApplying;
+    const { applier, backlogBytesMax } = this.#options;
+    return this.#core.window.bytes > backlogBytesMax && (this.#snapshots.delaysApplying || applier.lacksRoom);
   }
 
   /** Applies for one turn. Returns true if work remains for another turn. */
@@ -102,7 +106,8 @@ export class ApplyLoop {
     observe({ kind: 'applied', slot, commands, durationMs: endMs - startMs });
     // This comes after `observe`, because observers may read the entries that the core now evicts.
     this.#core.applied(slot);
-    return slot < chosen || isMoreKept;
+    // The next tick tries again if there is no memory for a reply.
+    return (slot < chosen && !applier.lacksRoom) || isMoreKept;
   }
 
   readonly #isTurnOver = (): boolean => {

@@ -71,7 +71,8 @@ export class WaitingReads {
     if (this.#nowMs() >= this.#firstDeadlineMs) this.#expire();
     let left = WAITING_READS_PER_TURN;
     for (const read of this.#changed) {
-      if (left === 0 || read.sink.lacksRoom?.(read.token) === true) return true;
+      if (left === 0) return true;
+      if (read.sink.lacksRoom?.(read.token) === true) continue;
       left -= 1;
       this.#changed.delete(read);
       const begun = this.#guard.begin(this.#store(), read.code, read.args, context);

@@ -15,8 +15,8 @@ import { PausedRead } from '../../kv/execution/paused-command.ts';
 interface Read {
   readonly code: number;
   readonly args: readonly string[];
-  /** Its expected cost for flow control. */
-  readonly cost: number;
+  /** Its expected cost for flow control. It is 0 once the read has waited for memory for its reply. */
+  cost: number;
   readonly sink: ReplySink;
   readonly token: number;
   readonly arrivedAtMs: number;
@@ -125,19 +125,24 @@ export class PendingReads {
 
   /**
    * Runs the reads whose read index is at most `applied`, until the store's work counter passes `workEnd`.
-   * Returns true if runnable reads remain for another turn.
+   * Returns true if runnable reads remain for another turn. Those without memory for their reply are skipped,
+   * and leave the window, so that they delay no other client.
    */
   run(applied: Slot, store: Store, context: Context, workEnd = Number.POSITIVE_INFINITY): boolean {
     if (this.#awaitingApply.length > 0) this.#release(applied, store);
+    const skipped: Read[] = [];
     let next = 0;
     for (; next < this.#runnable.length && store.work.total <= workEnd; next += 1) {
       const read = this.#runnable[next] as Read;
-      if (read.sink.lacksRoom?.(read.token) === true) break;
-      this.#runOne(read, store, context);
+      if (read.sink.lacksRoom?.(read.token) === true) {
+        skipped.push(read);
+        this.#cost -= read.cost;
+        read.cost = 0;
+      } else this.#runOne(read, store, context);
     }
-    this.#executed += next;
-    this.#runnable = this.#runnable.slice(next);
-    return this.#runnable.length > 0;
+    this.#executed += next - skipped.length;
+    this.#runnable = skipped.concat(this.#runnable.slice(next));
+    return this.#runnable.length > skipped.length;
   }
 
   #release(applied: Slot, store: Store): void {

@@ -8,6 +8,7 @@ import { memoryOf, NO_REPLY, Pushes } from '../wire/client-reply.ts';
 import type { ClientReply, Protocol } from '../wire/client-reply.ts';
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
 import type { ReplyStream } from '../wire/reply-stream.ts';
+import type { ReplyNeed } from '../../flow/reply-memory.ts';
 import { COMMANDS } from '../../kv/commands/client-commands.ts';
 
 const NO_ARGUMENTS: readonly string[] = [];
@@ -27,22 +28,31 @@ const TOKEN_MASK = 0x3fff_ffff;
  */
 export type Route = 'server' | 'read' | 'write' | 'readInLog' | 'message' | 'messageInLog';
 
-/** Writes whose reply holds values. `SET` with `GET` is not among them, because most replies are `OK`. */
+/** Writes whose reply holds values, whatever their arguments. */
 const WRITES_WITH_VALUES: ReadonlySet<string> = new Set([
   'exec',
   'pxkv.once',
-  ...COMMANDS.filter(({ returnsValues, waiting }) => returnsValues || waiting !== undefined).map(({ name }) =>
+  ...COMMANDS.filter((command) => command.returnsValues || command.waiting !== undefined).map(({ name }) =>
     name.toLowerCase(),
   ),
 ]);
 
-function mayBeLong(name: string, route: Route): boolean {
-  return route === 'read' || route === 'readInLog' || (route === 'write' && WRITES_WITH_VALUES.has(name));
+function returnsValues(name: string, args: readonly string[]): boolean {
+  if (name !== 'set') return WRITES_WITH_VALUES.has(name);
+  return args.length > 2 && args.some((arg, index) => index >= 2 && /^get$/i.test(arg));
+}
+
+function mayBeLong(name: string, args: readonly string[], route: Route): boolean {
+  return route === 'read' || route === 'readInLog' || (route === 'write' && returnsValues(name, args));
 }
 
 /** Accounts for the memory of a queue. */
 export interface ReplyAccount {
   grew(): void;
+  /** See `ReplyMemory.admits`. */
+  admits(need: ReplyNeed): boolean;
+  /** See `ReplyMemory.reserve`. */
+  reserve(bytes: number): void;
   /** See `ReplyMemory.mustWait`. */
   mustWait(isInLog: boolean): boolean;
   /** See `ReplyMemory.share`. */
@@ -66,6 +76,8 @@ export class PendingReply {
   requestBytes = 0;
   /** The reply may hold long values. */
   mayBeLong = false;
+  /** The memory that is reserved for the reply until it is known. */
+  reservedBytes = 0;
   done = false;
   value: ClientReply = NO_REPLY;
   /** Roughly what `value` holds in memory. */
@@ -98,6 +110,10 @@ export class ReplyQueue {
   #long = 0;
   /** The expected size of each such reply, estimated from earlier replies. */
   #longBytes = 0;
+  /** The same estimate, but without the cautious initial value. */
+  #recentBytes = 0;
+  /** The first read that waits for memory. Later reads must not overtake it. */
+  #delayedRead: PendingReply | undefined;
   #account: ReplyAccount | undefined;
   /** The growth of `heldBytes` that has not been reported to the account. */
   #unreportedBytes = 0;
@@ -108,11 +124,34 @@ export class ReplyQueue {
     this.#longBytes = aheadBytes / FIRST_READS_MAX;
   }
 
+  /** Whether there is memory for the reply to a further request. If not, the connection is resumed later. */
+  hasRoomFor(name: string, args: readonly string[], isRead: boolean): boolean {
+    if (!isRead && !returnsValues(name, args)) return true;
+    return (
+      this.#account?.admits({ bytes: this.#bytesToReserve, isInLog: !isRead || this.#writes > 0 }) ?? true
+    );
+  }
+
+  /** A short reply usually fits into the kernel's buffer, and so needs no memory. */
+  get #bytesToReserve(): number {
+    return this.#recentBytes > WHOLE_REPLY_BYTES_MAX ? Math.ceil(this.#recentBytes) : 0;
+  }
+
+  /** Releases the memory that is reserved for a reply. A request that blocks must not keep it. */
+  endReservation(reply: PendingReply): void {
+    if (reply.reservedBytes === 0) return;
+    this.#account?.reserve(-reply.reservedBytes);
+    reply.reservedBytes = 0;
+  }
+
   /** Whether the replica must wait before it executes this request, because its reply may not fit. */
   mustWait(token: number): boolean {
     const reply = this.at(token);
-    const needsRoom = reply.mayBeLong || (reply.name === 'set' && reply.args.length > 2);
-    return needsRoom && this.#account?.mustWait(reply.route !== 'read') === true;
+    if (!reply.mayBeLong) return false;
+    if (reply.route !== 'read') return this.#account?.mustWait(true) === true;
+    if (this.#delayedRead !== undefined && this.#delayedRead !== reply) return true;
+    this.#delayedRead = this.#account?.mustWait(false) === true ? reply : undefined;
+    return this.#delayedRead !== undefined;
   }
 
   /** Requests whose replies have not been sent. */
@@ -170,6 +209,7 @@ export class ReplyQueue {
     protocol: Protocol,
     arrivedMs: number,
     requestBytes: number,
+    args = NO_ARGUMENTS,
   ): PendingReply {
     assert(
       this.#length < OUTSTANDING_REQUESTS_MAX,
@@ -188,8 +228,13 @@ export class ReplyQueue {
     reply.finish = undefined;
     this.#length += 1;
     this.#unsettled += 1;
-    reply.mayBeLong = mayBeLong(name, route);
-    if (reply.mayBeLong) this.#long += 1;
+    reply.args = args;
+    reply.mayBeLong = mayBeLong(name, args, route);
+    if (reply.mayBeLong) {
+      this.#long += 1;
+      reply.reservedBytes = this.#bytesToReserve;
+      if (reply.reservedBytes > 0) this.#account?.reserve(reply.reservedBytes);
+    }
     if (route !== 'server') this.#count(reply, 1);
     return reply;
   }
@@ -215,6 +260,9 @@ export class ReplyQueue {
     if (reply.mayBeLong) {
       this.#long -= 1;
       this.#longBytes = Math.max(reply.valueBytes, this.#longBytes / 2);
+      this.#recentBytes = Math.max(reply.valueBytes, this.#recentBytes / 2);
+      this.endReservation(reply);
+      if (reply === this.#delayedRead) this.#delayedRead = undefined;
     }
     this.#grew(reply.valueBytes);
   }
@@ -301,6 +349,7 @@ export class ReplyQueue {
     for (const reply of [...this.#ring, ...this.#pushes.splice(0)]) {
       reply.stream?.close();
       reply.unshare?.();
+      this.endReservation(reply);
       reply.value = NO_REPLY;
     }
     this.#pushBytes = 0;

@@ -129,6 +129,8 @@ export class Dispatcher implements ReplySink, Caller {
     if (mustWaitForEarlier(entry, this.#parser.bytes, this.#replies, this.#transaction)) return false;
     if (entry.isPubSub && this.#mustCatchUp(entry)) return false;
     const kind = admissionKind(entry, this.#replies, this.#transaction, this.client.readOnly);
+    const isRead = entry.data?.access === 'read' && !entry.isPubSub && !this.#transaction.open;
+    if ((isRead || kind === 'write') && !this.#replies.hasRoomFor(entry.name, args, isRead)) return false;
     if (kind !== undefined && !this.#backpressure.isAdmitted(kind, this.#expectedCost)) return false;
     this.client.lastCommand = fullName(entry, args);
     if (this.access.needsChecks || entry.guarded) {
@@ -177,6 +179,7 @@ export class Dispatcher implements ReplySink, Caller {
     // No outcome follows if the client leaves.
     this.#endLargeWrite(token);
     this.server.statistics.blockedClients += 1;
+    this.#replies.endReservation(this.#replies.at(token));
     this.server.diagnostics.monitors.showWaiting(this.client, this.#replies.at(token));
     if (this.#hasLeft) this.leave();
   }
@@ -488,10 +491,10 @@ export class Dispatcher implements ReplySink, Caller {
   /** Reserves the current request's slot in the reply queue. */
   #open(name: string, route: Route): PendingReply {
     const { client } = this;
-    const reply = this.#replies.open(name, route, client.protocol, this.arrivedMs, this.#parser.bytes);
+    const { bytes, args } = this.#parser;
+    const reply = this.#replies.open(name, route, client.protocol, this.arrivedMs, bytes, args);
     reply.command = client.lastCommand;
     reply.spelling = this.#parser.name;
-    reply.args = this.#parser.args;
     reply.silent = client.replyMode !== 'on';
     if (client.replyMode === 'skipNext') client.replyMode = 'on';
     client.tracking?.opened(reply, this.#parser.args, this.#transaction.open);

@@ -20,7 +20,7 @@ import {
   UNSENT_BYTES_MIN,
 } from '../limits.ts';
 import type { ReplyAccount, ReplyQueue } from '../connection/reply-queue.ts';
-import type { ReplyHolder } from '../../flow/reply-memory.ts';
+import type { ReplyHolder, ReplyNeed } from '../../flow/reply-memory.ts';
 import { takeReplies } from '../connection/reply-writer.ts';
 import type { ServerContext } from '../server-context.ts';
 import { ByteQueue } from './byte-queue.ts';
@@ -38,8 +38,7 @@ const SENT_BYTES_MAX = 1024 * 1024;
 
 export class OutputBuffer implements ReplyHolder, ReplyAccount {
   memoryBytes = 0;
-  readAtMs = 0;
-  readonly #socket: Socket;
+  readonly socket: Socket;
   readonly #writer: DirectWriter;
   readonly #replies: ReplyQueue;
   readonly #server: ServerContext;
@@ -56,14 +55,13 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
   #awaitsRoom = false;
 
   constructor(socket: Socket, replies: ReplyQueue, server: ServerContext, owner: OutputOwner) {
-    this.#socket = socket;
+    this.socket = socket;
     this.#writer = new DirectWriter(socket);
     this.#replies = replies;
     this.#server = server;
     this.#owner = owner;
     socket.on('drain', () => {
       this.#readsLater = false;
-      this.readAtMs = performance.now();
       this.#waitForReading(0);
       owner.work();
     });
@@ -79,13 +77,14 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
 
   /** The memory usage of replies. The socket's own buffer counts only if a 'drain' event will follow. */
   get heldBytes(): number {
-    const unsent = this.#socket.writableNeedDrain ? this.#socket.writableLength : 0;
+    const unsent = this.socket.writableNeedDrain ? this.socket.writableLength : 0;
     return this.#replies.heldBytes + this.#encoded.bytes + unsent;
   }
 
   /** Whether requests must wait, because the client has to read first or long replies are in flight. */
   get isFull(): boolean {
-    const { bounds } = this.#server.memory;
+    const { bounds, replies } = this.#server.memory;
+    if (replies.isWaiting(this)) return true;
     if (this.#readsLater)
       return this.#isScarce || this.heldBytes + this.#replies.expectedBytes > bounds.unreadBytes;
     if (this.#isUnread) return true;
@@ -117,16 +116,23 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
   account(): void {
     const change = this.heldBytes - this.memoryBytes;
     if (change === 0 || this.#replies.isClosed) return;
-    if (this.memoryBytes === 0) this.readAtMs = performance.now();
     this.memoryBytes += change;
     this.#server.memory.replies.changed(change);
   }
 
   grew(): void {
     // A burst of messages for many subscribers may not fit into memory until the end of the turn.
-    if (this.#replies.isPushNext && this.#isScarce && this.#socket.writableLength + this.#encoded.bytes === 0)
+    if (this.#replies.isPushNext && this.#isScarce && this.socket.writableLength + this.#encoded.bytes === 0)
       this.#write(takeReplies(this.#replies, UNSENT_BYTES_MIN, this.#server.observer, () => false));
     this.account();
+  }
+
+  admits(need: ReplyNeed): boolean {
+    return this.#server.memory.replies.admits(this, need);
+  }
+
+  reserve(bytes: number): void {
+    this.#server.memory.replies.reserve(this, bytes);
   }
 
   mustWait(isInLog: boolean): boolean {
@@ -161,7 +167,7 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
   /** The bytes that the socket may still buffer. It is negative if the socket holds more. */
   get #room(): number {
     const unsentBytes = this.#isScarce ? UNSENT_BYTES_MIN : this.#server.memory.bounds.unsentBytes;
-    return unsentBytes - this.#socket.writableLength;
+    return unsentBytes - this.socket.writableLength;
   }
 
   get #isUnread(): boolean {
@@ -170,7 +176,7 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
 
   #sendSome(): boolean {
     this.#awaitsRoom = false;
-    while (this.#encoded.bytes > 0 && this.#room > 0) this.#socket.write(this.#encoded.take() as Buffer);
+    while (this.#encoded.bytes > 0 && this.#room > 0) this.socket.write(this.#encoded.take() as Buffer);
     if (this.#room <= 0) return this.#encodeAhead();
     const endBytes = this.#server.diagnostics.output.bytes + SENT_BYTES_MAX;
     for (;;) {
@@ -211,7 +217,6 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
     if (text === '') return;
     this.#server.diagnostics.output.bytes += text.length;
     this.#writer.write(text);
-    if (this.memoryBytes > 0 && this.#socket.writableLength === 0) this.readAtMs = performance.now();
   }
 
   readonly #mayStream = (stream: ReplyStream): boolean => {

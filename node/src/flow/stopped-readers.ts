@@ -1,0 +1,50 @@
+/** Tells the clients that have stopped reading their replies from those that read slowly. */
+import type { Socket } from 'node:net';
+import { sendQueueBytes } from '../net/send-queues.ts';
+import { PAUSED_READER_MS, READER_SAMPLE_MS, SENDING_BYTES_MIN, STOPPED_READER_MS } from './limits.ts';
+
+export interface Reader {
+  readonly socket: Socket | null;
+}
+
+interface Sample {
+  /** It changes whenever the client makes progress. */
+  readonly position: string;
+  readonly idleMs: number;
+}
+
+export class StoppedReaders<Client extends Reader> {
+  #samples = new Map<Client, Sample>();
+  readonly #seenReading = new WeakSet<Client>();
+
+  /**
+   * Returns the clients that have stopped. Call it every `READER_SAMPLE_MS`. It counts calls instead of time,
+   * so that a pause of this process does not count against a client.
+   */
+  sample(clients: Iterable<Client>): Client[] {
+    const blocked = [...clients].filter(({ socket }) => socket !== null && socket.writableLength > 0);
+    const queues = sendQueueBytes(blocked.map(({ socket }) => socket as Socket));
+    const before = this.#samples;
+    this.#samples = new Map();
+    return blocked.filter((client, index) => {
+      const position = `${queues[index]} ${positionOf(client.socket as Socket)}`;
+      const last = before.get(client);
+      const idleMs = last?.position === position ? last.idleMs + READER_SAMPLE_MS : 0;
+      if (last !== undefined && idleMs === 0) this.#seenReading.add(client);
+      this.#samples.set(client, { position, idleMs });
+      return idleMs >= (this.#seenReading.has(client) ? PAUSED_READER_MS : STOPPED_READER_MS);
+    });
+  }
+
+  /** Must be called when the calls of `sample` end. */
+  clear(): void {
+    this.#samples.clear();
+  }
+}
+
+/** A client that is still sending a long pipeline counts as active, because it reads only afterwards. */
+function positionOf(socket: Socket): string {
+  const { _handle: handle } = socket as { _handle?: { writeQueueSize?: number } | null };
+  const completedBytes = socket.bytesWritten - socket.writableLength;
+  return `${completedBytes} ${handle?.writeQueueSize} ${Math.floor(socket.bytesRead / SENDING_BYTES_MIN)}`;
+}
