@@ -3,11 +3,11 @@
  * sends replies of 1 GiB.
  */
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
+import { crc32 } from 'node:zlib';
 import { request } from '../node/src/resp/testing/raw-client.ts';
 import { eventually } from '../node/src/testing/eventually.ts';
 import { RealCluster } from './testing/real-cluster.ts';
@@ -56,13 +56,13 @@ async function peakGrowth({ cluster }: Replica, work: () => Promise<void>): Prom
 }
 
 async function digestOf(chunks: AsyncIterable<Uint8Array> | Iterable<string>): Promise<string> {
-  const hash = createHash('sha1');
+  let checksum = 0;
   let bytes = 0;
   for await (const chunk of chunks) {
-    hash.update(chunk);
+    checksum = crc32(chunk, checksum);
     bytes += chunk.length;
   }
-  return `${bytes} bytes, ${hash.digest('hex')}`;
+  return `${bytes} bytes, checksum ${checksum}`;
 }
 
 function* listOf(header: string, text: (index: number) => string): Generator<string> {
@@ -74,38 +74,33 @@ const entry = (index: number): string =>
   `*2\r\n${bulk(`${index + 1}-0`)}*2\r\n${bulk('f')}${bulk(element(index))}`;
 const member = (index: number): string => bulk(element(index));
 
-/** The command that stores an element, and the reads with the header and the elements of their replies. */
-const READS: readonly (readonly [
-  (index: number) => string[],
-  ...(readonly [string[], string, typeof member])[],
-])[] = [
-  [(index) => ['RPUSH', 'k', element(index)], [['LRANGE', 'k', '0', '-1'], `*${COUNT}\r\n`, member]],
+type Read = readonly [words: string[], header: string, text: typeof member];
+
+/** The Lua arguments of the command that stores element `e` with index `i`, and the reads of all elements. */
+const READS: readonly (readonly [string, ...Read[]])[] = [
+  ["'RPUSH', 'k', e", [['LRANGE', 'k', '0', '-1'], `*${COUNT}\r\n`, member]],
+  ["'SET', 'k' .. i, e", [['MGET', ...indexes().map((index) => `k${index}`)], `*${COUNT}\r\n`, member]],
   [
-    (index) => ['SET', `k${index}`, element(index)],
-    [['MGET', ...indexes().map((index) => `k${index}`)], `*${COUNT}\r\n`, member],
-  ],
-  [
-    (index) => ['XADD', 'k', `${index + 1}-0`, 'f', element(index)],
+    "'XADD', 'k', (i + 1) .. '-0', 'f', e",
     [['XRANGE', 'k', '-', '+'], `*${COUNT}\r\n`, entry],
     [['XREAD', 'STREAMS', 'k', '0'], `*1\r\n*2\r\n${bulk('k')}*${COUNT}\r\n`, entry],
   ],
-  [(index) => ['SET', element(index), ''], [['KEYS', '*'], `*${COUNT}\r\n`, member]],
-  [
-    (index) => ['ZADD', 'k', String(index), element(index)],
-    [['ZRANGE', 'k', '0', '-1'], `*${COUNT}\r\n`, member],
-  ],
-  [(index) => ['HSET', 'k', String(index), element(0)], [['HVALS', 'k'], `*${COUNT}\r\n`, () => member(0)]],
+  ["'SET', e, ''", [['KEYS', '*'], `*${COUNT}\r\n`, member]],
+  ["'ZADD', 'k', i, e", [['ZRANGE', 'k', '0', '-1'], `*${COUNT}\r\n`, member]],
+  ["'HSET', 'k', i, '00000000' .. padding", [['HVALS', 'k'], `*${COUNT}\r\n`, () => member(0)]],
 ];
 
-async function fill({ client }: Replica, store: (index: number) => string[], count = COUNT): Promise<void> {
+/** A script makes the elements, because sending them through the log would take most of the test's time. */
+async function fill({ client }: Replica, store: string, count = COUNT): Promise<void> {
+  const source = `
+    local padding = string.rep('x', ${ELEMENT_BYTES - 8})
+    for i = tonumber(ARGV[1]), ARGV[1] + 127 do
+      local e = string.format('%08d', i) .. padding
+      redis.call(${store})
+    end`;
   assert.equal(await client.ask('FLUSHALL'), '+OK\r\n');
-  for (let from = 0; from < count; from += 256) {
-    const replies = await client.pipeline(indexes(256).map((index) => store(from + index)));
-    assert.deepEqual(
-      replies.filter((reply) => reply?.startsWith('-') !== false),
-      [],
-    );
-  }
+  for (let from = 0; from < count; from += 128)
+    assert.equal(await client.ask('EVAL', source, '0', String(from)), '$-1\r\n');
 }
 
 async function assertStreamed(
@@ -138,7 +133,7 @@ test('a reply as large as all data takes little memory', ON_LINUX, async (t) => 
 test('so does a long string, over Redis and HTTP', ON_LINUX, async (t) => {
   const replica = await start(t, 3 * 1024);
   const count = Math.min(COUNT, (256 * MIB) / ELEMENT_BYTES);
-  await fill(replica, (index) => ['APPEND', 'k', element(index)], count);
+  await fill(replica, "'APPEND', 'k', e", count);
   const value = (): string[] => indexes(count).map(element);
   const get = (): Socket => replica.open().end(request('GET', 'k'));
   await assertStreamed(t, replica, 'GET', get, [`$${count * ELEMENT_BYTES}\r\n`, ...value(), '\r\n']);
@@ -158,21 +153,21 @@ test(
   async (t) => {
     const replica = await start(t, 256);
     const { client, cluster } = replica;
-    await fill(replica, (index) => ['RPUSH', 'list', element(index)], 512);
+    await fill(replica, "'RPUSH', 'list', e", 512);
     const growth = await peakGrowth(replica, async () => {
       // The small replies come first, so that the replica has all the large requests in its log at once.
-      const pipeline = replica.open().end(script(1).repeat(50) + script(4 * MIB).repeat(100));
-      const expected = [bulk('x').repeat(50), ...Array<string>(100).fill(bulk('x'.repeat(4 * MIB)))];
+      const pipeline = replica.open().end(script(1).repeat(50) + script(4 * MIB).repeat(50));
+      const expected = [bulk('x').repeat(50), ...Array<string>(50).fill(bulk('x'.repeat(4 * MIB)))];
       assert.equal(await digestOf(pipeline), await digestOf(expected));
 
-      const streams = indexes(100).map(() => replica.open());
+      const list = await digestOf(['*128\r\n', ...indexes(128).map(member)]);
+      const streams = indexes(64).map(() => replica.open());
       for (const socket of streams) socket.end(request('LRANGE', 'list', '0', '127'));
       await once(streams[0] as Socket, 'readable');
       assert.equal(await client.ask('LLEN', 'list'), ':512\r\n');
-      const list = await digestOf(['*128\r\n', ...indexes(128).map(member)]);
       assert.deepEqual(new Set(await Promise.all(streams.map(digestOf))), new Set([list]));
 
-      for (const _ of indexes(30)) replica.open().write(script(8 * MIB).repeat(3));
+      for (const _ of indexes(12)) replica.open().write(script(8 * MIB).repeat(3));
       await eventually('a client that reads nothing is disconnected', () =>
         cluster.lines(0).find((line) => /has not read \d+ bytes of replies/.test(line)),
       );

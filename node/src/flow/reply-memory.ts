@@ -1,10 +1,10 @@
 /**
  * Accounts for the replies of all connections, and decides which may be made while memory is short.
  *
- * A read in steps holds no memory before it begins, so it simply waits. Any other reply exists as a whole once
- * its command has run. So a request is admitted only when its expected reply fits (`admits`), and waits in its
- * socket until then, where it delays nobody else. If replies turn out longer than expected, the requests that
- * are already admitted wait before they are executed (`mustWait`).
+ * A read in steps holds no memory before it begins, so it simply waits. Any other reply exists as a whole
+ * once its command has run. So a request is admitted only when its expected reply fits (`admits`), and waits
+ * in its socket until then, where it delays nobody else. If replies turn out longer than expected, the
+ * requests that are already admitted wait before they are executed (`mustWait`).
  *
  * A wait ends when clients have read enough. Only a client that has stopped reading is disconnected for it.
  */
@@ -97,8 +97,8 @@ export class ReplyMemory {
   }
 
   /**
-   * Whether the holder should take one request at a time, and buffer as little as possible. Replies may always
-   * use an eighth of the limit, however much the requests and the largest holder use.
+   * Whether the holder should take one request at a time, and buffer as little as possible. Replies may
+   * always use an eighth of the limit, however much the requests and the largest holder use.
    */
   isScarceFor(holder: ReplyHolder): boolean {
     const { pool } = this;
@@ -108,8 +108,8 @@ export class ReplyMemory {
   }
 
   /**
-   * Returns true if the holder may submit a request whose reply holds values. Otherwise its `resume` is called
-   * later. Requests with long replies keep their order, and those with short ones pass them.
+   * Returns true if the holder may submit a request whose reply holds values. Otherwise its `resume` is
+   * called later. Requests with long replies keep their order, and those with short ones pass them.
    */
   admits(holder: ReplyHolder, need: ReplyNeed): boolean {
     const hasTurn = need.bytes === 0 || this.#waitingLong === 0 || this.#resumed.has(holder);
@@ -232,7 +232,7 @@ export class ReplyMemory {
     this.#timer ??= setInterval(() => this.#cutStoppedReaders(), READER_SAMPLE_MS).unref();
   }
 
-  /** Disconnects the clients that have stopped reading, the largest first, as far as others need their memory. */
+  /** Disconnects clients that have stopped reading, the largest first, while others need their memory. */
   #cutStoppedReaders(): void {
     if (this.#waitingRequests.size + this.#waitingStreams.size + this.#delayed.size === 0) {
       clearInterval(this.#timer);
