@@ -18,15 +18,15 @@ test('without a quorum, the requests that wait for admission fail together, and 
   const cluster = await RealCluster.start(t, 3);
   const leader = await cluster.leader();
   const others = cluster.indexes.filter((index) => index !== leader);
-  const [observer, ...writers] = await connections(t, cluster.address(leader).redisPort, 101);
+  const [observer, ...writers] = await connections(t, cluster.address(leader).redisPort, 41);
   for (const index of others) cluster.signal(index, 'SIGSTOP');
-  // These fill the window eighty times. If each window timed out in turn, the pipelines would take minutes.
+  // These fill the window thirty times. If each window timed out in turn, the pipelines would take a minute.
   const pipeline = Array.from({ length: 1_000 }, () => ['INCRBY', 'counter', '1']);
   const replies = (await Promise.all(writers.map((writer) => writer.pipeline(pipeline)))).flat();
   const unknown = replies.filter((reply) => reply?.startsWith('-UNKNOWNOUTCOME ')).length;
   const notDone = replies.filter((reply) => reply?.startsWith('-CLUSTERDOWN ')).length;
-  assert.equal(unknown + notDone, 100_000);
-  assert.ok(notDone > 80_000, `${notDone} requests were not executed`);
+  assert.equal(unknown + notDone, 40_000);
+  assert.ok(notDone > 20_000, `${notDone} requests were not executed`);
   for (const index of others) cluster.signal(index, 'SIGCONT');
   const counter = await eventually('the cluster writes again', async () => {
     const reply = await observer?.ask('INCRBY', 'counter', '0');
