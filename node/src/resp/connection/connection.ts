@@ -183,10 +183,13 @@ export class Connection implements DispatcherOwner {
     return this.#parser.heldBytes + this.#backlog.bytes;
   }
 
-  /** Requests are often much smaller than their replies, so they may fit when the replies no longer do. */
+  /**
+   * Requests are often much smaller than their replies, so they may fit when the replies no longer do. The
+   * connection's own replies do not count against them: see `ClientMemory` on the largest user.
+   */
   get #mayReadAhead(): boolean {
     const { memory } = this.#server;
-    return this.#output.isDeadlocked && memory.bytes < memory.limitBytes;
+    return this.#output.isDeadlocked && memory.bytes - this.#output.memoryBytes < memory.limitBytes;
   }
 
   #receive(chunk: Buffer): void {

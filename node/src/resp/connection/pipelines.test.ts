@@ -134,12 +134,13 @@ test('the requests of a client that does not read are kept only within the memor
   socket.write(request('ECHO', VALUE).repeat(2 * COUNT));
   const ping = (): Promise<unknown> => other.ask('ping\r\n', '+PONG\r\n');
   const endMs = performance.now() + DEADLINE_MS;
-  while (memory.bytes < memory.limitBytes) {
+  const requestBytes = (): number => memory.bytes - memory.replies.pool.bytes;
+  while (requestBytes() < memory.limitBytes) {
     assert.ok(performance.now() < endMs, 'the requests are read ahead');
     await ping();
   }
   for (let turns = 0; turns < 100; turns += 1) await ping();
-  assert.ok(memory.bytes < memory.limitBytes + KIB * KIB, `${memory.bytes} bytes`);
+  assert.ok(memory.bytes < 1.5 * memory.limitBytes + KIB * KIB, `${memory.bytes} bytes`);
 });
 
 test('a client that reads may get more bytes of replies than are kept for one that does not', async (t) => {
