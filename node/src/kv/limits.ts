@@ -119,6 +119,9 @@ export const WORK_BUDGET_MAX = 1_000_000_000_000;
  */
 export const WORK_OF_ARGUMENT = 4;
 
+/** One unit of `WorkMeter` takes as long as this many steps of a script. */
+export const STEPS_PER_WORK = 500;
+
 /** Copying this many bytes of a value counts as one unit of work. */
 export const COPIED_BYTES = 8192;
 

@@ -62,7 +62,7 @@ export class Store implements StoreScope {
     this.expiry = new ActiveExpiry(this, this.storage, writer, this.keyspace);
     this.reclaimer = new MemoryReclaimer(this.storage, this.quota, this.changes);
     this.commands = new AgreedCommands(this.state);
-    this.admission = new Admission(this.state, this.units);
+    this.admission = new Admission(this.state, this.work, this.units);
     this.executor = new Executor(this);
   }
 

@@ -8,7 +8,7 @@ import { wrappedCommands } from '../wrappers/wrapped-commands.ts';
 import { decodeAsUser } from '../wrappers/as-user-command.ts';
 import { hasSubcommands } from './catalog.ts';
 import { denialError } from './denial.ts';
-import type { Request } from './selector.ts';
+import type { Request, Spend } from './selector.ts';
 import type { Users } from './users.ts';
 
 export type CommandOf = (code: number) => Command;
@@ -23,6 +23,7 @@ export function refuseLogged(
   commandOf: CommandOf,
   code: number,
   args: readonly string[],
+  spend: Spend,
 ): ErrorReply | undefined {
   if (code !== INTERNAL.asUser) {
     if (users.isDefaultOpen) return undefined;
@@ -30,7 +31,7 @@ export function refuseLogged(
     return first === undefined ? undefined : NO_LONGER_OPEN;
   }
   const inner = decodeAsUser(args);
-  const denial = users.denialOf(inner, requestsIn(commandOf, inner));
+  const denial = users.denialOf(inner, requestsIn(commandOf, inner), spend);
   return denial === undefined ? undefined : denialError(inner.user, denial);
 }
 

@@ -44,9 +44,7 @@ export class ScriptPermissions implements Permissions {
   }
 
   #denialOf({ name }: Command, args: readonly string[]): Denial | undefined {
-    return usersOf(this.#state).denialOf(this.#login, [
-      { name: name.toLowerCase(), args, spend: spendSteps },
-    ]);
+    return usersOf(this.#state).denialOf(this.#login, [{ name: name.toLowerCase(), args }], spendSteps);
   }
 }
 

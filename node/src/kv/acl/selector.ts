@@ -18,11 +18,10 @@ export interface Request {
   readonly args: readonly string[];
   /** The request also reads all keys with this prefix, as listings and watches of the HTTP API do. */
   readonly prefix?: string;
-  /** Receives the cost of the check in script steps, and may abort the check by throwing. */
-  readonly spend?: Spend;
 }
 
-type Spend = (steps: number) => void;
+/** Receives the cost of a check in script steps, and may abort the check by throwing. */
+export type Spend = (steps: number) => void;
 
 /** The cost of finding the keys of a request. */
 const SELECTOR_STEPS = 100;
@@ -51,7 +50,7 @@ export class Selector {
       record.channels[0] === '*';
   }
 
-  denialOf({ name, args, prefix, spend }: Request): RankedDenial | undefined {
+  denialOf({ name, args, prefix }: Request, spend?: Spend): RankedDenial | undefined {
     spend?.(SELECTOR_STEPS);
     if (!this.#allowsCommand(name, args))
       return { reason: 'command', object: fullName(name, args), passed: 0 };

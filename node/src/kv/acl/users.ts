@@ -2,7 +2,7 @@
 import type { ReadonlyDefinitions } from '../state/definitions.ts';
 import { type Denial, NOT_AUTHENTICATED } from './denial.ts';
 import { newUser, type UserRecord, withRules } from './rules.ts';
-import { type RankedDenial, type Request, Selector } from './selector.ts';
+import { type RankedDenial, type Request, Selector, type Spend } from './selector.ts';
 import type { Login } from '../wrappers/as-user-command.ts';
 
 export const DEFAULT_USER = 'default';
@@ -49,11 +49,11 @@ export class User {
     return enabled && (nopass || proof === PROOF.file || hashes.some((hash) => hash.startsWith(proof)));
   }
 
-  denialOf(request: Request): Denial | undefined {
+  denialOf(request: Request, spend?: Spend): Denial | undefined {
     if (this.mayDoAll) return undefined;
     let furthest: RankedDenial | undefined;
     for (const selector of this.#selectors) {
-      const denial = selector.denialOf(request);
+      const denial = selector.denialOf(request, spend);
       if (denial === undefined) return undefined;
       if (furthest === undefined || denial.passed > furthest.passed) furthest = denial;
     }
@@ -107,11 +107,11 @@ export class Users {
   }
 
   /** Returns the denial of the first request that is not allowed. */
-  denialOf(login: Login, requests: Iterable<Request>): Denial | undefined {
+  denialOf(login: Login, requests: Iterable<Request>, spend?: Spend): Denial | undefined {
     const user = this.of(login);
     if (user === undefined) return NOT_AUTHENTICATED;
     for (const request of requests) {
-      const denial = user.denialOf(request);
+      const denial = user.denialOf(request, spend);
       if (denial !== undefined) return denial;
     }
     return undefined;

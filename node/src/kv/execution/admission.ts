@@ -6,19 +6,27 @@ import type { AtomicUnits } from '../database/rollback/atomic-units.ts';
 import type { AdmissionChecks } from '../scope/store-scope.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { growsData, knownCommand } from './registry.ts';
+import { STEPS_PER_WORK } from '../limits.ts';
+import type { WorkMeter } from '../work/work-meter.ts';
+import { chargeWrapper } from '../work/wrapper-work.ts';
 
 export class Admission implements AdmissionChecks {
   readonly #state: ClusterState;
   readonly #units: AtomicUnits;
+  readonly #spend: (steps: number) => void;
 
-  constructor(state: ClusterState, units: AtomicUnits) {
+  constructor(state: ClusterState, work: WorkMeter, units: AtomicUnits) {
+    const meter = { state, work };
+    this.#spend = (steps) => chargeWrapper(meter, steps / STEPS_PER_WORK);
     this.#state = state;
     this.#units = units;
   }
 
   refuseAccess(code: number, args: readonly string[]): ErrorReply | undefined {
     const state = this.#state;
-    return state.definitions.hasUsers ? refuseLogged(usersOf(state), knownCommand, code, args) : undefined;
+    return state.definitions.hasUsers
+      ? refuseLogged(usersOf(state), knownCommand, code, args, this.#spend)
+      : undefined;
   }
 
   refuseGrowth(code: number, args: readonly string[]): ErrorReply | undefined {

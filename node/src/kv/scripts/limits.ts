@@ -17,9 +17,6 @@ export const SCRIPT_BUDGET_BYTES_EXEMPT = 288 * MIB;
 /** The highest memory budget. A script cannot reach the largest array or map of V8 within it. */
 export const SCRIPT_BUDGET_BYTES_MAX = 1024 * MIB;
 
-/** One unit of `WorkMeter` takes as long as this many steps. */
-export const STEPS_PER_WORK = 500;
-
 /** The maximum size of a script or library, which is compiled without a pause. A larger one gets `ERR`. */
 export const SCRIPT_BYTES_MAX = MIB / 4;
 

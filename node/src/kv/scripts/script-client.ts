@@ -10,13 +10,12 @@ import { asKeyword } from '../declaration/keyword.ts';
 import { nextRandom } from '../commands/support/random-choice.ts';
 import { doubleText } from '../../redis/double.ts';
 import { LONG_STRING_TOO_LONG, STRING_TOO_LONG } from '../error-replies.ts';
-import { CREATED_KEY_BYTES_MAX, LONG_STRING_BYTES_MAX, STRING_BYTES_MAX } from '../limits.ts';
+import { CREATED_KEY_BYTES_MAX, LONG_STRING_BYTES_MAX, STRING_BYTES_MAX, STEPS_PER_WORK } from '../limits.ts';
 import { ErrorReply, limitError, type Reply } from '../../redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { commandOverheadBytes } from './command-overhead.ts';
 import { CONNECTION_COMMANDS, connectionReply, NO_CODE, NOT_ALLOWED } from './connection-commands.ts';
 import { detached, type ScriptProtocol } from './conversions.ts';
-import { STEPS_PER_WORK } from './limits.ts';
 import { hasBudgets, isOverWorkBudget } from '../work/budgets.ts';
 
 const NO_ARGUMENTS = new ErrorReply('ERR Please specify at least one argument for this redis lib call');

@@ -11,7 +11,7 @@ const MANY = 2000;
 /** Collections with a few long elements among short ones, with many short elements, and fully packed. */
 export const SHAPES = ['long', 'many', 'packed'] as const;
 
-function numbered(count: number, words: (index: number) => readonly string[]): string[] {
+export function numbered(count: number, words: (index: number) => readonly string[]): string[] {
   return Array.from({ length: count }, (_, index) => words(index)).flat();
 }
 
@@ -61,7 +61,7 @@ export function fill(caller: Caller): void {
   caller.words('XADD', 'stream:wide', '1-0', ...numbered(MANY * 4, () => ['', '']));
 }
 
-function requests(text: string): string[] {
+export function requests(text: string): string[] {
   return text.trim().split(/\s*[;\n]\s*/);
 }
 
@@ -167,17 +167,3 @@ export const OTHER_REQUESTS: readonly string[] = [
   ...forEachType('EXPIRE % 10', 'PEXPIRE % 0', 'EXPIREAT % 1900000000', 'PEXPIREAT % 1900000000000'),
   ...forEachType('RESTORE new 0 DUMP(%)', 'kv.elements % 0 100'),
 ];
-
-/**
- * The commands without a request. They run other commands, which are charged as usual, or they work on the
- * state of the cluster and never on a collection. `kv.put` and `kv.delete` are `SET` and `DEL` with a
- * condition.
- */
-export const COMMANDS_WITHOUT_REQUEST: readonly string[] = requests(`
-  EVAL; EVALSHA; EVAL_RO; EVALSHA_RO; FCALL; FCALL_RO; kv.exec; kv.once; kv.txn; kv.as; kv.as.read
-  kv.put; kv.delete; kv.wait.begin; kv.wait.take; kv.wait.end; kv.wait.end.process
-  kv.nop; kv.growth; kv.scriptmemory; kv.check; kv.config.set; kv.session.open; kv.session.end
-  kv.script.load; kv.script.exists; kv.script.flush; kv.function.load; kv.function.delete; kv.function.flush
-  kv.function.list; kv.function.stats; kv.function.dump; kv.function.restore
-  kv.safequota; kv.upload.begin; kv.upload.piece; kv.upload.run; kv.upload.drop
-  kv.acl.setuser; kv.acl.deluser; kv.user.manage`);

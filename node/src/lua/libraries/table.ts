@@ -38,9 +38,11 @@ export const TABLE: Library = {
   insert,
   maxn: (args) => {
     let highest = 0;
-    tableArgument(args, 0).forEach((_, key) => {
+    const table = tableArgument(args, 0);
+    for (let at = table.seek(0); at >= 0; at = table.seek(at + 1)) {
+      const key = table.keyAt(at);
       if (typeof key === 'number' && key > highest) highest = key;
-    });
+    }
     return highest;
   },
   remove,

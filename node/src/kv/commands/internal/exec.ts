@@ -14,7 +14,7 @@ import {
 } from '../../wrappers/multi-exec.ts';
 import { ErrorReply, isLimitError, OK, type Reply } from '../../../redis/reply.ts';
 import { textBytes } from '../../work/reply-size.ts';
-import { refuseTransaction, transactionWorkMax } from './transaction-bounds.ts';
+import { chargeTransaction, refuseTransaction, transactionWorkMax } from './transaction-bounds.ts';
 import { command } from '../../declaration/declaration.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 
@@ -72,6 +72,11 @@ export const TRANSACTION_TOO_LONG = new ErrorReply(
 function execute(store: StoreScope, args: readonly string[], context: Context): Reply {
   const transaction = decodeTransaction(args);
   const { watches, commands } = transaction;
+  chargeTransaction(
+    store,
+    watches.map(({ key }) => key),
+    commands.length,
+  );
   const isBounded = store.state.agreedVersion >= SINCE.boundedCommands;
   const refusal = isBounded ? refuseTransaction(store, watches.length, commands) : undefined;
   if (refusal !== undefined) return refusal;

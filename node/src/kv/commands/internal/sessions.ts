@@ -8,6 +8,8 @@ import type { Reply } from '../../../redis/reply.ts';
 import { replyOfText, replyText } from '../../state/reply-text.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
+import { SCANNED_BYTES } from '../../limits.ts';
+import { chargeWrapper } from '../../work/wrapper-work.ts';
 
 export const SESSION_COMMANDS: readonly Command[] = [
   storeCommand({
@@ -71,6 +73,7 @@ function once(store: StoreScope, args: Arguments<4>, context: Context): Reply {
   if (sequence < session.sequence) return oldSequence(sequence, session.sequence);
   if (sequence === session.sequence) {
     if (fingerprint !== session.fingerprint) return OTHER_REQUEST;
+    chargeWrapper(store, (session.reply?.length ?? 0) / SCANNED_BYTES);
     return session.reply === undefined ? replyNotKept(store) : [1, replyOfText(session.reply)];
   }
   const inner = commandOfOnce(args);
@@ -83,6 +86,7 @@ function once(store: StoreScope, args: Arguments<4>, context: Context): Reply {
   // The reply is copied, because the result of a script may be a slice that keeps a far longer string in
   // memory.
   const kept = structuredClone(replyText(reply, sessions.limits.replyBytesMax));
+  chargeWrapper(store, (kept?.length ?? 0) / SCANNED_BYTES);
   sessions.replace({ id, sequence, fingerprint, reply: kept });
   return [0, reply];
 }

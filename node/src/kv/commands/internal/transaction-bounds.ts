@@ -1,15 +1,16 @@
 /** The limits of a transaction from any server. It is applied without a pause, so other clients must wait. */
-import { keysCounted, loggedKeysMax } from '../../declaration/command.ts';
-import { WORK_OF_ARGUMENT } from '../../limits.ts';
+import { argumentWork, keysCounted, loggedKeysMax } from '../../declaration/command.ts';
+import { WORK_OF_ARGUMENT, STEPS_PER_WORK } from '../../limits.ts';
 import { OLDER_TRANSACTION_WORK } from '../../older-limits.ts';
 import { hasBudgets, workBudget } from '../../work/budgets.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
-import { STEPS_PER_WORK, TRANSACTION_SCRIPTS_BYTES_MAX } from '../../scripts/limits.ts';
+import { TRANSACTION_SCRIPTS_BYTES_MAX } from '../../scripts/limits.ts';
 import { scriptText } from '../../scripts/stored-scripts.ts';
 import type { StoreScope } from '../../scope/store-scope.ts';
 import type { Commands } from '../../wrappers/multi-exec.ts';
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { runsScript } from '../../wrappers/internal-codes.ts';
+import { chargeWrapper, DECODED_COMMAND_WORK } from '../../work/wrapper-work.ts';
 
 /**
  * Returns an error if the transaction has too many commands, keys or compared keys, or too much script text.
@@ -26,6 +27,11 @@ export function refuseTransaction(
   return new ErrorReply(
     `ERR a transaction has at most ${keysMax} commands, with at most ${keysMax} keys in all`,
   );
+}
+
+/** Charges for decoding a transaction, and for the keys and conditions that decide whether it runs. */
+export function chargeTransaction(store: StoreScope, compared: readonly string[], commands: number): void {
+  chargeWrapper(store, argumentWork(compared) + commands * DECODED_COMMAND_WORK);
 }
 
 function refuseScripts(store: StoreScope, commands: Commands): ErrorReply | undefined {

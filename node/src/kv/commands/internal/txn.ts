@@ -6,7 +6,7 @@ import { TXN_REPLY_BYTES_MAX } from '../../limits.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { Reply } from '../../../redis/reply.ts';
 import type { QueuedCommand } from '../../wrappers/multi-exec.ts';
-import { refuseTransaction } from './transaction-bounds.ts';
+import { chargeTransaction, refuseTransaction } from './transaction-bounds.ts';
 import { decodeTxn } from '../../wrappers/conditional-txn.ts';
 import { SINCE } from '../../../paxos/cluster-version.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
@@ -36,6 +36,8 @@ const OLDER_REPLY_TOO_LARGE = new ErrorReply(`${TOO_LARGE}: nothing was done`);
  */
 function executeTxn(store: StoreScope, args: readonly string[], context: Context): Reply {
   const { comparisons, success, failure } = decodeTxn(args);
+  const compared = comparisons.flatMap(({ key, condition }) => [key, condition.expected]);
+  chargeTransaction(store, compared, success.length + failure.length);
   const refusal = refuseTransaction(store, comparisons.length, [...success, ...failure]);
   if (refusal !== undefined) return refusal;
   const holds = comparisons.every(

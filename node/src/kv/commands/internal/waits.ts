@@ -1,5 +1,5 @@
 /** The commands with which replicas register, serve and unregister their blocked clients. */
-import type { Command, Context } from '../../declaration/command.ts';
+import { argumentWork, type Command, type Context } from '../../declaration/command.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { popFirstAvailable } from '../support/blocking-pop.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
@@ -11,6 +11,7 @@ import { commandOfWait } from '../../wrappers/wrapped-commands.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { noNotifications } from '../../declaration/notifications.ts';
+import { chargeWrapper } from '../../work/wrapper-work.ts';
 
 export const WAIT_COMMANDS: readonly Command[] = [
   // Whether it enlarges the data depends on the command inside: see `growsData`.
@@ -73,6 +74,7 @@ function begin(store: StoreScope, waitArgs: Arguments<4>, context: Context): Rep
   // The process has sent the request again because it got no reply to the first one.
   if (store.state.waits.get(process, number) !== undefined) return WAITING;
   const { code, args } = commandOfWait(waitArgs);
+  chargeWrapper(store, argumentWork(args));
   const plan = store.admission.refuseAccess(code, args) ?? store.commands.planWait(code, args);
   if (plan instanceof ErrorReply) return plan;
   const isNew = previousTicket === '0';
@@ -93,6 +95,7 @@ function begin(store: StoreScope, waitArgs: Arguments<4>, context: Context): Rep
 function take(store: StoreScope, [process, number]: Arguments<2>, context: Context): Reply {
   const wait = store.state.waits.get(process, number);
   if (wait === undefined) return 0;
+  chargeWrapper(store, argumentWork(wait.args));
   const reply = store.admission.refuseAccess(wait.code, wait.args) ?? replyTo(store, wait, context);
   if (reply === undefined) {
     store.state.waits.withdraw(wait);

@@ -1,0 +1,16 @@
+/**
+ * The work of a command that wraps others. A wrapped command pays for itself when it is executed, so this is
+ * only what the wrapper does besides, which it also does if it executes nothing.
+ */
+import { SINCE } from '../../paxos/cluster-version.ts';
+import type { WorkMeter } from './work-meter.ts';
+
+/** Decoding a command, and checking it against the limits of a transaction. */
+export const DECODED_COMMAND_WORK = 1 / 16;
+
+export function chargeWrapper(
+  { state, work }: { readonly state: { readonly agreedVersion: number }; readonly work: WorkMeter },
+  units: number,
+): void {
+  if (state.agreedVersion >= SINCE.chargedBytes) work.charge(units);
+}
