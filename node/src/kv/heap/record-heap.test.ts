@@ -101,6 +101,24 @@ test('RecordHeap gives back the memory of what is deleted', () => {
   assert.ok(heap.capacityBytes < full / 8, `${heap.capacityBytes} of ${full} bytes`);
 });
 
+test('RecordHeap reuses its slabs during a turnover of pages, and gives them back when it shrinks', () => {
+  const heap = new RecordHeap();
+  const ids = Array.from({ length: 20_000 }, (_, index) => heap.addPage(String(index).padEnd(4096), 1));
+  const slabs = new Set(ids.map((id) => heap.locate(id)));
+  const known = slabs.size;
+  for (let index = 0; index < ids.length; index += 1) {
+    heap.expectTurnover();
+    heap.remove(ids[index] as number);
+    const id = (ids[index] = heap.addPage(String(-index).padEnd(4096), 1));
+    slabs.add(heap.locate(id));
+  }
+  assert.ok(slabs.size - known < 60, `${slabs.size - known} new slabs for 80 MiB`);
+  for (const [index, id] of ids.entries()) assert.equal(heap.valueOf(id).trimEnd(), String(-index));
+  for (const id of ids.slice(0, 10_000)) heap.remove(id);
+  while (heap.tidy());
+  assert.ok(heap.capacityBytes < 10_000 * 4160 * 1.04, `${heap.capacityBytes} bytes are taken`);
+});
+
 test('RecordHeap keeps ids through mass deletes and refills, and uses the free ones again', () => {
   const draw = generator(7);
   const heap = new RecordHeap();

@@ -63,6 +63,13 @@ const LARGE_SLAB_UNITS = 33 * 131_072;
 const OWN_SLAB_SHARE = 16;
 /** A record larger than 64 KiB always gets its own slab, because moving it would be slow. */
 const OWN_SLAB_UNITS = SLAB_UNITS_MAX / OWN_SLAB_SHARE;
+/**
+ * While long strings are overwritten, empty slabs are kept for reuse up to 1/16 of the heap and 4 MiB. A new
+ * slab costs a page fault for each 4 KiB and brings the next full garbage collection closer, which takes more
+ * time than filling it. A large heap always keeps one large slab.
+ */
+const SPARE_SHARE = 16;
+const SPARE_UNITS_MAX = 4 * SLAB_UNITS_MAX;
 
 /** Compaction starts when gaps exceed 1/12 of the heap. */
 const GAPS_SHARE = 12;
@@ -136,8 +143,11 @@ export class RecordHeap {
   #taken = 0;
   #live = 0;
   #room = 0;
-  /** A large slab kept for reuse, so that a store with changing values does not allocate one each time. */
-  #spare: Slab | undefined;
+  /** Empty slabs, oldest first, so that a store with changing values does not allocate one each time. */
+  readonly #spares: Slab[] = [];
+  #spareUnits = 0;
+  /** Set by `expectTurnover`, and cleared when more slabs are emptied than filled. */
+  #expectsTurnover = false;
   /** The slab that is being compacted, and the unit that compaction has reached. */
   #emptying = NONE;
   #emptiedTo = 0;
@@ -151,7 +161,7 @@ export class RecordHeap {
 
   /** All memory that is taken for records. */
   get capacityBytes(): number {
-    return (this.#taken + (this.#spare?.units ?? 0)) * UNIT;
+    return (this.#taken + this.#spareUnits) * UNIT;
   }
 
   /** The additional memory of the table that maps ids to addresses. */
@@ -212,6 +222,11 @@ export class RecordHeap {
     const number = this.#addresses.slabOf(id);
     this.#release(number, this.#addresses.unit);
     this.#addresses.free(id);
+  }
+
+  /** Announces that whole slabs are being filled and emptied, so that some empty ones are worth keeping. */
+  expectTurnover(): void {
+    this.#expectsTurnover = true;
   }
 
   /** Runs one step of compaction, which moves at most 512 KiB. Returns true if work remains. */
@@ -600,13 +615,32 @@ export class RecordHeap {
 
   #addSlab(units: number, isOwn: boolean): number {
     const number = this.#freeSlabs.pop() ?? this.#slabs.length;
-    const spare = units === LARGE_SLAB_UNITS && !isOwn ? this.#spare : undefined;
-    if (spare !== undefined) this.#spare = undefined;
-    const slab = spare ?? new Slab(units, isOwn);
+    const slab = (isOwn ? undefined : this.#takeSpare(units)) ?? new Slab(units, isOwn);
     this.#serial += 1;
     slab.serial = this.#serial;
     this.#slabs[number] = slab;
     return number;
+  }
+
+  /** The wanted size follows the size of the heap, so a slab that is somewhat smaller or larger will do. */
+  #takeSpare(units: number): Slab | undefined {
+    const index = this.#spares.findIndex((spare) => spare.units >= units / 2 && spare.units <= units * 1.25);
+    if (index < 0) return undefined;
+    const [spare] = this.#spares.splice(index, 1) as [Slab];
+    this.#spareUnits -= spare.units;
+    return spare;
+  }
+
+  /** Keeps an empty slab if it can be reused, and gives up the spares that the heap no longer justifies. */
+  #keepSpare(slab: Slab): void {
+    if (!slab.isOwn && (this.#taken < LARGE_FROM_UNITS || slab.units === LARGE_SLAB_UNITS)) {
+      this.#spares.push(slab);
+      this.#spareUnits += slab.units;
+    }
+    const smallMax = this.#expectsTurnover ? Math.min(SPARE_UNITS_MAX, this.#taken / SPARE_SHARE) : 0;
+    const unitsMax = this.#taken >= LARGE_FROM_UNITS ? LARGE_SLAB_UNITS : smallMax;
+    if (this.#spareUnits > unitsMax) this.#expectsTurnover = false;
+    while (this.#spareUnits > unitsMax) this.#spareUnits -= (this.#spares.shift() as Slab).units;
   }
 
   #changeNewest(number: number): void {
@@ -631,8 +665,7 @@ export class RecordHeap {
     assert(slab.room === 0, 'gaps-are-counted: a slab without records has no room behind them');
     this.#taken -= slab.end;
     slab.end = 0;
-    if (this.#taken < LARGE_FROM_UNITS) this.#spare = undefined;
-    else if (slab.units === LARGE_SLAB_UNITS && !slab.isOwn) this.#spare = slab;
+    this.#keepSpare(slab);
     this.#slabs[number] = undefined;
     this.#freeSlabs.push(number);
     if (this.#emptying === number) this.#emptying = NONE;

@@ -194,6 +194,7 @@ export class StoredStrings implements StringStorage {
    */
   #prepareGrowth(bytes: number): void {
     this.#storage.records.addElementBytes(bytes);
+    if (bytes > WHOLE_BYTES_MAX) this.#storage.records.heap.expectTurnover();
     const pages = 2 * Math.floor(bytes / PIECE_BYTES);
     if (pages > 0) this.#storage.freeUnusedPages(pages, this.#changes.forgottenThrough);
   }
