@@ -24,10 +24,14 @@ export function applyRuntimeSettings() {
  * By default, glibc raises these thresholds as large buffers are freed, and then keeps the memory of such
  * buffers for ever. With fixed thresholds it returns that memory, so that the resident size shows what is
  * used. A small replica also returns the memory of smaller buffers, at the price of more page faults.
+ * A large one reuses the buffers of large requests. Its threshold is the size of a slab of the record heap,
+ * so that deleting data still returns memory.
  *
  * @param {number} limitBytes
  */
 function allocatorSettings(limitBytes) {
+  if (limitBytes >= 4096 * MIB)
+    return { MALLOC_MMAP_THRESHOLD_: String(MIB), MALLOC_TRIM_THRESHOLD_: String(32 * MIB) };
   return {
     MALLOC_MMAP_THRESHOLD_: String(limitBytes >= 1024 * MIB ? 256 * 1024 : 32 * 1024),
     MALLOC_TRIM_THRESHOLD_: String(4 * MIB),

@@ -7,11 +7,15 @@
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
+import { totalmem } from 'node:os';
 import { createInterface } from 'node:readline';
 import { backoffMs, type BackoffPolicy } from '../src/retry/backoff.ts';
 
 /** As in `bin/replica-runtime.mjs`: with these, glibc returns the memory of freed buffers. */
 const ALLOCATOR_SETTINGS = { MALLOC_MMAP_THRESHOLD_: '262144', MALLOC_TRIM_THRESHOLD_: '4194304' };
+const AMPLE_ALLOCATOR_SETTINGS = { MALLOC_MMAP_THRESHOLD_: '1048576', MALLOC_TRIM_THRESHOLD_: '33554432' };
+/** This is 4 GiB for each of three replicas. */
+const AMPLE_MEMORY_BYTES = 12 * 1024 ** 3;
 
 export type ReplicaProcessEvent =
   | { readonly kind: 'started'; readonly index: number; readonly pid: number }
@@ -74,7 +78,7 @@ export class ReplicaProcess {
       // The log messages go to a person. Older releases ignore the variable.
       env: {
         PAXOSKV_LOG_FORMAT: 'text',
-        ...ALLOCATOR_SETTINGS,
+        ...allocatorSettings(this.#options.command),
         ...process.env,
         ...this.#options.environment,
       },
@@ -136,4 +140,10 @@ export class ReplicaProcess {
     this.#observe({ kind: 'restarting', index: this.index, delayMs });
     this.#restartTimer = setTimeout(() => this.start(), delayMs);
   }
+}
+
+function allocatorSettings(command: readonly string[]): Readonly<Record<string, string>> {
+  const isLimited = command.some((argument) => argument.startsWith('--memory-limit'));
+  const memoryBytes = Math.min(process.constrainedMemory() || Infinity, totalmem());
+  return isLimited || memoryBytes < AMPLE_MEMORY_BYTES ? ALLOCATOR_SETTINGS : AMPLE_ALLOCATOR_SETTINGS;
 }
