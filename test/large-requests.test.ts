@@ -128,7 +128,7 @@ test('the client library and paxosctl carry a large value, also through an expor
   const client = new Client({ endpoints: [`http://127.0.0.1:${cluster.address(0).httpPort}`] });
   t.after(() => client.close());
   // As text in JSON, each of these bytes would take six characters.
-  const value = Buffer.alloc(IS_LARGEST ? VALUE_BYTES : 20 * MIB, 1);
+  const value = Buffer.alloc(IS_LARGEST ? VALUE_BYTES : 34 * MIB, 1);
   await client.put('k', value);
   const redis = connect(t, cluster, 0);
   await redis.hset('h', 'f', value);

@@ -4,7 +4,7 @@
 import { isUtf8 } from 'node:buffer';
 
 /** Escapes can make a text six times as long, which for the longest values exceeds the longest string. */
-const TEXT_BYTES_MAX = 8 * 1024 * 1024;
+export const TEXT_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
  * Sets `record[name]`, and `record[name + 'Encoding'] = 'base64'` when the bytes are not valid UTF-8 or

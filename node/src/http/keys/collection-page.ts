@@ -12,11 +12,12 @@ import { bytesInJson } from './bytes-in-json.ts';
 import { read } from './consistency.ts';
 import { noSuchKey, wrongType } from './found-key.ts';
 import { limitParameter } from './listing.ts';
+import { LongValues } from './long-values.ts';
 import { percentEncode } from '../transport/percent-encoding.ts';
 import { sendProblem } from '../transport/problem.ts';
 import { staleParameter } from '../transport/query.ts';
 import type { RequestQueue } from '../request-queue.ts';
-import { replyOf, sendJson } from '../transport/responses.ts';
+import { replyOf, sendJsonBody } from '../transport/responses.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -84,7 +85,8 @@ function answerPage(reply: ElementsReply, address: string, response: ServerRespo
     sendProblem(response, wrongType(type));
     return;
   }
-  const elements = rows.map(ELEMENT[type]);
+  const longValues = new LongValues();
+  const elements = rows.map((row) => ELEMENT[type](row.map(longValues.hide)));
   const page: CollectionPage = {
     type,
     revision,
@@ -94,7 +96,7 @@ function answerPage(reply: ElementsReply, address: string, response: ServerRespo
     ...(cursor === '' ? {} : { next: `${address}&cursor=${cursor}` }),
   };
   response.setHeader('PaxosKV-Revision', String(revision));
-  sendJson(response, 200, page);
+  sendJsonBody(response, 200, longValues.body(`${JSON.stringify(page)}\n`));
 }
 
 function streamJson(

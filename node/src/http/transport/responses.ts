@@ -22,12 +22,17 @@ export function replyOf(outcome: Outcome, response: ServerResponse): Reply | und
 
 /** Ends the response with JSON and a trailing newline for terminals. */
 export function sendJson(response: ServerResponse, status: number, value: unknown): void {
-  const body = Buffer.from(`${JSON.stringify(value)}\n`, 'utf8');
+  sendJsonBody(response, status, [Buffer.from(`${JSON.stringify(value)}\n`, 'utf8')]);
+}
+
+/** Ends the response with JSON that is already encoded. */
+export function sendJsonBody(response: ServerResponse, status: number, pieces: readonly Buffer[]): void {
   response.writeHead(status, {
     'Content-Type': 'application/json',
-    'Content-Length': body.length,
+    'Content-Length': pieces.reduce((sum, { length }) => sum + length, 0),
     'Cache-Control': 'no-store',
     'X-Content-Type-Options': 'nosniff',
   });
-  response.end(body);
+  for (const piece of pieces.slice(0, -1)) response.write(piece);
+  response.end(pieces.at(-1));
 }

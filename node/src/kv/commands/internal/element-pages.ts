@@ -17,6 +17,7 @@ import type { ValueType } from '../../heap/value-type.ts';
 import { command } from '../../declaration/declaration.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import { hasBudgets } from '../../work/budgets.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
 
 export const ELEMENT_PAGE_COMMANDS: readonly Command[] = [
@@ -34,16 +35,12 @@ export const ELEMENT_PAGE_COMMANDS: readonly Command[] = [
 
 /** A page ends once it exceeds this size, because it is converted to JSON in one turn of the event loop. */
 const PAGE_BYTES_MAX = 1024 * 1024;
-/** A larger page would take too much time and memory as JSON. */
-const REFUSED_BYTES = 32 * PAGE_BYTES_MAX;
+/** A page may have this size with any memory budget. It is the only limit in clusters without budgets. */
+const REFUSED_BYTES_MIN = 32 * PAGE_BYTES_MAX;
+/** The base64 of a larger page would exceed the longest string that a client in JavaScript can parse. */
+const REFUSED_BYTES_MAX = 320 * PAGE_BYTES_MAX;
 /** Each entry of a page is looked up in each consumer group. This many lookups take about 20 ms. */
 const GROUP_LOOKUPS_MAX = 10_000;
-
-const TOO_LARGE = new RefusedCommand(
-  new ErrorReply(
-    `REPLYTOOLARGE a page holds at most ${GROUP_LOOKUPS_MAX} consumer groups and ${REFUSED_BYTES} bytes: read this key with a Redis client`,
-  ),
-);
 
 /**
  * A row is [value] for a list, [member] for a set, [member, score] for a sorted set, [field, value, deadline
@@ -77,10 +74,13 @@ export type ElementsReply = readonly [
 class Page {
   readonly rows: ElementRow[] = [];
   readonly limit: number;
+  readonly #bytesMax: number;
   bytes = 0;
 
-  constructor(limit: number) {
+  constructor(limit: number, keyspace: Keyspace) {
     this.limit = limit;
+    const budgetBytes = hasBudgets(keyspace) ? keyspace.atomicUnit.memoryBudgetBytes : 0;
+    this.#bytesMax = Math.min(Math.max(REFUSED_BYTES_MIN, budgetBytes), REFUSED_BYTES_MAX);
   }
 
   get isFull(): boolean {
@@ -93,8 +93,16 @@ class Page {
 
   counted(row: ElementRow): ElementRow {
     for (const text of row) this.bytes += text.length + 1;
-    if (this.bytes > REFUSED_BYTES) throw TOO_LARGE;
+    if (this.bytes > this.#bytesMax) this.refuse();
     return row;
+  }
+
+  refuse(): never {
+    throw new RefusedCommand(
+      new ErrorReply(
+        `REPLYTOOLARGE a page holds at most ${GROUP_LOOKUPS_MAX} consumer groups and ${this.#bytesMax} bytes: read this key with a Redis client`,
+      ),
+    );
   }
 }
 
@@ -126,7 +134,7 @@ const FILL: Readonly<Record<ValueType, Fill>> = {
 function readPage(keyspace: Keyspace, [key, cursor, limit]: Arguments<3>): ElementsReply | null {
   const record = keyspace.find(key);
   if (record === undefined) return null;
-  const page = new Page(Number(limit));
+  const page = new Page(Number(limit), keyspace);
   const extent = FILL[record.type](page, keyspace, key, cursor);
   keyspace.chargeWork(page.rows.length + page.bytes / COPIED_BYTES);
   return [record.type, record.modifyRevision, integerOf(record.expiresAtMs), page.rows, ...extent];
@@ -163,7 +171,7 @@ function fillByScan(
 
 function fillByIds(page: Page, keyspace: Keyspace, key: string, cursor: string): Extent {
   const stream = new Stream(keyspace, key);
-  if (stream.groupCount > GROUP_LOOKUPS_MAX) throw TOO_LARGE;
+  if (stream.groupCount > GROUP_LOOKUPS_MAX) page.refuse();
   const groups = [...stream.groups()];
   const pending: ElementRow[] = [];
   let next = '';
