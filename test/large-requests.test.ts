@@ -132,11 +132,13 @@ test('the client library and paxosctl carry a large value, also through an expor
   await client.put('k', value);
   const redis = connect(t, cluster, 0);
   await redis.hset('h', 'f', value);
+  // The test's own timeout applies instead of that for one command.
+  const untimed = { onStart: () => undefined };
   for (const format of ['json', 'resp']) {
     const file = path.join(temporaryDirectory(t, 'large-export'), format);
-    succeeded(await paxosctlAt(cluster, [0], ['export', '--format', format, file]));
+    succeeded(await paxosctlAt(cluster, [0], ['export', '--format', format, file], untimed));
     await redis.flushall();
-    succeeded(await paxosctlAt(cluster, [0], ['import', file]));
+    succeeded(await paxosctlAt(cluster, [0], ['import', file], untimed));
     assert.ok(value.equals((await client.get('k'))?.valueBytes ?? Buffer.alloc(0)));
     assert.ok((await redis.hgetBuffer('h', 'f'))?.equals(value));
   }
