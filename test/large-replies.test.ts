@@ -167,11 +167,14 @@ test(
       assert.equal(await client.ask('LLEN', 'list'), ':512\r\n');
       assert.deepEqual(new Set(await Promise.all(streams.map(digestOf))), new Set([list]));
 
-      for (const _ of indexes(12)) replica.open().write(script(8 * MIB).repeat(3));
+      const stopped = indexes(12).map(() => replica.open());
+      for (const socket of stopped) socket.write(script(8 * MIB).repeat(3));
       await eventually('a client that reads nothing is disconnected', () =>
         cluster.lines(0).find((line) => /has not read \d+ bytes of replies/.test(line)),
       );
       assert.equal(await client.ask('EVAL', SCRIPT, '0', '2'), bulk('xx'));
+      // Otherwise the replica waits for them when it shuts down.
+      for (const socket of stopped) socket.destroy();
     });
     t.diagnostic(`the replica grew by ${Math.round(growth / MIB)} MiB`);
     assert.ok(growth < 160 * MIB, `${growth} bytes`);

@@ -84,6 +84,9 @@ export const STOPPED_READER_MS = 1_000;
 /** The same for a client that has been seen reading. TCP reports a slow reader's progress only in bursts. */
 export const PAUSED_READER_MS = 10_000;
 
+/** The kernel of a client that reads nothing may still accept more bytes in this many samples. */
+export const BUFFERING_SAMPLES_MAX = 2;
+
 /** A client that sends this many bytes in that time is still writing its pipeline, and has not stopped. */
 export const SENDING_BYTES_MIN = 256 * 1024;
 

@@ -1,7 +1,13 @@
 /** Tells the clients that have stopped reading their replies from those that read slowly. */
 import type { Socket } from 'node:net';
 import { sendQueueBytes } from '../net/send-queues.ts';
-import { PAUSED_READER_MS, READER_SAMPLE_MS, SENDING_BYTES_MIN, STOPPED_READER_MS } from './limits.ts';
+import {
+  BUFFERING_SAMPLES_MAX,
+  PAUSED_READER_MS,
+  READER_SAMPLE_MS,
+  SENDING_BYTES_MIN,
+  STOPPED_READER_MS,
+} from './limits.ts';
 
 export interface Reader {
   readonly socket: Socket | null;
@@ -15,7 +21,8 @@ interface Sample {
 
 export class StoppedReaders<Client extends Reader> {
   #samples = new Map<Client, Sample>();
-  readonly #seenReading = new WeakSet<Client>();
+  /** The number of samples in which each client has made progress. */
+  readonly #advances = new WeakMap<Client, number>();
 
   /**
    * Returns the clients that have stopped. Call it every `READER_SAMPLE_MS`. It counts calls instead of time,
@@ -30,9 +37,10 @@ export class StoppedReaders<Client extends Reader> {
       const position = `${queues[index]} ${positionOf(client.socket as Socket)}`;
       const last = before.get(client);
       const idleMs = last?.position === position ? last.idleMs + READER_SAMPLE_MS : 0;
-      if (last !== undefined && idleMs === 0) this.#seenReading.add(client);
+      const advances = (this.#advances.get(client) ?? 0) + (last !== undefined && idleMs === 0 ? 1 : 0);
+      this.#advances.set(client, advances);
       this.#samples.set(client, { position, idleMs });
-      return idleMs >= (this.#seenReading.has(client) ? PAUSED_READER_MS : STOPPED_READER_MS);
+      return idleMs >= (advances > BUFFERING_SAMPLES_MAX ? PAUSED_READER_MS : STOPPED_READER_MS);
     });
   }
 
