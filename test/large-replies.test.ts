@@ -153,6 +153,8 @@ test(
   async (t) => {
     const replica = await start(t, 256);
     const { client, cluster } = replica;
+    const cuts = (): number =>
+      cluster.lines(0).filter((line) => /has not read \d+ bytes of replies/.test(line)).length;
     await fill(replica, "'RPUSH', 'list', e", 512);
     const growth = await peakGrowth(replica, async () => {
       // The small replies come first, so that the replica has all the large requests in its log at once.
@@ -169,10 +171,9 @@ test(
 
       const stopped = indexes(12).map(() => replica.open());
       for (const socket of stopped) socket.write(script(8 * MIB).repeat(3));
-      await eventually('a client that reads nothing is disconnected', () =>
-        cluster.lines(0).find((line) => /has not read \d+ bytes of replies/.test(line)),
-      );
+      await eventually('a client that reads nothing is disconnected', () => cuts() > 0);
       assert.equal(await client.ask('EVAL', SCRIPT, '0', '2'), bulk('xx'));
+      assert.ok(cuts() < 8, 'the script has not waited for one such client after the other');
       // Otherwise the replica waits for them when it shuts down.
       for (const socket of stopped) socket.destroy();
     });

@@ -75,6 +75,9 @@ export const CLIENT_SLICE_MS = 8;
 export const SERVER_SLICE_MS_MIN = 2;
 export const CONNECTION_SLICE_MS_MIN = 0.2;
 
+/** The number of keys and scripts whose long replies are remembered. */
+export const KNOWN_LONG_REPLIES_MAX = 256;
+
 /** How often the clients with unread replies are checked while a request waits for their memory. */
 export const READER_SAMPLE_MS = 250;
 

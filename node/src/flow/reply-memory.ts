@@ -9,6 +9,7 @@
  * A wait ends when clients have read enough. Only a client that has stopped reading is disconnected for it.
  */
 import { READER_SAMPLE_MS, STREAMS_MIN } from './limits.ts';
+import { LongReplies } from './long-replies.ts';
 import { MemoryPool, type PoolMember } from './memory-pool.ts';
 import { type Reader, StoppedReaders } from './stopped-readers.ts';
 
@@ -27,6 +28,7 @@ export interface ReplyNeed {
 
 export class ReplyMemory {
   readonly pool = new MemoryPool<ReplyHolder>();
+  readonly longReplies = new LongReplies();
   readonly #limitBytes: number;
   readonly #requests: { readonly bytes: number };
   readonly #onGrowth: () => void;

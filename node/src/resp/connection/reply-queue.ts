@@ -8,6 +8,7 @@ import { memoryOf, NO_REPLY, Pushes } from '../wire/client-reply.ts';
 import type { ClientReply, Protocol } from '../wire/client-reply.ts';
 import { FIRST_READS_MAX, OUTSTANDING_REQUESTS_MAX, WHOLE_REPLY_BYTES_MAX } from '../limits.ts';
 import type { ReplyStream } from '../wire/reply-stream.ts';
+import type { LongReplies } from '../../flow/long-replies.ts';
 import type { ReplyNeed } from '../../flow/reply-memory.ts';
 import { COMMANDS } from '../../kv/commands/client-commands.ts';
 
@@ -48,6 +49,7 @@ function mayBeLong(name: string, args: readonly string[], route: Route): boolean
 
 /** Accounts for the memory of a queue. */
 export interface ReplyAccount {
+  readonly longReplies: LongReplies;
   grew(): void;
   /** See `ReplyMemory.admits`. */
   admits(need: ReplyNeed): boolean;
@@ -110,8 +112,8 @@ export class ReplyQueue {
   #long = 0;
   /** The expected size of each such reply, estimated from earlier replies. */
   #longBytes = 0;
-  /** The same estimate, but without the cautious initial value. */
-  #recentBytes = 0;
+  /** The same estimate, but without the cautious initial value. It is −1 before the first such reply. */
+  #recentBytes = -1;
   /** The first read that waits for memory. Later reads must not overtake it. */
   #delayedRead: PendingReply | undefined;
   #account: ReplyAccount | undefined;
@@ -128,12 +130,16 @@ export class ReplyQueue {
   hasRoomFor(name: string, args: readonly string[], isRead: boolean): boolean {
     if (!isRead && !returnsValues(name, args)) return true;
     return (
-      this.#account?.admits({ bytes: this.#bytesToReserve, isInLog: !isRead || this.#writes > 0 }) ?? true
+      this.#account?.admits({
+        bytes: this.#bytesToReserve(name, args),
+        isInLog: !isRead || this.#writes > 0,
+      }) ?? true
     );
   }
 
   /** A short reply usually fits into the kernel's buffer, and so needs no memory. */
-  get #bytesToReserve(): number {
+  #bytesToReserve(name: string, args: readonly string[]): number {
+    if (this.#recentBytes < 0) return this.#account?.longReplies.expectedBytes(name, args) ?? 0;
     return this.#recentBytes > WHOLE_REPLY_BYTES_MAX ? Math.ceil(this.#recentBytes) : 0;
   }
 
@@ -232,7 +238,7 @@ export class ReplyQueue {
     reply.mayBeLong = mayBeLong(name, args, route);
     if (reply.mayBeLong) {
       this.#long += 1;
-      reply.reservedBytes = this.#bytesToReserve;
+      reply.reservedBytes = this.#bytesToReserve(name, args);
       if (reply.reservedBytes > 0) this.#account?.reserve(reply.reservedBytes);
     }
     if (route !== 'server') this.#count(reply, 1);
@@ -253,18 +259,25 @@ export class ReplyQueue {
     // A read in steps holds its arguments until it ends.
     reply.valueBytes = reply.stream === undefined ? memoryOf(reply.value) : reply.requestBytes;
     reply.done = true;
-    reply.args = NO_ARGUMENTS;
     this.#heldBytes += reply.valueBytes;
     this.#unsettled -= 1;
     if (reply.route !== 'server') this.#count(reply, -1);
     if (reply.mayBeLong) {
       this.#long -= 1;
       this.#longBytes = Math.max(reply.valueBytes, this.#longBytes / 2);
-      this.#recentBytes = Math.max(reply.valueBytes, this.#recentBytes / 2);
+      this.#learn(reply);
       this.endReservation(reply);
       if (reply === this.#delayedRead) this.#delayedRead = undefined;
     }
+    reply.args = NO_ARGUMENTS;
     this.#grew(reply.valueBytes);
+  }
+
+  #learn({ name, args, valueBytes }: PendingReply): void {
+    const isLong = valueBytes > WHOLE_REPLY_BYTES_MAX;
+    if (!this.isClosed && (isLong || this.#recentBytes < 0))
+      this.#account?.longReplies.learn(name, args, isLong ? valueBytes : 0);
+    this.#recentBytes = Math.max(valueBytes, this.#recentBytes / 2);
   }
 
   /** The replica may produce many replies in one turn, so their memory cannot wait for its end. */

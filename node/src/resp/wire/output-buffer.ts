@@ -20,6 +20,7 @@ import {
   UNSENT_BYTES_MIN,
 } from '../limits.ts';
 import type { ReplyAccount, ReplyQueue } from '../connection/reply-queue.ts';
+import type { LongReplies } from '../../flow/long-replies.ts';
 import type { ReplyHolder, ReplyNeed } from '../../flow/reply-memory.ts';
 import { takeReplies } from '../connection/reply-writer.ts';
 import type { ServerContext } from '../server-context.ts';
@@ -125,6 +126,10 @@ export class OutputBuffer implements ReplyHolder, ReplyAccount {
     if (this.#replies.isPushNext && this.#isScarce && this.socket.writableLength + this.#encoded.bytes === 0)
       this.#write(takeReplies(this.#replies, UNSENT_BYTES_MIN, this.#server.observer, () => false));
     this.account();
+  }
+
+  get longReplies(): LongReplies {
+    return this.#server.memory.replies.longReplies;
   }
 
   admits(need: ReplyNeed): boolean {
