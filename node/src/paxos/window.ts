@@ -16,7 +16,11 @@ const RETAINED_ENTRIES_MAX = 16_384;
 export type ReadonlyWindow = Pick<Window, 'first' | 'last' | 'bytes' | 'get' | 'from'>;
 
 export class Window {
-  readonly #entries = new Map<Slot, Entry>();
+  /**
+   * A map in the old generation leaves a dead table there at each rehash, which keeps its values alive until
+   * the next full collection. So each entry is held by a cell, which is emptied when the entry is dropped.
+   */
+  readonly #entries = new Map<Slot, { entry: Entry | undefined }>();
   readonly #retainedBytes: number;
   #bytes = 0;
   #first: Slot;
@@ -44,15 +48,15 @@ export class Window {
   }
 
   get(slot: Slot): Entry | undefined {
-    return this.#entries.get(slot);
+    return this.#entries.get(slot)?.entry;
   }
 
   /** Stores an entry, replacing any earlier entry of its slot. */
   put(entry: Entry): void {
     assert(entry.slot >= this.#first, 'WindowOrder: no entry is put below the window');
-    const before = this.#entries.get(entry.slot);
+    const before = this.get(entry.slot);
     if (before !== undefined) this.#bytes -= valueBytes(before.value);
-    this.#entries.set(entry.slot, entry);
+    this.#entries.set(entry.slot, { entry });
     this.#bytes += valueBytes(entry.value);
     if (entry.slot > this.#last) this.#last = entry.slot;
   }
@@ -60,7 +64,7 @@ export class Window {
   /** Entries from `slot` on, in slot order, without the holes. */
   *from(slot: Slot): Generator<Entry> {
     for (let at = Math.max(slot, this.#first); at <= this.#last; at += 1) {
-      const entry = this.#entries.get(at);
+      const entry = this.get(at);
       if (entry !== undefined) yield entry;
     }
   }
@@ -87,9 +91,10 @@ export class Window {
   }
 
   #dropFirst(): void {
-    const entry = this.#entries.get(this.#first);
-    if (entry !== undefined) {
-      this.#bytes -= valueBytes(entry.value);
+    const cell = this.#entries.get(this.#first);
+    if (cell?.entry !== undefined) {
+      this.#bytes -= valueBytes(cell.entry.value);
+      cell.entry = undefined;
       this.#entries.delete(this.#first);
     }
     this.#first += 1;
