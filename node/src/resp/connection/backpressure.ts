@@ -68,8 +68,10 @@ export class Backpressure implements MemoryHolder, GrowingHolder {
     const resume = (): void => {
       // The wait ends here even if the connection takes no request, for example because its output is full.
       this.#isThrottled = false;
-      this.#resumedAtMs = performance.now();
+      // Requests that are taken in this call have waited, however long the call takes.
+      this.#resumedAtMs = Number.POSITIVE_INFINITY;
       connection.work();
+      this.#resumedAtMs = performance.now();
     };
     this.#writeShare = server.replica.admission.writes.open(resume);
     this.#readShare = server.replica.admission.reads.open(resume);
