@@ -5,6 +5,8 @@ export type StartTimer = (onExpiry: () => void, durationMs: number) => () => voi
 
 /** Keeps a timer from spinning while its clock stands still. */
 const RECHECK_MS_MIN = 50;
+/** Bounds the time in which a timer notices that its clock has stopped for good. */
+const RECHECK_MS_MAX = 1_000;
 
 export const startRealTimer: StartTimer = (onExpiry, durationMs) => {
   const timer = setTimeout(onExpiry, durationMs);
@@ -13,7 +15,7 @@ export const startRealTimer: StartTimer = (onExpiry, durationMs) => {
 
 /**
  * Returns timers that run on a clock that may be slower than real time. The clock returns undefined once it
- * has stopped for good, and real time counts from then on.
+ * has stopped for good. A timer then expires as soon as its duration has passed in real time.
  */
 export function timersOn(clockMs: () => number | undefined): StartTimer {
   return (onExpiry, durationMs) => {
@@ -21,7 +23,7 @@ export function timersOn(clockMs: () => number | undefined): StartTimer {
     const check = (): void => {
       const leftMs = endMs - (clockMs() ?? endMs);
       if (leftMs <= 0) onExpiry();
-      else timer = setTimeout(check, Math.max(leftMs, RECHECK_MS_MIN));
+      else timer = setTimeout(check, Math.min(Math.max(leftMs, RECHECK_MS_MIN), RECHECK_MS_MAX));
     };
     let timer = setTimeout(check, durationMs);
     return () => clearTimeout(timer);

@@ -34,6 +34,11 @@ function run(t: TestContext, drainMs: number, startTimer = startRealTimer): Runn
   return { shutdown, events, complete: (name) => waiting.get(name)?.() };
 }
 
+/** Passes time in small steps, so that timers which other timers start expire as well. */
+function pass(t: TestContext, durationMs: number): void {
+  for (let passedMs = 0; passedMs < durationMs; passedMs += 50) t.mock.timers.tick(50);
+}
+
 const CLOSED = ['refuseRequests', 'closeServers', 'stop', 'closeRest', 'exit 0'];
 
 test('leadership first, then the drain time, then the servers, then the replica, then the rest', (t) => {
@@ -118,11 +123,31 @@ test('requests in flight do not time out while a replica is busy, unless this on
   );
   shutdown.request();
   complete('leave');
-  t.mock.timers.tick(60_000);
+  pass(t, 3_000);
   patientMs = IN_FLIGHT_MS_MAX - 1;
-  t.mock.timers.tick(60_000);
+  pass(t, 2_000);
   assert.equal(events.includes('stop'), false);
   patientMs = undefined;
-  t.mock.timers.tick(IN_FLIGHT_MS_MAX);
+  pass(t, 100);
   assert.equal(events.at(-1), 'stop');
 });
+
+for (const drainMs of [0, 5_000]) {
+  for (const transfers of [true, false]) {
+    const title = `with a drain time of ${drainMs} ms and ${transfers ? 'a' : 'no'} transfer`;
+    test(`it ends before SIGKILL although a replica is always busy, ${title}`, (t) => {
+      let events: string[] = [];
+      const startTimer = timersOn(() => (events.includes('stop') ? undefined : 0));
+      const running = run(t, drainMs, startTimer);
+      ({ events } = running);
+      running.shutdown.request();
+      if (transfers) running.complete('leave');
+      let elapsedMs = 0;
+      for (; !events.includes('closeServers') && elapsedMs < 60_000; elapsedMs += 100) pass(t, 100);
+      // A client does not read its replies, so the server has to cut the connection.
+      startTimer(() => running.complete('closeServers'), 5_000);
+      pass(t, drainMs + 9_000 - elapsedMs);
+      assert.deepEqual(events, ['leave', ...CLOSED.slice(0, 4)]);
+    });
+  }
+}

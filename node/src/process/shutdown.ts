@@ -8,7 +8,8 @@
  * 5. Stop the replica.
  * 6. Close the admin port, the links and the log.
  *
- * Each step has a time limit. A second signal skips the waiting.
+ * Each step has a time limit. Steps 1 and 3 wait longer while a replica is busy, but only as long as a
+ * supervisor can be expected to wait. A second signal skips the waiting.
  */
 import { startRealTimer, type StartTimer } from '../net/patient-timer.ts';
 
@@ -17,6 +18,13 @@ import { startRealTimer, type StartTimer } from '../net/patient-timer.ts';
  * replica. Time in which a replica is busy does not count.
  */
 export const IN_FLIGHT_MS_MAX = 2_000;
+
+/**
+ * Steps 1 and 3 end at the latest this long after the drain time, in real time. Under sustained load some
+ * replica may always be busy, and supervisors are told to send SIGKILL 10 s after the drain time.
+ */
+const LEAVE_OVERTIME_MS_MAX = 3_000;
+const STOP_OVERTIME_MS_MAX = 7_000;
 
 type Close = (done: () => void) => void;
 
@@ -42,6 +50,7 @@ export class Shutdown {
   #code = 0;
   #isHalted = false;
   #cancelTimer: (() => void) | undefined;
+  #cancelDeadline: (() => void) | undefined;
 
   constructor(parts: ShutdownParts) {
     this.#parts = parts;
@@ -76,8 +85,17 @@ export class Shutdown {
     this.#stage = 'leaving';
     const { drainMs, leave, notice } = this.#parts;
     const sinceMs = performance.now();
+    this.#cancelDeadline = startRealTimer(() => {
+      notice('shutting down: no time is left to wait for the requests in flight');
+      this.#stop();
+    }, drainMs + STOP_OVERTIME_MS_MAX);
+    this.#cancelTimer = startRealTimer(() => {
+      notice('shutting down: no time is left to transfer the leadership');
+      this.#close();
+    }, drainMs + LEAVE_OVERTIME_MS_MAX);
     leave(() => {
       if (this.#stage !== 'leaving') return;
+      this.#cancelTimer?.();
       const leftMs = drainMs - (performance.now() - sinceMs);
       if (leftMs <= 0) return this.#close();
       notice(`shutting down: serving clients for ${(leftMs / 1_000).toFixed(1)} s more`);
@@ -100,6 +118,7 @@ export class Shutdown {
   #stop(): void {
     if (this.#stage === 'stopped') return;
     this.#cancelTimer?.();
+    this.#cancelDeadline?.();
     this.#stage = 'stopped';
     this.#parts.stop();
   }
