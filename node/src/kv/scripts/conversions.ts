@@ -1,5 +1,5 @@
 /** Converts between replies and Lua values by the rules of Redis. Both directions use the script's budget. */
-import { spendBytes, spendOverhead, spendSteps, spendString } from '../../lua/budget.ts';
+import { spendBytes, spendHeld, spendSteps, spendString } from '../../lua/budget.ts';
 import { ELEMENT_BYTES, LuaTable, type LuaValue } from '../../lua/values.ts';
 import { coordinateText, doubleText } from '../../redis/double.ts';
 import {
@@ -100,7 +100,8 @@ export function replyOfLua(value: LuaValue, protocol: ScriptProtocol, depth = 0)
   if (!(value instanceof LuaTable)) return value === true ? 1 : null;
   if (depth === RESULT_DEPTH_MAX) return TOO_DEEP;
   spendSteps(2 * ELEMENT_STEPS);
-  spendOverhead(AGGREGATE_BYTES);
+  // This is never waived as overhead, because a table that contains itself yields arrays without end.
+  spendHeld(AGGREGATE_BYTES);
   return scalarOf(value) ?? aggregateOf(value, (inner) => replyOfLua(inner, protocol, depth + 1));
 }
 

@@ -96,6 +96,14 @@ describe('the memory budget of scripts', () => {
     assertError(caller.run('local t = {} while true do t[#t + 1] = {1} end'), /budget of 8388608 bytes/);
   });
 
+  it('counts the arrays of a result in an exempt cluster, because few tables can make any number', () => {
+    // These 17 tables become 131,071 arrays, which take more than 8 MiB.
+    const shared = 'local t = {} for i = 1, 16 do t = {t, t} end return t';
+    const caller = new BudgetCaller().agree(8);
+    caller.store.executor.execute(INTERNAL.safeQuota, [String(36 * MIB), '0'], caller);
+    assertError(caller.run(shared), /budget of 8388608 bytes/);
+  });
+
   it('gets back the garbage of loops', () => {
     const caller = new BudgetCaller().agree(8);
     caller.words('SET', 'k', 'x'.repeat(100_000));
