@@ -10,7 +10,21 @@ export abstract class NodeError extends Error {
 export class InvalidInput extends NodeError {
   readonly code = 'INVALID_INPUT';
   constructor(field: string, value: unknown, rule: string, options?: ErrorOptions) {
-    super(`${field} ${rule}: it is ${JSON.stringify(value)}`, options);
+    super(`${field} ${rule}: it is ${shown(value)}`, options);
+  }
+}
+
+/** A value from a client may have hundreds of megabytes, which must not be copied into the response. */
+const SHOWN_LENGTH_MAX = 2048;
+
+/** A value from a client may be nested deeply enough to overflow the stack. */
+function shown(value: unknown): string {
+  try {
+    const json = JSON.stringify(value) ?? 'undefined';
+    return json.length > SHOWN_LENGTH_MAX ? `${json.slice(0, SHOWN_LENGTH_MAX)}...` : json;
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    return 'too large to show';
   }
 }
 

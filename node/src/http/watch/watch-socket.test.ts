@@ -99,6 +99,10 @@ test('bad messages are refused by member, value and rule, and the connection goe
   for (const [message, detail] of [
     ['nonsense', 'the message must be JSON: it is "nonsense"'],
     ['[1]', 'the message must be an object: it is "[1]"'],
+    [
+      `{"type":${'['.repeat(100_000)}${']'.repeat(100_000)}}`,
+      'type must be create, cancel or progress: it is too large to show',
+    ],
     [{ type: 'make' }, 'type must be create, cancel or progress: it is "make"'],
     [{ type: 'create', watch: 1 }, 'key or prefix must be given, and not both: it is null'],
     [{ type: 'create', watch: 1, key: 'a', from: 1.5 }, 'from must be an integer of at least 1: it is 1.5'],
