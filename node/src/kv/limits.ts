@@ -60,6 +60,12 @@ export const LIST_KEYS_MAX = 10_000;
 export const LIST_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
+ * JSON carries a longer value as base64. Escapes can make a text six times as long, which for the longest
+ * values exceeds the longest string.
+ */
+export const JSON_TEXT_BYTES_MAX = 8 * 1024 * 1024;
+
+/**
  * The value bytes that one `/v1/txn` transaction may read: two of the longest values. Its reply is built in
  * one turn.
  */

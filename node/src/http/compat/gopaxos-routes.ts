@@ -13,7 +13,8 @@ import type { RequestQueue } from '../request-queue.ts';
 import { type FoundKey, wrongType } from '../keys/found-key.ts';
 import { IdempotentWrite } from '../keys/idempotent-write.ts';
 import { bytesOf, keyProblem } from '../keys/key.ts';
-import { setBytes } from '../keys/bytes-in-json.ts';
+import { bytesInJson } from '../keys/bytes-in-json.ts';
+import { LongValues } from '../keys/long-values.ts';
 import { formDecode } from '../transport/percent-encoding.ts';
 import { invalidInput, notFound, sendProblem } from '../transport/problem.ts';
 import { onlyMethods } from '../transport/routes.ts';
@@ -88,11 +89,7 @@ function set(write: IdempotentWrite, { key, value }: Pair, body: Buffer, respons
     const reply = replyOf(outcome, response);
     if (reply === undefined) return;
     const [, revision] = reply as readonly [number, number, number];
-    const answer: Record<string, unknown> = {};
-    setBytes(answer, 'key', key);
-    setBytes(answer, 'value', value);
-    answer['revision'] = revision;
-    sendJson(response, 200, answer);
+    sendPair(response, { key, value }, revision);
   });
 }
 
@@ -114,12 +111,13 @@ function get(calls: RequestQueue, key: string, response: Response): void {
       sendProblem(response, wrongType(type));
       return;
     }
-    const answer: Record<string, unknown> = {};
-    setBytes(answer, 'key', key);
-    setBytes(answer, 'value', value);
-    answer['revision'] = revision;
-    sendJson(response, 200, answer);
+    sendPair(response, { key, value }, revision);
   });
+}
+
+function sendPair(response: Response, { key, value }: Pair, revision: number): void {
+  const longValues = new LongValues();
+  longValues.send(response, { ...bytesInJson({ key, value: longValues.hide(value) }), revision });
 }
 
 function setFromBody(write: IdempotentWrite, request: Request, body: Buffer, response: Response): void {

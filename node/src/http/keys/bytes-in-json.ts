@@ -2,9 +2,7 @@
  * Represents bytes in JSON: as text if they are valid UTF-8, and otherwise as base64 with an encoding field.
  */
 import { isUtf8 } from 'node:buffer';
-
-/** Escapes can make a text six times as long, which for the longest values exceeds the longest string. */
-export const TEXT_BYTES_MAX = 8 * 1024 * 1024;
+import { JSON_TEXT_BYTES_MAX } from '../../kv/limits.ts';
 
 /**
  * Sets `record[name]`, and `record[name + 'Encoding'] = 'base64'` when the bytes are not valid UTF-8 or
@@ -12,7 +10,7 @@ export const TEXT_BYTES_MAX = 8 * 1024 * 1024;
  */
 export function setBytes(record: Record<string, unknown>, name: string, latin1: string): void {
   const bytes = Buffer.from(latin1, 'latin1');
-  if (bytes.length <= TEXT_BYTES_MAX && isUtf8(bytes)) {
+  if (bytes.length <= JSON_TEXT_BYTES_MAX && isUtf8(bytes)) {
     record[name] = bytes.toString('utf8');
     return;
   }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { commandByName } from '../../kv/execution/registry.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import type { CollectionPage } from './collection-page.ts';
 import { runHttpServer } from '../testing/running-server.ts';
@@ -149,4 +150,17 @@ test('keys are counted by type while they come, change their type and go', async
   });
   run('FLUSHALL');
   assert.deepEqual(new Set(Object.values(store.storage.records.sizeByType)), new Set([0]));
+});
+
+test('a page holds an entry with one very long value, but refuses too much text to escape', async (t) => {
+  const { run, pages, url, store } = await serve(t);
+  store.executor.execute(INTERNAL.scriptMemory, [String(256 * 1024 * 1024)], { nowMs: 0, random: 0 });
+  const value = '\0'.repeat(7 * 1024 * 1024);
+  run(`XADD long 1-1 a ${value.repeat(5)}`);
+  const [page] = await Array.fromAsync(pages('long'));
+  const fields = [{ field: 'a', value: btoa(value.repeat(5)), valueEncoding: 'base64' }];
+  assert.deepEqual(page?.elements, [{ id: '1-1', fields }]);
+  run(`XADD many 1-1${` a ${value}`.repeat(5)}`);
+  const refused = await fetch(url('/v1/kv/many?elements=true'));
+  assert.match(await refused.text(), /a page holds at most .* 33554432 bytes/);
 });

@@ -17,7 +17,7 @@ import { percentEncode } from '../transport/percent-encoding.ts';
 import { sendProblem } from '../transport/problem.ts';
 import { staleParameter } from '../transport/query.ts';
 import type { RequestQueue } from '../request-queue.ts';
-import { replyOf, sendJsonBody } from '../transport/responses.ts';
+import { replyOf } from '../transport/responses.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -96,7 +96,7 @@ function answerPage(reply: ElementsReply, address: string, response: ServerRespo
     ...(cursor === '' ? {} : { next: `${address}&cursor=${cursor}` }),
   };
   response.setHeader('PaxosKV-Revision', String(revision));
-  sendJsonBody(response, 200, longValues.body(`${JSON.stringify(page)}\n`));
+  longValues.send(response, page);
 }
 
 function streamJson(

@@ -3,10 +3,11 @@ import type { ServerResponse } from 'node:http';
 import { InvalidInput } from '../../errors.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { Reply } from '../../redis/reply.ts';
-import { replyOf, sendJson } from '../transport/responses.ts';
+import { replyOf } from '../transport/responses.ts';
 import type { RequestQueue } from '../request-queue.ts';
 import { keyProblem } from './key.ts';
 import { setBytes } from './bytes-in-json.ts';
+import { LongValues } from './long-values.ts';
 import { percentEncode } from '../transport/percent-encoding.ts';
 import { sendProblem } from '../transport/problem.ts';
 import { booleanParameter, integerParameter, parseQuery, staleParameter } from '../transport/query.ts';
@@ -72,11 +73,13 @@ export function answerListing(calls: RequestQueue, query: string, response: Serv
   const args = [listing.prefix, after, String(listing.limit), content];
   read(calls, listing.stale, response, INTERNAL.list, args, (outcome) => {
     const reply = replyOf(outcome, response);
-    if (reply !== undefined) sendJson(response, 200, pageBody(reply, listing));
+    if (reply === undefined) return;
+    const longValues = new LongValues();
+    longValues.send(response, pageBody(reply, listing, longValues));
   });
 }
 
-function pageBody(reply: Reply, listing: Listing): Record<string, unknown> {
+function pageBody(reply: Reply, listing: Listing, longValues: LongValues): Record<string, unknown> {
   const [rows, revision, more] = reply as unknown as Page;
   const items = rows.map(([key, value, modifyRevision, expiresAtMs = 0, type]) => {
     const item: Record<string, unknown> = {};
@@ -85,7 +88,7 @@ function pageBody(reply: Reply, listing: Listing): Record<string, unknown> {
     if (listing.values) {
       // The value is null if the key holds a collection, whose elements a listing does not include.
       if (value === null) item['value'] = null;
-      else setBytes(item, 'value', value);
+      else setBytes(item, 'value', longValues.hide(value));
     }
     if (type !== undefined) item['type'] = type;
     if (listing.deadlines && expiresAtMs !== 0) item['expiresAtMs'] = Number(expiresAtMs);

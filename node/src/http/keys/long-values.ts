@@ -3,7 +3,9 @@
  * them four times. The JSON is built with short random placeholders, and the values replace them in the body.
  */
 import { randomBytes } from 'node:crypto';
-import { TEXT_BYTES_MAX } from './bytes-in-json.ts';
+import type { ServerResponse } from 'node:http';
+import { JSON_TEXT_BYTES_MAX } from '../../kv/limits.ts';
+import { sendJsonBody } from '../transport/responses.ts';
 
 /** A multiple of three, so that the base64 of consecutive pieces can be concatenated. */
 const PIECE_BYTES = 48 * 1024;
@@ -12,16 +14,20 @@ export class LongValues {
   /** By the base64 of their placeholders. */
   readonly #values = new Map<string, string>();
 
-  /** Returns a short value unchanged. A placeholder is not valid UTF-8, so it is encoded like a long value. */
+  /** Returns a short value unchanged. A placeholder is invalid UTF-8, so it is encoded like a long value. */
   readonly hide = (latin1: string): string => {
-    if (latin1.length <= TEXT_BYTES_MAX) return latin1;
+    if (latin1.length <= JSON_TEXT_BYTES_MAX) return latin1;
     const placeholder = Buffer.concat([Buffer.of(0xff), randomBytes(17)]);
     this.#values.set(placeholder.toString('base64'), latin1);
     return placeholder.toString('latin1');
   };
 
-  /** Returns the body for a JSON text, in which the placeholders appear in the order of the calls to `hide`. */
-  body(json: string): Buffer[] {
+  /** Responds with JSON, in which the placeholders appear in the order of the calls to `hide`. */
+  send(response: ServerResponse, value: unknown): void {
+    sendJsonBody(response, 200, this.#body(`${JSON.stringify(value)}\n`));
+  }
+
+  #body(json: string): Buffer[] {
     const pieces: Buffer[] = [];
     let from = 0;
     for (const [placeholder, value] of this.#values) {

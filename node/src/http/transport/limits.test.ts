@@ -106,11 +106,27 @@ test('JSON may have a quarter of the memory of a command, but not many elements'
   assert.ok((await (await fetch(url('/v1/kv/a'))).text()) === value);
   const stored = await post('/store/set', { key: 'b', value });
   assert.equal(stored.status, 200);
-  await stored.bytes();
+  const encoded = { key: 'b', value: btoa(value), valueEncoding: 'base64', revision: 2 };
+  assert.deepEqual(await stored.json(), encoded);
+  assert.deepEqual(await (await fetch(url('/store/get/b'))).json(), encoded);
+  const listing = await fetch(url('/v1/kv?prefix=b&values=true'));
+  assert.deepEqual(await listing.json(), { revision: 2, items: [encoded] });
   const refused = await post('/v1/txn', 'v'.repeat(affordableBytes / 4));
   assert.equal(((await refused.json()) as { bytesMax: number }).bytesMax, affordableBytes / 4);
   const many = await post('/v1/txn', { [value.slice(-2)]: Array.from({ length: 200_000 }, () => 0) });
   assert.match(await many.text(), /must have at most 100000 elements and members/);
+});
+
+test('invalid JSON gets a short refusal, however deep or long it is', async (t) => {
+  const { url } = await runHttpServer(t);
+  for (const path of ['/v1/txn', '/store/set']) {
+    for (const value of [`${'['.repeat(40_000)}${']'.repeat(40_000)}`, `["${'v'.repeat(1_000_000)}"]`]) {
+      const body = `{"${path === '/v1/txn' ? 'success' : 'key'}":${value}}`;
+      const response = await fetch(url(path), { method: 'POST', body });
+      assert.equal(response.status, 400);
+      assert.ok((await response.text()).length < 4096);
+    }
+  }
 });
 
 test('a key of 64 KiB is accepted even when every byte is escaped, one byte more gets 414', async (t) => {

@@ -10,7 +10,7 @@ import { type Command } from '../../declaration/command.ts';
 import { doubleText } from '../../../redis/double.ts';
 import { type Integer, integerOf } from '../../../redis/integer.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
-import { COPIED_BYTES } from '../../limits.ts';
+import { COPIED_BYTES, JSON_TEXT_BYTES_MAX } from '../../limits.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import { ErrorReply } from '../../../redis/reply.ts';
 import type { ValueType } from '../../heap/value-type.ts';
@@ -35,7 +35,10 @@ export const ELEMENT_PAGE_COMMANDS: readonly Command[] = [
 
 /** A page ends once it exceeds this size, because it is converted to JSON in one turn of the event loop. */
 const PAGE_BYTES_MAX = 1024 * 1024;
-/** A page may have this size with any memory budget. It is the only limit in clusters without budgets. */
+/**
+ * A page may have this size with any memory budget. Only the long values of its elements may exceed it,
+ * because everything else becomes one JSON text, which escapes can make six times as long.
+ */
 const REFUSED_BYTES_MIN = 32 * PAGE_BYTES_MAX;
 /** The base64 of a larger page would exceed the longest string that a client in JavaScript can parse. */
 const REFUSED_BYTES_MAX = 320 * PAGE_BYTES_MAX;
@@ -76,6 +79,7 @@ class Page {
   readonly limit: number;
   readonly #bytesMax: number;
   bytes = 0;
+  #longBytes = 0;
 
   constructor(limit: number, keyspace: Keyspace) {
     this.limit = limit;
@@ -88,19 +92,21 @@ class Page {
   }
 
   add(row: ElementRow): void {
+    for (const { length } of row) if (length > JSON_TEXT_BYTES_MAX) this.#longBytes += length;
     this.rows.push(this.counted(row));
   }
 
   counted(row: ElementRow): ElementRow {
     for (const text of row) this.bytes += text.length + 1;
     if (this.bytes > this.#bytesMax) this.refuse();
+    if (this.bytes - this.#longBytes > REFUSED_BYTES_MIN) this.refuse(REFUSED_BYTES_MIN);
     return row;
   }
 
-  refuse(): never {
+  refuse(bytesMax = this.#bytesMax): never {
     throw new RefusedCommand(
       new ErrorReply(
-        `REPLYTOOLARGE a page holds at most ${GROUP_LOOKUPS_MAX} consumer groups and ${this.#bytesMax} bytes: read this key with a Redis client`,
+        `REPLYTOOLARGE a page holds at most ${GROUP_LOOKUPS_MAX} consumer groups and ${bytesMax} bytes: read this key with a Redis client`,
       ),
     );
   }
