@@ -87,6 +87,9 @@ export const STOPPED_READER_MS = 1_000;
 /** The same for a client that has been seen reading. TCP reports a slow reader's progress only in bursts. */
 export const PAUSED_READER_MS = 10_000;
 
+/** When unread replies have held up the log for this long, the client with the most is disconnected. */
+export const HELD_LOG_MS_MAX = 10_000;
+
 /** The kernel of a client that reads nothing may still accept more bytes in this many samples. */
 export const BUFFERING_SAMPLES_MAX = 2;
 

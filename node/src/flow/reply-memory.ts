@@ -6,9 +6,10 @@
  * in its socket until then, where it delays nobody else. If replies turn out longer than expected, the
  * requests that are already admitted wait before they are executed (`mustWait`).
  *
- * A wait ends when clients have read enough. Only a client that has stopped reading is disconnected for it.
+ * A wait ends when clients have read enough. A client is disconnected for it only if it has stopped reading,
+ * or if it has held up the log for long.
  */
-import { READER_SAMPLE_MS, STREAMS_MIN } from './limits.ts';
+import { HELD_LOG_MS_MAX, READER_SAMPLE_MS, STREAMS_MIN } from './limits.ts';
 import { LongReplies } from './long-replies.ts';
 import { MemoryPool, type PoolMember } from './memory-pool.ts';
 import { type Reader, StoppedReaders } from './stopped-readers.ts';
@@ -47,6 +48,8 @@ export class ReplyMemory {
   readonly #resumed = new WeakSet<ReplyHolder>();
   #isResuming = false;
   readonly #readers = new StoppedReaders<ReplyHolder>();
+  /** How much longer the log has recently waited for readers than it has run. */
+  #heldLogMs = 0;
   #timer: NodeJS.Timeout | undefined;
   #lastShared: { readonly text: string; holders: number } | undefined;
 
@@ -239,6 +242,7 @@ export class ReplyMemory {
     if (this.#waitingRequests.size + this.#waitingStreams.size + this.#delayed.size === 0) {
       clearInterval(this.#timer);
       this.#timer = undefined;
+      this.#heldLogMs = 0;
       return this.#readers.clear();
     }
     const stopped = this.#readers.sample(this.pool.members);
@@ -250,8 +254,23 @@ export class ReplyMemory {
           `${holder.memoryBytes} bytes of replies: send fewer requests at a time, and read the replies`,
       );
     }
+    this.#limitHeldLog();
     this.#delayed.clear();
     this.review();
+  }
+
+  /** One slow reader must not set the pace of all writers without end. */
+  #limitHeldLog(): void {
+    const isHeld = [...this.#delayed.values()].some(({ isInLog }) => isInLog);
+    this.#heldLogMs = Math.max(0, this.#heldLogMs + (isHeld ? READER_SAMPLE_MS : -READER_SAMPLE_MS));
+    const { largest } = this.pool;
+    if (this.#heldLogMs < HELD_LOG_MS_MAX || largest === undefined) return;
+    this.#heldLogMs = 0;
+    largest.cut(
+      'memory',
+      `its ${largest.memoryBytes} bytes of unread replies have held up all writes for ${HELD_LOG_MS_MAX} ms: ` +
+        'read the replies faster, or give the replicas more memory',
+    );
   }
 
   #delaysOthers(holder: ReplyHolder): boolean {
