@@ -111,6 +111,15 @@ for (const isEstablished of [true, false]) {
   });
 }
 
+test('beside 100 deep pipelines, the first long script of a new client waits for a few turns at most', () => {
+  const replica = new Replica();
+  crowd(replica, 100, 2, 1_000);
+  replica.work(200_000);
+  const client = new Client(replica, 20_000, 1, () => undefined);
+  replica.work(replica.now + 250_000);
+  assert.equal(client.latencies.length, 1);
+});
+
 test('clients get equal shares of the work, however much a request of theirs does', () => {
   const replica = new Replica();
   const clients = [2, 50, 4_000].flatMap((work) => crowd(replica, 3, work, 1_000));

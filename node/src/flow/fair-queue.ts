@@ -13,7 +13,7 @@ export class Share {
   servedUntil: number;
   /** The client's rank among those that wait, or undefined if it is not waiting. */
   waitsAt: number | undefined = undefined;
-  /** The expected cost of the request with which it waits. */
+  /** The expected cost of the requests with which it waits. */
   expectedCost = 0;
   /** True until its first request has been answered. */
   isNew = true;
@@ -65,15 +65,18 @@ export class FairQueue {
     const isResumed = share === this.#resumed;
     const isAlone = this.#waiting.length === 0;
     if (!isResumed) {
+      // New clients can push the time past those that wait. The credit must still put a client ahead of them.
+      const nextRank = this.#waiting.at(-1)?.waitsAt ?? Number.POSITIVE_INFINITY;
+      const withFullCredit = Math.min(this.#virtualTime, nextRank) - CREDIT_COST;
       // Service for which nobody had to wait leaves the credit untouched.
-      const withFullCredit = this.#virtualTime - CREDIT_COST;
       share.servedUntil = isAlone ? withFullCredit : Math.max(share.servedUntil, withFullCredit);
     }
     if ((isAlone || (isResumed && this.#quantumLeft > 0)) && this.#hasRoom()) {
       this.#admitted = share;
       return true;
     }
-    share.expectedCost = Math.min(expectedCost?.() ?? 0, DEBT_COST_MAX);
+    // The cap ranks an expensive request behind the light clients without making it wait for many rounds.
+    share.expectedCost = Math.min(expectedCost?.() ?? 0, CREDIT_COST);
     this.#enqueue(share);
     return false;
   }

@@ -153,11 +153,15 @@ export class Dispatcher implements ReplySink, Caller {
     return true;
   }
 
-  /** The cost of the present request. That of `EXEC` is estimated from the size of the transaction. */
+  /**
+   * The cost of the present request and of the rest of its pipeline, which is assumed to be similar. That of
+   * `EXEC` is estimated from the size of the transaction.
+   */
   readonly #expectedCost = (): number => {
-    const data = commandEntry(this.#parser.name)?.data;
+    const { name, args, bytes, heldBytes } = this.#parser;
+    const data = commandEntry(name)?.data;
     if (data === undefined) return this.#transaction.bytes / COST_BYTES;
-    return this.server.replica.admission.expectedCost(data.code, this.#parser.args);
+    return this.server.replica.admission.expectedCost(data.code, args) * (1 + heldBytes / bytes);
   };
 
   /** The parser has skipped a request that is over a limit. */
