@@ -64,19 +64,15 @@ export class FairQueue {
     if (share.waitsAt !== undefined) return false;
     const isResumed = share === this.#resumed;
     const isAlone = this.#waiting.length === 0;
-    if (!isResumed) {
-      // New clients can push the time past those that wait. The credit must still put a client ahead of them.
-      const nextRank = this.#waiting.at(-1)?.waitsAt ?? Number.POSITIVE_INFINITY;
-      const withFullCredit = Math.min(this.#virtualTime, nextRank) - CREDIT_COST;
-      // Service for which nobody had to wait leaves the credit untouched.
-      share.servedUntil = isAlone ? withFullCredit : Math.max(share.servedUntil, withFullCredit);
-    }
+    // Service for which nobody had to wait leaves the credit untouched.
+    if (isAlone && !isResumed) share.servedUntil = this.#virtualTime - CREDIT_COST;
     if ((isAlone || (isResumed && this.#quantumLeft > 0)) && this.#hasRoom()) {
       this.#admitted = share;
       return true;
     }
     // The cap ranks an expensive request behind the light clients without making it wait for many rounds.
     share.expectedCost = Math.min(expectedCost?.() ?? 0, CREDIT_COST);
+    if (!isResumed) this.#limitCredit(share);
     this.#enqueue(share);
     return false;
   }
@@ -131,6 +127,13 @@ export class FairQueue {
     }
     this.#resumed = undefined;
   };
+
+  /** New clients can push the time past those that wait. A light client must still get ahead of those. */
+  #limitCredit(share: Share): void {
+    const next = share.expectedCost < QUANTUM_COST ? this.#waiting.at(-1) : undefined;
+    const time = Math.min(this.#virtualTime, next?.waitsAt ?? Number.POSITIVE_INFINITY);
+    share.servedUntil = Math.max(share.servedUntil, time - CREDIT_COST);
+  }
 
   /** Time must advance even while only new clients are served, or a stream of them would starve the rest. */
   #advance(cost: number): void {
