@@ -13,10 +13,19 @@ const START_DEADLINE_MS = 10_000;
 
 /** Returns the port. `options` are those of redis-server. */
 export async function startRedis(context: TestContext, ...options: readonly string[]): Promise<number> {
+  return await startRedisProgram(context, REDIS, options);
+}
+
+/** The same for another release of Redis, or for Valkey. */
+export async function startRedisProgram(
+  context: TestContext,
+  program: string,
+  options: readonly string[] = [],
+): Promise<number> {
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-redis-'));
   const port = await freePort();
   const redis = spawn(
-    REDIS,
+    program,
     ['--port', String(port), '--save', '', '--dir', directory, '--bind', '127.0.0.1', ...options],
     {
       stdio: 'ignore',
