@@ -67,6 +67,8 @@ export const SINCE = {
   clampedIntegers: 4,
   /** Busy replicas send pulses. Two replicas that support them use them at any cluster version. */
   pulses: 4,
+  /** Older commands accept the options that Redis 8 and Valkey 9 added, such as `IFEQ` of `SET`. */
+  newerOptions: 4,
   /** Work includes the bytes of arguments, and the bytes of elements that a command reads or writes. */
   chargedBytes: 4,
   /** A snapshot stores a long element of a collection in pieces. */
