@@ -158,7 +158,19 @@ test('CLIENT PAUSE, MIGRATE and REPLICAOF are refused with what to use instead',
     'client pause 100 write': /^-ERR unknown subcommand 'pause': .*ACL SETUSER/,
     'CLIENT UNPAUSE': /ACL SETUSER/,
     migrate: /^-ERR unknown command 'migrate': .*paxosctl export/,
-    'REPLICAOF NO ONE': /paxosctl import --from/,
+    'REPLICAOF elsewhere 6379': /paxosctl import --from/,
   }))
     assert.match((await ours.ask(...line.split(' '))) ?? '', advice);
+});
+
+test('every replica confirms that it is a master, and takes a snapshot for SAVE', async (t) => {
+  const cluster = await RealCluster.start(t);
+  for (const index of cluster.indexes) {
+    const { redisPort, adminPort } = cluster.address(index);
+    const client = await RawClient.open(redisPort);
+    await client.ask('REPLICAOF NO ONE\nslaveof no one\nSET a 1\nSAVE\n', '+OK\r\n'.repeat(4));
+    client.close();
+    const metrics = await (await fetch(`http://127.0.0.1:${adminPort}/metrics`)).text();
+    assert.match(metrics, /^paxoskv_snapshots_taken_total(?:\{.*\})? [1-9]/m);
+  }
 });

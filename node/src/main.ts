@@ -47,6 +47,7 @@ import { BackgroundThrottle } from './flow/background-throttle.ts';
 import { ClientMemory } from './resp/connection/client-memory.ts';
 import { CLIENTS_MAX } from './resp/limits.ts';
 import { Diagnostics } from './resp/diagnostics/diagnostics.ts';
+import { Saves } from './resp/saves.ts';
 import { RespServer } from './resp/server.ts';
 import { PAXOSKV_VERSION } from './release.ts';
 import { memoryLowNotices } from './process/memory-notices.ts';
@@ -424,7 +425,7 @@ function run(started: Started, copyCheck: CopyCheck): void {
   logStart(own, started.recovered.cutBytes);
   copyCheck.record();
   // Whoever closes a part takes it out of its list: a halt closes these long before the shutdown.
-  const clientServers = started.failure === undefined ? makeClientServers(served) : [];
+  const clientServers = started.failure === undefined ? makeClientServers(served, started) : [];
   const peerLinks = started.failure === undefined && links !== undefined ? [links] : [];
   const adminServer = makeAdminServer(started);
   for (const each of [...clientServers, adminServer]) each.listen(listening);
@@ -477,7 +478,7 @@ function run(started: Started, copyCheck: CopyCheck): void {
   if (options.exitWithParent) process.stdin.on('close', requestShutdown).resume();
 }
 
-function makeClientServers(served: ReplicaApi): (RespServer | HttpApiServer)[] {
+function makeClientServers(served: ReplicaApi, started: Started): (RespServer | HttpApiServer)[] {
   const { listenHost, listenPorts } = options;
   const limiter = limiterFor(descriptors.clients);
   const shared = { replica: served, listenHost, observer: observe, tls: access.tls, limiter };
@@ -485,6 +486,7 @@ function makeClientServers(served: ReplicaApi): (RespServer | HttpApiServer)[] {
   const redis = {
     ...shared,
     diagnostics,
+    saves: new Saves(served, (done) => started.replica.snapshots.request(done), Date.now),
     passwords: access.passwords,
     memory: new ClientMemory(memory.clientsBytes),
     loadBalancer: options.loadBalancer,

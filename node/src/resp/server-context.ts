@@ -8,6 +8,7 @@ import type { ReplicaApi } from '../replica/replica-api.ts';
 import type { ClientHandle } from './client/client.ts';
 import type { ClientMemory } from './connection/client-memory.ts';
 import type { Diagnostics } from './diagnostics/diagnostics.ts';
+import type { Saves } from './saves.ts';
 import type { Topology } from './topology.ts';
 import type { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
 
@@ -34,6 +35,7 @@ export interface ServerContext {
   readonly topology: Topology;
   readonly statistics: Statistics;
   readonly diagnostics: Diagnostics;
+  readonly saves: Saves;
   readonly memory: ClientMemory;
   readonly clients: ReadonlyMap<number, ClientHandle>;
   /** How many connections the port accepts; other ports of the process may leave fewer. */

@@ -17,6 +17,7 @@ import { Diagnostics } from './diagnostics/diagnostics.ts';
 import { CLIENTS_MAX, CLOSE_TIMEOUT_MS, LINGER_MS, UNSENT_BYTES_MIN } from './limits.ts';
 import { SERVER_SLICE_MS_MIN } from '../flow/limits.ts';
 import { sliceEndMs } from '../flow/time-slice.ts';
+import type { Saves } from './saves.ts';
 import type { Mode, ServerContext, Statistics } from './server-context.ts';
 import { type LoadBalancer, Topology } from './topology.ts';
 import { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
@@ -52,6 +53,8 @@ export interface RespServerOptions {
   readonly memory?: ClientMemory;
   /** Shared by all Redis ports, like `memory`. */
   readonly diagnostics?: Diagnostics;
+  /** Shared by all Redis ports. */
+  readonly saves: Saves;
   /** Limits the connections of all client ports together. By default there is no limit. */
   readonly limiter?: ConnectionLimiter;
   readonly loadBalancer?: LoadBalancer | undefined;
@@ -72,6 +75,7 @@ export class RespServer implements ServerContext {
   readonly topology: Topology;
   readonly memory: ClientMemory;
   readonly diagnostics: Diagnostics;
+  readonly saves: Saves;
   readonly statistics: Statistics = {
     connectionsReceived: 0,
     connectionsRejected: 0,
@@ -96,6 +100,7 @@ export class RespServer implements ServerContext {
     this.clock = options.clock;
     this.memory = options.memory ?? new ClientMemory();
     this.diagnostics = options.diagnostics ?? new Diagnostics(options.replica, options.clock);
+    this.saves = options.saves;
     this.observer = options.observer;
     this.topology = new Topology(options.replica, options.loadBalancer);
     this.passwords = options.passwords;

@@ -22,6 +22,11 @@ export interface Caller {
   readonly server: ServerContext;
   /** Closes the connection when all replies up to this command's own are sent. */
   endAfterReplies(): void;
+  /**
+   * Reserves the reply to the present command, whose `run` then returns `NO_REPLY`. Later requests wait until
+   * the returned function is called. Such a command must refuse to be queued in a transaction.
+   */
+  replyLater(name: string): (reply: ClientReply) => void;
   /** RESET: ends the transaction, and forgets the client's modes and its password. */
   reset(): void;
   /** The client has authenticated. */

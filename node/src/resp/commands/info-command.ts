@@ -121,18 +121,26 @@ function megabytes(bytes: number): string {
   return `${(bytes / 1024 / 1024).toFixed(2)}M`;
 }
 
-function persistenceFields(_service: ServerContext, status: ReplicaStatus): Fields {
+function persistenceFields({ saves }: ServerContext, status: ReplicaStatus): Fields {
   return {
     loading: 0,
     async_loading: 0,
-    // As in a Redis that keeps only its append-only file, this never returns to 0.
-    rdb_changes_since_last_save: status.revision,
-    rdb_bgsave_in_progress: 0,
+    rdb_changes_since_last_save: status.revision - saves.lastRevision,
+    rdb_bgsave_in_progress: saves.runningMs === undefined ? 0 : 1,
+    rdb_last_save_time: Math.floor(saves.lastAtMs / 1000),
+    rdb_last_bgsave_time_sec: secondsOf(saves.lastDurationMs),
+    rdb_current_bgsave_time_sec: secondsOf(saves.runningMs),
+    rdb_saves: saves.succeeded,
     aof_enabled: 1,
     aof_rewrite_in_progress: 0,
     aof_last_write_status: status.data.diskFull ? 'err' : 'ok',
-    rdb_last_bgsave_status: 'ok',
+    rdb_last_bgsave_status: saves.hasLastFailed ? 'err' : 'ok',
   };
+}
+
+/** Redis reports the duration of something that has not happened as -1. */
+function secondsOf(durationMs: number | undefined): number {
+  return durationMs === undefined ? -1 : Math.floor(durationMs / 1000);
 }
 
 function statsFields({ statistics, diagnostics, replica }: ServerContext, status: ReplicaStatus): Fields {

@@ -12,6 +12,9 @@ import { type Arguments } from '../../kv/declaration/syntax.ts';
 import { ArgumentReader } from '../../kv/declaration/argument-reader.ts';
 
 const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
+const NO_MASTER = new ErrorReply(
+  'ERR PaxosKV cannot be a replica of another server; to copy and follow a Redis, use paxosctl import --from redis://HOST',
+);
 
 export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand({
@@ -64,16 +67,17 @@ export const SERVER_COMMANDS: readonly ConnectionCommand[] = [
       return OK;
     },
   }),
-  // Every write is on disk before its reply.
-  connectionCommand({
-    syntax: 'LASTSAVE',
-    summary: 'Return when the data was last saved',
-    difference: 'Always the current time',
-    group: 'server',
-    since: 3,
-    flags: ['loading', 'stale', 'fast'],
-    run: ({ server }) => Math.floor(server.clock() / 1000),
-  }),
+  ...(['REPLICAOF', 'SLAVEOF'] as const).map((name) =>
+    connectionCommand({
+      syntax: `${name} host port`,
+      summary: 'With NO ONE, confirm that the server is a master',
+      difference: 'Any other master is refused',
+      group: 'server',
+      since: 4,
+      flags: ['admin', 'noscript', 'stale'],
+      run: (_caller, [host, port]) => (/^no$/i.test(host) && /^one$/i.test(port) ? OK : NO_MASTER),
+    }),
+  ),
   containerCommand({
     syntax: 'MODULE subcommand [arg ...]',
     summary: 'Inspect modules',

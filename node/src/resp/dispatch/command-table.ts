@@ -12,6 +12,7 @@ import { HANDSHAKE_COMMANDS } from '../commands/handshake-commands.ts';
 import { INFO_COMMAND } from '../commands/info-command.ts';
 import { LATENCY_COMMANDS } from '../commands/latency-commands.ts';
 import { PUBSUB_COMMANDS } from '../commands/pubsub-commands.ts';
+import { SAVE_COMMANDS } from '../commands/save-commands.ts';
 import { SCRIPT_CONTAINERS } from '../commands/script-commands.ts';
 import { SERVER_COMMANDS } from '../commands/server-commands.ts';
 import { SESSION_COMMANDS } from './session-commands.ts';
@@ -45,6 +46,7 @@ const TABLE_COMMANDS: readonly TableCommand[] = [
   ...CLUSTER_COMMANDS,
   ...SCRIPT_CONTAINERS,
   ...SERVER_COMMANDS,
+  ...SAVE_COMMANDS,
   ...LATENCY_COMMANDS,
   ...TRANSACTION_COMMANDS,
   ...SESSION_COMMANDS,

@@ -270,6 +270,15 @@ export class Dispatcher implements ReplySink, Caller {
     this.#connection.endAfterReplies();
   }
 
+  replyLater(name: string): (value: ClientReply) => void {
+    const reply = this.#open(name, 'server');
+    this.#awaitsOutcome = true;
+    return (value) => {
+      this.#settleExecuted(reply, value);
+      this.#connection.replied();
+    };
+  }
+
   reset(): void {
     this.#transaction.reset();
     this.client.reset();

@@ -2,8 +2,6 @@
 
 const NO_PAUSE =
   'a pause of one replica would not stop writes at the others, and a change of leader needs none; to stop the writes of a user at all replicas, use ACL SETUSER <user> -@write';
-const NO_MASTER =
-  'PaxosKV is no replica of a Redis; to copy and follow one, use paxosctl import --from redis://HOST';
 
 /**
  * By name in lower case. The errors still begin like those for any unknown command, which clients look for.
@@ -15,6 +13,4 @@ export const MISSING_COMMANDS: ReadonlyMap<string, string> = new Map([
     'migrate',
     'PaxosKV can not move a key to another server atomically; to copy keys, use paxosctl export --format resp | redis-cli --pipe',
   ],
-  ['replicaof', NO_MASTER],
-  ['slaveof', NO_MASTER],
 ]);

@@ -1,6 +1,7 @@
 /** A Redis server on a random port of the loopback interface, for one test. */
 import type { TestContext } from 'node:test';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
+import { Saves } from '../saves.ts';
 import { RespServer } from '../server.ts';
 import type { RespServerOptions } from '../server.ts';
 
@@ -15,6 +16,11 @@ export async function runServer(
     replica,
     mode: 'plain',
     clock: () => NOW_MS,
+    saves: new Saves(
+      replica,
+      (done) => done(undefined, 1),
+      () => NOW_MS,
+    ),
     observer: undefined,
     listenHost: '127.0.0.1',
     listenPort: 0,

@@ -1,0 +1,53 @@
+/**
+ * The snapshots that clients request with SAVE and BGSAVE, on any port of this replica. Those that the replica
+ * takes by itself correspond to rewrites of Redis's append-only file, so they are not saves.
+ */
+import type { SnapshotTaking } from '../admin/snapshot-route.ts';
+import type { ReplicaApi } from '../replica/replica-api.ts';
+
+export class Saves {
+  /** When the last save succeeded, on the wall clock. As in Redis, it begins as the time of the start. */
+  lastAtMs: number;
+  /** The revision at which the last successful save was requested. */
+  lastRevision = 0;
+  /** Undefined until a save has ended. */
+  lastDurationMs: number | undefined;
+  hasLastFailed = false;
+  succeeded = 0;
+  readonly #replica: Pick<ReplicaApi, 'status'>;
+  readonly #takeSnapshot: SnapshotTaking;
+  readonly #clock: () => number;
+  /** The saves in progress, oldest first. */
+  readonly #running = new Set<{ readonly startedAtMs: number }>();
+
+  constructor(replica: Pick<ReplicaApi, 'status'>, takeSnapshot: SnapshotTaking, clock: () => number) {
+    this.#replica = replica;
+    this.#takeSnapshot = takeSnapshot;
+    this.#clock = clock;
+    this.lastAtMs = clock();
+  }
+
+  /** The age of the oldest save in progress, or undefined if there is none. */
+  get runningMs(): number | undefined {
+    const [oldest] = this.#running;
+    return oldest === undefined ? undefined : performance.now() - oldest.startedAtMs;
+  }
+
+  /** Calls `done` when the snapshot is durable or has failed. A refusal comes before this method returns. */
+  begin(done: (error: Error | undefined) => void): void {
+    const { revision } = this.#replica.status();
+    const save = { startedAtMs: performance.now() };
+    this.#running.add(save);
+    this.#takeSnapshot((error) => {
+      this.#running.delete(save);
+      this.lastDurationMs = performance.now() - save.startedAtMs;
+      this.hasLastFailed = error !== undefined;
+      if (error === undefined) {
+        this.lastAtMs = this.#clock();
+        this.lastRevision = revision;
+        this.succeeded += 1;
+      }
+      done(error);
+    });
+  }
+}
