@@ -1,6 +1,7 @@
 /** INFO: those of Redis's fields that have a meaning here, and PaxosKV's own under `# PaxosKV`. */
+import { totalmem } from 'node:os';
 import { ballotText, replicaText } from '../../paxos/ballot.ts';
-import type { ReplicaStatus } from '../../replica/replica-api.ts';
+import type { PeerStatus, ReplicaStatus } from '../../replica/replica-api.ts';
 import { type ClientReply, Verbatim } from '../wire/client-reply.ts';
 import { nodeId } from '../topology.ts';
 import type { ServerContext } from '../server-context.ts';
@@ -78,11 +79,19 @@ function serverFields(server: ServerContext, status: ReplicaStatus): Fields {
 }
 
 function clientsFields(server: ServerContext): Fields {
+  let subscribers = 0;
+  let watchers = 0;
+  for (const { client } of server.clients.values()) {
+    if (client.subscriber?.isSubscribed === true) subscribers += 1;
+    if (client.transaction.watchedKeys > 0) watchers += 1;
+  }
   return {
     connected_clients: server.clients.size,
     maxclients: server.clientsMax,
     blocked_clients: server.statistics.blockedClients,
     tracking_clients: server.replica.broker.tracking.clients,
+    pubsub_clients: subscribers,
+    watching_clients: watchers,
   };
 }
 
@@ -90,6 +99,8 @@ function memoryFields(server: ServerContext, status: ReplicaStatus): Fields {
   const usage = process.memoryUsage();
   const { definitions } = server.replica;
   const used = usage.heapUsed + usage.external;
+  const scriptBytes = definitions.bytesOf('script') + definitions.bytesOf('evaluated');
+  const libraryBytes = definitions.bytesOf('library');
   return {
     used_memory: used,
     used_memory_human: megabytes(used),
@@ -98,22 +109,31 @@ function memoryFields(server: ServerContext, status: ReplicaStatus): Fields {
     used_memory_peak: usage.heapTotal + usage.external,
     used_memory_peak_human: megabytes(usage.heapTotal + usage.external),
     used_memory_dataset: status.data.bytes,
+    used_memory_overhead: Math.max(0, used - status.data.bytes),
+    total_system_memory: totalmem(),
+    total_system_memory_human: megabytes(totalmem()),
     maxmemory: status.data.quotaBytes,
     maxmemory_human: megabytes(status.data.quotaBytes),
     data_quota_configured: status.data.configuredQuotaBytes,
     data_quota_safe: status.data.safeQuotaBytes,
     mem_fragmentation_ratio: (usage.rss / used).toFixed(2),
+    mem_fragmentation_bytes: usage.rss - used,
     mem_clients_normal: server.memory.bytes,
     number_of_cached_scripts: definitions.all('script').size + definitions.all('evaluated').size,
     number_of_libraries: definitions.all('library').size,
-    used_memory_scripts:
-      definitions.bytesOf('script') + definitions.bytesOf('evaluated') + definitions.bytesOf('library'),
+    used_memory_scripts: scriptBytes + libraryBytes,
+    used_memory_scripts_eval: scriptBytes,
+    used_memory_functions: libraryBytes,
     script_memory_budget: status.scriptMemory.budgetBytes,
     script_memory_affordable: status.scriptMemory.affordableBytes,
     // No state of Lua outlives a script.
     used_memory_lua: 0,
+    used_memory_vm_eval: 0,
+    used_memory_vm_functions: 0,
+    used_memory_vm_total: 0,
     maxmemory_policy: 'noeviction',
     mem_allocator: 'v8',
+    active_defrag_running: 0,
   };
 }
 
@@ -133,8 +153,16 @@ function persistenceFields({ saves }: ServerContext, status: ReplicaStatus): Fie
     rdb_saves: saves.succeeded,
     aof_enabled: 1,
     aof_rewrite_in_progress: 0,
+    aof_rewrite_scheduled: 0,
+    // No write is acknowledged before its fsync.
+    aof_delayed_fsync: 0,
     aof_last_write_status: status.data.diskFull ? 'err' : 'ok',
     rdb_last_bgsave_status: saves.hasLastFailed ? 'err' : 'ok',
+    // A replica never forks.
+    rdb_last_cow_size: 0,
+    aof_last_cow_size: 0,
+    module_fork_in_progress: 0,
+    module_fork_last_cow_size: 0,
   };
 }
 
@@ -169,6 +197,15 @@ function statsFields({ statistics, diagnostics, replica }: ServerContext, status
     acl_access_denied_key: diagnostics.denials.counts.key,
     acl_access_denied_channel: diagnostics.denials.counts.channel,
     evicted_keys: 0,
+    total_eviction_exceeded_time: 0,
+    current_eviction_exceeded_time: 0,
+    total_forks: 0,
+    latest_fork_usec: 0,
+    migrate_cached_sockets: 0,
+    active_defrag_hits: 0,
+    active_defrag_misses: 0,
+    active_defrag_key_hits: 0,
+    active_defrag_key_misses: 0,
   };
 }
 
@@ -197,20 +234,37 @@ function latencyFields({ diagnostics }: ServerContext): Fields {
 /** Every replica accepts writes, so each is a master to clients that choose a server by its role. */
 function replicationFields({ topology }: ServerContext): Fields {
   const status = topology.announced();
-  const others = status.members.filter((member) => member.id !== status.id);
+  const others = status.members.filter((member) => member.id !== status.id && member.connected);
   return {
     role: 'master',
-    connected_slaves: others.filter((member) => member.connected).length,
+    connected_slaves: others.length,
+    ...Object.fromEntries(others.map((member, index) => [`slave${index}`, replicaLine(member, status)])),
+    master_failover_state: 'no-failover',
     master_replid: nodeId(status.id),
     master_repl_offset: status.applied,
   };
 }
 
+/** Only the leader knows how far a member is behind. Other replicas report their own offset, as ROLE does. */
+function replicaLine(
+  { addresses, lagSlots = 0, roundTripMs = 0 }: PeerStatus,
+  { applied }: ReplicaStatus,
+): string {
+  const offset = Math.max(0, applied - lagSlots);
+  const lag = Math.floor(roundTripMs / 1000);
+  return `ip=${addresses.host},port=${addresses.redisPort},state=online,offset=${offset},lag=${lag}`;
+}
+
 function processorFields(): Fields {
   const usage = process.cpuUsage();
+  const mainThread = process.threadCpuUsage();
   return {
     used_cpu_sys: (usage.system / 1e6).toFixed(6),
     used_cpu_user: (usage.user / 1e6).toFixed(6),
+    used_cpu_sys_children: '0.000000',
+    used_cpu_user_children: '0.000000',
+    used_cpu_sys_main_thread: (mainThread.system / 1e6).toFixed(6),
+    used_cpu_user_main_thread: (mainThread.user / 1e6).toFixed(6),
   };
 }
 
