@@ -15,6 +15,7 @@ import type { DispatcherOwner } from './client.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
 import type { CommandEntry } from '../dispatch/command-entry.ts';
 import { logDenial } from '../commands/acl-log.ts';
+import { refuseUnknownSubcommand } from '../dispatch/command-refusal.ts';
 import { credentialsIn } from '../commands/handshake-commands.ts';
 import type { RequestParser } from '../wire/parser.ts';
 import type { ReplyQueue } from '../connection/reply-queue.ts';
@@ -89,6 +90,9 @@ export class ClientAccess {
     arrivedMs: number,
   ): ErrorReply | Failure | 'later' | undefined {
     const denial = this.#denialOf(entry, args);
+    // Clients probe for features with subcommands, and recognize only this error as a missing feature.
+    const unknown = denial === undefined ? undefined : refuseUnknownSubcommand(entry, args);
+    if (unknown !== undefined) return unknown;
     const need = denial === undefined ? entry.guarded && this.#needOfUsers(entry, args) : 'wanted';
     // An earlier transaction of this client may change users, too.
     const isCurrent =

@@ -170,3 +170,16 @@ test('a script calls only what its user may, however it is sent', async (t) => {
   );
   await ask(admin, 'ACL LOG', /count\s+:6.*key.*lua/s);
 });
+
+test('an unknown subcommand is reported as unknown, and is not logged as a denial', async (t) => {
+  const { admin, ann } = await start(t, '-@all +client|id +multi +exec');
+  await ann.ask(
+    'CLIENT MAINT_NOTIFICATIONS on\n',
+    "-ERR unknown subcommand 'MAINT_NOTIFICATIONS'. Try CLIENT HELP.\r\n",
+  );
+  await ann.ask('object nothing a\n', "-ERR unknown subcommand 'nothing'. Try OBJECT HELP.\r\n");
+  await ask(ann, 'MULTI\nCONFIG nothing\nEXEC', /unknown subcommand.*\r\n-EXECABORT.*\r\n/);
+  await admin.ask('ACL LOG\n', '*0\r\n');
+  for (const known of ['client list', 'OBJECT HELP', 'object encoding a', 'COMMAND'])
+    await ask(ann, known, /^-NOPERM.*\r\n/);
+});

@@ -2,12 +2,14 @@
 import { OLDER_COMMAND_KEYS_MAX } from '../../kv/limits.ts';
 import { wrongArity, fitsArity } from '../../kv/declaration/command.ts';
 import type { Command } from '../../kv/declaration/command.ts';
+import { asKeyword } from '../../kv/declaration/keyword.ts';
 import { refuseLongKey } from '../../kv/declaration/command-keys.ts';
 import { quotable } from '../../kv/error-replies.ts';
 import { ErrorReply } from '../../redis/reply.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 import type { Client } from '../client/client.ts';
+import { unknownSubcommand } from '../commands/connection-command.ts';
 import type { CommandEntry } from './command-entry.ts';
 import { MISSING_COMMANDS } from './missing-commands.ts';
 import {
@@ -29,6 +31,18 @@ export function refusalOf(
   if (!fitsArity(entry.arity, args.length)) return wrongArity(entry.name);
   if (!authenticated && !entry.open) return NO_PASSWORD;
   return entry.data === undefined ? undefined : refuseData(entry.data, args, replica);
+}
+
+/** The error if the command consists of subcommands, and the request names none of them. */
+export function refuseUnknownSubcommand(
+  { facts }: CommandEntry,
+  [given]: readonly string[],
+): ErrorReply | undefined {
+  if (given === undefined || facts.subcommands.length === 0) return undefined;
+  const wanted = asKeyword(given);
+  return facts.subcommands.some(({ name }) => name === wanted)
+    ? undefined
+    : unknownSubcommand(facts.name, given);
 }
 
 /** Besides data commands, these keep nothing of their arguments, or pass them to a data command. */
