@@ -34,11 +34,8 @@ async function descriptions(port: number): Promise<Map<string, string>> {
   );
 }
 
-/**
- * Redis 7.2 has changed the arity of the first four. The keys of SORT have no specification there, and
- * channels none here.
- */
-const UNLIKE_REDIS_7_0 = /^(?:zrank|zrevrank|command\|getkeys.*|sort.*|spublish|s(?:un)?subscribe)$/;
+/** Redis 7.2 has changed the arity of the first four. The keys of SORT have no specification there. */
+const UNLIKE_REDIS_7_0 = /^(?:zrank|zrevrank|command\|getkeys.*|sort.*)$/;
 
 test('COMMAND tells the same arities and keys as Redis', { skip }, async (t) => {
   const ours = await descriptions((await runServer(t, new StoreReplica())).port);
@@ -50,6 +47,15 @@ test('COMMAND tells the same arities and keys as Redis', { skip }, async (t) => 
     unlike.map((name) => `${name}: ${ours.get(name)} instead of ${theirs.get(name)}`),
     [],
   );
+});
+
+test('COMMAND has the routing tips of Redis, but does not let clients split MSET', { skip }, async (t) => {
+  const names = 'get ttl hgetall del mget dbsize flushall keys ping script|load script|exists slowlog|len';
+  const tips = async (port: number, of: string): Promise<string[][]> =>
+    (JSON.parse(await cli(port, `--json command info ${of}`)) as Info[]).map((info) => info[7]);
+  const { port } = await runServer(t, new StoreReplica());
+  assert.deepEqual(await tips(port, names), await tips(await startRedis(t), names));
+  assert.deepEqual(await tips(port, 'mset'), [[]]);
 });
 
 test('redis-cli makes its help and hints of COMMAND DOCS', { skip }, async (t) => {

@@ -3,6 +3,7 @@ import { categoriesOf, keySpecsOf } from '../../kv/acl/catalog.ts';
 import { type KeyPlace, type KeySpec } from '../../kv/declaration/key-specs.ts';
 import { mapOf, MapReply, type Reply, SetReply, Status } from '../../redis/reply.ts';
 import type { ManualPage } from './manual.ts';
+import { LAST_SHARD_CHANNEL, tipsOf } from './routing.ts';
 import { type Argument, parseSyntax } from '../../kv/declaration/syntax.ts';
 
 export function statuses(words: readonly string[]): SetReply {
@@ -23,15 +24,17 @@ export function infoReply({ name, arity, entry, subcommands }: ManualPage): Repl
   }
   // A subcommand has at most one key, which follows its name.
   const keyOfSubcommand = specs.length === 0 ? [0, 0, 0] : [2, 2, 1];
-  const { first, last, step } = entry.keys;
+  const lastChannel = LAST_SHARD_CHANNEL.get(name);
+  const { first, last, step } =
+    lastChannel === undefined ? entry.keys : { first: 1, last: lastChannel, step: 1 };
   return [
     name,
     arity,
     statuses([...flags]),
     ...(name === entry.name ? [first, last, step] : keyOfSubcommand),
     statuses(categories.map((category) => `@${category}`)),
-    new SetReply([]),
-    specs.map(keySpecReply),
+    new SetReply(tipsOf(name)),
+    lastChannel === undefined ? specs.map(keySpecReply) : [channelSpecReply(lastChannel)],
     subcommands.map(infoReply),
   ];
 }
@@ -40,6 +43,16 @@ function keySpecReply({ access, accessOf, place }: KeySpec): Reply {
   const flags = [...access.split(' '), ...(accessOf === undefined ? [] : ['variable_flags'])];
   const [begin, find] = searchOf(place);
   return mapOf({ flags: statuses(flags), begin_search: begin, find_keys: find });
+}
+
+function channelSpecReply(lastChannel: number): Reply {
+  const [begin, find] = searchOf({
+    kind: 'range',
+    first: 1,
+    last: lastChannel < 0 ? -1 : lastChannel - 1,
+    step: 1,
+  });
+  return mapOf({ flags: statuses(['not_key']), begin_search: begin, find_keys: find });
 }
 
 function searchStep(type: string, spec: Readonly<Record<string, Reply>>): Reply {
