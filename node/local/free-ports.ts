@@ -23,6 +23,20 @@ export async function requireFreePorts(portBase: number, replicas: number): Prom
   }
 }
 
+/** The same for the Sentinel ports, which begin at `first`. */
+export async function requireFreeSentinelPorts(
+  first: number,
+  portBase: number,
+  replicas: number,
+): Promise<void> {
+  for (let index = 0; index < replicas; index += 1) {
+    const reason = await whyTaken(addressesOf(portBase, index).host, first + index);
+    if (reason === undefined) continue;
+    const rule = `must leave port ${first + index} free for replica ${index}, which can't listen on it (${reason})`;
+    throw new InvalidInput('--sentinel-port', first, rule);
+  }
+}
+
 /**
  * No two of them share a port: a cluster has up to ten ports in each of five thousands. They are away from
  * the default ports, and below those that the kernel assigns to clients.

@@ -2,7 +2,6 @@
  * `npm start`: starts the replicas, prints what happens to them, kills some on request, and stops all of
  * them.
  */
-import type { CredentialFiles } from '../src/process/options/credential-options.ts';
 import { AdminClient } from './admin-client.ts';
 import { allReady, type ClusterStatus, leaderOf, watchCluster } from './cluster-watch.ts';
 import { describeCluster, describeEvent } from './messages.ts';
@@ -30,7 +29,7 @@ export async function runLocalCluster(
     if (event.kind === 'givenUp') givenUp += 1;
     if (givenUp === options.replicas) allGivenUp.abort();
   });
-  const reporter = new StatusReporter(supervisor, options.access, print);
+  const reporter = new StatusReporter(supervisor, options, print);
   const crashes = new Crashes(supervisor, options.crashEveryMs, print);
   supervisor.start();
   await watchCluster(
@@ -50,15 +49,15 @@ export async function runLocalCluster(
 /** Prints when the cluster is ready, why it is not, and when the leader changes. */
 class StatusReporter {
   readonly #supervisor: Supervisor;
-  readonly #access: CredentialFiles;
+  readonly #options: LocalOptions;
   readonly #print: (line: string) => void;
   #wasReady = false;
   #leader: number | undefined;
   #saidAt = performance.now();
 
-  constructor(supervisor: Supervisor, access: CredentialFiles, print: (line: string) => void) {
+  constructor(supervisor: Supervisor, options: LocalOptions, print: (line: string) => void) {
     this.#supervisor = supervisor;
-    this.#access = access;
+    this.#options = options;
     this.#print = print;
   }
 
@@ -68,7 +67,8 @@ class StatusReporter {
       if (leader !== undefined && allReady(status)) {
         this.#wasReady = true;
         this.#leader = leader;
-        this.#print(describeCluster(this.#supervisor.addresses, leader, this.#access));
+        const { access, sentinel } = this.#options;
+        this.#print(describeCluster(this.#supervisor.addresses, leader, access, sentinel));
       } else if (performance.now() - this.#saidAt > UNREADY_REPORT_MS) {
         this.#saidAt = performance.now();
         this.#print(`The cluster is not ready yet: ${describeUnready(status)}`);

@@ -1,7 +1,7 @@
 /** `npm start`: a cluster of replicas on this machine, one process each, until Ctrl-C. */
 import { optionsOrExit } from '../src/cli/command-line.ts';
 import { InvalidInput } from '../src/errors.ts';
-import { requireFreePorts } from './free-ports.ts';
+import { requireFreePorts, requireFreeSentinelPorts } from './free-ports.ts';
 import { parseLocalOptions } from './options.ts';
 import { runLocalCluster } from './local-cluster.ts';
 import { onParentGone } from './parent-watch.ts';
@@ -18,6 +18,8 @@ process.stdout.on('error', () => shutdown.abort());
 
 try {
   await requireFreePorts(options.portBase, options.replicas);
+  if (options.sentinel !== undefined)
+    await requireFreeSentinelPorts(options.sentinel.port, options.portBase, options.replicas);
   const all = { ...options, program: REPLICA_PROGRAM };
   process.exit(await runLocalCluster(all, console.log, shutdown.signal));
 } catch (error) {

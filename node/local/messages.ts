@@ -1,5 +1,6 @@
 /** What `npm start` prints. */
 import type { CredentialFiles } from '../src/process/options/credential-options.ts';
+import type { SentinelChoice } from '../src/process/options/sentinel-options.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
 import type { ReplicaProcessEvent } from './replica-process.ts';
 
@@ -24,6 +25,7 @@ export function describeCluster(
   addresses: readonly Addresses[],
   leader: number,
   access: CredentialFiles,
+  sentinel?: SentinelChoice,
 ): string {
   const host = addresses[0]?.host ?? '';
   const rows = addresses.map((each, index) => [
@@ -45,9 +47,15 @@ export function describeCluster(
     ...table.map((row) => `  ${row}`),
     '',
     `Connect with redis-cli: redis-cli -p ${port}${redisCliOptions(access)}`,
+    ...(sentinel === undefined ? [] : [describeSentinel(sentinel, addresses)]),
     `Open the console: ${scheme}://${host}:${addresses[0]?.adminPort}/console/`,
     'Press Ctrl-C to stop the cluster. The data is kept.',
   ].join('\n');
+}
+
+function describeSentinel({ port, masterName }: SentinelChoice, addresses: readonly Addresses[]): string {
+  const sentinels = addresses.map(({ host }, index) => `${host}:${port + index}`);
+  return `Sentinel clients ask for ${masterName} at ${sentinels.join(', ')}`;
 }
 
 /** The credentials for `redis-cli`; the password stays in its file. */

@@ -6,6 +6,11 @@ import {
   parseCredentialFiles,
 } from '../src/process/options/credential-options.ts';
 import { HELP_OPTIONS, CommandLine, type OptionSpec, parseInteger } from '../src/cli/command-line.ts';
+import {
+  parseSentinelChoice,
+  SENTINEL_SPECS,
+  type SentinelChoice,
+} from '../src/process/options/sentinel-options.ts';
 import { InvalidInput } from '../src/errors.ts';
 import { type Environment, refuseOptionsOfNpm } from '../src/cli/npm-options.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
@@ -28,6 +33,8 @@ export interface LocalOptions {
   readonly access: CredentialFiles;
   /** As replicas take it; undefined for none. */
   readonly dataQuota: string | undefined;
+  /** Its port is that of the first replica; the others use the ports after it. */
+  readonly sentinel?: SentinelChoice | undefined;
 }
 
 /** Seven replicas tolerate the loss of three; with more, every write waits for more disks. */
@@ -52,6 +59,7 @@ const SPECS: readonly OptionSpec[] = [
   { name: 'enable-crash-route', help: 'let GET /crash on the HTTP port end the replica' },
   { name: 'console-writes', help: 'let the console change keys' },
   ...CREDENTIAL_SPECS,
+  ...SENTINEL_SPECS,
   ...HELP_OPTIONS,
 ];
 
@@ -68,10 +76,15 @@ export function parseLocalOptions(
   );
   if (answer !== undefined) return answer;
   const directory = line.text('dir') ?? '';
+  const replicas = parseReplicas(line.text('replicas'), directory);
+  const portBase = line.integer('port-base', PORT_BASE_MIN, PORT_BASE_MAX);
+  const sentinel = parseSentinelChoice(line);
+  if (sentinel !== undefined) requireSentinelPorts(sentinel.port, portBase, replicas);
   return Object.freeze({
-    replicas: parseReplicas(line.text('replicas'), directory),
+    ...(sentinel === undefined ? {} : { sentinel }),
+    replicas,
     directory,
-    portBase: line.integer('port-base', PORT_BASE_MIN, PORT_BASE_MAX),
+    portBase,
     verbose: line.has('verbose'),
     crashEveryMs: line.durationMs('crash-every'),
     restart: !line.has('no-restart'),
@@ -80,6 +93,16 @@ export function parseLocalOptions(
     access: parseCredentialFiles(line),
     dataQuota: parseDataQuota(line),
   });
+}
+
+function requireSentinelPorts(first: number, portBase: number, replicas: number): void {
+  const overlaps = Object.values(addressesOf(portBase, 0)).some(
+    (port) => typeof port === 'number' && Math.abs(port - first) < replicas,
+  );
+  if (overlaps || first + replicas - 1 > 65_535) {
+    const rule = `must be the first of ${replicas} valid ports that the replicas do not use otherwise`;
+    throw new InvalidInput('--sentinel-port', first, rule);
+  }
 }
 
 function parseReplicas(text: string | undefined, directory: string): number {

@@ -2,6 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { credentialArguments, type CredentialFiles } from '../src/process/options/credential-options.ts';
+import { sentinelArguments, type SentinelChoice } from '../src/process/options/sentinel-options.ts';
 import { InvalidInput } from '../src/errors.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
 import { DIRECTORY_MODE } from '../src/storage/files/disk-files.ts';
@@ -23,6 +24,8 @@ export interface SupervisorOptions {
   /** See `--drain-time` of the replica. */
   readonly drainTime?: string | undefined;
   readonly loadBalancer?: string | undefined;
+  /** Its port is that of the first replica; the others use the ports after it. */
+  readonly sentinel?: SentinelChoice | undefined;
   /** The file of the program that is one replica. */
   readonly program: string;
   /** They don't bootstrap a cluster by themselves, but wait to be added to one. */
@@ -76,6 +79,7 @@ function commandOf(options: SupervisorOptions, all: readonly Addresses[], index:
     const why = (error as NodeJS.ErrnoException).message;
     throw new InvalidInput('--dir', options.directory, `must be a writable directory (${why})`);
   }
+  const { sentinel } = options;
   const own = addressesOf(options.portBase, index);
   const values: Readonly<Record<string, string | number>> = {
     dir: directory,
@@ -93,6 +97,7 @@ function commandOf(options: SupervisorOptions, all: readonly Addresses[], index:
     options.program,
     ...Object.entries(values).map(([name, value]) => `--${name}=${value}`),
     ...credentialArguments(options.access),
+    ...(sentinel === undefined ? [] : sentinelArguments({ ...sentinel, port: sentinel.port + index })),
     '--exit-with-parent',
     ...(options.join === true ? ['--join'] : []),
     ...(options.verbose ? ['--verbose'] : []),

@@ -49,6 +49,7 @@ import { CLIENTS_MAX } from './resp/limits.ts';
 import { Diagnostics } from './resp/diagnostics/diagnostics.ts';
 import { Saves } from './resp/saves.ts';
 import { RespServer } from './resp/server.ts';
+import { SentinelServer } from './sentinel/server.ts';
 import { PAXOSKV_VERSION } from './release.ts';
 import { memoryLowNotices } from './process/memory-notices.ts';
 import { Shutdown } from './process/shutdown.ts';
@@ -151,8 +152,10 @@ const incarnation = randomInt(1, 2 ** 48 - 1);
 // Opened after the observer, which gets a message when a file changes, and before all other parts, since an
 // invalid file is an invalid option.
 const access = validOrEnd(() =>
-  openCredentials(options.access, (text, isValid) =>
-    notice(isValid ? 'file-read-again' : 'file-refused', text),
+  openCredentials(
+    options.access,
+    (text, isValid) => notice(isValid ? 'file-read-again' : 'file-refused', text),
+    options.sentinel?.passwordFile,
   ),
 );
 const descriptors = validOrEnd(() => shareDescriptors(descriptorsMax()));
@@ -478,8 +481,11 @@ function run(started: Started, copyCheck: CopyCheck): void {
   if (options.exitWithParent) process.stdin.on('close', requestShutdown).resume();
 }
 
-function makeClientServers(served: ReplicaApi, started: Started): (RespServer | HttpApiServer)[] {
-  const { listenHost, listenPorts } = options;
+function makeClientServers(
+  served: ReplicaApi,
+  started: Started,
+): (RespServer | HttpApiServer | SentinelServer)[] {
+  const { listenHost, listenPorts, sentinel } = options;
   const limiter = limiterFor(descriptors.clients);
   const shared = { replica: served, listenHost, observer: observe, tls: access.tls, limiter };
   diagnostics = new Diagnostics(served, Date.now);
@@ -492,7 +498,18 @@ function makeClientServers(served: ReplicaApi, started: Started): (RespServer | 
     loadBalancer: options.loadBalancer,
     clock: Date.now,
   };
+  const sentinelServer =
+    sentinel &&
+    new SentinelServer({
+      ...shared,
+      masterName: sentinel.masterName,
+      masterAddress: sentinel.masterAddress,
+      portOffset: sentinel.announcedPort - options.addresses.redisPort,
+      listenPort: sentinel.port,
+      passwords: access.sentinelPasswords,
+    });
   return [
+    ...(sentinelServer === undefined ? [] : [sentinelServer]),
     new RespServer({ ...redis, mode: 'plain', listenPort: listenPorts.redisPort }),
     new RespServer({ ...redis, mode: 'cluster', listenPort: listenPorts.clusterPort }),
     new HttpApiServer({

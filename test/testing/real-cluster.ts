@@ -35,6 +35,9 @@ export interface Status {
   readonly unreadyReasons: readonly string[];
 }
 
+/** A port base reserves ten Redis ports. A cluster of up to five replicas leaves the upper half unused. */
+const SENTINEL_OFFSET = 5;
+
 const running = new Set<RealCluster>();
 process.once('exit', () => {
   for (const cluster of running) cluster.vanish();
@@ -58,6 +61,8 @@ export interface ClusterChoices {
   readonly memoryLimit?: string;
   readonly drainTime?: string;
   readonly loadBalancer?: string;
+  /** Opens the Sentinel ports; see `sentinelPort`. */
+  readonly sentinel?: { readonly masterName: string; readonly passwordFile?: string };
   /** Their consoles may change keys. */
   readonly consoleWrites?: boolean;
   /** Variables of the replicas' environment besides ours. */
@@ -132,6 +137,11 @@ export class RealCluster {
         drainTime,
         memoryLimit: choices.memoryLimit,
         loadBalancer: choices.loadBalancer,
+        sentinel: choices.sentinel && {
+          passwordFile: undefined,
+          ...choices.sentinel,
+          port: portBase + SENTINEL_OFFSET,
+        },
         environment,
         join,
       },
@@ -149,6 +159,10 @@ export class RealCluster {
     const found = this.addresses[index];
     assert(found !== undefined, `there is no replica ${index}`);
     return found;
+  }
+
+  sentinelPort(index: number): number {
+    return this.address(index).redisPort + SENTINEL_OFFSET;
   }
 
   directoryOf(index: number): string {

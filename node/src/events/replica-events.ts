@@ -61,6 +61,7 @@ export type NoticeName =
   | 'backup-aborted'
   | 'script-log'
   | 'script-too-large'
+  | 'sentinel-event'
   | 'shutting-down'
   | 'snapshot-dropped'
   | 'snapshot-given-up'

@@ -51,6 +51,7 @@ export const LINE_LEVELS = {
   'backup-aborted': 'warn',
   'script-log': 'info',
   'script-too-large': 'warn',
+  'sentinel-event': 'info',
   'shutting-down': 'info',
   'snapshot-dropped': 'warn',
   'snapshot-given-up': 'warn',

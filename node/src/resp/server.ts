@@ -23,18 +23,18 @@ import { type LoadBalancer, Topology } from './topology.ts';
 import { UnauthenticatedClients } from './connection/unauthenticated-clients.ts';
 
 /** Redis's default of `tcp-keepalive`: finds connections whose client has vanished. */
-const KEEP_ALIVE_DELAY_MS = 300_000;
+export const KEEP_ALIVE_DELAY_MS = 300_000;
 /** Connections that the kernel completes while the process is busy; Redis's default of `tcp-backlog`. */
 const BACKLOG = 511;
 
 /** The error for a client that does not use TLS on a port that does. */
-const TLS_REQUIRED = '-ERR this port speaks TLS: connect with TLS, as redis-cli does with --tls\r\n';
+export const TLS_REQUIRED = '-ERR this port speaks TLS: connect with TLS, as redis-cli does with --tls\r\n';
 
 /**
  * Redis's error for a client beyond the limit. A TLS port closes such a connection without it, as Redis does,
  * before the handshake.
  */
-const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
+export const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 
 /**
  * The last client id assigned on any port. Each process starts at a random id, because behind a load balancer
@@ -244,7 +244,7 @@ export class RespServer implements ServerContext {
   };
 }
 
-function addressText(host: string | undefined, port: number | undefined): string {
+export function addressText(host: string | undefined, port: number | undefined): string {
   if (host === undefined || port === undefined) return '?:0';
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }

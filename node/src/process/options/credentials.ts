@@ -10,6 +10,8 @@ export interface Credentials {
   readonly passwords: SecretFile | undefined;
   /** The secrets of replicas and operators. */
   readonly clusterSecrets: SecretFile | undefined;
+  /** The passwords of the Sentinel port. */
+  readonly sentinelPasswords: SecretFile | undefined;
   readonly tls: Tls | undefined;
 }
 
@@ -22,7 +24,11 @@ const CLUSTER_SECRET_BYTES_MIN = 32;
  * Throws `InvalidInput`. `report` gets a message when a file is reloaded or invalid, or has a suspicious
  * line.
  */
-export function openCredentials(files: CredentialFiles, report: Report): Credentials {
+export function openCredentials(
+  files: CredentialFiles,
+  report: Report,
+  sentinelPassword?: string,
+): Credentials {
   const { password, clusterSecret, tls } = files;
   const open = (option: string, name: string | undefined, noun: string, bytesMin: number) => {
     if (name === undefined) return undefined;
@@ -33,6 +39,7 @@ export function openCredentials(files: CredentialFiles, report: Report): Credent
   return {
     passwords: open('--password-file', password, 'password', PASSWORD_BYTES_MIN),
     clusterSecrets: open('--cluster-secret-file', clusterSecret, 'cluster secret', CLUSTER_SECRET_BYTES_MIN),
+    sentinelPasswords: open('--sentinel-password-file', sentinelPassword, 'password', PASSWORD_BYTES_MIN),
     tls: tls === undefined ? undefined : new Tls(tls, report),
   };
 }

@@ -42,6 +42,7 @@ test('parseOptions() gives a replica on its own the default ports', () => {
     },
     announces: false,
     loadBalancer: undefined,
+    sentinel: undefined,
     listenHost: '127.0.0.1',
     listenPorts: { redisPort: 6379, peerPort: 7379, httpPort: 8379, adminPort: 9379, clusterPort: 5379 },
     peers: [{ host: '127.0.0.1', peerPort: 7379 }],
@@ -206,4 +207,20 @@ test('--load-balancer takes a host that clients can reach, by default with the c
   assert.deepEqual(parse('--dir=d', '--load-balancer=[::1]:7').loadBalancer, { host: '::1', clusterPort: 7 });
   for (const address of ['0.0.0.0', 'kv:0', '::1'])
     refuses(['--dir=d', `--load-balancer=${address}`], /--load-balancer/);
+});
+
+test('the Sentinel port is off by default, and its other options need it', () => {
+  assert.equal(parse('--dir=d').sentinel, undefined);
+  const on = ['--dir=d', '--sentinel-port=26379'];
+  assert.equal(parse(...on).sentinel?.masterName, 'mymaster');
+  assert.equal(parse(...on, '--announce-sentinel-port=7').sentinel?.announcedPort, 7);
+  const balanced = [...on, '--load-balancer=kv:1'];
+  assert.deepEqual(parse(...balanced).sentinel?.masterAddress, { host: 'kv', port: 6379 });
+  assert.deepEqual(parse(...balanced, '--sentinel-master-address=a:2').sentinel?.masterAddress, {
+    host: 'a',
+    port: 2,
+  });
+  refuses(['--dir=d', '--sentinel-password-file=f'], /--sentinel-port.*must be given/);
+  refuses(['--dir=d', '--sentinel-port=6379'], /must differ from --redis-port/);
+  refuses([...on, '--sentinel-master-name=a b'], /--sentinel-master-name/);
 });

@@ -12,9 +12,18 @@ import type { Addresses } from '../../paxos/configuration.ts';
 import { type PeerAddress, peerText, samePeer } from '../../net/peer-address.ts';
 import { requireReachable } from '../../net/reachable-host.ts';
 import { LINE_END, readTextFile } from '../../config-files/small-files.ts';
+import type { Endpoint } from '../../sentinel/named-master.ts';
+import { parseSentinelChoice, SENTINEL_SPECS, type SentinelChoice } from './sentinel-options.ts';
 import { parseTraces, TRACES_SPECS, type TracesSettings } from './traces-options.ts';
 
 type Ports = Omit<Addresses, 'host'>;
+
+export interface SentinelOptions extends SentinelChoice {
+  /** The port that clients connect to. */
+  readonly announcedPort: number;
+  /** An address that leads to all replicas, to be named instead of one of them. */
+  readonly masterAddress: Endpoint | undefined;
+}
 
 export interface Options extends TracesSettings {
   /** The directory for the log and the snapshots. */
@@ -25,6 +34,8 @@ export interface Options extends TracesSettings {
   readonly announces: boolean;
   /** The one address at which Redis Cluster clients reach all replicas. */
   readonly loadBalancer: Pick<Addresses, 'host' | 'clusterPort'> | undefined;
+  /** Undefined if the Sentinel port is off. */
+  readonly sentinel: SentinelOptions | undefined;
   /** The address that the sockets bind to. */
   readonly listenHost: string;
   readonly listenPorts: Ports;
@@ -72,6 +83,15 @@ const HOST_AND_PORT = /^(?:\[([^\]\s]+)\]|([^:[\]\s]+))(?::(.*))?$/;
 
 const PORT_NAMES = ['redis-port', 'peer-port', 'http-port', 'admin-port', 'cluster-port'] as const;
 type PortName = (typeof PORT_NAMES)[number];
+
+const SENTINEL_ADDRESS_SPECS: readonly OptionSpec[] = [
+  {
+    name: 'sentinel-master-address',
+    value: 'ADDRESS',
+    help: 'HOST[:REDISPORT] to give Sentinel clients instead of the address of a replica',
+  },
+  { name: 'announce-sentinel-port', value: 'PORT', help: 'port to announce instead of --sentinel-port' },
+];
 
 const SPECS: readonly OptionSpec[] = [
   { name: 'dir', value: 'DIR', help: 'data directory (required)' },
@@ -147,6 +167,8 @@ const SPECS: readonly OptionSpec[] = [
     fallback: '60m',
   },
   ...CREDENTIAL_SPECS,
+  ...SENTINEL_SPECS,
+  ...SENTINEL_ADDRESS_SPECS,
   { name: 'enable-crash-route', help: 'let GET /crash end the process' },
   {
     name: 'debug-falsify-digests',
@@ -176,11 +198,13 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
   const addresses = Object.freeze({ host: announcedHost(line, host), ...announcedPorts(line, listenPorts) });
   // This runs before `parsePeers`, so that giving both options reports the conflict.
   const join = parseJoin(line);
+  const balancer = parseEndpoint(line, 'load-balancer', addresses.clusterPort);
   return Object.freeze({
     directory,
     addresses,
     announces: ['host', ...PORT_NAMES].some((name) => line.text(`announce-${name}`) !== undefined),
-    loadBalancer: parseLoadBalancer(line, addresses.clusterPort),
+    loadBalancer: balancer && { host: balancer.host, clusterPort: balancer.port },
+    sentinel: parseSentinel(line, addresses.redisPort, balancer?.host),
     listenHost: requireHost('--listen-host', line.text('listen-host') ?? host),
     listenPorts,
     peers: parsePeers(line, addresses, listenPorts.peerPort),
@@ -248,20 +272,37 @@ function announcedPorts(line: CommandLine, ports: Ports): Ports {
   });
 }
 
-function parseLoadBalancer(line: CommandLine, defaultPort: number): Options['loadBalancer'] {
-  const text = line.text('load-balancer');
+function parseEndpoint(line: CommandLine, name: string, defaultPort: number): Endpoint | undefined {
+  const text = line.text(name);
   if (text === undefined) return undefined;
+  const option = `--${name}`;
   const [, bracketed, plain, port] = HOST_AND_PORT.exec(text) ?? [];
   const host = bracketed ?? plain;
-  if (host === undefined) throw new InvalidInput('--load-balancer', text, 'must be HOST or HOST:PORT');
+  if (host === undefined) throw new InvalidInput(option, text, 'must be HOST or HOST:PORT');
   return {
-    host: requireReachable(
-      '--load-balancer',
-      requireHost('--load-balancer', host),
-      'the one that clients connect to',
-    ),
-    clusterPort: port === undefined ? defaultPort : parseInteger('--load-balancer (port)', port, 1, 65_535),
+    host: requireReachable(option, requireHost(option, host), 'the one that clients connect to'),
+    port: port === undefined ? defaultPort : parseInteger(`${option} (port)`, port, 1, 65_535),
   };
+}
+
+function parseSentinel(
+  line: CommandLine,
+  redisPort: number,
+  balancer: string | undefined,
+): Options['sentinel'] {
+  const choice = parseSentinelChoice(line, SENTINEL_ADDRESS_SPECS);
+  if (choice === undefined) return undefined;
+  const taken = PORT_NAMES.find((name) => line.integer(name, 1, 65_535) === choice.port);
+  if (taken !== undefined)
+    throw new InvalidInput('--sentinel-port', choice.port, `must differ from --${taken}`);
+  const isAnnounced = line.text('announce-sentinel-port') !== undefined;
+  return Object.freeze({
+    ...choice,
+    announcedPort: isAnnounced ? line.integer('announce-sentinel-port', 1, 65_535) : choice.port,
+    masterAddress:
+      parseEndpoint(line, 'sentinel-master-address', redisPort) ??
+      (balancer === undefined ? undefined : { host: balancer, port: redisPort }),
+  });
 }
 
 function parseMemoryLimit(line: CommandLine): number | undefined {

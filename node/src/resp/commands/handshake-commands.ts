@@ -2,32 +2,18 @@
 import { authenticate } from '../../auth/passwords.ts';
 import { NOT_AUTHENTICATED } from '../../kv/acl/denial.ts';
 import { DEFAULT_USER, usersOf } from '../../kv/acl/users.ts';
-import { parseInteger } from '../../redis/integer.ts';
-import { SYNTAX_ERROR, quotable } from '../../kv/error-replies.ts';
+import { SYNTAX_ERROR } from '../../kv/error-replies.ts';
 import { wrongArity } from '../../kv/declaration/command.ts';
-import { ErrorReply, MapReply, OK, Status } from '../../redis/reply.ts';
-import type { Reply } from '../../redis/reply.ts';
+import { ErrorReply, OK, Status } from '../../redis/reply.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
-import { REDIS_VERSION } from '../../release.ts';
 import { logDenial } from './acl-log.ts';
-import { refuseName } from './client-name.ts';
+import { HELLO_FIRST, helloReply, NO_PASSWORD_SET, readHello, WRONG_PASSWORD } from './handshake.ts';
 import type { Caller, ConnectionCommand } from './connection-command.ts';
 import { connectionCommand } from './connection-command.ts';
 import { type Arguments } from '../../kv/declaration/syntax.ts';
-import { ArgumentReader, integerArgument } from '../../kv/declaration/argument-reader.ts';
+import { integerArgument } from '../../kv/declaration/argument-reader.ts';
 
 const MICROSECONDS_PER_MS = 1000;
-
-const WRONG_PASSWORD = new ErrorReply('WRONGPASS invalid username-password pair or user is disabled.');
-const NO_PASSWORD_SET = new ErrorReply(
-  'ERR AUTH <password> called without any password configured for the default user. ' +
-    'Are you sure your configuration is correct?',
-);
-
-const HELLO_FIRST = new ErrorReply(
-  'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> ' +
-    'option can be used to authenticate the client and select the RESP protocol version at the same time',
-);
 
 export const HANDSHAKE_COMMANDS: readonly ConnectionCommand[] = [
   connectionCommand({
@@ -111,41 +97,12 @@ function ping({ client }: Caller, args: readonly string[]): ClientReply {
 
 function hello(caller: Caller, args: readonly string[]): ClientReply {
   const { client } = caller;
-  let protocol = client.protocol;
-  let name: string | undefined;
-  if (args[0] !== undefined) {
-    const version = parseInteger(args[0]);
-    if (version === undefined) {
-      return new ErrorReply('ERR Protocol version is not an integer or out of range');
-    }
-    if (version !== 2 && version !== 3) return new ErrorReply('NOPROTO unsupported protocol version');
-    protocol = version;
-  }
-  for (const reader = new ArgumentReader(args, 1); reader.remaining > 0;) {
-    if (reader.remaining > 2 && reader.accept('AUTH')) {
-      // As in Redis, the client is authenticated even if a later option is wrong.
-      if (!logIn(caller, reader.next(), reader.next())) return WRONG_PASSWORD;
-    } else if (reader.remaining > 1 && reader.accept('SETNAME')) {
-      name = reader.next();
-      const refused = refuseName('Client names', name);
-      if (refused !== undefined) return refused;
-    } else {
-      return new ErrorReply(`ERR Syntax error in HELLO option '${quotable(reader.next())}'`);
-    }
-  }
+  const request = readHello(args, (user, password) => logIn(caller, user, password));
+  if (request instanceof ErrorReply) return request;
   if (!client.authenticated) return HELLO_FIRST;
-  client.protocol = protocol;
-  if (name !== undefined) client.name = name;
-  const entries: [string, Reply][] = [
-    ['server', 'redis'],
-    ['version', REDIS_VERSION],
-    ['proto', protocol],
-    ['id', client.id],
-    ['mode', caller.server.mode === 'cluster' ? 'cluster' : 'standalone'],
-    ['role', 'master'],
-    ['modules', []],
-  ];
-  return new MapReply(entries);
+  client.protocol = request.protocol ?? client.protocol;
+  if (request.name !== undefined) client.name = request.name;
+  return helloReply(client.protocol, client.id, caller.server.mode === 'cluster' ? 'cluster' : 'standalone');
 }
 
 function auth(caller: Caller, args: readonly string[]): ClientReply {

@@ -1,0 +1,152 @@
+/** The replies that describe the cluster as one monitored master: `SENTINEL`, `INFO` and `ROLE`. Pure. */
+import { wrongArity } from '../kv/declaration/command.ts';
+import { quotable } from '../kv/error-replies.ts';
+import { ErrorReply, mapOf, NULL_ARRAY, type Reply, Status } from '../redis/reply.ts';
+import { PAXOSKV_VERSION, REDIS_VERSION } from '../release.ts';
+import { nodeId } from '../resp/topology.ts';
+import { DOWN_AFTER_MS } from './limits.ts';
+import type { ClusterView, NamedMaster } from './named-master.ts';
+
+/** What this Sentinel knows at one moment. */
+export interface SentinelState {
+  readonly name: string;
+  /** The port at which clients reach this Sentinel, minus the one at which they reach its Redis port. */
+  readonly portOffset: number;
+  readonly master: NamedMaster | undefined;
+  readonly view: ClusterView;
+  readonly voters: number;
+}
+
+/** A TCP port has 16 bits. */
+const PORT_MAX = 65_535;
+const NO_SUCH_MASTER = new ErrorReply('ERR No such master with that name');
+/** Clients ask the next Sentinel after an error, whereas some take nil for a wrong name and give up. */
+const NO_MASTER = new ErrorReply(
+  'IDONTKNOW This replica knows no healthy master; ask another Sentinel, or try again',
+);
+
+const MANAGED_BY_MEMBERSHIP = 'the cluster monitors itself; use paxosctl member to change its replicas';
+const SET_BY_OPTIONS = 'use the --sentinel options of the replicas';
+const REFUSED: ReadonlyMap<string, string> = new Map([
+  ['failover', 'the cluster elects its own leader; to move clients off a replica, stop that replica'],
+  ['monitor', MANAGED_BY_MEMBERSHIP],
+  ['remove', MANAGED_BY_MEMBERSHIP],
+  ['reset', MANAGED_BY_MEMBERSHIP],
+  ['set', SET_BY_OPTIONS],
+  ['config', SET_BY_OPTIONS],
+  ['flushconfig', SET_BY_OPTIONS],
+]);
+
+interface Subcommand {
+  /** Its only argument is the name of the master. Otherwise it has none. */
+  readonly takesName: boolean;
+  readonly run: (state: SentinelState) => Reply;
+}
+
+const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>([
+  ['get-master-addr-by-name', { takesName: true, run: masterAddress }],
+  [
+    'master',
+    { takesName: true, run: (state) => (isUp(state.master) ? entry(state, state.master) : NO_MASTER) },
+  ],
+  ['masters', { takesName: false, run: (state) => (state.master ? [entry(state, state.master)] : []) }],
+  // Every replica calls itself a master, so clients that check the role of a replica would reject it.
+  ['replicas', { takesName: true, run: () => [] }],
+  ['slaves', { takesName: true, run: () => [] }],
+  ['sentinels', { takesName: true, run: otherSentinels }],
+  ['ckquorum', { takesName: true, run: checkQuorum }],
+  ['myid', { takesName: false, run: ({ view }) => nodeId(view.id) }],
+  ['help', { takesName: false, run: help }],
+]);
+
+export function sentinelReply(state: SentinelState, [given, ...args]: readonly string[]): Reply {
+  if (given === undefined) return wrongArity('sentinel');
+  const name = given.toLowerCase();
+  const advice = REFUSED.get(name);
+  if (advice !== undefined)
+    return new ErrorReply(`ERR SENTINEL ${name.toUpperCase()} is not supported: ${advice}`);
+  const subcommand = SUBCOMMANDS.get(name);
+  if (subcommand === undefined)
+    return new ErrorReply(`ERR unknown subcommand '${quotable(given)}'. Try SENTINEL HELP.`);
+  if (args.length !== Number(subcommand.takesName)) return wrongArity(`sentinel|${name}`);
+  if (subcommand.takesName && args[0] !== state.name)
+    return name === 'get-master-addr-by-name' ? NULL_ARRAY : NO_SUCH_MASTER;
+  return subcommand.run(state);
+}
+
+/** The text of `INFO`. Without arguments it has all sections. */
+export function infoText(state: SentinelState, args: readonly string[]): string {
+  const { name, master, view } = state;
+  const sections = {
+    Server: [
+      `redis_version:${REDIS_VERSION}`,
+      `paxoskv_version:${PAXOSKV_VERSION}`,
+      'redis_mode:sentinel',
+      `run_id:${nodeId(view.id)}`,
+    ],
+    Sentinel: [`sentinel_masters:${master === undefined ? 0 : 1}`, 'sentinel_tilt:0'],
+  };
+  if (master !== undefined) {
+    const status = master.isDown ? 'sdown' : 'ok';
+    sections.Sentinel.push(
+      `master0:name=${name},status=${status},address=${master.host}:${master.port},slaves=0,sentinels=${view.members.length}`,
+    );
+  }
+  const wanted = args.map((each) => each.toLowerCase());
+  const wantsAll =
+    wanted.length === 0 || wanted.some((each) => ['all', 'default', 'everything'].includes(each));
+  return Object.entries(sections)
+    .filter(([title]) => wantsAll || wanted.includes(title.toLowerCase()))
+    .map(([title, lines]) => `# ${title}\r\n${lines.join('\r\n')}\r\n`)
+    .join('\r\n');
+}
+
+function isUp(master: NamedMaster | undefined): master is NamedMaster {
+  return master !== undefined && !master.isDown;
+}
+
+function masterAddress({ master }: SentinelState): Reply {
+  return isUp(master) ? [master.host, String(master.port)] : NO_MASTER;
+}
+
+function entry({ name, view, voters }: SentinelState, master: NamedMaster): Reply {
+  return mapOf({
+    name,
+    ip: master.host,
+    port: String(master.port),
+    runid: master.id === undefined ? '' : nodeId(master.id),
+    flags: master.isDown ? 's_down,master' : 'master',
+    'down-after-milliseconds': String(DOWN_AFTER_MS),
+    'role-reported': 'master',
+    'num-slaves': '0',
+    'num-other-sentinels': String(Math.max(0, view.members.length - 1)),
+    quorum: String(Math.floor(voters / 2) + 1),
+  });
+}
+
+/**
+ * The configuration does not store Sentinel ports, so each is derived from the member's Redis port. Behind a
+ * fixed address, clients may be unable to reach single members, and none is listed.
+ */
+function otherSentinels({ master, view, portOffset }: SentinelState): Reply {
+  if (master !== undefined && master.id === undefined) return [];
+  return view.members.flatMap(({ id, addresses: { host, redisPort }, connected }) => {
+    const port = redisPort + portOffset;
+    if (id === view.id || redisPort === 0 || port < 1 || port > PORT_MAX) return [];
+    const flags = connected ? 'sentinel' : 's_down,sentinel,disconnected';
+    return [mapOf({ name: nodeId(id), ip: host, port: String(port), runid: nodeId(id), flags })];
+  });
+}
+
+function checkQuorum({ view }: SentinelState): Reply {
+  if (!view.ready) return new ErrorReply('NOQUORUM This replica is not ready; paxosctl status shows why');
+  const usable = view.members.filter(({ id, connected }) => connected || id === view.id).length;
+  return new Status(`OK ${usable} usable Sentinels. Quorum and failover authorization can be reached`);
+}
+
+function help(): Reply {
+  const lines = [...SUBCOMMANDS].map(
+    ([name, { takesName }]) => `${name.toUpperCase()}${takesName ? ' <master-name>' : ''}`,
+  );
+  return ['SENTINEL <subcommand> [<arg>]. Subcommands are:', ...lines].map((line) => new Status(line));
+}

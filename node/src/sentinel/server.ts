@@ -1,0 +1,135 @@
+/** The Sentinel port: it tells clients that are configured for Redis Sentinel which address to connect to. */
+import { createServer, type Server, type Socket } from 'node:net';
+import { createServer as createSecureServer } from 'node:tls';
+import type { Secret } from '../auth/secret.ts';
+import type { SecretFile } from '../auth/secret-file.ts';
+import type { Observer } from '../events/replica-events.ts';
+import type { ConnectionLimiter } from '../net/connection-limits.ts';
+import type { ReplicaApi } from '../replica/replica-api.ts';
+import { addressText, KEEP_ALIVE_DELAY_MS, TLS_REQUIRED, TOO_MANY_CLIENTS } from '../resp/server.ts';
+import type { Tls } from '../tls/tls.ts';
+import { SentinelConnection } from './connection.ts';
+import { CONNECTIONS_MAX, CONNECTIONS_SHARE, REVIEW_INTERVAL_MS, SOCKET_BUFFER_BYTES } from './limits.ts';
+import { type Endpoint, eventsBetween, fixedMaster, nextMaster } from './named-master.ts';
+import type { SentinelState } from './sentinel-command.ts';
+import { Session } from './session.ts';
+
+export interface SentinelServerOptions {
+  readonly replica: Pick<ReplicaApi, 'status'>;
+  readonly masterName: string;
+  /** An address that leads to all replicas, to be named instead of one of them. */
+  readonly masterAddress: Endpoint | undefined;
+  /** See `SentinelState`. */
+  readonly portOffset: number;
+  readonly listenHost: string;
+  readonly listenPort: number;
+  readonly passwords: SecretFile | undefined;
+  readonly tls: Tls | undefined;
+  /** Limits the connections of all client ports together. */
+  readonly limiter: ConnectionLimiter;
+  readonly observer: Observer;
+}
+
+export class SentinelServer {
+  readonly #options: SentinelServerOptions;
+  readonly #server: Server;
+  readonly #connections = new Set<SentinelConnection>();
+  #state: SentinelState;
+  #reviewTimer: NodeJS.Timeout | undefined;
+  #lastClientId = 0;
+
+  constructor(options: SentinelServerOptions) {
+    this.#options = options;
+    const { limiter, masterAddress, passwords, tls, observer } = options;
+    this.#state = this.#nextState(masterAddress && fixedMaster(masterAddress));
+    this.#server = this.#makeServer(tls);
+    limiter.guard(this.#server, {
+      callers: 'Sentinel clients',
+      max: Math.min(CONNECTIONS_MAX, Math.ceil(limiter.max * CONNECTIONS_SHARE)),
+      refusal: tls === undefined ? TOO_MANY_CLIENTS : undefined,
+      refused: () => observer({ kind: 'clientCut', reason: 'too-many' }),
+    });
+    passwords?.onChange((current) => this.#closeRevokedClients(current));
+  }
+
+  /** `done` gets the system's error if the port cannot be bound. */
+  listen(done: (error: Error | undefined) => void): void {
+    const { listenHost, listenPort, observer } = this.#options;
+    this.#server.once('error', done);
+    this.#server.listen({ host: listenHost, port: listenPort }, () => {
+      this.#server.off('error', done);
+      this.#server.on('error', ({ message }) => {
+        const text = `cannot accept the connection of a Sentinel client: ${message}`;
+        observer({ kind: 'notice', name: 'accept-failed', text });
+      });
+      done(undefined);
+    });
+    this.#reviewTimer = setInterval(() => this.#review(), REVIEW_INTERVAL_MS);
+  }
+
+  /** No request of this port changes anything, so its connections are closed at once. */
+  close(done: () => void): void {
+    clearInterval(this.#reviewTimer);
+    // The callback of `close` would also wait for clients that stall in the TLS handshake.
+    this.#server.close();
+    for (const connection of this.#connections) connection.destroy();
+    done();
+  }
+
+  #makeServer(tls: Tls | undefined): Server {
+    const sockets = {
+      allowHalfOpen: true,
+      noDelay: true,
+      highWaterMark: SOCKET_BUFFER_BYTES,
+      keepAlive: true,
+      keepAliveInitialDelay: KEEP_ALIVE_DELAY_MS,
+    };
+    if (tls === undefined) return createServer(sockets, (socket) => this.#accept(socket));
+    const server = createSecureServer({ ...sockets, ...tls.serverOptions('clients') });
+    tls.guard(server, 'clients', TLS_REQUIRED);
+    server.on('secureConnection', (socket) => this.#accept(socket));
+    return server;
+  }
+
+  #accept(socket: Socket): void {
+    if (!this.#server.listening) return void socket.destroy();
+    const { passwords, observer } = this.#options;
+    const from = addressText(socket.remoteAddress, socket.remotePort);
+    this.#lastClientId += 1;
+    const session = new Session({
+      id: this.#lastClientId,
+      passwords,
+      state: () => this.#state,
+      onWrongPassword: () => observer({ kind: 'refusedAccess', door: 'redis', from }),
+    });
+    const connection = new SentinelConnection(socket, session);
+    this.#connections.add(connection);
+    socket.on('close', () => this.#connections.delete(connection));
+  }
+
+  #nextState(named: SentinelState['master']): SentinelState {
+    const { replica, masterName, portOffset } = this.#options;
+    const view = replica.status();
+    const voters = view.members.filter((member) => member.voter).length;
+    return { name: masterName, portOffset, view, voters, master: nextMaster(named, view, performance.now()) };
+  }
+
+  #review(): void {
+    const before = this.#state.master;
+    this.#state = this.#nextState(before);
+    for (const event of eventsBetween(this.#state.name, before, this.#state.master)) {
+      const text = `published on the Sentinel port: ${event.channel} ${event.message}`;
+      this.#options.observer({ kind: 'notice', name: 'sentinel-event', text });
+      for (const connection of this.#connections) connection.publish(event);
+    }
+  }
+
+  #closeRevokedClients(current: readonly Secret[]): void {
+    for (const connection of this.#connections) {
+      const { secret } = connection.session;
+      if (secret === undefined || current.includes(secret)) continue;
+      this.#options.observer({ kind: 'clientCut', reason: 'password-revoked' });
+      connection.destroy();
+    }
+  }
+}
