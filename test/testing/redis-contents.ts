@@ -29,6 +29,7 @@ const GENERAL: fc.Arbitrary<Words> = fc.oneof(
   words('HSETEX', 'dated', 'PXAT', later, 'FIELDS', '2', field, '1', 'fields', '2'),
   words('HPEXPIREAT', 'dated', later, one('NX', 'GT', 'LT'), 'FIELDS', '2', 'fields', field),
   words('XADD', 'deduplicated', 'IDMP', 'producer', field, '*', 'f', 'v'),
+  words('HGETEX', 'dated', 'PXAT', later, 'FIELDS', '1', field),
   words(one('HPERSIST', 'HGETDEL'), 'dated', 'FIELDS', '1', field),
 );
 

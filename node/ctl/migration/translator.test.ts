@@ -45,6 +45,22 @@ test('fields outlive their deadlines until the switch, which restores them on al
   assert.deepEqual(ask('HPEXPIRETIME h FIELDS 2 extended kept'), [LATER_MS, -1]);
 });
 
+test('the hash commands of Redis 8 become commands that a cluster of version 3 has', async () => {
+  const lines = [
+    'HSETEX h NX PXAT 5 FIELDS 4 extended 1 kept 2 ended 3 taken 4',
+    `HGETEX h FIELDS 1 extended pxat ${LATER_MS}`,
+    'HGETEX h persist FIELDS 1 kept',
+    'HGETEX h FIELDS 1 ended',
+    'HGETDEL h FIELDS 1 taken',
+  ];
+  for (const line of lines) {
+    for (const [name = ''] of await new Translator(undefined).translate(line.split(' ')))
+      assert.equal(commandByName(name)?.since, 3, line);
+  }
+  const ask = await copied(...lines);
+  assert.deepEqual(ask('HPEXPIRETIME h FIELDS 4 extended kept ended taken'), [LATER_MS, -1, -2, -2]);
+});
+
 test('the switch restores the deadlines of more long values than one script may change', async () => {
   const ask = await copied(
     ...Array.from({ length: 1_000 }, (_, key) => [

@@ -101,6 +101,8 @@ export class Translator {
       }
       case 'HSETEX':
         return this.#setFields(key, words.slice(2));
+      case 'HGETEX':
+        return this.#expireFields(key, words.slice(2));
       case 'HGETDEL':
         return [['HDEL', key, ...words.slice(4)]];
       case 'XADD':
@@ -143,6 +145,13 @@ export class Translator {
     const set = ['HSET', key, ...items];
     if (deadline === undefined) return [set];
     return [set, ['HPEXPIREAT', key, deadline, ...fieldList(items.filter((_, index) => index % 2 === 0))]];
+  }
+
+  #expireFields(key: string, args: readonly string[]): RedisCommand[] {
+    const { items, options } = splitFields(args, 1);
+    if (indexOfWord(options, 'PERSIST') >= 0) return [['HPERSIST', key, ...fieldList(items)]];
+    const [, deadline] = this.#lifetime('fields', options);
+    return deadline === undefined ? [] : [['HPEXPIREAT', key, deadline, ...fieldList(items)]];
   }
 
   async #restore([, key = '', lifetime, payload = '', ...options]: RedisCommand): Promise<RedisCommand[]> {

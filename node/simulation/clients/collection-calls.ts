@@ -26,6 +26,7 @@ export function drawCollectionWrite(random: Random, key: string, value: string):
   const member = random.pick(MEMBERS);
   const field = random.pick(FIELDS);
   const offset = String(random.integer(0, 40));
+  const ttlMs = String(random.integer(1, 2_000));
   return random.pick([
     call('SADD', `s${key}`, member),
     call('SREM', `s${key}`, member),
@@ -37,7 +38,10 @@ export function drawCollectionWrite(random: Random, key: string, value: string):
     call('BITFIELD', `b${key}`, 'INCRBY', 'u5', offset, '11'),
     call('PFADD', `p${key}`, member),
     call('HINCRBY', `h${key}`, field, '1'),
-    call('HPEXPIRE', `h${key}`, String(random.integer(1, 2_000)), 'FIELDS', '1', field),
+    call('HPEXPIRE', `h${key}`, ttlMs, 'FIELDS', '1', field),
+    call('HSETEX', `h${key}`, 'PX', ttlMs, 'FIELDS', '1', field, offset),
+    call('HGETEX', `h${key}`, 'PX', ttlMs, 'FIELDS', '1', field),
+    call('HGETDEL', `h${key}`, 'FIELDS', '1', field),
     call('HPERSIST', `h${key}`, 'FIELDS', '1', field),
   ]);
 }

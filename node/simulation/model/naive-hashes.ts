@@ -21,6 +21,9 @@ export const HASH_COMMANDS: ReadonlyMap<number, string> = new Map([
   [273, 'HPEXPIRE'],
   [279, 'HPEXPIRETIME'],
   [280, 'HPERSIST'],
+  [281, 'HSETEX'],
+  [282, 'HGETEX'],
+  [283, 'HGETDEL'],
 ]);
 
 const EMPTY: NaiveHash = { fields: [], hasDeadlines: false };
@@ -30,8 +33,8 @@ export function withoutExpired(hash: NaiveHash, nowMs: number): NaiveHash {
 }
 
 /**
- * `args` are without the key; commands on deadlines name one field. Returns the reply, and the hash if it has
- * changed.
+ * `args` are without the key; commands with `FIELDS` name one field, and `HSETEX` and `HGETEX` have `PX`.
+ * Returns the reply, and the hash if it has changed.
  */
 export function executeOnHash(
   command: string,
@@ -55,7 +58,22 @@ export function executeOnHash(
       },
     ];
   }
+  if (command === 'HSETEX') {
+    const [, ttlMs, , , name = '', value = ''] = args;
+    const after = { name, value, deadlineMs: nowMs + Number(ttlMs) };
+    const before = find(name);
+    if (before?.deadlineMs !== after.deadlineMs) return [1, withDeadline(hash, after, after.deadlineMs)];
+    return before.value === value
+      ? [1]
+      : [1, { ...hash, fields: fields.with(fields.indexOf(before), after) }];
+  }
   const field = find(args.at(-1));
+  if (command === 'HGETDEL') return field === undefined ? [[null]] : [[field.value], without(hash, field)];
+  if (command === 'HGETEX') {
+    const deadlineMs = nowMs + Number(args[1]);
+    if (field === undefined || field.deadlineMs === deadlineMs) return [[field?.value ?? null]];
+    return [[field.value], withDeadline(hash, field, deadlineMs)];
+  }
   if (field === undefined) return [[-2]];
   if (command === 'HPEXPIRE') return [[1], withDeadline(hash, field, nowMs + Number(args[0]))];
   if (field.deadlineMs === Infinity) return [[-1]];
@@ -63,9 +81,16 @@ export function executeOnHash(
 }
 
 function withDeadline(hash: NaiveHash, field: Field, deadlineMs: number): NaiveHash {
-  const others = hash.fields.filter((each) => each !== field);
+  const others = hash.fields.filter(({ name }) => name !== field.name);
   const position = others.filter((each) => each.deadlineMs <= deadlineMs).length;
   const fields = others.toSpliced(position, 0, { ...field, deadlineMs });
+  return { fields, hasDeadlines: fields.some((each) => each.deadlineMs !== Infinity) };
+}
+
+/** Only the removal of the first field can free the room for deadlines. */
+function without(hash: NaiveHash, field: Field): NaiveHash {
+  const fields = hash.fields.filter((each) => each !== field);
+  if (hash.fields[0] !== field) return { ...hash, fields };
   return { fields, hasDeadlines: fields.some((each) => each.deadlineMs !== Infinity) };
 }
 

@@ -99,7 +99,9 @@ const ONCE_CODE = 212;
 
 /** What may make the data larger, and is refused while nothing may. */
 const GROWING = new Set(
-  'SET APPEND INCRBY HINCRBY HPEXPIRE RPUSH SADD ZADD XADD GEOADD SETRANGE SETBIT BITFIELD PFADD'.split(' '),
+  'SET APPEND INCRBY HINCRBY HPEXPIRE HSETEX HGETEX RPUSH SADD ZADD XADD GEOADD SETRANGE SETBIT BITFIELD PFADD'.split(
+    ' ',
+  ),
 );
 /** What each key counts for besides its name and value. */
 const KEY_BYTES = 112;
@@ -378,7 +380,8 @@ export class NaiveStore {
     }
     if ([...HASH_COMMANDS.values()].includes(name)) {
       const [reply, hash] = executeOnHash(name, args, nowMs, present?.hash);
-      if (hash !== undefined) this.#putCollection(key, { hash });
+      if (hash?.fields.length === 0) this.#delete(key);
+      else if (hash !== undefined) this.#putCollection(key, { hash });
       return reply;
     }
     const [reply, collection] = executeOnCollection(name, args, nowMs, present?.collection);

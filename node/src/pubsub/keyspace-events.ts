@@ -66,6 +66,8 @@ export function messagesOf(effects: readonly Effect[], classes: string): Channel
           notify('h', name, key);
       }
     } else if (effect.kind === 'streamEvent') notify('t', effect.name, effect.key);
+    else if (effect.kind === 'hashEvent')
+      notify(GENERIC.has(effect.name) ? 'g' : 'h', effect.name, effect.key);
     else if (effect.kind === 'expired') notify('x', 'expired', effect.key);
     else if (effect.kind === 'fieldsExpired') {
       notify('h', 'hexpired', effect.key);

@@ -11,6 +11,7 @@ import { SCAN_COMMANDS } from './generic/scan.ts';
 import { SORT_COMMANDS } from './generic/sort.ts';
 import { GEO_SEARCH_COMMANDS } from './geo/geo-search.ts';
 import { GEO_COMMANDS } from './geo/geo.ts';
+import { COMBINED_FIELD_COMMANDS } from './hash/combined-fields.ts';
 import { FIELD_DEADLINE_COMMANDS } from './hash/field-deadlines.ts';
 import { HASH_COMMANDS } from './hash/hashes.ts';
 import { HYPERLOGLOG_COMMANDS } from './hyperloglog/hyperloglog.ts';
@@ -55,6 +56,7 @@ export const COMMANDS: readonly Command[] = [
   ...EXPIRY_COMMANDS,
   ...HASH_COMMANDS,
   ...FIELD_DEADLINE_COMMANDS,
+  ...COMBINED_FIELD_COMMANDS,
   ...SET_COMMANDS,
   ...SET_OPERATION_COMMANDS,
   ...BITMAP_COMMANDS,

@@ -143,6 +143,8 @@ export interface EffectSink {
   addMessage(message: ChannelMessage): void;
   /** Adds a keyspace notification that cannot be derived from the command and its reply. */
   addStreamEvent(name: string, key: string): void;
+  /** The same for a hash. */
+  addHashEvent(name: string, key: string): void;
 }
 
 /** The limits of the transaction or script in which the current command runs, if there is one. */

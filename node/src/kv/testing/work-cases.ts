@@ -84,6 +84,8 @@ export const SPARING_REQUESTS: readonly string[] = [
     HTTL hash:@ FIELDS 500 $NAMES; HPTTL hash:@ FIELDS 1 e1; HEXPIRETIME hash:@ FIELDS 1 e1
     HPEXPIRETIME hash:@ FIELDS 1 e1; HPERSIST hash:@ FIELDS 2 e1 e2; HDEL hash:@ $NAMES; HSET hash:@ $PAIRS
     HSET hash:names e1 v; HEXPIRE hash:names 5 FIELDS 1 e1; HGET hash:names e1
+    HSETEX hash:@ FXX EX 10 FIELDS 2 e1 v e3 v; HSETEX hash:@ EX 10 FIELDS 500 $PAIRS
+    HSETEX hash:@ PXAT 1 FIELDS 1 e1 v; HSETEX hash:@ FNX FIELDS 1 e1 v; HGETDEL hash:@ FIELDS 364 $ABSENT
 
     LLEN list:@; LPUSH list:@ v; RPUSH list:@ $NAMES; LPUSHX list:@ v; RPUSHX list:@ v; LSET list:@ 0 v
     LTRIM list:@ 1 -2; LTRIM list:@ 0 10; LPOS list:@ none; LPOS list:@ e3 RANK -1; LREM list:@ 0 e0
@@ -122,6 +124,9 @@ export const OTHER_REQUESTS: readonly string[] = [
     HGET hash:@ e1; HGET hash:@ $A; HMGET hash:@ $NAMES; HVALS hash:@; HGETALL hash:@; HSET hash:@ e1 $A
     HSET hash:@ e1 $B; HSET hash:names $B v; HRANDFIELD hash:@ 50 WITHVALUES; HSCAN hash:@ 0 COUNT 1000
     HKEYS hash:names; HEXISTS hash:names $C; HEXPIRE hash:names 5 FIELDS 1 $B; HSCAN hash:names 0 MATCH *a
+    HSETEX hash:@ KEEPTTL FIELDS 1 e1 $B; HSETEX hash:names EX 5 FIELDS 1 $B v
+    HGETEX hash:@ EX 5 FIELDS 500 $NAMES; HGETEX hash:@ PERSIST FIELDS 500 $NAMES
+    HGETEX hash:names EX 5 FIELDS 1 $B; HGETDEL hash:@ FIELDS 500 $NAMES
 
     LPOP list:@; RPOP list:@ 500; LINDEX list:@ 0; LRANGE list:@ 0 -1; LSET list:@ 5 $C; LPUSH list:@ $C
     LPOS list:@ $C; LREM list:@ 0 $B; LINSERT list:@ BEFORE $B $C; LMOVE list:@ new LEFT LEFT

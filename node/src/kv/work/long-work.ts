@@ -115,6 +115,11 @@ export function* inBatches<Item>(
  */
 const NAMED_COST_MIN = 4 * STEP_COST;
 
+/** Runs the steps of a write that names its elements, with pauses only if it is long. See `changeEach`. */
+export function runNamedWrite(keyspace: Keyspace, cost: number, steps: Steps): Reply | LongWork {
+  return cost > NAMED_COST_MIN ? new LongWork(NAMED_COST_MIN, steps) : runAtOnce(keyspace, steps);
+}
+
 /**
  * Changes a collection for each of `count` elements that a command names, and saves it. The reply is `first`
  * plus the number of elements for which `change` is true. The size of a request bounds this work, so it is

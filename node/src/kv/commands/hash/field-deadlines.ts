@@ -4,20 +4,18 @@
  */
 import { ErrorReply, type Reply } from '../../../redis/reply.ts';
 import { openHash } from '../../collections/hash.ts';
-import { FIELD_DEADLINE_MS_MAX } from '../../collections/named/hash-deadlines.ts';
-import { ArgumentReader, refuse } from '../../declaration/argument-reader.ts';
+import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command } from '../../declaration/command.ts';
 import { command, type Run } from '../../declaration/declaration.ts';
 import { keyAt } from '../../declaration/key-specs.ts';
-import { invalidExpireTime } from '../../error-replies.ts';
 import {
   DEADLINE_KINDS,
   type DeadlineKind,
-  deadlineMs,
   EXPIRE_CONDITIONS,
   meetsCondition,
   ttlMs,
 } from '../support/deadline.ts';
+import { readDeadline, readFields } from './field-arguments.ts';
 
 export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
   command({
@@ -128,7 +126,7 @@ export const FIELD_DEADLINE_COMMANDS: readonly Command[] = [
     run(keyspace, args) {
       const reader = new ArgumentReader(args);
       const hash = openHash(keyspace, reader.next());
-      const fields = readFields(reader, NO_FIELDS);
+      const fields = readFields(reader);
       const results = fields.map((field) => {
         if (!hash.has(field)) return NO_SUCH_FIELD;
         if (hash.deadlineOf(field) === 0) return NO_DEADLINE;
@@ -149,22 +147,13 @@ const CONDITION_NOT_MET = 0;
 const DONE = 1;
 const DELETED = 2;
 
-const NEGATIVE_TIME = new ErrorReply('ERR invalid expire time, must be >= 0');
-const FIELDS_MISSING = new ErrorReply(
-  'ERR Mandatory argument FIELDS is missing or not at the right position',
-);
 const NO_FIELDS_TO_EXPIRE = new ErrorReply('ERR Parameter `numFields` should be greater than 0');
-const NO_FIELDS = new ErrorReply('ERR Number of fields must be a positive integer');
-const WRONG_FIELD_COUNT = new ErrorReply('ERR The `numfields` parameter must match the number of arguments');
 
 function expire(name: string, kind: DeadlineKind): Run {
   return (keyspace, args, { nowMs }) => {
     const reader = new ArgumentReader(args);
     const hash = openHash(keyspace, reader.next());
-    const amount = reader.integer();
-    if (amount < 0) return NEGATIVE_TIME;
-    const deadline = deadlineMs(amount, kind, nowMs);
-    if (deadline === undefined || deadline > FIELD_DEADLINE_MS_MAX) return invalidExpireTime(name);
+    const deadline = readDeadline(reader, kind, nowMs, name);
     const condition = EXPIRE_CONDITIONS.find((keyword) => reader.accept(keyword));
     const fields = readFields(reader, NO_FIELDS_TO_EXPIRE);
     const results = fields.map((field) => {
@@ -189,7 +178,7 @@ function reportDeadlines(convert: (deadline: number, nowMs: number) => number): 
   return (keyspace, args, { nowMs }) => {
     const reader = new ArgumentReader(args);
     const hash = openHash(keyspace, reader.next());
-    const fields = readFields(reader, NO_FIELDS);
+    const fields = readFields(reader);
     keyspace.chargeWork(fields.length / 4);
     return fields.map((field) => {
       if (!hash.has(field)) return NO_SUCH_FIELD;
@@ -202,13 +191,6 @@ function reportDeadlines(convert: (deadline: number, nowMs: number) => number): 
 /** Redis rounds up for fields, although it rounds to the nearest second for keys. */
 function secondsRoundedUp(milliseconds: number): number {
   return Math.ceil(milliseconds / 1000);
-}
-
-/** Reads `FIELDS numfields field ...`. The commands differ in their error for an invalid `numfields`. */
-function readFields(reader: ArgumentReader, invalidCount: ErrorReply): readonly string[] {
-  reader.keyword(['FIELDS'], FIELDS_MISSING);
-  const count = reader.count(1, invalidCount);
-  return count === reader.remaining ? reader.rest() : refuse(WRONG_FIELD_COUNT);
 }
 
 /** An expiry time in the past deletes the field. */

@@ -31,6 +31,7 @@ export type Effect =
   // The command has more effects than fit into memory. Only its messages follow.
   | { readonly kind: 'overflow' }
   | { readonly kind: 'streamEvent'; readonly name: string; readonly key: string }
+  | { readonly kind: 'hashEvent'; readonly name: string; readonly key: string }
   | { readonly kind: 'message'; readonly message: ChannelMessage };
 
 /** The memory of an effect, without the texts that only it keeps. */
@@ -77,6 +78,10 @@ export class Effects implements EffectSink {
 
   addStreamEvent(name: string, key: string): void {
     if (this.recordsKeys) this.add({ kind: 'streamEvent', name, key });
+  }
+
+  addHashEvent(name: string, key: string): void {
+    if (this.recordsKeys) this.add({ kind: 'hashEvent', name, key });
   }
 
   /** Returns a position for `dropFrom`. */
